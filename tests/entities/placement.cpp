@@ -29,8 +29,9 @@ struct pair_of_members {
       for (auto [from, to, id] : {std::tuple{&a, &b, "a"}, std::tuple{&b, &a, "b"}})
         for (auto& [whom, what] : from->take_outcome().messages) {
           goes_on = true;
-          const bool is_lost =
-              std::visit([](const auto& one) { return std::is_same_v<std::decay_t<decltype(one)>, Lost>; }, what);
+          const bool is_lost = std::visit(
+              [](const auto& one) { return std::is_same_v<std::decay_t<decltype(one)>, Lost>; },
+              what);
           if (!is_lost)
             to->receive({id, 1, {}}, std::move(what), now);
         }
