@@ -8,7 +8,7 @@ get_property(CAF_GOSSIP_LAYERS GLOBAL PROPERTY CAF_GOSSIP_LAYERS)
 # Where there is no CAF, the cores are what users build on. Beside CAF they are private, like
 # everything else that no public header includes.
 if(CAF_GOSSIP_CORE_ONLY)
-  set(public caf_gossip/membership/membership_coordinator.hpp caf_gossip/state/gossiper.hpp)
+  set(public caf_gossip/planes/node_core.hpp)
 else()
   file(GLOB public RELATIVE "${PROJECT_SOURCE_DIR}/actors/include" CONFIGURE_DEPENDS
        "${PROJECT_SOURCE_DIR}/actors/include/caf_gossip/*.hpp")

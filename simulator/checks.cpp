@@ -28,6 +28,21 @@ void simulator::report(const sim_node& who, const std::string& what) {
 
 // -- events ---------------------------------------------------------------------------------------
 
+void simulator::observe(sim_node& who, const node_outcome& outcome) {
+  const bool begins_again = who.membership->self().incarnation > who.incarnation;
+  if (begins_again)
+    who.sequences.clear(); // everything is heard again
+  if (!outcome.membership.empty())
+    observe(who, outcome.membership);
+  for (const auto& out : outcome.state_outbounds)
+    if (out.head.correlation == 0)
+      check_updates(who, std::get<gossip_request>(out.payload).state);
+  for (const auto& event : outcome.state_events)
+    observe(who, event);
+  if (begins_again && who.updates) // what it has sent until here was from before
+    who.updates = std::make_unique<sent_updates>(cfg.dissemination_retransmit);
+}
+
 void simulator::observe(sim_node& who, const membership_outcome& outcome) {
   counted_.events += outcome.events.size();
   for (const auto& event : outcome.events) {
@@ -154,7 +169,7 @@ void simulator::check_cores(sim_node& who) {
     who.own_sequence = written;
   }
   if (who.process == process_state::running && who.last_wake == now_
-      && who.deadline() <= who.local(now_) && who.wakes_at_once > 2)
+      && who.deadline <= who.local(now_) && who.wakes_at_once > 2)
     report(who, "wants to be ticked again at once");
 }
 

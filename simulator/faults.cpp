@@ -82,8 +82,6 @@ void simulator::start(std::uint32_t number, const std::vector<std::uint32_t>& se
   ++who.run;
   who.process = process_state::running;
   who.armed = who.armed_for = never;
-  who.membership_stirred = true;
-  who.state_due = never;
   who.own_sequence = 0;
   who.dead.clear();
   who.requests.clear();
@@ -98,20 +96,19 @@ void simulator::start(std::uint32_t number, const std::vector<std::uint32_t>& se
                                   now_.time_since_epoch() + unix_start + who.unix_offset)}};
   auto own = cfg;
   own.node_id = who.self.id;
-  if (with_state) {
-    who.state = std::make_unique<gossiper>(own, random_.bits(), clock);
-    (void)who.state->start(who.self.id, now);
-    who.state->set_self(who.self, now);
-    who.news = std::make_unique<membership_news>(own);
-  }
   std::vector<authority> contacts;
   contacts.reserve(seeds.size());
   for (const auto seed : seeds)
     contacts.push_back(nodes_[seed].self.address);
-  who.membership =
-      std::make_unique<membership_coordinator>(own, random_.bits(), clock, keys_of(who.self.id));
-  (void)who.membership->start_member(who.self, std::move(contacts), now);
-  who.membership->tick(now);
+  who.core = std::make_unique<node_core>(own, random_.bits(), clock, keys_of(who.self.id));
+  who.membership = &who.core->membership();
+  if (with_state) {
+    who.state = &who.core->state();
+    (void)who.core->start(who.self, std::move(contacts), now);
+  } else {
+    (void)who.membership->start_member(who.self, std::move(contacts), now);
+    who.core->tick(now);
+  }
   settle(who);
 }
 
@@ -123,8 +120,9 @@ void simulator::kill(std::uint32_t number) {
   who.slow_min = who.slow_max = {};
   if (who.membership)
     who.self = who.membership->self().incarnation > 0 ? who.membership->self() : who.self;
-  who.membership.reset();
-  who.state.reset();
+  who.membership = nullptr;
+  who.state = nullptr;
+  who.core.reset();
   who.requests.clear();
   ended_.gone(number, messages_sent_);
   end_run(number, who.self.incarnation);

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <string_view>
+#include <utility>
 #include <variant>
 
 #include "caf_gossip/base/envelope.hpp"
@@ -35,8 +36,6 @@ struct sim_message {
   any_payload body;
   channel via = channel::datagram;
   bool expects_reply = false;
-  /// Asked the gossiper: the answer goes to it, not to the membership.
-  bool is_state = false;
   /// Who sent it, and in which of its runs.
   std::uint32_t from = 0;
   std::uint32_t run = 0;
@@ -48,6 +47,13 @@ struct sim_message {
   /// Why it failed.
   errc failure = errc::none;
 };
+
+/// Takes an outbound of either plane.
+template <class Outbound>
+[[nodiscard]] sim_message to_sim_message(Outbound out) {
+  return {std::move(out.target), std::move(out.head), std::move(out.payload), out.via,
+          out.expects_reply};
+}
 
 /// Returns the bytes of a frame on the wire. May move parts of the message, but puts them back.
 using message_sizer = std::function<std::size_t(sim_message&)>;

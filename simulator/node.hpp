@@ -1,4 +1,4 @@
-/// One node of a simulation: both cores, coupled as the actors of a real node couple them.
+/// One node of a simulation: the core that real nodes run, its process, and what checks remember.
 #pragma once
 
 #include <cstdint>
@@ -9,9 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "caf_gossip/membership/membership_coordinator.hpp"
-#include "caf_gossip/planes/membership_news.hpp"
-#include "caf_gossip/state/gossiper.hpp"
+#include "caf_gossip/planes/node_core.hpp"
 #include "simulator/agenda.hpp"
 #include "simulator/checks/deaths.hpp"
 #include "simulator/checks/invariants.hpp"
@@ -30,23 +28,16 @@ enum class process_state : std::uint8_t {
   host_lost,
 };
 
-/// A request that waits for its answer.
-struct sim_request {
-  authority target;
-  std::uint64_t asked_incarnation = 0;
-  /// Of the gossiper; 0 = of the membership.
-  std::uint64_t token = 0;
-};
-
 struct sim_node {
   std::uint32_t number = 0;
   process_state process = process_state::dead;
   /// Counts the starts; what belongs to an earlier run is dropped.
   std::uint32_t run = 0;
   member_ref self;
-  std::unique_ptr<membership_coordinator> membership;
-  std::unique_ptr<gossiper> state;
-  std::unique_ptr<membership_news> news;
+  std::unique_ptr<node_core> core;
+  /// The planes of `core`; null if they do not run.
+  membership_coordinator* membership = nullptr;
+  gossiper* state = nullptr;
 
   /// What its clocks show more than the simulation's.
   duration steady_offset{};
@@ -64,14 +55,13 @@ struct sim_node {
   bool overflowed = false;
   time_point paused_until = never;
 
-  time_point membership_due = never;
-  time_point state_due = never;
-  /// The membership had an input since its deadline was read, which is not cheap.
-  bool membership_stirred = true;
+  /// When the core wants to be ticked, by its own clock, as of its last input.
+  time_point deadline = never;
   /// The earliest wake-up in the agenda, and the deadline that it is for.
   time_point armed = never;
   time_point armed_for = never;
-  std::unordered_map<std::uint64_t, sim_request> requests;
+  /// Where the requests went that wait for their answers, by correlation id.
+  std::unordered_map<std::uint64_t, authority> requests;
   /// Peers to which it keeps a stream open.
   std::set<authority> watched;
 
@@ -85,8 +75,6 @@ struct sim_node {
   std::unique_ptr<invariants> thorough;
   std::unique_ptr<sent_updates> updates;
   std::map<std::pair<node_id, std::string>, std::uint64_t> sequences;
-  /// It is a new incarnation, and what it has still to send is from before.
-  bool begins_again = false;
 
   [[nodiscard]] bool is_alive() const {
     return process == process_state::running || process == process_state::paused;
@@ -96,8 +84,6 @@ struct sim_node {
   [[nodiscard]] time_point global(time_point local) const {
     return local == never ? never : local - steady_offset;
   }
-  /// When the cores want to be ticked, by their own clock, as of their last inputs.
-  [[nodiscard]] time_point deadline() const { return std::min(membership_due, state_due); }
 };
 
 } // namespace caf_gossip::test

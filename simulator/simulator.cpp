@@ -10,8 +10,7 @@ namespace caf_gossip::test {
 
 namespace {
 
-/// What the cores tell each other within one step; more often is a busy loop.
-constexpr int settlements_max = 8;
+/// More often is a busy loop.
 constexpr std::uint32_t wakes_at_once_max = 1000;
 
 /// What the kernel and the transport keep for a process that does not read.
@@ -109,10 +108,8 @@ void simulator::resume(sim_node& who) {
   who.paused_until = never;
   who.waiting_datagrams = 0;
   const auto waiting = std::exchange(who.waiting, {});
-  if (std::exchange(who.overflowed, false)) {
-    who.membership_stirred = true;
+  if (std::exchange(who.overflowed, false))
     who.membership->overloaded(who.local(now_));
-  }
   const bool timers_first = random_.below(2) == 0;
   who.armed = now_;
   if (timers_first)
@@ -130,17 +127,10 @@ void simulator::wake(sim_node& who, time_point at) {
     return;
   who.armed = who.armed_for = never;
   const auto now = who.local(now_);
-  if (who.deadline() > now)
+  if (who.deadline > now)
     return arm(who);
   trace_ = mix(trace_, static_cast<std::uint64_t>(now_.time_since_epoch().count()) ^ who.number);
-  if (who.membership_due <= now) {
-    who.membership_stirred = true;
-    who.membership->tick(now);
-  }
-  if (who.state_due <= now) {
-    tell_news(who);
-    who.state->tick(now);
-  }
+  who.core->tick(now);
   settle(who);
   who.wakes_at_once = who.last_wake == now_ ? who.wakes_at_once + 1 : 0;
   who.last_wake = now_;
@@ -148,89 +138,23 @@ void simulator::wake(sim_node& who, time_point at) {
     throw std::logic_error("time does not go on at " + id_of(who.number));
 }
 
-/// The key/value plane learns what the membership has to say before each of its inputs.
-void simulator::tell_news(sim_node& who) {
-  const auto before = who.state->self().incarnation;
-  who.news->tell(*who.state, who.local(now_));
-  if (who.state->self().incarnation <= before)
-    return;
-  who.sequences.clear(); // everything is heard again
-  who.begins_again = true;
-}
-
 // -- effects --------------------------------------------------------------------------------------
 
 void simulator::settle(sim_node& who) {
-  int rounds = 0;
-  while (who.is_alive()) {
-    const bool more = carry_out_membership(who);
-    if (!carry_out_state(who) && !more)
-      break;
-    if (++rounds > settlements_max)
-      throw std::logic_error("the cores of " + id_of(who.number) + " keep each other busy");
-  }
   if (!who.is_alive())
     return;
-  if (std::exchange(who.membership_stirred, false))
-    who.membership_due = who.membership->next_deadline();
-  if (who.state)
-    who.state_due = who.state->next_deadline();
+  auto outcome = who.core->take_outcome(who.local(now_));
+  observe(who, outcome);
+  if (outcome.membership.watched)
+    who.watched = std::move(*outcome.membership.watched);
+  outcome.send_by([&](auto out) { send(who, to_sim_message(std::move(out))); });
+  who.deadline = who.core->next_deadline();
   check_cores(who);
   arm(who);
-  if (std::exchange(who.begins_again, false) && who.updates)
-    who.updates = std::make_unique<sent_updates>(cfg.dissemination_retransmit);
-}
-
-bool simulator::carry_out_membership(sim_node& who) {
-  auto outcome = who.membership->take_outcome();
-  if (who.state && who.news->step(*who.membership, outcome, who.local(now_)))
-    tell_news(who);
-  if (outcome.empty())
-    return false;
-  observe(who, outcome);
-  if (outcome.watched)
-    who.watched = std::move(*outcome.watched);
-  for (auto& out : outcome.outbounds)
-    send(who, std::move(out));
-  return true;
-}
-
-bool simulator::carry_out_state(sim_node& who) {
-  if (!who.state || !who.state->has_outcome())
-    return false;
-  auto outcome = who.state->take_outcome();
-  for (auto& request : outcome.requests) {
-    sim_message message;
-    message.target = request.target.address;
-    message.head = std::move(request.head);
-    message.head.correlation = std::max<std::uint64_t>(random_.bits(), 1);
-    message.body = state_payload{std::move(request.what)};
-    message.via = channel::stream;
-    message.expects_reply = message.is_state = true;
-    who.requests[message.head.correlation] = {message.target, request.target.incarnation,
-                                              request.token};
-    send(who, std::move(message));
-  }
-  for (auto& updates : outcome.broadcasts) {
-    check_updates(who, updates.what.state);
-    sim_message message;
-    message.target = updates.target.address;
-    message.head = std::move(updates.head);
-    message.body = state_payload{std::move(updates.what)};
-    message.is_state = true;
-    send(who, std::move(message));
-  }
-  for (const auto& event : outcome.events)
-    observe(who, event);
-  if (outcome.rounds > 0) {
-    who.membership_stirred = true;
-    who.membership->disseminate(who.local(now_));
-  }
-  return true;
 }
 
 void simulator::arm(sim_node& who) {
-  auto due = std::max(who.global(who.deadline()), now_);
+  auto due = std::max(who.global(who.deadline), now_);
   if (due >= who.armed_for || who.process != process_state::running)
     return;
   who.armed_for = due;

@@ -1,7 +1,7 @@
 /// Thousands of whole nodes over a seeded network in virtual time, in one thread.
 ///
-/// It is a shell like any other: it calls the production cores, carries their messages, couples the
-/// two of a node, and decides nothing. Equal seeds and equal calls give equal runs. No step costs
+/// It is a shell like any other: it calls the `node_core` of real nodes, carries its messages,
+/// and decides nothing. Equal seeds and equal calls give equal runs. No step costs
 /// more than what the cores themselves do and O(log n) for the agenda. After every input the
 /// invariants of that node are checked. docs/simulator.md has the models.
 #pragma once
@@ -85,7 +85,6 @@ public:
   template <class Call>
   auto call(std::uint32_t number, Call&& invoke) {
     auto& target = nodes_[number];
-    target.membership_stirred = true;
     auto result = invoke(target, target.local(now_));
     settle(target);
     return result;
@@ -141,10 +140,7 @@ private:
   [[nodiscard]] bool defer(sim_node& who, const task& what);
   /// What one input of the node has brought about.
   void settle(sim_node& who);
-  bool carry_out_membership(sim_node& who);
-  bool carry_out_state(sim_node& who);
   void arm(sim_node& who);
-  void tell_news(sim_node& who);
 
   // start.cpp: a converged start without the network
   [[nodiscard]] static std::uint64_t next_incarnation(const sim_node& who, time_point when);
@@ -157,7 +153,6 @@ private:
   void show_hashes();
 
   // transport.cpp: how messages travel
-  void send(sim_node& from, membership_outbound&& out);
   void send(sim_node& from, sim_message&& what);
   void send_datagram(std::uint64_t slot, host to);
   void send_stream(std::uint64_t slot, host to);
@@ -180,8 +175,6 @@ private:
   void handle(sim_node& who, std::uint64_t slot);
   void receive(sim_node& who, sim_message& what);
   void receive(sim_node& who, const membership_message& what);
-  void answer(sim_node& who, const sim_message& what, const gossip_request& request);
-  void take_answer(sim_node& who, const sim_message& what, const gossip_response& response);
   void fail_request(sim_node& who, std::uint64_t correlation, const authority& target,
                     const error& why);
   [[nodiscard]] sim_node* at_address(const authority& where);
@@ -190,6 +183,7 @@ private:
   void forget_idle_streams();
 
   // checks.cpp
+  void observe(sim_node& who, const node_outcome& outcome);
   void observe(sim_node& who, const membership_outcome& outcome);
   void observe(sim_node& who, const state_event& event);
   void follow(sim_node& who, const member_status_changed& event);

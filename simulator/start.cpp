@@ -79,12 +79,11 @@ void simulator::introduce(sim_node& who, const shared_records& roster) {
 
 /// Requests of the gossiper fail at once, so that nothing waits; of a join the correlation is kept.
 void simulator::swallow(sim_node& from, const sim_message& what) {
-  const auto found = from.requests.find(what.head.correlation);
-  if (!what.is_state || found == from.requests.end())
+  if (!what.expects_reply || !std::holds_alternative<state_payload>(what.body))
     return;
-  const auto token = found->second.token;
-  from.requests.erase(found);
-  from.state->failed(token, {errc::timeout, "not sent"}, from.local(now_));
+  from.requests.erase(what.head.correlation);
+  from.core->delivery_failed(what.head.correlation, what.target, {errc::timeout, "not sent"},
+                             from.local(now_));
 }
 
 /// Their own records may have become others than expected.

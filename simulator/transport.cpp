@@ -70,28 +70,15 @@ sim_node* simulator::at_address(const authority& where) {
 // -- sending --------------------------------------------------------------------------------------
 
 void simulator::send_for(std::uint32_t number, membership_outbound out) {
-  send(nodes_[number], std::move(out));
-}
-
-void simulator::send(sim_node& from, membership_outbound&& out) {
-  sim_message message;
-  message.target = std::move(out.target);
-  message.head = std::move(out.head);
-  message.body = std::move(out.payload);
-  message.via = out.via;
-  message.expects_reply = out.expects_reply;
-  if (out.expects_reply)
-    from.requests[message.head.correlation] = {message.target, 0, 0};
-  send(from, std::move(message));
+  send(nodes_[number], to_sim_message(std::move(out)));
 }
 
 void simulator::send(sim_node& from, sim_message&& what) {
   what.from = from.number;
   what.run = from.run;
   what.number = ++messages_sent_;
-  what.tries = 0;
-  what.failure = errc::none;
-  what.head.state_hash = from.state ? from.state->state_hash() : 0;
+  if (what.expects_reply)
+    from.requests[what.head.correlation] = what.target;
   if (is_mute_)
     return swallow(from, what);
   what.bytes = static_cast<std::uint32_t>(sizer(what));
@@ -291,25 +278,16 @@ void simulator::expire(sim_node& who, std::uint64_t correlation) {
   const auto found = who.requests.find(correlation);
   if (found == who.requests.end() || !who.is_alive())
     return;
-  const auto target = found->second.target;
+  const auto target = found->second;
   fail_request(who, correlation, target, {errc::timeout, text_of(errc::timeout)});
 }
 
 void simulator::fail_request(sim_node& who, std::uint64_t correlation, const authority& target,
                              const error& why) {
-  const auto found = who.requests.find(correlation);
-  const auto token = found == who.requests.end() ? 0 : found->second.token;
-  if (found != who.requests.end())
-    who.requests.erase(found);
-  const auto now = who.local(now_);
-  who.membership_stirred = who.membership_stirred || token == 0;
-  if (token == 0 && why.code == errc::connection_refused)
+  who.requests.erase(correlation);
+  if (why.code == errc::connection_refused)
     who.deaths->refused(*who.membership, target);
-  if (token != 0) {
-    tell_news(who);
-    who.state->failed(token, why, now);
-  } else
-    who.membership->delivery_failed(correlation, target, why, now);
+  who.core->delivery_failed(correlation, target, why, who.local(now_));
   settle(who);
 }
 
@@ -326,23 +304,12 @@ void simulator::receive(sim_node& who, sim_message& what) {
   trace_ = mix(trace_, static_cast<std::uint64_t>(now_.time_since_epoch().count())
                            ^ (std::uint64_t{who.number} << 40U) ^ (std::uint64_t{what.from} << 20U)
                            ^ what.bytes ^ what.head.roster_hash ^ what.head.state_hash);
-  const auto now = who.local(now_);
   handling_ = what.number;
-  if (auto* payload = std::get_if<membership_payload>(&what.body)) {
-    if (who.state && who.news->heard(what.head, *payload, who.state->state_hash()))
-      tell_news(who);
-    who.requests.erase(what.head.correlation);
+  who.requests.erase(what.head.correlation);
+  if (auto* payload = std::get_if<membership_payload>(&what.body))
     receive(who, {std::move(what.head), std::move(*payload)});
-  } else if (who.state) {
-    tell_news(who);
-    const auto& state = std::get<state_payload>(what.body);
-    if (const auto* request = std::get_if<gossip_request>(&state); request == nullptr)
-      take_answer(who, what, std::get<gossip_response>(state));
-    else if (what.head.correlation == 0)
-      who.state->receive_broadcast(what.head, *request, now);
-    else
-      answer(who, what, *request);
-  }
+  else
+    who.core->receive(what.head, std::get<state_payload>(what.body), who.local(now_));
   settle(who);
   handling_ = 0;
 }
@@ -351,40 +318,12 @@ void simulator::receive(sim_node& who, const membership_message& what) {
   const received_message watched{*who.membership, what};
   if (who.thorough && watched.brings_roster())
     who.thorough->gets_roster();
-  who.membership_stirred = true;
-  if (!who.membership->receive(what, who.local(now_)))
+  if (!who.core->receive(what, who.local(now_)))
     return;
   std::vector<std::string> found;
   watched.accepted(*who.membership, *who.deaths, found);
   for (const auto& text : found)
     report(who, text);
-}
-
-void simulator::answer(sim_node& who, const sim_message& what, const gossip_request& request) {
-  sim_message back;
-  back.body = state_payload{who.state->receive(what.head, request, who.local(now_))};
-  back.target = what.head.sender.address;
-  back.head.cluster = cfg.cluster_name;
-  back.head.sender = who.state->self();
-  back.head.receiver_incarnation = what.head.sender.incarnation;
-  back.head.correlation = what.head.correlation;
-  back.via = channel::stream;
-  send(who, std::move(back));
-}
-
-void simulator::take_answer(sim_node& who, const sim_message& what,
-                            const gossip_response& response) {
-  const auto found = who.requests.find(what.head.correlation);
-  const auto now = who.local(now_);
-  if (found == who.requests.end())
-    return who.state->failed(0, {}, now);
-  const auto [target, incarnation, token] = found->second;
-  who.requests.erase(found);
-  if (what.head.sender.incarnation != incarnation)
-    return who.state->failed(token, {errc::stale_incarnation, "another incarnation has answered"},
-                             now);
-  who.state->heard(what.head.sender, what.head.state_hash, now);
-  who.state->answered(token, response, now);
 }
 
 } // namespace caf_gossip::test

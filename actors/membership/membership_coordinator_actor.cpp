@@ -15,27 +15,10 @@ membership_coordinator_actor::membership_coordinator_actor(caf::actor_config& cf
                                                            membership_context context)
     : apart(cfg, context.thread),
       context_(std::move(context)),
-      clock_(wall_clock(clock().now())),
-      core_(context_.cfg, context_.seed, clock_, context_.signatures),
-      driver_(core_, *context_.network) {
-  driver_.on_changed = [this](const std::vector<member_entry>& changed) {
-    for (const auto& entry : changed)
-      changed_.push_back(view_of(entry, clock_));
-  };
-  driver_.on_events = [this](std::vector<membership_event> events) { publish(std::move(events)); };
-  driver_.on_left = [this](const leave_finished& left) {
-    for (auto& promise : std::exchange(leavers_, {}))
-      promise.deliver(left);
-  };
-  driver_.on_frame = [this](const envelope& head, const membership_payload& what) {
-    context_.state->learn([&](membership_news& news) {
-      return news.heard(head, what, context_.state->state_hash());
-    });
-  };
-  driver_.on_outcome = [this](const membership_outcome& what) {
-    context_.state->learn(
-        [&](membership_news& news) { return news.step(core_, what, clock().now()); });
-  };
+      clock_(context_.state->clock()),
+      core_(context_.state->node().membership()),
+      driver_(context_.state->node(), *context_.network) {
+  driver_.on_outcome = [this](node_outcome what) { carry_out(std::move(what)); };
   read_inbox<membership_actor_handle>(*context_.network, net::inbox::membership, ctrl());
 }
 
@@ -49,10 +32,9 @@ template <class Input>
 caf::result<void> membership_coordinator_actor::drive(Input&& input) {
   const auto now = clock().now();
   expected<void> answer;
-  driver_.state_hash = context_.state->state_hash();
   core_.set_host_clock(wall_clock(now));
   (void)driver_.step(now, [&](membership_coordinator& core) { answer = input(core, now); });
-  finish_step();
+  wake_at(context_.state->node().next_deadline(planes::membership), core_tick{});
   if (!answer)
     return to_caf(answer.error());
   return {};
@@ -111,12 +93,7 @@ membership_coordinator_actor::behavior_type membership_coordinator_actor::make_b
         (void)drive([&](auto& core, time_point now) { return core.looked_up(what.answers, now); });
       },
       [this](const frames_arrived&) { drive(); },
-      [this](const run_round&) {
-        (void)drive([](membership_coordinator& core, time_point now) {
-          core.disseminate(now);
-          return expected<void>{};
-        });
-      },
+      [this](const run_round&) { drive(); },
       [this](const core_tick&) { drive(); },
   };
 }
@@ -142,21 +119,23 @@ caf::result<void> membership_coordinator_actor::shut_down() {
   return answer;
 }
 
-void membership_coordinator_actor::finish_step() {
-  show();
-  wake_at(core_.next_deadline(), core_tick{});
-}
-
-void membership_coordinator_actor::show() {
-  context_.view->update(core_.summary(), std::exchange(changed_, {}));
-}
-
-/// Whoever gets an event can read already what it is about.
-void membership_coordinator_actor::publish(std::vector<membership_event> events) {
+void membership_coordinator_actor::carry_out(node_outcome what) {
+  if (what.wakes_other_plane)
+    context_.state->wake();
+  // Whoever gets an event can read already what it is about.
+  auto& events = what.membership.events;
   for (auto& event : events)
     context_.view->learn(event);
-  show();
-  send(context_.events, publish_events{to_cluster_events(std::move(events))});
+  std::vector<member_view> changed;
+  changed.reserve(what.membership.changed.size());
+  for (const auto& entry : what.membership.changed)
+    changed.push_back(view_of(entry, clock_));
+  context_.view->update(core_.summary(), std::move(changed));
+  if (!events.empty())
+    send(context_.events, publish_events{to_cluster_events(std::move(events))});
+  for (const auto& left : what.membership.replies)
+    for (auto& promise : std::exchange(leavers_, {}))
+      promise.deliver(left);
 }
 
 /// An update from elsewhere is applied, not published again, so that it cannot go in circles.

@@ -2,7 +2,6 @@
 /// publishes events, and arms one timer.
 #pragma once
 
-#include <cstdint>
 #include <memory>
 #include <vector>
 
@@ -15,7 +14,6 @@
 #include "actors/membership/shared_view.hpp"
 #include "actors/state/shared_gossiper.hpp"
 #include "actors/type_ids.hpp"
-#include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/membership/membership_coordinator.hpp"
 #include "caf_gossip/net/driver.hpp"
 
@@ -29,15 +27,11 @@ using membership_actor_handle = membership_coordinator_handle::extend<
     caf::reacts_to<frames_arrived>, caf::reacts_to<run_round>, caf::reacts_to<core_tick>>;
 
 struct membership_context {
-  config cfg;
-  std::uint64_t seed = 0;
   std::shared_ptr<net::transport> network;
-  /// Learns of the frames of members, and gives the hash that stands on every frame.
+  /// Holds the core of the node.
   std::shared_ptr<shared_gossiper> state;
   event_stream_actor_handle events;
   std::shared_ptr<shared_view> view;
-  /// Nothing = the members of this cluster do not sign.
-  std::shared_ptr<node_signatures> signatures = nullptr;
   std::shared_ptr<actor_thread> thread = nullptr;
 };
 
@@ -55,12 +49,9 @@ private:
   template <class Input>
   caf::result<void> drive(Input&& input);
   void drive();
-  void finish_step();
-  /// Lets everybody read how the members are now.
-  void show();
+  void carry_out(node_outcome what);
   caf::result<void> start(const start_membership& what);
   caf::result<void> shut_down();
-  void publish(std::vector<membership_event> events);
   caf::result<void> apply_foreign(const topology& update);
   caf::result<leave_finished> leave();
   void fail_leavers(const char* reason);
@@ -68,11 +59,9 @@ private:
 
   membership_context context_;
   unix_clock clock_;
-  membership_coordinator core_;
+  membership_coordinator& core_;
   net::driver driver_;
   std::vector<caf::typed_response_promise<leave_finished>> leavers_;
-  /// Members that have changed and are not shown yet.
-  std::vector<member_view> changed_;
 };
 
 } // namespace caf_gossip

@@ -248,8 +248,8 @@ void cluster_module::spawn_actors(const config& cfg) {
   network_->use_node_keys(keys_);
   network_->run_in(node_thread_);
   transport_ = system_.spawn<transport_actor, caf::hidden>(network_, node_thread_);
-  membership_ = system_.spawn<membership_coordinator_actor, caf::hidden>(membership_context{
-      cfg, random_bits(), network_, state_, stream_, view_, keys_, node_thread_});
+  membership_ = system_.spawn<membership_coordinator_actor, caf::hidden>(
+      membership_context{network_, state_, stream_, view_, node_thread_});
   const auto last = saved_ ? saved_->last() : saved_node{};
   caf::actor finder;
   if (auto sources = seed_sources(cfg); !sources.empty()) {

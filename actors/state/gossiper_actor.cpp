@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <string>
 #include <utility>
-#include <variant>
 
 #include <caf/actor_registry.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
 #include <caf/send.hpp>
+
+#include "caf_gossip/net/driver.hpp"
+#include "caf_gossip/net/secret_numbers.hpp"
 
 namespace caf_gossip {
 
@@ -44,6 +46,8 @@ gossiper_actor::gossiper_actor(caf::actor_config& cfg, gossiper_context context)
     if (const auto self = weak.lock())
       caf::anon_send(caf::actor_cast<gossiper_actor_handle>(self), outcome_ready{});
   }));
+  context_.state->node().number_requests_by(
+      [secret = net::secret_numbers{}]() mutable { return secret.next(); });
   read_inbox<gossiper_actor_handle>(*context_.network, net::inbox::state, ctrl());
 }
 
@@ -124,7 +128,8 @@ void gossiper_actor::tick() {
   const auto now = clock().now();
   if (context_.state->read([&](const gossiper& core) { return core.is_round_due(now); }))
     write_actor_counts();
-  drive([](gossiper& core, time_point at) { core.tick(at); });
+  carry_out(
+      context_.state->step([](node_core& node, time_point at) { node.tick(at, planes::state); }));
   leave_when_idle();
 }
 
@@ -139,27 +144,36 @@ void gossiper_actor::write_actor_counts() {
   system().spawn<caf::hidden>(write, context_.counter, context_.state);
 }
 
+void gossiper_actor::receive() {
+  for (auto& item : context_.network->poll(net::inbox::state))
+    arrived_.push_back(std::move(item));
+  for (const auto end = clock().now() + turn; !arrived_.empty(); arrived_.pop_front()) {
+    if (clock().now() > end)
+      return caf::anon_send(this, frames_arrived{});
+    feed(arrived_.front());
+  }
+  leave_when_idle();
+}
+
+void gossiper_actor::feed(net::inbound& what) {
+  carry_out(context_.state->step(
+      [&](node_core& node, time_point now) { net::feed(node, planes::state, what, now); }));
+}
+
 // -- what comes out of the core -----------------------------------------------------------------
 
-void gossiper_actor::carry_out(gossiper_outcome what) {
-  std::vector<std::pair<std::uint64_t, error>> refused;
-  for (auto& request : what.requests) {
-    const auto token = request.token;
-    if (auto sent = request_state(std::move(request)); !sent)
-      refused.emplace_back(token, std::move(sent.error()));
-  }
-  for (auto& one : what.broadcasts)
-    broadcast(std::move(one));
-  if (!what.events.empty())
-    send(context_.events, publish_events{to_cluster_events(std::move(what.events))});
-  if (what.rounds > 0)
+void gossiper_actor::carry_out(node_outcome what) {
+  auto refused = net::send_all(*context_.network, what);
+  if (!what.state_events.empty())
+    send(context_.events, publish_events{to_cluster_events(std::move(what.state_events))});
+  if (what.wakes_other_plane)
     send(context_.membership, run_round{});
-  if (context_.state->take_defeat())
+  if (what.is_defeated)
     caf::anon_send(this, stop_gossip{});
   arm_timer();
   // Last, because the core may answer a failure with events and further requests.
-  for (const auto& one : refused)
-    drive([&](gossiper& core, time_point now) { core.failed(one.first, one.second, now); });
+  for (auto& one : refused)
+    feed(one);
 }
 
 void gossiper_actor::arm_timer() {
@@ -338,7 +352,9 @@ void gossiper_actor::close_transport() {
 }
 
 void gossiper_actor::stopped() {
-  fail_requests("the transport was stopped");
+  carry_out(context_.state->step([](node_core& node, time_point now) {
+    node.fail_requests({errc::send_failed, "the transport was stopped"}, now);
+  }));
   drive([](gossiper& core, time_point) { (void)core.finish_stop(); });
   unregister();
   auto answer = std::exchange(stopping_, std::nullopt);
@@ -356,126 +372,6 @@ void gossiper_actor::unregister() {
   const auto name = caf::atom_from_string(context_.cfg.gossip_actor_name);
   if (system().registry().get(name) == caf::actor_cast<caf::strong_actor_ptr>(this))
     system().registry().erase(name);
-}
-
-// -- the network ----------------------------------------------------------------------------------
-
-namespace {
-
-/// Returns the response in a frame, if it is one and comes from the member that was asked.
-expected<const gossip_response*> response_of(const wire::frame& what, const member_ref& asked) {
-  if (const auto* no = std::get_if<wire::reject>(&what.body))
-    return fail(no->reason == errc::none ? errc::send_failed : no->reason, no->text);
-  const auto& sender = what.head.sender;
-  if (sender.id != asked.id || sender.incarnation != asked.incarnation)
-    return fail(errc::stale_incarnation,
-                to_string(asked) + " was asked, but " + to_string(sender) + " has answered");
-  const auto* payload = std::get_if<state_payload>(&what.body);
-  const auto* found = payload == nullptr ? nullptr : std::get_if<gossip_response>(payload);
-  if (found == nullptr)
-    return fail(errc::invalid_argument, to_string(sender) + " answered with another message");
-  return found;
-}
-
-} // namespace
-
-void gossiper_actor::receive() {
-  for (auto& item : context_.network->poll(net::inbox::state))
-    arrived_.push_back(std::move(item));
-  for (const auto end = clock().now() + turn; !arrived_.empty(); arrived_.pop_front()) {
-    if (clock().now() > end)
-      return caf::anon_send(this, frames_arrived{});
-    const auto& item = arrived_.front();
-    if (const auto* frame = std::get_if<wire::frame>(&item))
-      receive(*frame);
-    else if (const auto* failed = std::get_if<net::delivery_failed>(&item))
-      request_failed(failed->correlation, failed->reason);
-  }
-  leave_when_idle();
-}
-
-void gossiper_actor::receive(const wire::frame& what) {
-  const auto* payload = std::get_if<state_payload>(&what.body);
-  const auto* request = payload == nullptr ? nullptr : std::get_if<gossip_request>(payload);
-  if (request != nullptr)
-    respond(what.head, *request);
-  else
-    request_answered(what);
-}
-
-void gossiper_actor::respond(const envelope& head, const gossip_request& what) {
-  gossip_response response;
-  envelope back;
-  drive([&](gossiper& core, time_point now) {
-    if (head.correlation == 0) { // a broadcast, or a request that cannot be answered
-      core.receive_broadcast(head, what, now);
-      return;
-    }
-    response = core.receive(head, what, now);
-    back.sender = core.self();
-    back.state_hash = core.state_hash();
-  });
-  if (back.sender.id.empty())
-    return;
-  back.cluster = context_.cfg.cluster_name;
-  back.receiver_incarnation = head.sender.incarnation;
-  back.correlation = head.correlation;
-  // When it cannot be sent, the other side notices by its timeout.
-  (void)context_.network->send({head.sender.address,
-                                {std::move(back), state_payload{std::move(response)}},
-                                channel::same_stream,
-                                false,
-                                net::inbox::membership,
-                                head.sender.id});
-}
-
-// -- requests of this node ------------------------------------------------------------------------
-
-expected<void> gossiper_actor::request_state(state_outbound what) {
-  const auto correlation = correlations_.next() | 1U; // 0 = wants no answer
-  what.head.correlation = correlation;
-  net::outbound out{
-      what.target.address, {std::move(what.head), state_payload{std::move(what.what)}},
-      channel::stream,     true,
-      net::inbox::state,   what.target.id};
-  auto sent = context_.network->send(std::move(out));
-  // The transport ends it after the request timeout.
-  if (sent)
-    requests_.emplace(correlation, open_request{what.token, std::move(what.target)});
-  return sent;
-}
-
-/// When a broadcast gets lost, the next rounds bring what it carried.
-void gossiper_actor::broadcast(state_broadcast what) {
-  (void)context_.network->send({std::move(what.target.address),
-                                {std::move(what.head), state_payload{std::move(what.what)}},
-                                channel::datagram,
-                                false,
-                                net::inbox::membership,
-                                std::move(what.target.id)});
-}
-
-void gossiper_actor::request_answered(const wire::frame& what) {
-  const auto request = requests_.extract(what.head.correlation);
-  const auto response = request.empty() ? fail(errc::invalid_argument, "nobody waits for it")
-                                        : response_of(what, request.mapped().asked);
-  drive([&](gossiper& core, time_point now) {
-    const auto token = request.empty() ? 0 : request.mapped().token;
-    if (!response) // the core counts answers that nobody waits for
-      return core.failed(token, response.error(), now);
-    core.heard(what.head.sender, what.head.state_hash, now);
-    core.answered(token, **response, now);
-  });
-}
-
-void gossiper_actor::request_failed(std::uint64_t correlation, const error& why) {
-  if (const auto request = requests_.extract(correlation))
-    drive([&](gossiper& core, time_point now) { core.failed(request.mapped().token, why, now); });
-}
-
-void gossiper_actor::fail_requests(const char* reason) {
-  while (!requests_.empty())
-    request_failed(requests_.begin()->first, {errc::send_failed, reason});
 }
 
 } // namespace caf_gossip

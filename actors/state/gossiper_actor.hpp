@@ -6,8 +6,8 @@
 /// reverse order. A start that fails halfway undoes what it
 /// did.
 ///
-/// The core is shared. This actor lets time pass in it, hands it what the membership and the
-/// network bring, and carries out what comes out of it, whoever called it. It sends and receives
+/// The core is shared. This actor lets time pass in it, hands it what the
+/// network brings, and carries out what comes out of it, whoever called it. It sends and receives
 /// through the shared transport; the transport actor only opens and closes it.
 #pragma once
 
@@ -15,7 +15,6 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -36,7 +35,6 @@
 #include "actors/transport/transport_actor.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/config/config.hpp"
-#include "caf_gossip/net/secret_numbers.hpp"
 
 namespace caf_gossip {
 
@@ -96,37 +94,18 @@ private:
 
   void tick();
   void write_actor_counts();
-
-  // -- the network
   void receive();
-  void receive(const wire::frame& what);
-  void respond(const envelope& head, const gossip_request& what);
-  /// Sends a request. Returns an error when the transport refuses it.
-  expected<void> request_state(state_outbound what);
-  void broadcast(state_broadcast what);
-  void request_answered(const wire::frame& what);
-  void request_failed(std::uint64_t correlation, const error& why);
-  void fail_requests(const char* reason);
+  void feed(net::inbound& what);
 
   /// Lets `call` call the core and carries out what comes out of it.
   template <class Call>
   void drive(Call&& call) {
     carry_out(context_.state->drive(std::forward<Call>(call)));
   }
-  void carry_out(gossiper_outcome what);
+  void carry_out(node_outcome what);
   void arm_timer();
 
   gossiper_context context_;
-  struct open_request {
-    /// The number that the core has given it.
-    std::uint64_t token = 0;
-    member_ref asked;
-  };
-
-  /// By correlation id. Only the node that was asked knows it, so nobody else can answer in its
-  /// place.
-  std::map<std::uint64_t, open_request> requests_;
-  net::secret_numbers correlations_;
   bool starting_ = false;
   /// The node was started by `autostart`, and no `start_gossip` has come since.
   bool is_autostart_ = false;

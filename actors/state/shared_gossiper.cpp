@@ -5,11 +5,8 @@
 namespace caf_gossip {
 
 shared_gossiper::shared_gossiper(const config& cfg, std::uint64_t seed, time_source now,
-                                 std::shared_ptr<const node_signatures> signatures)
-    : now_(std::move(now)),
-      clock_(wall_clock(now_())),
-      core_(cfg, seed, clock_, std::move(signatures)),
-      news_(cfg) {}
+                                 const std::shared_ptr<node_signatures>& signatures)
+    : now_(std::move(now)), clock_(wall_clock(now_())), node_(cfg, seed, clock_, signatures) {}
 
 gossiper_status shared_gossiper::status() const {
   return read([this](const gossiper& core) {
@@ -28,14 +25,13 @@ void shared_gossiper::followed(std::uint64_t incarnation) {
 void shared_gossiper::leave(lock& guard, bool has_changed, bool is_awaited) {
   ++calls_;
   is_whole_ = core_.is_whole() && core_.self().incarnation == followed_;
-  state_hash_ = core_.state_hash();
-  next_deadline_ = core_.next_deadline();
+  next_deadline_ = node_.next_deadline(planes::state);
   const bool has_waiters = waiting_ > 0;
   guard.unlock();
   if (has_waiters)
     called_.notify_all();
-  if (is_awaited && on_outcome_)
-    on_outcome_->request();
+  if (is_awaited)
+    wake();
   if (has_changed)
     for (const auto& whom : on_change_)
       whom->request();

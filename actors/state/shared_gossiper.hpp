@@ -1,5 +1,5 @@
-/// The gossiper core behind one lock. The gossiper actor uses it, and everybody who reads and
-/// writes state directly, from any thread and from the handlers of actors.
+/// The core of a node, with its gossiper behind one lock. The gossiper actor takes it, and
+/// everybody who reads and writes state directly, from any thread and from the handlers of actors.
 ///
 /// Nobody waits for an actor: the lock is held for one call of the core at a time. The gossiper
 /// actor carries out what comes out of the core; a wake-up tells it to.
@@ -19,7 +19,7 @@
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
-#include "caf_gossip/planes/membership_news.hpp"
+#include "caf_gossip/planes/node_core.hpp"
 #include "caf_gossip/state/gossiper.hpp"
 #include "caf_gossip/views.hpp"
 
@@ -52,9 +52,9 @@ class shared_gossiper {
 public:
   using time_source = std::function<time_point()>;
 
-  /// `cfg` must be valid; `now` is called from any thread. For `signatures` see gossiper.hpp.
+  /// `cfg` must be valid; `now` is called from any thread. For `signatures` see node_core.hpp.
   shared_gossiper(const config& cfg, std::uint64_t seed, time_source now,
-                  std::shared_ptr<const node_signatures> signatures = nullptr);
+                  const std::shared_ptr<node_signatures>& signatures = nullptr);
 
   // -- wiring, before anybody else uses it --------------------------------------------------------
 
@@ -108,19 +108,24 @@ public:
   /// directory of actors know them?
   [[nodiscard]] bool is_whole() const { return is_whole_; }
 
-  /// For the gossiper actor alone: calls `call(core, now)` and takes the outcome.
+  /// For the gossiper actor alone: calls `call(node, now)` and takes the outcome of its plane.
   template <class Call>
-  gossiper_outcome drive(Call&& call) {
+  node_outcome step(Call&& call) {
     if (on_outcome_)
       on_outcome_->reset();
     lock guard{mutex_};
     const auto before = core_.revision();
     const auto now = now_();
-    tell_news(now);
-    std::forward<Call>(call)(core_, now);
-    auto result = core_.take_outcome();
+    std::forward<Call>(call)(node_, now);
+    auto result = node_.take_outcome(now, planes::state);
     leave(guard, core_.revision() != before, false);
     return result;
+  }
+
+  /// The same for a command, `call(core, now)`.
+  template <class Call>
+  node_outcome drive(Call&& call) {
+    return step([&](node_core& node, time_point now) { call(node.informed_state(now), now); });
   }
 
   // -- for the actors of the node -----------------------------------------------------------------
@@ -132,24 +137,12 @@ public:
   /// When the core wants time to pass.
   [[nodiscard]] time_point next_deadline() const { return next_deadline_; }
 
-  /// The hash of this node's state, which stands on every frame. 0 while the core does not run.
-  [[nodiscard]] std::uint64_t state_hash() const { return state_hash_; }
-
-  /// Calls `tell` with the news of the membership, and wakes the gossiper actor if it returns true.
-  /// The core learns of them with its next input.
-  template <class Tell>
-  void learn(Tell&& tell) {
-    std::unique_lock guard{news_mutex_};
-    const bool is_urgent = std::forward<Tell>(tell)(news_);
-    guard.unlock();
-    if (is_urgent && on_outcome_)
+  /// Without the lock, so for `planes::membership` only, on the thread of the gossiper actor.
+  [[nodiscard]] node_core& node() { return node_; }
+  /// Lets the gossiper actor tick.
+  void wake() {
+    if (on_outcome_)
       on_outcome_->request();
-  }
-
-  /// Another process has taken the name of this node, which has to stop for that. True once.
-  [[nodiscard]] bool take_defeat() {
-    const std::lock_guard guard{news_mutex_};
-    return news_.take_defeat();
   }
 
   // -- for the directory of actors ----------------------------------------------------------------
@@ -168,6 +161,7 @@ public:
   /// The block list for people, sorted by id.
   [[nodiscard]] std::vector<blocked_view> blocks() const;
   [[nodiscard]] time_point now() const { return now_(); }
+  [[nodiscard]] const unix_clock& clock() const { return clock_; }
 
   /// Values of members that were not of the type they were read as.
   [[nodiscard]] std::uint64_t undecodable() const { return undecodable_; }
@@ -194,12 +188,6 @@ private:
     }
   }
 
-  /// Needs the lock.
-  void tell_news(time_point now) {
-    const std::lock_guard guard{news_mutex_};
-    news_.tell(core_, now);
-  }
-
   /// Ends a call: unlocks, then wakes the actors that the call concerns.
   void leave(lock& guard, bool has_changed, bool is_awaited);
 
@@ -209,17 +197,15 @@ private:
   mutable std::mutex copying_;
   mutable std::recursive_timed_mutex turn_;
   mutable std::condition_variable_any called_;
-  gossiper core_;
+  node_core node_;
+  gossiper& core_ = node_.state();
   /// Calls so far. What peers have acknowledged changes without a new revision.
   std::uint64_t calls_ = 0;
   /// The run of this node whose state the directory of actors follows.
   std::uint64_t followed_ = 0;
   mutable std::atomic<std::uint64_t> waiting_{0};
   std::atomic<bool> is_whole_{false};
-  std::atomic<std::uint64_t> state_hash_{0};
   std::atomic<time_point> next_deadline_{never};
-  std::mutex news_mutex_;
-  membership_news news_;
   std::shared_ptr<wake_up> on_outcome_;
   std::vector<std::shared_ptr<wake_up>> on_change_;
   std::atomic<std::uint64_t> undecodable_{0};

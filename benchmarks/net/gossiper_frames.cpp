@@ -76,10 +76,9 @@ struct node {
     while (facade.members().empty() || facade.status()->self.id != facade.self().id)
       std::this_thread::sleep_for(std::chrono::milliseconds{10});
     std::this_thread::sleep_for(std::chrono::milliseconds{100});
-    topology_updated who;
-    who.update.members = {facade.self(), peer};
-    cluster_module::of(*sys)->state()->learn(
-        [&](membership_news& news) { return news.learn(facade.self(), true, {who}); });
+    const std::vector members{facade.self(), peer};
+    cluster_module::of(*sys)->state()->with(
+        [&](gossiper& core, time_point now) { core.set_topology(members, now); });
     while (facade.state_holders().peers == 0)
       std::this_thread::sleep_for(std::chrono::milliseconds{1});
   }

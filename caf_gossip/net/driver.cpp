@@ -1,5 +1,8 @@
 #include "caf_gossip/net/driver.hpp"
 
+#include <type_traits>
+#include <variant>
+
 namespace caf_gossip::net {
 
 namespace {
@@ -7,71 +10,66 @@ namespace {
 /// A failed send may make the core try another way; this often per step at the most.
 constexpr int flushes_max = 4;
 
+void feed_frame(node_core& node, planes whose, wire::frame& what, time_point now) {
+  if (auto* payload = std::get_if<membership_payload>(&what.body))
+    (void)node.receive({std::move(what.head), std::move(*payload)}, now, whose);
+  else if (const auto* state = std::get_if<state_payload>(&what.body))
+    node.receive(what.head, *state, now, whose);
+  else if (const auto* no = std::get_if<wire::reject>(&what.body))
+    node.rejected(what.head, {no->reason, no->text}, now, whose);
+  else if (whose == planes::state)
+    node.rejected(what.head, {errc::invalid_argument, "the answer is another message"}, now, whose);
+  else
+    node.membership().ignored(errc::disabled);
+}
+
 } // namespace
 
-void driver::drain(time_point now) {
-  for (auto& item : network_.poll()) {
-    if (auto* frame = std::get_if<wire::frame>(&item))
-      receive(std::move(*frame), now);
-    else if (const auto* failed = std::get_if<delivery_failed>(&item))
-      core_.delivery_failed(failed->correlation, failed->target, failed->reason, now);
-    else if (const auto* ended = std::get_if<stream_ended>(&item))
-      core_.stream_ended(ended->target, now);
-    else
-      core_.overloaded(now);
-  }
-}
-
-void driver::receive(wire::frame&& frame, time_point now) {
-  if (const auto* no = std::get_if<wire::reject>(&frame.body)) {
-    core_.rejected(frame.head.correlation, frame.head.sender.address,
-                   refusal{no->reason, no->text, 0, {}}, now);
+void feed(node_core& node, planes whose, inbound& what, time_point now) {
+  if (auto* frame = std::get_if<wire::frame>(&what))
+    return feed_frame(node, whose, *frame, now);
+  if (const auto* failed = std::get_if<delivery_failed>(&what))
+    return node.delivery_failed(failed->correlation, failed->target, failed->reason, now, whose);
+  if (whose == planes::state)
     return;
-  }
-  auto* payload = std::get_if<membership_payload>(&frame.body);
-  if (payload == nullptr)
-    return core_.ignored(errc::disabled);
-  if (on_frame)
-    on_frame(frame.head, *payload);
-  // The core counts what it refuses.
-  (void)core_.receive({std::move(frame.head), std::move(*payload)}, now);
+  if (const auto* ended = std::get_if<stream_ended>(&what))
+    node.membership().stream_ended(ended->target, now);
+  else
+    node.membership().overloaded(now);
 }
 
-expected<void> driver::send(membership_outbound&& out, time_point now) {
-  const auto correlation = out.head.correlation;
-  const auto target = out.target;
-  out.head.state_hash = state_hash;
-  auto sent = network_.send({std::move(out.target),
-                             {std::move(out.head), std::move(out.payload)},
-                             out.via,
-                             out.expects_reply,
-                             net::inbox::membership,
-                             std::move(out.receiver)});
-  if (!sent)
-    core_.delivery_failed(correlation, target, sent.error(), now);
-  return sent;
+std::vector<inbound> send_all(transport& network, node_outcome& from) {
+  std::vector<inbound> refused;
+  from.send_by([&](auto out) {
+    constexpr bool is_state = std::is_same_v<decltype(out), outbound_state>;
+    const auto correlation = out.head.correlation;
+    auto sent = network.send({out.target,
+                              {std::move(out.head), std::move(out.payload)},
+                              out.via,
+                              out.expects_reply,
+                              is_state ? inbox::state : inbox::membership,
+                              std::move(out.receiver)});
+    if (!sent)
+      refused.emplace_back(delivery_failed{out.target, correlation, std::move(sent.error())});
+  });
+  if (from.membership.watched)
+    network.watch(std::move(*from.membership.watched));
+  return refused;
 }
 
 expected<void> driver::flush(time_point now) {
   expected<void> result;
   for (int i = 0; i < flushes_max; ++i) {
-    auto outcome = core_.take_outcome();
+    auto outcome = node_.take_outcome(now, planes::membership);
+    auto refused = send_all(network_, outcome);
     if (on_outcome)
-      on_outcome(outcome);
-    if (outcome.empty())
+      on_outcome(std::move(outcome));
+    if (refused.empty())
       break;
-    for (auto& out : outcome.outbounds)
-      if (auto sent = send(std::move(out), now); !sent && result)
-        result = std::move(sent);
-    if (outcome.watched)
-      network_.watch(std::move(*outcome.watched));
-    if (on_changed && !outcome.changed.empty())
-      on_changed(outcome.changed);
-    if (on_events && !outcome.events.empty())
-      on_events(std::move(outcome.events));
-    for (const auto& reply : outcome.replies)
-      if (on_left)
-        on_left(reply);
+    if (result)
+      result = tl::unexpected{std::get<delivery_failed>(refused.front()).reason};
+    for (auto& item : refused)
+      feed(node_, planes::membership, item, now);
   }
   return result;
 }

@@ -1,35 +1,31 @@
-/// Connects the membership core with a transport. Loops, tests and the membership actor use the
-/// same driver. It only carries out what the core decides.
+/// Connects the core of a node with a transport. It only carries out what the core decides.
 #pragma once
 
-#include <cstdint>
 #include <functional>
 #include <utility>
 #include <vector>
 
 #include "caf_gossip/base/time.hpp"
-#include "caf_gossip/membership/membership_coordinator.hpp"
 #include "caf_gossip/net/transport.hpp"
+#include "caf_gossip/planes/node_core.hpp"
 
 namespace caf_gossip::net {
 
+/// Gives a node what has arrived in the inbox of one of its planes. May move from `what`.
+void feed(node_core& node, planes whose, inbound& what, time_point now);
+
+/// Takes the messages out of an outcome and sends them. Returns the refusals of the transport,
+/// which are for `feed`.
+[[nodiscard]] std::vector<inbound> send_all(transport& network, node_outcome& from);
+
+/// The steps of the membership, for loops, tests and the membership actor.
 class driver {
 public:
   /// Both must outlive the driver.
-  driver(membership_coordinator& core, transport& network) : core_(core), network_(network) {}
+  driver(node_core& node, transport& network) : node_(node), network_(network) {}
 
-  /// Sees the effects of each step before they are carried out.
-  std::function<void(const membership_outcome&)> on_outcome;
-  /// Receives the members that have changed in a step, before its events.
-  std::function<void(const std::vector<member_entry>&)> on_changed;
-  /// Receives the events of each step in order. Set before the first step.
-  std::function<void(std::vector<membership_event>)> on_events;
-  /// Receives answers to `leave_cluster`.
-  std::function<void(const leave_finished&)> on_left;
-  /// Sees each message before the core gets it.
-  std::function<void(const envelope&, const membership_payload&)> on_frame;
-  /// Stands on every frame: the hash of this node's key/value state, 0 when it has none.
-  std::uint64_t state_hash = 0;
+  /// Receives each outcome when its messages were sent. Set before the first step.
+  std::function<void(node_outcome)> on_outcome;
 
   /// Does one step, in this order:
   /// 1. hands everything that has arrived to the core,
@@ -42,9 +38,10 @@ public:
   /// core knows of each failure.
   template <class Input>
   expected<void> step(time_point now, Input&& input) {
-    drain(now);
-    std::forward<Input>(input)(core_);
-    core_.tick(now);
+    for (auto& item : network_.poll())
+      feed(node_, planes::membership, item, now);
+    std::forward<Input>(input)(node_.membership());
+    node_.tick(now, planes::membership);
     return flush(now);
   }
 
@@ -58,12 +55,9 @@ public:
   }
 
 private:
-  void drain(time_point now);
-  void receive(wire::frame&& frame, time_point now);
   expected<void> flush(time_point now);
-  expected<void> send(membership_outbound&& out, time_point now);
 
-  membership_coordinator& core_;
+  node_core& node_;
   transport& network_;
 };
 

@@ -14,8 +14,7 @@ constexpr std::size_t heard_max = 4096;
 
 } // namespace
 
-membership_news::membership_news(const config& cfg)
-    : id_(cfg.node_id), stop_when_replaced_(cfg.stop_when_replaced) {
+membership_news::membership_news(const config& cfg) : stop_when_replaced_(cfg.stop_when_replaced) {
   if (cfg.heartbeat_expiration)
     vouching_interval_ = duration{*cfg.heartbeat_expiration} / 2;
 }
@@ -59,12 +58,12 @@ void membership_news::learn(const membership_event& what) {
   } else if (const auto* moved = std::get_if<member_status_changed>(&what)) {
     if (moved->from == member_status::up || moved->to == member_status::up)
       vouch_for(moved->member);
-    if (moved->member.id == id_ && moved->to == member_status::up)
+    if (moved->member.id == self_.id && moved->to == member_status::up)
       excluded_ = "";
   } else if (const auto* conflict = std::get_if<conflict_detected>(&what)) {
-    if (conflict->id != id_ || conflict->refused != self_.address)
+    if (conflict->id != self_.id || conflict->refused != self_.address)
       return;
-    excluded_ = "another process runs as '" + id_ + "' at " + to_string(conflict->kept)
+    excluded_ = "another process runs as '" + self_.id + "' at " + to_string(conflict->kept)
                 + ", so that nobody sees what this one writes";
     is_defeated_ = stop_when_replaced_;
   }

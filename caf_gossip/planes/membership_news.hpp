@@ -1,7 +1,6 @@
 /// What the membership of a node tells the node's key/value plane.
 ///
-/// The two planes do not know each other. Everything that passes between them goes through this
-/// class. Actors and simulations hand it on, and decide nothing.
+/// It is a part of `node_core`. The news wait here while others use the store.
 #pragma once
 
 #include <cstddef>
@@ -24,8 +23,7 @@ class membership_news {
 public:
   explicit membership_news(const config& cfg);
 
-  // -- from the membership. Each returns whether the key/value plane should hear of it at once.
-  // ----
+  // -- from the membership; true = the key/value plane should hear of it at once ----------------
 
   /// A step of the membership has brought this about. Call it after each step, before the next one.
   bool step(const membership_coordinator& core, const membership_outcome& what, time_point now);
@@ -38,8 +36,7 @@ public:
   /// this node.
   bool heard(const envelope& head, const membership_payload& what, std::uint64_t own_hash);
 
-  // -- for the key/value plane
-  // ----------------------------------------------------------------------
+  // -- for the key/value plane ------------------------------------------------------------------
 
   /// Call it before each input of `state` that comes from the network or from a timer.
   void tell(gossiper& state, time_point now);
@@ -55,7 +52,6 @@ private:
 
   void learn(const membership_event& what);
 
-  node_id id_;
   bool stop_when_replaced_;
   std::optional<duration> vouching_interval_;
 

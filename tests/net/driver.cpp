@@ -49,14 +49,17 @@ struct fixture {
   time_point now{1h};
   member_ref self{"self", 10, {"h", 1}};
   member_ref other{"other", 10, {"h", 2}};
-  membership_coordinator core{cfg, 7};
-  net::driver sut{core, network};
+  node_core node{cfg, 7};
+  membership_coordinator& core = node.membership();
+  net::driver sut{node, network};
   std::vector<membership_event> events;
 
   fixture() {
     network.on_call = [this](const char* what) { note(what); };
-    sut.on_events = [this](std::vector<membership_event> told) {
-      note("publish");
+    sut.on_outcome = [this](const node_outcome& what) {
+      const auto& told = what.membership.events;
+      if (!told.empty())
+        note("publish");
       events.insert(events.end(), told.begin(), told.end());
     };
     (void)sut.step(now, [&](auto& each) { BOOST_REQUIRE(each.start_member(self, {}, now)); });

@@ -88,8 +88,7 @@ BOOST_AUTO_TEST_CASE(a_core_that_is_never_content_is_a_violation) {
     run.call(one, [&](sim_node& self, time_point now) {
       self.last_wake = run.now();
       self.wakes_at_once = wakes;
-      self.membership_due = now;
-      self.membership_stirred = false;
+      (void)self.state->set_state("overdue", {}, now - 1ms, 1ms);
       return 0;
     });
     return run.violations();

@@ -38,7 +38,7 @@ void in_threads(int count, Work work) {
     one.join();
 }
 
-/// Does to a shared gossiper what its actor does, in a thread of its own.
+/// Does to a shared gossiper what the actors of its node do, in a thread of its own.
 class tireless_actor {
 public:
   explicit tireless_actor(shared_gossiper& what) : thread_([this, &what] { run(what); }) {}
@@ -50,11 +50,18 @@ public:
 private:
   void run(shared_gossiper& what) {
     while (!ended_) {
-      const auto outcome = what.drive([](gossiper& core, time_point at) { core.tick(at); });
-      for (const auto& request : outcome.requests)
-        (void)what.drive([&](gossiper& core, time_point at) {
-          core.answered(request.token, gossip_response{}, at);
-        });
+      const auto outcome =
+          what.step([](node_core& node, time_point at) { node.tick(at, planes::state); });
+      for (const auto& out : outcome.state_outbounds)
+        if (out.expects_reply)
+          (void)what.step([&](node_core& node, time_point at) {
+            const envelope head{{}, {out.receiver, 1, out.target}, 0, out.head.correlation};
+            node.receive(head, gossip_response{}, at, planes::state);
+          });
+      // The membership takes no lock.
+      (void)what.node().receive({{{}, {"b", 1, {"h", 2}}}, heartbeat{}}, now(), planes::membership);
+      what.node().tick(now(), planes::membership);
+      (void)what.node().take_outcome(now(), planes::membership);
       std::this_thread::yield();
     }
   }

@@ -200,7 +200,8 @@ struct lonely_gossiper {
 
   /// The membership has brought about these events.
   void learn(const member_ref& self, const std::vector<membership_event>& what) {
-    state->learn([&](membership_news& news) { return news.learn(self, true, what); });
+    if (state->node().news().learn(self, true, what))
+      state->wake();
     world.settle();
   }
 
@@ -521,10 +522,7 @@ BOOST_FIXTURE_TEST_CASE(takes_the_failure_detector_for_a_sign_of_life, with_memb
   // The membership sees only the first peer up.
   const auto rounds = [&](int count) {
     for (int i = 0; i < count; ++i) {
-      state->learn([](membership_news& news) {
-        news.vouch_for(peer(1));
-        return false;
-      });
+      state->node().news().vouch_for(peer(1));
       world.advance(500ms);
     }
   };

@@ -63,7 +63,7 @@ BOOST_FIXTURE_TEST_CASE(wakes_for_outcomes_and_earlier_deadlines, running_core) 
   sut.with([](gossiper& core, time_point at) { core.report("what", "reason", at); });
   sut.with([](gossiper& core, time_point at) { core.report("what", "again", at); });
   BOOST_TEST(outcomes == 1);
-  BOOST_TEST(sut.drive([](gossiper&, time_point) {}).events.size() == 2U);
+  BOOST_TEST(sut.drive([](gossiper&, time_point) {}).state_events.size() == 2U);
   BOOST_TEST(outcomes == 1);
   (void)sut.with([](gossiper& core, time_point at) {
     return core.set_state("brief", {}, at, std::optional{milliseconds{1}});
@@ -96,6 +96,8 @@ BOOST_FIXTURE_TEST_CASE(gives_up_on_a_busy_store, running_core, *description("S2
 // The failure detector must not wait for a merge, or for a user who reads much.
 BOOST_FIXTURE_TEST_CASE(lets_the_membership_go_on_while_the_store_is_busy, running_core) {
   const member_ref peer{"peer", 1, {"h", 1}};
+  BOOST_REQUIRE(sut.node().membership().start_member({"self", 1, {"h", 2}}, {peer.address}, now));
+  (void)sut.node().take_outcome(now, planes::membership);
   (void)sut.drive([&](gossiper& core, time_point at) {
     core.set_topology({peer}, at);
     (void)core.set_state("key", {}, at);
@@ -107,12 +109,17 @@ BOOST_FIXTURE_TEST_CASE(lets_the_membership_go_on_while_the_store_is_busy, runni
   outcomes = 0;
   // One thread holds the lock and reports: if the report needed the lock, this would never end.
   sut.with([&](gossiper& core, time_point) {
-    BOOST_TEST(sut.state_hash() == core.state_hash());
     envelope head;
     head.sender = peer;
-    head.state_hash = sut.state_hash();
-    sut.learn(
-        [&](membership_news& news) { return news.heard(head, heartbeat{}, sut.state_hash()); });
+    head.state_hash = core.state_hash();
+    (void)sut.node().receive({head, heartbeat{}}, now, planes::membership);
+    sut.node().tick(now + 1s, planes::membership);
+    const auto outcome = sut.node().take_outcome(now + 1s, planes::membership);
+    BOOST_REQUIRE(!outcome.membership.outbounds.empty());
+    BOOST_TEST(outcome.membership.outbounds.front().head.state_hash == core.state_hash());
+    BOOST_TEST(core.holders().holders == 0U);
+    if (outcome.wakes_other_plane)
+      sut.wake();
   });
   BOOST_TEST(outcomes == 1, "the actor has to pass it on");
   (void)sut.drive([](gossiper&, time_point) {});

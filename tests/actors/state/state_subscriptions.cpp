@@ -108,7 +108,7 @@ BOOST_FIXTURE_TEST_CASE(bring_each_change_once_while_it_happens, with_subscriber
       head.sender = self;
       (void)inner.receive(head, what, now);
     });
-    return to_cluster_events(std::move(events.events));
+    return to_cluster_events(std::move(events.state_events));
   };
   auto first = change("1", 1000);
   auto second = change("2", 1001);

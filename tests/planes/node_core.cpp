@@ -1,0 +1,131 @@
+// Two whole nodes whose messages the test carries: what passes between the planes, and when.
+#include "caf_gossip/planes/node_core.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <boost/test/unit_test.hpp>
+
+#include "tests/support/shown_values.hpp"
+
+namespace caf_gossip::test {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+struct two_cores {
+  config cfg;
+  time_point now{1h};
+  member_ref first{"a", 10, {"h", 1}};
+  member_ref second{"b", 10, {"h", 2}};
+  node_core a{cfg, 1};
+  node_core b{cfg, 2};
+
+  two_cores() {
+    BOOST_REQUIRE(a.start(first, {}, now));
+    BOOST_REQUIRE(b.start(second, {first.address}, now));
+    for (const auto end = now + 5s; now <= end; now += 10ms) {
+      a.tick(now);
+      b.tick(now);
+      while (carry(a, b) || carry(b, a)) {
+      }
+    }
+  }
+
+  bool carry(node_core& from, node_core& to) const {
+    const auto outcome = from.take_outcome(now);
+    for (const auto& out : outcome.membership.outbounds)
+      (void)to.receive({out.head, out.payload}, now);
+    for (const auto& out : outcome.state_outbounds)
+      to.receive(out.head, out.payload, now);
+    return !outcome.membership.outbounds.empty() || !outcome.state_outbounds.empty();
+  }
+
+  /// Lets `a` write, and returns the request of its next round.
+  outbound_state request() {
+    BOOST_REQUIRE(a.state().set_state("key", {1}, now));
+    a.tick(now += cfg.gossip_interval);
+    const auto all = a.take_outcome(now).state_outbounds;
+    const auto found =
+        std::find_if(all.begin(), all.end(), [](auto& out) { return out.expects_reply; });
+    BOOST_REQUIRE((found != all.end()));
+    return *found;
+  }
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(node_core, two_cores)
+
+BOOST_AUTO_TEST_CASE(joins_an_answer_to_its_request) {
+  const auto asked = request();
+  b.receive(asked.head, asked.payload, now);
+  BOOST_TEST(b.state().get_state("a", "key").has_value());
+  BOOST_TEST(!a.state().is_idle());
+  BOOST_TEST(carry(b, a));
+  BOOST_TEST(a.state().is_idle());
+  BOOST_TEST(a.state().holders() == (state_holders{1, 1}));
+}
+
+BOOST_AUTO_TEST_CASE(tells_a_failure_to_the_plane_that_has_sent) {
+  const error why{errc::send_failed, "no way"};
+  a.delivery_failed(request().head.correlation, second.address, why, now);
+  BOOST_TEST(a.state().metrics().requests_failed == 1U);
+  BOOST_TEST(a.membership().metrics()->send_failures == 0U);
+  a.delivery_failed(0, second.address, why, now);
+  BOOST_TEST(a.state().metrics().requests_failed == 1U);
+  BOOST_TEST(a.membership().metrics()->send_failures == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(shows_the_hash_of_the_state_on_messages_of_the_membership) {
+  BOOST_REQUIRE(a.state().set_state("key", {1}, now));
+  a.tick(now += cfg.heartbeat_interval);
+  const auto all = a.take_outcome(now).membership.outbounds;
+  BOOST_REQUIRE(!all.empty());
+  for (const auto& out : all)
+    BOOST_TEST(out.head.state_hash == a.state().state_hash());
+}
+
+BOOST_AUTO_TEST_CASE(runs_one_round_of_the_membership_for_each_of_the_state) {
+  // A round asks the members that lack an update.
+  const auto asks = [&] {
+    a.tick(now, planes::membership);
+    return !a.take_outcome(now, planes::membership).membership.outbounds.empty();
+  };
+  now += cfg.gossip_interval;
+  BOOST_REQUIRE(a.membership().join({"c", {"h", 3}, 10, 1, member_status::joining, {}}, now));
+  (void)asks();
+  BOOST_TEST(!asks());
+  a.tick(now, planes::state);
+  BOOST_TEST(a.take_outcome(now, planes::state).wakes_other_plane);
+  BOOST_TEST(asks());
+  BOOST_TEST(!asks());
+}
+
+BOOST_AUTO_TEST_CASE(leaves_the_store_alone_in_calls_for_the_membership) {
+  const envelope head{cfg.cluster_name, second, 0, request().head.correlation};
+  const auto before = a.state().metrics();
+  (void)a.receive({head, heartbeat{}}, now, planes::membership);
+  a.receive(head, gossip_response{}, now, planes::membership);
+  a.rejected(head, {errc::send_failed, "no"}, now, planes::membership);
+  a.delivery_failed(head.correlation, second.address, {}, now, planes::membership);
+  BOOST_REQUIRE(a.membership().down(second.address, now));
+  a.tick(now += cfg.gossip_interval, planes::membership);
+  BOOST_TEST(a.take_outcome(now, planes::membership).wakes_other_plane);
+  BOOST_TEST(a.state().metrics() == before);
+  BOOST_TEST(a.state().peers().size() == 1U);
+  a.tick(now, planes::state);
+  BOOST_TEST(a.state().peers().empty());
+}
+
+BOOST_AUTO_TEST_CASE(starts_no_plane_when_one_cannot_start) {
+  caf_gossip::node_core nameless{cfg, 3};
+  BOOST_TEST(nameless.start({}, {}, now).error().code == errc::invalid_config);
+  BOOST_TEST((nameless.next_deadline() == never));
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
