@@ -98,6 +98,19 @@ BOOST_AUTO_TEST_CASE(a_node_that_is_cut_off_is_not_ready_until_it_hears_others_a
       }
 }
 
+// Its health is bad at first, so it probes seldom, and others may leave it alone for a while.
+BOOST_AUTO_TEST_CASE(a_node_that_probes_in_turn_stays_ready_when_it_is_back) {
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+    cluster = virtual_cluster{seed};
+    cluster.cfg.detector = "swim";
+    form(8);
+    cut_off(1);
+    cluster.run_for(15s);
+    cluster.heal();
+    BOOST_TEST(changes(1, 20s) == 1, "seed " << seed);
+  }
+}
+
 BOOST_AUTO_TEST_CASE(both_sides_of_a_partition_stay_ready) {
   form(5);
   for (const int small : {1, 2})

@@ -57,6 +57,8 @@ void self_check::changed(const member_change& what) {
 void self_check::received_from(const node_id& who) {
   has_heard_ = true;
   last_received_ = node_.now;
+  if (const auto silent_at = silent_for_turns_at(); silent_at != never && score() > 0)
+    next_check_ = node_.now + (silent_at - node_.now) / 2;
   receiving_.heard(who);
 }
 
@@ -169,8 +171,14 @@ std::vector<node_id> self_check::tick() {
   if (node_.now < next_check_)
     return {};
   next_check_ = node_.now + (receiving_.is_in_doubt() ? check_interval_in_doubt : check_interval);
-  if (node_.probes_in_turn() || !node_.is_admitted() || node_.is<life::leaving>())
+  if (!node_.is_admitted() || node_.is<life::leaving>())
     return {};
+  if (node_.probes_in_turn()) {
+    // A node in bad health probes so seldom that silence would show nothing, unless it asks.
+    const auto asked =
+        score() > 0 && !hears_nobody() ? updates_.sample(1) : std::vector<member_ref>{};
+    return asked.empty() ? std::vector<node_id>{} : std::vector{asked.front().id};
+  }
   if (!std::exchange(round_checks_, false))
     for (const auto& one : updates_.sample(1))
       receiving_.begin(one.id);
