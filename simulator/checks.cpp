@@ -34,6 +34,11 @@ void simulator::observe(sim_node& who, const node_outcome& outcome) {
     who.sequences.clear(); // everything is heard again
   if (!outcome.membership.empty())
     observe(who, outcome.membership);
+  std::vector<std::string> found;
+  if (who.thorough)
+    who.thorough->check(*who.membership, outcome.membership, who.local(now_), found);
+  for (const auto& what : found)
+    report(who, what);
   for (const auto& out : outcome.state_outbounds)
     if (out.head.correlation == 0)
       check_updates(who, std::get<gossip_request>(out.payload).state);
@@ -58,14 +63,14 @@ void simulator::observe(sim_node& who, const membership_outcome& outcome) {
   if (who.is_slow() || network.loss > 0.0 || !network.is_whole())
     who.deaths->disturbed();
   who.deaths->check(*who.membership, outcome.events, who.local(now_), found);
-  if (who.thorough)
-    who.thorough->check(*who.membership, outcome, who.local(now_), found);
   for (const auto& what : found)
     report(who, what);
 }
 
 void simulator::follow(sim_node& who, const member_status_changed& event) {
-  const auto number = number_of(event.member.id);
+  // Two processes may have one name.
+  const bool is_self = event.member.id == who.self.id && event.member.address == who.self.address;
+  const auto number = is_self ? who.number : number_of(event.member.id);
   if (number >= size())
     return report(who, "tells of the unknown " + event.member.id);
   const incarnation_key key{number, event.member.incarnation};
@@ -185,9 +190,10 @@ void simulator::check_message(const sim_node& who, const sim_message& what) {
 void simulator::end_run(std::uint32_t number, std::uint64_t incarnation) {
   if (incarnation == 0)
     return;
+  const auto& id = nodes_[number].self.id;
   ended_runs::nodes holders;
   for (const auto& each : nodes_) {
-    const auto* entry = each.membership ? each.membership->table().find(id_of(number)) : nullptr;
+    const auto* entry = each.membership ? each.membership->table().find(id) : nullptr;
     if (entry != nullptr && is_active(entry->rec->status) && entry->rec->incarnation == incarnation)
       holders.insert(each.number);
   }

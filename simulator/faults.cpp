@@ -14,12 +14,6 @@ constexpr std::uint16_t first_port = 7000;
 /// "Now" on the first day, so that unix times look like unix times.
 constexpr std::chrono::hours unix_start{400'000};
 
-authority address_of(std::uint32_t number) {
-  return {"10." + std::to_string(number >> 16U) + "." + std::to_string(number >> 8U & 255U) + "."
-              + std::to_string(number & 255U),
-          first_port};
-}
-
 /// As a real node: microseconds since 1970 at its start, by its own clock.
 std::uint64_t incarnation_at(time_point now, duration unix_offset) {
   const auto since_1970 = now.time_since_epoch() + unix_start + unix_offset;
@@ -33,6 +27,12 @@ duration within(duration spread, random_source& random) {
 }
 
 } // namespace
+
+authority simulator::address_of(std::uint32_t number) {
+  return {"10." + std::to_string(number >> 16U) + "." + std::to_string(number >> 8U & 255U) + "."
+              + std::to_string(number & 255U),
+          first_port};
+}
 
 node_id simulator::id_of(std::uint32_t number) {
   auto digits = std::to_string(number);
@@ -75,7 +75,9 @@ std::uint64_t simulator::next_incarnation(const sim_node& who, time_point when) 
   return incarnation::of_new_process(incarnation_at(when, who.unix_offset), who.self.incarnation);
 }
 
-void simulator::start(std::uint32_t number, const std::vector<std::uint32_t>& seeds) {
+void simulator::launch(std::uint32_t number, const node_id& id, std::uint64_t incarnation) {
+  while (size() <= number)
+    add();
   auto& who = nodes_[number];
   if (who.membership)
     kill(number);
@@ -90,20 +92,30 @@ void simulator::start(std::uint32_t number, const std::vector<std::uint32_t>& se
   who.thorough = thorough ? std::make_unique<invariants>() : nullptr;
   who.updates = thorough ? std::make_unique<sent_updates>(cfg.dissemination_retransmit) : nullptr;
   who.deaths = std::make_unique<death_watch>(cfg);
-  who.self.incarnation = next_incarnation(who, now_);
+  who.self.id = id;
+  who.self.incarnation = incarnation;
+  by_id_.try_emplace(id, number);
   const auto now = who.local(now_);
   const unix_clock clock{now, unix_time{std::chrono::floor<std::chrono::milliseconds>(
                                   now_.time_since_epoch() + unix_start + who.unix_offset)}};
   auto own = cfg;
   own.node_id = who.self.id;
+  who.core = std::make_unique<node_core>(own, random_.bits(), clock, keys_of(who.self.id));
+  who.membership = &who.core->membership();
+  who.state = with_state ? &who.core->state() : nullptr;
+}
+
+void simulator::start(std::uint32_t number, const std::vector<std::uint32_t>& seeds) {
+  auto& who = nodes_[number];
+  if (who.membership) // first, because it may have taken another incarnation
+    kill(number);
+  launch(number, who.self.id, next_incarnation(who, now_));
+  const auto now = who.local(now_);
   std::vector<authority> contacts;
   contacts.reserve(seeds.size());
   for (const auto seed : seeds)
     contacts.push_back(nodes_[seed].self.address);
-  who.core = std::make_unique<node_core>(own, random_.bits(), clock, keys_of(who.self.id));
-  who.membership = &who.core->membership();
   if (with_state) {
-    who.state = &who.core->state();
     (void)who.core->start(who.self, std::move(contacts), now);
   } else {
     (void)who.membership->start_member(who.self, std::move(contacts), now);
@@ -139,10 +151,7 @@ void simulator::end_streams(const authority& of) {
       continue;
     at(now_ + network.latency(random_), [this, of, run = each.run, number = each.number] {
       if (nodes_[number].process == process_state::running && nodes_[number].run == run)
-        call(number, [&](sim_node& who, time_point now) {
-          who.membership->stream_ended(of, now);
-          return true;
-        });
+        call(number, [&](sim_node& who, time_point now) { who.membership->stream_ended(of, now); });
     });
   }
 }
@@ -164,6 +173,11 @@ void simulator::pause(std::uint32_t number, duration span) {
   who.deaths->disturbed();
   who.paused_until = until;
   agenda_.add(until, task_kind::resume, number);
+}
+
+void simulator::resume(std::uint32_t number) {
+  nodes_[number].paused_until = now_;
+  resume(nodes_[number]);
 }
 
 void simulator::slow_down(std::uint32_t number, duration from, duration to) {

@@ -92,7 +92,7 @@ duration network_model::latency(random_source& random) const {
 
 duration network_model::retransmission(host from, host to, std::size_t packets,
                                        random_source& random) const {
-  const auto share = loss_between(from, to);
+  const auto share = streams == stream_model::tcp ? loss_between(from, to) : 0.0;
   duration longest{};
   for (std::size_t packet = 0; share > 0.0 && packet < packets; ++packet) {
     duration pause = retransmission_min;

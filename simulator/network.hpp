@@ -16,6 +16,16 @@ namespace caf_gossip::test {
 
 using host = std::uint32_t;
 
+/// What loss, duplication and reordering do to messages by stream.
+enum class stream_model : std::uint8_t {
+  /// Lost packets are repeated after a while, and nothing else happens.
+  tcp,
+  /// Messages may come twice, but in order and without delay. So do all answers to them.
+  lossless,
+  /// The same as to datagrams. A lost request looks as if it was never answered.
+  like_datagrams,
+};
+
 class network_model {
 public:
   // -- everywhere -------------------------------------------------------------------------------
@@ -33,6 +43,7 @@ public:
   double duplication = 0.0;
   /// Share of datagrams that take ten times as long, and so come after later ones.
   double reordering = 0.0;
+  stream_model streams = stream_model::tcp;
 
   // -- per host and link ------------------------------------------------------------------------
 
@@ -55,6 +66,13 @@ public:
 
   [[nodiscard]] bool is_cut(host from, host to, time_point now) const;
   [[nodiscard]] bool loses(host from, host to, random_source& random) const;
+  /// The same for a packet that opens a stream.
+  [[nodiscard]] bool loses_call(host from, host to, random_source& random) const {
+    return streams == stream_model::tcp && loses(from, to, random);
+  }
+  [[nodiscard]] bool duplicates(random_source& random) const {
+    return duplication > 0.0 && random.fraction() < duplication;
+  }
   [[nodiscard]] duration latency(random_source& random) const;
   /// The time until a stream has repeated what was lost of so many packets (RFC 6298: the first
   /// repetition after 200 ms, each later one after twice the time).

@@ -132,6 +132,7 @@ void simulator::wake(sim_node& who, time_point at) {
   trace_ = mix(trace_, static_cast<std::uint64_t>(now_.time_since_epoch().count()) ^ who.number);
   who.core->tick(now);
   settle(who);
+  on_tick(who);
   who.wakes_at_once = who.last_wake == now_ ? who.wakes_at_once + 1 : 0;
   who.last_wake = now_;
   if (who.wakes_at_once > wakes_at_once_max)
@@ -145,6 +146,7 @@ void simulator::settle(sim_node& who) {
     return;
   auto outcome = who.core->take_outcome(who.local(now_));
   observe(who, outcome);
+  on_outcome(who, outcome);
   if (outcome.membership.watched)
     who.watched = std::move(*outcome.membership.watched);
   outcome.send_by([&](auto out) { send(who, to_sim_message(std::move(out))); });

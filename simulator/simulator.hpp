@@ -8,7 +8,9 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
+#include <type_traits>
 #include <unordered_map>
 #include <vector>
 
@@ -25,6 +27,9 @@ namespace caf_gossip::test {
 class simulator {
 public:
   explicit simulator(std::uint64_t seed, config cfg = {});
+  virtual ~simulator() = default;
+  simulator(simulator&&) = default;
+  simulator& operator=(simulator&&) = default;
 
   /// The settings of nodes that are started from now on.
   config cfg;
@@ -33,6 +38,8 @@ public:
   message_sizer sizer = estimated_frame_bytes;
   /// Nodes without the key/value plane need much less memory and time.
   bool with_state = true;
+  /// Makes the keys of a node; nothing = as `security-trust` says.
+  std::function<std::shared_ptr<node_signatures>(const node_id&)> signatures;
   /// Checks the whole table after every input with events: for small clusters.
   bool thorough = false;
   /// Clocks of nodes that are started from now on differ by up to so much.
@@ -49,6 +56,9 @@ public:
   std::uint32_t add();
   /// Starts a node as a new incarnation with an empty state, joining through others.
   void start(std::uint32_t number, const std::vector<std::uint32_t>& seeds);
+  /// Begins a process with this name and incarnation, in which no plane is started: `call` does
+  /// that. Adds the nodes up to `number` that are missing.
+  void launch(std::uint32_t number, const node_id& id, std::uint64_t incarnation);
   /// The next start is at another port of the same host.
   void move(std::uint32_t number);
   /// The next start is at the address of another node, which has ended.
@@ -61,6 +71,8 @@ public:
   void lose_host(std::uint32_t number);
   /// The process is frozen for a time.
   void pause(std::uint32_t number, duration span);
+  /// Ends a pause before its time.
+  void resume(std::uint32_t number);
   /// Everything is handled late, by a time within these bounds; zeros end that.
   void slow_down(std::uint32_t number, duration from, duration to);
 
@@ -85,9 +97,14 @@ public:
   template <class Call>
   auto call(std::uint32_t number, Call&& invoke) {
     auto& target = nodes_[number];
-    auto result = invoke(target, target.local(now_));
-    settle(target);
-    return result;
+    if constexpr (std::is_void_v<decltype(invoke(target, now_))>) {
+      invoke(target, target.local(now_));
+      settle(target);
+    } else {
+      auto result = invoke(target, target.local(now_));
+      settle(target);
+      return result;
+    }
   }
   /// Sets a key of a node.
   expected<void> set(std::uint32_t number, const std::string& key, const std::string& value);
@@ -118,8 +135,21 @@ public:
   /// Tasks executed so far.
   [[nodiscard]] std::uint64_t steps() const { return steps_; }
 
+  static authority address_of(std::uint32_t number);
   static node_id id_of(std::uint32_t number);
   [[nodiscard]] std::uint32_t number_of(const node_id& id) const;
+
+protected:
+  // -- for simulations with checks and faults of their own --------------------------------------
+
+  /// Sees each outcome before it is carried out.
+  virtual void on_outcome(const sim_node& /*who*/, const node_outcome& /*what*/) {}
+  /// A tick of the node was carried out.
+  virtual void on_tick(const sim_node& /*who*/) {}
+  /// False = the message is lost, and nobody is told.
+  virtual bool lets_pass(const sim_message& /*what*/) { return true; }
+
+  [[nodiscard]] static std::uint64_t next_incarnation(const sim_node& who, time_point when);
 
 private:
   struct stream {
@@ -143,7 +173,6 @@ private:
   void arm(sim_node& who);
 
   // start.cpp: a converged start without the network
-  [[nodiscard]] static std::uint64_t next_incarnation(const sim_node& who, time_point when);
   /// Nothing = the members do not sign.
   [[nodiscard]] std::shared_ptr<node_signatures> keys_of(const node_id& who) const;
   void introduce(sim_node& who, const shared_records& roster);
@@ -156,6 +185,7 @@ private:
   void send(sim_node& from, sim_message&& what);
   void send_datagram(std::uint64_t slot, host to);
   void send_stream(std::uint64_t slot, host to);
+  void arrive_by_stream(std::uint64_t slot, host to, time_point when);
   void send_new_stream(std::uint64_t slot, host to);
   void connect(std::uint64_t slot, host to, duration after);
   void not_connected(std::uint64_t slot, host to, duration after);
@@ -215,6 +245,8 @@ private:
   std::uint64_t messages_sent_ = 0;
   /// The number of the message that is being handled; 0 = none.
   std::uint64_t handling_ = 0;
+  /// Its correlation id, if it came by stream.
+  std::uint64_t asked_by_stream_ = 0;
   /// During a converged start: nothing is sent.
   bool is_mute_ = false;
   std::uint64_t trace_ = 0;

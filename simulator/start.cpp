@@ -54,6 +54,8 @@ bool simulator::start_converged(std::uint32_t count, duration limit) {
 }
 
 std::shared_ptr<node_signatures> simulator::keys_of(const node_id& who) const {
+  if (signatures)
+    return signatures(who);
   return cfg.security_trust == "pinned" ? std::make_shared<toy_signatures>(who) : nullptr;
 }
 
@@ -71,10 +73,7 @@ void simulator::introduce(sim_node& who, const shared_records& roster) {
   message.head.sender = seed.self;
   message.head.correlation = who.requests.begin()->first;
   who.requests.clear();
-  call(who.number, [&](sim_node& node, time_point) {
-    receive(node, message);
-    return true;
-  });
+  call(who.number, [&](sim_node& node, time_point) { receive(node, message); });
 }
 
 /// Requests of the gossiper fail at once, so that nothing waits; of a join the correlation is kept.
@@ -137,7 +136,6 @@ void simulator::show_hashes() {
           node.state->heard(message.head.sender, message.head.state_hash, now);
         (void)node.membership->receive(message, now);
       }
-      return true;
     });
 }
 

@@ -86,13 +86,18 @@ void simulator::send(sim_node& from, sim_message&& what) {
   if (what.expects_reply)
     agenda_.add(now_ + cfg.gossip_request_timeout, task_kind::expire, from.number,
                 what.head.correlation);
+  if (!lets_pass(what))
+    return;
   const auto* target = at_address(what.target);
   const auto to = target == nullptr ? from.number : target->number;
   if (what.via == channel::datagram && what.bytes > datagram_bytes_max) {
     what.via = channel::stream;
     ++counted_.datagrams_too_large;
   }
-  const auto via = what.via;
+  if (network.streams == stream_model::lossless && is_answer(what)
+      && what.head.correlation == asked_by_stream_)
+    what.via = channel::same_stream;
+  const auto via = network.streams == stream_model::like_datagrams ? channel::datagram : what.via;
   const auto slot = keep(std::move(what));
   switch (via) {
     case channel::datagram:
@@ -123,8 +128,7 @@ void simulator::count_sent(const sim_message& what, bool is_datagram, bool opens
 void simulator::send_datagram(std::uint64_t slot, host to) {
   const auto from = slots_[slot].from;
   count_sent(slots_[slot], true, false);
-  const bool twice = network.duplication > 0.0 && random_.fraction() < network.duplication;
-  for (int copies = twice ? 2 : 1; copies > 0; --copies) {
+  for (int copies = network.duplicates(random_) ? 2 : 1; copies > 0; --copies) {
     if (network.loses(from, to, random_)) {
       ++counted_.datagrams_lost;
       if (copies == 1)
@@ -153,9 +157,15 @@ void simulator::send_stream(std::uint64_t slot, host to) {
   arrival += network.retransmission(what.from, to, what.bytes / segment_bytes + 1, random_);
   way.last_use = now_;
   way.last_arrival = std::max(way.last_arrival, arrival);
-  agenda_.add(way.last_arrival, task_kind::arrive, to, slot);
+  arrive_by_stream(slot, to, way.last_arrival);
   if (streams_.size() > streams_max_)
     forget_idle_streams();
+}
+
+void simulator::arrive_by_stream(std::uint64_t slot, host to, time_point when) {
+  agenda_.add(when, task_kind::arrive, to, slot);
+  if (network.streams == stream_model::lossless && network.duplicates(random_))
+    agenda_.add(when, task_kind::arrive, to, keep(sim_message{slots_[slot]}));
 }
 
 void simulator::forget_idle_streams() {
@@ -172,7 +182,7 @@ void simulator::send_new_stream(std::uint64_t slot, host to) {
 
 /// The first packet of a call leaves.
 void simulator::connect(std::uint64_t slot, host to, duration after) {
-  if (network.loses(slots_[slot].from, to, random_))
+  if (network.loses_call(slots_[slot].from, to, random_))
     return not_connected(slot, to, after + call_pause());
   agenda_.add(now_ + after + network.latency(random_), task_kind::open, to, slot);
 }
@@ -195,7 +205,7 @@ void simulator::open(const task& what) {
   const bool answered = target != nullptr && target->process != process_state::host_lost
                         && !network.is_cut(from, what.node, now_)
                         && !network.is_cut(what.node, from, now_)
-                        && !network.loses(what.node, from, random_);
+                        && !network.loses_call(what.node, from, random_);
   const auto way_back = network.latency(random_);
   if (!answered)
     return not_connected(slot, what.node, call_pause() - network.latency_min);
@@ -203,9 +213,9 @@ void simulator::open(const task& what) {
     return fail_later(slot, errc::connection_refused, way_back);
   message.tries = 0;
   const auto packets = message.bytes / segment_bytes + 1;
-  agenda_.add(now_ + way_back + network.latency(random_)
-                  + network.retransmission(from, what.node, packets, random_),
-              task_kind::arrive, what.node, slot);
+  arrive_by_stream(slot, what.node,
+                   now_ + way_back + network.latency(random_)
+                       + network.retransmission(from, what.node, packets, random_));
 }
 
 void simulator::arrive(const task& what) {
@@ -215,7 +225,7 @@ void simulator::arrive(const task& what) {
   auto* target = at_address(message.target);
   if (target == nullptr || target->process == process_state::host_lost
       || network.is_cut(message.from, what.node, now_)) {
-    if (is_datagram)
+    if (is_datagram || network.streams == stream_model::like_datagrams)
       return release(slot);
     return stall(slot, what);
   }
@@ -305,13 +315,14 @@ void simulator::receive(sim_node& who, sim_message& what) {
                            ^ (std::uint64_t{who.number} << 40U) ^ (std::uint64_t{what.from} << 20U)
                            ^ what.bytes ^ what.head.roster_hash ^ what.head.state_hash);
   handling_ = what.number;
+  asked_by_stream_ = what.via == channel::datagram ? 0 : what.head.correlation;
   who.requests.erase(what.head.correlation);
   if (auto* payload = std::get_if<membership_payload>(&what.body))
     receive(who, {std::move(what.head), std::move(*payload)});
   else
     who.core->receive(what.head, std::get<state_payload>(what.body), who.local(now_));
   settle(who);
-  handling_ = 0;
+  handling_ = asked_by_stream_ = 0;
 }
 
 void simulator::receive(sim_node& who, const membership_message& what) {

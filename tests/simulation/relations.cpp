@@ -27,7 +27,7 @@ void start_many(trial& run, int nodes) {
 
 /// Nodes join, crash, restart and leave.
 std::string turbulent_trace(std::uint64_t seed) {
-  network_conditions rough;
+  network_model rough;
   rough.loss = 0.2;
   rough.duplication = 0.1;
   rough.reordering = 0.1;
@@ -77,9 +77,9 @@ BOOST_AUTO_TEST_CASE(doubled_and_reordered_messages_change_nothing) { // S4.8
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     trial calm{"calm", seed, false};
     trial doubled{"every message twice", seed, false};
-    doubled.cluster.conditions.duplication = 1.0;
-    doubled.cluster.conditions.reordering = 0.5;
-    doubled.cluster.conditions.lossy_streams = true; // reordered too
+    doubled.cluster.network.duplication = 1.0;
+    doubled.cluster.network.reordering = 0.5;
+    doubled.cluster.network.streams = stream_model::like_datagrams; // reordered too
     BOOST_TEST(final_statuses(calm) == final_statuses(doubled), doubled.replay());
     calm.conclude();
     doubled.conclude();
@@ -88,8 +88,8 @@ BOOST_AUTO_TEST_CASE(doubled_and_reordered_messages_change_nothing) { // S4.8
 
 BOOST_AUTO_TEST_CASE(thirty_percent_loss_of_everything_still_converges) { // S4.15
   for_seeds("30 % loss, streams too", 20, [](trial& run) {
-    run.cluster.conditions.loss = 0.3;
-    run.cluster.conditions.lossy_streams = true;
+    run.cluster.network.loss = 0.3;
+    run.cluster.network.streams = stream_model::like_datagrams;
     start_many(run, 8);
     run.require(run.cluster.converges_within(60s), "all see all");
   });
@@ -114,9 +114,8 @@ BOOST_AUTO_TEST_CASE(an_idle_cluster_sends_heartbeats_and_now_and_then_a_check) 
     BOOST_REQUIRE(run.cluster.converges_within(40s));
     run.cluster.run_for(10s); // the first seed has found the second by now
     std::uint64_t others = 0;
-    run.cluster.filter = [&](int, const membership_outbound& message) {
+    run.cluster.on_send = [&](const membership_outbound& message) {
       others += std::holds_alternative<heartbeat>(message.payload) ? 0 : 1;
-      return true;
     };
     const auto before = sent_by(run.cluster, nodes);
     run.cluster.run_for(20s);
@@ -137,9 +136,8 @@ BOOST_AUTO_TEST_CASE(one_change_costs_a_bounded_number_of_messages) {
   BOOST_REQUIRE(run.cluster.converges_within(40s));
   run.cluster.run_for(10s);
   std::map<std::size_t, std::uint64_t> sent;
-  run.cluster.filter = [&](int, const membership_outbound& message) {
+  run.cluster.on_send = [&](const membership_outbound& message) {
     ++sent[message.payload.index()];
-    return true;
   };
   run.cluster.start(21, {1});
   BOOST_REQUIRE(run.cluster.converges_within(20s));

@@ -73,7 +73,7 @@ BOOST_AUTO_TEST_CASE(a_node_that_says_goodbye_is_never_reported_dead) {
 BOOST_AUTO_TEST_CASE(a_quick_restart_takes_the_place_of_its_predecessor_at_once) {
   for_seeds("quick restart", 10, [](trial& run) {
     start_converged(run, 6);
-    run.cluster.kill(4);
+    run.cluster.lose_host(4); // the end of a process would be known at once
     run.cluster.run_for(300ms);
     run.cluster.start(4, {1, 2});
     run.require(run.cluster.converges_within(run.lossy() ? 20s : 3s), "all see the new one");
@@ -148,7 +148,7 @@ BOOST_AUTO_TEST_CASE(a_node_that_leaves_right_after_joining_is_gone) {
 BOOST_AUTO_TEST_CASE(a_node_without_other_seeds_finds_back_to_the_cluster_of_its_predecessor) {
   for_seeds("lonely restart", 10, [](trial& run) {
     start_converged(run, 6);
-    run.cluster.kill(1);
+    run.cluster.lose_host(1); // the end of a process would be known at once
     run.cluster.run_for(300ms);
     run.cluster.start(1, {1});
     run.require(run.cluster.converges_within(run.lossy() ? 20s : 5s), "one cluster again");

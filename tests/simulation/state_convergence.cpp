@@ -73,8 +73,8 @@ BOOST_AUTO_TEST_CASE(doubled_and_reordered_messages_change_nothing, *description
     std::map<bool, std::string> ends;
     for (const bool doubled : {false, true}) {
       state_cluster nodes{seed};
-      nodes.conditions.duplication = doubled ? 1.0 : 0.0;
-      nodes.conditions.reordering = doubled ? 0.5 : 0.0;
+      nodes.network.duplication = doubled ? 1.0 : 0.0;
+      nodes.network.reordering = doubled ? 0.5 : 0.0;
       nodes.frames = 2;
       nodes.start_all(6);
       for (int round = 0; round < 10; ++round) {

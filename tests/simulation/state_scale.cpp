@@ -47,7 +47,7 @@ struct run_of_many {
 };
 
 run_of_many run_many(std::uint64_t seed) {
-  network_conditions rough;
+  network_model rough;
   rough.loss = 0.1;
   rough.duplication = 0.1;
   rough.reordering = 0.1;

@@ -9,8 +9,8 @@ namespace caf_gossip::test {
 
 namespace {
 
-network_conditions conditions_of(bool lossy) {
-  network_conditions result;
+network_model conditions_of(bool lossy) {
+  network_model result;
   if (lossy) {
     result.loss = 0.3;
     result.duplication = 0.1;

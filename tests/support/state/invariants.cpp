@@ -80,10 +80,10 @@ void state_invariants::follow(const std::vector<member_ref>& topology) {
   });
 }
 
-void state_invariants::check(const gossiper& core, const gossiper_outcome& outcome,
+void state_invariants::check(const gossiper& core, const std::vector<state_event>& events,
                              const state_accounting& queue_accounting,
                              std::vector<std::string>& violations) {
-  for (const auto& event : outcome.events) {
+  for (const auto& event : events) {
     if (const auto* update = std::get_if<gossip_update>(&event)) {
       accept(*update, queue_accounting, violations);
     } else if (const auto* block = std::get_if<member_blocked>(&event)) {

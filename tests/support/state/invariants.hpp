@@ -56,7 +56,7 @@ public:
   void follow(const std::vector<member_ref>& topology);
 
   /// Appends every violated invariant to `violations` as a sentence.
-  void check(const gossiper& core, const gossiper_outcome& outcome,
+  void check(const gossiper& core, const std::vector<state_event>& events,
              const state_accounting& queue_accounting, std::vector<std::string>& violations);
 
   /// The present values according to the reported updates, by member and stored key.

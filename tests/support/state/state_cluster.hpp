@@ -1,55 +1,48 @@
-/// Many gossiper cores over a seeded network in virtual time, in one thread.
+/// Nodes in the simulator that run only the key/value plane.
 ///
-/// It is a shell like any other: it calls the cores and carries their requests, answers and
-/// broadcasts. The test plays the membership: it sets the members, and the living ones are
-/// confirmed as alive. Equal seeds and equal calls give equal runs. After every input it checks the
-/// invariants of that node.
+/// The test plays the membership: it sets the members, and the living ones are confirmed as alive.
+/// After every input it checks the invariants of that node.
 #pragma once
 
 #include <cstdint>
 #include <functional>
-#include <map>
-#include <memory>
 #include <optional>
 #include <set>
 #include <stdexcept>
 #include <string>
-#include <tuple>
-#include <utility>
 #include <vector>
 
-#include "caf_gossip/base/random.hpp"
+#include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/state/gossiper.hpp"
 #include "tests/support/membership/trial.hpp"
-#include "tests/support/membership/virtual_cluster.hpp"
+#include "tests/support/numbered_nodes.hpp"
 #include "tests/support/state/invariants.hpp"
 
 namespace caf_gossip::test {
 
-class state_cluster {
+struct state_node {
+  member_ref self;
+  gossiper* core = nullptr;
+  /// The members that it knows, and the time at which the last change on its way arrives.
+  std::vector<member_ref> topology;
+  time_point announced_until{};
+  /// Its rounds until the last tick, and the requests in its last outcome.
+  std::uint64_t rounds = 0;
+  std::uint64_t requests = 0;
+  int number = 0;
+  /// Counts the starts of all nodes.
+  std::uint64_t life = 0;
+  state_invariants checks;
+};
+
+class state_cluster : public numbered_nodes<state_node> {
 public:
-  struct node {
-    member_ref self;
-    std::unique_ptr<gossiper> core;
-    /// The members that it knows, and the time at which the last change on its way arrives.
-    std::vector<member_ref> topology;
-    time_point announced_until{};
-    time_point deadline = never;
-    /// Requests that this node has sent.
-    std::uint64_t requests = 0;
-    int number = 0;
-    /// Counts the starts of all nodes.
-    std::uint64_t life = 0;
-    state_invariants checks;
-  };
+  using node = state_node;
 
   /// Losses, duplicates and delays apply to requests, answers, broadcasts and frames. A lost
   /// request or answer ends as a timeout. A lost broadcast has no consequence.
-  explicit state_cluster(std::uint64_t seed, network_conditions conditions = {});
+  explicit state_cluster(std::uint64_t seed, network_model how = {});
 
-  /// The settings of nodes that are started from now on.
-  config cfg;
-  network_conditions conditions;
   /// Each node learns of a change of the membership after 0 to this time, in order.
   duration topology_delay{};
   /// The number of ring neighbours that get the state hash of a node in each round, as on the
@@ -66,8 +59,6 @@ public:
   node& start(int number);
   /// Starts the nodes 1 to `count` and announces them.
   void start_all(int count);
-  /// Stops a node without a leave: it neither sends nor receives, and requests to it fail.
-  void kill(int number);
   /// Gives a running node a new incarnation. It keeps what it has published.
   void renew(int number);
   /// Announces to all living nodes that the living nodes are the members.
@@ -79,16 +70,10 @@ public:
 
   // -- network ----------------------------------------------------------------------------------
 
-  /// Cuts messages from one node to another, in this direction only.
-  void cut(int from, int to) { cuts_.insert({from, to}); }
-  void cut_both(int a, int b) {
-    cut(a, b);
-    cut(b, a);
-  }
   /// Requests and broadcasts to that node are lost.
-  void make_black_hole(int number) { black_holes_.insert(number); }
+  void make_black_hole(int number) { black_holes_.insert(address_of(host_of(number))); }
   void heal() {
-    cuts_.clear();
+    network.heal();
     black_holes_.clear();
   }
 
@@ -100,30 +85,7 @@ public:
   std::optional<std::string> set_map(int number, const std::string& key, const std::string& map_key,
                                      std::optional<milliseconds> ttl = {});
 
-  /// Calls the core of a node and carries out the effects.
-  template <class Call>
-  auto call(int number, Call&& invoke) {
-    auto& target = at(number);
-    auto result = invoke(*target.core, now());
-    settle(target);
-    return result;
-  }
-
-  // -- time -------------------------------------------------------------------------------------
-
-  void run_for(duration span);
-  /// Runs until `done` returns true, which it checks every 50 ms, or until `limit` has passed.
-  /// Returns the last result of `done`.
-  bool run_until(const std::function<bool()>& done, duration limit);
-
   // -- observers --------------------------------------------------------------------------------
-
-  [[nodiscard]] node& at(int number) { return nodes_.at(number); }
-  [[nodiscard]] const node& at(int number) const { return nodes_.at(number); }
-  [[nodiscard]] const std::set<int>& living() const { return live_; }
-  [[nodiscard]] bool alive(int number) const { return live_.contains(number); }
-  [[nodiscard]] time_point now() const { return now_; }
-  static node_id id_of(int number) { return "n" + std::to_string(number); }
 
   /// Returns the entries that a node has of all members, one line for each.
   [[nodiscard]] std::string contents(int number) const;
@@ -143,29 +105,19 @@ public:
   /// The largest number of member states in a message so far.
   [[nodiscard]] std::size_t largest_message() const { return largest_message_; }
   /// A hash of everything that was sent so far, with time, sender and target.
-  [[nodiscard]] std::uint64_t trace() const { return trace_; }
-  /// The violated invariants so far, as sentences with node and time.
-  [[nodiscard]] const std::vector<std::string>& violations() const { return violations_; }
+  [[nodiscard]] std::uint64_t trace() const { return mix(sent_, simulator::trace()); }
 
   /// Called with every request.
   std::function<void(const node& from, const state_outbound& what)> on_request;
 
 private:
-  using request_id = std::tuple<int, std::uint64_t, std::uint64_t>;
+  void on_outcome(const sim_node& who, const node_outcome& what) override;
+  void on_tick(const sim_node& who) override;
+  bool lets_pass(const sim_message& what) override;
 
-  void step(time_point until);
-  void tick(node& who);
-  void confirm_alive(node& who);
-  void send_frames(node& from);
-  void settle(node& from);
-  void send(const node& from, state_outbound&& what);
-  void send_broadcasts(const node& from, state_broadcast&& what);
-  void carry(int from, int to, const std::function<void()>& arrive);
-  void deliver(const node_id& from, const request_id& which, const state_outbound& what);
-  void answer(const request_id& which, const member_ref& asked, const member_ref& by,
-              std::uint64_t hash, const gossip_response& what);
-  void give_up(const request_id& which, const error& why);
-  [[nodiscard]] node* waiting(const request_id& which);
+  void confirm_alive(const node& who);
+  void send_frames(const node& from);
+  void note_sent(node& from, const outbound_state& what);
   void set_members_at(node& who, std::vector<member_ref> members, time_point when);
   void check_message(const node& from, const node_id& to, const gossip_state& what,
                      bool is_comparison);
@@ -176,15 +128,7 @@ private:
   [[nodiscard]] bool has_reported_contents(const node& who) const;
   [[nodiscard]] int number_of(const node_id& id) const { return std::stoi(id.substr(1)); }
 
-  random_source random_;
-  time_point now_{};
-  std::map<int, node> nodes_;
-  std::set<int> live_;
-  std::set<std::pair<time_point, int>> deadlines_;
-  std::multimap<time_point, std::function<void()>> agenda_;
-  std::set<request_id> awaited_;
-  std::set<std::pair<int, int>> cuts_;
-  std::set<int> black_holes_;
+  std::set<authority> black_holes_;
   state_accounting accounting_;
   std::uint64_t starts_ = 0;
   std::uint64_t last_incarnation_ = 0;
@@ -192,8 +136,7 @@ private:
   std::uint64_t requests_ = 0;
   std::uint64_t broadcasts_ = 0;
   std::size_t largest_message_ = 0;
-  std::uint64_t trace_ = 0;
-  std::vector<std::string> violations_;
+  std::uint64_t sent_ = 0;
 };
 
 /// As `for_seeds`, with gossipers instead of membership coordinators. Ends each run with the check
@@ -201,7 +144,7 @@ private:
 inline void for_state_seeds(const std::string& name, std::uint64_t count,
                             const std::function<void(trial&, state_cluster&)>& scenario) {
   for_seeds(name, count, [&](trial& run) {
-    state_cluster nodes{run.seed(), run.cluster.conditions};
+    state_cluster nodes{run.seed(), run.cluster.network};
     std::string failure;
     try {
       scenario(run, nodes);
