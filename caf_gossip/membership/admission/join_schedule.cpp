@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "caf_gossip/base/back_off.hpp"
+
 namespace caf_gossip {
 
 namespace {
@@ -71,7 +73,7 @@ std::optional<authority> join_schedule::next_attempt(std::uint64_t correlation,
   if (position_ == 0) {
     const auto varied = 0.75 + random.fraction() / 2;
     next_ = now + std::chrono::duration_cast<duration>(pause_ * varied);
-    pause_ = std::min(pause_ * 2, pause_max_);
+    pause_ = back_off{retry_min_, pause_max_}.after(pause_);
     if (rounds_left_ && --*rounds_left_ == 0)
       next_ = never; // An answer to what was asked is welcome still.
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "caf_gossip/base/back_off.hpp"
 #include "caf_gossip/membership/probes/probing.hpp"
 
 namespace caf_gossip {
@@ -75,8 +76,8 @@ std::vector<node_id> unconfirmed_deaths::take_due() {
   for (auto& [who, known] : claims_)
     if (known.said && known.next_probe <= node_.now) {
       // At first the two steps of a probe, and some time for it to begin while there are many.
-      known.pause = std::max<duration>(2 * widened_probe_time(node_.cfg.probe_timeout),
-                                       std::min<duration>(2 * known.pause, pause_max));
+      const back_off pauses{2 * widened_probe_time(node_.cfg.probe_timeout), pause_max};
+      known.pause = pauses.after(known.pause);
       known.next_probe = node_.now + known.pause;
       result.push_back(who);
     }

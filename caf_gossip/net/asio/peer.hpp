@@ -6,11 +6,11 @@
 
 #include <boost/asio/ip/tcp.hpp>
 
-#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <string>
 
+#include "caf_gossip/base/back_off.hpp"
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/net/asio/connector.hpp"
 #include "caf_gossip/net/asio/host_names.hpp"
@@ -43,13 +43,13 @@ public:
 /// How long to wait before the next attempt to connect. The first pause is `least`. Each further
 /// one is twice as long, up to `most`. A random part of up to a quarter is added to every pause, so
 /// that attempts which failed together are not repeated together.
-class back_off {
+class connect_pause {
 public:
-  back_off(std::chrono::milliseconds least, std::chrono::milliseconds most)
-      : least_(least), most_(most) {}
+  connect_pause(std::chrono::milliseconds least, std::chrono::milliseconds most)
+      : bounds_{least, most} {}
 
   void failed(time_point now, random_source& random) {
-    pause_ = pause_.count() == 0 ? least_ : std::min(pause_ * 2, most_);
+    pause_ = std::chrono::floor<std::chrono::milliseconds>(bounds_.after(pause_));
     const auto spread = static_cast<std::uint64_t>(pause_.count() / 4 + 1);
     until_ = now + pause_ + std::chrono::milliseconds{random.below(spread)};
   }
@@ -63,8 +63,7 @@ public:
   [[nodiscard]] bool pauses(time_point now) const { return now < until_; }
 
 private:
-  std::chrono::milliseconds least_;
-  std::chrono::milliseconds most_;
+  back_off bounds_;
   std::chrono::milliseconds pause_{0};
   time_point until_ = time_point::min();
 };
@@ -120,7 +119,7 @@ private:
   std::shared_ptr<connector> connector_;
   /// Tells the handlers of the current attempt from those of earlier ones.
   std::uint64_t attempt_ = 0;
-  back_off back_off_;
+  connect_pause back_off_;
   bool keeps_stream_ = false;
   error last_failure_;
   time_point used_;

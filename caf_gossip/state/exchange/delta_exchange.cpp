@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "caf_gossip/base/back_off.hpp"
+
 namespace caf_gossip {
 
 namespace {
@@ -187,7 +189,7 @@ delta_exchange::answered(std::uint64_t token, errc rejected, time_point now) {
     // A newcomer asks members that may not know it yet, and has its own pauses.
     if (sent->asked == question::page)
       return ended_request{{from.ref, from.source}, sent->asked, true};
-    back_off(from, now);
+    postpone(from, now);
     return fail(*sent, {rejected, "rejected by the receiver"}, now);
   }
   sink_.count(&state_metrics::requests_answered);
@@ -216,9 +218,9 @@ delta_exchange::ended_request delta_exchange::fail(const request& what, const er
 }
 
 /// The next request has to wait for one interval, then for two, and so on up to ten seconds.
-void delta_exchange::back_off(peer& from, time_point now) const {
+void delta_exchange::postpone(peer& from, time_point now) const {
   from.next_try = now + from.try_pause;
-  from.try_pause = std::max(interval_, std::min(2 * from.try_pause, try_pause_max));
+  from.try_pause = back_off{interval_, try_pause_max}.after(from.try_pause);
 }
 
 void delta_exchange::accepted(peer& by) {

@@ -150,7 +150,7 @@ private:
   bool send_delta(peer& target);
   [[nodiscard]] bool has_heartbeat() const;
   void send(peer& target, gossip_request what, std::uint64_t up_to, question asked);
-  void back_off(peer& from, time_point now) const;
+  void postpone(peer& from, time_point now) const;
   static void accepted(peer& by);
   std::optional<request> take_pending(std::uint64_t token);
   ended_request fail(const request& what, const error& why, time_point now);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "caf_gossip/base/back_off.hpp"
 #include "caf_gossip/state/store/key.hpp"
 
 namespace caf_gossip {
@@ -184,7 +185,8 @@ void first_transfer::failed(const node_id& whom, time_point now) {
     return;
   source_.clear();
   next_ = now + pause_;
-  pause_ = std::min(2 * pause_, interval_ / 2); // A round postpones the next question by this.
+  // A round postpones the next question by this.
+  pause_ = back_off{.most = interval_ / 2}.after(pause_);
 }
 
 // -- what the incarnation before had received -----------------------------------------------------

@@ -2,6 +2,8 @@
 
 #include <bit>
 
+#include "caf_gossip/base/back_off.hpp"
+
 namespace caf_gossip {
 
 namespace {
@@ -21,7 +23,7 @@ void sort(std::vector<hash_range>& what) {
 // -- when -----------------------------------------------------------------------------------------
 
 void repair_schedule::timing::finished(time_point now) {
-  *this = {never, now + pause, std::min(2 * pause, pause_max)};
+  *this = {never, now + pause, back_off{.most = pause_max}.after(pause)};
 }
 
 bool repair_schedule::is_different(const node_id& peer, bool has_acknowledged_all,

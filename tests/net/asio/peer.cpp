@@ -358,7 +358,7 @@ BOOST_AUTO_TEST_CASE(an_idle_connection_makes_room_for_a_new_one) {
 BOOST_AUTO_TEST_CASE(a_back_off_doubles_up_to_its_maximum_and_starts_again) {
   random_source random{1};
   const time_point begin{1h};
-  net::back_off pause{100ms, 400ms};
+  net::connect_pause pause{100ms, 400ms};
   BOOST_TEST(!pause.pauses(begin));
   for (const auto expected_pause : {100ms, 200ms, 400ms, 400ms}) {
     pause.failed(begin, random);
