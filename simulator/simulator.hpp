@@ -112,7 +112,7 @@ public:
   /// Sends a message as if the membership core of a node had wanted it.
   void send_for(std::uint32_t number, membership_outbound out);
 
-  // -- observers --------------------------------------------------------------------------------
+  // -- queries ----------------------------------------------------------------------------------
 
   [[nodiscard]] const sim_node& node(std::uint32_t number) const { return nodes_[number]; }
   [[nodiscard]] std::uint32_t size() const { return static_cast<std::uint32_t>(nodes_.size()); }

@@ -473,7 +473,7 @@ void gossiper::merge_member(const node_id& id, const gossip_member_state& remote
   }
 }
 
-// -- observers ------------------------------------------------------------------------------------
+// -- queries --------------------------------------------------------------------------------------
 
 state_metrics gossiper::metrics() const {
   auto result = sink_.counted();

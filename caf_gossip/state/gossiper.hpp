@@ -195,7 +195,7 @@ public:
   [[nodiscard]] gossiper_outcome take_outcome() { return sink_.take(); }
   [[nodiscard]] bool has_outcome() const { return !sink_.empty(); }
 
-  // -- observers --------------------------------------------------------------------------------
+  // -- queries ----------------------------------------------------------------------------------
 
   [[nodiscard]] const member_ref& self() const { return sink_.self(); }
   /// Rounds since construction.

@@ -5,10 +5,10 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/membership/dissemination/dissemination.hpp"
-#include "simulator/checked_world.hpp"
 #include "simulator/checks/invariants.hpp"
 #include "simulator/checks/received.hpp"
 #include "simulator/checks/updates.hpp"
+#include "tests/support/checked_world.hpp"
 
 namespace caf_gossip::test {
 

@@ -5,7 +5,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "simulator/budgets.hpp"
-#include "simulator/checked_world.hpp"
+#include "tests/support/checked_world.hpp"
 
 namespace caf_gossip::test {
 

@@ -4,8 +4,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "simulator/checked_world.hpp"
 #include "simulator/checks/deaths.hpp"
+#include "tests/support/checked_world.hpp"
 
 namespace caf_gossip::test {
 

@@ -4,9 +4,9 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "simulator/checked_world.hpp"
 #include "simulator/checks/ended.hpp"
 #include "simulator/checks/invariants.hpp"
+#include "tests/support/checked_world.hpp"
 
 namespace caf_gossip::test {
 

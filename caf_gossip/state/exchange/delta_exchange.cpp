@@ -249,7 +249,7 @@ std::vector<peer_source> delta_exchange::sample_behind() {
   return result;
 }
 
-// -- observers ------------------------------------------------------------------------------------
+// -- queries --------------------------------------------------------------------------------------
 
 std::optional<peer_source> delta_exchange::find_ready(const node_id& id, time_point now) const {
   const auto found = peers_.find(id);

@@ -105,7 +105,7 @@ public:
   /// Returns up to `fan_out` random peers out of those that may lack something.
   std::vector<peer_source> sample_behind();
 
-  // -- observers --------------------------------------------------------------------------------
+  // -- queries ----------------------------------------------------------------------------------
 
   [[nodiscard]] std::size_t size() const { return peers_.size(); }
   [[nodiscard]] std::size_t pending_requests() const { return pending_.size(); }

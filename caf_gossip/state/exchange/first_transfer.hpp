@@ -63,7 +63,7 @@ public:
   /// Answers the question of a peer, whose store has this hash.
   gossip_response answer(const peer_source& from, state_position after, std::uint64_t state_hash);
 
-  // -- observers --------------------------------------------------------------------------------
+  // -- queries ----------------------------------------------------------------------------------
 
   /// Has this node had the state of all members since it came?
   [[nodiscard]] bool is_whole() const { return is_whole_; }

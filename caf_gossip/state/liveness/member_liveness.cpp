@@ -262,7 +262,7 @@ expected<void> member_liveness::set_actor_counts(const member_heartbeat& counts)
   return {};
 }
 
-// -- observers ------------------------------------------------------------------------------------
+// -- queries --------------------------------------------------------------------------------------
 
 errc member_liveness::refusal_of(const node_id& id, std::uint64_t incarnation) const {
   if (const auto* block = blocked_.find(id, incarnation); block != nullptr)

@@ -120,7 +120,7 @@ public:
 
   void clear();
 
-  // -- observers --------------------------------------------------------------------------------
+  // -- queries ----------------------------------------------------------------------------------
 
   /// Returns errc::none for a peer under this incarnation, blocked or stale_incarnation for an
   /// incarnation to refuse, and unknown_authority for one that the membership has not announced.

@@ -228,7 +228,7 @@ public:
   /// Forgets old tombstones. `acknowledged_by_all` is the lowest watermark of all peers.
   void collect(std::uint64_t acknowledged_by_all, time_point now);
 
-  // -- observers --------------------------------------------------------------------------------
+  // -- queries ----------------------------------------------------------------------------------
 
   /// Returns the values of all members under a key.
   [[nodiscard]] gossip_values get(std::string_view key) const;

@@ -272,7 +272,7 @@ void state_cluster::check_message(const node& from, const node_id& to, const gos
     report(from, problem);
 }
 
-// -- observers ------------------------------------------------------------------------------------
+// -- queries --------------------------------------------------------------------------------------
 
 std::string state_cluster::contents(int number) const {
   std::string result;

@@ -85,7 +85,7 @@ public:
   std::optional<std::string> set_map(int number, const std::string& key, const std::string& map_key,
                                      std::optional<milliseconds> ttl = {});
 
-  // -- observers --------------------------------------------------------------------------------
+  // -- queries ----------------------------------------------------------------------------------
 
   /// Returns the entries that a node has of all members, one line for each.
   [[nodiscard]] std::string contents(int number) const;
