@@ -118,10 +118,13 @@ expected<caf::actor> actor_access::router(const std::string& name, routing_polic
 
 expected<caf::actor> actor_access::singleton(const std::string& name, singleton_factory make,
                                              const singleton_options& how) {
-  return router(name, route::round_robin{}, how.waiting).map([&](caf::actor proxy) {
-    owner()->add(system().spawn<singleton_manager, caf::hidden>(name, std::move(make), how));
-    return proxy;
-  });
+  return directory_of(require_module(), owner())
+      .and_then([](auto* all) { return all->require_member("run a singleton"); })
+      .and_then([&] { return router(name, route::round_robin{}, how.waiting); })
+      .map([&](caf::actor proxy) {
+        owner()->add(system().spawn<singleton_manager, caf::hidden>(name, std::move(make), how));
+        return proxy;
+      });
 }
 
 expected<caf::actor> actor_access::add_entities(const std::string& kind, entity_kind_type type,
@@ -133,6 +136,8 @@ expected<caf::actor> actor_access::add_entities(const std::string& kind, entity_
   });
   if (!directory)
     return tl::unexpected<error>{directory.error()};
+  if (const auto member = (*directory)->require_member("run entities"); type.make && !member)
+    return tl::unexpected<error>{member.error()};
   auto& all = (*directory)->entities();
   if (const auto known = all.find(kind); known.what && !type.make)
     return known.door;

@@ -56,6 +56,18 @@ struct seeds_looked_up {
   seed_answers answers;
 };
 
+/// As `membership_coordinator::follow`.
+struct follow_guide {
+  node_id guide;
+  std::vector<record> members;
+};
+
+/// A member does not let this client connect.
+struct client_refused {
+  authority by;
+  error why;
+};
+
 struct shut_down_membership {};
 
 /// Announces that this node leaves, and waits for acknowledgements or the leave timeout.

@@ -135,6 +135,8 @@ CAF_END_TYPE_ID_BLOCK(caf_gossip)
 
 // They never leave the process.
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::seeds_looked_up)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::follow_guide)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::client_refused)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::name_answered)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::transport_started)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::transport_stopped)

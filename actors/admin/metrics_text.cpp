@@ -26,10 +26,10 @@ CAF_GOSSIP_FIELDS(transport_stats, frames_sent, bytes_sent, frames_received, byt
 namespace {
 
 /// What may fall as well as rise.
-constexpr std::array<std::string_view, 14> gauges{
-    "members",   "quarantined", "tombstones",  "local_health",    "entries",
-    "bytes",     "blocked",     "waiting",     "in_flight",       "names",
-    "published", "kept",        "subscribers", "connections_open"};
+constexpr std::array<std::string_view, 15> gauges{
+    "members",   "quarantined", "tombstones",  "local_health",     "entries",
+    "bytes",     "blocked",     "waiting",     "in_flight",        "names",
+    "published", "kept",        "subscribers", "connections_open", "clients"};
 
 /// An inspector that writes each field as a metric with its name.
 class metric_writer {

@@ -10,6 +10,7 @@
 #include <caf/send.hpp>
 
 #include "actors/ending.hpp"
+#include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/typed_state.hpp"
@@ -66,13 +67,23 @@ expected<void> check_interface(std::string_view name, const actor_interface& has
 actor_directory::actor_directory(caf::actor_system& sys, const node_id& self,
                                  std::shared_ptr<shared_gossiper> state,
                                  std::shared_ptr<actor_wire> wire)
-    : system_(sys), state_(std::move(state)), wire_(std::move(wire)), self_{self, 0, {}} {}
+    : system_(sys),
+      state_(std::move(state)),
+      wire_(std::move(wire)),
+      is_client_(state_->read([](const gossiper& core) { return core.is_client(); })),
+      self_{self, 0, {}} {}
 
 expected<void> actor_directory::require_enabled() const {
   if (wire_)
     return {};
   return fail(errc::disabled,
               "this node does not reach actors on others; gossip.actors-enabled=true changes that");
+}
+
+expected<void> actor_directory::require_member(std::string_view what) const {
+  if (is_client_)
+    return not_for_clients(what);
+  return {};
 }
 
 // -- actors of this node --------------------------------------------------------------------------
@@ -83,6 +94,8 @@ expected<void> actor_directory::publish(const std::string& name, const caf::stro
     return enabled;
   if (auto valid = check_actor_name(name); !valid)
     return valid;
+  if (auto member = require_member("publish actors"); !member)
+    return member;
   if (!who || who->node() != system_.node() || has_ended(*who->get()))
     return fail(errc::invalid_argument,
                 in_quotes(name) + " cannot be published: the actor "
@@ -274,26 +287,33 @@ actor_metrics actor_directory::metrics() const {
   if (!wire_)
     return {};
   const auto& seen = wire_->counters();
-  return {index_.size(),        seen.opened,          seen.lost,
-          seen.messages_failed, seen.requests_failed, seen.messages_refused};
+  return {index_.size(),           seen.opened,          seen.lost,
+          seen.messages_failed,    seen.requests_failed, seen.messages_refused,
+          wire_->clients().size(), seen.clients_refused};
 }
 
 // -- what other members publish -------------------------------------------------------------------
 
+std::shared_ptr<member_link> actor_directory::meet(const node_id& who, std::uint64_t incarnation) {
+  if (const auto known = others_.find(who);
+      known != others_.end() && known->second.incarnation < incarnation)
+    member_gone(who, incarnation);
+  auto& of = others_[who];
+  if (incarnation < of.incarnation)
+    return nullptr;
+  of.incarnation = incarnation;
+  if (!of.link) {
+    wire_->dismiss_clients([&](const net::caller& one) { return one.who.id == who; });
+    of.link = wire_->link_to(caf_node_of(who));
+  }
+  return of.link;
+}
+
 void actor_directory::entry_changed(const gossip_update& what) {
-  if (!wire_)
+  if (!wire_ || (what.removed && !others_.contains(what.member_id))
+      || !meet(what.member_id, what.incarnation))
     return;
-  if (const auto known = others_.find(what.member_id);
-      known != others_.end() && known->second.incarnation < what.incarnation)
-    member_gone(what.member_id, what.incarnation);
-  if (what.removed && !others_.contains(what.member_id))
-    return;
-  auto& of = others_[what.member_id];
-  if (what.incarnation < of.incarnation)
-    return;
-  of.incarnation = what.incarnation;
-  if (!of.link)
-    of.link = wire_->link_to(caf_node_of(what.member_id));
+  auto& of = others_.at(what.member_id);
   if (what.key == endpoint_key && !what.removed) {
     of.link->bar(to_caf({errc::wrong_protocol,
                          in_quotes(what.member_id)
@@ -316,7 +336,8 @@ void actor_directory::set_actor(const node_id& id, other_member& of, const std::
     of.link->ended(what.id, what.end());
     return;
   }
-  if (of.listed.contains(key))
+  // The member may have said that it leaves before its names have come.
+  if (of.listed.contains(key) || (of.link->is_parting() && !is_kept_while_leaving(what.name)))
     return;
   const auto known = monitors_.find(id);
   const member_ref member{id, of.incarnation, known ? known->address : authority{}};
@@ -344,6 +365,8 @@ void actor_directory::member_gone(const node_id& who, std::uint64_t incarnation)
 }
 
 void actor_directory::node_stopped() {
+  if (wire_)
+    wire_->dismiss_clients([](const net::caller&) { return true; });
   while (!others_.empty())
     member_gone(others_.begin()->first, others_.begin()->second.incarnation);
 }
@@ -365,11 +388,16 @@ std::shared_ptr<member_link> actor_directory::link_to(const node_id& who) const 
 
 // -- this node leaves -----------------------------------------------------------------------------
 
-expected<void> actor_directory::let_in(const member_ref& guest) {
+expected<void> actor_directory::let_in(const net::caller& guest) {
+  if (auto member = require_member("be called"); !member)
+    return member;
+  if (guest.is_client && monitors_.find(guest.who.id))
+    return fail(errc::authority_conflict, "a member has the gossip.node-id of this client");
   const std::lock_guard guard{mutex_};
   if (is_leaving_)
     return fail(errc::already_stopped, "this node leaves its cluster");
-  guests_.insert(caf_node_of(guest.id));
+  if (!guest.is_client)
+    guests_.insert(caf_node_of(guest.who.id));
   return {};
 }
 
@@ -380,6 +408,8 @@ std::vector<std::shared_ptr<member_link>> actor_directory::begin_leave() {
     is_leaving_ = true;
     all.swap(guests_);
   }
+  for (const auto& client : wire_->clients())
+    all.insert(client->node());
   std::erase_if(all, [this](const auto& one) { return !wire_->is_connected(one); });
   if (!all.empty())
     withdraw_elsewhere([](const listed_actor& one) { return !is_kept_while_leaving(one.name); });

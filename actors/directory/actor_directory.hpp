@@ -45,10 +45,12 @@ public:
 
   /// Errors: disabled, saying why.
   [[nodiscard]] expected<void> require_enabled() const;
+  /// Errors: invalid_state on a client, which cannot do `what`.
+  [[nodiscard]] expected<void> require_member(std::string_view what) const;
 
   /// Publishes an actor of this system under a name of 1 to 255 printable bytes, until it ends.
-  /// Others learn of it while this node runs. Errors: disabled, invalid_argument, limit_reached;
-  /// nothing has changed then.
+  /// Others learn of it while this node runs. Errors: disabled, invalid_argument, limit_reached,
+  /// invalid_state (client); nothing has changed then.
   expected<void> publish(const std::string& name, const caf::strong_actor_ptr& who,
                          const actor_interface& interface);
   /// Errors: disabled, actor_not_found.
@@ -86,8 +88,9 @@ public:
 
   // -- for the directory actor: a node leaves -----------------------------------------------------
 
-  /// Another member wants to use actors of this one. Errors: already_stopped when this node leaves.
-  expected<void> let_in(const member_ref& guest);
+  /// Another node wants to use actors of this one. Errors: already_stopped when this node leaves,
+  /// authority_conflict for a client with the id of a member, invalid_state on a client.
+  expected<void> let_in(const net::caller& guest);
   /// Lets nobody in any more. If others have used actors of this node and are connected, the names
   /// are withdrawn everywhere else. Returns the links to them.
   std::vector<std::shared_ptr<member_link>> begin_leave();
@@ -111,6 +114,8 @@ public:
   /// This node does not run. Lets go of the actors that the actor system waits for, so that they
   /// end when nobody else holds them. The others are published again by `node_started`.
   void let_go();
+  /// Returns the link to a member, which ends with it. Nothing if it has been replaced.
+  std::shared_ptr<member_link> meet(const node_id& who, std::uint64_t incarnation);
   /// Another member has changed what it publishes.
   void entry_changed(const gossip_update& what);
   /// This incarnation of a member is gone, and so are those before.
@@ -160,6 +165,7 @@ private:
   caf::actor_system& system_;
   const std::shared_ptr<shared_gossiper> state_;
   const std::shared_ptr<actor_wire> wire_;
+  const bool is_client_;
   name_index index_;
   member_monitors monitors_;
   entity_kinds entities_;

@@ -1,5 +1,6 @@
 #include "actors/directory/directory_actor.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -25,6 +26,12 @@ namespace {
 /// next message tries again.
 constexpr std::chrono::seconds connect_limit{5};
 constexpr std::chrono::milliseconds retry_pause{50};
+
+/// The next call would get the same answer.
+bool is_refusal_of_client(errc code) {
+  return code == errc::limit_reached || code == errc::not_authentic
+         || code == errc::authority_conflict || code == errc::disabled;
+}
 
 /// Spawns an actor for another node.
 caf::result<spawned_at_gate> spawn_here(caf::event_based_actor* self, actor_directory& directory,
@@ -82,12 +89,14 @@ directory_actor::directory_actor(caf::actor_config& cfg, directory_context conte
                      directory_call{std::move(call)});
   };
   context_.directory->run_in(post);
+  if (context_.directory->wire())
+    observe_links(post);
   if (const auto& wire = context_.directory->wire())
     wire->start(
         [this, post](const std::shared_ptr<member_link>& link) {
           post([this, link] { connect(link, clock().now() + connect_limit); });
         },
-        [directory = std::weak_ptr{context_.directory}](const member_ref& guest) {
+        [directory = std::weak_ptr{context_.directory}](const net::caller& guest) {
           const auto found = directory.lock();
           return found ? found->let_in(guest) : fail(errc::already_stopped, "this node is ending");
         },
@@ -100,11 +109,37 @@ directory_actor::directory_actor(caf::actor_config& cfg, directory_context conte
         });
 }
 
+/// `tick` follows all that is posted.
+void directory_actor::observe_links(const actor_directory::executor& post) {
+  const auto& wire = context_.directory->wire();
+  const auto wake = [post] { post([] {}); };
+  const auto inform = [this](follow_guide what, const std::function<void()>& then) {
+    request(context_.membership, caf::infinite, std::move(what))
+        .then(
+            [this, then] {
+              then();
+              tick();
+            },
+            [](const caf::error&) {});
+  };
+  if (is_client(context_.cfg))
+    follower_.emplace(context_.cfg, context_.view, context_.state, inform);
+  else
+    guide_.emplace(wire, context_.view, context_.state, wake);
+  const auto read = [this, post](const std::shared_ptr<member_link>& from,
+                                 const actor_wire::note& what) {
+    post([=, this] { guide_ ? guide_->receive(from, *what) : follower_->receive(from, *what); });
+  };
+  wire->observe(read, wake);
+}
+
 void directory_actor::on_exit() {
   context_.directory->clear();
   if (gate_)
     caf::anon_send_exit(gate_, caf::exit_reason::user_shutdown);
   gate_ = nullptr;
+  guide_.reset();
+  follower_.reset();
   context_ = {};
 }
 
@@ -143,7 +178,10 @@ directory_actor::behavior_type directory_actor::make_behavior() {
       [this](const prepare_leave& what) { return prepare(what); },
       [this](const farewell& what) { return part(what); },
       [&directory](const gossip_update& what) { directory.entry_changed(what); },
-      [this](const member_status_changed& what) { follow(what); },
+      [this](const member_status_changed& what) {
+        follow(what);
+        tick();
+      },
       // All updates before it have arrived here.
       [this](const state_received& what) { context_.state->followed(what.incarnation); },
       [this](const startup&) { started(); },
@@ -180,9 +218,15 @@ void directory_actor::follow(const member_status_changed& what) {
       return;
     context_.directory->member_gone(who.id, who.incarnation);
     monitors.member_gone(who, what.why);
+    if (follower_)
+      follower_->remove(who.id);
+    if (guide_ && self_)
+      guide_->tell_death(who.id);
     return;
   }
   monitors.member_came(who);
+  if (const auto link = follower_ ? context_.directory->meet(who.id, who.incarnation) : nullptr)
+    follower_->add(who.id, link);
   if (self_ && who.id == self_->id && who.incarnation > self_->incarnation)
     started(); // this node has come back
 }
@@ -222,10 +266,16 @@ void directory_actor::retry(const std::shared_ptr<member_link>& link, time_point
     return;                              // the member has called meanwhile, or is gone
   if (why.code == errc::already_stopped) // the member leaves
     return context_.directory->part_from(link->node(), actor_down_cause::withdrawn, {});
-  if (clock().now() < give_up_at)
+  const auto whom = member_at(link->node());
+  const bool is_refused = follower_ && whom && is_refusal_of_client(why.code);
+  if (is_refused && why.code == errc::disabled) // as long as it runs
+    follower_->remove(whom->id);
+  if (is_refused)
+    caf::anon_send(context_.membership, client_refused{whom->address, why});
+  else if (clock().now() < give_up_at)
     return delayed_send(this, retry_pause,
                         directory_call{[=, this] { connect(link, give_up_at); }});
-  if (const auto whom = member_at(link->node()))
+  if (whom)
     link->not_connected(
         to_caf({why.code, "the member at " + to_string(whom->address)
                               + " is up, but its actors cannot be reached: " + why.text}));
@@ -287,7 +337,10 @@ caf::result<caf::strong_actor_ptr> directory_actor::spawn(const spawn_on_member&
 void directory_actor::tick() {
   auto& names = context_.directory->index();
   names.expire(clock().now());
-  wake_at(names.next_deadline(), directory_tick{});
+  if (guide_)
+    guide_->look();
+  const auto next_look = follower_ ? follower_->look() : never;
+  wake_at(std::min(names.next_deadline(), next_look), directory_tick{});
 }
 
 // -- leaving without losing requests --------------------------------------------------------------

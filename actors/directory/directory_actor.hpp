@@ -6,11 +6,15 @@
 #include <memory>
 #include <optional>
 
+#include <caf/actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/actor_thread.hpp"
+#include "actors/clients/client_guide.hpp"
+#include "actors/clients/follower.hpp"
 #include "actors/directory/actor_directory.hpp"
 #include "actors/events/event_stream_actor.hpp"
+#include "actors/membership/shared_view.hpp"
 #include "caf_gossip/base/config/config.hpp"
 
 namespace caf_gossip {
@@ -20,6 +24,8 @@ struct directory_context {
   std::shared_ptr<actor_directory> directory;
   std::shared_ptr<shared_gossiper> state;
   event_stream_actor_handle events;
+  std::shared_ptr<const shared_view> view;
+  caf::actor membership;
   std::shared_ptr<actor_thread> thread = nullptr;
 };
 
@@ -34,6 +40,7 @@ protected:
 
 private:
   // -- this node ----------------------------------------------------------------------------------
+  void observe_links(const actor_directory::executor& post);
   void open();
   void started();
 
@@ -65,6 +72,9 @@ private:
 
   directory_context context_;
   caf::strong_actor_ptr gate_;
+  /// A node that reaches the actors of others has one of the two.
+  std::optional<client_guide> guide_;
+  std::optional<follower> follower_;
   /// This node, while it runs.
   std::optional<member_ref> self_;
 };

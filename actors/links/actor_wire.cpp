@@ -117,14 +117,21 @@ wire::letter letter_of_end(std::uint64_t who, const caf::error& why) {
 } // namespace
 
 actor_wire::actor_wire(caf::actor_system& sys, std::shared_ptr<net::letter_network> network,
-                       std::size_t mailbox_bytes_max)
+                       std::size_t mailbox_bytes_max, std::size_t clients_max)
     : system_(sys),
       network_(std::move(network)),
       mailbox_bytes_max_(mailbox_bytes_max),
+      clients_max_(clients_max),
       exposed_(std::make_shared<exposed_actors>(sys)),
       proxies_(sys, *this) {}
 
-void actor_wire::start(connector connect, std::function<expected<void>(const member_ref&)> may_come,
+void actor_wire::observe(note_reader read, std::function<void()> changed) {
+  read_note_ = std::move(read);
+  changed_ = std::move(changed);
+}
+
+void actor_wire::start(connector connect,
+                       std::function<expected<void>(const net::caller&)> may_come,
                        lost_messages::report tell) {
   connect_ = std::move(connect);
   lost_.tell(std::move(tell));
@@ -136,15 +143,42 @@ void actor_wire::start(connector connect, std::function<expected<void>(const mem
     if (const auto link = self->find_link(whom))
       link->write(letter_of_end(who, why));
   });
-  const auto come = [self = weak_from_this()](const member_ref& who, auto stream) {
-    const auto wire = self.lock();
-    const auto link = wire->link_to(caf_node_of(who.id));
-    auto reader = std::make_shared<link_reader>(wire, link);
-    reader->reads(stream.get());
-    link->connected(std::move(stream));
-    return reader;
+  // `stop` ends the threads that call these.
+  const auto check = [this, may_come = std::move(may_come)](const net::caller& guest) {
+    auto allowed = may_come(guest).and_then([&] { return check_client(guest); });
+    counters_.clients_refused += guest.is_client && !allowed ? 1 : 0;
+    return allowed;
   };
-  network_->accept({std::move(may_come), come});
+  network_->accept({check, [this](const net::caller& guest, auto stream) {
+                      return come(guest, std::move(stream));
+                    }});
+}
+
+std::shared_ptr<net::letter_reader> actor_wire::come(const net::caller& guest,
+                                                     std::shared_ptr<net::letter_stream> stream) {
+  dismiss_clients([&](const net::caller& known) {
+    return known.who.id == guest.who.id
+           && (!guest.is_client || known.who.incarnation < guest.who.incarnation);
+  });
+  const auto node = caf_node_of(guest.who.id);
+  auto link = std::make_shared<member_link>(shared_from_this(), node);
+  std::unique_lock guard{mutex_};
+  // Another client may have been faster since this one was checked.
+  const bool has_place = !guest.is_client || check_place(guest.who);
+  if (has_place)
+    link = links_.try_emplace(node, link).first->second;
+  if (has_place && guest.is_client)
+    clients_.insert_or_assign(node, guest);
+  guard.unlock();
+  auto reader = std::make_shared<link_reader>(shared_from_this(), link);
+  reader->reads(stream.get());
+  if (has_place) {
+    link->connected(std::move(stream));
+  } else {
+    ++counters_.clients_refused;
+    stream->close("there is no place for this client");
+  }
+  return reader;
 }
 
 std::vector<std::shared_ptr<member_link>> actor_wire::links() const {
@@ -189,6 +223,7 @@ void actor_wire::forget(const member_link& which) {
       found != links_.end() && found->second.get() == &which) {
     gone = std::move(found->second);
     links_.erase(found);
+    clients_.erase(which.node());
   }
 }
 
@@ -244,13 +279,78 @@ bool actor_wire::forget_refused_handles() {
   return !refused.empty();
 }
 
+// -- clients --------------------------------------------------------------------------------------
+
+expected<void> actor_wire::check_client(const net::caller& guest) const {
+  if (!guest.is_client)
+    return {};
+  if (!guest.is_trusted())
+    return fail(
+        errc::not_authentic,
+        "the client has not signed with a key that may come; it needs gossip.security-trust as the "
+        "members have it, and with listed a line in their gossip.security-nodes-file");
+  const std::lock_guard guard{mutex_};
+  return check_place(guest.who);
+}
+
+expected<void> actor_wire::check_place(const member_ref& client) const {
+  const auto known = clients_.find(caf_node_of(client.id));
+  if (known == clients_.end() && clients_.size() >= clients_max_)
+    return fail(errc::limit_reached, "the member has as many clients as its gossip.clients-max = "
+                                         + std::to_string(clients_max_) + " allows");
+  if (known != clients_.end() && known->second.who.incarnation > client.incarnation)
+    return fail(errc::authority_conflict, "a newer client has the same gossip.node-id");
+  return {};
+}
+
+std::vector<std::shared_ptr<member_link>> actor_wire::clients() const {
+  std::vector<std::shared_ptr<member_link>> result;
+  const std::lock_guard guard{mutex_};
+  result.reserve(clients_.size());
+  for (const auto& [node, guest] : clients_)
+    result.push_back(links_.at(node));
+  return result;
+}
+
+bool actor_wire::is_client(const member_link& which) const {
+  const std::lock_guard guard{mutex_};
+  return clients_.contains(which.node()) && links_.at(which.node()).get() == &which;
+}
+
+void actor_wire::dismiss_clients(const std::function<bool(const net::caller&)>& is_meant) {
+  std::vector<std::shared_ptr<member_link>> meant;
+  {
+    const std::lock_guard guard{mutex_};
+    for (const auto& [node, guest] : clients_)
+      if (is_meant(guest))
+        meant.push_back(links_.at(node));
+  }
+  for (const auto& link : meant)
+    link->close();
+}
+
+/// Its sender would wait for ever if a note was only dropped.
+void actor_wire::take_note(const wire::letter& what, const std::shared_ptr<member_link>& from) {
+  constexpr std::size_t overhead = 256;
+  if (!what.is_whole() || *note_bytes_ > mailbox_bytes_max_) {
+    ++counters_.messages_refused;
+    return from->lost();
+  }
+  *note_bytes_ += what.content.size() + overhead;
+  read_note_(from, note{new std::vector<std::uint8_t>(what.content.begin(), what.content.end()),
+                        [held = note_bytes_](const auto* bytes) {
+                          *held -= bytes->size() + overhead;
+                          delete bytes;
+                        }});
+}
+
 // -- letters --------------------------------------------------------------------------------------
 
 void actor_wire::receive(const wire::letter& what, const std::shared_ptr<member_link>& from,
                          caf::execution_unit& unit) {
   switch (what.kind) {
     case wire::letter_kind::message:
-      return deliver(what, from, unit);
+      return what.target == note_number ? take_note(what, from) : deliver(what, from, unit);
     case wire::letter_kind::watch:
       return watch(what.target, from);
     case wire::letter_kind::ended:

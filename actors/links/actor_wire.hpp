@@ -38,6 +38,7 @@ struct link_counters {
   std::atomic<std::uint64_t> requests_failed{0};
   /// Letters that could not be delivered here.
   std::atomic<std::uint64_t> messages_refused{0};
+  std::atomic<std::uint64_t> clients_refused{0};
 };
 
 /// Tells of messages without an answer that nobody got: of the first at once, and then once a
@@ -77,16 +78,26 @@ class actor_wire final : public std::enable_shared_from_this<actor_wire>,
 public:
   /// The number of the actor that answers for a node (`gate_name`), on every node.
   static constexpr std::uint64_t gate_number = 1;
+  /// Messages for this number, which no actor gets, are notes (actors/clients/notes.hpp).
+  static constexpr std::uint64_t note_number = 4;
 
   /// Begins to connect a link, later.
   using connector = std::function<void(const std::shared_ptr<member_link>&)>;
 
   /// Messages for one actor that it has not looked at take at most `mailbox_bytes_max`.
   actor_wire(caf::actor_system& sys, std::shared_ptr<net::letter_network> network,
-             std::size_t mailbox_bytes_max);
+             std::size_t mailbox_bytes_max, std::size_t clients_max = 0);
+
+  /// Those that somebody still holds take at most `mailbox_bytes_max`.
+  using note = std::shared_ptr<const std::vector<std::uint8_t>>;
+  using note_reader = std::function<void(const std::shared_ptr<member_link>&, const note&)>;
+
+  /// Before `start`: who gets the notes, and who learns that some link has another state. Any
+  /// thread calls them.
+  void observe(note_reader read, std::function<void()> changed);
 
   /// Lets others call. `may_come` says why they may not. `tell` learns of lost messages.
-  void start(connector connect, std::function<expected<void>(const member_ref&)> may_come,
+  void start(connector connect, std::function<expected<void>(const net::caller&)> may_come,
              lost_messages::report tell);
   /// Ends all connections, which come back if somebody needs them.
   void connect_again();
@@ -106,6 +117,13 @@ public:
             std::function<void(const error&)> failed);
 
   [[nodiscard]] bool is_connected(const caf::node_id& node) const;
+  void changed() const { changed_(); }
+
+  /// Returns the links to the clients that are connected to this node.
+  [[nodiscard]] std::vector<std::shared_ptr<member_link>> clients() const;
+  [[nodiscard]] bool is_client(const member_link& which) const;
+  /// Ends the connections of the clients that fulfil this.
+  void dismiss_clients(const std::function<bool(const net::caller&)>& is_meant);
 
   [[nodiscard]] caf::actor_system& system() { return system_; }
   [[nodiscard]] exposed_actors& exposed() { return *exposed_; }
@@ -129,6 +147,13 @@ private:
 
   [[nodiscard]] std::vector<std::shared_ptr<member_link>> links() const;
 
+  /// Errors: authority_conflict, limit_reached. The caller holds the lock.
+  [[nodiscard]] expected<void> check_place(const member_ref& client) const;
+  [[nodiscard]] expected<void> check_client(const net::caller& guest) const;
+  std::shared_ptr<net::letter_reader> come(const net::caller& guest,
+                                           std::shared_ptr<net::letter_stream> stream);
+  void take_note(const wire::letter& what, const std::shared_ptr<member_link>& from);
+
   /// Who gets a message, and from whom.
   struct delivery {
     caf::message_id id;
@@ -150,14 +175,20 @@ private:
   caf::actor_system& system_;
   const std::shared_ptr<net::letter_network> network_;
   const std::size_t mailbox_bytes_max_;
+  const std::size_t clients_max_;
   const std::shared_ptr<exposed_actors> exposed_;
   open_requests requests_;
   caf::proxy_registry proxies_;
   link_counters counters_;
   lost_messages lost_;
   connector connect_;
+  note_reader read_note_ = [](const auto&, const auto&) {};
+  std::function<void()> changed_ = [] {};
+  const exposed_actors::load note_bytes_ = std::make_shared<std::atomic<std::size_t>>(0);
   mutable std::mutex mutex_;
   std::map<caf::node_id, std::shared_ptr<member_link>> links_;
+  /// Each of them has a link.
+  std::map<caf::node_id, net::caller> clients_;
   /// Handles that are none, or for which there was no room.
   std::vector<std::pair<caf::node_id, caf::actor_id>> refused_;
 };

@@ -203,6 +203,19 @@ void member_link::write(const wire::letter& what, caf::execution_unit* ctx) {
     flush_soon(stream, ctx);
 }
 
+void member_link::write_note(std::span<const std::uint8_t> what) {
+  const auto stream = first_stream();
+  if (!stream)
+    return;
+  std::vector<char> content(what.begin(), what.end());
+  const auto sent =
+      stream->send(wire::letter{wire::letter_kind::message, actor_wire::note_number}, content);
+  if (!sent)
+    lost(stream.get());
+  else if (*sent)
+    stream->flush();
+}
+
 /// The caller has locked both actors.
 void member_link::link_later(std::uint64_t there, caf::strong_actor_ptr here, bool on) {
   const auto later = [=, link = shared_from_this()](caf::event_based_actor*,
@@ -278,6 +291,7 @@ void member_link::connected(std::shared_ptr<net::letter_stream> stream) {
     return;
   state_ = state::connected;
   guard.unlock();
+  wire_->changed();
   for (const auto& handle : wire_->handles_of(node_)) {
     write(wire::letter{wire::letter_kind::watch, handle->id()});
     for (const auto& who : static_cast<remote_actor*>(handle->get())->linked())
@@ -295,10 +309,13 @@ void member_link::lost(const net::letter_stream* which) {
   const auto streams = std::exchange(streams_, {});
   if (state_ != state::parting && state_ != state::closed)
     state_ = state::idle;
-  ++wire_->counters().lost;
   guard.unlock();
   for (const auto& each : streams)
     each->close("the connection to this member has ended");
+  if (wire_->is_client(*this))
+    return close();
+  ++wire_->counters().lost;
+  wire_->changed();
   fail(wire_->requests().take_all(this), connection_ended());
   bool is_needed = false;
   for (const auto& handle : wire_->handles_of(node_)) {
@@ -319,6 +336,7 @@ void member_link::not_connected(const caf::error& why) {
   state_ = state::idle;
   const auto all = std::exchange(waiting_, {});
   guard.unlock();
+  wire_->changed();
   for (const auto& one : all)
     refuse(*one.what, why);
 }
@@ -330,6 +348,7 @@ void member_link::part(std::shared_ptr<void> open) {
   state_ = state::parting;
   auto waiting = std::exchange(waiting_, {});
   guard.unlock();
+  wire_->changed();
   open_ -= wire_->requests().forget_ended(this);
   guard.lock();
   if (open_ > 0)
@@ -386,6 +405,7 @@ void member_link::close() {
   const auto streams = std::exchange(streams_, {});
   guard.unlock();
   wire_->forget(*this);
+  wire_->changed();
   for (const auto& each : streams)
     each->close("the member is gone");
   for (auto& one : waiting)
@@ -399,6 +419,11 @@ void member_link::close() {
 bool member_link::is_connecting() const {
   const std::lock_guard guard{mutex_};
   return state_ == state::connecting;
+}
+
+bool member_link::is_parting() const {
+  const std::lock_guard guard{mutex_};
+  return state_ == state::parting;
 }
 
 bool member_link::is_connected() const {

@@ -14,6 +14,7 @@
 #include <mutex>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -62,13 +63,15 @@ public:
 
   /// Writes a letter if there is a connection.
   void write(const wire::letter& what, caf::execution_unit* ctx = nullptr);
+  /// The same for a note (actors/clients/notes.hpp). It arrives, or the connection ends.
+  void write_note(std::span<const std::uint8_t> what);
 
   // -- what becomes of the connection -------------------------------------------------------------
 
   /// There is a stream. Both sides may open one at the same time; this node writes to the first.
   void connected(std::shared_ptr<net::letter_stream> stream);
   /// This stream has ended, or all if it is none: open requests fail. The next message connects
-  /// again.
+  /// again. A client is gone then, because nobody calls it.
   void lost(const net::letter_stream* which = nullptr);
   /// No connection came about: waiting messages fail. The next message tries again.
   void not_connected(const caf::error& why);
@@ -95,6 +98,9 @@ public:
   /// Do messages wait for the connection?
   [[nodiscard]] bool is_connecting() const;
   [[nodiscard]] bool is_connected() const;
+  [[nodiscard]] bool is_parting() const;
+  /// Returns the stream that this node writes to, or nothing.
+  [[nodiscard]] std::shared_ptr<net::letter_stream> first_stream() const;
 
 private:
   enum class state : std::uint8_t { idle, connecting, connected, parting, closed };
@@ -108,7 +114,6 @@ private:
   void write_link(std::uint64_t there, const caf::strong_actor_ptr& here, bool on);
   void transmit(std::uint64_t target, const caf::mailbox_element& what, caf::execution_unit* ctx);
   expected<caf::message_id> note_request(std::uint64_t target, const caf::mailbox_element& what);
-  [[nodiscard]] std::shared_ptr<net::letter_stream> first_stream() const;
   void connect(std::unique_lock<std::mutex>& guard);
   void refuse(const caf::mailbox_element& what, const caf::error& why);
   void give_back(caf::mailbox_element_ptr what, const caf::strong_actor_ptr& chooser);

@@ -92,6 +92,14 @@ membership_coordinator_actor::behavior_type membership_coordinator_actor::make_b
       [this](const seeds_looked_up& what) {
         (void)drive([&](auto& core, time_point now) { return core.looked_up(what.answers, now); });
       },
+      [this](const follow_guide& what) {
+        return drive(
+            [&](auto& core, time_point now) { return core.follow(what.guide, what.members, now); });
+      },
+      [this](const client_refused& what) {
+        core_.rejected(0, what.by, {what.why.code, what.why.text, 0, {}}, clock().now());
+        drive();
+      },
       [this](const frames_arrived&) { drive(); },
       [this](const run_round&) { drive(); },
       [this](const core_tick&) { drive(); },
@@ -103,7 +111,7 @@ caf::result<void> membership_coordinator_actor::start(const start_membership& wh
   context_.view->start();
   auto answer = drive([&](membership_coordinator& core, time_point now) {
     return what.mode == node_mode::client
-               ? core.start_client(what.self, what.seeds, now)
+               ? core.start_client(what.self, what.seeds, now, what.answers)
                : core.start_member(what.self, what.seeds, now, what.members, what.answers);
   });
   if (core_.mode() == node_mode::stopped)

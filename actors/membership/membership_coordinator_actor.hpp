@@ -24,6 +24,7 @@ using membership_actor_handle = membership_coordinator_handle::extend<
     caf::replies_to<start_membership>::with<void>,
     caf::replies_to<shut_down_membership>::with<void>,
     caf::replies_to<leave_cluster>::with<leave_finished>, caf::reacts_to<seeds_looked_up>,
+    caf::replies_to<follow_guide>::with<void>, caf::reacts_to<client_refused>,
     caf::reacts_to<frames_arrived>, caf::reacts_to<run_round>, caf::reacts_to<core_tick>>;
 
 struct membership_context {

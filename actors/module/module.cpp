@@ -124,6 +124,8 @@ std::shared_ptr<net::letter_network> make_letters(const letters_context& with) {
   how.cluster_name = cfg.cluster_name;
   how.is_encrypted = !cfg.security_keyring_file.empty() || !cfg.security_certificate_file.empty();
   how.self = with.self;
+  how.is_client = is_client(cfg);
+  how.signatures = with.keys;
   how.message_bytes_max = cfg.actors_message_bytes_max;
   how.all_waiting_bytes_max = cfg.network_bytes_max / 2;
   how.waiting_bytes_max = cfg.network_bytes_max / 4;
@@ -259,12 +261,14 @@ void cluster_module::spawn_actors(const config& cfg) {
   }
   if (cfg.actors_enabled && make_letters_) {
     const auto self = [view = view_] { return view->summary().self; };
-    wire_ = std::make_shared<actor_wire>(system_, make_letters_({system_, cfg, network_, self}),
-                                         cfg.network_bytes_max / 4);
+    wire_ =
+        std::make_shared<actor_wire>(system_, make_letters_({system_, cfg, network_, self, keys_}),
+                                     cfg.network_bytes_max / 4, cfg.clients_max);
   }
   directory_ = std::make_shared<actor_directory>(system_, cfg.node_id, state_, wire_);
   directory_actor_ = system_.spawn<class directory_actor, caf::hidden>(
-      directory_context{cfg, directory_, state_, stream_, node_thread_});
+      directory_context{cfg, directory_, state_, stream_, view_,
+                        caf::actor_cast<caf::actor>(membership_), node_thread_});
   gossiper_ = system_.spawn<gossiper_actor, caf::hidden>(
       gossiper_context{cfg, network_, transport_, membership_, std::move(finder), stream_,
                        incarnations(last.incarnation), last.members, state_, view_, counter_,
@@ -277,7 +281,10 @@ void cluster_module::spawn_actors(const config& cfg) {
     const auto removed = network->keys_removed();
     auto done =
         network->reload_keys().and_then([&] { return keys ? keys->reload() : expected<void>{}; });
-    if (const auto actors = wire.lock(); actors && network->keys_removed() != removed)
+    const auto actors = wire.lock();
+    if (actors)
+      actors->dismiss_clients([](const net::caller& one) { return !one.is_trusted(); });
+    if (actors && network->keys_removed() != removed)
       actors->connect_again();
     return done;
   };

@@ -43,6 +43,8 @@ struct letters_context {
   std::shared_ptr<net::transport> network;
   /// This node, as others know it now.
   std::function<member_ref()> self;
+  /// Nothing when the nodes do not sign.
+  std::shared_ptr<const net::node_keys> keys;
 };
 using letters_factory = std::function<std::shared_ptr<net::letter_network>(const letters_context&)>;
 

@@ -245,7 +245,10 @@ void gossiper_actor::start_membership_at(const authority& bound, const void_prom
         answer);
   const member_ref self{context_.cfg.node_id, context_.new_incarnation(), address};
   drive([&](gossiper& core, time_point now) { core.set_self(self, now); });
-  start_membership request_start{self, {}, node_mode::member, context_.known_members};
+  start_membership request_start{self,
+                                 {},
+                                 is_client(context_.cfg) ? node_mode::client : node_mode::member,
+                                 context_.known_members};
   for (const auto& seed : context_.cfg.seeds)
     if (auto parsed = parse_authority(seed))
       request_start.seeds.push_back(std::move(*parsed));
@@ -325,6 +328,8 @@ void gossiper_actor::leave_when_idle() {
 }
 
 void gossiper_actor::leave() {
+  if (is_client(context_.cfg))
+    return shut_down();
   request(context_.membership, context_.cfg.leave_timeout + answer_grace, leave_cluster{})
       .then([this](const leave_finished&) { shut_down(); },
             [this](caf::error& why) {

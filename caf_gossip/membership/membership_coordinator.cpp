@@ -33,12 +33,27 @@ expected<void> membership_coordinator::start_member(const member_ref& self,
 }
 
 expected<void> membership_coordinator::start_client(const member_ref& self,
-                                                    std::vector<authority> seeds, time_point now) {
-  if (seeds.empty())
+                                                    std::vector<authority> seeds, time_point now,
+                                                    seed_answers answers) {
+  if (seeds.empty() && answers == seed_answers{})
     return fail(errc::invalid_config, "seeds = []; a client needs at least one seed");
   if (auto begun = begin(life::client{}, self, now); !begun)
     return begun;
-  protocols_->joining.use_seeds(std::move(seeds));
+  protocols_->joining.use_seeds(std::move(seeds), std::move(answers));
+  protocols_->joining.poll_roster();
+  return {};
+}
+
+expected<void> membership_coordinator::follow(const node_id& guide,
+                                              const std::vector<record>& members, time_point now) {
+  if (auto running = proceed(now); !running)
+    return running;
+  if (!node_.is<life::client>())
+    return fail(errc::invalid_state, "this node is a member, not a client");
+  if (guide.empty())
+    protocols_->following.lose_guide();
+  else
+    protocols_->following.follow(guide, members);
   return {};
 }
 
@@ -120,8 +135,8 @@ expected<void> membership_coordinator::join_through(const authority& who, time_p
 }
 
 expected<void> membership_coordinator::looked_up(seed_answers answers, time_point now) {
-  if (auto member = proceed_as_member(now); !member)
-    return member;
+  if (auto running = proceed(now); !running)
+    return running;
   protocols_->joining.looked_up(std::move(answers));
   return {};
 }
@@ -290,6 +305,8 @@ node_mode membership_coordinator::mode() const {
 }
 
 bool membership_coordinator::is_joined() const {
+  if (node_.is<life::client>())
+    return protocols_->following.is_informed();
   const auto* own = table().find(node_.self.id);
   return node_.has_roster && own != nullptr && own->status() == member_status::up;
 }

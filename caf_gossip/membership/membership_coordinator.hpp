@@ -54,7 +54,13 @@ public:
                               seed_answers answers = {});
 
   /// Sees the cluster without being in it. Errors as above, and invalid_config without seeds.
-  expected<void> start_client(const member_ref& self, std::vector<authority> seeds, time_point now);
+  expected<void> start_client(const member_ref& self, std::vector<authority> seeds, time_point now,
+                              seed_answers answers = {});
+
+  /// A member tells this client of all changes, and has these members now. With an empty `guide`
+  /// nobody does, and the client asks for the roster in each round. Errors: not_started,
+  /// invalid_state (member).
+  expected<void> follow(const node_id& guide, const std::vector<record>& members, time_point now);
 
   /// Stops at once without telling anybody, and forgets everything. Errors: not_started.
   expected<void> shut_down(time_point now);
@@ -84,8 +90,7 @@ public:
   /// leaving or declared dead).
   expected<void> join_through(const authority& who, time_point now);
 
-  /// More is known of the seeds that have to be looked up. Errors: not_started, invalid_state
-  /// (client).
+  /// More is known of the seeds that have to be looked up. Errors: not_started.
   expected<void> looked_up(seed_answers answers, time_point now);
 
   /// There is a sign of life from a member. Errors: not_started, unknown_authority,
@@ -151,7 +156,7 @@ public:
   [[nodiscard]] const member_table& table() const;
   [[nodiscard]] const dissemination& updates() const;
   [[nodiscard]] gossip_phase phase() const;
-  /// Has this node received the roster, and do others know it?
+  /// Has this node received the roster, and do others know it? A client: does it follow a member?
   [[nodiscard]] bool is_joined() const;
   /// Has this node formed its cluster alone, and joined no other one since?
   [[nodiscard]] bool has_formed() const;

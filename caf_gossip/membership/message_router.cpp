@@ -370,6 +370,10 @@ void message_router::rejected(std::uint64_t correlation, const authority& by, co
     refused_by_seed(correlation, by, {}, why);
   else if (to_.admission.has_asked(correlation))
     to_.admission.unreachable(correlation, {errc::authority_conflict, why.text});
+  else if (node_.is<life::client>()) {
+    node_.emit(join_refused{{}, by, why.code, why.text});
+    to_.joining.failed(correlation, why.text);
+  }
 }
 
 void message_router::refused_by_seed(std::uint64_t correlation, const authority& seed,
@@ -404,6 +408,8 @@ void message_router::delivery_failed(std::uint64_t correlation, const authority&
   node_.emit(gossip_send_failed{{}, target, why.code, why.text});
   if (why.code == errc::send_failed)
     to_.leaving.unreachable(target);
+  if (node_.is<life::client>() && !is_own_fault)
+    to_.following.unreachable(target);
   to_.joining.failed(correlation, why.text);
   to_.reconciliation.failed(correlation);
 }

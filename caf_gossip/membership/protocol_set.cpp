@@ -33,6 +33,7 @@ protocol_set::protocol_set(config cfg, std::uint64_t seed, unix_clock clock,
       leaving(node, dissemination),
       partition_healing(node),
       rejoin(node, dissemination, joining),
+      following(node, suspicion),
       topology_window(node.cfg.topology_emit_interval) {}
 
 void protocol_set::start() {
@@ -136,8 +137,12 @@ void protocol_set::advance(time_point now) {
 }
 
 void protocol_set::round() {
-  if (node.is<life::client>())
-    return joining.poll_roster();
+  if (node.is<life::client>()) {
+    following.round();
+    if (!following.has_guide())
+      joining.poll_roster();
+    return;
+  }
   if (const auto asked = dissemination.round()) {
     self_check.asked_in_round(*asked);
     clock_check.asked(*asked);

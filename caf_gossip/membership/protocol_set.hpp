@@ -15,6 +15,7 @@
 #include "caf_gossip/membership/detection/heartbeats.hpp"
 #include "caf_gossip/membership/detection/process_watch.hpp"
 #include "caf_gossip/membership/dissemination/dissemination.hpp"
+#include "caf_gossip/membership/following/following.hpp"
 #include "caf_gossip/membership/healing/partition_healing.hpp"
 #include "caf_gossip/membership/healing/rejoin.hpp"
 #include "caf_gossip/membership/leaving/leaving.hpp"
@@ -63,7 +64,8 @@ public:
   /// Publishes whether all peers have caught up.
   void publish_progress() { dissemination.publish_progress(reconciliation.is_active()); }
   [[nodiscard]] gossip_phase phase() const {
-    return dissemination.phase(reconciliation.is_active());
+    return node.is<life::client>() ? gossip_phase::confirmed
+                                   : dissemination.phase(reconciliation.is_active());
   }
   [[nodiscard]] membership_metrics metrics() const;
 
@@ -82,6 +84,7 @@ public:
   caf_gossip::leaving leaving;
   caf_gossip::partition_healing partition_healing;
   caf_gossip::rejoin rejoin;
+  caf_gossip::following following;
   caf_gossip::topology_window topology_window;
 
 private:
@@ -99,10 +102,10 @@ private:
 
   /// In the order in which they learn of changes, because the same seed has to give the same
   /// outcome.
-  const std::array<protocol*, 14> all_{&heartbeats,    &reconciliation,    &probing, &dissemination,
-                                       &suspicion,     &self_check,        &leaving, &admission,
-                                       &joining,       &partition_healing, &rejoin,  &probe_relay,
-                                       &process_watch, &clock_check};
+  const std::array<protocol*, 15> all_{
+      &heartbeats, &reconciliation, &probing,       &dissemination, &suspicion,
+      &self_check, &leaving,        &admission,     &joining,       &partition_healing,
+      &rejoin,     &probe_relay,    &process_watch, &clock_check,   &following};
 };
 
 } // namespace caf_gossip

@@ -10,6 +10,7 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
+#include "caf_gossip/base/signatures/node_signatures.hpp"
 #include "caf_gossip/wire/letter.hpp"
 
 namespace caf_gossip::net {
@@ -41,17 +42,25 @@ public:
   virtual void on_end(const std::string& why) = 0;
 };
 
+/// Who asks for a stream.
+struct caller {
+  member_ref who;
+  bool is_client = false;
+  /// Has a client signed with a key that may come? That can end. Any thread may call it.
+  std::function<bool()> is_trusted = [] { return true; };
+};
+
 /// How streams come about.
 class letter_network {
 public:
   using opened = std::function<void(expected<std::shared_ptr<letter_stream>>)>;
 
-  /// What happens when another member has called.
+  /// What happens when another node has called.
   struct host {
     /// Errors: why it gets no stream.
-    std::function<expected<void>(const member_ref&)> may_come;
+    std::function<expected<void>(const caller&)> may_come;
     /// Returns who reads the new stream.
-    std::function<std::shared_ptr<letter_reader>(const member_ref&, std::shared_ptr<letter_stream>)>
+    std::function<std::shared_ptr<letter_reader>(const caller&, std::shared_ptr<letter_stream>)>
         come;
   };
 
@@ -75,6 +84,9 @@ struct letter_config {
   bool is_encrypted = false;
   /// This node, as others know it now.
   std::function<member_ref()> self;
+  bool is_client = false;
+  /// Nothing = the nodes of this cluster do not sign.
+  std::shared_ptr<const node_signatures> signatures;
   /// The longest content, in both directions.
   std::size_t message_bytes_max = std::size_t{64} << 20U;
   /// What may wait to be written, on one stream and on all. A single letter is always taken.

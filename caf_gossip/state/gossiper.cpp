@@ -20,6 +20,7 @@ constexpr std::size_t pending_share = 16;
 gossiper::gossiper(const config& cfg, std::uint64_t seed, unix_clock clock,
                    std::shared_ptr<const node_signatures> signatures)
     : interval_(cfg.gossip_interval),
+      is_client_(caf_gossip::is_client(cfg)),
       sink_(cfg.cluster_name, clock),
       store_(store_limits(cfg), clock, std::move(signatures)),
       liveness_(cfg, sink_),
@@ -27,6 +28,7 @@ gossiper::gossiper(const config& cfg, std::uint64_t seed, unix_clock clock,
       broadcasts_(cfg, store_, exchange_, sink_),
       transfer_(cfg, seed + 1, store_, exchange_, sink_),
       repair_(cfg, store_, exchange_, sink_),
+      mirror_(cfg, store_, sink_),
       pending_(cfg.state_bytes_max / pending_share) {}
 
 // -- lifecycle ------------------------------------------------------------------------------------
@@ -100,6 +102,7 @@ void gossiper::abandon_start() {
   broadcasts_.clear();
   transfer_.clear();
   repair_.clear();
+  mirror_.clear();
   pending_.clear();
   expiries_.clear();
   sink_.clear();
@@ -136,6 +139,8 @@ void gossiper::run_round(time_point now) {
   sink_.request_round();
   if (!is_running())
     return;
+  if (is_client_)
+    return store_.collect(store_.revision(), now);
   apply(liveness_.block_absent(now), now);
   (void)store_.set_own(heartbeat_key, liveness_.own_heartbeat(), now);
   broadcasts_.run_round(now);
@@ -153,7 +158,7 @@ time_point gossiper::next_deadline() const {
 // -- members --------------------------------------------------------------------------------------
 
 void gossiper::set_topology(const std::vector<member_ref>& members, time_point now) {
-  if (!is_active())
+  if (!is_active() || is_client_)
     return;
   const bool was_alone = exchange_.size() == 0;
   apply(liveness_.set_members(members, now), now);
@@ -220,6 +225,8 @@ expected<std::vector<node_id>> gossiper::blocked_members() const {
 // -- writes ---------------------------------------------------------------------------------------
 
 expected<void> gossiper::require_writable() const {
+  if (is_client_)
+    return not_for_clients("write state");
   if (auto running = require_running(); !running)
     return running;
   if (!excluded_.empty())
@@ -309,6 +316,8 @@ expected<merged_map> gossiper::get_merged_map(std::string_view key) const {
 std::vector<member_values> gossiper::values_of_active(const std::vector<std::string>& keys) const {
   std::vector<member_values> result;
   for (const auto& id : store_.members()) {
+    if (is_client_ && id == self().id)
+      continue;
     auto& one = result.emplace_back(member_values{id, {}});
     for (const auto& key : keys) {
       auto found = store_.get(id, key);

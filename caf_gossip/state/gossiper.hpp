@@ -7,6 +7,7 @@
 /// - exchange: deltas to peers in rounds, until they have acknowledged everything
 /// - transfer: the state of all members to a node that has just come
 /// - repair: comparison with peers whose stores stay different
+/// - mirror: the store of a member to a client, which has no peers
 ///
 /// A value in, value out state machine: inputs take `now`, and their effects come out of
 /// `take_outcome`. See docs/sharing-state.md.
@@ -37,6 +38,7 @@
 #include "caf_gossip/state/gossiper_state.hpp"
 #include "caf_gossip/state/liveness/member_liveness.hpp"
 #include "caf_gossip/state/message.hpp"
+#include "caf_gossip/state/mirror/state_mirror.hpp"
 #include "caf_gossip/state/outcome.hpp"
 #include "caf_gossip/state/repair/state_repair.hpp"
 #include "caf_gossip/state/store/expiry_queue.hpp"
@@ -185,6 +187,11 @@ public:
   /// A request of this node will not be answered.
   void failed(std::uint64_t token, const error& why, time_point now);
 
+  /// The way of the state to clients. Only while the gossiper runs.
+  [[nodiscard]] state_mirror& mirror() { return mirror_; }
+  [[nodiscard]] const state_mirror& mirror() const { return mirror_; }
+  [[nodiscard]] bool is_client() const { return is_client_; }
+
   // -- time and effects -------------------------------------------------------------------------
 
   /// Does what is due. Rounds are due at start + k * interval, however late they run. A round that
@@ -208,7 +215,7 @@ public:
   [[nodiscard]] std::uint64_t state_hash() const { return is_active() ? store_.wire_hash() : 0; }
   [[nodiscard]] state_holders holders() const { return exchange_.holders(); }
   /// Has this node had the state of all members since this incarnation of it came?
-  [[nodiscard]] bool is_whole() const { return transfer_.is_whole(); }
+  [[nodiscard]] bool is_whole() const { return transfer_.is_whole() || mirror_.is_whole(); }
   [[nodiscard]] std::uint64_t entries() const { return store_.entries(); }
   /// Returns how many a member has whose state this node receives; 0 = unknown.
   [[nodiscard]] std::uint64_t entries_expected() const { return transfer_.expected(); }
@@ -240,6 +247,7 @@ private:
                     time_point now, bool is_news);
 
   duration interval_;
+  bool is_client_;
   outcome_sink sink_;
   state_store store_;
   member_liveness liveness_;
@@ -247,6 +255,7 @@ private:
   state_broadcaster broadcasts_;
   first_transfer transfer_;
   state_repair repair_;
+  state_mirror mirror_;
   pending_states pending_;
 
   gossiper_state state_ = gossiper_state::created;

@@ -75,14 +75,17 @@ using gossip_values = std::map<node_id, gossip_key_value>;
 /// The members' maps under one key, as one: by key within the map, then by member.
 using merged_map = std::map<std::string, std::map<node_id, byte_buffer>>;
 
+/// Entries of one incarnation of a member.
+struct incarnation_state {
+  std::uint64_t incarnation = 0;
+  gossip_member_state entries;
+
+  friend bool operator==(const incarnation_state&, const incarnation_state&) = default;
+};
+
 /// States of members by node id, plus the incarnation that each belongs to.
 struct gossip_state {
-  struct member {
-    std::uint64_t incarnation = 0;
-    gossip_member_state entries;
-
-    friend bool operator==(const member&, const member&) = default;
-  };
+  using member = incarnation_state;
 
   std::map<node_id, member> members;
 

@@ -239,7 +239,10 @@ offset<schema::reject> pack(builder& out, const reject& what) {
 }
 
 offset<schema::link_hello> pack(builder& out, const link_hello& what) {
-  return schema::Createlink_hello(out, out.CreateVector(what.key.data(), what.key.size()));
+  const auto key = out.CreateVector(what.key.data(), what.key.size());
+  const auto introduction = what.introduction.empty() ? offset<flatbuffers::String>{}
+                                                      : out.CreateString(what.introduction);
+  return schema::Createlink_hello(out, key, what.is_client, introduction);
 }
 
 // -- frame -----------------------------------------------------------------------------------

@@ -310,12 +310,13 @@ private:
            && read(from.text(), reason_bytes_max, to.text);
   }
 
-  static bool read(const schema::link_hello& from, link_hello& to) {
+  bool read(const schema::link_hello& from, link_hello& to) {
     const auto* key = from.key();
     if (key == nullptr || key->size() != to.key.size())
       return false;
     std::copy(key->begin(), key->end(), to.key.begin());
-    return true;
+    to.is_client = from.is_client();
+    return read(from.introduction(), attribute_bytes_max, to.introduction);
   }
 
   // -- frame -------------------------------------------------------------------------------

@@ -1,5 +1,6 @@
 // Who may speak to the actors of a node: members, and nobody else.
 #include <fcntl.h>
+#include <netinet/in.h>
 #include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>

@@ -88,7 +88,9 @@ struct within_bounds {
            && (!what.findings || is_valid(*what.findings))
            && (!what.page || !what.page->next || is_valid(*what.page->next));
   }
-  bool operator()(const wire::link_hello&) const { return true; }
+  bool operator()(const wire::link_hello& what) const {
+    return what.introduction.size() <= attribute_bytes_max;
+  }
   bool operator()(const wire::reject& what) const {
     return (*this)(what.reason) && what.text.size() <= 1024;
   }

@@ -86,6 +86,9 @@ struct actor_metrics {
   std::uint64_t requests_failed = 0;
   /// Messages of other nodes that no actor here has got. Requests get an error.
   std::uint64_t messages_refused = 0;
+  /// Clients that are connected to this member now, and how often one was refused.
+  std::uint64_t clients = 0;
+  std::uint64_t clients_refused = 0;
 
   friend bool operator==(const actor_metrics&, const actor_metrics&) = default;
 };
@@ -94,6 +97,6 @@ CAF_GOSSIP_FIELDS(actor_up, name, member, who)
 CAF_GOSSIP_FIELDS(actor_down, name, member, who, cause)
 CAF_GOSSIP_FIELDS(node_down, member, why)
 CAF_GOSSIP_FIELDS(actor_metrics, names, connections_opened, connections_lost, messages_failed,
-                  requests_failed, messages_refused)
+                  requests_failed, messages_refused, clients, clients_refused)
 
 } // namespace caf_gossip

@@ -40,6 +40,8 @@ expected<void> check_relations(const config& cfg) {
   if (cfg.security_trust == "listed" && cfg.security_nodes_file.empty())
     return refuse("security-trust", show(cfg.security_trust),
                   "listed together with gossip.security-nodes-file");
+  if (is_client(cfg) && !cfg.actors_enabled)
+    return refuse("mode", show(cfg.mode), "member, and client together with gossip.actors-enabled");
   const auto admin = parse_authority(cfg.admin_address);
   if (admin && !is_loopback(admin->host) && cfg.admin_token_file.empty())
     return refuse("admin-address", show(cfg.admin_address),
@@ -54,6 +56,11 @@ expected<void> check_relations(const config& cfg) {
 }
 
 } // namespace
+
+tl::unexpected<error> not_for_clients(std::string_view what) {
+  return fail(errc::invalid_state, "this node is a client, and cannot " + std::string{what}
+                                       + "; that needs gossip.mode=member");
+}
 
 expected<void> validate(const config& cfg) {
   return check_bounds(cfg).and_then([&cfg] { return check_relations(cfg); });

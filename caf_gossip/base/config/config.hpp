@@ -40,6 +40,10 @@ struct config {
   std::vector<std::string> seeds;
   /// What this node is for; other members choose it by these words.
   std::vector<std::string> roles;
+  /// "member", or "client": uses the cluster without being in it.
+  std::string mode = "member";
+  /// Clients that may be connected to this member. Each takes a descriptor, of usually 1024.
+  std::uint32_t clients_max = 256;
   /// Start with the actor system.
   bool autostart = false;
   /// Folder where this node remembers who it was and where its cluster was; empty = nowhere.
@@ -191,6 +195,13 @@ struct config {
 
   friend bool operator==(const config&, const config&) = default;
 };
+
+[[nodiscard]] inline bool is_client(const config& cfg) {
+  return cfg.mode == "client";
+}
+
+/// Returns the error for what only members can do: invalid_state. `what` follows "cannot".
+[[nodiscard]] tl::unexpected<error> not_for_clients(std::string_view what);
 
 /// Checks every setting against its bounds. Errors: invalid_config naming field, value and what
 /// is allowed.

@@ -198,6 +198,10 @@ bool is_trust_name(std::string_view text) {
   return std::find(trust_names.begin(), trust_names.end(), text) != trust_names.end();
 }
 
+bool is_mode(std::string_view text) {
+  return text == "member" || text == "client";
+}
+
 bool is_log_format(std::string_view text) {
   return text == "text" || text == "json";
 }

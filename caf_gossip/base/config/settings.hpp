@@ -56,6 +56,7 @@ struct setting {
 [[nodiscard]] std::string_view all_detector_names();
 [[nodiscard]] bool is_trust_name(std::string_view text);
 [[nodiscard]] bool is_log_format(std::string_view text);
+[[nodiscard]] bool is_mode(std::string_view text);
 [[nodiscard]] bool is_optional_path(std::string_view text);
 
 // -- values as texts ---------------------------------------------------------------------------
@@ -120,6 +121,11 @@ void for_each_identity_setting(Config& cfg, F& f) {
   f(setting{"roles", "What this node is for; other members choose it by these words", 0, 8, is_role,
             "words of 1 to 15 letters, digits, '-' and '_'"},
     cfg.roles);
+  f(setting{"mode", "Whether this node is in the cluster, or only uses it", 0, 0, is_mode,
+            "member or client"},
+    cfg.mode);
+  f(setting{"clients-max", "Clients that may be connected to this member", 0, 65536},
+    cfg.clients_max);
   f(setting{"autostart", "Start with the actor system"}, cfg.autostart);
   f(setting{"state-dir",
             "Folder where the node remembers who it was and where its cluster was; empty = nowhere",

@@ -44,6 +44,8 @@ void joining::take(seed_answers answers) {
 void joining::looked_up(seed_answers answers) {
   const auto before = seeds_.others();
   take(std::move(answers));
+  if (node_.is<life::client>())
+    return;
   std::vector<authority> added;
   for (const auto& one : seeds_.others())
     if (std::find(before.begin(), before.end(), one) == before.end())
@@ -290,8 +292,9 @@ void joining::poll_roster() {
     return;
   node_.random.sample(sources, 1);
   pages_until_ = node_.now + node_.cfg.join_retry_max;
-  request_page(sources.empty() ? seeds[node_.random.below(seeds.size())] : sources.front().address,
-               {});
+  // All members that it knows may have been replaced.
+  const bool asks_seed = sources.empty() || (!seeds.empty() && node_.random.below(2) == 0);
+  request_page(asks_seed ? seeds[node_.random.below(seeds.size())] : sources.front().address, {});
 }
 
 void joining::request_page(const authority& from, const node_id& after) {

@@ -78,7 +78,7 @@ public:
 
   // -- the roster -------------------------------------------------------------------------------
 
-  /// For clients, which get no updates: asks a random member for the roster, unless it is being
+  /// For clients without a guide: asks a random member or seed for the roster, unless it is being
   /// sent.
   void poll_roster();
   /// Is the page awaited? Ends the request. Errors: invalid_state.

@@ -51,7 +51,11 @@ public:
   /// Keeps a record that would end a member, if this node has to probe that member before it can
   /// believe so (unconfirmed_deaths.hpp). Returns false if it can be believed.
   bool holds_back(const shared_record& said, const cause& why);
-  /// Returns the members that are to be probed for that.
+  /// Believes a death when a probe of that member has failed.
+  void check(const shared_record& death, const cause& why) {
+    unconfirmed_.add(death->id, death, why);
+  }
+  /// Returns the members that are to be probed for these.
   [[nodiscard]] std::vector<node_id> take_unconfirmed() { return unconfirmed_.take_due(); }
 
   /// This node has received a message from the member itself, so it is no suspect here any more.

@@ -25,6 +25,18 @@ namespace caf_gossip::net {
 
 namespace asio = boost::asio;
 
+namespace {
+
+/// What a client signs. It is of use only to whoever has the secret of the stream's key.
+statement claim_of_client(const member_ref& who, const wire::link_hello& hello) {
+  statement result{"client"};
+  return result.add(who.id)
+      .add(who.incarnation)
+      .add(std::string{hello.key.begin(), hello.key.end()});
+}
+
+} // namespace
+
 /// Streams for actors over the port of a transport, and under its keys.
 ///
 /// A stream begins as all others: a frame with a `link_hello` asks for it, and another one agrees.
@@ -43,7 +55,7 @@ public:
 private:
   /// A stream that is being opened, by either side.
   struct opening {
-    member_ref other;
+    caller other;
     link_secret secret;
     link_keys keys;
     std::shared_ptr<letter_reader> reader;
@@ -135,10 +147,12 @@ void transport_links::connect(const member_ref& to, std::shared_ptr<letter_reade
   run([=, this] {
     const auto correlation = numbers_.next() | 1U; // not 0
     const auto secret = make_link_secret();
-    called_[correlation] = {to, secret, {}, reader, done};
-    auto sent =
-        network_->send({to.address, frame_for(to, correlation, wire::link_hello{secret.shown}),
-                        channel::new_stream, true, inbox::links, to.id});
+    called_[correlation] = {{to}, secret, {}, reader, done};
+    wire::link_hello hello{secret.shown, how_.is_client};
+    if (how_.is_client && how_.signatures)
+      hello.introduction = how_.signatures->introduce(claim_of_client(how_.self(), hello));
+    auto sent = network_->send({to.address, frame_for(to, correlation, std::move(hello)),
+                                channel::new_stream, true, inbox::links, to.id});
     if (!sent)
       fail_call(correlation, sent.error());
   });
@@ -173,7 +187,7 @@ void transport_links::receive(wire::frame what) {
   if (call == called_.end())
     return answer(what, *hello);
   const auto keys = agree(call->second.secret, hello->key, true);
-  if (what.head.sender.id != call->second.other.id)
+  if (what.head.sender.id != call->second.other.who.id)
     fail_call(correlation,
               {errc::unknown_authority, "another member answers there: " + what.head.sender.id});
   else if (!keys)
@@ -183,21 +197,26 @@ void transport_links::receive(wire::frame what) {
 }
 
 void transport_links::answer(const wire::frame& what, const wire::link_hello& hello) {
-  const auto& caller = what.head.sender;
+  const auto& sender = what.head.sender;
+  caller guest{sender, hello.is_client};
+  if (hello.is_client && how_.signatures)
+    guest.is_trusted = [sender, hello, known = how_.signatures] {
+      return known->is_introduced(sender.id, claim_of_client(sender, hello), hello.introduction);
+    };
   const auto secret = make_link_secret();
   const auto keys = agree(secret, hello.key, false);
   if (!keys || !host_.come)
     return;
   wire::payload said = wire::link_hello{secret.shown};
-  if (const auto allowed = host_.may_come(caller); !allowed)
+  if (const auto allowed = host_.may_come(guest); !allowed)
     said = wire::reject{allowed.error().code, allowed.error().text};
   else if (accepted_.size() >= accepted_max)
     accepted_.erase(accepted_.begin());
   if (std::holds_alternative<wire::link_hello>(said))
-    accepted_[what.head.correlation] = {caller, {}, *keys, nullptr, nullptr};
+    accepted_[what.head.correlation] = {std::move(guest), {}, *keys, nullptr, nullptr};
   // The caller learns of a failure by its request.
-  (void)network_->send({caller.address, frame_for(caller, what.head.correlation, std::move(said)),
-                        channel::same_stream, false, inbox::links, caller.id});
+  (void)network_->send({sender.address, frame_for(sender, what.head.correlation, std::move(said)),
+                        channel::same_stream, false, inbox::links, sender.id});
 }
 
 void transport_links::begin(const link_opened& what) {

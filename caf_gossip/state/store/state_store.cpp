@@ -234,6 +234,21 @@ state_store::merge_result state_store::accept(member& owner, const std::string& 
   return merge_result::accepted;
 }
 
+std::optional<gossip_update> state_store::drop(const node_id& id, const std::string& stored_key) {
+  if (find_stored(id, stored_key) == nullptr)
+    return std::nullopt;
+  const auto found = members_.at(id).entries.find(stored_key);
+  ++revision_;
+  std::optional<gossip_update> result;
+  if (is_live(*found)) {
+    result = update_of(*found, {});
+    result->value.clear();
+    result->removed = true;
+  }
+  erase(found);
+  return result;
+}
+
 // -- entries: what a write replaces, the limits, the hashes and the logs --------------------------
 
 namespace {
@@ -554,6 +569,15 @@ std::vector<node_id> state_store::members() const {
   std::vector<node_id> result;
   for (const auto& [id, one] : members_)
     result.push_back(id);
+  return result;
+}
+
+std::set<std::pair<node_id, std::string>> state_store::keys() const {
+  std::set<std::pair<node_id, std::string>> result;
+  for (const auto& [id, one] : members_)
+    for (const auto& [key, place] : one.entries)
+      if (!place.kv.removed)
+        result.emplace_hint(result.end(), id, key);
   return result;
 }
 

@@ -11,8 +11,10 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "caf_gossip/base/config/config.hpp"
@@ -210,6 +212,9 @@ public:
   /// entries.
   std::uint64_t resolve_own(const gossip_member_state& remote, time_point now);
 
+  /// Removes an entry without a tombstone. Returns it as removed if it was live.
+  std::optional<gossip_update> drop(const node_id& id, const std::string& stored_key);
+
   // -- what to send -----------------------------------------------------------------------------
 
   /// Returns what a peer may lack: entries of this node first, then the others in the order of
@@ -255,6 +260,8 @@ public:
   /// Returns 0 for members that are not admitted.
   [[nodiscard]] std::uint64_t incarnation_of(const node_id& id) const;
   [[nodiscard]] std::vector<node_id> members() const;
+  /// Returns owner and stored key of all entries but the tombstones.
+  [[nodiscard]] std::set<std::pair<node_id, std::string>> keys() const;
 
   [[nodiscard]] std::uint64_t revision() const { return revision_; }
   /// Raises the revision for a change that readers see but that is not one of entries.

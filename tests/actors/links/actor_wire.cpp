@@ -1,6 +1,7 @@
 #include "actors/links/actor_wire.hpp"
 
 #include <boost/test/unit_test.hpp>
+#include <caf/scoped_execution_unit.hpp>
 
 #include "actors/ending.hpp"
 #include "tests/actors/started_nodes.hpp"
@@ -40,6 +41,21 @@ BOOST_AUTO_TEST_CASE(holds_so_many_handles_of_one_member_and_forgets_the_others)
   sut->proxies().erase(other, 1);
   held.erase(held.begin());
   BOOST_TEST(!has_ended(*link->handle_of(member_link::handles_max + 1, {})->get()));
+}
+
+BOOST_AUTO_TEST_CASE(takes_no_note_while_too_many_bytes_of_them_wait) {
+  using wire_type = caf_gossip::actor_wire;
+  std::vector<wire_type::note> held;
+  sut->observe([&](const auto&, const auto& what) { held.push_back(what); }, [] {});
+  caf::scoped_execution_unit unit{&nodes[0]->sys()};
+  const wire::letter note{wire::letter_kind::message, wire_type::note_number};
+  for (std::uint64_t round = 1; round <= 2; ++round) {
+    for (int i = 0; i < 2; ++i)
+      sut->receive(note, sut->link_to(caf_node_of("other")), unit);
+    BOOST_TEST(held.size() == 1U);
+    BOOST_TEST(sut->counters().messages_refused == round);
+    held.clear();
+  }
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -74,6 +74,7 @@ const std::map<std::string_view, std::vector<std::string>> texts{
     {"advertise", {"h:1"}},
     {"seeds", {"a:1", "b:2"}},
     {"roles", {"worker"}},
+    {"mode", {"client"}},
     {"state-dir", {"/state"}},
     {"security-keyring-file", {"/keys"}},
     {"security-certificate-file", {"/node.pem"}},

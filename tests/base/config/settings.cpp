@@ -102,6 +102,7 @@ const std::map<std::string, samples>& texts() {
       {"admin-address", {{"", "127.0.0.1:0", "[::1]:80", "localhost:9"}, {"h", ":1", "h:65536"}}},
       {"admin-token-file", {{"", "token"}, {"a\nb"}}},
       {"log-file", {{"", "stdout", "/var/log/node"}, {"a\nb"}}},
+      {"mode", {{"member", "client"}, {"", "stopped"}}},
       {"log-format", {{"text", "json"}, {"", "xml"}}},
       {"roles",
        {{"worker", "a-b_C9", std::string(15, 'r')}, {"", "a b", "a,b", std::string(16, 'r')}}},

@@ -31,7 +31,7 @@ private:
 class virtual_stream final : public net::letter_stream,
                              public std::enable_shared_from_this<virtual_stream> {
 public:
-  explicit virtual_stream(caf::actor_system& sys) : system_(sys) {}
+  virtual_stream(caf::actor_system& sys, virtual_wires& wires) : system_(sys), wires_(wires) {}
 
   void join(std::weak_ptr<virtual_stream> other) { other_ = std::move(other); }
   void start(std::shared_ptr<net::letter_reader> reader) { reader_ = std::move(reader); }
@@ -40,6 +40,9 @@ public:
     const auto other = other_.lock();
     if (!other)
       return fail(errc::send_failed, "the connection has ended");
+    ++wires_.letters;
+    if (wires_.silent.contains(system_.node()))
+      return false;
     what.bytes = content.size();
     what.content = {reinterpret_cast<const std::uint8_t*>(content.data()), content.size()};
     const auto packed = wire::pack(what);
@@ -80,6 +83,7 @@ private:
   }
 
   caf::actor_system& system_;
+  virtual_wires& wires_;
   std::shared_ptr<net::letter_reader> reader_;
   std::weak_ptr<virtual_stream> other_;
 };
@@ -97,7 +101,11 @@ void virtual_wires::cut(const caf::node_id& one, const caf::node_id& other) {
 }
 
 virtual_letters::virtual_letters(std::shared_ptr<virtual_wires> wires, const letters_context& with)
-    : wires_(std::move(wires)), system_(with.system), node_(with.system.node()), self_(with.self) {
+    : wires_(std::move(wires)),
+      system_(with.system),
+      node_(with.system.node()),
+      self_(with.self),
+      is_client_(is_client(with.cfg)) {
   wires_->systems.insert_or_assign(node_, this);
 }
 
@@ -120,14 +128,14 @@ void virtual_letters::connect(const member_ref& to, std::shared_ptr<net::letter_
   if (wires_->unreachable.contains(node) || found == wires_->systems.end())
     return done(fail(errc::unreachable, "cut by the test"));
   auto& other = *found->second;
-  if (auto allowed = other.host_.may_come(self_()); !allowed)
+  if (auto allowed = other.host_.may_come({self_(), is_client_}); !allowed)
     return done(tl::unexpected<error>{allowed.error()});
-  const auto here = std::make_shared<virtual_stream>(system_);
-  const auto there = std::make_shared<virtual_stream>(other.system_);
+  const auto here = std::make_shared<virtual_stream>(system_, *wires_);
+  const auto there = std::make_shared<virtual_stream>(other.system_, *wires_);
   here->join(there);
   there->join(here);
   here->start(std::move(reader));
-  there->start(other.host_.come(self_(), there));
+  there->start(other.host_.come({self_(), is_client_}, there));
   wires_->connected.insert({node_, node});
   wires_->connected.insert({node, node_});
   wires_->streams.push_back({{node_, node}, here, there});

@@ -1,6 +1,7 @@
 /// Streams between the actor systems of one test, without sockets.
 #pragma once
 
+#include <cstddef>
 #include <map>
 #include <memory>
 #include <set>
@@ -24,6 +25,10 @@ struct virtual_wires {
   std::set<std::pair<caf::node_id, caf::node_id>> connected;
   /// Systems that nobody reaches.
   std::set<caf::node_id> unreachable;
+  /// Systems whose letters vanish, while their connections stay.
+  std::set<caf::node_id> silent;
+  /// How many were sent.
+  std::size_t letters = 0;
 
   /// Ends a connection as if it had broken.
   void cut(const caf::node_id& one, const caf::node_id& other);
@@ -51,6 +56,7 @@ private:
   caf::actor_system& system_;
   const caf::node_id node_;
   const std::function<member_ref()> self_;
+  const bool is_client_;
   host host_;
 };
 

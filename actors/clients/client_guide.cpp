@@ -1,0 +1,81 @@
+#include "actors/clients/client_guide.hpp"
+
+#include <utility>
+
+#include "caf_gossip/state/gossiper.hpp"
+#include "caf_gossip/typed_state.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+std::uint64_t hash_of_store(const shared_gossiper& state) {
+  return state.read([](const gossiper& core) { return core.state_hash(); });
+}
+
+} // namespace
+
+client_guide::client_guide(std::shared_ptr<actor_wire> wire,
+                           std::shared_ptr<const shared_view> view,
+                           std::shared_ptr<shared_gossiper> state, std::function<void()> wake)
+    : wire_(std::move(wire)),
+      view_(std::move(view)),
+      state_(std::move(state)),
+      told_(std::make_shared<std::atomic<std::uint64_t>>(0)) {
+  // The heartbeat of each round is a change, but not one of the hash.
+  wake_ = std::make_shared<wake_up>(std::move(wake), [told = told_, store = state_.get()] {
+    return *told != 0 && *told != hash_of_store(*store);
+  });
+  state_->on_change(wake_);
+}
+
+void client_guide::receive(const std::shared_ptr<member_link>& from, const byte_buffer& note) {
+  const auto question = from_bytes<client_question>(note);
+  if (question && wire_->is_client(*from))
+    waiting_.insert_or_assign(from, *question);
+  else
+    ++wire_->counters().messages_refused;
+}
+
+void client_guide::look() {
+  wake_->reset();
+  std::erase_if(waiting_, [](const auto& one) { return !one.first->is_connected(); });
+  *told_ = waiting_.empty() ? 0 : hash_of_store(*state_);
+  if (waiting_.empty())
+    return;
+  const auto now = view_->summary();
+  const bool knows_cluster = now.joined && !now.is_isolated && state_->is_whole();
+  std::erase_if(waiting_, [&](const auto& one) {
+    const auto& [link, question] = one;
+    if (knows_cluster && question.roster == now.version && question.position.hash == *told_)
+      return false;
+    auto news = knows_cluster ? answer_to(question) : client_news{};
+    news.number = question.number;
+    link->write_note(to_bytes(news).value());
+    return true;
+  });
+  wake_->request(); // if the state has changed meanwhile
+}
+
+/// The members are read last, so that the owners of all entries are among them.
+client_news client_guide::answer_to(const client_question& what) const {
+  client_news result;
+  result.page = state_->read([&](const gossiper& core) {
+    return core.mirror().page_after(what.position.watermark, what.state_hash);
+  });
+  const auto now = view_->snapshot();
+  result.roster = now->version;
+  if (what.roster != now->version)
+    for (const auto& one : now->members)
+      result.members.push_back(one.rec);
+  return result;
+}
+
+void client_guide::tell_death(const node_id& who) const {
+  client_news news;
+  news.dead = who;
+  for (const auto& link : wire_->clients())
+    link->write_note(to_bytes(news).value());
+}
+
+} // namespace caf_gossip

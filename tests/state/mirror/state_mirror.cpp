@@ -1,0 +1,120 @@
+#include "caf_gossip/state/mirror/state_mirror.hpp"
+
+#include <chrono>
+#include <cstddef>
+#include <string>
+#include <variant>
+
+#include <boost/test/unit_test.hpp>
+
+namespace caf_gossip::test {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+struct mirrored_node {
+  explicit mirrored_node(const node_id& id) {
+    store.open(id);
+    store.set_incarnation(1);
+  }
+
+  unix_clock clock{time_point{}, unix_time{1000h}};
+  caf_gossip::state_store store{{}, clock};
+  outcome_sink sink{"cluster", clock};
+  caf_gossip::state_mirror mirror{config{}, store, sink};
+};
+
+struct mirror_fixture {
+  mirror_fixture() {
+    client.mirror.set_members({{"guide", 1, {}}}, now);
+    client.mirror.follow("guide", now);
+    write("kept");
+    write("removed");
+  }
+
+  void write(const std::string& key, std::size_t bytes = 1) {
+    BOOST_REQUIRE(guide.store.set_own(key, byte_buffer(bytes), now));
+  }
+
+  mirror_page read_page() {
+    auto page =
+        guide.mirror.page_after(client.mirror.position().watermark, client.store.wire_hash());
+    client.mirror.take(page, now);
+    return page;
+  }
+
+  /// Returns how often the client has read everything again.
+  int pass(duration span) {
+    int result = 0;
+    for (const auto end = now + span; client.mirror.next_deadline() <= end;) {
+      now = client.mirror.next_deadline();
+      if (client.mirror.tick(now)) {
+        ++result;
+        read_page();
+      }
+    }
+    return result;
+  }
+
+  time_point now{1h};
+  mirrored_node guide{"guide"};
+  mirrored_node client{"client"};
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(state_mirror, mirror_fixture)
+
+BOOST_AUTO_TEST_CASE(is_whole_after_the_last_page_and_gets_only_changes_then) {
+  for (int i = 0; i < 10; ++i)
+    write(std::to_string(i), 60'000);
+  for (int i = 0; i < 3; ++i) {
+    BOOST_TEST(!client.mirror.is_whole());
+    read_page();
+  }
+  BOOST_TEST(client.mirror.is_whole());
+  write("new");
+  BOOST_TEST(read_page().state.members.at("guide").entries.size() == 1U);
+  BOOST_TEST(client.store.hash() == guide.store.hash());
+  BOOST_TEST(pass(1h) == 0);
+}
+
+BOOST_AUTO_TEST_CASE(gets_nothing_from_a_new_guide_that_has_the_same) {
+  read_page();
+  client.mirror.follow("next", now);
+  BOOST_TEST(read_page().state.members.empty());
+  BOOST_TEST(pass(1h) == 0);
+  BOOST_TEST(client.store.entries() == 2U);
+}
+
+BOOST_AUTO_TEST_CASE(drops_an_entry_whose_tombstone_it_has_missed) {
+  read_page();
+  (void)client.sink.take();
+  guide.store.remove_own("removed", now);
+  now += 1min;
+  guide.store.collect(guide.store.revision(), now);
+  read_page();
+  BOOST_TEST(pass(guide_lag_max) == 1);
+  BOOST_TEST(client.store.entries() == 2U, "the guide may only be late");
+  BOOST_TEST(pass(guide_lag_max) == 0);
+  BOOST_TEST(client.store.hash() == guide.store.hash());
+  const auto events = client.sink.take().events;
+  BOOST_REQUIRE(events.size() == 1U);
+  const auto& told = std::get<gossip_update>(events[0]);
+  BOOST_TEST((told.key == "removed" && told.removed));
+}
+
+BOOST_AUTO_TEST_CASE(reads_ever_more_rarely_what_it_cannot_keep) {
+  client.mirror.set_members({{"guide", 2, {}}}, now);
+  read_page();
+  BOOST_TEST(pass(1min) == 4);
+  BOOST_TEST(client.store.entries() == 0U);
+  client.mirror.set_members({{"guide", 1, {}}}, now);
+  BOOST_TEST(pass(1h) == 1);
+  BOOST_TEST(client.store.entries() == 2U);
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
