@@ -393,31 +393,20 @@ expected<void> actor_directory::let_in(const net::caller& guest) {
     return member;
   if (guest.is_client && monitors_.find(guest.who.id))
     return fail(errc::authority_conflict, "a member has the gossip.node-id of this client");
-  const std::lock_guard guard{mutex_};
   if (is_leaving_)
     return fail(errc::already_stopped, "this node leaves its cluster");
-  if (!guest.is_client)
-    guests_.insert(caf_node_of(guest.who.id));
   return {};
 }
 
 std::vector<std::shared_ptr<member_link>> actor_directory::begin_leave() {
-  std::set<caf::node_id> all;
-  {
-    const std::lock_guard guard{mutex_};
-    is_leaving_ = true;
-    all.swap(guests_);
-  }
-  for (const auto& client : wire_->clients())
-    all.insert(client->node());
-  std::erase_if(all, [this](const auto& one) { return !wire_->is_connected(one); });
+  is_leaving_ = true;
+  if (is_client_) // It has no names, and members do not part from it.
+    return {};
+  auto all = wire_->links();
+  std::erase_if(all, [](const auto& one) { return !one->is_connected(); });
   if (!all.empty())
     withdraw_elsewhere([](const listed_actor& one) { return !is_kept_while_leaving(one.name); });
-  std::vector<std::shared_ptr<member_link>> result;
-  result.reserve(all.size());
-  for (const auto& one : all)
-    result.push_back(wire_->link_to(one));
-  return result;
+  return all;
 }
 
 void actor_directory::withdraw_elsewhere(

@@ -91,8 +91,9 @@ public:
   /// Another node wants to use actors of this one. Errors: already_stopped when this node leaves,
   /// authority_conflict for a client with the id of a member, invalid_state on a client.
   expected<void> let_in(const net::caller& guest);
-  /// Lets nobody in any more. If others have used actors of this node and are connected, the names
-  /// are withdrawn everywhere else. Returns the links to them.
+  /// Lets nobody in any more. Returns the links to all who may use actors of this member: those
+  /// that are connected, whoever has called. If there are any, the names are withdrawn everywhere
+  /// else.
   std::vector<std::shared_ptr<member_link>> begin_leave();
   /// Goes back to normal, for the next start.
   void finish_leave() { is_leaving_ = false; }
@@ -176,9 +177,6 @@ private:
 
   mutable std::mutex mutex_;
   member_ref self_;
-  /// Other systems that have been let in. Those that are not connected any more are forgotten now
-  /// and then.
-  std::set<caf::node_id> guests_;
   /// By their keys in the state.
   std::map<std::string, publication> own_;
   /// The actors among them with their names.

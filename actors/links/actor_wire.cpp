@@ -238,11 +238,6 @@ void actor_wire::call(const member_ref& whom, const std::shared_ptr<member_link>
   });
 }
 
-bool actor_wire::is_connected(const caf::node_id& node) const {
-  const auto link = find_link(node);
-  return link && link->is_connected();
-}
-
 std::vector<caf::strong_actor_ptr> actor_wire::handles_of(const caf::node_id& node) const {
   return proxies_.get_all(node);
 }

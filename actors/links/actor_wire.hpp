@@ -116,7 +116,7 @@ public:
   void call(const member_ref& whom, const std::shared_ptr<member_link>& link,
             std::function<void(const error&)> failed);
 
-  [[nodiscard]] bool is_connected(const caf::node_id& node) const;
+  [[nodiscard]] std::vector<std::shared_ptr<member_link>> links() const;
   void changed() const { changed_(); }
 
   /// Returns the links to the clients that are connected to this node.
@@ -144,8 +144,6 @@ private:
   // Called with the lock of CAF's registry.
   caf::strong_actor_ptr make_proxy(caf::node_id node, caf::actor_id who) override;
   void set_last_hop(caf::node_id*) override {}
-
-  [[nodiscard]] std::vector<std::shared_ptr<member_link>> links() const;
 
   /// Errors: authority_conflict, limit_reached. The caller holds the lock.
   [[nodiscard]] expected<void> check_place(const member_ref& client) const;

@@ -89,6 +89,20 @@ BOOST_AUTO_TEST_CASE(gives_the_answers_that_others_wait_for_before_the_node_leav
   BOOST_TEST(left.code() == errc::none);
 }
 
+BOOST_AUTO_TEST_CASE(gives_the_answers_over_a_connection_that_the_leaving_node_has_opened_too) {
+  BOOST_REQUIRE(facade(2).publish("quick", quick.in(*nodes[2])).has_value());
+  world.advance(1s);
+  BOOST_TEST(nodes[0]->ask<int>(facade(0).find("quick").value(), 1).value() == 2);
+  const auto open = nodes[2]->ask<int>(found(2), 2);
+  const auto left = nodes[0]->stop();
+  world.advance(1s);
+  BOOST_TEST(!left.arrived());
+  caf::anon_send(worker, caf::ok_atom::value);
+  world.advance(100ms);
+  BOOST_TEST(open.value() == 3);
+  BOOST_TEST(left.code() == errc::none);
+}
+
 BOOST_AUTO_TEST_CASE(waits_for_the_answers_to_requests_of_the_leaving_node_too) {
   const auto open = nodes[1]->ask<int>(found(1), 1);
   const auto left = nodes[1]->stop();
