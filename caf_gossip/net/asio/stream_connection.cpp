@@ -291,10 +291,12 @@ void stream_connection::on_written(std::size_t bytes) {
     return;
   }
   writing_ = false;
-  if (successor_)
+  if (successor_) {
     hand_over();
-  else if (closing_)
+    events_.on_turn_done(); // The successor must not wait for other traffic.
+  } else if (closing_) {
     end_writing();
+  }
 }
 
 void stream_connection::end_writing() {
