@@ -305,6 +305,7 @@ std::shared_ptr<member_link> actor_directory::meet(const node_id& who, std::uint
   if (!of.link) {
     wire_->dismiss_clients([&](const net::caller& one) { return one.who.id == who; });
     of.link = wire_->link_to(caf_node_of(who));
+    of.link->drop_untrusted(); // Somebody else may have called while the id was free.
   }
   return of.link;
 }

@@ -272,7 +272,7 @@ void directory_actor::retry(const std::shared_ptr<member_link>& link, time_point
     follower_->remove(whom->id);
   if (is_refused)
     caf::anon_send(context_.membership, client_refused{whom->address, why});
-  else if (clock().now() < give_up_at)
+  else if (why.code != errc::not_authentic && clock().now() < give_up_at)
     return delayed_send(this, retry_pause,
                         directory_call{[=, this] { connect(link, give_up_at); }});
   if (whom)

@@ -145,8 +145,9 @@ void actor_wire::start(connector connect,
   });
   // `stop` ends the threads that call these.
   const auto check = [this, may_come = std::move(may_come)](const net::caller& guest) {
-    auto allowed = may_come(guest).and_then([&] { return check_client(guest); });
+    auto allowed = may_come(guest).and_then([&] { return check_caller(guest); });
     counters_.clients_refused += guest.is_client && !allowed ? 1 : 0;
+    counters_.messages_refused += !guest.is_client && !guest.is_trusted ? 1 : 0;
     return allowed;
   };
   network_->accept({check, [this](const net::caller& guest, auto stream) {
@@ -276,14 +277,14 @@ bool actor_wire::forget_refused_handles() {
 
 // -- clients --------------------------------------------------------------------------------------
 
-expected<void> actor_wire::check_client(const net::caller& guest) const {
-  if (!guest.is_client)
-    return {};
-  if (!guest.is_trusted())
+expected<void> actor_wire::check_caller(const net::caller& guest) const {
+  if (!guest.is_trusted)
     return fail(
         errc::not_authentic,
-        "the client has not signed with a key that may come; it needs gossip.security-trust as the "
+        "the caller has not signed with a key that may come; it needs gossip.security-trust as the "
         "members have it, and with listed a line in their gossip.security-nodes-file");
+  if (!guest.is_client)
+    return {};
   const std::lock_guard guard{mutex_};
   return check_place(guest.who);
 }

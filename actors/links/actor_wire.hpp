@@ -147,7 +147,7 @@ private:
 
   /// Errors: authority_conflict, limit_reached. The caller holds the lock.
   [[nodiscard]] expected<void> check_place(const member_ref& client) const;
-  [[nodiscard]] expected<void> check_client(const net::caller& guest) const;
+  [[nodiscard]] expected<void> check_caller(const net::caller& guest) const;
   std::shared_ptr<net::letter_reader> come(const net::caller& guest,
                                            std::shared_ptr<net::letter_stream> stream);
   void take_note(const wire::letter& what, const std::shared_ptr<member_link>& from);

@@ -329,6 +329,15 @@ void member_link::lost(const net::letter_stream* which) {
     use();
 }
 
+void member_link::drop_untrusted() {
+  std::unique_lock guard{mutex_};
+  const auto streams = streams_;
+  guard.unlock();
+  for (const auto& each : streams)
+    if (!each->is_trusted())
+      lost(each.get());
+}
+
 void member_link::not_connected(const caf::error& why) {
   std::unique_lock guard{mutex_};
   if (state_ != state::connecting || !streams_.empty())

@@ -73,6 +73,8 @@ public:
   /// This stream has ended, or all if it is none: open requests fail. The next message connects
   /// again. A client is gone then, because nobody calls it.
   void lost(const net::letter_stream* which = nullptr);
+  /// Ends the connection if the other end has signed with a key that counts no longer.
+  void drop_untrusted();
   /// No connection came about: waiting messages fail. The next message tries again.
   void not_connected(const caf::error& why);
   /// One of the two nodes leaves: sends no more requests, and keeps `open` until those that were

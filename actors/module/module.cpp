@@ -283,7 +283,8 @@ void cluster_module::spawn_actors(const config& cfg) {
         network->reload_keys().and_then([&] { return keys ? keys->reload() : expected<void>{}; });
     const auto actors = wire.lock();
     if (actors)
-      actors->dismiss_clients([](const net::caller& one) { return !one.is_trusted(); });
+      for (const auto& link : actors->links())
+        link->drop_untrusted();
     if (actors && network->keys_removed() != removed)
       actors->connect_again();
     return done;

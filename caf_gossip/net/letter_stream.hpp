@@ -26,6 +26,8 @@ public:
   virtual expected<bool> send(wire::letter what, std::vector<char>& content) = 0;
   virtual void flush() = 0;
   virtual void close(const std::string& why) = 0;
+  /// Does the key still count with which the other end has proven its id?
+  [[nodiscard]] virtual bool is_trusted() const { return true; }
 };
 
 /// Gets what comes on a stream, on one thread at a time.
@@ -46,8 +48,8 @@ public:
 struct caller {
   member_ref who;
   bool is_client = false;
-  /// Has a client signed with a key that may come? That can end. Any thread may call it.
-  std::function<bool()> is_trusted = [] { return true; };
+  /// Has it proven its id with a key that may come, if this node requires that?
+  bool is_trusted = true;
 };
 
 /// How streams come about.
@@ -67,7 +69,8 @@ public:
   virtual ~letter_network() = default;
 
   /// Opens a stream to a member. `done` is called later, on any thread. Errors: those of
-  /// `delivery_failed`, and what the other side says.
+  /// `delivery_failed`, not_authentic if the member does not prove its id, and what the other side
+  /// says.
   virtual void connect(const member_ref& to, std::shared_ptr<letter_reader> reader,
                        opened done) = 0;
   /// Before the first stream.

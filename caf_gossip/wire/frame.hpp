@@ -27,7 +27,7 @@ struct link_hello {
   std::array<std::uint8_t, 32> key{};
   /// The caller is no member.
   bool is_client = false;
-  /// Of a client that signs (node_signatures.hpp). At most `attribute_bytes_max`, as a member's.
+  /// Of a node that signs (node_signatures.hpp). At most `attribute_bytes_max`, as a member's.
   std::string introduction{};
 
   friend bool operator==(const link_hello&, const link_hello&) = default;

@@ -1,9 +1,5 @@
 // Clients on real sockets: who is let in, and what they notice of restarts.
-#include <unistd.h>
-
 #include <atomic>
-#include <filesystem>
-#include <fstream>
 #include <memory>
 #include <stop_token>
 #include <string>
@@ -12,80 +8,15 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include <caf/event_based_actor.hpp>
 #include <caf/scoped_actor.hpp>
 
 #include "tests/integration/host.hpp"
+#include "tests/integration/keyed_site.hpp"
+#include "tests/support/net/certificates.hpp"
 
 namespace caf_gossip::test {
 
 namespace {
-
-namespace fs = std::filesystem;
-
-constexpr std::chrono::seconds patience{20};
-
-caf::behavior multiply(caf::event_based_actor*, int factor) {
-  return {[factor](int number) { return factor * number; }};
-}
-
-struct client_site {
-  client_site() {
-    fs::create_directory(folder);
-    write("keys", std::string(64, '7'));
-  }
-  ~client_site() { fs::remove_all(folder); }
-  client_site(const client_site&) = delete;
-  client_site& operator=(const client_site&) = delete;
-
-  void write(const std::string& name, const std::string& text) const {
-    std::ofstream{folder / name} << text << '\n';
-    fs::permissions(folder / name, fs::perms::owner_read | fs::perms::owner_write);
-  }
-
-  [[nodiscard]] caf::config_value path(const std::string& name) const {
-    return caf::config_value{(folder / name).string()};
-  }
-
-  [[nodiscard]] options signing(const std::string& id, const std::string& trust) const {
-    return {{"node-id", caf::config_value{id}},
-            {"state-dir", path(id)},
-            {"security-trust", caf::config_value{trust}}};
-  }
-
-  /// Returns the line of a node for the list. A node makes its key when it is loaded.
-  [[nodiscard]] std::string line_of(const std::string& id) const {
-    const host once{signing(id, "pinned")};
-    std::string result;
-    std::getline(std::ifstream{folder / id / "identity.pub"}, result);
-    return result + '\n';
-  }
-
-  std::unique_ptr<host> start(const host* seed, options more) const {
-    more.insert(more.begin(), {"security-keyring-file", path("keys")});
-    if (seed != nullptr)
-      more.emplace_back("seeds", list({seed->address()}));
-    auto result = std::make_unique<host>(more, true);
-    BOOST_REQUIRE(result->facade().start());
-    return result;
-  }
-
-  std::unique_ptr<host> member(const host* seed, const options& more = {}) const {
-    auto result = start(seed, more);
-    BOOST_REQUIRE(result->facade().await_joined(patience));
-    BOOST_REQUIRE(
-        result->facade().publish("double", result->sys().spawn<caf::hidden>(multiply, 2)));
-    return result;
-  }
-
-  [[nodiscard]] std::unique_ptr<host> client(const host& seed, options more = {}) const {
-    more.emplace_back("mode", caf::config_value{std::string{"client"}});
-    return start(&seed, more);
-  }
-
-  fs::path folder =
-      fs::temp_directory_path() / ("caf_gossip_clients_" + std::to_string(::getpid()));
-};
 
 bool is_told(const host& who, const std::string& text) {
   return eventually([&] {
@@ -96,7 +27,7 @@ bool is_told(const host& who, const std::string& text) {
 
 } // namespace
 
-BOOST_FIXTURE_TEST_SUITE(real_clients, client_site)
+BOOST_FIXTURE_TEST_SUITE(real_clients, keyed_site)
 
 BOOST_AUTO_TEST_CASE(have_all_state_when_they_have_joined) {
   const auto one = member(nullptr);
@@ -154,12 +85,32 @@ BOOST_AUTO_TEST_CASE(get_nothing_without_the_key) {
   BOOST_TEST(!stranger->facade().is_joined());
 }
 
+BOOST_AUTO_TEST_CASE(need_a_certificate_where_members_have_no_keyring) {
+  const auto only = [](const net::certificate_files& files) {
+    return options{{"security-keyring-file", caf::config_value{std::string{}}},
+                   {"security-certificate-file", caf::config_value{files.own}},
+                   {"security-certificate-key-file", caf::config_value{files.key}},
+                   {"security-authorities-file", caf::config_value{files.authorities}}};
+  };
+  const certificate_authority ours;
+  const certificate_authority theirs;
+  const auto one = member(nullptr, only(ours.issue("one")));
+  const auto good = ours.issue("front");
+  auto foreign = theirs.issue("stranger");
+  foreign.authorities = good.authorities; // so that it is the member who refuses
+  const auto stranger = client(*one, only(foreign));
+  BOOST_TEST(eventually([&] { return one->facade().network()->wrong_key > 0; }));
+  const auto front = client(*one, only(good));
+  BOOST_REQUIRE(front->facade().await_joined(patience));
+  BOOST_TEST(ask(*front, front->facade().find("double").value()) == errc::none);
+  BOOST_TEST(!stranger->facade().is_joined());
+  BOOST_TEST(one->facade().actor_metrics().clients == 1U);
+}
+
 BOOST_AUTO_TEST_CASE(have_to_be_on_the_list_of_nodes) {
   const auto members = line_of("one");
   write("nodes", members + line_of("front"));
-  auto listed = signing("one", "listed");
-  listed.emplace_back("security-nodes-file", path("nodes"));
-  const auto one = member(nullptr, listed);
+  const auto one = member(nullptr, listed("one"));
   for (const auto& how : {options{}, signing("unlisted", "pinned")}) {
     const auto refused = client(*one, how);
     BOOST_TEST(is_told(*refused, "has not signed with a key that may come"));

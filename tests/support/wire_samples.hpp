@@ -240,6 +240,10 @@ inline std::vector<wire_sample> wire_samples() {
   for (std::size_t i = 0; i < hello.key.size(); ++i)
     hello.key[i] = static_cast<std::uint8_t>(i);
   result.push_back({"link_hello", {sample_head(), hello}});
+  hello.introduction = std::string(128, 'i');
+  result.push_back({"link_hello_signed", {sample_head(), hello}});
+  hello.is_client = true;
+  result.push_back({"link_hello_of_client", {sample_head(), hello}});
   return result;
 }
 

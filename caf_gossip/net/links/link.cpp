@@ -52,12 +52,14 @@ std::span<const std::uint8_t> as_bytes(std::span<const char> what) {
 } // namespace
 
 link::link(std::shared_ptr<asio::io_context> io, int socket, const std::optional<link_keys>& keys,
-           bool has_called, std::shared_ptr<link_budget> budget, reading_threads* threads)
+           bool has_called, std::shared_ptr<link_budget> budget, reading_threads* threads,
+           std::function<bool()> trust)
     : io_(std::move(io)),
       socket_(*io_, socket),
       descriptor_(socket),
       budget_(std::move(budget)),
       threads_(threads),
+      trust_(std::move(trust)),
       is_quiet_(!has_called) {
   if (keys) {
     seal_ = std::make_unique<record_cipher>(keys->sending, true);

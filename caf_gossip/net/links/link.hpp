@@ -13,6 +13,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -53,9 +54,10 @@ public:
 
   /// Takes the socket. Without keys, records travel as they are. Only who `has_called` may write
   /// before it has read something, because the other side still reads frames until then.
+  /// `trust` answers `is_trusted`, on any thread; empty = always.
   link(std::shared_ptr<boost::asio::io_context> io, int socket,
        const std::optional<link_keys>& keys, bool has_called, std::shared_ptr<link_budget> budget,
-       reading_threads* threads = nullptr);
+       reading_threads* threads = nullptr, std::function<bool()> trust = {});
   ~link() override;
   link(const link&) = delete;
   link& operator=(const link&) = delete;
@@ -66,6 +68,7 @@ public:
   expected<bool> send(wire::letter what, std::vector<char>& content) override;
   void flush() override;
   void close(const std::string& why) override;
+  [[nodiscard]] bool is_trusted() const override { return !trust_ || trust_(); }
 
 private:
   /// Sender and target.
@@ -176,6 +179,7 @@ private:
   const int descriptor_;
   const std::shared_ptr<link_budget> budget_;
   reading_threads* const threads_;
+  const std::function<bool()> trust_;
 
   std::mutex mutex_;
   std::unique_ptr<record_cipher> seal_;

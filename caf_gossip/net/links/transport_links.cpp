@@ -27,12 +27,20 @@ namespace asio = boost::asio;
 
 namespace {
 
-/// What a client signs. It is of use only to whoever has the secret of the stream's key.
-statement claim_of_client(const member_ref& who, const wire::link_hello& hello) {
-  statement result{"client"};
-  return result.add(who.id)
-      .add(who.incarnation)
-      .add(std::string{hello.key.begin(), hello.key.end()});
+using stream_key = decltype(wire::link_hello::key);
+
+/// Stands for the key of the other side in a call. No stream can have it.
+constexpr stream_key no_stream_key{};
+
+/// What the sender of a hello signs. It counts at one receiver, an answer for one call only, and
+/// it is of use only to whoever has the secret of the hello's key.
+statement claim_of(const member_ref& sender, const wire::link_hello& hello, const node_id& receiver,
+                   const stream_key& answered) {
+  statement result{"link"};
+  result.add(sender.id).add(sender.incarnation).add(std::uint64_t{hello.is_client}).add(receiver);
+  for (const auto& key : {hello.key, answered})
+    result.add(std::string{key.begin(), key.end()});
+  return result;
 }
 
 } // namespace
@@ -40,8 +48,9 @@ statement claim_of_client(const member_ref& who, const wire::link_hello& hello) 
 /// Streams for actors over the port of a transport, and under its keys.
 ///
 /// A stream begins as all others: a frame with a `link_hello` asks for it, and another one agrees.
-/// So the same keys, certificates, signatures and limits decide who gets one. Then the transport
-/// gives the socket away.
+/// So the same keys, certificates and limits decide who gets one. Where nodes sign, both sign
+/// their hello, because they need not know each other yet. Then the transport gives the socket
+/// away.
 class transport_links final : public letter_network {
 public:
   /// Reads an inbox of the transport, which must not run yet.
@@ -60,6 +69,7 @@ private:
     link_keys keys;
     std::shared_ptr<letter_reader> reader;
     opened done;
+    std::function<bool()> trust;
   };
 
   /// All streams that others begin and do not finish.
@@ -73,6 +83,12 @@ private:
   void fail_call(std::uint64_t correlation, const error& why);
   [[nodiscard]] wire::frame frame_for(const member_ref& to, std::uint64_t correlation,
                                       wire::payload body) const;
+  [[nodiscard]] wire::frame hello_for(const member_ref& to, std::uint64_t correlation,
+                                      const stream_key& own, const stream_key& answered) const;
+  /// Returns a check of the hello's signature by the keys and the list at the time of its call.
+  [[nodiscard]] std::function<bool()> trust_in(const member_ref& sender,
+                                               const wire::link_hello& hello,
+                                               const stream_key& answered) const;
 
   const std::shared_ptr<transport> network_;
   const letter_config how_;
@@ -140,6 +156,25 @@ wire::frame transport_links::frame_for(const member_ref& to, std::uint64_t corre
   return result;
 }
 
+wire::frame transport_links::hello_for(const member_ref& to, std::uint64_t correlation,
+                                       const stream_key& own, const stream_key& answered) const {
+  auto result = frame_for(to, correlation, wire::link_hello{own, how_.is_client});
+  auto& hello = std::get<wire::link_hello>(result.body);
+  if (how_.signatures)
+    hello.introduction =
+        how_.signatures->introduce(claim_of(result.head.sender, hello, to.id, answered));
+  return result;
+}
+
+std::function<bool()> transport_links::trust_in(const member_ref& sender,
+                                                const wire::link_hello& hello,
+                                                const stream_key& answered) const {
+  return [known = how_.signatures, id = sender.id, proof = hello.introduction,
+          claim = claim_of(sender, hello, how_.self().id, answered)] {
+    return !known || known->is_introduced(id, claim, proof);
+  };
+}
+
 // -- this node calls ------------------------------------------------------------------------------
 
 void transport_links::connect(const member_ref& to, std::shared_ptr<letter_reader> reader,
@@ -147,11 +182,8 @@ void transport_links::connect(const member_ref& to, std::shared_ptr<letter_reade
   run([=, this] {
     const auto correlation = numbers_.next() | 1U; // not 0
     const auto secret = make_link_secret();
-    called_[correlation] = {{to}, secret, {}, reader, done};
-    wire::link_hello hello{secret.shown, how_.is_client};
-    if (how_.is_client && how_.signatures)
-      hello.introduction = how_.signatures->introduce(claim_of_client(how_.self(), hello));
-    auto sent = network_->send({to.address, frame_for(to, correlation, std::move(hello)),
+    called_[correlation] = {{to}, secret, {}, reader, done, nullptr};
+    auto sent = network_->send({to.address, hello_for(to, correlation, secret.shown, no_stream_key),
                                 channel::new_stream, true, inbox::links, to.id});
     if (!sent)
       fail_call(correlation, sent.error());
@@ -179,6 +211,10 @@ void transport_links::poll() {
 void transport_links::receive(wire::frame what) {
   const auto correlation = what.head.correlation;
   const auto call = called_.find(correlation);
+  const auto& sender = what.head.sender;
+  if (call != called_.end() && !sender.id.empty() && sender.id != call->second.other.who.id)
+    return fail_call(correlation,
+                     {errc::unknown_authority, "another member answers there: " + sender.id});
   if (const auto* no = std::get_if<wire::reject>(&what.body))
     return fail_call(correlation, {no->reason, no->text});
   const auto* hello = std::get_if<wire::link_hello>(&what.body);
@@ -186,37 +222,39 @@ void transport_links::receive(wire::frame what) {
     return;
   if (call == called_.end())
     return answer(what, *hello);
-  const auto keys = agree(call->second.secret, hello->key, true);
-  if (what.head.sender.id != call->second.other.who.id)
-    fail_call(correlation,
-              {errc::unknown_authority, "another member answers there: " + what.head.sender.id});
-  else if (!keys)
-    fail_call(correlation, {errc::not_authentic, "its answer has no key"});
-  else
-    call->second.keys = *keys;
+  auto& with = call->second;
+  const auto keys = agree(with.secret, hello->key, true);
+  if (!keys)
+    return fail_call(correlation, {errc::not_authentic, "its answer has no key"});
+  with.keys = *keys;
+  with.trust = trust_in(sender, *hello, with.secret.shown);
+  if (!with.trust())
+    fail_call(
+        correlation,
+        {errc::not_authentic,
+         "its answer is not signed with a key that gossip.security-trust allows for this member"});
 }
 
 void transport_links::answer(const wire::frame& what, const wire::link_hello& hello) {
   const auto& sender = what.head.sender;
-  caller guest{sender, hello.is_client};
-  if (hello.is_client && how_.signatures)
-    guest.is_trusted = [sender, hello, known = how_.signatures] {
-      return known->is_introduced(sender.id, claim_of_client(sender, hello), hello.introduction);
-    };
+  const auto correlation = what.head.correlation;
   const auto secret = make_link_secret();
   const auto keys = agree(secret, hello.key, false);
   if (!keys || !host_.come)
     return;
-  wire::payload said = wire::link_hello{secret.shown};
-  if (const auto allowed = host_.may_come(guest); !allowed)
-    said = wire::reject{allowed.error().code, allowed.error().text};
-  else if (accepted_.size() >= accepted_max)
+  auto trust = trust_in(sender, hello, no_stream_key);
+  caller guest{sender, hello.is_client, trust()};
+  const auto allowed = host_.may_come(guest);
+  if (allowed && accepted_.size() >= accepted_max)
     accepted_.erase(accepted_.begin());
-  if (std::holds_alternative<wire::link_hello>(said))
-    accepted_[what.head.correlation] = {std::move(guest), {}, *keys, nullptr, nullptr};
+  if (allowed)
+    accepted_[correlation] = {std::move(guest), {}, *keys, nullptr, nullptr, std::move(trust)};
+  auto said = allowed ? hello_for(sender, correlation, secret.shown, hello.key)
+                      : frame_for(sender, correlation,
+                                  wire::reject{allowed.error().code, allowed.error().text});
   // The caller learns of a failure by its request.
-  (void)network_->send({sender.address, frame_for(sender, what.head.correlation, std::move(said)),
-                        channel::same_stream, false, inbox::links, sender.id});
+  (void)network_->send(
+      {sender.address, std::move(said), channel::same_stream, false, inbox::links, sender.id});
 }
 
 void transport_links::begin(const link_opened& what) {
@@ -225,9 +263,11 @@ void transport_links::begin(const link_opened& what) {
   if (!found)
     return;
   auto& with = found.mapped();
+  if (!with.trust) // A full inbox has dropped the answer.
+    return with.done(fail(errc::send_failed, "its answer was lost"));
   const auto keys = how_.is_encrypted ? std::optional{with.keys} : std::nullopt;
   const auto made = std::make_shared<link>(io_, what.socket->take(), keys, !what.is_accepted,
-                                           budget_, threads_.get());
+                                           budget_, threads_.get(), std::move(with.trust));
   std::erase_if(links_, [](const auto& each) { return each.expired(); });
   links_.push_back(made);
   if (what.is_accepted)
@@ -235,6 +275,9 @@ void transport_links::begin(const link_opened& what) {
   made->start(with.reader);
   if (with.done)
     with.done(std::shared_ptr<letter_stream>{made});
+  // Whoever has changed the list since the hello did not find this stream.
+  if (!made->is_trusted())
+    made->close("the key of the other node counts no longer");
 }
 
 } // namespace caf_gossip::net
