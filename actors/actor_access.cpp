@@ -1,5 +1,7 @@
 #include "caf_gossip/actor_access.hpp"
 
+#include <variant>
+
 #include <caf/actor_config.hpp>
 #include <caf/make_actor.hpp>
 #include <caf/scoped_actor.hpp>
@@ -9,8 +11,10 @@
 #include "actors/entities/entity_kind.hpp"
 #include "actors/error.hpp"
 #include "actors/module/module.hpp"
+#include "actors/routing/job_queue.hpp"
 #include "actors/routing/router.hpp"
 #include "actors/singleton/singleton_manager.hpp"
+#include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/messages.hpp"
 #include "caf_gossip/state/store/key.hpp"
 
@@ -66,8 +70,8 @@ actor_access::wait_for_actor(std::string_view name, const actor_interface& inter
   };
   if (owner()->directory()->index().wait_until(is_there, deadline_after(limit)))
     return found;
-  return fail(errc::timeout, "no actor was published as " + in_quotes(name) + " within "
-                                 + std::to_string(limit.count()) + "ms");
+  return fail(errc::timeout,
+              "no actor was published as " + in_quotes(name) + " within " + rough(limit));
 }
 
 expected<void> actor_access::await_actors(std::string_view name, std::size_t count,
@@ -78,8 +82,7 @@ expected<void> actor_access::await_actors(std::string_view name, std::size_t cou
       return {};
     return fail(errc::timeout, std::to_string(index.find(name)->size()) + " of "
                                    + std::to_string(count) + " actors are published as "
-                                   + in_quotes(name) + " after " + std::to_string(limit.count())
-                                   + "ms");
+                                   + in_quotes(name) + " after " + rough(limit));
   });
 }
 
@@ -108,7 +111,9 @@ expected<caf::actor> actor_access::router(const std::string& name, routing_polic
   return directory_of(require_module(), owner())
       .and_then([](auto* all) { return all->require_enabled(); })
       .and_then([&] { return check_actor_name(name); })
-      .map([&] {
+      .and_then([&]() -> expected<caf::actor> {
+        if (const auto* idle = std::get_if<route::idle>(&how))
+          return make_job_queue(system(), owner()->directory(), name, *idle, limits);
         caf::actor_config cfg;
         return caf::make_actor<class router, caf::actor>(
             system().next_actor_id(), system().node(), &system(), cfg, owner()->directory(),

@@ -19,12 +19,6 @@ std::string text_of(const caf::message& context) {
 /// Stands in the context of an error behind its text.
 const caf::atom_value not_sent_mark = caf::atom("not sent");
 
-caf::error not_sent(const caf::error& why) {
-  const auto text = why.context().empty() ? "the actor is gone, and the request was not sent"
-                                          : text_of(why.context());
-  return {why.code(), why.category(), caf::make_message(text, not_sent_mark)};
-}
-
 std::string render(std::uint8_t code, caf::atom_value, const caf::message& context) {
   return "gossip: " + to_string(error{static_cast<errc>(code), text_of(context)});
 }
@@ -46,12 +40,31 @@ error from_caf(const caf::error& what) {
   return {errc::network_error, caf::to_string(what)};
 }
 
-bool was_not_sent(const caf::error& what) {
+bool not_delivered(const caf::error& what) {
   if (!what)
     return false;
   const auto& context = what.context();
   return context.size() == 2 && context.match_element<caf::atom_value>(1)
          && context.get_as<caf::atom_value>(1) == not_sent_mark;
+}
+
+bool was_not_sent(const caf::error& what) {
+  return not_delivered(what);
+}
+
+caf::error as_not_delivered(const caf::error& why) {
+  auto text = text_of(why.context());
+  if (text.empty() && why == caf::sec::request_receiver_down)
+    text = "the actor is gone";
+  return {why.code(), why.category(), caf::make_message(std::move(text), not_sent_mark)};
+}
+
+caf::message as_delivered(caf::message answer) {
+  if (!answer.match_elements<caf::error>() || !not_delivered(answer.get_as<caf::error>(0)))
+    return answer;
+  const auto& why = answer.get_as<caf::error>(0);
+  return caf::make_message(
+      caf::error{why.code(), why.category(), caf::make_message(text_of(why.context()))});
 }
 
 void fail_request(const caf::strong_actor_ptr& asker, caf::message_id request,
@@ -61,7 +74,7 @@ void fail_request(const caf::strong_actor_ptr& asker, caf::message_id request,
 }
 
 void refuse_message(const caf::mailbox_element& what, const caf::error& why) {
-  fail_request(what.sender, what.mid, not_sent(why));
+  fail_request(what.sender, what.mid, as_not_delivered(why));
 }
 
 void add_error_rendering(caf::actor_system_config& cfg) {

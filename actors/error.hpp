@@ -34,12 +34,18 @@ inline void fulfil(void_promise& answer) {
   static_cast<caf::response_promise&>(answer).deliver(caf::unit);
 }
 
+/// Returns the error such that `not_delivered` is true for it.
+[[nodiscard]] caf::error as_not_delivered(const caf::error& why);
+
+/// Returns the answer such that it is no error for which `not_delivered` is true.
+[[nodiscard]] caf::message as_delivered(caf::message answer);
+
 /// Tells whoever asked that no answer will come, and why. Nothing happens for messages that are no
 /// requests.
 void fail_request(const caf::strong_actor_ptr& asker, caf::message_id request,
                   const caf::error& why, caf::execution_unit* ctx = nullptr);
 
-/// The same for a message that was not sent (`was_not_sent`).
+/// The same for a message that no actor has seen (`not_delivered`).
 void refuse_message(const caf::mailbox_element& what, const caf::error& why);
 
 /// Lets the actor system render our errors readably. Called by `load`.

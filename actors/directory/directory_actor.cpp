@@ -14,6 +14,7 @@
 
 #include "actors/entities/entity_kind.hpp"
 #include "actors/error.hpp"
+#include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/store/key.hpp"
@@ -276,11 +277,11 @@ void directory_actor::retry(const std::shared_ptr<member_link>& link, time_point
     return delayed_send(this, retry_pause,
                         directory_call{[=, this] { connect(link, give_up_at); }});
   if (whom)
-    link->not_connected(
+    return link->not_connected(
         to_caf({why.code, "the member at " + to_string(whom->address)
                               + " is up, but its actors cannot be reached: " + why.text}));
-  else
-    link->close();
+  context_.directory->part_from(link->node(), actor_down_cause::member_gone, {});
+  link->close();
 }
 
 // -- those who wait -------------------------------------------------------------------------------
@@ -301,9 +302,8 @@ caf::result<caf::strong_actor_ptr> directory_actor::await(const await_actor& wha
     else if (is_listed)
       answer.deliver(to_caf(now.error()));
     else
-      answer.deliver(
-          to_caf({errc::timeout, "no actor was published as " + in_quotes(what.name) + " within "
-                                     + std::to_string(what.limit.count()) + "ms"}));
+      answer.deliver(to_caf({errc::timeout, "no actor was published as " + in_quotes(what.name)
+                                                + " within " + rough(what.limit)}));
   };
   const auto me = caf::weak_actor_ptr{ctrl()};
   // Whoever publishes the actor calls this.

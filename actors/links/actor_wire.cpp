@@ -16,6 +16,7 @@
 #include "actors/actor_thread.hpp"
 #include "actors/error.hpp"
 #include "actors/links/content.hpp"
+#include "actors/passed_message.hpp"
 
 namespace caf_gossip {
 
@@ -82,25 +83,18 @@ private:
 };
 
 /// A message that counts while nobody has looked at it.
-class counted_message final : public caf::mailbox_element {
+class counted_message final : public passed_message {
 public:
   counted_message(caf::strong_actor_ptr sender, caf::message_id id, caf::message content,
-                  exposed_actors::load waiting, std::size_t bytes)
-      : caf::mailbox_element(std::move(sender), id, {}),
-        content_(std::move(content)),
+                  bool may_be_seen, exposed_actors::load waiting, std::size_t bytes)
+      : passed_message(std::move(sender), id, std::move(content), may_be_seen),
         waiting_(std::move(waiting)),
         bytes_(bytes) {
     *waiting_ += bytes_;
   }
   ~counted_message() override { *waiting_ -= bytes_; }
 
-  caf::type_erased_tuple& content() override { return content_; }
-  const caf::type_erased_tuple& content() const override { return content_; }
-  caf::message move_content_to_message() override { return std::move(content_); }
-  caf::message copy_content_to_message() const override { return content_; }
-
 private:
-  caf::message content_;
   const exposed_actors::load waiting_;
   const std::size_t bytes_;
 };
@@ -275,6 +269,13 @@ bool actor_wire::forget_refused_handles() {
   return !refused.empty();
 }
 
+void actor_wire::give_up(const caf::mailbox_element& what, const caf::error& why) {
+  ++counters_.messages_failed;
+  if (!what.mid.is_request())
+    lost(why);
+  turn_back(what, why);
+}
+
 // -- clients --------------------------------------------------------------------------------------
 
 expected<void> actor_wire::check_caller(const net::caller& guest) const {
@@ -388,15 +389,20 @@ void actor_wire::deliver(const wire::letter& what, const std::shared_ptr<member_
     return;
   }
   auto& [id, sender, target, open] = *to;
+  const bool is_passed_on = !what.sender_node.empty();
   auto message = read(what, target, unit);
   if (!message && !id.is_response()) {
     ++counters_.messages_refused;
     if (!id.is_request())
       lost(message.error());
-    return fail_request(sender, id, message.error(), &unit);
+    return fail_request(sender, id,
+                        is_passed_on ? message.error() : as_not_delivered(message.error()), &unit);
   }
   // Whoever waits has to learn that the answer was no good.
   auto content = message ? std::move(*message) : caf::make_message(message.error());
+  // An actor that answers has seen the request, even if it hands on the error of one of its own.
+  if (open && id.is_response() && (what.sender != 0 || open->may_be_seen))
+    content = as_delivered(std::move(content));
   if (open && id.is_response() && !open->stages.empty()) {
     const auto next = std::move(open->stages.back());
     open->stages.pop_back();
@@ -404,9 +410,10 @@ void actor_wire::deliver(const wire::letter& what, const std::shared_ptr<member_
                                             std::move(content)),
                   &unit);
   } else if (target.waiting) {
-    target.who->enqueue(caf::mailbox_element_ptr{new counted_message(
-                            std::move(sender), id, std::move(content), target.waiting, what.bytes)},
-                        &unit);
+    target.who->enqueue(
+        caf::mailbox_element_ptr{new counted_message(std::move(sender), id, std::move(content),
+                                                     is_passed_on, target.waiting, what.bytes)},
+        &unit);
   } else {
     target.who->enqueue(caf::make_mailbox_element(std::move(sender), id, {}, std::move(content)),
                         &unit);

@@ -134,6 +134,8 @@ public:
   [[nodiscard]] link_counters& counters() { return counters_; }
   /// Nobody gets this message, and nobody waits for its answer.
   void lost(const caf::error& why) { lost_.add(from_caf(why).text, system_.clock().now()); }
+  /// A message goes no further: counts it, and tells whoever has to know.
+  void give_up(const caf::mailbox_element& what, const caf::error& why);
   void connect(const std::shared_ptr<member_link>& link) const;
 
   /// Does what a letter says.

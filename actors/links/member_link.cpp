@@ -17,6 +17,7 @@
 #include "actors/error.hpp"
 #include "actors/links/actor_wire.hpp"
 #include "actors/links/content.hpp"
+#include "actors/passed_message.hpp"
 
 namespace caf_gossip {
 
@@ -181,7 +182,8 @@ expected<caf::message_id> member_link::note_request(std::uint64_t target,
   if (!is_awaited)
     return what.mid;
   ++open_;
-  if (const auto number = wire_->requests().add({what.sender, what.mid, what.stages, this, target}))
+  if (const auto number = wire_->requests().add(
+          {what.sender, what.mid, what.stages, this, target, may_be_seen(what)}))
     return *number;
   answered();
   return tl::unexpected<error>{
@@ -245,10 +247,7 @@ void member_link::release_parted() {
 }
 
 void member_link::refuse(const caf::mailbox_element& what, const caf::error& why) {
-  ++wire_->counters().messages_failed;
-  if (!what.mid.is_request())
-    wire_->lost(why);
-  refuse_message(what, why);
+  wire_->give_up(what, why);
 }
 
 void member_link::give_back(caf::mailbox_element_ptr what, const caf::strong_actor_ptr& chooser) {

@@ -33,6 +33,8 @@ public:
     caf::mailbox_element::forwarding_stack stages;
     member_link* over = nullptr;
     std::uint64_t target = 0;
+    /// Whatever becomes of it there (passed_message.hpp).
+    bool may_be_seen = false;
   };
 
   /// Returns the number of a request; nothing if there is no place.

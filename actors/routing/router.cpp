@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "actors/error.hpp"
+#include "actors/passed_message.hpp"
+#include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/store/key.hpp"
 
@@ -37,15 +39,19 @@ void router::forward(const actor_listing& to, caf::mailbox_element_ptr what,
     return chosen.send(std::move(what), ctx, ctrl());
   }
   const auto content = what->copy_content_to_message();
+  // Where one of them refuses it, the others have it all the same.
+  const bool is_shared = to.size() > 1 || may_be_seen(*what);
   for (const auto& one : to)
-    one->handle()->enqueue(what->sender, what->mid, content, ctx);
+    one->handle()->enqueue(
+        caf::mailbox_element_ptr{new passed_message(what->sender, what->mid, content, is_shared)},
+        ctx);
 }
 
 void router::keep(caf::mailbox_element_ptr what) {
   {
     const std::lock_guard guard{mutex_};
     if (waiting_.size() >= limits_.waiting_max)
-      return refuse_message(
+      return directory_->wire()->give_up(
           *what, to_caf({errc::limit_reached,
                          "too many messages wait for an actor with the name " + in_quotes(name_)}));
     waiting_.push_back({state_->now() + clamp_limit(limits_.wait), std::move(what)});
@@ -79,9 +85,9 @@ void router::wake() {
     waiting_.pop_front();
     guard.unlock(); // the policy may call code of the application
     if (all->empty())
-      refuse_message(*next, to_caf({errc::actor_not_found,
-                                    "no actor was published as " + in_quotes(name_) + " within "
-                                        + std::to_string(limits_.wait.count()) + "ms"}));
+      directory_->wire()->give_up(
+          *next, to_caf({errc::actor_not_found, "no actor was published as " + in_quotes(name_)
+                                                    + " within " + rough(limits_.wait)}));
     else
       forward(*all, std::move(next), nullptr);
     guard.lock();

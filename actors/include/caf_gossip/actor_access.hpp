@@ -97,7 +97,8 @@ public:
 
   /// Returns an actor that forwards messages to the actors with this name, wherever they are.
   /// Sender and request stay as they are, so the answer comes from who has got the message. While
-  /// there is no such actor, messages wait. Errors: invalid_argument.
+  /// there is no such actor, messages wait. Errors: invalid_argument; for `route::idle`, which is
+  /// the sender itself, also those of `watch`.
   [[nodiscard]] expected<caf::actor> router(const std::string& name, routing_policy how = {},
                                             const routing_limits& limits = {}) const;
 

@@ -20,8 +20,11 @@ namespace caf_gossip {
 /// receivers as `not_started`, everything else as `network_error` with CAF's text.
 [[nodiscard]] error from_caf(const caf::error& what);
 
-/// Did a request to an actor of another node fail before it was sent? Then it can be repeated
-/// without being carried out twice. After all other errors it may have been received.
+/// Did a request to a router or to an actor of another node fail before an actor could see it? Then
+/// it can be repeated without being carried out twice. After all other errors that is unknown.
+[[nodiscard]] bool not_delivered(const caf::error& what);
+
+/// Another name of `not_delivered`.
 [[nodiscard]] bool was_not_sent(const caf::error& what);
 
 } // namespace caf_gossip

@@ -41,6 +41,13 @@ struct by_key {
 /// All of them. To a request the first answer counts.
 struct broadcast {};
 
+/// One that has room; while none has, messages wait in order. A message takes room until its actor
+/// answers it or ends. Each router counts its own messages, and is their sender for the actor.
+struct idle {
+  /// Messages that one actor has at a time, at least 1.
+  std::size_t at_once = 1;
+};
+
 [[nodiscard]] inline std::uint64_t hash_key(std::string_view key) {
   return hash_bytes(key.data(), key.size());
 }
@@ -63,13 +70,13 @@ template <class Message, class KeyOf>
 } // namespace route
 
 using routing_policy = std::variant<route::round_robin, route::random, route::least_loaded,
-                                    route::by_key, route::broadcast>;
+                                    route::by_key, route::broadcast, route::idle>;
 
 /// What happens to messages while no actor has the name.
 struct routing_limits {
   /// A message fails after this time.
   std::chrono::milliseconds wait{5000};
-  /// Messages that wait at most. Further ones fail at once.
+  /// Messages that wait at most, with `route::idle` also for room. Further ones fail at once.
   std::size_t waiting_max = 1000;
 };
 
