@@ -1,6 +1,7 @@
 #include "actors/module/configuration_file.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -70,13 +71,37 @@ std::string kind_of(const caf::config_option& option) {
   return known == meanings.end() ? "a value of the type " + name : known->second;
 }
 
+/// CAF would take 010 for 8.
+std::string as_decimal(std::string word) {
+  const auto first = word.starts_with('-') ? 1U : 0U;
+  while (word.size() > first + 1 && word[first] == '0' && word[first + 1] >= '0'
+         && word[first + 1] <= '9')
+    word.erase(first, 1);
+  return word;
+}
+
+/// Times and truth values may be written as in our own group.
+caf::expected<caf::config_value> value_for(const caf::config_option* option,
+                                           const file_value& what) {
+  const auto takes = [&](auto sample) {
+    return option != nullptr && !option->check(caf::config_value{sample});
+  };
+  constexpr auto longest = std::chrono::floor<std::chrono::milliseconds>(caf::timespan::max());
+  if (std::chrono::milliseconds time{};
+      takes(caf::timespan{}) && read_value(what.text, time) && time.count() > 0 && time <= longest)
+    return caf::config_value{caf::timespan{time}};
+  if (bool truth = false; takes(true) && read_value(what.text, truth))
+    return caf::config_value{truth};
+  return caf::config_value::parse(as_decimal(what.source));
+}
+
 /// Settings of CAF and of the program.
 expected<void> put_other(caf::actor_system_config& cfg, const file_setting& what) {
   const auto [group, name] = split(what.name);
   const auto* option = find_option(cfg, group, name);
   if (option == nullptr && is_setting(name) && is_meant_for_us(cfg, group))
     return refuse("nobody reads " + what.name + "; it belongs below [gossip]");
-  auto value = caf::config_value::parse(what.value.source);
+  auto value = value_for(option, what.value);
   const bool has_no_quotes = value && what.value.is == file_value::kind::word
                              && caf::holds_alternative<std::string>(*value);
   if (!value || has_no_quotes || (option != nullptr && option->check(*value)))
@@ -162,8 +187,10 @@ std::string explain(const caf::error& parse_error) {
 
 expected<void> parse(caf::actor_system_config& cfg, int argc, char** argv) {
   const std::vector<std::string> arguments(argv + std::min(argc, 1), argv + argc);
-  const auto named = std::find_if(arguments.begin(), arguments.end(),
-                                  [](const auto& one) { return one.starts_with(file_option); });
+  const auto names_file = [](const auto& one) { return one.starts_with(file_option); };
+  if (std::count_if(arguments.begin(), arguments.end(), names_file) > 1)
+    return refuse("--config-file is given more than once; allowed is one file");
+  const auto named = std::find_if(arguments.begin(), arguments.end(), names_file);
   if (named != arguments.end())
     cfg.config_file_path = named->substr(file_option.size());
   std::error_code ignored;

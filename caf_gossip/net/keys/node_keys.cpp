@@ -256,7 +256,10 @@ bool read_line(const std::string& line, node_list& to) {
   const auto key = parse_key(digits);
   if (!key || (!rest.empty() && blanks.find(rest.front()) == std::string_view::npos))
     return false;
-  const node_id who{trimmed(rest.substr(0, std::min(rest.find(" # "), rest.find(" ; "))))};
+  // "node #1" is a name, but none has a tab.
+  const auto comment =
+      std::min({rest.find(" # "), rest.find(" ; "), rest.find("\t#"), rest.find("\t;")});
+  const node_id who{trimmed(rest.substr(0, comment))};
   return (who.empty() || (is_valid_node_id(who) && who.front() != '"'))
          && to.emplace(*key, who).second;
 }

@@ -1,28 +1,26 @@
 #include "caf_gossip/net/tls/certificates.hpp"
 
 #include <openssl/err.h>
+#include <openssl/pem.h>
 #include <openssl/ssl.h>
 #include <openssl/x509_vfy.h>
 
 #include <cerrno>
+#include <cstddef>
+#include <memory>
 #include <new>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include <sys/socket.h>
 
+#include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/net/text_file.hpp"
 
 namespace caf_gossip::net {
 
 namespace {
-
-auto unusable(const std::string& file, const std::string& what) {
-  std::string reason = ERR_reason_error_string(ERR_peek_last_error()) == nullptr
-                           ? "unknown error"
-                           : ERR_reason_error_string(ERR_peek_last_error());
-  ERR_clear_error();
-  return fail(errc::invalid_config, "'" + file + "' has no usable " + what + ": " + reason);
-}
 
 // -- the socket ---------------------------------------------------------------------------------
 
@@ -90,7 +88,6 @@ void set_rules(SSL_CTX* context) {
   SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
   // Whoever believes one authority only need not believe the one above it.
   X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context), X509_V_FLAG_PARTIAL_CHAIN);
-  SSL_CTX_set_default_passwd_cb(context, no_password);
   SSL_CTX_set_mode(context, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER
                                 | SSL_MODE_RELEASE_BUFFERS);
   // Frames tell their own length, so nobody gains by cutting a connection.
@@ -100,17 +97,95 @@ void set_rules(SSL_CTX* context) {
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
 }
 
-expected<void> read_files(SSL_CTX* context, const certificate_files& from) {
+// -- the files ----------------------------------------------------------------------------------
+
+/// All public authorities together take about a twentieth of this.
+constexpr std::size_t certificates_bytes_max = 4U << 20U;
+
+using pem_text = std::unique_ptr<BIO, decltype(&BIO_free)>;
+using certificate_list = std::vector<std::shared_ptr<X509>>;
+
+auto unusable(const std::string& file, const std::string& why) {
   ERR_clear_error();
-  if (SSL_CTX_use_certificate_chain_file(context, from.own.c_str()) != 1)
-    return unusable(from.own, "certificate");
-  if (auto secret = read_secret(from.key); !secret)
-    return fail(errc::invalid_config, "'" + from.key + "' " + secret.error().text);
-  if (SSL_CTX_use_PrivateKey_file(context, from.key.c_str(), SSL_FILETYPE_PEM) != 1)
-    return unusable(from.key, "private key for the certificate");
-  if (SSL_CTX_load_verify_locations(context, from.authorities.c_str(), nullptr) != 1)
-    return unusable(from.authorities, "certificate of an authority");
+  return fail(errc::invalid_config, "'" + file + "' " + why);
+}
+
+std::string reason_of_openssl() {
+  const auto* const reason = ERR_reason_error_string(ERR_peek_error());
+  return reason == nullptr ? "unknown error" : reason;
+}
+
+/// OpenSSL takes no indented lines.
+pem_text as_pem(const std::string& text) {
+  pem_text result{BIO_new(BIO_s_mem()), BIO_free};
+  if (!result)
+    throw std::bad_alloc{};
+  BIO_set_mem_eof_return(result.get(), 0);
+  for (const auto& line : lines_of(text))
+    if (BIO_puts(result.get(), (line.text + "\n").c_str()) <= 0)
+      throw std::bad_alloc{};
+  return result;
+}
+
+/// Returns at least one.
+expected<certificate_list> read_certificates(const std::string& file) {
+  const std::string allowed = "; allowed is PEM, with a line -----BEGIN CERTIFICATE-----, into "
+                              "which openssl turns DER and PKCS #12";
+  const auto text = read_text_file(file, certificates_bytes_max);
+  if (!text)
+    return unusable(file, text.error().text + allowed);
+  const auto pem = as_pem(*text);
+  certificate_list result;
+  ERR_clear_error();
+  while (auto* one = PEM_read_bio_X509_AUX(pem.get(), nullptr, no_password, nullptr))
+    result.emplace_back(one, X509_free);
+  if (ERR_GET_REASON(ERR_peek_last_error()) != PEM_R_NO_START_LINE)
+    return unusable(file, "is damaged in certificate " + std::to_string(result.size() + 1) + ": "
+                              + reason_of_openssl());
+  if (result.empty())
+    return unusable(file, "has no certificate" + allowed);
+  ERR_clear_error();
+  return result;
+}
+
+expected<void> use_own(SSL_CTX* context, const std::string& file) {
+  return read_certificates(file).and_then([&](const certificate_list& chain) -> expected<void> {
+    for (const auto& one : chain)
+      if ((one == chain.front() ? SSL_CTX_use_certificate(context, one.get())
+                                : SSL_CTX_add1_chain_cert(context, one.get()))
+          != 1)
+        return unusable(file, "has no usable certificate: " + reason_of_openssl());
+    return {};
+  });
+}
+
+expected<void> use_key(SSL_CTX* context, const certificate_files& from) {
+  const auto text = read_secret(from.key);
+  if (!text)
+    return unusable(from.key, text.error().text);
+  const std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key{
+      PEM_read_bio_PrivateKey(as_pem(*text).get(), nullptr, no_password, nullptr), EVP_PKEY_free};
+  if (!key)
+    return unusable(from.key, "has no private key; allowed is PEM without a password");
+  if (SSL_CTX_use_PrivateKey(context, key.get()) != 1 || SSL_CTX_check_private_key(context) != 1)
+    return unusable(from.key, "is not the key of the first certificate in '" + from.own
+                                  + "'; that of the node stands before those of authorities");
   return {};
+}
+
+expected<void> use_authorities(SSL_CTX* context, const std::string& file) {
+  return read_certificates(file).and_then([&](const certificate_list& all) -> expected<void> {
+    for (const auto& one : all)
+      if (X509_STORE_add_cert(SSL_CTX_get_cert_store(context), one.get()) != 1)
+        return unusable(file, "has no usable authority: " + reason_of_openssl());
+    return {};
+  });
+}
+
+expected<void> read_files(SSL_CTX* context, const certificate_files& from) {
+  return use_own(context, from.own).and_then([&] { return use_key(context, from); }).and_then([&] {
+    return use_authorities(context, from.authorities);
+  });
 }
 
 } // namespace

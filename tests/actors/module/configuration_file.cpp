@@ -22,9 +22,13 @@ namespace {
 struct program : caf::actor_system_config {
   std::string hook;
   caf::timespan limit{};
+  bool is_loud = false;
 
   program() {
-    opt_group{custom_options_, "tool"}.add(hook, "hook", "").add(limit, "limit", "");
+    opt_group{custom_options_, "tool"}
+        .add(hook, "hook", "")
+        .add(limit, "limit", "")
+        .add(is_loud, "loud", "");
     add_options(*this);
   }
 };
@@ -81,6 +85,22 @@ BOOST_AUTO_TEST_CASE(is_taken_as_it_was_meant) {
   BOOST_TEST((cfg.limit == std::chrono::seconds{5}));
   BOOST_TEST(caf::get<std::int64_t>(cfg.content, "mine.x.a") == 1, "groups of the program stay");
   BOOST_TEST(unread_setting(cfg) == "mine.x");
+}
+
+BOOST_AUTO_TEST_CASE(has_the_same_numbers_and_times_in_other_groups) {
+  for (const std::string ten : {"010s", "10 s", "\"10s\"", "10000MS"}) {
+    cfg.limit = {};
+    BOOST_TEST(refusal_of("[tool]\nlimit=" + ten).empty());
+    BOOST_TEST((cfg.limit == std::chrono::seconds{10}), ten);
+  }
+  BOOST_REQUIRE(read("[tool]\nloud=yes\nlimit=1500us\n[mine]\nx=-010\n"));
+  BOOST_TEST(cfg.is_loud);
+  BOOST_TEST((cfg.limit == std::chrono::microseconds{1500}));
+  BOOST_TEST(caf::get<std::int64_t>(cfg.content, "mine.x") == -10);
+}
+
+BOOST_AUTO_TEST_CASE(is_only_one) {
+  BOOST_TEST(refusal_of("", {"--config-file=more"}).find("more than once") != std::string::npos);
 }
 
 BOOST_AUTO_TEST_CASE(gives_way_to_the_command_line) {

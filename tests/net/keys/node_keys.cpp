@@ -1,6 +1,7 @@
 // Whose signatures a node accepts.
 #include "caf_gossip/net/keys/node_keys.hpp"
 
+#include <filesystem>
 #include <memory>
 
 #include <boost/test/unit_test.hpp>
@@ -132,14 +133,26 @@ BOOST_AUTO_TEST_CASE(only_listed_nodes_may_come) {
   BOOST_TEST(!b.secret_with("a"));
 }
 
+BOOST_AUTO_TEST_CASE(a_list_is_taken_as_people_write_it_and_everybody_may_read_it) {
+  const auto a = node("a", 1);
+  key_file list;
+  std::filesystem::permissions(list.path(), std::filesystem::perms{0644});
+  for (const auto* rest : {" a ", "  a", "\ta", " a # first", " a ; first", " a\t# first"}) {
+    list.write(" " + a.own_line().substr(0, 64) + rest);
+    auto b = node("b", 2, {false, list.path(), 10});
+    BOOST_REQUIRE_MESSAGE(b.reload().has_value(), rest);
+    BOOST_TEST(meets(b, "a", hello, a.introduce(hello)), rest);
+  }
+}
+
 BOOST_AUTO_TEST_CASE(a_list_with_an_error_changes_nothing) {
   const auto a = node("a", 1);
   key_file list;
   list.write(line_of(a));
   auto b = node("b", 2, {false, list.path(), 10});
   BOOST_REQUIRE(b.reload().has_value());
-  for (const auto& bad : {std::string{"a\n"}, line_of(a) + line_of(a), a.own_line() + "\x01\n",
-                          a.own_line().substr(0, 64) + "x\n"}) {
+  for (const auto& bad : {std::string{}, std::string{"a\n"}, line_of(a) + line_of(a),
+                          a.own_line() + "\x01\n", a.own_line().substr(0, 64) + "x\n"}) {
     list.write(bad);
     const auto read = b.reload();
     BOOST_TEST(read.error().code == errc::invalid_config);

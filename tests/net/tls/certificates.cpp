@@ -2,12 +2,15 @@
 #include <boost/test/unit_test.hpp>
 
 #include <filesystem>
+#include <fstream>
 #include <memory>
+#include <string>
 
 #include "caf_gossip/net/asio_transport.hpp"
 #include "tests/support/net/certificates.hpp"
 #include "tests/support/net/eventually.hpp"
 #include "tests/support/net/frames.hpp"
+#include "tests/support/net/key_file.hpp"
 #include "tests/support/net/raw_socket.hpp"
 
 namespace caf_gossip::test {
@@ -193,6 +196,41 @@ BOOST_AUTO_TEST_CASE(files_that_do_not_fit_are_named) {
              != std::string::npos);
   std::filesystem::permissions(good.key, std::filesystem::perms::all);
   BOOST_TEST(refused(good).text.find("chmod 600") != std::string::npos);
+}
+
+BOOST_AUTO_TEST_CASE(files_are_taken_as_editors_save_them) {
+  const auto indented = [](const std::string& file) {
+    std::string result;
+    std::ifstream in{file};
+    for (std::string line; std::getline(in, line);)
+      result.append("  ").append(line).append(" \r");
+    return result;
+  };
+  const certificate_authority between{&authority};
+  const auto clean = between.issue("node");
+  key_file chain;
+  key_file key;
+  key_file believed;
+  chain.write("\uFEFF" + indented(clean.own) + indented(clean.authorities));
+  key.write(indented(clean.key));
+  believed.write(indented(clean.authorities) + indented(authority.path("authority.pem")));
+  BOOST_TEST(reaches(*make({chain.path(), key.path(), believed.path()})));
+}
+
+BOOST_AUTO_TEST_CASE(files_of_other_forms_are_refused_with_the_cause) {
+  const auto good = authority.issue("node");
+  const auto expect = [](const net::certificate_files& files, const std::string& why) {
+    const auto started = make(files)->start(any_port);
+    BOOST_REQUIRE(!started.has_value());
+    BOOST_TEST(started.error().text.find(why) != std::string::npos, started.error().text);
+  };
+  key_file wrong;
+  expect({wrong.path(), good.key, good.authorities}, "has no certificate; allowed is PEM");
+  expect({good.own, wrong.path(), good.authorities}, "has no private key");
+  expect({good.authorities, good.key, good.authorities}, "not the key of the first certificate");
+  expect({good.own, good.key, authority.path("")}, "Is a directory");
+  wrong.write("-----BEGIN CERTIFICATE-----\nMIIB\n");
+  expect({good.own, good.key, wrong.path()}, "is damaged in certificate 1");
 }
 
 // Each one takes a signature of this node.
