@@ -13,10 +13,11 @@ for id in b c; do
     --gossip.admin-address=127.0.0.1:0 >$id.log 2>&1 &
 done
 last=$!
-until gossipctl wait --members 3 --converged 2>/dev/null; do :; done
+trap 'kill $(jobs -p) 2>/dev/null || true' EXIT
+gossipctl wait --members 3 --converged || { cat ./?.log; exit 1; }
 gossipctl members
 kill -9 $last
-until gossipctl member c | grep 'c is dead'; do :; done
+timeout 30 sh -c "until gossipctl member c | grep 'c is dead'; do sleep 0.1; done"
 kill $(jobs -p) 2>/dev/null || true
 wait || true
 

@@ -124,6 +124,7 @@ BOOST_AUTO_TEST_CASE(shows_who_is_lost_until_another_one_has_come) {
   const auto [code, found] = control(a, "doctor");
   BOOST_TEST(code == 3);
   BOOST_TEST(has(found, "b is dead"), found);
+  BOOST_TEST((has(found, "it is in quarantine") && !has(found, "start it again")), found);
   const service c{"c", seed(a)};
   BOOST_TEST(control(a, "wait --members 2").first == 0);
   BOOST_TEST(control(a, "doctor").second == "nothing looks wrong\n");

@@ -19,6 +19,7 @@
 #include "actors/error.hpp"
 #include "actors/module/module.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/remote.hpp"
 #include "tests/integration/host.hpp"
 
 namespace {
@@ -139,11 +140,18 @@ BOOST_AUTO_TEST_CASE(a_system_without_the_module_says_so) {
   BOOST_TEST(facade.snapshot()->members.empty());
 }
 
+BOOST_AUTO_TEST_CASE(load_after_load_remote_leaves_the_actors_on) {
+  const host one{{}, true, load_remote};
+  BOOST_TEST(one.facade().router("anybody").has_value());
+}
+
 BOOST_AUTO_TEST_CASE(waiting_ends_at_its_limit) {
   host one;
   const auto joined = one.facade().await_joined(10ms);
   BOOST_REQUIRE(!joined.has_value());
   BOOST_TEST(joined.error().code == errc::timeout);
+  BOOST_TEST(
+      one.facade().await_joined(0ms).error().text.starts_with("this node has not joined yet"));
   BOOST_TEST(one.facade().await_converged(10ms).error().code == errc::timeout);
   BOOST_TEST(one.facade().stop().error().code == errc::not_started);
 }

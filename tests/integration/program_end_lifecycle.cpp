@@ -67,7 +67,7 @@ using program = std::function<void(caf::actor_system&, cluster&)>;
 /// Runs it many times, each with an actor system of its own. A `main` that hangs fails the test,
 /// and its thread stays behind.
 void check_ends(const program& what, bool is_started = true) {
-  constexpr int runs = 30;
+  constexpr int runs = 84; // more than 500 ends of the six programs
   for (int i = 0; i < runs; ++i) {
     std::packaged_task<void()> main{[=] {
       host one{{}, true};
@@ -126,6 +126,9 @@ BOOST_AUTO_TEST_CASE(all_that_has_to_do_with_the_cluster_ends_when_main_returns)
     sys.spawn(stayer, node);
     sys.spawn(watcher, node);
     sys.spawn(blocking_watcher, node);
+    const auto jobs = node.router("greeter", route::idle{}).value();
+    for (int i = 0; i < 100; ++i)
+      caf::anon_send(jobs, hello);
     for (const auto& one :
          {sys.spawn(greeter, hello), sys.template spawn<caf::detached>(greeter, hello),
           sys.spawn(blocking_greeter, hello)})

@@ -43,8 +43,9 @@ caf::behavior work(caf::event_based_actor* self, std::chrono::milliseconds takes
 /// Actors of one node that ask one request after the other.
 class clients {
 public:
-  clients(host& on, int count) : counted_(std::make_shared<tally>()) {
-    const auto router = on.facade().router("worker").value();
+  clients(host& on, int count, const routing_policy& how = {})
+      : counted_(std::make_shared<tally>()) {
+    const auto router = on.facade().router("worker", how).value();
     counted_->running = count;
     for (int i = 0; i < count; ++i)
       on.sys().spawn<caf::hidden>(ask, router, counted_);
@@ -133,6 +134,7 @@ BOOST_AUTO_TEST_CASE(fails_no_request) {
     all.push_back(start(name_of(i), seed));
   BOOST_REQUIRE(finds_all());
   clients outside{*front.node, 20};
+  clients with_jobs{*front.node, 8, route::idle{}};
   for (int i = 0; i < restarts; ++i) {
     const auto before = outside.answered();
     BOOST_REQUIRE(eventually([&] { return outside.answered() > before + 200; }));
@@ -149,6 +151,9 @@ BOOST_AUTO_TEST_CASE(fails_no_request) {
   for (const auto& one : all)
     one.asking->end();
   outside.end();
+  with_jobs.end();
+  BOOST_TEST(with_jobs.failed() == 0);
+  BOOST_TEST(with_jobs.answered() > restarts);
   BOOST_TEST(outside.failed() == 0);
   BOOST_TEST_MESSAGE(outside.answered() << " requests of 20 clients were answered");
 }

@@ -35,4 +35,7 @@ expect postrm remove -- "deb-systemd-helper mask gossipd.service"
 [[ -d /var/lib/gossipd ]] || { echo "remove has taken the state"; exit 1; }
 expect postrm purge -- "deb-systemd-helper purge gossipd.service"
 [[ ! -e /var/lib/gossipd && ! -e /var/log/gossipd ]] || { echo "purge has left folders"; exit 1; }
+for line in {Runtime,Logs,State}Directory=gossipd; do
+  grep -qx "$line" "$scripts/../gossipd.service" || { echo "the unit lacks $line"; exit 1; }
+done
 echo "the service is restarted, stopped and purged"

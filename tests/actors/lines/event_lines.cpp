@@ -25,6 +25,12 @@ BOOST_AUTO_TEST_CASE(say_what_an_operator_should_know) {
              == "a is the process at h:1, and not the one at h:2");
 }
 
+BOOST_AUTO_TEST_CASE(find_no_fault_with_a_clean_leave) {
+  member_status_changed what;
+  what.why.kind = cause_kind::leaving_timeout;
+  BOOST_TEST(lines::to_sentence(what).ends_with(": it has left"));
+}
+
 BOOST_AUTO_TEST_CASE(name_some_of_many_members) {
   topology_updated what;
   const auto named = [&] { return lines::to_sentence(what); };
