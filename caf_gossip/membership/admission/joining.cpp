@@ -74,6 +74,7 @@ void joining::clear() {
   looked_for_.clear();
   admitted_at_ = never;
   next_missing_ = never;
+  confirmed_by_ = never;
   page_request_ = 0;
   node_.has_roster = comes_alone_ = may_be_renumbered_ = has_formed_ = false;
 }
@@ -157,11 +158,28 @@ void joining::tick() {
     return;
   if (formation_.is_due(node_.self.id, node_.now))
     form_cluster();
+  if (node_.now >= confirmed_by_)
+    ask_again_if_unknown();
   if (!schedule_.active())
     return ask_missing_seed();
   const auto correlation = node_.new_correlation();
   if (const auto seed = schedule_.next_attempt(correlation, node_.random, node_.now))
     ask(*seed, correlation);
+}
+
+/// The member that has admitted this node may have died before it told anybody, and nobody answers
+/// a stranger.
+void joining::ask_again_if_unknown() {
+  constexpr std::size_t contacts = 4;
+  confirmed_by_ = never;
+  const auto& table = node_.members.table();
+  if (table.find(node_.self.id)->status() != member_status::joining)
+    return;
+  auto members = table.members();
+  node_.random.sample(members, contacts);
+  for (const auto& one : members)
+    if (one.id != node_.self.id)
+      join_through(one);
 }
 
 /// Two clusters that have a seed in common, but no member that knows the other cluster, would stay
@@ -222,6 +240,7 @@ void joining::admitted(const envelope& head) {
   std::erase_if(looked_for_, [this](const auto& item) { return !seeds_.contains(item.first); });
   has_formed_ = false;
   admitted_at_ = node_.now;
+  confirmed_by_ = node_.now + time_to_be_known;
   pages_until_ = node_.now + node_.cfg.join_retry_max;
   comes_alone_ = updates_.peer_count() == 0;
 }
@@ -279,7 +298,7 @@ void joining::failed(std::uint64_t correlation, const std::string& why) {
 time_point joining::next_deadline() const {
   if (node_.is_declared_dead() || node_.is<life::leaving>())
     return never;
-  return std::min({schedule_.next_deadline(), formation_.next_deadline(node_.now),
+  return std::min({confirmed_by_, schedule_.next_deadline(), formation_.next_deadline(node_.now),
                    schedule_.active() || seeds_.others().empty() ? never : next_missing_});
 }
 

@@ -111,6 +111,7 @@ private:
   void give_up(const authority& where);
   void tell_if_ordered(const authority& where, const std::string& why);
   void ask_missing_seed();
+  void ask_again_if_unknown();
   [[nodiscard]] bool is_missing(const authority& seed) const;
 
   node_context& node_;
@@ -129,6 +130,8 @@ private:
   bool has_formed_ = false;
   /// When a seed has admitted this run, or when it formed a cluster.
   time_point admitted_at_ = never;
+  /// A member should have called this node up by then.
+  time_point confirmed_by_ = never;
   /// Correlation id of the request for the next page; 0 = none.
   std::uint64_t page_request_ = 0;
   /// No page is asked for later: the member that sends the roster may go on for ever.
