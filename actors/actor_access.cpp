@@ -9,6 +9,7 @@
 
 #include "actors/clocks.hpp"
 #include "actors/entities/entity_kind.hpp"
+#include "actors/entities/entity_messages.hpp"
 #include "actors/error.hpp"
 #include "actors/module/module.hpp"
 #include "actors/routing/job_queue.hpp"
@@ -132,42 +133,42 @@ expected<caf::actor> actor_access::singleton(const std::string& name, singleton_
       });
 }
 
-expected<caf::actor> actor_access::add_entities(const std::string& kind, entity_kind_type type,
-                                                const entity_options& how) {
-  auto directory = directory_of(require_module(), owner()).and_then([&](auto* all) {
-    return all->require_enabled().and_then([&] { return check_actor_name(kind); }).map([&] {
-      return all;
-    });
+expected<caf::strong_actor_ptr> actor_access::add_entities(const std::string& kind,
+                                                           entity_kind_type type,
+                                                           const entity_options& how) {
+  return directory_of(require_module(), owner()).and_then([&](auto* all) {
+    return all->require_enabled()
+        .and_then(
+            [&] { return type.make ? all->require_member("run entities") : expected<void>{}; })
+        .and_then([&] { return all->entities().add(system(), kind, std::move(type), how); });
   });
-  if (!directory)
-    return tl::unexpected<error>{directory.error()};
-  if (const auto member = (*directory)->require_member("run entities"); type.make && !member)
-    return tl::unexpected<error>{member.error()};
-  auto& all = (*directory)->entities();
-  if (const auto known = all.find(kind); known.what && !type.make)
-    return known.door;
-  const auto what = std::make_shared<entity_kind>(system(), kind, std::move(type), how);
-  caf::actor_config cfg;
-  const auto door = caf::make_actor<entity_door, caf::actor>(system().next_actor_id(),
-                                                             system().node(), &system(), cfg, what);
-  // It publishes the door when it begins, so not before it is the only one.
-  const auto manager = system().spawn<entity_manager, caf::hidden + caf::lazy_init>(what, door);
-  if (!all.add(kind, {what, door, manager}))
-    return fail(errc::already_started,
-                "this node has entities called " + in_quotes(kind) + " already");
-  what->open(caf::actor_cast<caf::strong_actor_ptr>(door), manager);
-  owner()->add(manager);
-  caf::anon_send(manager, caf::tick_atom::value);
-  return door;
 }
 
-expected<node_id> actor_access::owner_of(const std::string& kind, const std::string& key) const {
+expected<node_id> actor_access::owner_of(const std::string& kind,
+                                         const caf::message& letter) const {
   return directory_of(require_module(), owner()).and_then([&](auto* all) -> expected<node_id> {
-    const auto known = all->entities().find(kind).what;
-    const auto who = known ? known->owner(key) : std::nullopt;
-    if (!who)
-      return fail(errc::actor_not_found, "no member runs entities called " + in_quotes(kind));
-    return who->id;
+    const auto known = all->entities().find(kind);
+    if (!known)
+      return fail(errc::actor_not_found,
+                  "this node has not called `entities` for " + in_quotes(kind));
+    const auto key = known->type().key_of(letter);
+    if (!key)
+      return fail(errc::invalid_argument,
+                  "the identities of " + in_quotes(kind) + " have another type");
+    if (auto who = known->owner({key->begin(), key->end()}))
+      return std::move(*who);
+    return fail(errc::actor_not_found, "no member runs entities called " + in_quotes(kind));
+  });
+}
+
+expected<std::vector<entity_census>> actor_access::entities_of(std::string_view kind) const {
+  return get_merged_map_state(census_key).map([&](const merged_map& all) {
+    std::vector<entity_census> result;
+    for (const auto& [name, members] : all)
+      for (const auto& [member, said] : members)
+        if (auto one = from_bytes<entity_census>(said); one && (kind.empty() || name == kind))
+          result.push_back(std::move(*one));
+    return result;
   });
 }
 

@@ -6,6 +6,7 @@
 
 #include "actors/entities/entity_messages.hpp"
 #include "actors/messages.hpp"
+#include "caf_gossip/entity_options.hpp"
 
 CAF_BEGIN_TYPE_ID_BLOCK(caf_gossip, first_custom_type_id + 300)
 
@@ -129,7 +130,12 @@ CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::slot_contents))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::slot_grant))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::slot_change))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::slots_copied))
-CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::end_entity))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_ends))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::slot_echo))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::letter_recall))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::letters_recalled))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::side_changed))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_states_lost))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip)
 

@@ -1,11 +1,8 @@
-/// One actor for each user. It runs on one of the nodes, and moves with its state when nodes come
-/// and leave.
-///
-/// Usage: sessions              starts everything and returns 0 when no total is wrong
-///        sessions --host ...   runs sessions; its options are those of every node
+/// One actor for each user, which moves with its state while nodes come, leave and are killed.
+/// Without seeds this program starts further nodes, and returns 0 when no total is wrong.
 #include <csignal>
+#include <deque>
 #include <iostream>
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -18,87 +15,71 @@
 #include "examples/node_process.hpp"
 
 using namespace std::chrono_literals;
-using caf_gossip::examples::node_process;
-
-namespace {
-
-struct config : caf::actor_system_config {
-  bool is_host = false;
-
-  config() {
-    opt_group{custom_options_, "global"}.add(is_host, "host", "run sessions");
-    caf_gossip::load(*this);
-  }
-};
 
 struct session {
   int clicks = 0;
+  int last_round = 0; // So a click that is repeated counts once.
 };
 
 template <class Inspector>
 auto inspect(Inspector& f, session& x) {
-  return f(x.clicks);
+  return f(x.clicks, x.last_round);
 }
 
 caf::behavior make_session(caf::stateful_actor<session>* self, const std::string& /*user*/) {
-  return {[self](int more) { return self->state.clicks += more; }};
+  return {[&state = self->state](int round) {
+    state.clicks += round > state.last_round ? 1 : 0;
+    state.last_round = round;
+    return state.clicks;
+  }};
 }
 
-int run_host(caf::actor_system& sys) {
-  auto node = caf_gossip::cluster::of(sys);
-  caf_gossip::entity_options how;
-  how.copies = 1; // So no click is lost when a node is killed.
-  if (!node.entities<std::string>("user", make_session, how) || !node.start())
-    return 1;
-  std::cin.get(); // until there is a line
-  return 0;       // The end of the actor system leaves the cluster.
+/// Returns the clicks of a user. A request fails if it is on its way to a node that is killed.
+int click(caf::scoped_actor& self, const caf::actor& users, const std::string& who, int round) {
+  int total = 0;
+  for (int tries = 0; total == 0 && tries < 5; ++tries)
+    self->request(users, 10s, who, round).receive([&](int x) { total = x; }, [](caf::error&) {});
+  return total;
 }
 
-/// Returns the clicks of a user after so many more; -1 if nobody knows whether they count.
-int click(caf::scoped_actor& self, const caf::actor& users, const std::string& who, int more) {
-  int result = -1;
-  self->request(users, 10s, who, more)
-      .receive([&](int total) { result = total; }, [](const caf::error&) {});
-  return result;
-}
-
-int run_all(caf::actor_system& sys) {
-  auto node = caf_gossip::cluster::of(sys);
-  const auto users = node.entities<std::string>("user");
-  if (!users || !node.start())
-    return 1;
-  const auto seeds = R"(--gossip.seeds=[")" + to_string(node.self().address) + "\"]";
-  const auto program = caf_gossip::examples::sibling_program("sessions");
-  std::vector<std::unique_ptr<node_process>> hosts;
+int show(caf::actor_system& sys, caf_gossip::cluster node, const caf::actor& users) {
+  const std::vector seeds{"--gossip.seeds=[\"" + to_string(node.self().address) + "\"]"};
+  std::deque<caf_gossip::examples::node_process> others;
   caf::scoped_actor self{sys};
   int wrong = 0;
   for (int round = 1; round <= 30; ++round) {
-    if (round % 5 == 1 && round < 20)
-      hosts.push_back(
-          std::make_unique<node_process>(program, std::vector<std::string>{"--host", seeds}));
-    if (round == 22)
-      hosts[0]->send("leave");
-    if (round == 26)
-      hosts[1]->signal(SIGKILL);
-    for (int i = 0; i < 100; ++i) {
-      const auto who = "user " + std::to_string(i);
-      auto total = click(self, *users, who, 1);
-      for (int tries = 0; total < 0 && tries < 9; ++tries)
-        total = click(self, *users, who, 0);
-      wrong += (total == round - 1 ? click(self, *users, who, 1) : total) != round;
+    if (round % 5 == 0 && round < 20) {
+      others.emplace_back(caf_gossip::examples::sibling_program("sessions"), seeds);
+      if (!node.await_actors("caf.entities/user", others.size() + 1, 30s))
+        return std::cerr << "sessions: a node has not come: " << others.back().errors() << '\n', 1;
     }
+    if (round == 20)
+      others[0].send("leave");
+    if (round == 25)
+      others[1].signal(SIGKILL);
+    for (int i = 0; i < 100; ++i)
+      wrong += click(self, users, "user " + std::to_string(i), round) == round ? 0 : 1;
   }
-  std::cout << "3000 clicks of 100 users, while 4 nodes came, one left and one was killed: "
+  std::cout << "3000 clicks of 100 users, while 3 nodes came, one left and one was killed: "
             << wrong << " wrong totals\n";
   return wrong == 0 ? 0 : 1;
 }
 
-} // namespace
-
 int main(int argc, char** argv) {
-  config cfg;
+  caf::actor_system_config cfg;
+  cfg.set("scheduler.policy", caf::atom("sharing"));
+  caf_gossip::load(cfg);
   if (const auto done = caf_gossip::parse(cfg, argc, argv); !done)
     return std::cerr << "sessions: " << done.error().text << '\n', 2;
+  if (cfg.cli_helptext_printed)
+    return 0;
   caf::actor_system sys{cfg};
-  return cfg.is_host ? run_host(sys) : run_all(sys);
+  auto node = caf_gossip::cluster::of(sys);
+  const auto users = node.entities<std::string>("user", make_session, {.copies = 1});
+  if (const auto started = users.and_then([&](auto&) { return node.start(); }); !started)
+    return std::cerr << "sessions: " << started.error().text << '\n', 1;
+  if (get_or(cfg, "gossip.seeds", std::vector<std::string>{}).empty())
+    return show(sys, node, *users);
+  std::cin.get(); // After a line the end of the actor system leaves the cluster.
+  return 0;
 }

@@ -2,7 +2,17 @@
 
 #include <algorithm>
 #include <chrono>
-#include <sstream>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "caf_gossip/entities/entity_core.hpp"
 
 namespace caf_gossip::test {
 
@@ -10,336 +20,596 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto key = "one";
+/// Requests have numbers from 1 on. The state of an entity is the last one that it has got.
+class entity_world {
+public:
+  static constexpr std::size_t entity_count = 24;
 
-std::string written(const std::map<node_id, std::uint64_t>& what) {
-  std::ostringstream result;
-  for (const auto& [who, number] : what)
-    result << who << ' ' << number << ' ';
-  return result.str();
+  entity_world(simulator& nodes, const entity_config& cfg, partition_policy policy)
+      : world_(nodes), cfg_(cfg), policy_(policy) {
+    world_.on_event = [this](const sim_node& who, const membership_event& what) {
+      if (parts_.contains(who.number))
+        notice(parts_.at(who.number), what);
+    };
+    for (const auto number : world_.living())
+      start(number);
+  }
+  ~entity_world() { world_.on_event = nullptr; }
+
+  // -- what happens to the cluster ----------------------------------------------------------------
+
+  /// Requests go on all the time.
+  void run(duration span, duration gap = 1ms) {
+    for (const auto end = world_.now() + span; world_.now() < end; world_.run_for(gap)) {
+      if (!world_.network.is_whole())
+        last_cut_ = world_.now();
+      if (const auto from = any(); world_.node(from).process == process_state::running)
+        send(parts_.at(from), std::to_string(world_.random().below(entity_count)));
+    }
+  }
+
+  void join() {
+    const auto seeds = staying_;
+    const auto number = world_.add();
+    world_.start(number, seeds);
+    start(number);
+  }
+
+  /// Gives everything away, and leaves when that is done.
+  void leave(host number) {
+    std::erase(staying_, number);
+    publish(number, false);
+    later(number, 30ms, [this](part& self) { leave_if_empty(self); });
+  }
+
+  void kill(host number) {
+    world_.kill(number);
+    std::erase(staying_, number);
+    parts_.erase(number);
+    for (const auto& [other, one] : parts_)
+      break_connection(other, number);
+  }
+
+  void pause(host number, duration span) {
+    world_.pause(number, span);
+    parts_.at(number).calm_since = world_.node(number).paused_until;
+  }
+
+  void break_connection(host one, host other) {
+    if (one == other)
+      return;
+    for (const auto& way : {std::pair{one, other}, std::pair{other, one}}) {
+      on_the_way_.erase(way);
+      for (const auto id : std::exchange(open_[way], {}))
+        finish(id, result::unknown);
+    }
+  }
+
+  [[nodiscard]] host any() { return staying_[world_.random().below(staying_.size())]; }
+  [[nodiscard]] std::size_t staying() const { return staying_.size(); }
+  [[nodiscard]] duration up_to(duration limit) {
+    return duration{world_.random().below(static_cast<std::uint64_t>(limit.count()))};
+  }
+
+  // -- the end ------------------------------------------------------------------------------------
+
+  void settle_down() {
+    const auto is_calm = [this] { return world_.members_converged() && disorder().empty(); };
+    if (!world_.run_until(is_calm, 2min))
+      report("the entities do not come to rest: " + disorder() + world_.divergence());
+  }
+
+  /// Asks each entity once more, and compares what it has with what was answered.
+  entity_totals check() {
+    settle_down();
+    world_.run_for(2 * cfg_.wait);
+    const auto first = requests_.size();
+    for (std::size_t i = 0; i < entity_count; ++i)
+      send(parts_.at(any()), std::to_string(i));
+    world_.run_for(1s);
+    std::vector<bool> is_kept(requests_.size());
+    for (auto last = first; last < requests_.size(); ++last) {
+      if (requests_[last].is != result::answered)
+        report("entity " + requests_[last].key + " does not answer at the end");
+      for (auto id = last; id > 0; id = requests_[id].before)
+        is_kept[id] = true;
+    }
+    std::set<std::string> poorer;
+    for (std::size_t id = 1; id < first; ++id) {
+      if (requests_[id].is == result::open && parts_.contains(requests_[id].origin))
+        report("request " + std::to_string(id) + " has no result");
+      if (requests_[id].is == result::answered && !is_kept[id])
+        poorer.insert(requests_[id].key);
+    }
+    // Two owners overwrite each other in a store, and neither can tell.
+    const bool may_split = cfg_.has_store && !disputed_.empty();
+    for (const auto& key : poorer)
+      if (!told_lost[slot_of(key, cfg_.slots)] && !may_split)
+        report("entity " + key + " has lost an answered change, and nobody was told");
+    totals_.losses = poorer.size();
+    return totals_;
+  }
+
+  void report(const std::string& what) { world_.report(world_.node(0), what); }
+
+  slot_set told_lost;
+
+private:
+  enum class result : std::uint8_t { open, answered, not_delivered, unknown };
+
+  struct request {
+    host origin = 0;
+    std::string key;
+    result is = result::open;
+    bool is_seen = false;
+    /// The state of the entity when it got this one.
+    std::size_t before = 0;
+  };
+
+  struct numbered final : parcel {
+    explicit numbered(std::size_t which) : id(which) {}
+    std::size_t id;
+  };
+
+  struct actor {
+    std::size_t state = 0;
+    /// Who its node was when it began.
+    member_ref began_as;
+    std::deque<std::size_t> mailbox;
+    bool shall_end = false;
+  };
+
+  /// What one node has of the entities.
+  struct part {
+    host number = 0;
+    member_ref name;
+    std::unique_ptr<entity_core> core;
+    /// Whether the others have said that they are hosts.
+    std::map<node_id, bool> hosts;
+    std::set<member_ref> knows;
+    /// The last change of these, or the end of its last pause.
+    time_point calm_since{};
+    std::map<std::string, actor> actors;
+    time_point armed = never;
+  };
+  using action = std::function<void(part&)>;
+
+  static std::size_t id_in(const parcel& what) { return static_cast<const numbered&>(what).id; }
+  [[nodiscard]] const membership_coordinator& membership(const part& of) const {
+    return *world_.node(of.number).membership;
+  }
+
+  // -- nodes and connections ----------------------------------------------------------------------
+
+  void start(host number) {
+    auto& self = parts_[number];
+    self.number = number;
+    self.core = std::make_unique<entity_core>(cfg_, policy_, number + 1);
+    for (const auto other : staying_)
+      self.hosts[simulator::id_of(other)] = true;
+    staying_.push_back(number);
+    publish(number, true);
+  }
+
+  /// Each learns it at another time.
+  void publish(host number, bool is_host) {
+    for (const auto& [other, one] : parts_)
+      later(other, up_to(25ms), [=, this](part& self) {
+        self.hosts.try_emplace(simulator::id_of(number), true).first->second &= is_host;
+        follow(self);
+      });
+  }
+
+  void leave_if_empty(part& self) {
+    const auto number = self.number;
+    const bool is_awaited = std::any_of(open_.begin(), open_.end(), [&](const auto& way) {
+      return !way.second.empty() && (way.first.first == number || way.first.second == number);
+    });
+    if (is_awaited || !self.core->is_empty())
+      return later(number, 5ms, [this](part& again) { leave_if_empty(again); });
+    (void)world_.call(
+        number, [](sim_node& who, time_point now) { return who.membership->leave_cluster(now); });
+    world_.at(world_.now() + 200ms, [=, this] { kill(number); });
+  }
+
+  void notice(part& self, const membership_event& what) {
+    const auto* moved = std::get_if<member_status_changed>(&what);
+    if (moved == nullptr)
+      return;
+    const auto other = world_.number_of(moved->member.id);
+    if (moved->to == member_status::leaving)
+      self.core->left(moved->member.id);
+    if (moved->to == member_status::dead && world_.node(other).is_alive())
+      disputed_.insert({moved->member.id, moved->member.incarnation, {}});
+    if (is_final(moved->to))
+      break_connection(self.number, other);
+    later(self.number, {}, [this](part& same) { follow(same); });
+  }
+
+  void follow(part& self) {
+    entity_view view{std::make_shared<membership_snapshot>(membership(self).snapshot()),
+                     {},
+                     membership(self).is_joined()};
+    for (const auto& one : view.roster->members) {
+      const auto said = self.hosts.find(one.rec.id);
+      view.reached.push_back(
+          {{one.rec.id, one.rec.incarnation, {}}, said != self.hosts.end() && said->second});
+    }
+    self.name = {view.roster->self.id, view.roster->self.incarnation, {}};
+    const auto before = std::exchange(self.knows, {});
+    for (const auto& one : view.living())
+      self.knows.insert(one.who);
+    if (self.knows != before)
+      self.calm_since = std::max(self.calm_since, world_.now());
+    const auto is_common = [&](const member_ref& who) { return self.knows.contains(who); };
+    if (!disputed_.empty())
+      for (const auto& [number, other] : parts_)
+        if (std::none_of(other.knows.begin(), other.knows.end(), is_common))
+          strangers_.insert(std::minmax({self.name, other.name}));
+    self.core->follow(view, world_.now());
+  }
+
+  /// Calls a node then, or when its pause ends, unless it is gone.
+  void later(host number, duration after, action call) {
+    world_.at(world_.now() + after, [=, this, call = std::move(call)] {
+      const auto found = parts_.find(number);
+      if (found == parts_.end())
+        return;
+      if (const auto& node = world_.node(number); node.process == process_state::paused)
+        return later(number, node.paused_until - world_.now() + 1us, call);
+      call(found->second);
+      settle(found->second);
+    });
+  }
+
+  /// Everything between two nodes stays in order. A connection that is cut ends.
+  void transmit(host from, host to, action call) {
+    const auto& network = world_.network;
+    if (!parts_.contains(to) || network.is_cut(from, to, world_.now())
+        || network.is_cut(to, from, world_.now()))
+      return break_connection(from, to);
+    on_the_way_[{from, to}].push_back(std::move(call));
+    const auto latency = network.latency(world_.random());
+    later(to, latency + network.retransmission(from, to, 1, world_.random()),
+          [=, this](part& self) {
+            auto& all = on_the_way_[{from, to}];
+            if (all.empty())
+              return;
+            const auto next = std::move(all.front());
+            all.pop_front();
+            next(self);
+          });
+  }
+
+  void settle(part& self) {
+    for (auto all = self.core->take_outcome(); !all.empty(); all = self.core->take_outcome())
+      for (auto& one : all)
+        std::visit([&](auto& step) { carry_out(self, step); }, one);
+    const auto next = self.core->next_deadline();
+    if (next >= self.armed)
+      return;
+    self.armed = next;
+    later(self.number, std::max(duration{1us}, next - world_.now()), [=, this](part& same) {
+      if (same.armed != next)
+        return;
+      same.armed = never;
+      follow(same);
+      same.core->tick(world_.now());
+    });
+  }
+
+  [[nodiscard]] std::string disorder() const {
+    std::uint64_t slots = 0;
+    for (const auto& [number, one] : parts_) {
+      const auto has = one.core->census();
+      slots += has.slots;
+      if (!has.coming.empty() || !has.going.empty() || has.waiting > 0 || !has.problem.empty())
+        return "node " + std::to_string(number) + " still waits. " + has.problem;
+    }
+    if (parts_.size() != staying_.size())
+      return "a node cannot leave. ";
+    return slots == cfg_.slots ? "" : std::to_string(slots) + " slots run. ";
+  }
+
+  // -- requests -----------------------------------------------------------------------------------
+
+  void send(part& from, const std::string& key) {
+    requests_.push_back({from.number, key, result::open, false, 0});
+    from.core->send(key, std::make_unique<numbered>(requests_.size() - 1), world_.now());
+    settle(from);
+  }
+
+  void reply(const part& from, std::size_t id, result what) {
+    const std::pair way{requests_[id].origin, from.number};
+    if (way.first == way.second)
+      return finish(id, what);
+    transmit(way.second, way.first, [=, this](part&) {
+      if (open_[way].erase(id) > 0 || requests_[id].is != result::unknown)
+        finish(id, what);
+    });
+  }
+
+  void finish(std::size_t id, result what) {
+    if (std::exchange(requests_[id].is, what) != result::open)
+      report("request " + std::to_string(id) + " has two results");
+    if (what == result::not_delivered && requests_[id].is_seen)
+      report("request " + std::to_string(id) + " was refused after it came");
+    ++(what == result::answered ? totals_.answered : totals_.failed);
+  }
+
+  /// Two may run an entity if one was declared dead by mistake, or if they had no member in common.
+  /// That has to end soon after they know and reach each other.
+  void look_for_twin(const part& self, const std::string& key) {
+    const auto& own = self.actors.at(key).began_as;
+    for (const auto& [number, other] : parts_) {
+      const auto twin = other.actors.find(key);
+      if (number == self.number || twin == other.actors.end())
+        continue;
+      const auto& theirs = twin->second.began_as;
+      const bool were_apart = disputed_.contains(own) || disputed_.contains(theirs)
+                              || strangers_.contains(std::minmax(own, theirs));
+      const auto since = std::max({last_cut_, self.calm_since, other.calm_since});
+      const bool have_met = self.knows.contains(other.name) && other.knows.contains(self.name)
+                            && world_.now() > since + 100ms;
+      if (!were_apart || have_met)
+        report("entity " + key + " runs on " + std::to_string(self.number) + " and "
+               + std::to_string(number));
+    }
+  }
+
+  /// An entity looks at its next message, or ends after the last one.
+  void work(part& self, const std::string& key) {
+    const auto found = self.actors.find(key);
+    if (found == self.actors.end())
+      return;
+    auto& entity = found->second;
+    const bool is_watched = cfg_.copies > 0 || cfg_.has_store;
+    if (entity.mailbox.empty()) {
+      if (!entity.shall_end)
+        return;
+      if (!is_watched)
+        self.core->changed(key, std::to_string(entity.state), world_.now());
+      self.actors.erase(found);
+      return self.core->ended(key, {}, world_.now());
+    }
+    const auto id = entity.mailbox.front();
+    entity.mailbox.pop_front();
+    look_for_twin(self, key);
+    auto& what = requests_[id];
+    if (std::exchange(what.is_seen, true) || what.is == result::not_delivered)
+      report("request " + std::to_string(id) + " comes twice, or after it was refused");
+    auto& last = last_seen_[{what.origin, key}];
+    if (id < last && what.is == result::open && !disputed_.contains(entity.began_as))
+      report("request " + std::to_string(id) + " comes after " + std::to_string(last));
+    if (!disputed_.contains(entity.began_as))
+      last = std::max(last, id);
+    what.before = std::exchange(entity.state, id);
+    if (is_watched)
+      self.core->changed(key, std::to_string(id), world_.now());
+    if (cfg_.copies > 0)
+      self.core->answer(key, std::make_unique<numbered>(id), world_.now());
+    else
+      reply(self, id, result::answered);
+  }
+
+  // -- what the core wants ------------------------------------------------------------------------
+
+  void carry_out(part& self, entity_step::tell& step) {
+    const auto to = world_.number_of(step.to.id);
+    transmit(self.number, to, [this, step = std::move(step)](part& other) {
+      other.core->receive(step.from, step.what, world_.now());
+    });
+  }
+
+  void carry_out(part& self, const entity_step::post& step) {
+    const auto to = world_.number_of(step.to.id);
+    const auto id = id_in(*step.what.what);
+    open_[{self.number, to}].insert(id);
+    transmit(self.number, to, [=, this, head = step.what.head](part& other) {
+      other.core->receive({head, std::make_unique<numbered>(id)}, world_.now());
+    });
+  }
+
+  void carry_out(part& self, const entity_step::recall& step) {
+    const std::pair way{self.number, world_.number_of(step.from.id)};
+    transmit(way.first, way.second, [=, this, which = step.what](part& other) {
+      for (const auto& one : other.core->give_back(which))
+        transmit(way.second, way.first,
+                 [=, this, head = one.head, id = id_in(*one.what)](part& origin) {
+                   if (open_[way].erase(id) > 0)
+                     origin.core->receive({head, std::make_unique<numbered>(id)}, world_.now());
+                 });
+      transmit(way.second, way.first, [this, number = which.number](part& origin) {
+        origin.core->recalled(number, world_.now());
+      });
+    });
+  }
+
+  void carry_out(part& self, const entity_step::refuse& step) {
+    reply(self, id_in(*step.what.what), result::not_delivered);
+  }
+
+  void carry_out(part& self, const entity_step::answer& step) {
+    reply(self, id_in(*step.what), step.is_safe ? result::answered : result::unknown);
+  }
+
+  void carry_out(part& self, const entity_step::start& step) {
+    self.actors[step.key] = {step.state.empty() ? 0 : std::stoul(step.state), self.name, {}, false};
+    look_for_twin(self, step.key);
+    auto& last = last_host_.try_emplace(step.key, self.number).first->second;
+    if (std::exchange(last, self.number) != self.number)
+      ++totals_.moves;
+  }
+
+  void carry_out(part& self, const entity_step::deliver& step) {
+    const auto& key = step.what.head.key;
+    self.actors.at(key).mailbox.push_back(id_in(*step.what.what));
+    later(self.number, up_to(2ms), [=, this](part& same) { work(same, key); });
+  }
+
+  void carry_out(part& self, const entity_step::end& step) {
+    self.actors.at(step.key).shall_end = true;
+    later(self.number, up_to(5ms), [=, this](part& same) { work(same, step.key); });
+  }
+
+  void carry_out(part& self, const entity_step::load& step) {
+    later(self.number, up_to(3ms),
+          [=, this](part& same) { same.core->loaded(step.key, store_[step.key], world_.now()); });
+  }
+
+  /// Now and then the store fails.
+  void carry_out(part& self, const entity_step::save& step) {
+    later(self.number, up_to(10ms), [=, this](part& same) {
+      const bool is_done = world_.random().below(20) > 0;
+      if (is_done)
+        for (const auto& [key, state] : step.states)
+          store_[key] = state;
+      same.core->saved(is_done, world_.now());
+    });
+  }
+
+  void carry_out(part&, const entity_step::lost& step) {
+    for (const auto slot : step.slots)
+      told_lost.set(slot);
+  }
+
+  static void carry_out(part&, const entity_step::side&) {}
+
+  simulator& world_;
+  const entity_config cfg_;
+  const partition_policy policy_;
+  std::map<host, part> parts_;
+  /// Nodes that neither leave nor have gone.
+  std::vector<host> staying_;
+  std::map<std::pair<host, host>, std::deque<action>> on_the_way_;
+  /// The requests that one node has sent to another.
+  std::map<std::pair<host, host>, std::set<std::size_t>> open_;
+  std::vector<request> requests_{1};
+  std::map<std::pair<host, std::string>, std::size_t> last_seen_;
+  std::map<std::string, host> last_host_;
+  std::map<std::string, std::string> store_;
+  /// Members that somebody has declared dead while they lived.
+  std::set<member_ref> disputed_;
+  /// Pairs that have had no member in common since then.
+  std::set<std::pair<member_ref, member_ref>> strangers_;
+  time_point last_cut_{};
+  entity_totals totals_;
+};
+
+// -- schedules ------------------------------------------------------------------------------------
+
+void come_or_go(simulator& nodes, entity_world& all) {
+  if (all.staying() < 4 || nodes.random().below(2) == 0)
+    all.join();
+  else
+    all.leave(all.any());
 }
 
-std::map<node_id, std::uint64_t> read(const std::string& what) {
-  std::map<node_id, std::uint64_t> result;
-  std::istringstream from{what};
-  for (std::pair<node_id, std::uint64_t> one; from >> one.first >> one.second;)
-    result.insert(one);
-  return result;
+void change_orderly(simulator& nodes, entity_world& all) {
+  for (int i = 0; i < 3; ++i)
+    all.join();
+  all.run(all.up_to(100ms));
+  all.leave(0);
+  all.leave(1);
+  for (auto left = nodes.random().below(6); left > 0; --left) {
+    all.run(all.up_to(100ms));
+    come_or_go(nodes, all);
+  }
+}
+
+void kill_singly(simulator& nodes, entity_world& all) {
+  for (int i = 0; i < 4; ++i) {
+    come_or_go(nodes, all);
+    come_or_go(nodes, all);
+    all.run(all.up_to(40ms));
+    all.kill(all.any());
+    all.run(200ms);
+    all.settle_down();
+    all.run(100ms);
+  }
+}
+
+/// Node 0 stays, so that somebody can know what was lost.
+void kill_at_random(simulator& nodes, entity_world& all) {
+  nodes.network.loss = nodes.random().fraction() * 0.1;
+  for (auto left = 4 + nodes.random().below(10); left > 0; --left) {
+    const auto what = nodes.random().below(5);
+    const auto who = all.any();
+    if (what < 2 || who == 0)
+      all.join();
+    else if (what == 2)
+      all.leave(who);
+    else if (what == 3)
+      all.kill(who);
+    all.run(all.up_to(30ms));
+    all.break_connection(who, all.any());
+    all.run(all.up_to(200ms));
+  }
+  nodes.network.loss = 0;
+}
+
+void break_network(simulator& nodes, entity_world& all) {
+  for (auto left = 3 + nodes.random().below(6); left > 0; --left) {
+    const auto who = all.any();
+    switch (nodes.random().below(6)) {
+      case 0:
+        all.join();
+        break;
+      case 1:
+        all.pause(who, all.up_to(20s));
+        break;
+      case 2:
+        nodes.network.cut(who, all.any());
+        break;
+      case 3:
+        nodes.network.set_group(all.any(), 1);
+        [[fallthrough]];
+      case 4:
+        nodes.network.set_group(who, 1);
+        break;
+      default:
+        nodes.network.heal();
+    }
+    all.run(all.up_to(8s), 10ms);
+  }
+  nodes.network.heal();
+  all.run(20s, 20ms);
 }
 
 } // namespace
 
-/// What one run of a node has of the entities.
-struct entity_world::part final : slot_mail<std::uint64_t>::port {
-  using mail_type = slot_mail<std::uint64_t>;
-
-  struct entity {
-    state got;
-    std::deque<mail_type::letter> mailbox;
-    /// Who its node was when it began.
-    member_ref began_as;
-    /// What it had after changes that the copies may not have yet.
-    std::deque<std::pair<std::uint64_t, state>> uncopied;
-  };
-
-  part(entity_world& all, std::uint32_t node)
-      : world(all),
-        number(node),
-        run(all.world_.node(node).run),
-        drains(all.leaving_),
-        places(simulator::id_of(node), all.copies_, slots),
-        mail(simulator::id_of(node), simulator::id_of(node), places, *this, 5s) {}
-
-  void forward(const member_ref& to, mail_type::letter&& what) override {
-    world.transmit(number, to.id, [=, all = &world](part& self) {
-      self.mail.receive(mail_type::letter{what}, all->world_.now());
-      all->settle(self.number);
-    });
-  }
-  void deliver(mail_type::letter&& what) override {
-    const auto slot = what.head.slot;
-    live.at(slot).mailbox.push_back(std::move(what));
-    world.later(number, duration{world.world_.random().below(duration{2ms}.count())},
-                [=, all = &world](part& self) { all->work(self.number, slot); });
-  }
-  void fail(std::uint64_t&&, const error&) override { ++world.failed; }
-
-  entity_world& world;
-  const std::uint32_t number;
-  const std::uint32_t run;
-  std::set<member_ref> knows;
-  std::set<node_id> drains;
-  placement places;
-  mail_type mail;
-  std::map<slot_id, entity> live;
-  member_ref joined_as;
-  bool is_stirred = false;
-  time_point armed = never;
-};
-
-entity_world::entity_world(simulator& nodes, std::size_t copies) : world_(nodes), copies_(copies) {
-  world_.on_event = [this](const sim_node& who, const membership_event& what) {
-    if (const auto* moved = std::get_if<member_status_changed>(&what);
-        moved != nullptr && moved->to == member_status::dead
-        && world_.node(world_.number_of(moved->member.id)).is_alive())
-      disputed_.insert(moved->member);
-    const auto found = parts_.find(who.number);
-    if (found != parts_.end() && !std::exchange(found->second->is_stirred, true))
-      later(who.number, {}, [this, number = who.number](part&) { follow(number); });
-  };
-}
-
-entity_world::~entity_world() = default;
-
-void entity_world::start(std::uint32_t number) {
-  parts_[number] = std::make_unique<part>(*this, number);
-  follow(number);
-}
-
-void entity_world::kill(std::uint32_t number) {
-  world_.kill(number);
-  parts_.erase(number);
-  has_lost_ = true;
-}
-
-void entity_world::later(std::uint32_t number, duration after, std::function<void(part&)> call) {
-  world_.at(world_.now() + after, [=, this, run = parts_.at(number)->run, call = std::move(call)] {
-    const auto found = parts_.find(number);
-    const auto& node = world_.node(number);
-    if (found == parts_.end() || found->second->run != run || !node.is_alive() || node.run != run)
-      return;
-    if (node.process == process_state::paused)
-      return later(number, node.paused_until - world_.now() + 1us, call);
-    call(*found->second);
-  });
-}
-
-/// What is lost is sent again. A connection that is cut ends.
-void entity_world::transmit(std::uint32_t from, const node_id& to,
-                            std::function<void(part&)> call) {
-  const auto target = world_.number_of(to);
-  if (!parts_.contains(target) || world_.network.is_cut(from, target, world_.now())
-      || world_.network.is_cut(target, from, world_.now())) {
-    has_lost_ = true;
-    return;
-  }
-  const auto after = from == target
-                         ? duration{}
-                         : world_.network.latency(world_.random())
-                               + world_.network.retransmission(from, target, 1, world_.random());
-  auto& last = arrivals_[{from, target}];
-  last = std::max(last + 1ns, world_.now() + after);
-  later(target, last - world_.now(), std::move(call));
-}
-
-void entity_world::follow(std::uint32_t number) {
-  auto& one = *parts_.at(number);
-  one.is_stirred = false;
-  const auto& node = *world_.node(number).membership;
-  std::vector<placement_member> all;
-  const auto before = std::exchange(one.knows, {});
-  node.table().visit([&](const member_entry& entry) {
-    if (!is_active(entry.status()))
-      return; // Who says that it leaves has given everything away before.
-    const auto who = ref_of(*entry.rec);
-    one.knows.insert(who);
-    all.push_back({who, !one.drains.contains(who.id)});
-  });
-  // Whoever comes, or comes back, does not know yet who else is there.
-  if (node.is_joined())
-    one.joined_as = node.self();
-  const bool has_joined = one.joined_as == node.self();
-  if (!has_joined)
-    later(number, 5ms, [=, this](part&) { follow(number); });
-  one.places.set_members(all, has_joined, world_.now());
-  if (std::any_of(before.begin(), before.end(), [&](const auto& who) {
-        const auto* now = node.table().find(who.id);
-        return now == nullptr || now->status() == member_status::dead;
-      }))
-    one.mail.died();
-  settle(number);
-}
-
-void entity_world::settle(std::uint32_t number) {
-  auto& one = *parts_.at(number);
-  auto what = one.places.take_outcome();
-  const auto sender = world_.node(number).membership->self();
-  for (auto& [to, message] : what.messages)
-    transmit(number, to.id, [=, this, to = to, message = std::move(message)](part& self) {
-      if (world_.node(self.number).membership->self() != to)
-        return;
-      self.places.receive(sender, message, world_.now());
-      settle(self.number);
-    });
-  for (auto& [slot, entity] : one.live)
-    for (auto& all = entity.uncopied; !all.empty() && all.front().first < one.places.copied(slot);
-         all.pop_front())
-      newest_[slot] = std::move(all.front().second);
-  for (const auto slot : what.begun)
-    begin(number, slot, std::find(what.lost.begin(), what.lost.end(), slot) != what.lost.end());
-  for (const auto slot : what.to_end)
-    later(number, duration{world_.random().below(duration{5ms}.count())},
-          [=, this](part&) { end(number, slot); });
-  if (!what.begun.empty() || !what.to_end.empty() || !what.messages.empty())
-    one.mail.changed(world_.now());
-  const auto next = std::min(one.places.next_deadline(), one.mail.next_deadline());
-  if (next < one.armed) {
-    one.armed = next;
-    later(number, std::max(duration{1us}, next - world_.now()), [=, this](part& self) {
-      self.armed = never;
-      self.places.tick(world_.now());
-      settle(number);
-      if (world_.now() >= self.mail.next_deadline())
-        self.mail.tick(world_.now());
-      settle(number);
-    });
-  }
-}
-
-void entity_world::begin(std::uint32_t number, slot_id slot, bool is_lost) {
-  ++moves;
-  auto& one = *parts_.at(number);
-  const auto known = one.places.take_state(slot, key);
-  one.mail.begun(slot, one.places.heard(slot));
-  auto& entity = one.live[slot];
-  entity = {known ? read(*known) : state{}, {}, world_.node(number).membership->self(), {}};
-  for (const auto& [other, part] : parts_) {
-    const auto twin = part->live.find(slot);
-    if (other != number && twin != part->live.end() && world_.node(other).is_alive()
-        && have_met(number, *part) && !disputed_.contains(twin->second.began_as)
-        && !disputed_.contains(entity.began_as))
-      report("slot " + std::to_string(slot) + " runs on " + std::to_string(number) + " and "
-             + std::to_string(other));
-  }
-  const auto witnesses = std::exchange(witnesses_[slot], one.knows);
-  const auto wanted = std::exchange(newest_[slot], entity.got);
-  if (std::all_of(wanted.begin(), wanted.end(),
-                  [&](const auto& last) { return entity.got[last.first] >= last.second; }))
-    return;
-  ++losses;
-  const bool is_known = std::any_of(witnesses.begin(), witnesses.end(),
-                                    [&](const auto& who) { return one.knows.contains(who); });
-  if (is_known && !is_lost && disputed_.empty())
-    report("slot " + std::to_string(slot) + " begins on " + std::to_string(number)
-           + " with an old state, and nobody is told");
-}
-
-/// Who has no living member in common with another one cannot ask anybody: it is cut off, or they
-/// come from clusters that have not met yet.
-bool entity_world::have_met(std::uint32_t number, const part& other) const {
-  const auto& own = world_.node(number).membership->self();
-  const auto& knows = parts_.at(number)->knows;
-  return std::any_of(knows.begin(), knows.end(),
-                     [&](const auto& who) { return who != own && other.knows.contains(who); });
-}
-
-/// The entity looks at its next message. Before it ends, it looks at all.
-void entity_world::work(std::uint32_t number, slot_id slot) {
-  auto& one = *parts_.at(number);
-  const auto found = one.live.find(slot);
-  if (found == one.live.end() || found->second.mailbox.empty())
-    return;
-  auto& entity = found->second;
-  const auto what = entity.mailbox.front();
-  entity.mailbox.pop_front();
-  const auto& origin = what.head.origin;
-  auto& last = entity.got[origin];
-  const auto text =
-      "message " + std::to_string(what.what) + " of " + origin + " to slot " + std::to_string(slot);
-  if (!seen_.emplace(origin, slot, what.what).second)
-    report(text + " comes twice");
-  if (what.what != last + 1 && !has_lost_ && disputed_.empty())
-    report(text + " comes after " + std::to_string(last));
-  last = what.what;
-  ++arrived;
-  if (copies_ == 0) {
-    newest_[slot] = entity.got;
-  } else if (one.places.runs(slot)) {
-    one.places.change(slot, key, written(entity.got), world_.now());
-    entity.uncopied.emplace_back(one.places.changes(slot), entity.got);
-    settle(number);
-  }
-}
-
-void entity_world::end(std::uint32_t number, slot_id slot) {
-  auto& one = *parts_.at(number);
-  while (!one.live.at(slot).mailbox.empty())
-    work(number, slot);
-  const auto gone = one.live.extract(slot);
-  newest_[slot] = gone.mapped().got;
-  (void)one.places.ended(slot, {{key, written(gone.mapped().got)}}, one.mail.ended(slot));
-  one.places.proceed(world_.now());
-  one.mail.changed(world_.now());
-  settle(number);
-}
-
-void entity_world::send() {
-  const auto all = world_.living();
-  const auto from = all[world_.random().below(all.size())];
-  if (!parts_.contains(from) || world_.node(from).process != process_state::running)
-    return;
-  const auto slot = static_cast<slot_id>(world_.random().below(slots));
-  const auto who = simulator::id_of(from);
-  ++sent;
-  parts_.at(from)->mail.send(slot, ++numbers_[{who, slot}], world_.now());
-  settle(from);
-}
-
-void entity_world::leave(std::uint32_t number) {
-  leaving_.insert(simulator::id_of(number));
-  for (const auto& [other, part] : parts_)
-    later(other, duration{world_.random().below(duration{25ms}.count())},
-          [this, who = simulator::id_of(number)](entity_world::part& self) {
-            self.drains.insert(who);
-            follow(self.number);
-          });
-  later(number, 25ms, [=, this](part&) { look_whether_empty(number); });
-}
-
-void entity_world::look_whether_empty(std::uint32_t number) {
-  auto& one = *parts_.at(number);
-  if (!one.places.is_empty() || one.mail.held() > 0)
-    return later(number, 5ms, [=, this](part&) { look_whether_empty(number); });
-  world_.call(number, [](sim_node& who, time_point now) {
-    (void)who.membership->leave_cluster(now);
-    return true;
-  });
-  later(number, 200ms, [=, this](part&) {
-    world_.kill(number);
-    parts_.erase(number);
-  });
-}
-
-std::size_t entity_world::staying() const {
-  const auto all = world_.living();
-  return static_cast<std::size_t>(std::count_if(all.begin(), all.end(), [this](auto number) {
-    return !leaving_.contains(simulator::id_of(number));
-  }));
-}
-
-std::string entity_world::disorder() const {
-  std::string result;
-  for (slot_id slot = 0; slot < slots; ++slot) {
-    std::string runs;
-    std::set<node_id> owners;
-    for (const auto& [number, one] : parts_) {
-      if (!world_.node(number).is_alive())
-        continue;
-      if (one->places.runs(slot))
-        runs += simulator::id_of(number);
-      if (const auto owner = one->places.owner(slot))
-        owners.insert(owner->id);
-    }
-    if (owners.size() == 1 && runs == *owners.begin())
-      continue;
-    result += "slot " + std::to_string(slot) + " runs on '" + runs + "', wanted on";
-    for (const auto& one : owners)
-      result += " " + one;
-    result += "\n";
-  }
-  for (const auto& [number, one] : parts_)
-    if (one->mail.held() > 0)
-      result += std::to_string(one->mail.held()) + " messages wait on " + std::to_string(number);
+entity_totals run_entities(simulator& nodes, entity_schedule which) {
+  using enum entity_schedule;
+  auto& random = nodes.random();
+  const bool splits = which == partitions || which == majority;
+  entity_config cfg;
+  cfg.slots = 16;
+  cfg.copies = which == single_deaths || which == majority ? 1 : random.below(3);
+  cfg.has_store = which != majority && random.below(3) == 0;
+  cfg.save_after = 50ms;
+  cfg.idle = random.below(2) == 0 ? 30ms : 2min;
+  cfg.running_max = random.below(3) == 0 ? 4 : entity_world::entity_count;
+  nodes.with_state = false;
+  const bool has_started = nodes.start_converged(splits ? 5 : 4);
+  entity_world all{nodes, cfg,
+                   which == majority ? partition_policy::majority : partition_policy::everybody};
+  if (!has_started)
+    all.report("the cluster does not start");
+  all.run(200ms);
+  if (splits)
+    break_network(nodes, all);
+  else if (which == deaths)
+    kill_at_random(nodes, all);
+  else if (which == single_deaths)
+    kill_singly(nodes, all);
+  else
+    change_orderly(nodes, all);
+  all.run(300ms);
+  const auto result = all.check();
+  if ((which == orderly || which == single_deaths) && (result.losses > 0 || all.told_lost.any()))
+    all.report("states were lost, or said to be");
+  if (which == orderly && result.failed > 0)
+    all.report(std::to_string(result.failed) + " requests have failed");
   return result;
 }
 

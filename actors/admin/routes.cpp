@@ -258,6 +258,27 @@ http_response actors(admin_context& at, const admin_request&) {
   return json_answer(result);
 }
 
+http_response entities(admin_context& at, const admin_request&) {
+  const auto all = at.node.entities_of();
+  if (!all)
+    return refusal(all.error());
+  json result = json::array();
+  for (const auto& one : *all)
+    result.push_back({{"kind", one.kind},
+                      {"member", one.member},
+                      {"running", one.running},
+                      {"states", one.states},
+                      {"slots", one.slots},
+                      {"coming", one.coming.size()},
+                      {"going", one.going.size()},
+                      {"coming_slots", one.coming},
+                      {"going_slots", one.going},
+                      {"waiting", one.waiting},
+                      {"refused", one.refused},
+                      {"problem", one.problem}});
+  return json_answer(result);
+}
+
 http_response set_state(admin_context& at, const admin_request& what) {
   const auto& body = what.request.body;
   return done(at.node.set_state(what.name, byte_buffer{body.begin(), body.end()}));
@@ -437,6 +458,7 @@ constexpr admin_route routes[] = {
     {"PUT", "/v1/state/", "key", answers::set_state, "set a key of this node"},
     {"DELETE", "/v1/state/", "key", answers::remove_state, "remove a key of this node"},
     {"GET", "/v1/actors", "", answers::actors, "which actors run where, by name"},
+    {"GET", "/v1/entities", "", answers::entities, "how many entities run where, and what moves"},
     {"GET", "/v1/events", "", answers::events, "events, as server-sent events"},
     {"GET", "/v1/blocked", "", answers::blocked, "members with which this node exchanges no state"},
     {"PUT", "/v1/blocked/", "id", answers::block, "exchange no state with a member"},

@@ -12,7 +12,7 @@
 #include <caf/sec.hpp>
 #include <caf/send.hpp>
 
-#include "actors/entities/entity_kind.hpp"
+#include "actors/entities/entity_kinds.hpp"
 #include "actors/error.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
@@ -76,7 +76,7 @@ caf::behavior gate(caf::event_based_actor* self, const std::weak_ptr<actor_direc
         return to_caf({errc::already_stopped, "this node is ending"});
       },
   };
-  return result.or_else(placement_messages(self, directory));
+  return result.or_else(entity_handlers(self, directory));
 }
 
 } // namespace
@@ -389,19 +389,25 @@ caf::result<void> directory_actor::prepare(const prepare_leave& what) {
   };
   const auto end_singletons = [=, this] {
     const auto limit = std::max(deadline, clock().now() + singleton_limit);
-    hand_over_singletons(until_released(end_own_requests, limit));
+    const auto open = until_released(end_own_requests, limit);
+    hand_over_singletons(open);
+    hand_over_entities(what.limit, open); // The last letters go back to their senders.
   };
   const auto end_requests = [=, this] {
     const auto open = until_released(end_singletons, deadline);
     for (const auto& guest : context_.directory->begin_leave())
       say_farewell(*guest, what.limit, open);
+    hand_over_entities(what.limit, open); // Those that have not moved in time end at once.
   };
   // Others can still send to the entities while these move.
-  const auto moving = until_released(end_requests, deadline);
-  for (const auto& kind : context_.directory->entities().all())
-    request(kind.manager, what.limit, hand_over{})
-        .then([moving] {}, [moving](const caf::error&) {});
+  hand_over_entities(what.limit, until_released(end_requests, deadline));
   return answer;
+}
+
+void directory_actor::hand_over_entities(std::chrono::milliseconds limit,
+                                         const std::shared_ptr<void>& open) {
+  for (const auto& kind : context_.directory->entities().all())
+    request(kind.manager, limit, hand_over{}).then([open] {}, [open](const caf::error&) {});
 }
 
 /// Only who has ended its actor lets others start theirs.

@@ -61,6 +61,7 @@ private:
   /// This node leaves.
   caf::result<void> prepare(const prepare_leave& what);
   void hand_over_singletons(const std::shared_ptr<void>& open);
+  void hand_over_entities(std::chrono::milliseconds limit, const std::shared_ptr<void>& open);
   void say_farewell(member_link& to, std::chrono::milliseconds limit,
                     const std::shared_ptr<void>& open);
   /// The node of the sender leaves.

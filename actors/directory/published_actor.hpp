@@ -43,6 +43,10 @@ inline constexpr std::string_view singleton_prefix = "caf.singleton/";
 /// Behind it stands the kind of entities that a member runs.
 inline constexpr std::string_view entity_prefix = "caf.entities/";
 
+[[nodiscard]] inline std::string door_name(const std::string& kind) {
+  return std::string{entity_prefix} + kind;
+}
+
 /// Nobody sends requests to the actors behind these names. They stay until their node has gone.
 [[nodiscard]] constexpr bool is_kept_while_leaving(std::string_view name) {
   return name.starts_with(topic_prefix) || name.starts_with(singleton_prefix)

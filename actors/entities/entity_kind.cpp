@@ -1,514 +1,317 @@
 #include "actors/entities/entity_kind.hpp"
 
 #include <algorithm>
-#include <exception>
+#include <chrono>
+#include <random>
+#include <utility>
+#include <variant>
 
-#include <caf/actor_config.hpp>
 #include <caf/exit_reason.hpp>
-#include <caf/make_actor.hpp>
 #include <caf/message.hpp>
 #include <caf/sec.hpp>
 #include <caf/send.hpp>
 
+#include "actors/directory/actor_directory.hpp"
+#include "actors/entities/entity_run.hpp"
 #include "actors/error.hpp"
 #include "actors/module/module.hpp"
-#include "actors/state/shared_gossiper.hpp"
+#include "actors/passed_message.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/base/time.hpp"
-#include "caf_gossip/state/store/key.hpp"
+#include "caf_gossip/cluster.hpp"
 
 namespace caf_gossip {
 
 namespace {
 
-const node_id& id_of(caf::actor_system& sys) {
-  return cluster_module::of(sys)->status()->node_id;
+/// Each census that has changed goes to all members.
+constexpr std::chrono::milliseconds census_after{500};
+
+std::unique_ptr<entity_core> make_entity_core(const config& node, const entity_options& how) {
+  std::random_device device;
+  return std::make_unique<entity_core>(
+      entity_config{clamp_limit(how.idle), clamp_limit(how.wait), clamp_limit(how.save_after),
+                    how.copies, how.store != nullptr, how.running_max, how.states_max},
+      policy_of(node, how.needs_majority), std::uniform_int_distribution<std::uint64_t>{}(device));
 }
 
-/// No other process gives this name to its letters, a restarted one neither.
-std::string letters_of(caf::actor_system& sys) {
-  return id_of(sys) + "#"
-         + std::to_string(std::chrono::system_clock::now().time_since_epoch().count());
+/// Returns a letter as it goes from door to door.
+caf::mailbox_element_ptr for_door(entity_letter what) {
+  auto& inside = opened(what.what);
+  what.head.may_be_seen = inside.may_be_seen;
+  caf::mailbox_element_ptr result{new passed_message(
+      std::move(inside.envelope->sender), inside.envelope->mid,
+      caf::make_message(std::move(what.head)) + inside.content, inside.may_be_seen)};
+  result->stages = std::move(inside.envelope->stages);
+  return result;
 }
 
-/// The answers of the handler that runs in this thread.
-thread_local std::vector<caf::mailbox_element_ptr>* current_answers = nullptr;
-
-/// An answer has come here first, and goes on.
-void pass_on(caf::mailbox_element_ptr what) {
-  if (!what->stages.empty()) {
-    const auto next = std::move(what->stages.back());
-    what->stages.pop_back();
-    next->enqueue(std::move(what), nullptr);
-  } else if (what->sender) {
-    what->sender->enqueue(nullptr, what->mid.response_id(), what->move_content_to_message(),
-                          nullptr);
-  }
+/// Calls a store, which may throw.
+template <class Call>
+auto ask_store(const Call& call) {
+  decltype(call()) result;
+  if (const auto thrown = thrown_by([&] { result = call(); }))
+    result = fail(errc::invalid_state, "the store has thrown: " + *thrown);
+  return result;
 }
-
-class answer_keeper final : public caf::monitorable_actor {
-public:
-  explicit answer_keeper(caf::actor_config& cfg) : caf::monitorable_actor(cfg) {}
-
-  void enqueue(caf::mailbox_element_ptr what, caf::execution_unit*) override {
-    if (current_answers != nullptr)
-      current_answers->push_back(std::move(what));
-    else
-      pass_on(std::move(what)); // Another actor has answered for the entity.
-  }
-  [[nodiscard]] const char* name() const override { return "caf_gossip.answer_keeper"; }
-};
 
 } // namespace
 
-entity_kind::entity_kind(caf::actor_system& sys, std::string name, entity_kind_type type,
-                         const entity_options& how)
-    : system_(sys),
-      node_(cluster::of(sys)),
-      name_(std::move(name)),
-      type_(std::move(type)),
-      how_(how),
-      directory_(cluster_module::of(sys)->directory()),
-      state_(cluster_module::of(sys)->state()),
-      places_(id_of(sys), how.copies),
-      mail_(id_of(sys), letters_of(sys), places_, *this, clamp_limit(how.wait)) {
-  caf::actor_config cfg;
-  keeper_ = caf::make_actor<answer_keeper, caf::strong_actor_ptr>(sys.next_actor_id(), sys.node(),
-                                                                  &sys, cfg);
+entity_view view_for_entities(caf::actor_system& sys, const std::string& kind) {
+  const auto node = cluster::of(sys);
+  auto& directory = *cluster_module::of(sys)->directory();
+  entity_view result{node.snapshot(), {}, node.is_joined()};
+  const auto& self = result.roster->self;
+  // It may have begun again meanwhile.
+  result.is_joined = result.is_joined && result.roster->joined;
+  const auto gates = directory.index().find(gate_name);
+  const auto doors = directory.index().find(door_name(kind));
+  std::set<node_id> hosts;
+  for (const auto& one : *doors)
+    hosts.insert(one->member.id);
+  for (const auto& gate : *gates) {
+    const auto& who = gate->local ? self : gate->member;
+    if (gate->local ? !directory.is_leaving() : !gate->link->is_barred())
+      result.reached.push_back({{who.id, who.incarnation, {}}, hosts.contains(who.id)});
+  }
+  return result;
 }
 
-void entity_kind::open(const caf::strong_actor_ptr& door, const caf::actor& manager) {
-  const std::lock_guard guard{mutex_};
-  door_ = caf::weak_actor_ptr{door.get()};
-  manager_ = manager;
+void tell_gate(const listed_actor& gate, const std::string& kind, entity_step::tell what,
+               caf::execution_unit* ctx) {
+  const placement_head head{kind, std::move(what.from)};
+  gate.handle()->enqueue(
+      nullptr, caf::make_message_id(),
+      std::visit([&](auto& one) { return caf::make_message(head, std::move(one)); }, what.what),
+      ctx);
 }
+
+entity_kind::entity_kind(caf::actor_system& sys, std::string name, entity_kind_type type,
+                         entity_options how)
+    : system_(sys),
+      module_(*cluster_module::of(sys)),
+      name_(std::move(name)),
+      type_(std::move(type)),
+      how_(std::move(how)),
+      core_(make_entity_core(*module_.status(), how_)) {}
 
 void entity_kind::close() {
   const std::lock_guard guard{mutex_};
-  manager_ = nullptr;
-  // The door of this node is among them, and holds this object.
+  core_.reset();
+  staff_ = {};
   gates_.clear();
-  hosts_.clear();
-  for (const auto& [slot, all] : std::exchange(entities_, {}))
-    for (const auto& [key, one] : all)
-      caf::anon_send_exit(caf::actor_cast<caf::actor>(one.who), caf::exit_reason::user_shutdown);
+  doors_.clear();
+  for (const auto& [key, who] : std::exchange(entities_, {}))
+    caf::anon_send_exit(who, caf::exit_reason::kill);
 }
 
-// -- messages -------------------------------------------------------------------------------------
-
-void entity_kind::send(caf::mailbox_element& what) {
-  auto content = what.move_content_to_message();
-  const std::lock_guard guard{mutex_};
-  const auto now = system_.clock().now();
-  if (content.match_element<letter_head>(0)) {
-    auto head = content.get_as<letter_head>(0);
-    mail_.receive(
-        {std::move(head), {what.sender, what.mid, content.get_as<std::string>(1), content.drop(2)}},
-        now);
-  } else if (auto key = type_.key_of(content)) {
-    const auto slot = slot_of(*key);
-    mail_.send(slot, {what.sender, what.mid, std::move(*key), content.drop(1)}, now);
-  } else {
-    fail_request(
-        what.sender, what.mid,
-        to_caf({errc::invalid_argument, "a message for " + in_quotes(name_)
-                                            + " has to begin with the identity of one of them"}));
-  }
-  wake_at(mail_.next_deadline());
+time_point entity_kind::now() const {
+  return system_.clock().now();
 }
 
-void entity_kind::forward(const member_ref& to, letter&& what) {
-  const auto host = hosts_.find(to.id);
-  auto& parcel = what.what;
-  if (host == hosts_.end())
-    return fail(std::move(parcel), {errc::unknown_authority, "the member has gone"});
-  auto content = caf::make_message(std::move(what.head), std::move(parcel.key)) + parcel.content;
-  host->second->send(
-      caf::make_mailbox_element(std::move(parcel.sender), parcel.id, {}, std::move(content)),
-      nullptr, door_.get());
-}
+// -- inputs ---------------------------------------------------------------------------------------
 
-void entity_kind::deliver(letter&& what) {
-  auto& parcel = what.what;
-  auto& one = entities_[what.head.slot][parcel.key];
-  one.last_used = system_.clock().now();
-  next_idle_ = std::min(next_idle_, one.last_used + clamp_limit(how_.idle));
-  if (one.is_ending && one.waiting.size() >= waiting_max)
-    return fail(std::move(parcel),
-                {errc::limit_reached, "too many messages wait for an entity that ends"});
-  if (one.is_ending)
-    return one.waiting.push_back(std::move(parcel));
-  if (!one.who)
-    spawn(parcel.key, one, places_.take_state(what.head.slot, parcel.key).value_or(""));
-  if (!one.who) {
-    entities_[what.head.slot].erase(parcel.key);
-    return fail(std::move(parcel), {errc::invalid_argument, "the identity cannot be read"});
-  }
-  one.who->enqueue(
-      caf::make_mailbox_element(std::move(parcel.sender), parcel.id, {}, std::move(parcel.content)),
-      nullptr);
-}
-
-void entity_kind::fail(entity_parcel&& what, const error& why) {
-  refuse_message(*caf::make_mailbox_element(std::move(what.sender), what.id, {}, caf::message{}),
-                 to_caf(why));
-}
-
-void entity_kind::receive(const member_ref& from, slot_message what) {
-  const std::lock_guard guard{mutex_};
-  places_.receive(from, std::move(what), system_.clock().now());
-  settle();
-}
-
-// -- entities -------------------------------------------------------------------------------------
-
-void entity_kind::spawn(const std::string& key, live_entity& where, std::string state) {
-  const auto slot = slot_of(key);
-  const auto self = weak_from_this();
-  entity_home home;
-  home.leave = [self, slot, key](std::string last) {
-    if (const auto kind = self.lock()) {
-      const std::lock_guard guard{kind->mutex_};
-      kind->entities_[slot][key].state = std::move(last);
-    }
-  };
-  if (how_.copies > 0) {
-    home.answers = keeper_;
-    home.run = [self, slot, key](const auto& handler, const auto& current) {
-      if (const auto kind = self.lock())
-        kind->run(slot, key, handler, current);
-    };
-  }
-  where.who = type_.make(system_, key, std::move(state), std::move(home));
-  if (where.who)
-    where.who->get()->attach_functor([self, slot, key](const caf::error& why) {
-      if (const auto kind = self.lock())
-        kind->ended(slot, key, why);
+void entity_kind::take(caf::mailbox_element_ptr what, caf::execution_unit* ctx) {
+  auto content = what->move_content_to_message();
+  if (content.match_elements<letter_recall>() && what->sender)
+    return give_back(content.get_as<letter_recall>(0), what->sender, ctx);
+  if (content.match_elements<letters_recalled>())
+    return drive(ctx, [&](entity_core& core, time_point at) {
+      core.recalled(content.get_as<letters_recalled>(0).number, at);
     });
-}
-
-void entity_kind::run(slot_id slot, const std::string& key, const std::function<void()>& handler,
-                      const std::function<std::string()>& state) {
-  std::vector<caf::mailbox_element_ptr> answers;
-  auto* const before = std::exchange(current_answers, &answers);
-  const auto thrown = [&]() -> std::exception_ptr {
-    try {
-      handler();
-      return nullptr;
-    } catch (...) {
-      return std::current_exception();
-    }
-  }();
-  current_answers = before;
-  if (thrown)
-    std::rethrow_exception(thrown);
-  auto now_is = state();
-  const std::lock_guard guard{mutex_};
-  if (!places_.has_state(slot, key, now_is))
-    places_.change(slot, key, std::move(now_is), system_.clock().now());
-  if (!answers.empty())
-    answers_[slot].push_back({places_.changes(slot), std::move(answers)});
-  settle();
-}
-
-void entity_kind::release_answers() {
-  for (auto& [slot, all] : answers_)
-    while (!all.empty() && (!how_.wait_for_copies || all.front().change < places_.copied(slot))) {
-      auto ready = std::move(all.front().answers);
-      all.pop_front();
-      for (auto& one : ready)
-        pass_on(std::move(one));
-    }
-  std::erase_if(answers_, [](const auto& one) { return one.second.empty(); });
-}
-
-void entity_kind::end(live_entity& which) {
-  if (!std::exchange(which.is_ending, true))
-    caf::anon_send(caf::actor_cast<caf::actor>(which.who), end_entity{});
-}
-
-/// An entity that has ended by itself leaves no state, unless it has failed.
-void entity_kind::ended(slot_id slot, const std::string& key, const caf::error& why) {
-  const std::lock_guard guard{mutex_};
-  const auto all = entities_.find(slot);
-  const auto gone = all == entities_.end() ? slot_entities::node_type{} : all->second.extract(key);
-  if (!gone)
-    return;
-  auto& [who, last_used, is_ending, state, waiting] = gone.mapped();
-  if (places_.runs(slot)) {
-    if (state)
-      places_.keep_state(slot, key, std::move(*state));
-    else if (!why && how_.copies > 0)
-      places_.change(slot, key, {}, system_.clock().now());
-    for (auto& one : waiting)
-      deliver({{slot, {}, 0, 0, 0}, std::move(one)});
-  } else if (state) {
-    ended_[slot].insert_or_assign(key, std::move(*state));
-  }
-  look_whether_ended(slot);
-  if (!places_.is_ending(slot) && !places_.runs(slot)) {
-    places_.proceed(system_.clock().now());
-    settle();
-  }
-}
-
-void entity_kind::look_whether_ended(slot_id slot) {
-  if (const auto all = entities_.find(slot); all != entities_.end() && all->second.empty())
-    entities_.erase(all);
-  if (!places_.is_ending(slot) || entities_.contains(slot))
-    return;
-  auto states = std::move(ended_[slot]);
-  ended_.erase(slot);
-  const bool counts = places_.ended(slot, std::move(states), mail_.ended(slot));
-  // The next owner has got everything, or somebody else has begun with less.
-  for (auto& kept : std::exchange(answers_[slot], {}))
-    for (auto& one : kept.answers)
-      if (counts)
-        pass_on(std::move(one));
-      else
-        fail_request(one->sender, one->mid,
-                     caf::make_error(caf::sec::request_receiver_down,
-                                     "the entity runs on another member, which may not know what "
-                                     "this request has changed"));
-}
-
-// -- members --------------------------------------------------------------------------------------
-
-void entity_kind::follow() {
-  const std::lock_guard guard{mutex_};
-  const auto list = [this](const std::string& name) {
-    std::map<node_id, listed_actor_ptr> result;
-    const auto all = directory_->index().find(name);
-    for (const auto& one : *all)
-      result.insert_or_assign(one->member.id, one);
-    return result;
-  };
-  const auto before = std::exchange(gates_, list(gate_name));
-  hosts_ = list(std::string{entity_prefix} + name_);
-  const auto view = node_.snapshot();
-  const auto find = [&](const node_id& id) {
-    return std::find_if(view->members.begin(), view->members.end(),
-                        [&](const auto& one) { return one.rec.id == id; });
-  };
-  std::erase_if(gates_, [&](const auto& gate) {
-    const auto known = find(gate.first);
-    return known == view->members.end() || !is_active(known->rec.status);
+  const bool is_letter = content.size() > 1 && content.match_element<letter_head>(0);
+  letter_head head;
+  if (is_letter)
+    head = content.get_as<letter_head>(0);
+  else if (const auto key = type_.key_of(content))
+    head = {{key->begin(), key->end()}, 0, 0, 0, may_be_seen(*what) || !what->stages.empty()};
+  else
+    return module_.directory()->wire()->give_up(*what, to_caf(key.error()));
+  auto inside = make_parcel(std::move(what));
+  inside->content = std::exchange(content, {}).drop(1);
+  inside->may_be_seen = head.may_be_seen;
+  drive(ctx, [&](entity_core& core, time_point at) {
+    if (is_letter)
+      core.receive({std::move(head), std::move(inside)}, at);
+    else
+      core.send(std::move(head.key), std::move(inside), at);
   });
-  const auto me = node_.self();
-  // Whoever comes, or comes back, does not know yet who else is there.
-  if (node_.is_joined())
-    joined_as_ = me.incarnation;
-  const bool has_joined = me.incarnation > 0 && joined_as_ == me.incarnation;
-  std::vector<placement_member> all;
-  for (const auto& [id, gate] : gates_)
-    if (id != me.id)
-      all.push_back({{id, gate->member.incarnation, {}}, hosts_.contains(id)});
-  if (has_joined)
-    all.push_back({{me.id, me.incarnation, {}}, is_host()});
-  // Who leaves has passed on everything before.
-  if (std::any_of(before.begin(), before.end(), [&](const auto& one) {
-        const auto known = find(one.first);
-        return known == view->members.end()
-               || known->rec.incarnation != one.second->member.incarnation;
-      }))
-    mail_.died();
-  const auto now = system_.clock().now();
-  places_.set_members(all, has_joined, now);
-  settle();
-  if (!has_joined && me.incarnation > 0)
-    wake_at(now + std::chrono::milliseconds{10});
+  if (inside)
+    turn_back(*inside->envelope, to_caf({errc::already_stopped, "this program ends"}));
 }
 
-void entity_kind::settle() {
-  auto what = places_.take_outcome();
-  const auto me = node_.self();
-  const placement_head head{name_, {me.id, me.incarnation, {}}};
-  for (auto& [to, message] : what.messages)
-    if (const auto gate = gates_.find(to.id); gate != gates_.end())
-      std::visit(
-          [&](auto& one) {
-            gate->second->handle()->enqueue(nullptr, caf::make_message_id(),
-                                            caf::make_message(head, std::move(one)), nullptr);
-          },
-          message);
-  for (const auto slot : what.begun)
-    mail_.begun(slot, places_.heard(slot));
-  if (!what.lost.empty())
-    state_->with([&](gossiper& core, time_point now) {
-      core.report("entities",
-                  "a member has died, and with it the last states of "
-                      + std::to_string(what.lost.size()) + " of " + std::to_string(slot_count)
-                      + " groups of " + in_quotes(name_),
-                  now);
+void entity_kind::give_back(const letter_recall& which, const caf::strong_actor_ptr& to,
+                            caf::execution_unit* ctx) {
+  drive(ctx, [&](entity_core& core, time_point) {
+    for (auto& one : core.give_back(which))
+      to->enqueue(for_door(std::move(one)), ctx);
+    to->enqueue(nullptr, caf::make_message_id(), caf::make_message(letters_recalled{which.number}),
+                ctx);
+  });
+}
+
+void entity_kind::look(caf::execution_unit* ctx) {
+  const auto view = view_for_entities(system_, name_);
+  std::set<node_id> members;
+  for (const auto& one : view.roster->members)
+    members.insert(one.rec.id);
+  const auto renew = [&](std::map<node_id, listed_actor_ptr>& known, const std::string& name) {
+    const auto listed = module_.directory()->index().find(name);
+    for (const auto& one : *listed)
+      known.insert_or_assign(one->member.id, one);
+    std::erase_if(known, [&](const auto& one) { return !members.contains(one.first); });
+  };
+  drive(ctx, [&](entity_core& core, time_point at) {
+    renew(gates_, gate_name);
+    renew(doors_, door_name(name_));
+    timers_.erase(timers_.begin(), timers_.upper_bound(at));
+    core.follow(view, at);
+    core.tick(at);
+  });
+}
+
+std::optional<node_id> entity_kind::owner(const std::string& key) {
+  const std::lock_guard guard{mutex_};
+  const auto* who = core_ ? core_->owner(key) : nullptr;
+  return who == nullptr ? std::nullopt : std::optional{who->id};
+}
+
+entity_census entity_kind::census() {
+  const std::lock_guard guard{mutex_};
+  is_counted_ = true;
+  auto result = core_ ? core_->census() : entity_census{};
+  result.kind = name_;
+  result.member = module_.status()->node_id;
+  return result;
+}
+
+// -- steps ----------------------------------------------------------------------------------------
+
+void entity_kind::settle(std::unique_lock<std::recursive_mutex>& guard, caf::execution_unit* ctx) {
+  if (std::exchange(is_settling_, true))
+    return; // Earlier steps come first.
+  for (auto all = core_->take_outcome(); !all.empty(); all = core_->take_outcome())
+    for (auto& one : all)
+      std::visit([&](auto& step) { carry_out(step, ctx); }, one);
+  is_settling_ = false;
+  if (const auto next = core_->next_deadline();
+      next < (timers_.empty() ? never : *timers_.begin())) {
+    timers_.insert(next);
+    system_.clock().schedule_message(
+        next, caf::actor_cast<caf::strong_actor_ptr>(staff_.manager),
+        caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, caf::tick_atom::value));
+  }
+  if (type_.make && std::exchange(is_counted_, false))
+    caf::delayed_anon_send(staff_.manager, census_after, caf::update_atom::value);
+  auto answers = std::exchange(answers_, {});
+  guard.unlock();
+  for (auto& one : answers)
+    pass_answer_on(std::move(one), ctx);
+}
+
+void entity_kind::carry_out(entity_step::tell& step, caf::execution_unit* ctx) {
+  if (const auto gate = gates_.find(step.to.id); gate != gates_.end())
+    tell_gate(*gate->second, name_, std::move(step), ctx);
+}
+
+void entity_kind::carry_out(entity_step::post& step, caf::execution_unit* ctx) {
+  if (const auto door = doors_.find(step.to.id); door != doors_.end())
+    door->second->send(for_door(std::move(step.what)), ctx, staff_.door.get());
+  else
+    core_->receive(std::move(step.what), now());
+}
+
+void entity_kind::carry_out(entity_step::recall& step, caf::execution_unit* ctx) {
+  if (const auto door = doors_.find(step.from.id); door != doors_.end())
+    door->second->handle()->enqueue(staff_.door, caf::make_message_id(),
+                                    caf::make_message(std::move(step.what)), ctx);
+  else
+    core_->recalled(step.what.number, now());
+}
+
+void entity_kind::carry_out(entity_step::refuse& step, caf::execution_unit*) {
+  module_.directory()->wire()->give_up(*for_door(std::move(step.what)),
+                                       to_caf({step.why.code, name_ + ": " + step.why.text}));
+}
+
+void entity_kind::carry_out(entity_step::start& step, caf::execution_unit*) {
+  const auto home =
+      std::make_shared<entity_run>(shared_from_this(), step.key, std::move(step.state));
+  if (const auto thrown = thrown_by([&] { entities_[step.key] = type_.make(system_, home); })) {
+    publish(gossip_input_refused{{}, {}, name_, "the state of an entity has thrown: " + *thrown});
+    core_->ended(step.key, {}, now());
+  }
+}
+
+void entity_kind::carry_out(entity_step::deliver& step, caf::execution_unit* ctx) {
+  if (const auto found = entities_.find(step.what.head.key); found != entities_.end())
+    found->second->enqueue(for_entity(std::move(step.what)), ctx);
+  else
+    core_->refuse(std::move(step.what),
+                  {errc::invalid_state, "the state of the entity has thrown"});
+}
+
+void entity_kind::carry_out(entity_step::end& step, caf::execution_unit* ctx) {
+  const auto priority = step.at_once ? caf::message_priority::high : caf::message_priority::normal;
+  if (const auto found = entities_.find(step.key); found != entities_.end())
+    found->second->enqueue(nullptr, caf::make_message_id(priority),
+                           caf::make_message(entity_ends{}), ctx);
+}
+
+void entity_kind::carry_out(entity_step::answer& step, caf::execution_unit* ctx) {
+  auto& what = opened(step.what).envelope;
+  if (step.is_safe)
+    return answers_.push_back(std::move(what));
+  fail_request(what->sender, what->mid,
+               to_caf({errc::timeout, name_
+                                          + ": the entity has got the request, but its copies may "
+                                            "lack what that has changed"}),
+               ctx);
+}
+
+void entity_kind::carry_out(entity_step::load& step, caf::execution_unit*) {
+  in_store([this, self = shared_from_this(), key = std::move(step.key)] {
+    auto state = ask_store([&] { return how_.store->load(name_, key); });
+    drive(nullptr,
+          [&](entity_core& core, time_point at) { core.loaded(key, std::move(state), at); });
+  });
+}
+
+void entity_kind::carry_out(entity_step::save& step, caf::execution_unit*) {
+  in_store([this, self = shared_from_this(), states = std::move(step.states)] {
+    const auto done = ask_store([&] { return how_.store->save_all(name_, states); });
+    drive(nullptr, [&](entity_core& core, time_point at) {
+      if (!done)
+        publish(gossip_input_refused{{}, {}, name_, "states stay in memory: " + done.error().text});
+      core.saved(done.has_value(), at);
     });
-  for (const auto slot : what.to_end) {
-    if (const auto all = entities_.find(slot); all != entities_.end())
-      for (auto& [key, one] : all->second)
-        end(one);
-    look_whether_ended(slot);
-  }
-  if (!what.to_end.empty()) {
-    places_.proceed(system_.clock().now());
-    return settle();
-  }
-  release_answers();
-  mail_.changed(system_.clock().now());
-  wake_at(std::min(places_.next_deadline(), mail_.next_deadline()));
-}
-
-void entity_kind::tick() {
-  const std::lock_guard guard{mutex_};
-  armed_ = never;
-  const auto now = system_.clock().now();
-  if (joined_as_ != node_.self().incarnation)
-    follow();
-  places_.tick(now);
-  settle();
-  if (now >= mail_.next_deadline())
-    mail_.tick(now);
-  if (now >= next_idle_)
-    end_idle(now);
-  wake_at(std::min({next_idle_, places_.next_deadline(), mail_.next_deadline()}));
-}
-
-void entity_kind::end_idle(time_point now) {
-  const auto idle = clamp_limit(how_.idle);
-  next_idle_ = never;
-  for (auto& [slot, all] : entities_)
-    for (auto& [key, one] : all) {
-      if (one.last_used + idle <= now)
-        end(one);
-      else
-        next_idle_ = std::min(next_idle_, one.last_used + idle);
-    }
-}
-
-void entity_kind::wake_at(time_point when) {
-  if (when >= armed_ || !manager_)
-    return;
-  armed_ = when;
-  const auto now = system_.clock().now();
-  caf::delayed_anon_send(manager_, std::max(duration{}, when - now), caf::tick_atom::value);
-}
-
-bool entity_kind::drain() {
-  const std::lock_guard guard{mutex_};
-  const auto me = node_.self().incarnation;
-  if (std::exchange(leaving_, me) != me)
-    follow();
-  const bool is_last = std::none_of(hosts_.begin(), hosts_.end(), [this](const auto& one) {
-    return one.first != node_.self().id;
   });
-  return is_last || (places_.is_empty() && mail_.held() == 0);
 }
 
-std::optional<member_ref> entity_kind::owner(const std::string& key) const {
-  const std::lock_guard guard{mutex_};
-  return places_.owner(slot_of(key));
+void entity_kind::carry_out(entity_step::lost& step, caf::execution_unit*) {
+  const auto slots =
+      std::to_string(step.slots.size()) + " of " + std::to_string(slot_count) + " slots";
+  tell_lost(std::move(step.slots),
+            step.were_forked
+                ? slots + " had two owners, and each entity keeps one of its two states"
+                : "the members that had " + slots + " are gone");
 }
 
-bool entity_kind::is_host() const {
-  const std::lock_guard guard{mutex_};
-  return type_.make && (leaving_ == 0 || leaving_ != node_.self().incarnation);
+void entity_kind::carry_out(entity_step::side& step, caf::execution_unit*) {
+  publish(side_changed{{}, name_, step.may_run});
 }
 
-namespace {
-
-/// Answers for a node that has no entities of this kind.
-void answer_without_slots(const member_ref& me, const name_index& index, const placement_head& head,
-                          const slot_claim& what) {
-  const auto gates = index.find(gate_name);
-  std::vector<member_ref> members;
-  listed_actor_ptr asker;
-  for (const auto& one : *gates) {
-    const auto& who = one->member.id == me.id ? me : one->member;
-    members.push_back({who.id, who.incarnation, {}});
-    if (members.back() == head.from)
-      asker = one;
-  }
-  if (!asker)
-    return; // It asks again.
-  asker->handle()->enqueue(nullptr, caf::make_message_id(),
-                           caf::make_message(placement_head{head.kind, {me.id, me.incarnation, {}}},
-                                             placement::answer_without_slots(what, members)),
-                           nullptr);
+void entity_kind::tell_lost(std::vector<slot_id> slots, std::string reason) {
+  publish(entity_states_lost{{}, name_, std::move(slots), std::move(reason)});
 }
 
-} // namespace
-
-caf::message_handler placement_messages(caf::event_based_actor* self,
-                                        const std::weak_ptr<actor_directory>& directory) {
-  const auto take = [=](const placement_head& head, auto& what) {
-    const auto found = directory.lock();
-    if (!found)
-      return;
-    if (const auto kind = found->entities().find(head.kind).what)
-      return kind->receive(head.from, std::move(what));
-    if constexpr (std::is_same_v<std::decay_t<decltype(what)>, slot_claim>)
-      answer_without_slots(cluster::of(self->system()).self(), found->index(), head, what);
-  };
-  return {[take](const placement_head& head, slot_claim& what) { take(head, what); },
-          [take](const placement_head& head, slot_contents& what) { take(head, what); },
-          [take](const placement_head& head, slot_grant& what) { take(head, what); },
-          [take](const placement_head& head, slot_change& what) { take(head, what); },
-          [take](const placement_head& head, slots_copied& what) { take(head, what); }};
+void entity_kind::publish(cluster_event what) const {
+  caf::anon_send(module_.event_stream(), publish_events{{std::move(what)}});
 }
 
-// -- the actor that follows the members -----------------------------------------------------------
-
-entity_manager::entity_manager(caf::actor_config& cfg, std::shared_ptr<entity_kind> kind,
-                               caf::actor door)
-    : caf::event_based_actor(cfg), kind_(std::move(kind)), door_(std::move(door)) {}
-
-void entity_manager::on_exit() {
-  if (kind_)
-    kind_->close();
-  kind_ = nullptr;
-  door_ = nullptr;
-}
-
-caf::behavior entity_manager::make_behavior() {
-  const auto node = cluster::of(system());
-  node.subscribe<member_status_changed>(this);
-  (void)node.watch(gate_name, this);
-  (void)node.watch(std::string{entity_prefix} + kind_->name(), this);
-  follow();
-  return {
-      [this](const member_status_changed&) { follow(); },
-      [this](const actor_up&) { follow(); },
-      [this](const actor_down&) { follow(); },
-      [this](caf::tick_atom) { tick(); },
-      [this](const hand_over&) -> caf::result<void> {
-        drained_ = make_response_promise<void>();
-        (void)kind_->drain();
-        if (std::exchange(is_published_, false))
-          (void)cluster::of(system()).withdraw(std::string{entity_prefix} + kind_->name(), door_);
-        const auto answer = *drained_;
-        tick();
-        return answer;
-      },
-  };
-}
-
-/// A node that has left may start again.
-void entity_manager::follow() {
-  if (!is_published_ && kind_->is_host())
-    is_published_ = cluster::of(system())
-                        .publish(std::string{entity_prefix} + kind_->name(), door_)
-                        .has_value();
-  kind_->follow();
-}
-
-void entity_manager::tick() {
-  kind_->tick();
-  if (!drained_)
-    return;
-  if (kind_->drain()) {
-    fulfil(*drained_);
-    drained_.reset();
-  } else {
-    delayed_send(this, std::chrono::milliseconds{5}, caf::tick_atom::value);
-  }
+void entity_kind::in_store(std::function<void()> call) const {
+  caf::anon_send(staff_.storekeeper, directory_call{std::move(call)});
 }
 
 } // namespace caf_gossip

@@ -210,6 +210,15 @@ struct json_writer {
             {"entries", what.entries},
             {"took_ms", what.took.count()}};
   }
+  json operator()(const side_changed& what) const {
+    return {{"event", "side_changed"}, {"name", what.name}, {"may_run", what.may_run}};
+  }
+  json operator()(const entity_states_lost& what) const {
+    return {{"event", "states_lost"},
+            {"kind", what.kind},
+            {"slots", what.slots.size()},
+            {"reason", what.reason}};
+  }
 };
 
 /// Why a member has its status, for people who do not know the protocol.
@@ -319,6 +328,14 @@ struct sentence_writer {
       return {}; // it has formed the cluster
     return "this node has the state of the cluster: " + std::to_string(what.entries)
            + " entries after " + rough(what.took);
+  }
+  std::string operator()(const side_changed& what) const {
+    return what.name
+           + (what.may_run ? " may run on this node again"
+                           : " must not run on this side of a partition");
+  }
+  std::string operator()(const entity_states_lost& what) const {
+    return "entities of the kind " + what.kind + " have lost their last states: " + what.reason;
   }
   std::string operator()(const gossip_input_refused& what) const {
     return (what.member_id.empty() ? "this program" : what.member_id) + ": " + what.what + ": "

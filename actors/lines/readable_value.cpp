@@ -10,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/directory/published_actor.hpp"
+#include "actors/entities/entity_messages.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/state/store/map_codec.hpp"
@@ -126,6 +127,9 @@ std::string readable_value(const gossip_update& what) {
   if (what.key == actors_key)
     if (const auto actor = from_bytes<published_actor>(what.value))
       return actor->name;
+  if (what.key == census_key)
+    if (const auto census = from_bytes<entity_census>(what.value))
+      return std::to_string(census->running) + " entities run";
   return readable_bytes(what.value);
 }
 

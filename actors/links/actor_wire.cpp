@@ -410,10 +410,11 @@ void actor_wire::deliver(const wire::letter& what, const std::shared_ptr<member_
                                             std::move(content)),
                   &unit);
   } else if (target.waiting) {
-    target.who->enqueue(
-        caf::mailbox_element_ptr{new counted_message(std::move(sender), id, std::move(content),
-                                                     is_passed_on, target.waiting, what.bytes)},
-        &unit);
+    caf::mailbox_element_ptr counted{new counted_message(std::move(sender), id, std::move(content),
+                                                         is_passed_on, target.waiting, what.bytes)};
+    if (open)
+      counted->stages = std::move(open->stages);
+    target.who->enqueue(std::move(counted), &unit);
   } else {
     target.who->enqueue(caf::make_mailbox_element(std::move(sender), id, {}, std::move(content)),
                         &unit);
@@ -443,8 +444,10 @@ std::optional<actor_wire::delivery> actor_wire::address(const wire::letter& what
     result.id = result.open->id.response_id();
   } else {
     result.target = exposed_->find(what.target);
-    if (result.open)
+    if (result.open) {
       result.id = result.open->id;
+      result.sender = result.open->asker;
+    }
   }
   return result;
 }

@@ -434,6 +434,11 @@ bool member_link::is_parting() const {
   return state_ == state::parting;
 }
 
+bool member_link::is_barred() const {
+  const std::lock_guard guard{mutex_};
+  return barred_.has_value();
+}
+
 bool member_link::is_connected() const {
   const std::lock_guard guard{mutex_};
   return !streams_.empty();

@@ -100,6 +100,7 @@ public:
   /// Do messages wait for the connection?
   [[nodiscard]] bool is_connecting() const;
   [[nodiscard]] bool is_connected() const;
+  [[nodiscard]] bool is_barred() const;
   [[nodiscard]] bool is_parting() const;
   /// Returns the stream that this node writes to, or nothing.
   [[nodiscard]] std::shared_ptr<net::letter_stream> first_stream() const;

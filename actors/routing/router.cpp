@@ -41,10 +41,11 @@ void router::forward(const actor_listing& to, caf::mailbox_element_ptr what,
   const auto content = what->copy_content_to_message();
   // Where one of them refuses it, the others have it all the same.
   const bool is_shared = to.size() > 1 || may_be_seen(*what);
-  for (const auto& one : to)
-    one->handle()->enqueue(
-        caf::mailbox_element_ptr{new passed_message(what->sender, what->mid, content, is_shared)},
-        ctx);
+  for (const auto& one : to) {
+    caf::mailbox_element_ptr copy{new passed_message(what->sender, what->mid, content, is_shared)};
+    copy->stages = what->stages;
+    one->handle()->enqueue(std::move(copy), ctx);
+  }
 }
 
 void router::keep(caf::mailbox_element_ptr what) {

@@ -5,6 +5,7 @@
 #include <caf/exit_reason.hpp>
 
 #include "actors/directory/published_actor.hpp"
+#include "actors/module/module.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 
@@ -25,9 +26,10 @@ singleton_manager::singleton_manager(caf::actor_config& cfg, std::string name,
                                      singleton_factory make, const singleton_options& how)
     : caf::event_based_actor(cfg),
       node_(cluster::of(system())),
+      stream_(cluster_module::of(system())->event_stream()),
       name_(std::move(name)),
       make_(std::move(make)),
-      rule_(how.settle, how.needs_majority) {
+      rule_(how.settle, policy_of(*cluster_module::of(system())->status(), how.needs_majority)) {
   set_down_handler([this](const caf::down_msg& what) {
     if (running_ && what.source == running_.address()) {
       running_ = nullptr;
@@ -45,6 +47,7 @@ void singleton_manager::on_exit() {
 }
 
 caf::behavior singleton_manager::make_behavior() {
+  node_.subscribe<member_status_changed>(this);
   (void)node_.watch(manager_name(name_), this);
   (void)node_.watch(name_, this);
   delayed_send(this, look_interval, caf::tick_atom::value);
@@ -54,6 +57,10 @@ caf::behavior singleton_manager::make_behavior() {
         const bool is_lost = what.cause == actor_down_cause::member_gone;
         rule_.went(part_of(what.name), what.member.id, is_lost, clock().now());
         look();
+      },
+      [this](const member_status_changed& what) {
+        if (what.to == member_status::leaving)
+          rule_.left(what.member.id);
       },
       [this](const hand_over&) { return end(); },
       [this](caf::tick_atom) {
@@ -81,7 +88,10 @@ void singleton_manager::offer() {
 void singleton_manager::look() {
   offer();
   const auto now = node_.snapshot();
+  const bool was_on_right_side = rule_.is_on_right_side();
   const bool may_run = rule_.may_run(*now, clock().now());
+  if (rule_.is_on_right_side() != was_on_right_side)
+    send(stream_, publish_events{{side_changed{{}, name_, !was_on_right_side}}});
   if (running_ && !may_run)
     caf::anon_send_exit(running_, caf::exit_reason::user_shutdown);
   else if (!running_ && may_run && rule_.should_start(now->self.id, clock().now()))

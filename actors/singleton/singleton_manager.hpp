@@ -10,6 +10,7 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/error.hpp"
+#include "actors/messages.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/membership/singleton_rule.hpp"
 #include "caf_gossip/singleton.hpp"
@@ -39,6 +40,7 @@ private:
   }
 
   cluster node_;
+  const event_stream_actor_handle stream_;
   const std::string name_;
   const singleton_factory make_;
   singleton_rule rule_;

@@ -3,425 +3,115 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
-#include <iterator>
-#include <limits>
+#include <variant>
+
+#include "caf_gossip/base/gossip/hashing.hpp"
 
 namespace caf_gossip {
 
 namespace {
 
-/// Messages get lost when a connection ends.
-constexpr std::chrono::milliseconds repeat_after{100};
-
-/// Claims of members that this one has not heard of. They are repeated, so none is lost for good.
-constexpr std::size_t early_max = 256;
+/// About as long as news of a member need to reach everybody.
+constexpr std::chrono::milliseconds echo_after{25};
 
 /// The lower bits of an epoch name its owner.
-constexpr std::uint64_t epoch_step = std::uint64_t{1} << 20U;
+constexpr std::uint64_t epoch_step = std::uint64_t{1} << 24U;
 
-} // namespace
-
-placement::placement(node_id self, std::size_t copies, std::size_t slots)
-    : self_(std::move(self)), copies_(copies), owners_(slots), slots_(slots) {
-  for (std::size_t i = 0; i < slots; ++i)
-    slots_[i].content.slot = static_cast<slot_id>(i);
-}
-
-std::uint64_t placement::hash_of(const member_ref& who) {
+std::uint64_t hash_of_run(const member_ref& who) {
   return mix(hash_bytes(who.id.data(), who.id.size()), who.incarnation);
 }
 
-template <class F>
-void placement::for_each(const slot_set& which, const F& call) const {
+std::vector<std::uint64_t> sorted_hashes(const std::vector<placement_member>& all) {
+  std::vector<std::uint64_t> result;
+  result.reserve(all.size());
+  for (const auto& one : all)
+    result.push_back(hash_of_run(one.who));
+  std::sort(result.begin(), result.end());
+  return result;
+}
+
+/// A member that the claimant does not know may run its slots.
+bool knows_all(const std::vector<std::uint64_t>& claimant, const std::vector<std::uint64_t>& all) {
+  return std::includes(claimant.begin(), claimant.end(), all.begin(), all.end());
+}
+
+std::size_t bytes_of_states(const entity_states& all) {
+  std::size_t result = 0;
+  for (const auto& [key, one] : all)
+    result += key.size() + sizeof one.version + one.bytes.size();
+  return result;
+}
+
+void apply_change(slot_states& to, const std::string& key, std::optional<std::string> state) {
+  ++to.version.changes;
+  if (state)
+    to.states.insert_or_assign(key, entity_state{to.version, std::move(*state)});
+  else
+    to.states.erase(key);
+}
+
+} // namespace
+
+placement::placement(const entity_config& cfg, entity_outcome& out)
+    : cfg_(cfg), out_(out), slots_(cfg.slots) {
   for (std::size_t i = 0; i < slots_.size(); ++i)
-    if (which[i])
-      call(static_cast<slot_id>(i));
+    slots_[i].content.slot = static_cast<slot_id>(i);
 }
 
 // -- who should run what --------------------------------------------------------------------------
 
-void placement::set_members(const std::vector<placement_member>& all, bool may_run,
-                            time_point now) {
-  const auto own =
-      std::find_if(all.begin(), all.end(), [&](const auto& one) { return one.who.id == self_; });
-  const auto me = own == all.end() ? std::nullopt : std::optional{own->who};
-  // Others may have taken its slots before it has learned that they had given it up.
-  const bool must_ask_again = me_ != me || !may_run;
-  me_ = me;
-  may_run_ = may_run;
-  std::map<node_id, member> others;
-  hosts_.clear();
-  hashes_.clear();
-  for (const auto& one : all) {
-    hashes_.push_back(hash_of(one.who));
-    if (one.is_host)
-      hosts_.push_back(one.who);
-    if (one.who.id == self_)
+void placement::set_members(const std::vector<placement_member>& all,
+                            const std::optional<member_ref>& me, bool may_run) {
+  const bool was_dead = view_.me && view_.me != me;
+  view_ = {me, me && may_run, sorted_hashes(all), {}, {}};
+  auto before = std::exchange(others_, {});
+  for (const auto& [who, is_host] : all) {
+    if (is_host)
+      view_.hosts.emplace_back(who, hash_bytes(who.id.data(), who.id.size()));
+    if (who == me)
       continue;
-    auto known = others_.extract(one.who.id);
-    auto& next = others[one.who.id];
-    if (known && known.mapped().who == one.who)
-      next = std::move(known.mapped());
-    next.who = one.who;
-    if (auto early = early_.extract(one.who))
-      next.waiting = std::move(early.mapped());
-  }
-  std::sort(hashes_.begin(), hashes_.end());
-  others_ = std::move(others);
-  if (must_ask_again) {
-    for_each(owned_, [this](slot_id slot) { end(slot); });
-    for_each(claimed_, [this](slot_id slot) { give_up(slot); });
+    if (auto known = before.extract(who.id); known && known.mapped().who == who)
+      others_.insert(std::move(known));
+    auto& other = others_[who.id];
+    other.who = who;
+    other.asked = other.granted;
   }
   choose_owners();
-  for_each(owned_, [this](slot_id slot) { renew_copies(slot); });
-  proceed(now);
+  if (was_dead || !view_.may_run)
+    for_each_slot(in_.owned, [this](slot_id slot) { forfeit(slot); });
+  if (was_dead && cfg_.has_store)
+    for (const auto& one : slots_)
+      forget(one.content.slot);
+  if (view_.hosts.empty())
+    for_each_slot(in_.owned, [this](slot_id slot) { end(slot); });
+  // An owner that is gone may have sent copies to those who have agreed already.
+  for_each_slot(in_.claimed, [this](slot_id slot) { give_up(slot); });
+  for_each_slot(in_.owned, [this](slot_id slot) { renew_copies(slot); });
+  for (auto& [from, what] : std::exchange(early_, {}))
+    receive(from, std::move(what));
+  has_news_ = true;
 }
 
 /// The highest random weight wins (Thaler, Ravishankar 1998), so that a member that comes or goes
 /// moves only its own slots.
 void placement::choose_owners() {
-  std::vector<std::uint64_t> hashes;
-  hashes.reserve(hosts_.size());
-  for (const auto& one : hosts_)
-    hashes.push_back(hash_bytes(one.id.data(), one.id.size()));
+  in_.wanted.reset();
+  if (view_.hosts.empty())
+    return;
+  view_.owners.resize(slots_.size());
   for (std::size_t slot = 0; slot < slots_.size(); ++slot) {
     std::uint64_t best = 0;
-    for (std::uint32_t i = 0; i < hashes.size(); ++i)
-      if (const auto weight = mix(hashes[i], slot); i == 0 || weight > best) {
+    for (std::uint32_t i = 0; i < view_.hosts.size(); ++i)
+      if (const auto weight = mix(view_.hosts[i].second, slot); weight > best) {
         best = weight;
-        owners_[slot] = i;
+        view_.owners[slot] = i;
       }
+    in_.wanted[slot] = view_.may_run && view_.hosts[view_.owners[slot]].first == view_.me;
   }
 }
 
-std::optional<member_ref> placement::owner(slot_id slot) const {
-  return hosts_.empty() ? std::nullopt : std::optional{hosts_[owners_[slot]]};
-}
-
-bool placement::is_wanted(slot_id slot) const {
-  return me_ && may_run_ && !hosts_.empty() && hosts_[owners_[slot]].id == self_;
-}
-
-// -- claims ---------------------------------------------------------------------------------------
-
-void placement::proceed(time_point now) {
-  for (std::size_t i = 0; i < slots_.size(); ++i) {
-    const auto slot = static_cast<slot_id>(i);
-    const bool wanted = is_wanted(slot);
-    if (slots_[i].state == phase::claiming && !wanted)
-      give_up(slot);
-    else if (slots_[i].state == phase::none && wanted)
-      begin_claim(slot);
-  }
-  answer_all();
-  for_each(granted(claimed_), [this](slot_id slot) { begin(slot); });
-  for_each(granted(beginning_), [this](slot_id slot) { run(slot); });
-  for (auto& [id, contents] : std::exchange(copying_, {}))
-    if (const auto to = others_.find(id); to != others_.end())
-      outcome_.messages.emplace_back(to->second.who, std::move(contents));
-  ask(now);
-}
-
-void placement::begin_claim(slot_id slot) {
-  slots_[slot].state = phase::claiming;
-  slots_[slot].claim = ++last_claim_;
-  claimed_.set(slot);
-  forget_answers(slot);
-}
-
-void placement::give_up(slot_id slot) {
-  slots_[slot].state = phase::none;
-  claimed_.reset(slot);
-}
-
-void placement::forget_answers(slot_id slot) {
-  for (auto& [id, other] : others_) {
-    other.granted.reset(slot);
-    other.asked.reset(slot);
-  }
-}
-
-void placement::ask(time_point now) {
-  bool is_waiting = false;
-  for (auto& [id, other] : others_) {
-    ask(other);
-    is_waiting |= ((claimed_ | owned_) & ~other.granted).any() || !other.also_ask.empty();
-  }
-  is_waiting |= uncopied_.any();
-  next_try_ = !is_waiting ? never : next_try_ == never ? now + repeat_after : next_try_;
-}
-
-void placement::ask(member& whom) {
-  const auto open = (claimed_ | owned_) & ~whom.granted & ~whom.asked;
-  if (open.none())
-    return;
-  slot_claim claim{{}, hashes_};
-  claim.slots.reserve(open.count());
-  for_each(open, [&](slot_id slot) {
-    const auto& what = slots_[slot];
-    claim.slots.push_back({slot, what.claim, owned_[slot] ? what.content.version.epoch : 0,
-                           what.content.version, keeps_copy(slot, whom.who.id)});
-  });
-  whom.asked |= open;
-  outcome_.messages.emplace_back(whom.who, std::move(claim));
-}
-
-void placement::tick(time_point now) {
-  if (now < next_try_)
-    return;
-  next_try_ = never;
-  uncopied_ &= owned_;
-  for_each(uncopied_, [this](slot_id slot) { repeat_copies(slot); });
-  for (auto& [id, other] : others_) {
-    other.asked = other.granted;
-    if (std::exchange(other.also_ask, {}).empty())
-      continue;
-    other.granted &= ~claimed_;
-    other.asked &= ~claimed_;
-  }
-  proceed(now);
-}
-
-slot_set placement::granted(slot_set which) {
-  for (auto& [id, other] : others_) {
-    std::erase_if(other.also_ask, [this](std::uint64_t who) {
-      return std::binary_search(hashes_.begin(), hashes_.end(), who);
-    });
-    if (!other.also_ask.empty())
-      return {};
-    which &= other.granted;
-  }
-  return which;
-}
-
-void placement::begin(slot_id slot) {
-  auto& what = slots_[slot];
-  what.content.is_lost |= what.content.version.epoch < what.newest_epoch;
-  what.last_epoch = what.content.version.epoch;
-  const auto newest = std::max(what.content.version.epoch, what.newest_epoch);
-  what.newest_epoch = (newest / epoch_step + 1) * epoch_step + hash_of(*me_) % epoch_step;
-  what.content.version = {what.newest_epoch, 0};
-  what.state = phase::beginning;
-  claimed_.reset(slot);
-  beginning_.set(slot);
-  owned_.set(slot);
-  forget_answers(slot);
-  what.copies.clear();
-  what.former_copies.clear();
-  if (copies_ > 0)
-    for (const auto& [id, other] : others_)
-      what.former_copies.push_back(id);
-  renew_copies(slot);
-}
-
-void placement::run(slot_id slot) {
-  slots_[slot].state = phase::running;
-  beginning_.reset(slot);
-  outcome_.begun.push_back(slot);
-  if (std::exchange(slots_[slot].content.is_lost, false))
-    outcome_.lost.push_back(slot);
-}
-
-// -- letting go -----------------------------------------------------------------------------------
-
-void placement::end(slot_id slot) {
-  owned_.reset(slot);
-  if (beginning_[slot]) {
-    beginning_.reset(slot);
-    slots_[slot].state = phase::none;
-    return;
-  }
-  slots_[slot].state = phase::ending;
-  slots_[slot].is_overruled = false;
-  outcome_.to_end.push_back(slot);
-}
-
-void placement::overrule(slot_id slot) {
-  if (owned_[slot])
-    end(slot);
-  if (slots_[slot].state == phase::ending)
-    slots_[slot].is_overruled = true;
-  else
-    forget(slot);
-}
-
-void placement::forget(slot_id slot) {
-  slots_[slot].content = {slot, {}, {}, {}, false};
-}
-
-bool placement::ended(slot_id slot, std::map<std::string, std::string> states,
-                      letter_numbers heard) {
-  auto& what = slots_[slot];
-  if (what.state != phase::ending)
-    return false;
-  what.state = phase::none;
-  if (what.is_overruled) {
-    forget(slot);
-  } else {
-    ++what.content.version.changes;
-    states.merge(what.content.states); // Those of entities that had ended before.
-    what.content.states = std::move(states);
-    what.content.heard = std::move(heard);
-  }
-  return !what.is_overruled;
-}
-
-bool placement::has_state(slot_id slot, const std::string& key, const std::string& state) const {
-  const auto& states = slots_[slot].content.states;
-  const auto known = states.find(key);
-  return known != states.end() && known->second == state;
-}
-
-// -- copies ---------------------------------------------------------------------------------------
-
-std::vector<node_id> placement::copy_holders(slot_id slot) const {
-  std::vector<std::pair<std::uint64_t, node_id>> ranked;
-  for (const auto& one : hosts_)
-    if (one.id != self_)
-      ranked.emplace_back(mix(hash_bytes(one.id.data(), one.id.size()), slot), one.id);
-  const auto count = std::min(copies_, ranked.size());
-  std::partial_sort(ranked.begin(), ranked.begin() + static_cast<std::ptrdiff_t>(count),
-                    ranked.end(), std::greater<>{});
-  std::vector<node_id> result;
-  for (std::size_t i = 0; i < count; ++i)
-    result.push_back(ranked[i].second);
-  return result;
-}
-
-void placement::renew_copies(slot_id slot) {
-  if (copies_ == 0)
-    return;
-  auto& what = slots_[slot];
-  const auto holders = copy_holders(slot);
-  for (const auto& id : holders)
-    if (what.copies.emplace(id, 0).second) {
-      copying_[id].slots.push_back(what.content);
-      uncopied_.set(slot);
-    }
-  std::erase_if(what.copies, [&](const auto& one) {
-    const bool is_former = std::find(holders.begin(), holders.end(), one.first) == holders.end();
-    if (is_former)
-      what.former_copies.push_back(one.first);
-    return is_former;
-  });
-  forget_former_copies(slot);
-}
-
-/// They forget their copy when they are asked again.
-void placement::forget_former_copies(slot_id slot) {
-  auto& what = slots_[slot];
-  if (what.former_copies.empty() || copied(slot) <= what.content.version.changes)
-    return;
-  for (const auto& id : std::exchange(what.former_copies, {}))
-    if (const auto other = others_.find(id); other != others_.end()) {
-      other->second.granted.reset(slot);
-      other->second.asked.reset(slot);
-    }
-}
-
-bool placement::keeps_copy(slot_id slot, const node_id& who) const {
-  const auto& what = slots_[slot];
-  return what.copies.contains(who)
-         || std::find(what.former_copies.begin(), what.former_copies.end(), who)
-                != what.former_copies.end();
-}
-
-void placement::repeat_copies(slot_id slot) {
-  const auto& what = slots_[slot];
-  for (const auto& [id, next] : what.copies)
-    if (next <= what.content.version.changes)
-      copying_[id].slots.push_back(what.content);
-}
-
-std::uint64_t placement::copied(slot_id slot) const {
-  auto result = std::numeric_limits<std::uint64_t>::max();
-  for (const auto& [id, next] : slots_[slot].copies)
-    result = std::min(result, next);
-  return result;
-}
-
-void placement::change(slot_id slot, const std::string& key, std::string state, time_point now) {
-  auto& content = slots_[slot].content;
-  ++content.version.changes;
-  if (!slots_[slot].copies.empty()) {
-    uncopied_.set(slot);
-    next_try_ = std::min(next_try_, now + repeat_after);
-  }
-  for (const auto& [id, changes] : slots_[slot].copies)
-    if (const auto to = others_.find(id); to != others_.end())
-      outcome_.messages.emplace_back(to->second.who,
-                                     slot_change{slot, content.version, key, state});
-  if (state.empty())
-    content.states.erase(key);
-  else
-    content.states.insert_or_assign(key, std::move(state));
-}
-
-void placement::on(member& from, slot_change&& what) {
-  if (what.slot >= slots_.size())
-    return;
-  auto& slot = slots_[what.slot];
-  auto& known = slot.content;
-  const bool is_next = known.version.epoch == what.version.epoch
-                       && known.version.changes + 1 == what.version.changes;
-  if (is_next && (slot.state == phase::none || slot.state == phase::claiming)) {
-    known.version = what.version;
-    if (what.state.empty())
-      known.states.erase(what.key);
-    else
-      known.states.insert_or_assign(std::move(what.key), std::move(what.state));
-  }
-  const auto has =
-      slot.newest_epoch > what.version.epoch ? slot_version{slot.newest_epoch, 0} : known.version;
-  outcome_.messages.emplace_back(from.who, slots_copied{{{what.slot, has}}});
-}
-
-void placement::on(member& from, const slots_copied& what) {
-  for (const auto& one : what.slots) {
-    if (one.slot >= slots_.size() || !owned_[one.slot])
-      continue;
-    auto& slot = slots_[one.slot];
-    const auto copy = slot.copies.find(from.who.id);
-    if (one.version.epoch > slot.content.version.epoch)
-      overrule(one.slot);
-    else if (copy != slot.copies.end() && one.version.epoch == slot.content.version.epoch)
-      copy->second = std::max(copy->second, one.version.changes + 1);
-    if (copied(one.slot) > slot.content.version.changes)
-      uncopied_.reset(one.slot);
-    forget_former_copies(one.slot);
-  }
-}
-
-std::optional<std::string> placement::take_state(slot_id slot, const std::string& key) {
-  if (copies_ > 0) {
-    const auto& states = slots_[slot].content.states;
-    const auto known = states.find(key);
-    return known == states.end() ? std::nullopt : std::optional{known->second};
-  }
-  auto found = slots_[slot].content.states.extract(key);
-  return found ? std::optional{std::move(found.mapped())} : std::nullopt;
-}
-
-void placement::keep_state(slot_id slot, const std::string& key, std::string state) {
-  slots_[slot].content.states.insert_or_assign(key, std::move(state));
-}
-
-// -- messages -------------------------------------------------------------------------------------
-
-void placement::receive(const member_ref& from, slot_message what, time_point now) {
-  if (auto* claim = std::get_if<slot_claim>(&what))
-    on(from, std::move(*claim));
-  else if (auto* contents = std::get_if<slot_contents>(&what))
-    on(from, std::move(*contents));
-  else if (auto* known = find(from)) {
-    if (auto* change = std::get_if<slot_change>(&what))
-      return on(*known, std::move(*change));
-    if (auto* copied = std::get_if<slots_copied>(&what))
-      on(*known, *copied);
-    else
-      on(*known, std::get<slot_grant>(what));
-  }
-  proceed(now);
+const member_ref* placement::owner(slot_id slot) const {
+  return view_.hosts.empty() ? nullptr : &view_.hosts[view_.owners[slot]].first;
 }
 
 placement::member* placement::find(const member_ref& who) {
@@ -429,129 +119,533 @@ placement::member* placement::find(const member_ref& who) {
   return found != others_.end() && found->second.who == who ? &found->second : nullptr;
 }
 
-void placement::on(const member_ref& from, slot_claim&& what) {
-  std::erase_if(what.slots, [this](const auto& one) { return one.slot >= slots_.size(); });
-  auto* known = find(from);
-  if (known == nullptr && early_.size() >= early_max)
-    early_.clear(); // Some may never become members.
-  auto& waiting = known != nullptr ? known->waiting : early_[from];
-  slot_set renewed;
-  for (const auto& one : what.slots)
-    renewed.set(one.slot);
-  std::erase_if(waiting.slots, [&](const auto& old) { return renewed[old.slot]; });
-  waiting.slots.insert(waiting.slots.end(), what.slots.begin(), what.slots.end());
-  waiting.members = std::move(what.members);
+void placement::tell(const member& whom, slot_message what) {
+  out_.emplace_back(entity_step::tell{*view_.me, whom.who, std::move(what)});
 }
 
-void placement::on(const member_ref& from, slot_contents&& what) {
-  slots_copied answer;
-  for (auto& one : what.slots) {
-    if (one.slot >= slots_.size())
-      continue;
-    auto& known = slots_[one.slot];
-    const bool is_free = known.state == phase::none || known.state == phase::claiming;
-    if (is_free && one.version > known.content.version)
-      known.content = std::move(one);
-    answer.slots.push_back({known.content.slot, known.content.version});
+// -- claims ---------------------------------------------------------------------------------------
+
+std::vector<slot_id> placement::proceed(time_point now) {
+  while (std::exchange(has_news_, false)) {
+    for (auto& [id, other] : others_)
+      answer(other);
+    claim_more();
+    begin(granted(in_.claimed));
+    for_each_slot(granted(in_.unconfirmed), [this](slot_id slot) { run(slot); });
+    for (auto& [id, other] : others_) {
+      send_copies(other);
+      ask(other);
+    }
   }
-  if (copies_ > 0)
-    outcome_.messages.emplace_back(from, std::move(answer));
+  if (std::exchange(has_sent_, false))
+    next_echo_ = std::min(next_echo_, now + echo_after);
+  return std::exchange(stirred_, {});
 }
 
-void placement::on(member& from, const slot_grant& what) {
+void placement::urge(slot_id slot) {
+  if (in_.urged[slot] || (in_.running[slot] && !in_.unconfirmed[slot]))
+    return;
+  in_.urged.set(slot);
+  has_news_ = true;
+}
+
+void placement::claim_more() {
+  const auto moving = (in_.claimed | (in_.owned & ~in_.running & ~in_.ending)).count();
+  auto room = 2 * moving > moving_max ? 0 : moving_max - moving;
+  const auto open = in_.wanted & ~in_.claimed & ~in_.owned & ~in_.ending;
+  for_each_slot(room > 0 ? open : open & in_.urged, [&](slot_id slot) {
+    if (room > 0)
+      --room;
+    else if (!in_.urged[slot])
+      return;
+    in_.claimed.set(slot);
+    ask_anew(slot);
+  });
+}
+
+void placement::give_up(slot_id slot) {
+  in_.claimed.reset(slot);
+  if (slots_[slot].kept_as == role::none)
+    forget(slot);
+}
+
+void placement::ask_anew(slot_id slot) {
+  slots_[slot].claim = ++last_number_;
+  for (auto& [id, other] : others_) {
+    other.asked.reset(slot);
+    other.granted.reset(slot);
+    other.unanswered.reset(slot);
+  }
+}
+
+/// Whoever hears of an owner forgets its copy, so the new ones have to be complete before.
+slot_set placement::open_at(const member& whom) const {
+  return (in_.claimed | (in_.owned & ~in_.uncopied)) & ~whom.granted;
+}
+
+void placement::ask(member& whom) {
+  const auto open = open_at(whom) & ~whom.asked;
+  if (open.none())
+    return;
+  slot_claim claim{{}, view_.hashes};
+  for_each_slot(open, [&](slot_id slot) {
+    const auto& what = slots_[slot];
+    claim.slots.push_back(
+        {slot, what.claim, in_.owned[slot] ? what.copied_since : what.content.version,
+         in_.owned[slot] ? what.won_by : 0, what.content.base, copy_at(whom, slot) != nullptr});
+  });
+  whom.asked |= open;
+  has_sent_ = true;
+  tell(whom, std::move(claim));
+}
+
+void placement::on(member& from, slot_grant& what) {
+  const auto is_claimed = [this](slot_id slot) {
+    return slot < slots_.size() && in_.claimed[slot];
+  };
+  for (auto& one : what.contents)
+    if (is_claimed(one.slot))
+      take(std::move(one));
+  for (auto& [slot, states] : what.remains)
+    if (is_claimed(slot))
+      add_remains(slot, std::move(states));
   for (const auto& one : what.slots) {
     if (one.slot >= slots_.size() || slots_[one.slot].claim != one.claim)
       continue;
     auto& slot = slots_[one.slot];
-    const auto own = slot.content.version.epoch;
-    slot.newest_epoch = std::max(slot.newest_epoch, one.epoch);
+    slot.newest = std::max(slot.newest, one.newest);
     from.granted.set(one.slot);
-    if (owned_[one.slot] && one.epoch > own)
-      overrule(one.slot);
-    else if (beginning_[one.slot] && one.epoch > slot.last_epoch && one.epoch != own)
-      slot.content.is_lost = true;
+    if (in_.owned[one.slot] && one.newest.epoch > slot.content.version.epoch)
+      forfeit(one.slot);
+    else if (in_.owned[one.slot] && one.has_remains)
+      end(one.slot);
   }
-  from.also_ask = what.also_ask;
+  has_news_ = true;
 }
 
-std::vector<std::uint64_t> placement::unknown_to(std::vector<std::uint64_t> claimant,
-                                                 const std::vector<std::uint64_t>& members) {
-  std::vector<std::uint64_t> result;
-  std::sort(claimant.begin(), claimant.end());
-  std::set_difference(members.begin(), members.end(), claimant.begin(), claimant.end(),
-                      std::back_inserter(result));
-  return result;
+slot_set placement::granted(slot_set which) const {
+  for (const auto& [id, other] : others_)
+    which &= other.granted;
+  return which;
 }
 
-slot_grant placement::answer_without_slots(const slot_claim& what,
-                                           const std::vector<member_ref>& members) {
-  std::vector<std::uint64_t> hashes;
-  hashes.reserve(members.size());
-  for (const auto& one : members)
-    hashes.push_back(hash_of(one));
-  std::sort(hashes.begin(), hashes.end());
-  slot_grant result{{}, unknown_to(what.members, hashes)};
-  for (const auto& one : what.slots)
-    result.slots.push_back({one.slot, one.claim, 0});
-  return result;
+void placement::begin(const slot_set& which) {
+  entity_step::lost lost;
+  for_each_slot(which, [&](slot_id slot) {
+    auto& what = slots_[slot];
+    auto& content = what.content;
+    if (content.version < what.newest)
+      lost.slots.push_back(slot);
+    if (auto rest = remains_.extract(slot))
+      merge(slot, content.states, std::move(rest.mapped().states));
+    const auto round = std::max(content.version, what.newest).epoch / epoch_step + 1;
+    what.copied_since = what.newest = {round * epoch_step + hash_of_run(*view_.me) % epoch_step, 0};
+    content.base = std::exchange(content.version, what.newest);
+    what.kept_as = role::source;
+    what.won_by = what.claim;
+    in_.claimed.reset(slot);
+    in_.owned.set(slot);
+    in_.unconfirmed.set(slot);
+    ask_anew(slot);
+    renew_copies(slot);
+  });
+  if (!lost.slots.empty())
+    out_.emplace_back(std::move(lost));
+  if (forked_.any())
+    out_.emplace_back(entity_step::lost{slots_in(std::exchange(forked_, {})), true});
 }
 
-void placement::answer_all() {
-  for (auto& [id, other] : others_)
-    answer(other);
+/// All know of this owner now. If it dies, they know that states are lost.
+void placement::run(slot_id slot) {
+  in_.unconfirmed.reset(slot);
+  in_.urged.reset(slot);
+  in_.running[slot] = !in_.ending[slot];
+  stirred_.push_back(slot);
+  has_news_ = true;
+}
+
+// -- the claims of others -------------------------------------------------------------------------
+
+void placement::on(member& from, slot_claim& what) {
+  for (const auto& one : what.slots) {
+    if (one.slot >= slots_.size())
+      continue;
+    from.waiting.insert_or_assign(one.slot, one);
+    if (one.won_by > 0 && in_.owned[one.slot] && one.has > content(one.slot).version)
+      forfeit(one.slot);
+  }
+  from.knows = std::move(what.members);
+  has_news_ = true;
 }
 
 void placement::answer(member& to) {
-  if (to.waiting.slots.empty())
+  if (to.waiting.empty() || !view_.may_run || !knows_all(to.knows, view_.hashes))
     return;
   slot_grant grant;
-  slot_contents contents;
-  std::erase_if(to.waiting.slots, [&](const claimed_slot& one) {
-    const auto known = slots_[one.slot].newest_epoch;
-    const bool is_ready = one.epoch > 0 ? confirm(one) : answer(to, one, contents);
-    if (is_ready)
-      grant.slots.push_back({one.slot, one.claim, known});
-    return is_ready;
+  std::size_t bytes = 0;
+  std::erase_if(to.waiting, [&](const auto& item) {
+    const auto& one = item.second;
+    const auto known = slots_[one.slot].newest;
+    if (one.won_by > 0 ? !confirm(to, one) : !let_go(to, one.slot))
+      return false;
+    grant.slots.push_back({one.slot, one.claim, known, remains_.contains(one.slot)});
+    if (one.won_by == 0)
+      bytes += hand_out(to, one, grant);
+    if (bytes >= batch_bytes) {
+      tell(to, std::exchange(grant, {}));
+      bytes = 0;
+    }
+    return true;
   });
-  if (grant.slots.empty())
-    return;
-  if (!contents.slots.empty())
-    outcome_.messages.emplace_back(to.who, std::move(contents));
-  grant.also_ask = unknown_to(to.waiting.members, hashes_);
-  outcome_.messages.emplace_back(to.who, std::move(grant));
+  if (!grant.slots.empty())
+    tell(to, std::move(grant));
 }
 
-bool placement::answer(member& to, const claimed_slot& what, slot_contents& contents) {
+bool placement::let_go(const member& to, slot_id slot) {
+  if (const auto* wanted = owner(slot); in_.owned[slot] && wanted != nullptr && *wanted == to.who)
+    end(slot);
+  return !in_.claimed[slot] && !in_.owned[slot] && !in_.ending[slot];
+}
+
+std::size_t placement::hand_out(const member& to, const claimed_slot& what, slot_grant& grant) {
+  std::size_t bytes = 0;
+  if (const auto& own = content(what.slot); own.version > what.has)
+    bytes += bytes_of_states(grant.contents.emplace_back(own).states);
+  if (const auto rest = remains_.find(what.slot); rest != remains_.end()) {
+    rest->second.sent_to = to.who;
+    rest->second.claim = what.claim;
+    bytes += bytes_of_states(grant.remains[what.slot] = rest->second.states);
+  }
+  return bytes;
+}
+
+bool placement::confirm(const member& to, const claimed_slot& what) {
   auto& slot = slots_[what.slot];
-  if (owned_[what.slot] && hosts_[owners_[what.slot]] == to.who)
-    end(what.slot);
-  if (slot.state != phase::none)
+  if (what.has.epoch < slot.newest.epoch)
+    return true; // The answer tells it of the newer owner.
+  slot.newest = std::max(slot.newest, what.has);
+  if (in_.owned[what.slot])
+    forfeit(what.slot);
+  if (in_.ending[what.slot])
     return false;
-  if (slot.content.version > what.has)
-    contents.slots.push_back(slot.content);
+  if (const auto rest = remains_.find(what.slot);
+      rest != remains_.end() && rest->second.sent_to == to.who && rest->second.claim == what.won_by)
+    remains_.erase(rest);
+  if (!what.is_copied && slot.content.version.epoch > 0
+      && slot.content.version.epoch <= what.has.epoch) {
+    supersede(what.slot, what.base);
+    forget(what.slot);
+    in_.claimed.reset(what.slot); // Others must learn that it has nothing.
+  }
   return true;
 }
 
-bool placement::confirm(const claimed_slot& what) {
-  auto& slot = slots_[what.slot];
-  slot.newest_epoch = std::max(slot.newest_epoch, what.epoch);
-  const bool is_newer = what.epoch > slot.content.version.epoch;
-  const bool is_old_copy = !what.is_copied && !owned_[what.slot] && slot.state != phase::ending
-                           && what.epoch >= slot.content.version.epoch;
-  if (is_newer && (!what.is_copied || owned_[what.slot] || slot.state == phase::ending))
-    overrule(what.slot);
-  else if (is_old_copy)
-    forget(what.slot);
-  return slot.state != phase::ending;
+std::optional<slot_message>
+placement::answer_without_slots(const member_ref& from, const slot_message& what,
+                                const std::vector<placement_member>& members) {
+  if (std::none_of(members.begin(), members.end(),
+                   [&](const auto& one) { return one.who == from; }))
+    return std::nullopt;
+  if (const auto* echo = std::get_if<slot_echo>(&what); echo != nullptr && !echo->is_answer)
+    return slot_echo{echo->number, true};
+  const auto* claim = std::get_if<slot_claim>(&what);
+  if (claim == nullptr || !knows_all(claim->members, sorted_hashes(members)))
+    return std::nullopt;
+  slot_grant result;
+  for (const auto& one : claim->slots)
+    result.slots.push_back({one.slot, one.claim, {}, false});
+  return result;
+}
+
+// -- letting go -----------------------------------------------------------------------------------
+
+void placement::end(slot_id slot) {
+  if (in_.running[slot]) {
+    in_.running.reset(slot);
+    in_.ending.set(slot);
+    stirred_.push_back(slot);
+  } else if (!in_.ending[slot]) {
+    disown(slot);
+  }
+}
+
+void placement::forfeit(slot_id slot) {
+  end(slot);
+  disown(slot);
+  stirred_.push_back(slot);
+}
+
+void placement::ended(slot_id slot) {
+  in_.ending.reset(slot);
+  disown(slot);
+  if (slots_[slot].kept_as == role::outdated)
+    forget(slot);
+}
+
+void placement::disown(slot_id slot) {
+  in_.owned.reset(slot);
+  in_.uncopied.reset(slot);
+  in_.unconfirmed.reset(slot);
+  renew_copies(slot);
+  has_news_ = true;
+}
+
+void placement::forget(slot_id slot) {
+  slots_[slot].kept_as = in_.ending[slot] ? role::outdated : role::none;
+  if (!in_.ending[slot])
+    slots_[slot].content = {slot, {}, {}, {}};
+}
+
+void placement::supersede(slot_id slot, slot_version base) {
+  auto& what = slots_[slot];
+  if (what.kept_as != role::source)
+    return;
+  what.kept_as = role::holder;
+  auto states = std::exchange(what.content.states, {});
+  if (base.epoch == what.content.version.epoch)
+    std::erase_if(states, [&](const auto& one) { return one.second.version <= base; });
+  if (!states.empty())
+    add_remains(slot, std::move(states));
+}
+
+void placement::add_remains(slot_id slot, entity_states states) {
+  merge(slot, remains_[slot].states, std::move(states));
+  remains_[slot].claim = 0;
+}
+
+void placement::merge(slot_id slot, entity_states& into, entity_states from) {
+  into.merge(from);
+  for (auto& [key, one] : from) {
+    auto& known = into[key];
+    if (one.version.epoch != known.version.epoch)
+      forked_.set(slot);
+    if (one.version > known.version)
+      known = std::move(one);
+  }
+  has_news_ = true;
+}
+
+void placement::take(slot_states&& what) {
+  const auto slot = what.slot;
+  if (what.version <= content(slot).version)
+    return;
+  supersede(slot, what.base);
+  slots_[slot].content = std::move(what);
+}
+
+// -- copies of the own slots ----------------------------------------------------------------------
+
+std::vector<member_ref> placement::holders(slot_id slot) const {
+  if (cfg_.copies == 0 || !in_.owned[slot])
+    return {};
+  std::vector<std::pair<std::uint64_t, const member_ref*>> ranked;
+  for (const auto& [who, hash] : view_.hosts)
+    if (who != view_.me)
+      ranked.emplace_back(mix(hash, slot), &who);
+  const auto count = std::min(cfg_.copies, ranked.size());
+  std::partial_sort(ranked.begin(), ranked.begin() + static_cast<std::ptrdiff_t>(count),
+                    ranked.end(), std::greater<>{});
+  std::vector<member_ref> result;
+  for (std::size_t i = 0; i < count; ++i)
+    result.push_back(*ranked[i].second);
+  return result;
+}
+
+placement::copy* placement::copy_at(const member& holder, slot_id slot) {
+  for (auto& one : slots_[slot].copies)
+    if (one.holder == holder.who)
+      return &one;
+  return nullptr;
+}
+
+/// An owner that is cut off could choose holders that nobody else reaches. So all have to agree.
+void placement::renew_copies(slot_id slot) {
+  const auto wanted = holders(slot);
+  auto& what = slots_[slot];
+  if (std::equal(wanted.begin(), wanted.end(), what.copies.begin(), what.copies.end(),
+                 [](const member_ref& who, const copy& one) { return who == one.holder; }))
+    return;
+  for (const auto& one : std::exchange(what.copies, {}))
+    if (auto* other = find(one.holder))
+      other->lacking[slot] = other->to_copy[slot] = other->stalled[slot] = false;
+  if (!in_.owned[slot])
+    return;
+  for (const auto& who : wanted) {
+    what.copies.push_back({who, 0});
+    auto& other = others_.at(who.id);
+    other.lacking[slot] = other.to_copy[slot] = true;
+  }
+  ++what.content.version.changes;
+  what.copied_since = what.content.version;
+  in_.unconfirmed.set(slot);
+  ask_anew(slot);
+  look_whether_copied(slot);
+  stirred_.push_back(slot);
+}
+
+void placement::look_whether_copied(slot_id slot) {
+  const auto& all = slots_[slot].copies;
+  in_.uncopied[slot] =
+      std::any_of(all.begin(), all.end(), [](const copy& one) { return one.next == 0; });
+}
+
+/// One batch at a time, except for slots that somebody waits for.
+void placement::send_copies(member& to) {
+  slot_contents batch;
+  std::size_t bytes = 0;
+  const auto add = [&](slot_id slot) {
+    if (bytes >= batch_bytes)
+      return;
+    if (batch.number == 0)
+      batch.number = ++last_number_;
+    bytes += bytes_of_states(batch.slots.emplace_back(content(slot)).states);
+    to.to_copy.reset(slot);
+    to.stalled.reset(slot);
+  };
+  for_each_slot(to.to_copy & in_.urged, add);
+  if (to.contents == 0) {
+    for_each_slot(to.to_copy, add);
+    to.contents = batch.number;
+  }
+  has_sent_ |= to.lacking.any();
+  if (batch.number > 0)
+    tell(to, std::move(batch));
+}
+
+void placement::change(slot_id slot, const std::string& key, std::optional<std::string> state) {
+  auto& what = slots_[slot];
+  const slot_version next{what.content.version.epoch, what.content.version.changes + 1};
+  for (const auto& one : what.copies) {
+    auto& to = others_.at(one.holder.id);
+    to.lacking.set(slot);
+    has_sent_ = true;
+    if (!to.to_copy[slot])
+      tell(to, slot_change{slot, next, key, state});
+  }
+  apply_change(what.content, key, std::move(state));
+}
+
+void placement::on(member& from, const slots_copied& what) {
+  if (what.number > 0) {
+    has_news_ = true;
+    if (what.number >= from.contents)
+      from.contents = 0;
+  }
+  for (const auto& [slot, version] : what.slots) {
+    auto* one = slot < slots_.size() ? copy_at(from, slot) : nullptr;
+    if (one == nullptr)
+      continue;
+    const auto own = content(slot).version;
+    if (version.epoch > own.epoch) {
+      forfeit(slot);
+    } else if (version >= slots_[slot].copied_since && version.changes >= one->next) {
+      one->next = version.changes + 1;
+      from.lacking[slot] = version < own;
+      from.stalled.reset(slot);
+      look_whether_copied(slot);
+      stirred_.push_back(slot);
+    }
+  }
+}
+
+bool placement::is_copied(slot_id slot, std::uint64_t changes) const {
+  const auto& all = slots_[slot].copies;
+  return in_.owned[slot] && !in_.unconfirmed[slot]
+         && std::all_of(all.begin(), all.end(),
+                        [&](const copy& one) { return one.next > changes; });
+}
+
+// -- copies for others ----------------------------------------------------------------------------
+
+/// An owner that reads of a newer epoch stops.
+copied_slot placement::copy_of(slot_id slot) const {
+  return {slot, std::max(content(slot).version, slot_version{slots_[slot].newest.epoch, 0})};
+}
+
+void placement::on(member& from, slot_contents& what) {
+  slots_copied result{what.number, {}};
+  for (auto& one : what.slots) {
+    const auto slot = one.slot;
+    if (slot >= slots_.size())
+      continue;
+    from.waiting.erase(slot); // It may say that this member keeps no copy.
+    if (one.version.epoch >= copy_of(slot).version.epoch) {
+      if (in_.owned[slot])
+        forfeit(slot);
+      if (in_.ending[slot])
+        continue;
+      take(std::move(one));
+      slots_[slot].kept_as = role::holder;
+    }
+    result.slots.push_back(copy_of(slot));
+  }
+  tell(from, std::move(result));
+}
+
+void placement::on(member& from, slot_change& what) {
+  if (what.slot >= slots_.size())
+    return;
+  auto& known = slots_[what.slot].content;
+  if (what.version == slot_version{known.version.epoch, known.version.changes + 1})
+    apply_change(known, what.key, std::move(what.state));
+  tell(from, slots_copied{0, {copy_of(what.slot)}});
+}
+
+// -- messages that come too early, or never -------------------------------------------------------
+
+void placement::receive(const member_ref& from, slot_message what) {
+  if (auto* known = find(from); known != nullptr && view_.me)
+    return std::visit([&](auto& one) { on(*known, one); }, what);
+  if (early_.size() >= early_max)
+    early_.pop_front();
+  early_.emplace_back(from, std::move(what));
+}
+
+void placement::tick(time_point now) {
+  if (now < next_echo_)
+    return;
+  next_echo_ = never;
+  for (auto& [id, other] : others_) {
+    const auto open = open_at(other);
+    if (open.none() && other.lacking.none())
+      continue;
+    if (other.echo == 0) {
+      other.echo = ++last_number_;
+      other.unanswered = open;
+      other.stalled = other.lacking;
+    }
+    tell(other, slot_echo{other.echo, false});
+    has_sent_ = true;
+  }
+}
+
+void placement::on(member& from, const slot_echo& what) {
+  if (!what.is_answer)
+    return tell(from, slot_echo{what.number, true});
+  if (what.number != from.echo)
+    return;
+  from.asked &= ~from.unanswered;
+  from.to_copy |= from.stalled;
+  if (from.contents < from.echo)
+    from.contents = 0;
+  from.echo = 0;
+  has_news_ = true;
 }
 
 // -- observers ------------------------------------------------------------------------------------
 
 bool placement::is_empty() const {
-  return owned_.none() && claimed_.none()
-         && std::none_of(slots_.begin(), slots_.end(), [](const auto& one) {
-              return one.state == phase::ending || !one.content.states.empty();
-            });
+  if ((in_.claimed | in_.owned | in_.ending).any())
+    return false;
+  const auto is_needed = [](const slot_data& one) { return one.kept_as != role::none; };
+  return !view_.may_run || view_.hosts.empty()
+         || (remains_.empty() && std::none_of(slots_.begin(), slots_.end(), is_needed));
+}
+
+void placement::add_to(entity_census& result) const {
+  result.slots = in_.running.count();
+  result.coming = slots_in(in_.wanted & ~in_.running);
+  result.going = slots_in((in_.owned | in_.ending) & ~in_.wanted);
 }
 
 } // namespace caf_gossip

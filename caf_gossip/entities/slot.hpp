@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -22,9 +23,25 @@ inline constexpr std::size_t slot_count = 4096;
 using slot_id = std::uint16_t;
 using slot_set = std::bitset<slot_count>;
 
+/// Calls `call` for those that are in the set now; it may change the set.
+template <class F>
+void for_each_slot(slot_set which, const F& call) {
+  for (std::size_t slot = 0, left = which.count(); left > 0; ++slot)
+    if (which[slot]) {
+      --left;
+      call(static_cast<slot_id>(slot));
+    }
+}
+
+[[nodiscard]] inline std::vector<slot_id> slots_in(const slot_set& which) {
+  std::vector<slot_id> result;
+  for_each_slot(which, [&](slot_id slot) { result.push_back(slot); });
+  return result;
+}
+
 /// Returns the slot of an entity. `key` is its identity as bytes.
-[[nodiscard]] inline slot_id slot_of(std::string_view key) {
-  return static_cast<slot_id>(hash_bytes(key.data(), key.size()) % slot_count);
+[[nodiscard]] inline slot_id slot_of(std::string_view key, std::size_t slots) {
+  return static_cast<slot_id>(hash_bytes(key.data(), key.size()) % slots);
 }
 
 /// How new the states of a slot are.
@@ -38,17 +55,23 @@ struct slot_version {
   friend auto operator<=>(const slot_version&, const slot_version&) = default;
 };
 
-/// The last letter that a slot has got from each member (slot_mail.hpp).
-using letter_numbers = std::map<std::string, std::uint64_t>;
+struct entity_state {
+  /// That of its slot when it changed last.
+  slot_version version;
+  std::string bytes;
 
-/// The states of the entities of a slot, by their keys.
+  friend bool operator==(const entity_state&, const entity_state&) = default;
+};
+
+/// By the keys of their entities.
+using entity_states = std::map<std::string, entity_state>;
+
 struct slot_states {
   slot_id slot = 0;
   slot_version version;
-  std::map<std::string, std::string> states;
-  letter_numbers heard;
-  /// An owner had newer ones, which nobody has, and this was not told yet.
-  bool is_lost = false;
+  /// What the owner of this epoch began with.
+  slot_version base;
+  entity_states states;
 
   friend bool operator==(const slot_states&, const slot_states&) = default;
 };
@@ -59,17 +82,19 @@ struct claimed_slot {
   slot_id slot = 0;
   /// Comes back with the answer.
   std::uint32_t claim = 0;
-  /// Not 0: the sender runs the entities already.
-  std::uint64_t epoch = 0;
-  /// The states that the sender has.
+  /// The states that the sender has. Of an owner: what its copies have, and no former one.
   slot_version has;
-  /// The receiver keeps a copy of them. Otherwise it forgets what it has.
+  /// Not 0: the sender owns the slot since this earlier claim, and its copies are complete.
+  std::uint32_t won_by = 0;
+  /// Of an owner: what it began with.
+  slot_version base;
+  /// Of an owner: the receiver keeps a copy. Otherwise it forgets what it has.
   bool is_copied = false;
 
   friend bool operator==(const claimed_slot&, const claimed_slot&) = default;
 };
 
-/// A member wants to run the entities of these slots. It asks all members that it knows.
+/// A member wants to run the entities of these slots, or to go on. It asks all that it knows.
 struct slot_claim {
   std::vector<claimed_slot> slots;
   /// Hashes of the members that it knows, itself included.
@@ -82,35 +107,38 @@ struct granted_slot {
   slot_id slot = 0;
   std::uint32_t claim = 0;
   /// The newest one that the sender had heard of before it got the claim.
-  std::uint64_t epoch = 0;
+  slot_version newest;
+  /// The sender has states that the owner did not begin with. A new claim fetches them.
+  bool has_remains = false;
 
   friend bool operator==(const granted_slot&, const granted_slot&) = default;
 };
 
-/// The sender does not run the entities of these slots, and will ask before it does. What it had of
-/// them has been sent before.
+/// The sender does not run the entities of these slots, and will ask before it does.
 struct slot_grant {
   std::vector<granted_slot> slots;
-  /// Members that the claimant does not know, and has to ask too.
-  std::vector<std::uint64_t> also_ask;
+  /// What it has of them, if that is newer than what the claimant has.
+  std::vector<slot_states> contents;
+  /// States from a time in which a slot had two owners.
+  std::map<slot_id, entity_states> remains;
 
   friend bool operator==(const slot_grant&, const slot_grant&) = default;
 };
 
-/// What the sender has of slots that it grants.
+/// Whole slots, from their owner to a member that shall keep copies.
 struct slot_contents {
+  std::uint32_t number = 0;
   std::vector<slot_states> slots;
 
   friend bool operator==(const slot_contents&, const slot_contents&) = default;
 };
 
-/// An entity has a new state, which is an empty text for one that is gone. Goes to those who keep
-/// copies.
+/// An entity has a new state, or none any more. Goes to those who keep copies.
 struct slot_change {
   slot_id slot = 0;
   slot_version version;
   std::string key;
-  std::string state;
+  std::optional<std::string> state;
 
   friend bool operator==(const slot_change&, const slot_change&) = default;
 };
@@ -124,11 +152,23 @@ struct copied_slot {
 
 /// What the sender has now of slots whose contents or changes it got.
 struct slots_copied {
+  /// That of the contents; 0 for a change.
+  std::uint32_t number = 0;
   std::vector<copied_slot> slots;
 
   friend bool operator==(const slots_copied&, const slots_copied&) = default;
 };
 
-using slot_message = std::variant<slot_claim, slot_contents, slot_grant, slot_change, slots_copied>;
+/// Comes back at once. Messages keep their order, so it shows that earlier ones are not on their
+/// way any more. Only then are they repeated: a slow member never gets more work for being slow.
+struct slot_echo {
+  std::uint32_t number = 0;
+  bool is_answer = false;
+
+  friend bool operator==(const slot_echo&, const slot_echo&) = default;
+};
+
+using slot_message =
+    std::variant<slot_claim, slot_grant, slot_contents, slot_change, slots_copied, slot_echo>;
 
 } // namespace caf_gossip

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <variant>
+#include <vector>
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
@@ -112,7 +113,29 @@ struct state_received {
   friend bool operator==(const state_received&, const state_received&) = default;
 };
 
-using state_event = std::variant<gossip_update, member_blocked, member_unblocked,
-                                 gossip_request_failed, gossip_input_refused, state_received>;
+// -- of the actors that this node runs for the cluster --------------------------------------------
+
+/// This node is on a side of a partition that has to stop (`in-partition`), or goes on again.
+struct side_changed {
+  event_stamp stamp;
+  /// The singleton, or the kind of entities.
+  std::string name;
+  bool may_run = false;
+  friend bool operator==(const side_changed&, const side_changed&) = default;
+};
+
+/// Entities go on here without their last states.
+struct entity_states_lost {
+  event_stamp stamp;
+  std::string kind;
+  /// The slots that they belong to.
+  std::vector<std::uint16_t> slots;
+  std::string reason;
+  friend bool operator==(const entity_states_lost&, const entity_states_lost&) = default;
+};
+
+using state_event =
+    std::variant<gossip_update, member_blocked, member_unblocked, gossip_request_failed,
+                 gossip_input_refused, state_received, side_changed, entity_states_lost>;
 
 } // namespace caf_gossip

@@ -93,7 +93,9 @@ auto events() {
       member_unblocked{stamp, "id"},
       gossip_request_failed{stamp, someone, errc::timeout, "reason"},
       gossip_input_refused{stamp, "id", "what", "reason"},
-      state_received{stamp, "id", 5, std::chrono::milliseconds{6}, 7}};
+      state_received{stamp, "id", 5, std::chrono::milliseconds{6}, 7},
+      side_changed{stamp, "name", true},
+      entity_states_lost{stamp, "kind", {1, 2}, "reason"}};
 }
 
 /// Messages that are compared by their fields.

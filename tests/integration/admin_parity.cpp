@@ -27,6 +27,7 @@ const std::map<std::string, std::string> function_of{
     {"PUT /v1/state/", "set_state"},
     {"DELETE /v1/state/", "remove_state"},
     {"GET /v1/actors", "get_state"},
+    {"GET /v1/entities", "get_merged_map_state"},
     {"GET /v1/events", "subscribe"},
     {"GET /v1/blocked", "blocks"},
     {"PUT /v1/blocked/", "block_members"},

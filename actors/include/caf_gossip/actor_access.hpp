@@ -6,18 +6,21 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
 #include <caf/actor.hpp>
 #include <caf/actor_cast.hpp>
 #include <caf/actor_control_block.hpp>
+#include <caf/make_message.hpp>
 #include <caf/message.hpp>
 
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/actor_handles.hpp"
 #include "caf_gossip/any_actor.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/routing.hpp"
 #include "caf_gossip/singleton.hpp"
@@ -110,24 +113,35 @@ public:
 
   /// Runs its share of the actors that exist once for each identity: `make(self, identity)` returns
   /// the behavior of one, and `self` is a `caf::stateful_actor` whose state moves with it. Returns
-  /// an actor that takes messages for all of them, which begin with the identity. Errors:
-  /// invalid_argument, already_started.
+  /// an `entities_handle`, which takes messages for all of them that begin with the identity. It is
+  /// typed if `self` is. Errors: invalid_argument, already_started.
   template <class Key, class Make>
-  [[nodiscard]] expected<caf::actor> entities(const std::string& kind, Make make,
-                                              const entity_options& how = {}) {
-    return add_entities(kind, entities_made_by<Key>(std::move(make)), how);
+  requires(!std::is_same_v<Make, entity_options>)
+      [[nodiscard]] auto entities(const std::string& kind, Make make,
+                                  const entity_options& how = {}) {
+    using made = entities_made_by<Key, Make>;
+    return add_entities(kind, made::type(system(), std::move(make)), how).map([](const auto& door) {
+      return caf::actor_cast<typename made::handle>(door);
+    });
   }
-  /// Only talks to those that other members run.
-  template <class Key>
-  [[nodiscard]] expected<caf::actor> entities(const std::string& kind,
-                                              const entity_options& how = {}) {
-    return add_entities(kind, entities_with_key<Key>(), how);
+  /// Only talks to those that other members run. `Handle` is that of one entity. Errors:
+  /// invalid_argument; wrong_interface, if hosts are known already.
+  template <class Key, class Handle = caf::actor>
+  [[nodiscard]] expected<entities_handle<Key, Handle>> entities(const std::string& kind,
+                                                                const entity_options& how = {}) {
+    using all = entities_handle<Key, Handle>;
+    return add_entities(kind, {identity_in<Key>, wanted<all>(), {}, false}, how)
+        .map([](const auto& door) { return caf::actor_cast<all>(door); });
   }
-  /// Returns the member that runs the entity, or will. Errors: actor_not_found.
+  /// Returns the member that runs the entity, or will. Call `entities` before. Errors:
+  /// actor_not_found; invalid_argument for an identity of another type.
   template <class Key>
   [[nodiscard]] expected<node_id> owner(const std::string& kind, const Key& identity) const {
-    return owner_of(kind, to_text(identity));
+    return owner_of(kind, caf::make_message(identity, entity_ends{}));
   }
+  /// Returns what each host of this kind has, or of all kinds, as it was up to half a second ago.
+  /// Sorted by kind and member. Works without `gossip.actors-enabled`. Errors: not_started.
+  [[nodiscard]] expected<std::vector<entity_census>> entities_of(std::string_view kind = {}) const;
 
   /// Chooses a member that reaches the actors of others, as a router would choose an actor.
   [[nodiscard]] expected<node_id> choose_member(routing_policy how = route::random{}) const;
@@ -155,9 +169,10 @@ protected:
   using state_access::state_access;
 
 private:
-  expected<caf::actor> add_entities(const std::string& kind, entity_kind_type type,
-                                    const entity_options& how);
-  [[nodiscard]] expected<node_id> owner_of(const std::string& kind, const std::string& key) const;
+  expected<caf::strong_actor_ptr> add_entities(const std::string& kind, entity_kind_type type,
+                                               const entity_options& how);
+  [[nodiscard]] expected<node_id> owner_of(const std::string& kind,
+                                           const caf::message& letter) const;
   expected<void> publish_actor(const std::string& name, const caf::strong_actor_ptr& who,
                                const actor_interface& interface);
   expected<void> withdraw_actor(std::string_view name, const caf::strong_actor_ptr& who);

@@ -4,8 +4,7 @@
 
 #include <concepts>
 #include <functional>
-#include <optional>
-#include <string>
+#include <memory>
 #include <type_traits>
 #include <utility>
 
@@ -13,20 +12,16 @@
 #include <caf/actor_system.hpp>
 #include <caf/behavior.hpp>
 #include <caf/event_based_actor.hpp>
-#include <caf/send.hpp>
+#include <caf/infer_handle.hpp>
 #include <caf/stateful_actor.hpp>
 
+#include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/entity_options.hpp"
-#include "caf_gossip/fields.hpp"
+#include "caf_gossip/typed_state.hpp"
 
 namespace caf_gossip {
 
 // -- for the templates of this library ------------------------------------------------------------
-
-/// To an entity: end when everything before is done.
-struct end_entity {};
-
-CAF_GOSSIP_FIELDS(end_entity)
 
 /// Can CAF write and read the state of an actor?
 template <class State>
@@ -34,100 +29,87 @@ concept portable_state = requires(caf::serializer& sink, State& state) {
   { inspect(sink, state) } -> std::convertible_to<caf::error>;
 };
 
-template <class State, class Key, class Make>
-class entity final : public caf::stateful_actor<State> {
+/// What a node needs of an entity, whatever its type.
+class entity_body {
 public:
-  entity(caf::actor_config& cfg, Make make, Key key, std::string saved, entity_home home)
-      : caf::stateful_actor<State>(cfg),
-        make_(std::move(make)),
-        key_(std::move(key)),
-        saved_(std::move(saved)),
-        home_(std::move(home)) {}
+  virtual ~entity_body() = default;
+  virtual caf::scheduled_actor& as_actor() = 0;
+  /// Does what any actor would do with the message.
+  virtual caf::invoke_message_result handle(caf::mailbox_element& what) = 0;
+  [[nodiscard]] virtual bool waits_for_answers() const = 0;
+};
 
-  /// Everything that the actor gets passes through here.
+/// What an entity needs of its node.
+class entity_home {
+public:
+  virtual ~entity_home() = default;
+  [[nodiscard]] virtual byte_buffer identity() const = 0;
+  /// Gives it its last state.
+  virtual expected<void> restore(entity_body& who) = 0;
+  virtual caf::invoke_message_result consume(entity_body& who, caf::mailbox_element& what) = 0;
+  virtual void ended(entity_body& who, const caf::error& why) = 0;
+};
+
+/// `Actor` is a `caf::stateful_actor`.
+template <class Actor, class Key, class Make>
+class entity final : public Actor, entity_body {
+public:
+  entity(caf::actor_config& cfg, Make make, std::shared_ptr<entity_home> home)
+      : Actor(cfg), make_(std::move(make)), home_(std::move(home)) {}
+
   caf::invoke_message_result consume(caf::mailbox_element& what) override {
-    if (what.content().template match_elements<end_entity>()) {
-      end();
-      return caf::invoke_message_result::consumed;
-    }
-    const auto result = handle(what);
-    // Messages that have waited for an answer come first.
-    if (is_ending_ && !waits_for_answers())
-      caf::anon_send(this, end_entity{});
-    return result;
+    return home_->consume(*this, what);
+  }
+
+  bool cleanup(caf::error&& why, caf::execution_unit* host) override {
+    home_->ended(*this, why);
+    return Actor::cleanup(std::move(why), host);
   }
 
 protected:
-  caf::behavior make_behavior() override {
-    if constexpr (portable_state<State>)
-      if (!saved_.empty())
-        if (auto state = from_text<State>(std::exchange(saved_, {})))
-          this->state = std::move(*state);
-    return make_(this, key_);
+  typename Actor::behavior_type make_behavior() override {
+    const auto ready = from_bytes<Key>(home_->identity()).and_then([this](Key&& key) {
+      key_ = std::move(key);
+      return home_->restore(*this);
+    });
+    if (ready)
+      return make_(this, key_);
+    this->quit(to_caf(ready.error()));
+    return Actor::make_behavior();
   }
 
 private:
-  [[nodiscard]] bool waits_for_answers() const {
+  caf::scheduled_actor& as_actor() override { return *this; }
+  caf::invoke_message_result handle(caf::mailbox_element& what) override {
+    return Actor::consume(what);
+  }
+  [[nodiscard]] bool waits_for_answers() const override {
     return !this->awaited_responses_.empty() || !this->multiplexed_responses_.empty();
   }
 
-  caf::invoke_message_result handle(caf::mailbox_element& what) {
-    if constexpr (portable_state<State>)
-      if (home_.run) {
-        auto result = caf::invoke_message_result::consumed;
-        what.stages.push_back(home_.answers);
-        home_.run([&] { result = caf::stateful_actor<State>::consume(what); },
-                  [&] { return to_text(this->state); });
-        if (result == caf::invoke_message_result::skipped)
-          what.stages.pop_back(); // It comes again.
-        return result;
-      }
-    return caf::stateful_actor<State>::consume(what);
-  }
-
-  void end() {
-    is_ending_ = true;
-    if (waits_for_answers())
-      return;
-    if constexpr (portable_state<State>)
-      home_.leave(to_text(this->state));
-    this->quit();
-  }
-
-  const Make make_;
-  const Key key_;
-  std::string saved_;
-  const entity_home home_;
-  bool is_ending_ = false;
+  Make make_;
+  Key key_{};
+  const std::shared_ptr<entity_home> home_;
 };
 
-/// Names the state of the actors that such a function makes. It is never called.
-template <class State, class Key>
-std::type_identity<State> state_made_by(caf::behavior (*)(caf::stateful_actor<State>*, Key));
-template <class F, class State, class Key>
-std::type_identity<State> state_made_by(caf::behavior (F::*)(caf::stateful_actor<State>*, Key)
-                                            const);
+/// Names the actors that such a function makes. It is never called.
+template <class Behavior, class Actor, class Key>
+std::type_identity<Actor> actor_made_by(const std::function<Behavior(Actor*, Key)>&);
 
 template <class Key, class Make>
-entity_kind_type entities_made_by(Make make) {
-  constexpr auto function = [] {
-    if constexpr (std::is_pointer_v<Make>)
-      return Make{};
-    else
-      return &Make::operator();
-  };
-  using state = typename decltype(state_made_by(function()))::type;
-  auto result = entities_with_key<Key>();
-  result.make = [make = std::move(make)](caf::actor_system& sys, const std::string& key,
-                                         std::string saved, entity_home home) {
-    auto identity = from_text<Key>(key);
-    if (!identity)
-      return caf::strong_actor_ptr{};
-    return caf::actor_cast<caf::strong_actor_ptr>(
-        sys.spawn<entity<state, Key, Make>, caf::hidden + caf::lazy_init>(
-            make, std::move(*identity), std::move(saved), std::move(home)));
-  };
-  return result;
-}
+struct entities_made_by {
+  using actor = typename decltype(actor_made_by(std::function{std::declval<Make>()}))::type;
+  using handle = entities_handle<Key, caf::infer_handle_from_class_t<actor>>;
+
+  static entity_kind_type type(caf::actor_system& in, Make make) {
+    const auto spawn = [make = std::move(make)](caf::actor_system& sys,
+                                                std::shared_ptr<entity_home> home) {
+      return caf::actor_cast<caf::strong_actor_ptr>(
+          sys.spawn<entity<actor, Key, Make>, caf::hidden + caf::lazy_init>(make, std::move(home)));
+    };
+    return {identity_in<Key>, interface_of<handle>(in), spawn,
+            portable_state<std::remove_reference_t<decltype(actor::state)>>};
+  }
+};
 
 } // namespace caf_gossip

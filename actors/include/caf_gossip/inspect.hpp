@@ -86,5 +86,7 @@ CAF_GOSSIP_FIELDS(member_unblocked, stamp, id)
 CAF_GOSSIP_FIELDS(gossip_request_failed, stamp, target, code, reason)
 CAF_GOSSIP_FIELDS(gossip_input_refused, stamp, member_id, what, reason)
 CAF_GOSSIP_FIELDS(state_received, stamp, source, entries, took, incarnation)
+CAF_GOSSIP_FIELDS(side_changed, stamp, name, may_run)
+CAF_GOSSIP_FIELDS(entity_states_lost, stamp, kind, slots, reason)
 
 } // namespace caf_gossip

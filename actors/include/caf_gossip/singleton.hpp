@@ -19,8 +19,7 @@ struct singleton_options {
   /// The next member starts its actor when the last one has been gone for this long, and when the
   /// members that offer the actor have been the same for this long.
   std::chrono::milliseconds settle{500};
-  /// In a partition each side runs an actor, unless this is set: then only a side with more than
-  /// half of the members that last agreed on the roster does.
+  /// As the setting `in-partition=majority`, for this actor alone.
   bool needs_majority = false;
   /// What happens to messages while the actor runs nowhere.
   routing_limits waiting{};

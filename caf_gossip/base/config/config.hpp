@@ -25,6 +25,9 @@ inline constexpr std::array<std::string_view, 4> detector_names{"overdue-heartbe
 /// node itself, by the first key that came with its id. listed: the same, and only nodes on a list.
 inline constexpr std::array<std::string_view, 4> trust_names{"keys", "signing", "pinned", "listed"};
 
+/// The values of the setting `in-partition`; the first is the default.
+inline constexpr std::array<std::string_view, 3> partition_names{"everybody", "majority", "oldest"};
+
 struct config {
   // -- identity and addresses -----------------------------------------------------------------
 
@@ -192,6 +195,8 @@ struct config {
   bool metrics_enabled = true;
   /// A node that hears no other member of its cluster goes on to say that it is ready.
   bool ready_when_cut_off = false;
+  /// Who goes on to run singletons and entities in a partition: one of `partition_names`.
+  std::string in_partition{partition_names.front()};
 
   friend bool operator==(const config&, const config&) = default;
 };

@@ -149,6 +149,10 @@ bool is_optional_bind_address(std::string_view text) {
   return text.empty() || is_bind_address(text);
 }
 
+bool is_partition_name(std::string_view text) {
+  return std::find(partition_names.begin(), partition_names.end(), text) != partition_names.end();
+}
+
 bool is_optional_path(std::string_view text) {
   constexpr std::size_t path_bytes_max = 4095;
   return text.size() <= path_bytes_max

@@ -57,6 +57,7 @@ struct setting {
 [[nodiscard]] bool is_trust_name(std::string_view text);
 [[nodiscard]] bool is_log_format(std::string_view text);
 [[nodiscard]] bool is_mode(std::string_view text);
+[[nodiscard]] bool is_partition_name(std::string_view text);
 [[nodiscard]] bool is_optional_path(std::string_view text);
 
 // -- values as texts ---------------------------------------------------------------------------
@@ -377,6 +378,9 @@ void for_each_membership_setting(Config& cfg, F& f) {
     cfg.metrics_enabled);
   f(setting{"ready-when-cut-off", "Say ready even while no other member of the cluster is heard"},
     cfg.ready_when_cut_off);
+  f(setting{"in-partition", "Which side of a partition goes on to run singletons and entities", 0,
+            0, is_partition_name, "everybody, majority or oldest"},
+    cfg.in_partition);
 }
 
 /// Calls `f(what, field)` for every setting in the order of `config`. `Config` is `config` or

@@ -1,10 +1,13 @@
 /// One actor for each identity in the whole cluster.
 #include <map>
+#include <memory>
 #include <set>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
+#include <caf/typed_event_based_actor.hpp>
 
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/entities.hpp"
@@ -24,15 +27,97 @@ typename Inspector::result_type inspect(Inspector& f, tally& x) {
 }
 
 caf::behavior count_for(caf::stateful_actor<tally>* self, const std::string&) {
-  return {[self](int more) { return self->state.total += more; }};
+  return {
+      [self](int more) { return self->state.total += more; },
+      [self](caf::delete_atom) { self->quit(); },
+      [self](caf::flush_atom) {
+        self->state.total = -1;
+        throw std::runtime_error{"broken"};
+      },
+      // Adds 1, and lets another entity answer.
+      [self](caf::forward_atom, const std::string& to) {
+        ++self->state.total;
+        return self->delegate(cluster::of(self->system()).entities<std::string>("user").value(), to,
+                              1);
+      },
+      // Adds what another actor answers.
+      [self](const caf::actor& other) {
+        auto promise = self->make_response_promise();
+        self->request(other, caf::infinite, "how much?").then([=](int more) mutable {
+          promise.deliver(self->state.total += more);
+        });
+        return promise;
+      },
+  };
 }
 
-struct entity_fixture : reaching_nodes {
+/// CAF cannot write it.
+struct notes {
+  int total = 0;
+};
+
+caf::behavior note_for(caf::stateful_actor<notes>* self, const std::string&) {
+  return {
+      [self](int more) { return self->state.total += more; },
+      [self](entity_ends) { return caf::make_message(caf::put_atom::value, self->state.total); },
+      [self](caf::put_atom, int total) { self->state.total = total; }};
+}
+
+using typed_counter = caf::typed_actor<caf::replies_to<int>::with<int>>;
+
+struct memory_store final : entity_store {
+  expected<std::string> load(const std::string&, const std::string& key) override {
+    if (is_broken)
+      throw std::runtime_error{"no disk"};
+    return states.contains(key) ? states[key] : "";
+  }
+  expected<void> save(const std::string&, const std::string& key,
+                      const std::string& state) override {
+    if (is_broken)
+      return fail(errc::invalid_state, "no disk");
+    states[key] = state;
+    return {};
+  }
+  expected<void> remove(const std::string&, const std::string& key) override {
+    states.erase(key);
+    return {};
+  }
+
+  std::map<std::string, std::string> states;
+  bool is_broken = false;
+};
+
+struct entity_fixture : started_nodes {
+  explicit entity_fixture(const char* in_partition = "everybody")
+      : started_nodes(3, {{"actors-enabled", caf::config_value{true}},
+                          {"in-partition", caf::config_value{in_partition}}}) {}
+
   std::vector<caf::actor> users{3};
 
   void run_on(std::size_t node, const entity_options& how = {}) {
     users[node] = facade(node).entities<std::string>("user", count_for, how).value();
   }
+
+  void run_on_all(const entity_options& how = {}) {
+    for (std::size_t i = 0; i < 3; ++i)
+      run_on(i, how);
+    world.advance(1s);
+  }
+
+  /// Returns the error of a request, which may take some time.
+  caf::error failure(std::size_t node, const caf::message& what, duration within = {}) {
+    const auto result = std::make_shared<caf::error>();
+    spawn_role(nodes[node]->sys(), [&](caf::event_based_actor* self) {
+      self->request(users[node], caf::infinite, what)
+          .then([](int) {}, [=](const caf::error& why) { *result = why; });
+    });
+    world.settle();
+    world.advance(within);
+    BOOST_REQUIRE(static_cast<bool>(*result));
+    return *result;
+  }
+
+  entity_census census() { return facade(2).entities_of("user").value().at(0); }
 
   int add(std::size_t node, const std::string& who, int more = 1) {
     const auto result = nodes[node]->ask<int>(users[node], who, more);
@@ -50,14 +135,16 @@ struct entity_fixture : reaching_nodes {
   static std::string name(int i) { return "user " + std::to_string(i); }
 };
 
+struct majority_fixture : entity_fixture {
+  majority_fixture() : entity_fixture("majority") {}
+};
+
 } // namespace
 
 BOOST_FIXTURE_TEST_SUITE(entities, entity_fixture)
 
 BOOST_AUTO_TEST_CASE(are_one_for_each_identity_and_reached_from_all) {
-  for (std::size_t i = 0; i < 3; ++i)
-    run_on(i);
-  world.advance(1s);
+  run_on_all();
   for (int i = 0; i < 60; ++i)
     for (std::size_t node = 0; node < 3; ++node)
       BOOST_TEST(add(node, name(i)) == static_cast<int>(node) + 1);
@@ -108,22 +195,24 @@ BOOST_AUTO_TEST_CASE(end_when_idle_and_come_back_with_their_state) {
   run_on(0, {5s, 5s});
   world.advance(1s);
   BOOST_TEST(add(0, "anna", 7) == 7);
-  world.advance(20s);
+  world.advance(4s);
+  BOOST_TEST(census().running == 1U);
+  world.advance(2s);
+  BOOST_TEST(census().running == 0U);
+  BOOST_TEST(census().states == 1U);
   BOOST_TEST(add(0, "anna", 1) == 8);
 }
 
 BOOST_AUTO_TEST_CASE(survive_the_death_of_their_member_with_a_copy) {
-  entity_options how;
-  how.copies = 1;
-  for (std::size_t i = 0; i < 3; ++i)
-    run_on(i, how);
-  world.advance(1s);
+  run_on_all({.copies = 1});
+  const auto events = nodes[1]->subscribed();
   for (int i = 0; i < 60; ++i)
     BOOST_TEST(add(1, name(i), i) == i);
   cut_off(2);
   world.advance(30s);
   for (int i = 0; i < 60; ++i)
     BOOST_TEST(add(1, name(i)) == i + 1);
+  BOOST_TEST(events.told<entity_states_lost>().empty());
 }
 
 BOOST_AUTO_TEST_CASE(are_offered_once_by_each_node) {
@@ -144,6 +233,186 @@ BOOST_AUTO_TEST_CASE(can_be_used_by_members_that_run_none) {
   world.advance(1s);
   BOOST_TEST(add(1, "anna") == 1);
   BOOST_TEST(facade(1).owner("user", std::string{"anna"}).value() == facade(0).self().id);
+}
+
+BOOST_AUTO_TEST_CASE(tell_when_states_are_lost_with_their_member) {
+  run_on_all();
+  const auto events = nodes[1]->subscribed();
+  cut_off(2);
+  world.advance(30s);
+  BOOST_REQUIRE(!events.told<entity_states_lost>().empty());
+  BOOST_TEST(events.told<entity_states_lost>().front().kind == "user");
+}
+
+BOOST_AUTO_TEST_CASE(answer_before_the_copies_have_it_only_if_told_so) {
+  run_on(0, {.copies = 1});
+  run_on(1, {.copies = 1, .wait_for_copies = false});
+  world.advance(1s);
+  world.wires->unreachable = {nodes[0]->sys().node(), nodes[1]->sys().node()};
+  world.wires->cut(nodes[0]->sys().node(), nodes[1]->sys().node());
+  std::vector<answer<int>> answers;
+  for (const auto& [who, owner] : owners(0)) {
+    const std::size_t node = owner == "a" ? 0 : 1;
+    answers.push_back(nodes[node]->ask<int>(users[node], who, 1));
+    BOOST_TEST(answers.back().arrived() == (node == 1));
+  }
+  world.wires->unreachable.clear();
+  world.advance(1s);
+  for (const auto& one : answers)
+    BOOST_TEST(one.code() == errc::none);
+}
+
+BOOST_AUTO_TEST_CASE(have_typed_handles) {
+  using counters = caf::typed_actor<caf::replies_to<std::string, int>::with<int>>;
+  const counters here =
+      facade(0)
+          .entities<std::string>(
+              "user",
+              [](typed_counter::stateful_pointer<tally> self, const std::string&) {
+                return typed_counter::behavior_type{
+                    [self](int more) { return self->state.total += more; }};
+              })
+          .value();
+  world.advance(1s);
+  BOOST_TEST(facade(1).entities<std::string>("user").error().code == errc::wrong_interface);
+  const counters there = facade(1).entities<std::string, typed_counter>("user").value();
+  BOOST_TEST(nodes[0]->ask<int>(here, name(1), 2).value() == 2);
+  BOOST_TEST(nodes[1]->ask<int>(there, name(1), 3).value() == 5);
+}
+
+BOOST_AUTO_TEST_CASE(without_inspect_hand_over_a_message_of_their_own) {
+  for (std::size_t node = 0; node < 3; ++node) {
+    users[node] = facade(node).entities<std::string>("user", note_for).value();
+    world.advance(1s);
+    for (int i = 0; i < 60; ++i)
+      BOOST_TEST(add(node, name(i)) == static_cast<int>(node) + 1);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(refuse_options_and_messages_that_cannot_work) {
+  const auto code = [](const auto& result) { return result ? errc::none : result.error().code; };
+  auto node = facade(0);
+  BOOST_TEST(code(node.entities<std::string>("user", note_for, {.copies = 1}))
+             == errc::invalid_argument);
+  for (const auto& how :
+       std::vector<entity_options>{{.idle = 0s}, {.wait = -1s}, {.running_max = 0}})
+    BOOST_TEST(code(node.entities<int>("user", how)) == errc::invalid_argument);
+  for (const auto& kind : {std::string{}, std::string(243, 'x'), std::string{"a\nb"}})
+    BOOST_TEST(code(node.entities<int>(kind)) == errc::invalid_argument);
+  BOOST_TEST(code(node.entities<int>(std::string(242, 'x'))) == errc::none);
+  users[1] = facade(1).entities<int>("user").value();
+  BOOST_TEST(not_delivered(failure(1, caf::make_message(-1, 1), 5s)), "nobody runs them");
+  run_on(0);
+  world.advance(1s);
+  BOOST_TEST(code(node.owner("user", 42)) == errc::invalid_argument);
+  BOOST_TEST(not_delivered(failure(0, caf::make_message(42, 1))));
+  BOOST_TEST(not_delivered(failure(1, caf::make_message(-1, 1))), "the host has other identities");
+}
+
+BOOST_AUTO_TEST_CASE(that_quit_are_forgotten_and_later_messages_make_new_ones) {
+  run_on(0);
+  world.advance(1s);
+  BOOST_TEST(add(0, "anna", 7) == 7);
+  caf::anon_send(users[0], "anna", caf::delete_atom::value);
+  caf::anon_send(users[0], "anna", 2);
+  BOOST_TEST(add(0, "anna") == 3);
+}
+
+BOOST_AUTO_TEST_CASE(that_fail_come_back_with_the_state_of_their_copies) {
+  run_on_all({.copies = 1});
+  BOOST_TEST(add(0, "anna", 7) == 7);
+  BOOST_TEST(!not_delivered(failure(0, caf::make_message("anna", caf::flush_atom::value))));
+  BOOST_TEST(add(0, "anna") == 8);
+}
+
+BOOST_AUTO_TEST_CASE(that_fail_without_copies_are_told_of) {
+  run_on(0);
+  world.advance(1s);
+  const auto events = nodes[0]->subscribed();
+  BOOST_TEST(add(0, "anna", 7) == 7);
+  BOOST_TEST(!not_delivered(failure(0, caf::make_message("anna", caf::flush_atom::value))));
+  BOOST_TEST(events.told<entity_states_lost>().size() == 1U);
+  BOOST_TEST(add(0, "anna") == 1);
+}
+
+BOOST_AUTO_TEST_CASE(let_others_answer_for_them) {
+  run_on_all({.copies = 1});
+  for (int i = 0; i < 60; ++i)
+    BOOST_TEST(
+        nodes[0]->ask<int>(users[0], name(i), caf::forward_atom::value, name(100 + i)).value()
+        == 1);
+}
+
+BOOST_AUTO_TEST_CASE(that_wait_in_vain_end_with_their_state_and_fail_the_request) {
+  counting_actor silent;
+  auto other = silent.in(*nodes[0]);
+  run_on(0, {.idle = 1s});
+  world.advance(1s);
+  BOOST_TEST(add(0, "anna", 7) == 7);
+  const auto asked = nodes[0]->ask<int>(users[0], std::string{"anna"}, other);
+  world.advance(3s);
+  BOOST_TEST(!asked.arrived());
+  world.advance(1s);
+  BOOST_TEST(asked.text().find("has got the request") != std::string::npos);
+  BOOST_TEST(add(0, "anna") == 8);
+  kill(world, other);
+}
+
+BOOST_AUTO_TEST_CASE(never_start_empty_because_of_their_store) {
+  const auto store = std::make_shared<memory_store>();
+  run_on(0, {.idle = 1s, .store = store});
+  world.advance(1s);
+  const auto events = nodes[0]->subscribed();
+  BOOST_TEST(add(0, "anna", 7) == 7);
+  store->is_broken = true;
+  world.advance(5s);
+  BOOST_TEST(!events.told<gossip_input_refused>().empty());
+  BOOST_TEST(add(0, "anna") == 8);
+  BOOST_TEST(not_delivered(failure(0, caf::make_message("bert", 1))));
+  store->is_broken = false;
+  world.advance(5s);
+  BOOST_TEST(census().states == 0U);
+  BOOST_REQUIRE(store->states.size() == 1U);
+  auto& saved = store->states.begin()->second;
+  saved += 'x';
+  BOOST_TEST(not_delivered(failure(0, caf::make_message("anna", 1))));
+  world.advance(5s);
+  saved.pop_back();
+  BOOST_TEST(add(0, "anna") == 9);
+  caf::anon_send(users[0], "anna", caf::delete_atom::value);
+  world.advance(5s);
+  BOOST_TEST(store->states.empty());
+}
+
+BOOST_FIXTURE_TEST_CASE(stop_with_singletons_on_the_smaller_side_and_come_back, majority_fixture) {
+  const auto make = [](caf::actor_system& sys) {
+    return spawn_role(sys, [](caf::event_based_actor*) { return caf::behavior{[](int) {}}; });
+  };
+  BOOST_REQUIRE(facade(2).singleton("boss", make).has_value());
+  run_on_all({.copies = 1});
+  for (int i = 0; i < 60; ++i)
+    BOOST_TEST(add(2, name(i)) == 1);
+  const auto events = nodes[2]->subscribed();
+  const auto expect_sides = [&](bool may_run) {
+    std::map<std::string, bool> last;
+    for (const auto& one : events.told<side_changed>())
+      last[one.name] = one.may_run;
+    BOOST_TEST((last == std::map<std::string, bool>{{"boss", may_run}, {"user", may_run}}));
+    BOOST_TEST(facade(2).find("boss").has_value() == may_run);
+    BOOST_TEST((facade(2).entities_of().value().back().running > 0) == may_run);
+  };
+  cut_off(2);
+  world.advance(30s);
+  expect_sides(false);
+  BOOST_TEST(not_delivered(failure(2, caf::make_message(name(1), 1))));
+  for (int i = 0; i < 60; ++i)
+    BOOST_TEST(add(0, name(i)) == 2);
+  reconnect(2);
+  world.advance(60s);
+  for (int i = 0; i < 60; ++i)
+    BOOST_TEST(add(2, name(i)) == 3);
+  world.advance(1s);
+  expect_sides(true);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

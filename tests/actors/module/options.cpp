@@ -80,6 +80,7 @@ const std::map<std::string_view, std::vector<std::string>> texts{
     {"security-certificate-file", {"/node.pem"}},
     {"security-certificate-key-file", {"/node.key"}},
     {"security-authorities-file", {"/authority.pem"}},
+    {"in-partition", {"oldest"}},
     {"security-trust", {"keys"}},
     {"security-nodes-file", {"/nodes"}},
     {"admin-address", {"127.0.0.1:80"}},

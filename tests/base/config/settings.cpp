@@ -97,6 +97,7 @@ const std::map<std::string, samples>& texts() {
       {"security-certificate-file", {{"", "node.pem"}, {"a\nb"}}},
       {"security-certificate-key-file", {{"", "node.key"}, {"a\nb"}}},
       {"security-authorities-file", {{"", "authority.pem"}, {"a\nb"}}},
+      {"in-partition", {{"everybody", "majority", "oldest"}, {"", "all"}}},
       {"security-trust", {{"keys"}, {"", "all", "Keys"}}},
       {"security-nodes-file", {{"", "nodes"}, {"a\nb"}}},
       {"admin-address", {{"", "127.0.0.1:0", "[::1]:80", "localhost:9"}, {"h", ":1", "h:65536"}}},

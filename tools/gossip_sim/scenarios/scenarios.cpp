@@ -19,7 +19,7 @@ namespace caf_gossip::tools {
 
 namespace {
 
-constexpr std::array<scenario, 18> scenarios{{
+constexpr std::array<scenario, 19> scenarios{{
     {"update", "one node sets a key, ten times: when the others have it", 100, 0, true, run_update},
     {"kill", "a process dies: when the others see it dead", 100, 0, true, run_kill},
     {"host-loss", "a host disappears: when the others see it dead", 100, 0, true, run_host_loss},
@@ -47,6 +47,8 @@ constexpr std::array<scenario, 18> scenarios{{
     {"survivors", "nearly all processes crash and are started again: when all are one cluster", 5,
      0, false, run_survivors},
     {"clocks", "nodes with wrong clocks come and go: who is the oldest", 5, 5, true, run_clocks},
+    {"entities", "entities under requests while members come, leave, die and are cut off", 5, 0,
+     false, run_entity_schedule},
     {"chaos", "mixed faults, then calm: do all agree, do the invariants hold", 20, 1, false,
      run_chaos},
 }};

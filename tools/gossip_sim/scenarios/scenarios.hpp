@@ -51,6 +51,7 @@ void run_reused_address(test::simulator& world, const options& how, outcome& res
 void run_form(test::simulator& world, const options& how, outcome& result);
 void run_survivors(test::simulator& world, const options& how, outcome& result);
 void run_clocks(test::simulator& world, const options& how, outcome& result);
+void run_entity_schedule(test::simulator& world, const options& how, outcome& result);
 void run_chaos(test::simulator& world, const options& how, outcome& result);
 
 // -- what they share ------------------------------------------------------------------------------

@@ -1,0 +1,265 @@
+#include "actors/entities/entity_run.hpp"
+
+#include <atomic>
+#include <utility>
+
+#include <caf/actor_config.hpp>
+#include <caf/make_actor.hpp>
+#include <caf/monitorable_actor.hpp>
+#include <caf/scoped_execution_unit.hpp>
+#include <caf/sec.hpp>
+#include <caf/send.hpp>
+
+#include "actors/entities/entity_kind.hpp"
+#include "actors/error.hpp"
+#include "actors/links/content.hpp"
+#include "actors/passed_message.hpp"
+#include "actors/type_ids.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+/// A letter in the mailbox of its entity.
+class delivered_letter final : public passed_message {
+public:
+  delivered_letter(entity_parcel& inside, entity_letter what)
+      : passed_message(inside.envelope->sender, inside.envelope->mid, std::move(inside.content),
+                       true),
+        letter_(std::move(what)) {
+    stages.swap(inside.envelope->stages);
+  }
+
+  entity_letter take_back() {
+    auto& inside = opened(letter_.what);
+    inside.content = move_content_to_message();
+    stages.swap(inside.envelope->stages);
+    return std::move(letter_);
+  }
+
+private:
+  entity_letter letter_;
+};
+
+/// Gets the answer to one request first. So the asker gets no handle of an actor that may end at
+/// any time, and learns when no answer can come any more.
+class awaited_answer final : public caf::monitorable_actor {
+public:
+  awaited_answer(caf::actor_config& cfg, std::shared_ptr<entity_run> of,
+                 const caf::mailbox_element& request)
+      : caf::monitorable_actor(cfg), of_(std::move(of)), asker_(request.sender), id_(request.mid) {}
+
+  void enqueue(caf::mailbox_element_ptr what, caf::execution_unit* ctx) override {
+    if (close())
+      of_->answered(std::move(what), ctx);
+  }
+  void on_destroy() override {
+    if (close())
+      fail_request(
+          asker_, id_,
+          caf::make_error(caf::sec::request_receiver_down,
+                          "the entity has got the request, and has dropped it or has ended"));
+  }
+  /// Returns false if that has happened before.
+  bool close() { return is_open_.exchange(false); }
+
+private:
+  const std::shared_ptr<entity_run> of_;
+  const caf::strong_actor_ptr asker_;
+  const caf::message_id id_;
+  std::atomic<bool> is_open_{true};
+};
+
+expected<std::string> state_of(caf::scheduled_actor& self) {
+  return written_by([&](caf::serializer& sink) { return self.save_state(sink, 0); })
+      .map([](const byte_buffer& bytes) { return std::string(bytes.begin(), bytes.end()); });
+}
+
+/// The answer of an entity to `entity_ends` stands for its state.
+expected<std::string> state_in(caf::actor_system& sys, const caf::message& last_words) {
+  caf::scoped_execution_unit unit{&sys};
+  std::vector<char> bytes;
+  if (!last_words.empty())
+    if (const auto why = save_content(unit, last_words, bytes))
+      return fail(errc::invalid_argument, "its last message cannot be written: " + sys.render(why));
+  return std::string(bytes.begin(), bytes.end());
+}
+
+/// CAF would fail these requests, and drop the other messages.
+std::vector<entity_letter> take_unread(caf::scheduled_actor& self) {
+  std::vector<entity_letter> result;
+  if (!self.mailbox().closed())
+    self.mailbox().close();
+  const auto take = [&](auto& queue) {
+    while (const auto one = queue.take_front()) {
+      if (auto* letter = dynamic_cast<delivered_letter*>(one.get()))
+        result.push_back(letter->take_back());
+      else
+        fail_request(one->sender, one->mid, caf::sec::request_receiver_down);
+    }
+  };
+  take(self.get_urgent_queue());
+  take(self.get_normal_queue());
+  return result;
+}
+
+} // namespace
+
+caf::mailbox_element_ptr for_entity(entity_letter what) {
+  auto& inside = opened(what.what);
+  return caf::mailbox_element_ptr{new delivered_letter(inside, std::move(what))};
+}
+
+void pass_answer_on(caf::mailbox_element_ptr what, caf::execution_unit* ctx) {
+  if (what->stages.empty())
+    return what->sender->enqueue(nullptr, what->mid.response_id(),
+                                 as_delivered(what->move_content_to_message()), ctx);
+  const auto next = std::move(what->stages.back());
+  what->stages.pop_back();
+  next->enqueue(std::move(what), ctx);
+}
+
+entity_run::entity_run(std::shared_ptr<entity_kind> kind, std::string key, std::string state)
+    : kind_(std::move(kind)), key_(std::move(key)), state_(std::move(state)) {}
+
+expected<void> entity_run::restore(entity_body& who) {
+  auto& self = who.as_actor();
+  if (kind_->is_portable() && state_.empty())
+    return state_of(self).map([this](std::string&& first) { state_ = std::move(first); });
+  if (kind_->is_portable())
+    return read_by([&](caf::deserializer& source) { return self.load_state(source, 0); },
+                   {state_.begin(), state_.end()});
+  if (state_.empty())
+    return {};
+  caf::scoped_execution_unit unit{&self.system()};
+  auto first = load_content(unit, state_);
+  if (!first)
+    return fail(errc::invalid_argument,
+                "its last message cannot be read: " + self.system().render(first.error()));
+  // An urgent message comes before the letters.
+  self.get_urgent_queue().push_back(caf::make_mailbox_element(
+      nullptr, caf::make_message_id(caf::message_priority::high), {}, std::move(*first)));
+  return {};
+}
+
+// -- messages -------------------------------------------------------------------------------------
+
+caf::invoke_message_result entity_run::consume(entity_body& who, caf::mailbox_element& what) {
+  auto& self = who.as_actor();
+  if (kind_->waits_for_copies()) {
+    const std::lock_guard guard{mutex_};
+    is_in_turn_ = true;
+  }
+  if (what.content().match_elements<entity_ends>() && !what.sender) {
+    shall_end_ = true;
+    if (who.waits_for_answers() && !what.mid.is_urgent_message())
+      finish_turn(self, std::nullopt);
+    else
+      end(self, what);
+    return caf::invoke_message_result::consumed;
+  }
+  const auto result = handle(who, what);
+  has_left_ = !self.alive() && !self.fail_state();
+  if (has_left_)
+    finish_turn(self, std::string{});
+  else
+    finish_turn(self, kind_->follows_states() ? std::optional{state_of(self)} : std::nullopt);
+  // Messages that have waited for an answer come first.
+  if (!who.waits_for_answers() && std::exchange(shall_end_, false))
+    self.enqueue(nullptr, caf::make_message_id(), caf::make_message(entity_ends{}), nullptr);
+  return result;
+}
+
+caf::invoke_message_result entity_run::handle(entity_body& who, caf::mailbox_element& what) {
+  if (dynamic_cast<delivered_letter*>(&what) == nullptr)
+    return who.handle(what);
+  const bool is_request = what.sender && what.mid.is_request();
+  if (is_request) {
+    auto& sys = who.as_actor().system();
+    caf::actor_config cfg;
+    what.stages.push_back(caf::make_actor<awaited_answer, caf::strong_actor_ptr>(
+        sys.next_actor_id(), sys.node(), &sys, cfg, shared_from_this(), what));
+  }
+  const bool had_read = std::exchange(has_read_, true); // also if the handler throws
+  const auto result = who.handle(what);
+  if (result != caf::invoke_message_result::skipped)
+    return result;
+  has_read_ = had_read;
+  if (is_request && !what.stages.empty()) {
+    static_cast<awaited_answer*>(what.stages.back()->get())->close();
+    what.stages.pop_back();
+  }
+  return result;
+}
+
+void entity_run::finish_turn(caf::scheduled_actor& self,
+                             std::optional<expected<std::string>> state) {
+  if (state && !*state) {
+    has_left_ = false;
+    return self.quit(to_caf(state->error()));
+  }
+  const bool has_changed = state && **state != state_;
+  if (!has_changed && !kind_->waits_for_copies())
+    return;
+  kind_->drive(self.context(), [&](entity_core& core, time_point now) {
+    if (has_changed)
+      core.changed(key_, state_ = std::move(**state), now);
+    for (auto& one : take_answers())
+      core.answer(key_, make_parcel(std::move(one)), now);
+  });
+}
+
+std::vector<caf::mailbox_element_ptr> entity_run::take_answers() {
+  const std::lock_guard guard{mutex_};
+  is_in_turn_ = false;
+  return std::exchange(answers_, {});
+}
+
+void entity_run::answered(caf::mailbox_element_ptr what, caf::execution_unit* ctx) {
+  if (!kind_->waits_for_copies())
+    return pass_answer_on(std::move(what), ctx);
+  if (const std::lock_guard guard{mutex_}; is_in_turn_)
+    return answers_.push_back(std::move(what));
+  kind_->drive(ctx, [&](entity_core& core, time_point now) {
+    core.answer(key_, make_parcel(std::move(what)), now);
+  });
+}
+
+// -- the end --------------------------------------------------------------------------------------
+
+void entity_run::end(caf::scheduled_actor& self, caf::mailbox_element& order) {
+  caf::message last_words;
+  self.current_mailbox_element(&order);
+  if (self.has_behavior())
+    if (auto answer = caf::behavior{self.bhvr_stack().back()}(order.content()))
+      last_words = std::move(*answer);
+  has_left_ = true;
+  if (!self.alive() && !self.fail_state())
+    finish_turn(self, std::string{});
+  else
+    finish_turn(self, kind_->is_portable() ? state_of(self) : state_in(self.system(), last_words));
+  self.quit();
+}
+
+void entity_run::ended(entity_body& who, const caf::error& why) {
+  auto& self = who.as_actor();
+  const auto reason = why ? self.system().render(why) : "it takes no such message";
+  // Its last turn has not ended, so nobody has the state that these answers speak of.
+  for (const auto& one : take_answers())
+    fail_request(one->sender, one->mid,
+                 caf::make_error(caf::sec::runtime_error, "the entity has failed: " + reason));
+  kind_->drive(self.context(), [&](entity_core& core, time_point now) {
+    if (has_read_ && !has_left_ && !kind_->follows_states())
+      kind_->tell_lost({slot_of(key_, slot_count)}, "one has failed: " + reason);
+    auto unread = take_unread(self);
+    // Its successor would do no better.
+    if (!has_read_)
+      for (auto& one : std::exchange(unread, {}))
+        core.refuse(std::move(one), {errc::invalid_state,
+                                     "the entity has ended before its first message: " + reason});
+    kind_->forget(key_);
+    core.ended(key_, std::move(unread), now);
+  });
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,82 @@
+/// One entity from its start to its end: watches its state, and keeps its answers until the state
+/// that they speak of is known.
+#pragma once
+
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <caf/mailbox_element.hpp>
+#include <caf/message.hpp>
+
+#include "caf_gossip/entities.hpp"
+#include "caf_gossip/entities/outcome.hpp"
+
+namespace caf_gossip {
+
+class entity_kind;
+
+/// A message for an entity, or its answer.
+struct entity_parcel final : parcel {
+  /// Has the sender. What came from another node counts as unread while this lives.
+  caf::mailbox_element_ptr envelope;
+  /// Without the identity that it began with.
+  caf::message content;
+  /// By another actor, which has passed it on.
+  bool may_be_seen = false;
+};
+
+[[nodiscard]] inline std::unique_ptr<entity_parcel> make_parcel(caf::mailbox_element_ptr envelope) {
+  auto result = std::make_unique<entity_parcel>();
+  result->envelope = std::move(envelope);
+  return result;
+}
+
+[[nodiscard]] inline entity_parcel& opened(const std::unique_ptr<parcel>& what) {
+  return static_cast<entity_parcel&>(*what);
+}
+
+/// Returns what the entity gets of a letter.
+[[nodiscard]] caf::mailbox_element_ptr for_entity(entity_letter what);
+
+/// Brings an answer to whoever has asked.
+void pass_answer_on(caf::mailbox_element_ptr what, caf::execution_unit* ctx);
+
+/// Only the entity calls it, except for `answered`.
+class entity_run final : public entity_home, public std::enable_shared_from_this<entity_run> {
+public:
+  entity_run(std::shared_ptr<entity_kind> kind, std::string key, std::string state);
+
+  [[nodiscard]] byte_buffer identity() const override { return {key_.begin(), key_.end()}; }
+  expected<void> restore(entity_body& who) override;
+  caf::invoke_message_result consume(entity_body& who, caf::mailbox_element& what) override;
+  void ended(entity_body& who, const caf::error& why) override;
+
+  /// The entity has answered a request, or another actor has for it.
+  void answered(caf::mailbox_element_ptr what, caf::execution_unit* ctx);
+
+private:
+  caf::invoke_message_result handle(entity_body& who, caf::mailbox_element& what);
+  void end(caf::scheduled_actor& self, caf::mailbox_element& order);
+  /// Tells the core of the state, if there is one that has changed, and then of the answers.
+  void finish_turn(caf::scheduled_actor& self, std::optional<expected<std::string>> state);
+  [[nodiscard]] std::vector<caf::mailbox_element_ptr> take_answers();
+
+  const std::shared_ptr<entity_kind> kind_;
+  const std::string key_;
+  /// What the core knows, or what a new entity has.
+  std::string state_;
+  bool has_read_ = false;
+  bool shall_end_ = false;
+  /// The core has its last state.
+  bool has_left_ = false;
+
+  std::mutex mutex_;
+  bool is_in_turn_ = false;
+  std::vector<caf::mailbox_element_ptr> answers_;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,34 @@
+/// How many entities one member has.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "caf_gossip/base/member_ref.hpp"
+
+namespace caf_gossip {
+
+struct entity_census {
+  std::string kind;
+  node_id member;
+  /// Entities that are actors now.
+  std::uint64_t running = 0;
+  /// States that it keeps in its memory, also of entities that have ended. Copies do not count.
+  std::uint64_t states = 0;
+  /// Slots that it runs.
+  std::uint64_t slots = 0;
+  /// Slots that move to it, and away from it.
+  std::vector<std::uint16_t> coming;
+  std::vector<std::uint16_t> going;
+  /// Messages and answers that wait there.
+  std::uint64_t waiting = 0;
+  /// Messages that it has given up: beyond a bound, or after their time.
+  std::uint64_t refused = 0;
+  /// Why it runs none; empty if all is well.
+  std::string problem;
+
+  friend bool operator==(const entity_census&, const entity_census&) = default;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,63 @@
+/// May this node go on to run singletons and entities, or is it on the wrong side of a partition?
+///
+/// Compares the members with the last roster that was the whole cluster. So a side that has stopped
+/// does not take itself for the cluster after a while, and members that leave do not count as lost
+/// (dynamic voting: Jajodia, Mutchler 1990).
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string_view>
+
+#include "caf_gossip/base/config/config.hpp"
+#include "caf_gossip/base/member_ref.hpp"
+#include "caf_gossip/base/time.hpp"
+#include "caf_gossip/membership/snapshot.hpp"
+
+namespace caf_gossip {
+
+/// Who goes on. In the order of `partition_names`.
+enum class partition_policy : std::uint8_t {
+  everybody,
+  /// Of two equal halves the one with the lowest id.
+  majority,
+  /// The side with the member that was admitted first. If that one is alone and the others are
+  /// several, they go on instead, because it may have died.
+  oldest,
+};
+
+/// Returns that of the settings, unless one singleton or kind of entities needs the majority.
+[[nodiscard]] partition_policy policy_of(const config& cfg, bool needs_majority);
+
+/// Returns what is wrong with a node that has to stop.
+[[nodiscard]] std::string_view why_stopped(partition_policy policy);
+
+class partition_rule {
+public:
+  /// The losses of one partition show within this time.
+  static constexpr std::chrono::seconds agreed_after{10};
+
+  explicit partition_rule(partition_policy policy) : policy_(policy) {}
+
+  /// Call it whenever the members have changed.
+  bool may_go_on(const membership_snapshot& roster, time_point now);
+  /// A member has announced its leave.
+  void left(const node_id& who);
+  [[nodiscard]] partition_policy policy() const { return policy_; }
+
+private:
+  /// Returns how many of the agreed members are here.
+  [[nodiscard]] std::size_t here() const;
+  [[nodiscard]] bool is_right_side() const;
+
+  const partition_policy policy_;
+  /// With their incarnations.
+  std::map<node_id, std::uint64_t> agreed_;
+  std::map<node_id, std::uint64_t> members_;
+  time_point same_since_{};
+  std::uint64_t joined_as_ = 0;
+};
+
+} // namespace caf_gossip

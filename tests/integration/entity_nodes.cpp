@@ -1,0 +1,127 @@
+// Entities with threads, sockets and a file of SQLite.
+#include <unistd.h>
+
+#include <filesystem>
+#include <fstream>
+#include <memory>
+#include <string>
+
+#include <boost/test/unit_test.hpp>
+#include <caf/scoped_actor.hpp>
+#include <nlohmann/json.hpp>
+
+#include "caf_gossip/entities.hpp"
+#include "caf_gossip/sqlite_store.hpp"
+#include "examples/node_process.hpp"
+#include "tests/integration/host.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+struct account {
+  int total = 0;
+};
+
+template <class Inspector>
+auto inspect(Inspector& f, account& x) {
+  return f(x.total);
+}
+
+caf::behavior make_account(caf::stateful_actor<account>* self, int) {
+  return {[self](int more) { return self->state.total += more; }};
+}
+
+struct bank : host {
+  bank(const entity_options& how, const host* seed)
+      : host({{"seeds", seed == nullptr ? list({}) : list({seed->address()})},
+              {"leave-timeout", span(60s)}},
+             true),
+        accounts(facade().entities<int>("account", make_account, how).value()) {
+    BOOST_REQUIRE(facade().start().has_value());
+    BOOST_REQUIRE(facade().await_joined(30s).has_value());
+  }
+
+  /// Adds 1 to each of 50 accounts.
+  void expect_totals(int wanted) {
+    const caf::scoped_actor self{sys()};
+    for (int who = 0; who < 50; ++who)
+      self->request(accounts, caf::infinite, who, 1)
+          .receive([&](int total) { BOOST_TEST(total == wanted); },
+                   [&](const caf::error& why) { BOOST_ERROR(sys().render(why)); });
+  }
+
+  caf::actor accounts;
+};
+
+struct store_folder {
+  store_folder() { std::filesystem::create_directories(folder); }
+  ~store_folder() { std::filesystem::remove_all(folder); }
+
+  std::filesystem::path folder =
+      std::filesystem::temp_directory_path() / ("entity_nodes." + std::to_string(::getpid()));
+  std::string file = folder / "states.db";
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(entity_nodes, store_folder)
+
+BOOST_AUTO_TEST_CASE(states_in_sqlite_outlive_the_whole_cluster) {
+  const auto how = [this] {
+    return entity_options{.wait = 60s, .store = sqlite_store::open(file).value(), .save_after = 1h};
+  };
+  for (const int before : {0, 2}) {
+    bank first{how(), nullptr};
+    first.expect_totals(before + 1);
+    bank second{how(), &first};
+    second.expect_totals(before + 2);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(sqlite_keeps_bytes_by_kind_and_key) {
+  const auto sut = sqlite_store::open(file).value();
+  const std::string odd{"\0\xff'", 3};
+  BOOST_REQUIRE(sut->save_all("one", {{odd, odd}, {"", "nobody"}, {"anna", "1"}}).has_value());
+  BOOST_REQUIRE(sut->save("other", "anna", "2").has_value());
+  BOOST_REQUIRE(sut->save_all("one", {{"anna", ""}}).has_value());
+  BOOST_TEST(sut->load("one", odd).value() == odd);
+  BOOST_TEST(sut->load("one", "").value() == "nobody");
+  BOOST_TEST(sut->load("one", "anna").value().empty());
+  BOOST_TEST(sut->load("other", "anna").value() == "2");
+}
+
+BOOST_AUTO_TEST_CASE(sqlite_refuses_what_is_no_database_and_leaves_it_alone) {
+  std::ofstream{file} << std::string(2000, 'x');
+  for (const auto& path : {file, folder.string(), (folder / "no/such").string(), std::string{}}) {
+    const auto opened = sqlite_store::open(path);
+    BOOST_REQUIRE(!opened);
+    BOOST_TEST(opened.error().text.find(path) != std::string::npos);
+  }
+  BOOST_TEST(std::filesystem::file_size(file) == 2000U);
+}
+
+#ifdef CAF_GOSSIP_CONTROL_PROGRAM
+BOOST_AUTO_TEST_CASE(are_shown_by_gossipctl_on_a_node_without_actors) {
+  bank first{{.wait = 60s}, nullptr};
+  first.expect_totals(1);
+  host watcher{
+      {{"admin-address", caf::config_value{"127.0.0.1:0"}}, {"seeds", list({first.address()})}}};
+  BOOST_REQUIRE(watcher.facade().start().has_value());
+  BOOST_REQUIRE(eventually([&] {
+    const auto all = watcher.facade().entities_of("account").value();
+    return !all.empty() && all[0].running == 50 && all[0].slots == 4096;
+  }));
+  const examples::node_process control{
+      CAF_GOSSIP_CONTROL_PROGRAM, {"-a", watcher.facade().admin_address().value(), "entities"}};
+  BOOST_REQUIRE(control.wait_for_exit(30s) == 0);
+  const auto row = control.lines().at(1).dump();
+  BOOST_TEST(row.find("account  " + first.facade().self().id + "  50       0       4096")
+                 != std::string::npos,
+             row);
+}
+#endif
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test

@@ -1,0 +1,16 @@
+/// Entities under the schedule that the seed chooses.
+#include "simulator/entity_world.hpp"
+#include "tools/gossip_sim/scenarios/scenarios.hpp"
+
+namespace caf_gossip::tools {
+
+void run_entity_schedule(test::simulator& world, const options&, outcome& result) {
+  const auto which = static_cast<test::entity_schedule>(result.seed % test::entity_schedule_count);
+  const auto totals = test::run_entities(world, which);
+  result.add("answered requests", static_cast<double>(totals.answered), "", true);
+  result.add("failed requests", static_cast<double>(totals.failed), "");
+  result.add("moves of entities", static_cast<double>(totals.moves), "");
+  result.add("entities that lost changes", static_cast<double>(totals.losses), "");
+}
+
+} // namespace caf_gossip::tools
