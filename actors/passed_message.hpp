@@ -36,6 +36,8 @@ private:
 
 /// Can an actor see this request, even if it goes no further from here?
 [[nodiscard]] inline bool may_be_seen(const caf::mailbox_element& what) {
+  if (!what.stages.empty())
+    return true; // An entity may have delegated it.
   if (const auto* passed = dynamic_cast<const passed_message*>(&what))
     return passed->may_be_seen();
   // It has not come from the wire in this form, so an actor here has delegated it.

@@ -453,8 +453,10 @@ private:
   }
 
   void carry_out(part& self, const entity_step::load& step) {
-    later(self.number, up_to(3ms),
-          [=, this](part& same) { same.core->loaded(step.key, store_[step.key], world_.now()); });
+    later(self.number, up_to(3ms), [=, this](part& same) {
+      if (same.core->shall_load(step.key, world_.now()))
+        same.core->loaded(step.key, store_[step.key], world_.now());
+    });
   }
 
   /// Now and then the store fails.

@@ -125,7 +125,7 @@ void entity_kind::take(caf::mailbox_element_ptr what, caf::execution_unit* ctx) 
   if (is_letter)
     head = content.get_as<letter_head>(0);
   else if (const auto key = type_.key_of(content))
-    head = {{key->begin(), key->end()}, 0, 0, 0, may_be_seen(*what) || !what->stages.empty()};
+    head = {{key->begin(), key->end()}, 0, 0, 0, may_be_seen(*what)};
   else
     return module_.directory()->wire()->give_up(*what, to_caf(key.error()));
   auto inside = make_parcel(std::move(what));
@@ -198,12 +198,10 @@ void entity_kind::settle(std::unique_lock<std::recursive_mutex>& guard, caf::exe
   if (const auto next = core_->next_deadline();
       next < (timers_.empty() ? never : *timers_.begin())) {
     timers_.insert(next);
-    system_.clock().schedule_message(
-        next, caf::actor_cast<caf::strong_actor_ptr>(staff_.manager),
-        caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, caf::tick_atom::value));
+    remind(next, caf::tick_atom::value);
   }
   if (type_.make && std::exchange(is_counted_, false))
-    caf::delayed_anon_send(staff_.manager, census_after, caf::update_atom::value);
+    remind(now() + census_after, caf::update_atom::value);
   auto answers = std::exchange(answers_, {});
   guard.unlock();
   for (auto& one : answers)
@@ -271,7 +269,12 @@ void entity_kind::carry_out(entity_step::answer& step, caf::execution_unit* ctx)
 }
 
 void entity_kind::carry_out(entity_step::load& step, caf::execution_unit*) {
-  in_store([this, self = shared_from_this(), key = std::move(step.key)] {
+  in_store(caf::message_priority::normal, [this, self = shared_from_this(),
+                                           key = std::move(step.key)] {
+    bool is_needed = false;
+    drive(nullptr, [&](entity_core& core, time_point at) { is_needed = core.shall_load(key, at); });
+    if (!is_needed)
+      return;
     auto state = ask_store([&] { return how_.store->load(name_, key); });
     drive(nullptr,
           [&](entity_core& core, time_point at) { core.loaded(key, std::move(state), at); });
@@ -279,7 +282,8 @@ void entity_kind::carry_out(entity_step::load& step, caf::execution_unit*) {
 }
 
 void entity_kind::carry_out(entity_step::save& step, caf::execution_unit*) {
-  in_store([this, self = shared_from_this(), states = std::move(step.states)] {
+  in_store(caf::message_priority::high, [this, self = shared_from_this(),
+                                         states = std::move(step.states)] {
     const auto done = ask_store([&] { return how_.store->save_all(name_, states); });
     drive(nullptr, [&](entity_core& core, time_point at) {
       if (!done)
@@ -306,12 +310,19 @@ void entity_kind::tell_lost(std::vector<slot_id> slots, std::string reason) {
   publish(entity_states_lost{{}, name_, std::move(slots), std::move(reason)});
 }
 
+/// The manager sets the timer. CAF's clock blocks its callers while it is busy, and it may be busy
+/// with bringing a delayed message here.
+void entity_kind::remind(time_point when, caf::atom_value what) const {
+  caf::anon_send(staff_.manager, caf::timespan{when.time_since_epoch()}, what);
+}
+
 void entity_kind::publish(cluster_event what) const {
   caf::anon_send(module_.event_stream(), publish_events{{std::move(what)}});
 }
 
-void entity_kind::in_store(std::function<void()> call) const {
-  caf::anon_send(staff_.storekeeper, directory_call{std::move(call)});
+void entity_kind::in_store(caf::message_priority priority, std::function<void()> call) const {
+  staff_.storekeeper->enqueue(nullptr, caf::make_message_id(priority),
+                              caf::make_message(directory_call{std::move(call)}), nullptr);
 }
 
 } // namespace caf_gossip

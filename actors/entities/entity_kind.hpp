@@ -15,6 +15,7 @@
 
 #include <caf/actor.hpp>
 #include <caf/fwd.hpp>
+#include <caf/message_priority.hpp>
 
 #include "actors/directory/name_index.hpp"
 #include "actors/messages.hpp"
@@ -87,7 +88,8 @@ private:
   void give_back(const letter_recall& which, const caf::strong_actor_ptr& to,
                  caf::execution_unit* ctx);
   void publish(cluster_event what) const;
-  void in_store(std::function<void()> call) const;
+  void remind(time_point when, caf::atom_value what) const;
+  void in_store(caf::message_priority priority, std::function<void()> call) const;
 
   void carry_out(entity_step::tell& step, caf::execution_unit* ctx);
   void carry_out(entity_step::post& step, caf::execution_unit* ctx);

@@ -81,6 +81,9 @@ protected:
         [this](const shutdown&) { look(); },
         [this](const actor_up&) { look(); },
         [this](const actor_down&) { look(); },
+        [this](caf::timespan when, caf::atom_value what) {
+          scheduled_send(this, time_point{when}, what);
+        },
         [this](caf::tick_atom) { look(); },
         [this](const hand_over&) -> caf::result<void> {
           leaving_ = node_.self().incarnation;
@@ -149,8 +152,8 @@ protected:
   }
 };
 
-expected<void> check_entities(const std::string& name, const entity_kind_type& type,
-                              const entity_options& how) {
+expected<void> check_entities(const config& node, const std::string& name,
+                              const entity_kind_type& type, const entity_options& how) {
   const auto wrong = [&](const std::string& what) {
     return fail(errc::invalid_argument, "entities called " + in_quotes(name) + ": " + what);
   };
@@ -158,6 +161,10 @@ expected<void> check_entities(const std::string& name, const entity_kind_type& t
     return wrong("allowed are names of 1 to 242 bytes without control characters");
   if (how.idle.count() <= 0 || how.wait.count() <= 0 || how.save_after.count() < 0)
     return wrong("`idle` and `wait` must be 1ms or more, and `save_after` 0ms or more");
+  if (constexpr auto least = 2 * placement::batch_bytes;
+      type.make && node.actors_message_bytes_max < least)
+    return wrong("they need a gossip.actors-message-bytes-max of " + std::to_string(least)
+                 + " or more");
   if (how.running_max == 0 || how.states_max == 0)
     return wrong("`running_max` and `states_max` must be 1 or more");
   if (type.make && !type.is_portable && (how.copies > 0 || how.store))
@@ -189,7 +196,7 @@ expected<caf::strong_actor_ptr> entity_kinds::add(caf::actor_system& sys, const 
                                                   entity_kind_type type,
                                                   const entity_options& how) {
   auto& module = *cluster_module::of(sys);
-  auto fits = check_entities(name, type, how);
+  auto fits = check_entities(*module.status(), name, type, how);
   if (const auto doors = module.directory()->index().find(door_name(name));
       fits && !type.make && !doors->empty())
     fits = module.directory()->find(door_name(name), type.interface).map([](const auto&) {});

@@ -124,21 +124,19 @@ entity_run::entity_run(std::shared_ptr<entity_kind> kind, std::string key, std::
 
 expected<void> entity_run::restore(entity_body& who) {
   auto& self = who.as_actor();
-  if (kind_->is_portable() && state_.empty())
-    return state_of(self).map([this](std::string&& first) { state_ = std::move(first); });
+  if (state_.empty())
+    return {};
   if (kind_->is_portable())
     return read_by([&](caf::deserializer& source) { return self.load_state(source, 0); },
                    {state_.begin(), state_.end()});
-  if (state_.empty())
-    return {};
   caf::scoped_execution_unit unit{&self.system()};
   auto first = load_content(unit, state_);
   if (!first)
     return fail(errc::invalid_argument,
                 "its last message cannot be read: " + self.system().render(first.error()));
-  // An urgent message comes before the letters.
-  self.get_urgent_queue().push_back(caf::make_mailbox_element(
-      nullptr, caf::make_message_id(caf::message_priority::high), {}, std::move(*first)));
+  // The letters have not reached this queue yet.
+  self.get_normal_queue().push_back(
+      caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, std::move(*first)));
   return {};
 }
 
@@ -150,21 +148,24 @@ caf::invoke_message_result entity_run::consume(entity_body& who, caf::mailbox_el
     const std::lock_guard guard{mutex_};
     is_in_turn_ = true;
   }
-  if (what.content().match_elements<entity_ends>() && !what.sender) {
-    shall_end_ = true;
-    if (who.waits_for_answers() && !what.mid.is_urgent_message())
+  auto result = caf::invoke_message_result::consumed;
+  if (what.content().match_elements<entity_ends>()
+      && dynamic_cast<delivered_letter*>(&what) == nullptr) {
+    shall_end_ =
+        !what.mid.is_urgent_message() && (who.waits_for_answers() || !self.mailbox().empty());
+    if (shall_end_)
       finish_turn(self, std::nullopt);
     else
       end(self, what);
-    return caf::invoke_message_result::consumed;
+  } else {
+    result = handle(who, what);
+    has_left_ = !self.alive() && !self.fail_state();
+    if (has_left_)
+      finish_turn(self, std::string{});
+    else
+      finish_turn(self, kind_->follows_states() ? std::optional{state_of(self)} : std::nullopt);
   }
-  const auto result = handle(who, what);
-  has_left_ = !self.alive() && !self.fail_state();
-  if (has_left_)
-    finish_turn(self, std::string{});
-  else
-    finish_turn(self, kind_->follows_states() ? std::optional{state_of(self)} : std::nullopt);
-  // Messages that have waited for an answer come first.
+  // Messages that have waited for an answer come first, and those that it has sent to itself.
   if (!who.waits_for_answers() && std::exchange(shall_end_, false))
     self.enqueue(nullptr, caf::make_message_id(), caf::make_message(entity_ends{}), nullptr);
   return result;
@@ -236,7 +237,7 @@ void entity_run::end(caf::scheduled_actor& self, caf::mailbox_element& order) {
   has_left_ = true;
   if (!self.alive() && !self.fail_state())
     finish_turn(self, std::string{});
-  else
+  else if (kind_->is_portable() || has_read_) // Otherwise it may not have got its first message.
     finish_turn(self, kind_->is_portable() ? state_of(self) : state_in(self.system(), last_words));
   self.quit();
 }

@@ -67,7 +67,7 @@ private:
 
   const std::shared_ptr<entity_kind> kind_;
   const std::string key_;
-  /// What the core knows, or what a new entity has.
+  /// What the core knows.
   std::string state_;
   bool has_read_ = false;
   bool shall_end_ = false;

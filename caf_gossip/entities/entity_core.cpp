@@ -103,6 +103,12 @@ void entity_core::ended(const std::string& key, std::vector<entity_letter> unrea
   settle(now);
 }
 
+bool entity_core::shall_load(const std::string& key, time_point now) {
+  const bool result = table_.shall_load(key, now);
+  settle(now);
+  return result;
+}
+
 void entity_core::loaded(const std::string& key, expected<std::string> state, time_point now) {
   table_.loaded(key, std::move(state), now);
   settle(now);

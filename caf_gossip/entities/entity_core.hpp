@@ -71,6 +71,8 @@ public:
   void answer(const std::string& key, std::unique_ptr<parcel> what, time_point now);
   /// Its successor gets the letters that it has not read.
   void ended(const std::string& key, std::vector<entity_letter> unread, time_point now);
+  /// A load has had to wait. If nobody needs it any more, it is over, without `loaded`.
+  [[nodiscard]] bool shall_load(const std::string& key, time_point now);
   /// The state is empty if the store has none.
   void loaded(const std::string& key, expected<std::string> state, time_point now);
   void saved(bool is_done, time_point now);

@@ -110,7 +110,7 @@ void entity_table::set_state(slot_id slot, const std::string& key,
 void entity_table::answer(const std::string& key, std::unique_ptr<parcel> what, time_point now) {
   const auto slot = slot_of(key, cfg_.slots);
   if (!slots_[slot].is_here) { // Another actor answers for an entity that has moved on.
-    out_.emplace_back(entity_step::answer{std::move(what), true});
+    out_.emplace_back(entity_step::answer{std::move(what), slots_[slot].was_copied});
     return;
   }
   slots_[slot].answers.push_back(
@@ -129,6 +129,16 @@ void entity_table::release_answers(slot_id slot, time_point now) {
 }
 
 // -- the store ------------------------------------------------------------------------------------
+
+bool entity_table::shall_load(const std::string& key, time_point now) {
+  const auto slot = slot_of(key, cfg_.slots);
+  const auto& letters = slots_[slot].letters;
+  const auto is_for_it = [&](const waiting_letter& one) { return one.what.head.key == key; };
+  if (places_.runs(slot) && std::any_of(letters.begin(), letters.end(), is_for_it))
+    return true;
+  remove(slot, key, now);
+  return false;
+}
 
 void entity_table::loaded(const std::string& key, expected<std::string> state, time_point now) {
   const auto slot = slot_of(key, cfg_.slots);
@@ -247,8 +257,12 @@ void entity_table::follow(slot_id slot, time_point now) {
 
 void entity_table::look_whether_ended(slot_id slot, time_point now) {
   auto& here = slots_[slot];
-  if (!places_.is_ending(slot) || !here.entities.empty() || !here.answers.empty()
-      || !unsaved_.let_go(slot, now))
+  if (!places_.is_ending(slot) || !here.entities.empty() || !here.answers.empty())
+    return;
+  here.was_copied = places_.is_copied(slot, places_.content(slot).version.changes);
+  if (!here.was_copied && !places_.is_forfeit(slot) && places_.has_hosts())
+    return places_.urge(slot);
+  if (!unsaved_.let_go(slot, now))
     return;
   here.is_here = false;
   here.entities.rehash(0);

@@ -38,6 +38,7 @@ public:
   void changed(const std::string& key, std::string state, time_point now);
   void answer(const std::string& key, std::unique_ptr<parcel> what, time_point now);
   void ended(const std::string& key, std::vector<entity_letter> unread, time_point now);
+  [[nodiscard]] bool shall_load(const std::string& key, time_point now);
   void loaded(const std::string& key, expected<std::string> state, time_point now);
   void saved(bool is_done, time_point now);
   /// The placement has news of a slot.
@@ -77,6 +78,8 @@ private:
     std::list<waiting_answer> answers;
     /// It runs here, or its entities are ending.
     bool is_here = false;
+    /// Its copies had everything when it ended here.
+    bool was_copied = false;
     /// It stands in `crowded_`.
     bool is_crowded = false;
   };

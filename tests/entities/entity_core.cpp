@@ -328,6 +328,29 @@ BOOST_AUTO_TEST_CASE(saves_in_batches_and_forgets_what_is_saved_and_idle) {
   BOOST_TEST(answer == "12");
 }
 
+BOOST_AUTO_TEST_CASE(drops_a_load_that_nobody_waits_for) {
+  cfg.has_store = true;
+  show("a");
+  core('a').send("anna", std::make_unique<text>("1"), now);
+  (void)core('a').take_outcome();
+  BOOST_TEST(core('a').shall_load("anna", now));
+  pass(cfg.wait);
+  BOOST_TEST(!core('a').shall_load("anna", now));
+  BOOST_TEST(core('a').census().running == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(lets_others_answer_for_an_entity_only_if_it_has_moved_whole) {
+  cfg.copies = 1;
+  show("ab", "ab", "a");
+  show("ab", "ab", "b");
+  show("b", "a", "a"); // It was declared dead.
+  for (const char name : {'a', 'b'}) {
+    core(name).answer("anna", std::make_unique<text>("late"), now);
+    carry();
+    BOOST_TEST(answer == (name == 'a' ? "late" : "?"));
+  }
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
+#include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
 #include "caf_gossip/caf_error.hpp"
@@ -30,6 +31,8 @@ caf::behavior count_for(caf::stateful_actor<tally>* self, const std::string&) {
   return {
       [self](int more) { return self->state.total += more; },
       [self](caf::delete_atom) { self->quit(); },
+      [self](caf::put_atom) { caf::anon_send(self, 5); },
+      [self](caf::forward_atom, const caf::actor& to) { return self->delegate(to, 1); },
       [self](caf::flush_atom) {
         self->state.total = -1;
         throw std::runtime_error{"broken"};
@@ -333,6 +336,29 @@ BOOST_AUTO_TEST_CASE(that_fail_without_copies_are_told_of) {
   BOOST_TEST(!not_delivered(failure(0, caf::make_message("anna", caf::flush_atom::value))));
   BOOST_TEST(events.told<entity_states_lost>().size() == 1U);
   BOOST_TEST(add(0, "anna") == 1);
+}
+
+BOOST_AUTO_TEST_CASE(keep_a_first_state_that_no_message_has_changed) {
+  run_on(0, {.idle = 1s});
+  world.advance(1s);
+  BOOST_TEST(add(0, "anna", 0) == 0);
+  world.advance(2s);
+  BOOST_TEST(census().states == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(read_what_they_have_sent_to_themselves_before_they_end) {
+  run_on(0, {.running_max = 1});
+  world.advance(1s);
+  caf::anon_send(users[0], "anna", caf::put_atom::value);
+  caf::anon_send(users[0], "bert", 1);
+  BOOST_TEST(add(0, "anna", 0) == 5);
+}
+
+BOOST_AUTO_TEST_CASE(have_seen_a_request_that_they_delegate_in_vain) {
+  run_on(0);
+  world.advance(1s);
+  BOOST_TEST(
+      !not_delivered(failure(0, caf::make_message("anna", caf::forward_atom::value, users[0]))));
 }
 
 BOOST_AUTO_TEST_CASE(let_others_answer_for_them) {
