@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -39,6 +41,34 @@ private:
   std::vector<caf::resumable*> jobs_;
 };
 
+/// What actors run with in a reading thread. An actor remembers it after its turn, and CAF uses it
+/// for a promise that is delivered later, in whichever thread.
+class reader_unit final : public caf::execution_unit {
+public:
+  using caf::execution_unit::execution_unit;
+
+  void exec_later(caf::resumable* job) override {
+    if (std::this_thread::get_id() == thread_ && next_ != nullptr)
+      next_->exec_later(job);
+    else
+      system().scheduler().enqueue(job);
+  }
+
+  /// `next` gets those that the actor wakes, and the actor if it has more to do.
+  static void run(caf::resumable* job, arrivals& next) {
+    thread_local std::map<caf::actor_system*, reader_unit> units; // Tests have several systems.
+    auto& own = units.try_emplace(&next.system(), &next.system()).first->second;
+    own.next_ = &next;
+    if (run_for_a_while(*job, own))
+      next.exec_later(job);
+    own.next_ = nullptr;
+  }
+
+private:
+  const std::thread::id thread_ = std::this_thread::get_id();
+  arrivals* next_ = nullptr;
+};
+
 /// Lets actors run in this thread for a moment, and then in those of CAF. Most answers take less
 /// time than to wake another thread.
 void run_some(caf::actor_system& sys, std::vector<caf::resumable*> jobs) {
@@ -50,8 +80,8 @@ void run_some(caf::actor_system& sys, std::vector<caf::resumable*> jobs) {
     for (auto* job : jobs) {
       if (!is_allowed || std::chrono::steady_clock::now() >= end)
         sys.scheduler().enqueue(job);
-      else if (run_for_a_while(*job, next))
-        next.exec_later(job);
+      else
+        reader_unit::run(job, next);
     }
     jobs = next.take();
   }

@@ -1,5 +1,6 @@
 // Actors on other nodes, over sockets.
 #include <atomic>
+#include <future>
 #include <string>
 #include <thread>
 #include <vector>
@@ -216,6 +217,27 @@ BOOST_AUTO_TEST_CASE(are_disabled_by_a_setting) {
   BOOST_TEST(alone.facade().find("adder").error().code == errc::disabled);
   const auto why = alone.facade().publish("adder", alone.sys().spawn<caf::hidden>(add, 1)).error();
   BOOST_TEST(why.text.find("gossip.actors-enabled") != std::string::npos);
+}
+
+BOOST_AUTO_TEST_CASE(a_promise_is_delivered_by_another_thread) {
+  reaching_hosts nodes{2};
+  std::vector<std::promise<caf::response_promise>> given(20);
+  const auto defer = [&given](caf::event_based_actor* self, int) {
+    return caf::behavior{[&given, self](std::size_t which) {
+      given.at(which).set_value(self->make_response_promise());
+      return caf::delegated<std::size_t>{};
+    }};
+  };
+  BOOST_REQUIRE(nodes[0].facade().publish("later", nodes[0].sys().spawn<caf::hidden>(defer, 0)));
+  const auto later = nodes[1].facade().await("later", patience).value();
+  const caf::scoped_actor self{nodes[1].sys()};
+  for (std::size_t i = 0; i < given.size(); ++i) {
+    auto promise = given[i].get_future();
+    auto asked = self->request(later, patience, i);
+    promise.get().deliver(i);
+    asked.receive([&](std::size_t answer) { BOOST_TEST(answer == i); },
+                  [](const caf::error& why) { BOOST_FAIL(caf::to_string(why)); });
+  }
 }
 
 BOOST_AUTO_TEST_SUITE_END()

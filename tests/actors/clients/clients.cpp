@@ -34,14 +34,12 @@ caf::behavior count_visits(caf::stateful_actor<visits>* self, const std::string&
 
 /// Answers a number with itself, after so many milliseconds.
 caf::behavior slow_echo(caf::event_based_actor* self) {
-  return {[self](int wait) {
-    auto promise = self->make_response_promise();
-    spawn_role(self->system(), [=](caf::event_based_actor* timer) {
-      timer->delayed_send(timer, milliseconds{wait}, wait);
-      return caf::behavior{[later = promise](int what) mutable { later.deliver(what); }};
-    });
-    return promise;
-  }};
+  const auto promises = std::make_shared<std::vector<caf::response_promise>>();
+  return {[=](int wait) {
+            self->delayed_send(self, milliseconds{wait}, promises->size(), wait);
+            return promises->emplace_back(self->make_response_promise());
+          },
+          [=](std::size_t which, int wait) { promises->at(which).deliver(wait); }};
 }
 
 /// Three members, each with an actor "echo" and room for two clients, and the client "front".
