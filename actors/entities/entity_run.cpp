@@ -88,8 +88,7 @@ expected<std::string> state_in(caf::actor_system& sys, const caf::message& last_
 /// CAF would fail these requests, and drop the other messages.
 std::vector<entity_letter> take_unread(caf::scheduled_actor& self) {
   std::vector<entity_letter> result;
-  if (!self.mailbox().closed())
-    self.mailbox().close();
+  self.peek_at_next_mailbox_element(); // which brings all that have arrived into the queues
   const auto take = [&](auto& queue) {
     while (const auto one = queue.take_front()) {
       if (auto* letter = dynamic_cast<delivered_letter*>(one.get()))
