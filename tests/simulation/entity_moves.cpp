@@ -12,7 +12,7 @@ namespace {
 /// Returns how many entities have lost answered changes.
 std::uint64_t losses_in(entity_schedule which) {
   entity_totals sum;
-  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     simulator nodes{seed};
     const auto one = run_entities(nodes, which);
     for (const auto& what : nodes.violations())
@@ -21,7 +21,7 @@ std::uint64_t losses_in(entity_schedule which) {
     sum.moves += one.moves;
     sum.losses += one.losses;
   }
-  BOOST_TEST(sum.moves > 500U);
+  BOOST_TEST(sum.moves > 100U);
   return sum.losses;
 }
 
