@@ -61,6 +61,9 @@ BOOST_AUTO_TEST_CASE(a_node_that_a_stranger_has_admitted_asks_the_members_too) {
   for (const auto& asked : std::vector{outbounds})
     if (std::holds_alternative<join_request>(asked.payload))
       (void)receive(named("stranger"), join_response{}, asked.head.correlation);
+  // Its accomplice confirms that. Otherwise the node would ask again by itself.
+  (void)tell(evil, changed(self, [](record& what) { what.status = up; }));
+  BOOST_REQUIRE(status(core->self()) == std::optional{up});
   const auto ping_earlier_run = [this] {
     auto head = head_of(honest);
     head.receiver_incarnation = self.incarnation;
