@@ -58,6 +58,7 @@ expected<void> message_router::require_sender(const envelope& head, bool proves_
   }
   if (!is_active(entry->rec->status))
     return {};
+  to_.joining.is_known_to(sender.id);
   to_.self_check.received_from(sender.id);
   if (proves_receiving)
     to_.heard_from(*entry, to_.probing.is_answer(head.correlation));

@@ -173,7 +173,8 @@ void joining::ask_again_if_unknown() {
   constexpr std::size_t contacts = 4;
   confirmed_by_ = never;
   const auto& table = node_.members.table();
-  if (table.find(node_.self.id)->status() != member_status::joining)
+  const bool is_ignored = !only_witness_.empty() && table.active_count() > 2;
+  if (!is_ignored && table.find(node_.self.id)->status() != member_status::joining)
     return;
   auto members = table.members();
   node_.random.sample(members, contacts);
@@ -241,6 +242,7 @@ void joining::admitted(const envelope& head) {
   has_formed_ = false;
   admitted_at_ = node_.now;
   confirmed_by_ = node_.now + time_to_be_known;
+  only_witness_ = head.sender.id;
   pages_until_ = node_.now + node_.cfg.join_retry_max;
   comes_alone_ = updates_.peer_count() == 0;
 }

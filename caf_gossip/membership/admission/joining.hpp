@@ -54,6 +54,11 @@ public:
   /// A member still takes this node for an earlier run. Whoever has admitted this one should have
   /// passed that on by now; if not, this node asks that member too.
   void is_unknown_to(const member_ref& member);
+  /// A member has sent something to this incarnation.
+  void is_known_to(const node_id& member) {
+    if (member != only_witness_)
+      only_witness_.clear();
+  }
   /// Goes on asking at this pace: the cluster that this node was cut off from may be there any
   /// time.
   void ask_every(duration pause) { schedule_.pause_at_most(pause); }
@@ -132,6 +137,8 @@ private:
   time_point admitted_at_ = never;
   /// A member should have called this node up by then.
   time_point confirmed_by_ = never;
+  /// The member that has admitted this node, until another one is heard.
+  node_id only_witness_;
   /// Correlation id of the request for the next page; 0 = none.
   std::uint64_t page_request_ = 0;
   /// No page is asked for later: the member that sends the roster may go on for ever.
