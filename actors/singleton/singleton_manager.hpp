@@ -10,7 +10,7 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/error.hpp"
-#include "actors/messages.hpp"
+#include "actors/events/event_stream_actor.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/membership/singleton_rule.hpp"
 #include "caf_gossip/singleton.hpp"
