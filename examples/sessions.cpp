@@ -42,7 +42,7 @@ int click(caf::scoped_actor& self, const caf::actor& users, const std::string& w
   return total;
 }
 
-int show(caf::actor_system& sys, caf_gossip::cluster node, const caf::actor& users) {
+int show(caf::actor_system& sys, const caf_gossip::cluster& node, const caf::actor& users) {
   const std::vector seeds{"--gossip.seeds=[\"" + to_string(node.self().address) + "\"]"};
   std::deque<caf_gossip::examples::node_process> others;
   caf::scoped_actor self{sys};
