@@ -73,10 +73,6 @@ void fail_request(const caf::strong_actor_ptr& asker, caf::message_id request,
     asker->enqueue(nullptr, request.response_id(), caf::make_message(why), ctx);
 }
 
-void refuse_message(const caf::mailbox_element& what, const caf::error& why) {
-  fail_request(what.sender, what.mid, as_not_delivered(why));
-}
-
 void add_error_rendering(caf::actor_system_config& cfg) {
   cfg.add_error_category(caf::atom("gossip"), render);
 }

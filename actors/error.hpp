@@ -45,9 +45,6 @@ inline void fulfil(void_promise& answer) {
 void fail_request(const caf::strong_actor_ptr& asker, caf::message_id request,
                   const caf::error& why, caf::execution_unit* ctx = nullptr);
 
-/// The same for a message that no actor has seen (`not_delivered`).
-void refuse_message(const caf::mailbox_element& what, const caf::error& why);
-
 /// Lets the actor system render our errors readably. Called by `load`.
 void add_error_rendering(caf::actor_system_config& cfg);
 
