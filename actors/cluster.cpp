@@ -11,6 +11,7 @@
 
 #include "actors/clocks.hpp"
 #include "actors/error.hpp"
+#include "actors/module/configuration_file.hpp"
 #include "actors/module/module.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/messages.hpp"
@@ -62,8 +63,10 @@ cluster cluster::of(caf::actor_system& sys) {
 // -- commands -------------------------------------------------------------------------------------
 
 expected<void> cluster::start(std::chrono::milliseconds limit) {
-  return require_module().and_then(
-      [&] { return command(system(), owner()->gossiper(), limit, start_gossip{}); });
+  return require_module().and_then([&] {
+    return command(system(), owner()->gossiper(), limit, start_gossip{})
+        .map_error([this](const error& why) { return with_line(system().config(), why); });
+  });
 }
 
 expected<void> cluster::stop(std::chrono::milliseconds limit) {

@@ -95,8 +95,11 @@ caf::expected<caf::config_value> value_for(const caf::config_option* option,
   return caf::config_value::parse(as_decimal(what.source));
 }
 
-/// Settings of CAF and of the program.
-expected<void> put_other(caf::actor_system_config& cfg, const file_setting& what) {
+/// Returns what a line says, of a setting of ours, of CAF or of the program.
+expected<caf::config_value> value_of_line(const caf::actor_system_config& cfg,
+                                          const file_setting& what) {
+  if (is_ours(what.name))
+    return own_value(what.name.substr(settings_group.size() + 1), what.value);
   const auto [group, name] = split(what.name);
   const auto* option = find_option(cfg, group, name);
   if (option == nullptr && is_setting(name) && is_meant_for_us(cfg, group))
@@ -108,10 +111,19 @@ expected<void> put_other(caf::actor_system_config& cfg, const file_setting& what
     return refuse(
         what.name + " = " + printable(what.value.source) + "; allowed is "
         + (option == nullptr ? "a text in double quotes, a number or a time" : kind_of(*option)));
-  if (option != nullptr)
-    option->store(*value);
-  caf::put(cfg.content, what.name, std::move(*value));
-  return {};
+  return std::move(*value);
+}
+
+std::string in_line(const std::string& file, const file_setting& where, const std::string& why) {
+  return name_in_text(file) + ", line " + std::to_string(where.line) + ": " + why;
+}
+
+/// A pipe cannot be read a second time.
+std::string read_again(const caf::actor_system_config& cfg) {
+  std::error_code ignored;
+  if (!std::filesystem::is_regular_file(cfg.config_file_path, ignored))
+    return {};
+  return net::read_text_file(cfg.config_file_path).value_or("");
 }
 
 expected<void> read_file(caf::actor_system_config& cfg, const std::string& path) {
@@ -122,12 +134,13 @@ expected<void> read_file(caf::actor_system_config& cfg, const std::string& path)
   if (read.failure)
     return refuse(name_in_text(path) + ", " + read.failure->text);
   for (const auto& one : read.all) {
-    const auto done = is_ours(one.name)
-                          ? put_setting(cfg, one.name.substr(settings_group.size() + 1), one.value)
-                          : put_other(cfg, one);
-    if (!done)
-      return refuse(name_in_text(path) + ", line " + std::to_string(one.line) + ": "
-                    + done.error().text);
+    auto value = value_of_line(cfg, one);
+    if (!value)
+      return refuse(in_line(path, one, value.error().text));
+    const auto [group, name] = split(one.name);
+    if (const auto* option = find_option(cfg, group, name))
+      option->store(*value);
+    caf::put(cfg.content, one.name, std::move(*value));
   }
   return {};
 }
@@ -210,24 +223,38 @@ expected<void> parse(caf::actor_system_config& cfg, int argc, char** argv) {
   return {};
 }
 
+error with_line(const caf::actor_system_config& cfg, error why) {
+  if (why.code != errc::invalid_config)
+    return why;
+  const auto lines = read_settings(read_again(cfg)).all;
+  std::istringstream words{why.text};
+  for (std::string name; words >> name;) {
+    name.erase(name.find_last_not_of(",.:;") + 1);
+    const auto line = std::ranges::find(lines, name, &file_setting::name);
+    const auto* in_effect = line == lines.end() ? nullptr : caf::get_if(&cfg.content, name);
+    if (in_effect == nullptr)
+      continue;
+    if (const auto written = value_of_line(cfg, *line); written && *written == *in_effect)
+      return {why.code, in_line(cfg.config_file_path, *line, why.text)};
+  }
+  return why;
+}
+
 expected<void> check_nothing_lost(const caf::actor_system_config& cfg) {
-  std::error_code ignored;
-  if (!std::filesystem::is_regular_file(cfg.config_file_path, ignored))
-    return {};
-  const auto text = net::read_text_file(cfg.config_file_path);
-  if (!text)
+  const auto text = read_again(cfg);
+  if (text.empty())
     return {};
   // The program may not have read this file. What counts is what CAF drops without an error.
   std::ifstream again{cfg.config_file_path};
   const auto by_caf = caf::actor_system_config::parse_config(again);
   if (!by_caf)
     return {};
-  const auto read = read_settings(*text);
+  const auto read = read_settings(text);
   const auto is_lost = [&](const file_setting& one) {
     return is_ours(one.name) && caf::get_if(&cfg.content, one.name) == nullptr
            && caf::get_if(&*by_caf, one.name) == nullptr;
   };
-  const bool has_lost_all = read.failure && text->find("[gossip]") != std::string::npos
+  const bool has_lost_all = read.failure && text.find("[gossip]") != std::string::npos
                             && cfg.content.find("gossip") == cfg.content.end();
   if (!has_lost_all && std::none_of(read.all.begin(), read.all.end(), is_lost))
     return {};

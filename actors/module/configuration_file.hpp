@@ -17,4 +17,9 @@ namespace caf_gossip {
 /// is none.
 [[nodiscard]] std::string unread_setting(const caf::actor_system_config& cfg);
 
+/// For refusals that come after the file was read: puts file and line in front of an
+/// invalid_config. The line is that of the first setting which the text names and whose value is
+/// the one of the file.
+[[nodiscard]] error with_line(const caf::actor_system_config& cfg, error why);
+
 } // namespace caf_gossip

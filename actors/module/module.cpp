@@ -191,7 +191,9 @@ void cluster_module::init(caf::actor_system_config& cfg) {
   configuration_ = &cfg;
   group_module_ = cfg.group_module_factories.size();
   cfg.group_module_factories.emplace_back([this] { return new topic_module(system_); });
-  settings_ = check_nothing_lost(cfg).and_then([&] { return read_config(cfg); });
+  settings_ = check_nothing_lost(cfg).and_then([&] {
+    return read_config(cfg).map_error([&](const error& why) { return with_line(cfg, why); });
+  });
   for (const auto& warning : earlier_names(cfg))
     std::cerr << "caf_gossip: " << warning << '\n';
   if (settings_ && !settings_->state_dir.empty())

@@ -359,18 +359,16 @@ const caf::config_option* find_option(const caf::actor_system_config& cfg, std::
   return config_access::options(cfg).qualified_name_lookup(view(group), view(name));
 }
 
-expected<void> put_setting(caf::actor_system_config& cfg, std::string_view name,
-                           const file_value& value) {
+expected<caf::config_value> own_value(std::string_view name, const file_value& value) {
   const auto now = name_of_today(name);
-  expected<void> result = fail(errc::invalid_config, unknown_setting(name));
+  expected<caf::config_value> result = fail(errc::invalid_config, unknown_setting(name));
   config defaults;
   for_each_setting(defaults, [&]<class Field>(const setting& what, Field& field) {
     if (what.name != now)
       return;
-    result = {};
     auto read = value_in_file(value, field);
     if (read && take(*read, field) && accepts(what, field))
-      caf::put(cfg.content, std::string{settings_group}.append(".").append(name), std::move(*read));
+      result = std::move(*read);
     else
       result = fail(errc::invalid_config, refusal_text(name, value.source, allowed(what, field))
                                               .append(read ? "" : hint<Field>(value.source)));

@@ -33,10 +33,9 @@ void add_options(caf::actor_system_config& cfg);
 [[nodiscard]] const caf::config_option* find_option(const caf::actor_system_config& cfg,
                                                     std::string_view group, std::string_view name);
 
-/// Puts a setting of the group "gossip" into the configuration as it stands in a file. Errors:
+/// Returns the value of a setting of the group "gossip" as it stands in a file. Errors:
 /// invalid_config naming the option, the value and what is allowed.
-[[nodiscard]] expected<void> put_setting(caf::actor_system_config& cfg, std::string_view name,
-                                         const file_value& value);
+[[nodiscard]] expected<caf::config_value> own_value(std::string_view name, const file_value& value);
 
 /// Returns the configuration with another value of one setting, which is written as on the command
 /// line. Errors: invalid_config for an unknown name or a value of another type.

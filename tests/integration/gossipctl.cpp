@@ -14,6 +14,7 @@
 
 #include "tests/integration/nodes.hpp"
 #include "tests/support/net/eventually.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 #ifdef CAF_GOSSIP_SERVICE_PROGRAM
 
@@ -92,8 +93,8 @@ private:
 BOOST_AUTO_TEST_SUITE(gossipctl)
 
 BOOST_AUTO_TEST_CASE(waits_for_a_node_that_does_not_listen_yet) {
-  const auto path = "unix:" + (std::filesystem::temp_directory_path() / "caf_gossip_wait_").string()
-                    + std::to_string(::getpid());
+  const temporary_folder folder;
+  const auto path = "unix:" + folder.file("admin");
   node_process waiting{CAF_GOSSIP_CONTROL_PROGRAM, {"-a", path, "wait"}};
   BOOST_TEST(eventually([&] { return has(waiting.errors(), "no node answers at unix:"); }));
   const node_process late{CAF_GOSSIP_SERVICE_PROGRAM,
@@ -129,6 +130,9 @@ BOOST_AUTO_TEST_CASE(shows_who_is_lost_until_another_one_has_come) {
   BOOST_TEST(control(a, "wait --members 2").first == 0);
   BOOST_TEST(control(a, "doctor").second == "nothing looks wrong\n");
   BOOST_TEST(!has(control(a, "members").second, "dead"));
+  // The newcomer may have come for another reason, so the death can still be seen.
+  BOOST_TEST(has(control(a, "member b").second, "b is dead"));
+  BOOST_TEST(has(control(a, "metrics").second, "\ncaf_gossip_membership_dead_total 1\n"));
 }
 
 BOOST_AUTO_TEST_CASE(forgets_a_dead_member_that_is_given_up) {

@@ -14,6 +14,7 @@
 
 #include "tests/integration/nodes.hpp"
 #include "tests/support/net/eventually.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 #ifdef CAF_GOSSIP_SERVICE_PROGRAM
 
@@ -32,13 +33,13 @@ std::string read_file(const std::string& path) {
   return {std::istreambuf_iterator<char>{in}, {}};
 }
 
-std::string temporary(const std::string& name) {
-  return (std::filesystem::temp_directory_path() / name).string() + std::to_string(::getpid());
-}
+struct with_folder {
+  temporary_folder folder;
+};
 
 } // namespace
 
-BOOST_AUTO_TEST_SUITE(gossipd)
+BOOST_FIXTURE_TEST_SUITE(gossipd, with_folder)
 
 BOOST_AUTO_TEST_CASE(logs_what_happens_and_leaves_when_it_is_told_to) {
   node_process service{CAF_GOSSIP_SERVICE_PROGRAM, as_json()};
@@ -52,16 +53,15 @@ BOOST_AUTO_TEST_CASE(logs_what_happens_and_leaves_when_it_is_told_to) {
 }
 
 BOOST_AUTO_TEST_CASE(refuses_settings_that_it_does_not_know) {
-  const auto file = temporary("caf_gossip_settings_");
+  const auto file = folder.file("settings");
   std::ofstream{file} << "[gossipd]\nhok=\"cat\"\n";
   node_process service{CAF_GOSSIP_SERVICE_PROGRAM, words{"--config-file=" + file}};
   BOOST_TEST(service.wait_for_exit(process_patience).value_or(-1) == 2);
   BOOST_TEST(service.errors().find("there is no gossipd.hok") != std::string::npos);
-  std::filesystem::remove(file);
 }
 
 BOOST_AUTO_TEST_CASE(ignores_no_word_and_no_line) {
-  const auto file = temporary("caf_gossip_settings_");
+  const auto file = folder.file("settings");
   std::ofstream{file} << "[gossip]\nsecurity-keyring-file=\"keys\"\nseeds=[\"a:1\"";
   const std::map<std::string, std::string> wrong{
       {"--config-file=" + file, "line 3: the value of seeds"},
@@ -72,21 +72,34 @@ BOOST_AUTO_TEST_CASE(ignores_no_word_and_no_line) {
     BOOST_TEST(service.wait_for_exit(process_patience).value_or(-1) == 2);
     BOOST_TEST(service.errors().find(why) != std::string::npos, service.errors());
   }
-  std::filesystem::remove(file);
+}
+
+BOOST_AUTO_TEST_CASE(names_the_line_of_what_it_refuses_after_reading) {
+  const auto file = folder.file("settings");
+  const std::map<std::string, std::string> wrong{
+      {"[gossip]\nfan-out=2\ninterval=1 min", "line 3: gossip.heartbeat-expiration = 10s"},
+      {"[gossipd]\nhook=\"true\"\nhook-timeout=-5s", "line 3: gossipd.hook-timeout has to be"},
+      {"[gossipd]\nhook=\"true\"\nhok=1", "line 3: there is no gossipd.hok"},
+      {"[gossip]\nbind-address=\"::ffff:127.0.0.1\"", "line 2: without keys"}};
+  for (const auto& [text, why] : wrong) {
+    std::ofstream{file} << text;
+    node_process service{CAF_GOSSIP_SERVICE_PROGRAM, words{"--config-file=" + file} + on_any_port};
+    BOOST_TEST(service.wait_for_exit(process_patience).value_or(-1) == 2);
+    BOOST_TEST(service.errors().find(file + "', " + why) != std::string::npos, service.errors());
+  }
 }
 
 BOOST_AUTO_TEST_CASE(gives_each_event_to_its_hook) {
-  const auto file = temporary("caf_gossip_hook_");
+  const auto file = folder.file("hook");
   node_process service{CAF_GOSSIP_SERVICE_PROGRAM,
                        as_json() + words{"--gossipd.hook=cat >>" + file}};
   BOOST_TEST(
       eventually([&] { return read_file(file).find("\"event\":\"alive\"") != std::string::npos; }));
-  std::filesystem::remove(file);
 }
 
 // Or else its port would stay taken for as long as the hook runs.
 BOOST_AUTO_TEST_CASE(keeps_its_sockets_from_its_hook) {
-  const auto file = temporary("caf_gossip_descriptors_");
+  const auto file = folder.file("descriptors");
   node_process service{
       CAF_GOSSIP_SERVICE_PROGRAM,
       as_json()
@@ -94,7 +107,6 @@ BOOST_AUTO_TEST_CASE(keeps_its_sockets_from_its_hook) {
                   + "; echo end >>" + file}};
   BOOST_TEST(eventually([&] { return read_file(file).find("end\n") != std::string::npos; }));
   BOOST_TEST(read_file(file).find("socket:") == std::string::npos, read_file(file));
-  std::filesystem::remove(file);
 }
 
 BOOST_AUTO_TEST_CASE(does_not_wait_for_a_hook_that_hangs) {
@@ -138,7 +150,7 @@ BOOST_AUTO_TEST_CASE(leaves_no_zombies_as_process_1) {
 }
 
 BOOST_AUTO_TEST_CASE(ends_in_order_when_the_reader_of_its_log_is_gone) {
-  const auto pipe = temporary("caf_gossip_log_");
+  const auto pipe = folder.file("log");
   BOOST_REQUIRE(::mkfifo(pipe.c_str(), 0600) == 0);
   const int reader = ::open(pipe.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
   node_process service{CAF_GOSSIP_SERVICE_PROGRAM, as_json() + words{"--gossip.log-file=" + pipe}};
@@ -151,7 +163,7 @@ BOOST_AUTO_TEST_CASE(ends_in_order_when_the_reader_of_its_log_is_gone) {
 }
 
 BOOST_AUTO_TEST_CASE(answers_at_a_unix_socket_that_only_its_owner_can_use) {
-  const auto path = temporary("caf_gossip_admin_");
+  const auto path = folder.file("admin");
   node_process service{
       CAF_GOSSIP_SERVICE_PROGRAM,
       {"--gossip.node-id=a", "--gossip.port=0", "--gossip.admin-address=unix:" + path}};
@@ -166,7 +178,7 @@ BOOST_AUTO_TEST_CASE(answers_at_a_unix_socket_that_only_its_owner_can_use) {
 }
 
 BOOST_AUTO_TEST_CASE(ends_when_an_operator_lets_it_leave) {
-  const auto path = temporary("caf_gossip_leave_");
+  const auto path = folder.file("leave");
   node_process service{
       CAF_GOSSIP_SERVICE_PROGRAM,
       {"--gossip.node-id=a", "--gossip.port=0", "--gossip.admin-address=unix:" + path}};
@@ -178,7 +190,7 @@ BOOST_AUTO_TEST_CASE(ends_when_an_operator_lets_it_leave) {
 
 // First the file is empty, so each node forms a cluster alone. All seeds have changed, then.
 BOOST_AUTO_TEST_CASE(finds_its_cluster_in_a_file_that_changes) {
-  const auto path = temporary("caf_gossip_seeds_");
+  const auto path = folder.file("seeds");
   std::ofstream{path} << "# nobody yet\n";
   const auto start = [&](const std::string& id) {
     return words{"--gossip.log-format=json", "--gossip.node-id=" + id,
@@ -193,7 +205,6 @@ BOOST_AUTO_TEST_CASE(finds_its_cluster_in_a_file_that_changes) {
   node_process b{CAF_GOSSIP_SERVICE_PROGRAM, start("b")};
   BOOST_TEST(b.wait_for(is("alive", "a"), process_patience).has_value());
   BOOST_TEST(a.wait_for(is("alive", "b"), process_patience).has_value());
-  std::filesystem::remove(path);
 }
 
 BOOST_AUTO_TEST_CASE(ends_when_nobody_could_administer_it) {
@@ -217,14 +228,13 @@ BOOST_AUTO_TEST_CASE(ends_when_nobody_could_administer_it) {
 }
 
 BOOST_AUTO_TEST_CASE(can_be_ended_while_it_reads_its_configuration) {
-  const auto pipe = temporary("caf_gossip_settings_");
+  const auto pipe = folder.file("settings");
   BOOST_REQUIRE(::mkfifo(pipe.c_str(), 0600) == 0);
   node_process service{CAF_GOSSIP_SERVICE_PROGRAM, {"--config-file=" + pipe}};
   const int writer = ::open(pipe.c_str(), O_WRONLY | O_CLOEXEC); // It is reading now.
   service.signal(SIGTERM);
   BOOST_TEST(service.wait_for_exit(process_patience).value_or(-1) == 0);
   ::close(writer);
-  std::filesystem::remove(pipe);
 }
 
 BOOST_AUTO_TEST_CASE(says_what_is_wrong_with_its_arguments) {

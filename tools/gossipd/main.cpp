@@ -71,12 +71,14 @@ expected<void> read(service_config& cfg, int argc, char** argv) {
     return fail(errc::invalid_config, "'" + cfg.remainder.front()
                                           + "' is no option; --long-help lists all, each as "
                                             "--gossip.NAME=VALUE");
+  const auto refuse = [&](const std::string& why) {
+    return tl::unexpected{with_line(cfg, {errc::invalid_config, why})};
+  };
   if (const auto unread = unread_setting(cfg); !unread.empty())
-    return fail(errc::invalid_config,
-                "there is no " + unread
-                    + "; gossipd has those of [gossip], and gossipd.hook and gossipd.hook-timeout");
+    return refuse("there is no " + unread
+                  + "; gossipd has those of [gossip], and gossipd.hook and gossipd.hook-timeout");
   if (cfg.hook_timeout <= caf::timespan{0})
-    return fail(errc::invalid_config, "gossipd.hook-timeout has to be longer than 0s");
+    return refuse("gossipd.hook-timeout has to be longer than 0s");
   return {};
 }
 

@@ -81,7 +81,8 @@ expected<std::uint16_t> engine::bind(const authority& where) {
       return fail(errc::invalid_config,
                   "without keys, everybody who can reach " + to_string(where)
                       + " could join and change the cluster. Give all nodes the same "
-                        "security-keyring-file, or certificates, or set security-insecure = true");
+                        "security-keyring-file, or certificates, or set security-insecure = true, "
+                        "or take a loopback address as gossip.bind-address");
   return port_.open(where, *found);
 }
 

@@ -1,12 +1,9 @@
 /// The configuration of a program: a file and a command line.
 #include "actors/module/configuration_file.hpp"
 
-#include <filesystem>
 #include <fstream>
 #include <string>
 #include <vector>
-
-#include <unistd.h>
 
 #include <boost/test/unit_test.hpp>
 
@@ -14,6 +11,7 @@
 
 #include "actors/module/options.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace caf_gossip::test {
 
@@ -34,12 +32,9 @@ struct program : caf::actor_system_config {
 };
 
 struct fixture {
-  std::string path = (std::filesystem::temp_directory_path()
-                      / ("caf_gossip_configuration_" + std::to_string(::getpid())))
-                         .string();
+  temporary_folder folder;
+  std::string path = folder.file("settings");
   program cfg;
-
-  ~fixture() { std::filesystem::remove(path); }
 
   expected<void> read(const std::string& text, std::vector<std::string> arguments = {}) {
     std::ofstream{path, std::ios::binary} << text;
@@ -151,6 +146,16 @@ BOOST_AUTO_TEST_CASE(is_not_replaced_by_options_that_nobody_reads) {
   BOOST_TEST(refusal_of("", {"word", "--gossip.port=1"}).find("options stand before 'word'") == 0U);
   BOOST_TEST(refusal_of("", {"--gossip.prot=1"}).find("did you mean gossip.port?")
              != std::string::npos);
+}
+
+BOOST_AUTO_TEST_CASE(is_not_blamed_for_a_value_of_the_command_line) {
+  BOOST_REQUIRE(
+      read("[gossip]\njoin-retry-min=1s\njoin-retry-max=2s", {"--gossip.join-retry-min=3s"}));
+  const auto why = read_config(cfg).error();
+  BOOST_TEST(with_line(cfg, why).text
+             == "the configuration file '" + path + "', line 3: " + why.text);
+  cfg.set("gossip.join-retry-max", caf::timespan{milliseconds{1500}});
+  BOOST_TEST(with_line(cfg, why).text == why.text);
 }
 
 // CAF's own parser returns no error for these.
