@@ -11,8 +11,8 @@
 
 #include "actors/clocks.hpp"
 #include "actors/error.hpp"
-#include "actors/module/configuration_file.hpp"
 #include "actors/module/module.hpp"
+#include "actors/module/options.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/messages.hpp"
 

@@ -23,7 +23,6 @@
 #include "actors/links/actor_wire.hpp"
 #include "actors/links/node_identity.hpp"
 #include "actors/log/event_writer.hpp"
-#include "actors/module/configuration_file.hpp"
 #include "actors/module/options.hpp"
 #include "actors/security/security_watch.hpp"
 #include "actors/seeds/seed_finder.hpp"

@@ -1,9 +1,15 @@
 #include "actors/module/options.hpp"
 
 #include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <fstream>
 #include <limits>
+#include <map>
 #include <numeric>
+#include <sstream>
 #include <string>
+#include <string_view>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -14,9 +20,16 @@
 #include <caf/config_value.hpp>
 #include <caf/deep_to_string.hpp>
 #include <caf/make_config_option.hpp>
+#include <caf/message.hpp>
+#include <caf/pec.hpp>
+#include <caf/sec.hpp>
 #include <caf/settings.hpp>
 
 #include "caf_gossip/base/config/settings.hpp"
+#include "caf_gossip/base/config/settings_file.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/net/text_file.hpp"
 
 namespace caf_gossip {
 
@@ -34,43 +47,92 @@ struct config_access : caf::actor_system_config {
   }
 };
 
+caf::string_view view(std::string_view text) {
+  return {text.data(), text.size()};
+}
+
+auto refuse(std::string why) {
+  return fail(errc::invalid_config, std::move(why));
+}
+
+bool is_declared_group(const caf::actor_system_config& cfg, std::string_view group) {
+  const auto& options = config_access::options(cfg);
+  return std::any_of(options.begin(), options.end(),
+                     [&](const auto& option) { return option.category() == view(group); });
+}
+
+/// Returns an option that the program has declared, nullptr when there is none.
+const caf::config_option* find_option(const caf::actor_system_config& cfg, std::string_view group,
+                                      std::string_view name) {
+  return config_access::options(cfg).qualified_name_lookup(view(group), view(name));
+}
+
+// -- names that somebody got wrong ----------------------------------------------------------------
+
+/// So many errors in a word of this length still look like that word.
+constexpr std::size_t errors_forgiven(std::size_t length) {
+  return std::max<std::size_t>(2, length / 4);
+}
+
+std::string full(std::string_view name) {
+  return std::string{settings_group}.append(".").append(name);
+}
+
+/// Returns how many characters must be inserted, removed, replaced or exchanged with their
+/// neighbour to make `to` of `from` (optimal string alignment distance).
+std::size_t typing_errors(std::string_view from, std::string_view to) {
+  // Rows of the table of distances between the beginnings of both.
+  std::vector<std::size_t> before_last;
+  std::vector<std::size_t> last(to.size() + 1);
+  std::iota(last.begin(), last.end(), std::size_t{0});
+  for (std::size_t i = 1; i <= from.size(); ++i) {
+    std::vector<std::size_t> now(to.size() + 1, i);
+    for (std::size_t k = 1; k <= to.size(); ++k) {
+      const std::size_t replaced = from[i - 1] == to[k - 1] ? 0 : 1;
+      now[k] = std::min({last[k] + 1, now[k - 1] + 1, last[k - 1] + replaced});
+      if (i > 1 && k > 1 && from[i - 1] == to[k - 2] && from[i - 2] == to[k - 1])
+        now[k] = std::min(now[k], before_last[k - 2] + 1);
+    }
+    before_last = std::exchange(last, std::move(now));
+  }
+  return last.back();
+}
+
+/// Says what is wrong with the name of a setting that does not exist, given without its group:
+/// which one was probably meant, or which there are.
+std::string unknown_setting(std::string_view name) {
+  std::string_view nearest;
+  auto fewest = std::numeric_limits<std::size_t>::max();
+  std::string names;
+  for (const auto& what : all_settings()) {
+    names.append(names.empty() ? "" : ", ").append(what.name);
+    if (const auto errors = typing_errors(name, what.name); errors < fewest) {
+      fewest = errors;
+      nearest = what.name;
+    }
+  }
+  auto text = full(name) + " is no option; ";
+  return fewest <= errors_forgiven(name.size()) ? text + "did you mean " + full(nearest) + "?"
+                                                : text + "there are " + names;
+}
+
 // -- declaring ----------------------------------------------------------------------------------
+
+template <class Field>
+concept time_field =
+    std::is_same_v<Field, milliseconds> || std::is_same_v<Field, std::optional<milliseconds>>;
 
 /// The type that CAF parses on the command line for a field of ours.
 template <class Field>
-struct cli_type {
-  using type = Field;
-};
+using cli_type = std::conditional_t<time_field<Field>, caf::timespan, Field>;
 
-template <>
-struct cli_type<milliseconds> {
-  using type = caf::timespan;
-};
-
-template <>
-struct cli_type<std::optional<milliseconds>> {
-  using type = caf::timespan;
-};
-
-caf::config_value to_caf_value(double value) {
-  return caf::config_value{value};
-}
-
-caf::config_value to_caf_value(bool value) {
-  return caf::config_value{value};
-}
-
-template <class Integer>
-requires std::is_unsigned_v<Integer> caf::config_value to_caf_value(Integer value) {
-  return caf::config_value{static_cast<std::int64_t>(value)};
-}
-
-caf::config_value to_caf_value(milliseconds value) {
-  return caf::config_value{caf::timespan{value}};
+template <class Field>
+caf::config_value to_caf_value(const Field& value) {
+  return caf::config_value{cli_type<Field>{value}};
 }
 
 caf::config_value to_caf_value(const std::optional<milliseconds>& value) {
-  return value ? to_caf_value(*value) : caf::config_value{std::string{disabled_text}};
+  return value ? to_caf_value(*value) : to_caf_value(std::string{disabled_text});
 }
 
 /// Fields whose values stand without quotes: numbers, times, true and false.
@@ -79,21 +141,14 @@ concept word = requires(Field& to) {
   read_value(std::string_view{}, to);
 };
 
-template <word Field>
-std::optional<caf::config_value> read_word(std::string_view text) {
-  Field value{};
-  return read_value(text, value) ? std::optional{to_caf_value(value)} : std::nullopt;
-}
-
 /// Parses like CAF on the command line. What is no value of the type is taken as a file would take
 /// it, or as a text.
 template <class Field>
 caf::expected<caf::config_value> parse_anything(void*, caf::string_view text) {
   if constexpr (word<Field>)
-    if (auto value = read_word<Field>({text.data(), text.size()}))
-      return std::move(*value);
-  using type = typename cli_type<Field>::type;
-  if (auto value = caf::detail::option_meta_state_instance<type>()->parse(nullptr, text))
+    if (Field value{}; read_value({text.data(), text.size()}, value))
+      return to_caf_value(value);
+  if (auto value = caf::detail::option_meta_state_instance<cli_type<Field>>()->parse(nullptr, text))
     return value;
   if (auto value = caf::config_value::parse(text))
     return value;
@@ -105,7 +160,7 @@ caf::expected<caf::config_value> parse_anything(void*, caf::string_view text) {
 template <class Field>
 const meta_state* lenient() {
   static const auto state = [] {
-    auto result = *caf::detail::option_meta_state_instance<typename cli_type<Field>::type>();
+    auto result = *caf::detail::option_meta_state_instance<cli_type<Field>>();
     result.check = [](const caf::config_value&) { return caf::error{}; };
     result.store = [](void*, const caf::config_value&) {};
     result.parse = parse_anything<Field>;
@@ -117,25 +172,15 @@ const meta_state* lenient() {
   return &state;
 }
 
-caf::string_view view(std::string_view text) {
-  return {text.data(), text.size()};
-}
-
 // -- reading ------------------------------------------------------------------------------------
 
 /// Takes a value of the configuration into a field. Returns whether its type fits.
-bool take(const caf::config_value& from, bool& to) {
-  const auto* value = caf::get_if<bool>(&from);
-  if (value != nullptr)
+template <class Field>
+bool take(const caf::config_value& from, Field& to) {
+  const auto value = caf::get_if<Field>(&from);
+  if (value)
     to = *value;
-  return value != nullptr;
-}
-
-bool take(const caf::config_value& from, std::string& to) {
-  const auto* value = caf::get_if<std::string>(&from);
-  if (value != nullptr)
-    to = *value;
-  return value != nullptr;
+  return static_cast<bool>(value);
 }
 
 bool take(const caf::config_value& from, double& to) {
@@ -147,16 +192,6 @@ bool take(const caf::config_value& from, double& to) {
   if (whole != nullptr)
     to = static_cast<double>(*whole);
   return whole != nullptr;
-}
-
-template <class Integer>
-requires std::is_unsigned_v<Integer>
-bool take(const caf::config_value& from, Integer& to) {
-  const auto* value = caf::get_if<std::int64_t>(&from);
-  if (value == nullptr || !std::in_range<Integer>(*value))
-    return false;
-  to = static_cast<Integer>(*value);
-  return true;
 }
 
 bool take(const caf::config_value& from, milliseconds& to) {
@@ -180,84 +215,58 @@ bool take(const caf::config_value& from, std::optional<milliseconds>& to) {
   return true;
 }
 
-bool take(const caf::config_value& from, std::vector<std::string>& to) {
-  const auto* list = caf::get_if<caf::config_value::list>(&from);
-  if (list == nullptr)
-    return false;
-  to.clear();
-  for (const auto& item : *list) {
-    std::string text;
-    if (!take(item, text))
-      return false;
-    to.push_back(std::move(text));
-  }
-  return true;
-}
-
+/// The same for a value of a file.
 template <word Field>
-std::optional<caf::config_value> value_in_file(const file_value& from, const Field&) {
+bool take(const file_value& from, Field& to) {
   const bool is_one = from.is == file_value::kind::word || from.is == file_value::kind::text;
-  return is_one ? read_word<Field>(from.text) : std::nullopt;
+  return is_one && read_value(from.text, to);
 }
 
-std::optional<caf::config_value> value_in_file(const file_value& from, const std::string&) {
-  return from.is == file_value::kind::text ? std::optional{caf::config_value{from.text}}
-                                           : std::nullopt;
+bool take(const file_value& from, std::string& to) {
+  to = from.text;
+  return from.is == file_value::kind::text;
 }
 
 /// One text is a list of one.
-std::optional<caf::config_value> value_in_file(const file_value& from,
-                                               const std::vector<std::string>&) {
-  if (from.is == file_value::kind::text)
-    return caf::config_value{caf::config_value::list{caf::config_value{from.text}}};
-  if (from.is != file_value::kind::texts)
-    return std::nullopt;
-  caf::config_value::list result;
-  for (const auto& item : from.items)
-    result.emplace_back(item);
-  return caf::config_value{std::move(result)};
+bool take(const file_value& from, std::vector<std::string>& to) {
+  const bool is_one = from.is == file_value::kind::text;
+  to = is_one ? std::vector{from.text} : from.items;
+  return is_one || from.is == file_value::kind::texts;
 }
 
-/// Says what people forget most often.
+/// For a value of another type. Says what people forget most often.
 template <class Field>
-std::string_view hint(std::string_view written) {
-  if constexpr (std::is_same_v<
-                    Field, milliseconds> || std::is_same_v<Field, std::optional<milliseconds>>) {
-    return "; a time has a unit: ms, s, min or h";
-  } else if constexpr (!word<Field>) {
-    return written.find('"') == std::string_view::npos ? "; texts stand in double quotes" : "";
+auto wrong_type(const setting& what, const Field& field, const std::string& written) {
+  auto text = refusal_text(what.name, written, allowed(what, field));
+  if (time_field<Field>)
+    text += "; a time has a unit: ms, s, min or h";
+  else if (!word<Field> && written.find('"') == std::string::npos)
+    text += "; texts stand in double quotes";
+  return refuse(std::move(text));
+}
+
+expected<void> set_field(config& to, const setting& what, const caf::config_value& value) {
+  return with_field(what, to, [&](auto& field) -> expected<void> {
+    if (!take(value, field))
+      return wrong_type(what, field, caf::to_string(value));
+    return {};
+  });
+}
+
+expected<void> read_group(const caf::config_value& from, config& to) {
+  const auto* group = caf::get_if<caf::settings>(&from);
+  if (group == nullptr)
+    return refuse("gossip = " + caf::to_string(from) + "; allowed is a group of settings");
+  for (const auto& [name, value] : *group) {
+    const auto* what = find_setting(name);
+    if (what == nullptr)
+      return refuse(unknown_setting(name));
+    if (what->name != name && group->contains(view(what->name)))
+      continue; // The name of today counts.
+    if (auto taken = set_field(to, *what, value); !taken)
+      return taken;
   }
-  return "";
-}
-
-/// Returns the group, nullptr when there is none.
-expected<const caf::config_value::dictionary*> group_of(const caf::actor_system_config& cfg) {
-  const auto found = cfg.content.find(view(settings_group));
-  if (found == cfg.content.end())
-    return nullptr;
-  if (const auto* group = caf::get_if<caf::config_value::dictionary>(&found->second))
-    return group;
-  return fail(errc::invalid_config,
-              "gossip = " + caf::to_string(found->second) + "; allowed is a group of settings");
-}
-
-expected<void> only_known_names(const caf::config_value::dictionary& group) {
-  for (const auto& entry : group)
-    if (const std::string name = entry.first; !is_setting(name))
-      return fail(errc::invalid_config, unknown_setting(name));
   return {};
-}
-
-/// Returns the value of a setting under its name of today, or else under an earlier one.
-const caf::config_value* value_of(const caf::config_value::dictionary& group,
-                                  std::string_view name) {
-  if (const auto found = group.find(view(name)); found != group.end())
-    return &found->second;
-  for (const auto& [before, now] : renamed_settings)
-    if (now == name)
-      if (const auto found = group.find(view(before)); found != group.end())
-        return &found->second;
-  return nullptr;
 }
 
 /// A group that no option belongs to is usually the name of ours, typed wrong.
@@ -283,11 +292,12 @@ std::string description(const setting& what, const auto& value) {
 /// `--help` shows the options of the group "global" only, where a name with a dot is never looked
 /// up. So what stands there as "gossip.port" is text, and the option is the one in our group.
 void add_to_short_help(caf::config_option_set& options, const config& defaults) {
-  const auto add = [&]<class Field>(const setting& what, const Field& value) {
-    const auto name = std::string{settings_group}.append(".").append(what.name);
-    options.add(caf::config_option{"global", name, description(what, value), lenient<Field>()});
-  };
-  for_each_identity_setting(defaults, add);
+  const auto* last_usual = find_setting("state-dir");
+  for_each_setting(defaults, [&]<class Field>(const setting& what, const Field& value) {
+    if (&what <= last_usual)
+      options.add(caf::config_option{"global", full(what.name), description(what, value),
+                                     lenient<Field>()});
+  });
   options.add(caf::config_option{
       "global", "gossip.*", "More settings of this kind: see --long-help", lenient<std::string>()});
 }
@@ -313,135 +323,24 @@ void add_options(caf::actor_system_config& cfg) {
 
 expected<config> read_config(const caf::actor_system_config& cfg) {
   config result;
-  if (auto sound = no_misspelt_group(cfg); !sound)
-    return fail(sound.error().code, sound.error().text);
-  const auto found_group = group_of(cfg);
-  if (!found_group)
-    return fail(found_group.error().code, found_group.error().text);
-  if (const auto* group = *found_group) {
-    if (auto known = only_known_names(*group); !known)
-      return fail(known.error().code, known.error().text);
-    expected<void> taken;
-    for_each_setting(result, [&]<class Field>(const setting& what, Field& field) {
-      const auto* found = value_of(*group, what.name);
-      if (found == nullptr || take(*found, field) || !taken)
-        return;
-      const auto written = caf::to_string(*found);
-      taken =
-          fail(errc::invalid_config,
-               refusal_text(what.name, written, allowed(what, field)).append(hint<Field>(written)));
-    });
-    if (!taken)
-      return fail(taken.error().code, taken.error().text);
-  }
-  if (auto valid = validate(result); !valid)
-    return fail(valid.error().code, valid.error().text);
-  return result;
-}
-
-bool is_setting(std::string_view name) {
-  const auto today = name_of_today(name);
-  const config defaults;
-  bool result = false;
-  for_each_setting(
-      defaults, [&](const setting& what, const auto&) { result = result || what.name == today; });
-  return result;
-}
-
-bool is_declared_group(const caf::actor_system_config& cfg, std::string_view group) {
-  const auto& options = config_access::options(cfg);
-  return std::any_of(options.begin(), options.end(),
-                     [&](const auto& option) { return option.category() == view(group); });
-}
-
-const caf::config_option* find_option(const caf::actor_system_config& cfg, std::string_view group,
-                                      std::string_view name) {
-  return config_access::options(cfg).qualified_name_lookup(view(group), view(name));
-}
-
-expected<caf::config_value> own_value(std::string_view name, const file_value& value) {
-  const auto now = name_of_today(name);
-  expected<caf::config_value> result = fail(errc::invalid_config, unknown_setting(name));
-  config defaults;
-  for_each_setting(defaults, [&]<class Field>(const setting& what, Field& field) {
-    if (what.name != now)
-      return;
-    auto read = value_in_file(value, field);
-    if (read && take(*read, field) && accepts(what, field))
-      result = std::move(*read);
-    else
-      result = fail(errc::invalid_config, refusal_text(name, value.source, allowed(what, field))
-                                              .append(read ? "" : hint<Field>(value.source)));
-  });
-  return result;
+  const auto group = cfg.content.find(view(settings_group));
+  return no_misspelt_group(cfg)
+      .and_then([&] {
+        return group == cfg.content.end() ? expected<void>{} : read_group(group->second, result);
+      })
+      .and_then([&] { return validate(result); })
+      .map([&] { return result; });
 }
 
 expected<config> with_setting(config cfg, std::string_view name, std::string_view value) {
-  name = name_of_today(name);
-  expected<void> taken = fail(errc::invalid_config, unknown_setting(std::string{name}));
-  for_each_setting(cfg, [&]<class Field>(const setting& what, Field& field) {
-    if (what.name != name)
-      return;
-    const auto parsed = parse_anything<Field>(nullptr, view(value));
-    taken = {};
-    if (!take(*parsed, field))
-      taken = fail(
-          errc::invalid_config,
-          refusal_text(name, std::string{value}, allowed(what, field)).append(hint<Field>(value)));
+  const auto* what = find_setting(name);
+  if (what == nullptr)
+    return refuse(unknown_setting(name));
+  return with_field(*what, cfg, [&]<class Field>(Field& field) -> expected<config> {
+    if (!take(*parse_anything<Field>(nullptr, view(value)), field))
+      return wrong_type(*what, field, std::string{value});
+    return cfg;
   });
-  if (!taken)
-    return fail(taken.error().code, taken.error().text);
-  return cfg;
-}
-
-// -- names that somebody got wrong ----------------------------------------------------------------
-
-namespace {
-
-/// So many errors in a word of this length still look like that word.
-constexpr std::size_t errors_forgiven(std::size_t length) {
-  return std::max<std::size_t>(2, length / 4);
-}
-
-std::string full(std::string_view name) {
-  return std::string{settings_group}.append(".").append(name);
-}
-
-} // namespace
-
-std::size_t typing_errors(std::string_view from, std::string_view to) {
-  // Rows of the table of distances between the beginnings of both.
-  std::vector<std::size_t> before_last;
-  std::vector<std::size_t> last(to.size() + 1);
-  std::iota(last.begin(), last.end(), std::size_t{0});
-  for (std::size_t i = 1; i <= from.size(); ++i) {
-    std::vector<std::size_t> now(to.size() + 1, i);
-    for (std::size_t k = 1; k <= to.size(); ++k) {
-      const std::size_t replaced = from[i - 1] == to[k - 1] ? 0 : 1;
-      now[k] = std::min({last[k] + 1, now[k - 1] + 1, last[k - 1] + replaced});
-      if (i > 1 && k > 1 && from[i - 1] == to[k - 2] && from[i - 2] == to[k - 1])
-        now[k] = std::min(now[k], before_last[k - 2] + 1);
-    }
-    before_last = std::exchange(last, std::move(now));
-  }
-  return last.back();
-}
-
-std::string unknown_setting(std::string_view name) {
-  std::string_view nearest;
-  auto fewest = std::numeric_limits<std::size_t>::max();
-  std::string names;
-  const config defaults;
-  for_each_setting(defaults, [&](const setting& what, const auto&) {
-    names.append(names.empty() ? "" : ", ").append(what.name);
-    if (const auto errors = typing_errors(name, what.name); errors < fewest) {
-      fewest = errors;
-      nearest = what.name;
-    }
-  });
-  auto text = full(name) + " is no option; ";
-  return fewest <= errors_forgiven(name.size()) ? text + "did you mean " + full(nearest) + "?"
-                                                : text + "there are " + names;
 }
 
 std::vector<std::string> earlier_names(const caf::actor_system_config& cfg) {
@@ -458,6 +357,270 @@ std::vector<std::string> earlier_names(const caf::actor_system_config& cfg) {
     if (is_set(name))
       result.push_back(full(name) + " has no effect any more: actors use the port of the node");
   return result;
+}
+
+// -- the configuration file -----------------------------------------------------------------------
+
+namespace {
+
+constexpr std::string_view global_group = "global";
+constexpr std::string_view file_option = "--config-file=";
+
+std::string name_in_text(const std::string& file) {
+  return "the configuration file '" + printable(file) + "'";
+}
+
+/// The group and the name in it.
+std::pair<std::string_view, std::string_view> split(std::string_view full) {
+  const auto dot = full.rfind('.');
+  return dot == std::string_view::npos ? std::pair{global_group, full}
+                                       : std::pair{full.substr(0, dot), full.substr(dot + 1)};
+}
+
+bool is_ours(std::string_view full) {
+  return full.size() > settings_group.size() && full.starts_with(settings_group)
+         && full[settings_group.size()] == '.';
+}
+
+/// Would anybody call our group so? Other groups may belong to the program, which may read them
+/// without declaring them.
+bool is_meant_for_us(const caf::actor_system_config& cfg, std::string_view group) {
+  constexpr std::string_view others[] = {"global", "cluster", "caf_gossip", "caf-gossip", "GOSSIP"};
+  return std::find(std::begin(others), std::end(others), group) != std::end(others)
+         || typing_errors(group, settings_group) <= 1 || is_declared_group(cfg, group);
+}
+
+std::string kind_of(const caf::config_option& option) {
+  static const std::map<std::string, std::string> meanings{
+      {"string", "a text in double quotes"},
+      {"atom", "a word in single quotes"},
+      {"timespan", "a time with its unit, such as 5s"},
+      {"boolean", "true or false"},
+      {"bool", "true or false"}};
+  const auto type = option.type_name();
+  const std::string name{type.begin(), type.end()};
+  const auto known = meanings.find(name);
+  return known == meanings.end() ? "a value of the type " + name : known->second;
+}
+
+/// CAF would take 010 for 8.
+std::string as_decimal(std::string word) {
+  const auto first = word.starts_with('-') ? 1U : 0U;
+  while (word.size() > first + 1 && word[first] == '0' && word[first + 1] >= '0'
+         && word[first + 1] <= '9')
+    word.erase(first, 1);
+  return word;
+}
+
+/// Times and truth values may be written as in our own group.
+caf::expected<caf::config_value> value_for(const caf::config_option* option,
+                                           const file_value& what) {
+  const auto takes = [&](auto sample) {
+    return option != nullptr && !option->check(caf::config_value{sample});
+  };
+  constexpr auto longest = std::chrono::floor<std::chrono::milliseconds>(caf::timespan::max());
+  if (std::chrono::milliseconds time{};
+      takes(caf::timespan{}) && read_value(what.text, time) && time.count() > 0 && time <= longest)
+    return caf::config_value{caf::timespan{time}};
+  if (bool truth = false; takes(true) && read_value(what.text, truth))
+    return caf::config_value{truth};
+  return caf::config_value::parse(as_decimal(what.source));
+}
+
+expected<caf::config_value> own_value(std::string_view name, const file_value& value) {
+  const auto* what = find_setting(name);
+  if (what == nullptr)
+    return refuse(unknown_setting(name));
+  config read;
+  return with_field(*what, read, [&](auto& field) -> expected<caf::config_value> {
+    if (!take(value, field))
+      return wrong_type(*what, field, value.source);
+    if (!accepts(*what, field))
+      return refuse(refusal_text(name, value.source, allowed(*what, field)));
+    return to_caf_value(field);
+  });
+}
+
+/// Returns what a line says, of a setting of ours, of CAF or of the program.
+expected<caf::config_value> value_of_line(const caf::actor_system_config& cfg,
+                                          const file_setting& what) {
+  if (is_ours(what.name))
+    return own_value(what.name.substr(settings_group.size() + 1), what.value);
+  const auto [group, name] = split(what.name);
+  const auto* option = find_option(cfg, group, name);
+  if (option == nullptr && find_setting(name) != nullptr && is_meant_for_us(cfg, group))
+    return refuse("nobody reads " + what.name + "; it belongs below [gossip]");
+  auto value = value_for(option, what.value);
+  const bool has_no_quotes = value && what.value.is == file_value::kind::word
+                             && caf::holds_alternative<std::string>(*value);
+  if (!value || has_no_quotes || (option != nullptr && option->check(*value)))
+    return refuse(
+        what.name + " = " + printable(what.value.source) + "; allowed is "
+        + (option == nullptr ? "a text in double quotes, a number or a time" : kind_of(*option)));
+  return std::move(*value);
+}
+
+std::string in_line(const std::string& file, const file_setting& where, const std::string& why) {
+  return name_in_text(file) + ", line " + std::to_string(where.line) + ": " + why;
+}
+
+/// A pipe cannot be read a second time.
+std::string read_again(const caf::actor_system_config& cfg) {
+  std::error_code ignored;
+  if (!std::filesystem::is_regular_file(cfg.config_file_path, ignored))
+    return {};
+  return net::read_text_file(cfg.config_file_path).value_or("");
+}
+
+expected<void> read_file(caf::actor_system_config& cfg, const std::string& path) {
+  const auto text = net::read_text_file(path);
+  if (!text)
+    return refuse(name_in_text(path) + " " + text.error().text);
+  const auto read = read_settings(*text);
+  if (read.failure)
+    return refuse(name_in_text(path) + ", " + read.failure->text);
+  for (const auto& one : read.all) {
+    auto value = value_of_line(cfg, one);
+    if (!value)
+      return refuse(in_line(path, one, value.error().text));
+    const auto [group, name] = split(one.name);
+    if (const auto* option = find_option(cfg, group, name))
+      option->store(*value);
+    caf::put(cfg.content, one.name, std::move(*value));
+  }
+  return {};
+}
+
+bool asks_for_help(const std::string& argument) {
+  return argument == "-h" || argument == "-?" || argument == "--help" || argument == "--long-help";
+}
+
+} // namespace
+
+// -- what is wrong --------------------------------------------------------------------------------
+
+namespace {
+
+/// CAF says where it stopped: in an argument, or at a line and a column of the file.
+const caf::settings* place_of(const caf::error& what) {
+  const auto& context = what.context();
+  return context.size() > 0 && context.match_element<caf::settings>(0)
+             ? &context.get_as<caf::settings>(0)
+             : nullptr;
+}
+
+std::string explain_argument(const caf::error& what, const std::string& argument) {
+  const auto name = argument.substr(0, argument.find('='));
+  const auto dot = std::min(name.find('.'), name.size());
+  const auto wrong = typing_errors(name.substr(0, dot), "--" + std::string{settings_group});
+  if (what == caf::pec::not_an_option && dot < name.size() && wrong == 0)
+    return unknown_setting(name.substr(dot + 1));
+  if (what == caf::pec::not_an_option && dot < name.size() && wrong == 1)
+    return name + " is no option; did you mean --gossip" + name.substr(dot) + "?";
+  if (what == caf::pec::not_an_option)
+    return name + " is no option; --long-help lists all";
+  if (what == caf::pec::missing_argument)
+    return name + " needs a value: " + name + "=...";
+  return argument + ": " + caf::actor_system_config::render(what);
+}
+
+} // namespace
+
+std::string explain(const caf::error& parse_error) {
+  if (parse_error == caf::sec::cannot_open_file)
+    return "the configuration file cannot be opened: " + caf::to_string(parse_error.context());
+  const auto* place = place_of(parse_error);
+  if (place == nullptr)
+    return caf::actor_system_config::render(parse_error);
+  if (const auto argument = caf::get_if<std::string>(place, "argument"))
+    return explain_argument(parse_error, *argument);
+  const auto line = caf::get_if<std::int64_t>(place, "line");
+  const auto column = caf::get_if<std::int64_t>(place, "column");
+  if (!line || !column)
+    return caf::actor_system_config::render(parse_error);
+  return "the configuration file cannot be read at line " + std::to_string(*line) + ", column "
+         + std::to_string(*column) + "; texts stand in double quotes there: name=\"value\"";
+}
+
+// -- parsing --------------------------------------------------------------------------------------
+
+expected<void> parse(caf::actor_system_config& cfg, int argc, char** argv) {
+  const std::vector<std::string> arguments(argv + std::min(argc, 1), argv + argc);
+  const auto names_file = [](const auto& one) { return one.starts_with(file_option); };
+  if (std::count_if(arguments.begin(), arguments.end(), names_file) > 1)
+    return refuse("--config-file is given more than once; allowed is one file");
+  const auto named = std::find_if(arguments.begin(), arguments.end(), names_file);
+  if (named != arguments.end())
+    cfg.config_file_path = named->substr(file_option.size());
+  std::error_code ignored;
+  const bool is_there =
+      named != arguments.end() || std::filesystem::exists(cfg.config_file_path, ignored);
+  if (is_there && std::none_of(arguments.begin(), arguments.end(), asks_for_help))
+    if (auto read = read_file(cfg, cfg.config_file_path); !read)
+      return read;
+  std::istringstream nothing;
+  if (const auto failure = cfg.parse(argc, argv, nothing))
+    return refuse(explain(failure));
+  const auto& rest = cfg.remainder;
+  for (auto i = rest.begin(); i != rest.end(); ++i)
+    if (i->starts_with("--" + std::string{settings_group} + "."))
+      return refuse("options stand before '" + printable(rest.front())
+                    + "', or nobody reads them: " + printable(*i));
+  return {};
+}
+
+error with_line(const caf::actor_system_config& cfg, error why) {
+  if (why.code != errc::invalid_config)
+    return why;
+  const auto lines = read_settings(read_again(cfg)).all;
+  std::istringstream words{why.text};
+  for (std::string name; words >> name;) {
+    name.erase(name.find_last_not_of(",.:;") + 1);
+    const auto line = std::ranges::find(lines, name, &file_setting::name);
+    const auto* in_effect = line == lines.end() ? nullptr : caf::get_if(&cfg.content, name);
+    if (in_effect == nullptr)
+      continue;
+    if (const auto written = value_of_line(cfg, *line); written && *written == *in_effect)
+      return {why.code, in_line(cfg.config_file_path, *line, why.text)};
+  }
+  return why;
+}
+
+expected<void> check_nothing_lost(const caf::actor_system_config& cfg) {
+  const auto text = read_again(cfg);
+  if (text.empty())
+    return {};
+  // The program may not have read this file. What counts is what CAF drops without an error.
+  std::ifstream again{cfg.config_file_path};
+  const auto by_caf = caf::actor_system_config::parse_config(again);
+  if (!by_caf)
+    return {};
+  const auto read = read_settings(text);
+  const auto is_lost = [&](const file_setting& one) {
+    return is_ours(one.name) && caf::get_if(&cfg.content, one.name) == nullptr
+           && caf::get_if(&*by_caf, one.name) == nullptr;
+  };
+  const bool has_lost_all = read.failure && text.find("[gossip]") != std::string::npos
+                            && cfg.content.find("gossip") == cfg.content.end();
+  if (!has_lost_all && std::none_of(read.all.begin(), read.all.end(), is_lost))
+    return {};
+  const auto why = read.failure ? read.failure->text
+                                : "line " + std::to_string(read.all.back().line) + ": "
+                                      + read.all.back().name + " is not finished";
+  return refuse(name_in_text(cfg.config_file_path) + " was not read to its end: " + why);
+}
+
+std::string unread_setting(const caf::actor_system_config& cfg) {
+  for (const auto& [group, value] : cfg.content) {
+    const auto* settings = caf::get_if<caf::settings>(&value);
+    if (settings == nullptr && find_option(cfg, global_group, group) == nullptr)
+      return group;
+    if (settings != nullptr)
+      for (const auto& [name, unused] : *settings)
+        if (find_option(cfg, group, name) == nullptr)
+          return std::string{group}.append(".").append(name);
+  }
+  return {};
 }
 
 } // namespace caf_gossip

@@ -9,7 +9,7 @@
 #include "actors/membership/membership_coordinator_actor.hpp"
 #include "actors/membership/shared_view.hpp"
 #include "caf_gossip/base/config/config.hpp"
-#include "caf_gossip/base/config/seed_source.hpp"
+#include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/net/transport.hpp"
 
 namespace caf_gossip {

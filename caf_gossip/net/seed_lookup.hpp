@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "caf_gossip/base/authority.hpp"
-#include "caf_gossip/base/config/seed_source.hpp"
+#include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/membership/admission/seed_list.hpp"
 #include "caf_gossip/net/transport.hpp"

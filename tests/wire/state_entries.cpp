@@ -25,7 +25,7 @@ std::size_t greatest(std::string_view name) {
   const config cfg;
   for_each_setting(cfg, [&](const setting& what, const auto&) {
     if (what.name == name)
-      result = what.max;
+      result = what.rule.max;
   });
   return static_cast<std::size_t>(result);
 }

@@ -27,23 +27,19 @@ bool read(std::string_view text, Field& to) {
 
 expected<void> apply_setting(std::string_view text, config& to) {
   const auto equals = text.find('=');
-  const auto name = name_of_today(text.substr(0, equals));
+  const auto name = text.substr(0, equals);
   const auto value =
       equals == std::string_view::npos ? std::string_view{} : text.substr(equals + 1);
-  bool known = false;
-  expected<void> result;
-  for_each_setting(to, [&](const setting& what, auto& field) {
-    if (what.name != name)
-      return;
-    known = true;
-    if (!read(value, field) || !accepts(what, field))
-      result =
-          fail(errc::invalid_config, refusal_text(name, std::string{value}, allowed(what, field)));
-  });
-  if (!known)
+  const auto* what = find_setting(name);
+  if (what == nullptr)
     return fail(errc::invalid_config,
                 "'" + std::string{name} + "' is no setting; --help lists them");
-  return result;
+  return with_field(*what, to, [&](auto& field) -> expected<void> {
+    if (read(value, field) && accepts(*what, field))
+      return {};
+    return fail(errc::invalid_config,
+                refusal_text(what->name, std::string{value}, allowed(*what, field)));
+  });
 }
 
 std::string list_of_settings() {

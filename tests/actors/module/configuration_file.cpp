@@ -1,5 +1,4 @@
 /// The configuration of a program: a file and a command line.
-#include "actors/module/configuration_file.hpp"
 
 #include <fstream>
 #include <string>

@@ -99,8 +99,9 @@ void change(const setting&, bool& value) {
 
 /// The greatest value, where it needs more than 31 bits.
 void change(const setting& what, std::uint32_t& value) {
-  value = what.max > std::numeric_limits<std::int32_t>::max() ? static_cast<std::uint32_t>(what.max)
-                                                              : value + 1;
+  value = what.rule.max > std::numeric_limits<std::int32_t>::max()
+              ? static_cast<std::uint32_t>(what.rule.max)
+              : value + 1;
 }
 
 void change(const setting&, std::uint16_t& value) {

@@ -1,5 +1,5 @@
 // Seeds that stand for the addresses of several nodes.
-#include "caf_gossip/base/config/seed_source.hpp"
+#include "caf_gossip/base/config/settings.hpp"
 
 #include <boost/test/unit_test.hpp>
 

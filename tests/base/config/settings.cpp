@@ -150,12 +150,12 @@ template <class T>
 void check(config& cfg, const setting& what, T& field) {
   constexpr double infinity = std::numeric_limits<double>::infinity();
   constexpr bool exact = std::is_same_v<T, double>;
-  const double below = exact ? std::nextafter(what.min, -infinity) : what.min - 1;
-  const double above = exact ? std::nextafter(what.max, infinity) : what.max + 1;
-  BOOST_TEST(what.min < what.max);
-  expect_number(cfg, what, field, what.min, true);
-  expect_number(cfg, what, field, what.max, true);
-  if (!std::is_unsigned_v<T> || what.min > 0)
+  const double below = exact ? std::nextafter(what.rule.min, -infinity) : what.rule.min - 1;
+  const double above = exact ? std::nextafter(what.rule.max, infinity) : what.rule.max + 1;
+  BOOST_TEST(what.rule.min < what.rule.max);
+  expect_number(cfg, what, field, what.rule.min, true);
+  expect_number(cfg, what, field, what.rule.max, true);
+  if (!std::is_unsigned_v<T> || what.rule.min > 0)
     expect_number(cfg, what, field, below, false);
   if (above <= beyond_type<T>()) {
     expect_number(cfg, what, field, above, false);
@@ -183,7 +183,7 @@ void check(config& cfg, const setting& what, std::vector<std::string>& field) {
   expect((field = good, cfg), what, true);
   for (const auto& value : bad)
     expect((field = {good.front(), value}, cfg), what, false);
-  const auto most = static_cast<std::size_t>(what.max);
+  const auto most = static_cast<std::size_t>(what.rule.max);
   expect((field.assign(most, good.front()), cfg), what, true);
   expect((field.assign(most + 1, good.front()), cfg), what, false);
 }
