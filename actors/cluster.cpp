@@ -37,11 +37,8 @@ expected<void> ask(caf::actor_system& sys, const Handle& whom, std::chrono::mill
 template <class Answer, class Handle, class Message>
 expected<Answer> query(caf::actor_system& sys, const Handle& whom, Message what) {
   Answer result;
-  auto asked = ask(sys, whom, command_limit, std::move(what),
-                   [&](Answer& answer) { result = std::move(answer); });
-  if (!asked)
-    return tl::unexpected<error>{asked.error()};
-  return result;
+  const auto take = [&](Answer& answer) { result = std::move(answer); };
+  return ask(sys, whom, command_limit, std::move(what), take).map([&] { return result; });
 }
 
 template <class Handle, class Message>
@@ -252,7 +249,9 @@ expected<gossiper_status> cluster::status() const {
 }
 
 std::optional<std::string> cluster::admin_address() const {
-  return require_module() ? owner()->admin_address() : std::nullopt;
+  if (!require_module() || !owner()->admin() || owner()->admin()->address.empty())
+    return std::nullopt;
+  return owner()->admin()->address;
 }
 
 expected<net::transport_stats> cluster::network() const {

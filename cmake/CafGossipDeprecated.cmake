@@ -14,6 +14,7 @@ set(moved
     caf_gossip/base/signatures/entry_signature.hpp    caf_gossip/state/message.hpp
     caf_gossip/membership/members/shared_record.hpp   caf_gossip/membership/members/record.hpp
     caf_gossip/membership/cause.hpp         caf_gossip/membership/members/cause.hpp
+    caf_gossip/membership/gossip_phase.hpp  caf_gossip/membership/snapshot.hpp
     caf_gossip/membership/member_status.hpp caf_gossip/membership/members/member_status.hpp
     caf_gossip/membership/record.hpp        caf_gossip/membership/members/record.hpp
     caf_gossip/membership/topology.hpp      caf_gossip/membership/topology/topology.hpp

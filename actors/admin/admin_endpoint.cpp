@@ -2,26 +2,557 @@
 
 #include <algorithm>
 #include <cctype>
+#include <charconv>
+#include <chrono>
+#include <iterator>
 #include <optional>
+#include <sstream>
 #include <string_view>
 #include <utility>
 #include <variant>
 
 #include <caf/actor_system.hpp>
+#include <caf/send.hpp>
 #include <nlohmann/json.hpp>
 
+#include "actors/admin/diagnosis.hpp"
+#include "actors/admin/event_log.hpp"
+#include "actors/admin/metrics_text.hpp"
 #include "actors/admin/page.hpp"
 #include "actors/clocks.hpp"
+#include "actors/directory/published_actor.hpp"
 #include "actors/lines/event_lines.hpp"
 #include "actors/lines/readable_value.hpp"
 #include "actors/messages.hpp"
+#include "actors/type_ids.hpp"
 #include "caf_gossip/base/authority.hpp"
+#include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/text/lines.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/net/connect_time.hpp"
 #include "caf_gossip/net/text_file.hpp"
+#include "caf_gossip/net/transport.hpp"
+#include "caf_gossip/state/store/key.hpp"
+#include "caf_gossip/typed_state.hpp"
+#include "caf_gossip/views.hpp"
 
 namespace caf_gossip {
 
+using net::http_response;
+using nlohmann::json;
+
+/// What the answers are made of.
+struct admin_context {
+  cluster node;
+  const config cfg;
+  /// Empty = none is needed.
+  const std::string token;
+  const std::shared_ptr<shared_gossiper> state;
+  const std::shared_ptr<event_log> events =
+      std::make_shared<event_log>(event_log::first_of_run(time_of_day()));
+  const std::shared_ptr<event_durations> durations = std::make_shared<event_durations>();
+  /// When `doctor` was asked last.
+  net::transport_stats last_counted = {};
+};
+
+struct admin_request {
+  /// What stands in the path behind that of the route.
+  std::string name;
+  const net::http_request& request;
+};
+
 namespace {
+
+/// Returns the bytes of a part of a URL, where "%2F" stands for '/'.
+std::string decode_url(std::string_view text) {
+  std::string result;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    unsigned code = 0;
+    const auto* digits = text.data() + i + 1;
+    if (text[i] == '%' && i + 2 < text.size()
+        && std::from_chars(digits, digits + 2, code, 16).ptr == digits + 2) {
+      result += static_cast<char>(code);
+      i += 2;
+    } else {
+      result += text[i];
+    }
+  }
+  return result;
+}
+
+http_response json_answer(const json& what) {
+  return {200, "application/json", what.dump(2, ' ', false, json::error_handler_t::replace) + "\n"};
+}
+
+/// Says what is wrong as a problem of RFC 9457.
+http_response problem(unsigned status, const std::string& detail) {
+  const json body{{"type", "about:blank"}, {"status", status}, {"detail", detail}};
+  return {status, "application/problem+json", lines::to_text(body) + "\n"};
+}
+
+unsigned status_of(errc code) {
+  switch (code) {
+    case errc::unknown_authority:
+    case errc::state_not_found:
+      return 404;
+    case errc::invalid_argument:
+    case errc::invalid_config:
+      return 400;
+    case errc::limit_reached:
+      return 413;
+    case errc::timeout:
+      return 504;
+    case errc::not_started:
+    case errc::already_stopped:
+      return 503;
+    default:
+      return 409;
+  }
+}
+
+http_response refusal(const error& why) {
+  return problem(status_of(why.code), to_string(why));
+}
+
+http_response done(const expected<void>& result) {
+  return result ? http_response{204, "application/json", ""} : refusal(result.error());
+}
+
+json roles_of(const record& what) {
+  json result = json::array();
+  const auto found = what.attrs.find(roles_attribute);
+  std::istringstream roles{found == what.attrs.end() ? std::string{} : found->second};
+  for (std::string role; std::getline(roles, role, ',');)
+    result.push_back(role);
+  return result;
+}
+
+json describe(const admin_route& what) {
+  json result{{"summary", what.summary},
+              {"responses",
+               {{"2XX", {{"description", "done, or what was asked for"}}},
+                {"default",
+                 {{"description", "what is wrong, and what is allowed (RFC 9457)"},
+                  {"content", {{"application/problem+json", json::object()}}}}}}}};
+  if (!what.name.empty())
+    result["parameters"] = {{{"name", what.name},
+                             {"in", "path"},
+                             {"required", true},
+                             {"schema", {{"type", "string"}}}}};
+  if (what.method == "PUT")
+    result["requestBody"] = {{"content", {{"text/plain", {{"schema", {{"type", "string"}}}}}}}};
+  return result;
+}
+
+json describe(const member_ref& who, member_status status, unix_time since, const cause& why) {
+  json result{{"id", who.id},
+              {"address", to_string(who.address)},
+              {"incarnation", who.incarnation},
+              {"status", to_string(status)},
+              {"since", since.time_since_epoch().count()},
+              {"cause", to_string(why.kind)}};
+  if (!why.informant.empty())
+    result["informant"] = why.informant;
+  return result;
+}
+
+json describe(const member_view& what) {
+  auto result = describe(ref_of(what.rec), what.rec.status, what.since, what.why);
+  result["roles"] = roles_of(what.rec);
+  return result;
+}
+
+json entries(const std::vector<gossip_update>& all) {
+  json result = json::array();
+  for (const auto& one : all)
+    if (!is_reserved_key(one.key)) {
+      auto entry = lines::to_json(one);
+      entry.erase("event");
+      entry.erase("removed");
+      entry["text"] = lines::readable_value(one);
+      result.push_back(std::move(entry));
+    }
+  return result;
+}
+
+/// Returns what stands behind "NAME=" in the query of a URL; empty if it is not there.
+std::string_view query_value(std::string_view target, std::string_view name) {
+  for (auto at = target.find('?'); at != std::string_view::npos; at = target.find('&', at + 1)) {
+    const auto one = target.substr(at + 1, target.find('&', at + 1) - at - 1);
+    if (one.size() > name.size() && one.starts_with(name) && one[name.size()] == '=')
+      return one.substr(name.size() + 1);
+  }
+  return {};
+}
+
+http_response no_member(const std::string& id) {
+  return problem(404, "there is no member '" + id + "'");
+}
+
+std::vector<member_status_changed> lost(const admin_context& at) {
+  return lost_members(*at.events, *at.node.snapshot(), deaths_since(at.cfg));
+}
+
+/// Copies the entries, so that the gossiper does not wait until they are written.
+std::vector<gossip_update> read(const admin_context& at, const std::string& key, bool is_prefix) {
+  return at.state->copy([&](const gossiper& core) { return core.read_updates(key, is_prefix); });
+}
+
+namespace answers {
+
+// -- members --------------------------------------------------------------------------------------
+
+http_response members(admin_context& at, const admin_request& what) {
+  json result = json::array();
+  const auto now = at.node.snapshot();
+  for (const auto& member : now->members)
+    result.push_back(describe(member));
+  if (query_value(what.request.target, "dead") == "true")
+    for (const auto& death : lost(at))
+      result.push_back(describe(death.member, death.to, death.stamp.observed_at, death.why));
+  return json_answer(result);
+}
+
+/// Also tells what has happened to it, because whoever asks for one member wants to know why.
+http_response member(admin_context& at, const admin_request& what) {
+  json result{{"id", what.name}, {"status", "gone"}};
+  const auto now = at.node.snapshot();
+  for (const auto& member : now->members)
+    if (member.rec.id == what.name)
+      result = describe(member);
+  auto& history = result["history"] = json::array();
+  for (const auto& event : at.events->about(what.name))
+    history.push_back(json::parse(event));
+  if (history.empty() && result["status"] == "gone")
+    return no_member(what.name);
+  return json_answer(result);
+}
+
+http_response node(admin_context& at, const admin_request&) {
+  const auto now = at.node.snapshot();
+  const auto why_not = at.node.why_not_ready();
+  return json_answer({{"id", now->self.id},
+                      {"address", to_string(now->self.address)},
+                      {"incarnation", now->self.incarnation},
+                      {"mode", to_string(now->mode)},
+                      {"joined", now->joined},
+                      {"isolated", now->is_isolated},
+                      {"ready", !why_not},
+                      {"why_not_ready", why_not ? why_not->what : ""},
+                      {"phase", to_string(now->phase)},
+                      {"members", now->members.size()},
+                      {"confirmed_peers", now->confirmed_peers},
+                      {"peers", now->peers}});
+}
+
+http_response doctor(admin_context& at, const admin_request&) {
+  json result = json::array();
+  for (const auto& one : diagnose(at.node, at.cfg, *at.events, at.last_counted))
+    result.push_back({{"what", one.what}, {"advice", one.advice}});
+  return json_answer(result);
+}
+
+http_response ping(admin_context& at, const admin_request& what) {
+  constexpr std::chrono::milliseconds limit{300}; // others wait meanwhile
+  const auto now = at.node.snapshot();
+  for (const auto& member : now->members)
+    if (member.rec.id == what.name) {
+      const auto time = net::connect_time(member.rec.address, limit);
+      if (!time)
+        return refusal(time.error());
+      return json_answer(
+          {{"id", what.name},
+           {"address", to_string(member.rec.address)},
+           {"milliseconds", std::chrono::duration<double, std::milli>(*time).count()}});
+    }
+  return no_member(what.name);
+}
+
+// -- state ----------------------------------------------------------------------------------------
+
+http_response state(admin_context& at, const admin_request&) {
+  return json_answer(entries(read(at, "", true)));
+}
+
+http_response get_state(admin_context& at, const admin_request& what) {
+  const auto all = entries(read(at, what.name, false));
+  return all.empty() ? problem(404, "no member has the key '" + what.name + "'") : json_answer(all);
+}
+
+/// Nodes that reach no actors of others know them, too.
+http_response actors(admin_context& at, const admin_request&) {
+  json result = json::array();
+  for (const auto& entry : read(at, std::string{actors_key}, false)) {
+    const auto actor = from_bytes<published_actor>(entry.value);
+    if (actor && !actor->has_ended && actor->name != gate_name)
+      result.push_back({{"name", actor->name},
+                        {"member", entry.member_id},
+                        {"actor", actor->id},
+                        {"interface", actor->interface}});
+  }
+  std::stable_sort(result.begin(), result.end(),
+                   [](const json& lhs, const json& rhs) { return lhs["name"] < rhs["name"]; });
+  return json_answer(result);
+}
+
+http_response entities(admin_context& at, const admin_request&) {
+  const auto all = at.node.entities_of();
+  if (!all)
+    return refusal(all.error());
+  json result = json::array();
+  for (const auto& one : *all)
+    result.push_back({{"kind", one.kind},
+                      {"member", one.member},
+                      {"running", one.running},
+                      {"states", one.states},
+                      {"slots", one.slots},
+                      {"coming", one.coming.size()},
+                      {"going", one.going.size()},
+                      {"coming_slots", one.coming},
+                      {"going_slots", one.going},
+                      {"waiting", one.waiting},
+                      {"refused", one.refused},
+                      {"problem", one.problem}});
+  return json_answer(result);
+}
+
+http_response set_state(admin_context& at, const admin_request& what) {
+  const auto& body = what.request.body;
+  return done(at.node.set_state(what.name, byte_buffer{body.begin(), body.end()}));
+}
+
+http_response remove_state(admin_context& at, const admin_request& what) {
+  return done(at.node.remove_state(what.name));
+}
+
+// -- events ---------------------------------------------------------------------------------------
+
+http_response events(admin_context& at, const admin_request& what) {
+  std::uint64_t last = 0;
+  const auto& from = what.request.last_event_id;
+  std::from_chars(from.data(), from.data() + from.size(), last);
+  http_response result{200, "text/event-stream", ""};
+  if (query_value(what.request.target, "follow") == "false") {
+    for (auto part = at.events->after(last); !part.empty(); part = at.events->after(last))
+      result.body += part;
+    return result;
+  }
+  using clock = std::chrono::steady_clock;
+  result.next = [log = at.events, last,
+                 said = clock::now()]() mutable -> std::optional<std::string> {
+    constexpr std::chrono::seconds silence_max{10};
+    auto text = log->after(last);
+    // A comment now and then shows whether the client is still there.
+    if (text.empty() && clock::now() - said > silence_max)
+      text = ":\n\n";
+    if (!text.empty())
+      said = clock::now();
+    return text;
+  };
+  return result;
+}
+
+// -- commands -------------------------------------------------------------------------------------
+
+http_response blocked(admin_context& at, const admin_request&) {
+  json result = json::array();
+  for (const auto& one : at.node.blocks())
+    result.push_back({{"id", one.id}, {"reason", to_string(one.reason)}});
+  return json_answer(result);
+}
+
+http_response block(admin_context& at, const admin_request& what) {
+  return done(at.node.block_members({what.name}));
+}
+
+http_response unblock(admin_context& at, const admin_request& what) {
+  return done(at.node.unblock_member(what.name));
+}
+
+http_response quarantine(admin_context& at, const admin_request&) {
+  const auto all = at.node.quarantined();
+  if (!all)
+    return refusal(all.error());
+  json result = json::array();
+  for (const auto& one : *all)
+    result.push_back({{"id", one.id},
+                      {"address", to_string(one.address)},
+                      {"reason", one.reason},
+                      {"expires", one.expires_at.time_since_epoch().count()}});
+  return json_answer(result);
+}
+
+http_response add_quarantine(admin_context& at, const admin_request& what) {
+  unsigned seconds = 0;
+  const auto text = query_value(what.request.target, "seconds");
+  const auto read = std::from_chars(text.data(), text.data() + text.size(), seconds);
+  if (!text.empty() && (read.ec != std::errc{} || read.ptr != text.data() + text.size()))
+    return problem(400, "seconds must be a number; 0 = as long as possible");
+  return done(parse_authority(what.name).and_then([&](const authority& where) {
+    const auto& reason = what.request.body;
+    return at.node.quarantine(where, reason.empty() ? "by an operator" : printable(reason),
+                              std::chrono::seconds{seconds});
+  }));
+}
+
+http_response clear_quarantine(admin_context& at, const admin_request& what) {
+  return done(parse_authority(what.name).and_then(
+      [&](const authority& where) { return at.node.clear_quarantine(where); }));
+}
+
+http_response join(admin_context& at, const admin_request& what) {
+  return done(parse_authority(what.name).and_then(
+      [&](const authority& where) { return at.node.join(where); }));
+}
+
+/// A member that is dead already does not come back, so nobody need be told of it any more.
+http_response down(admin_context& at, const admin_request& what) {
+  const auto now = at.node.snapshot();
+  for (const auto& member : now->members)
+    if (member.rec.id == what.name)
+      return done(at.node.down(member.rec.address));
+  for (auto& death : lost(at))
+    if (death.member.id == what.name) {
+      death.from = std::exchange(death.to, member_status::removed);
+      death.stamp.observed_at = time_of_day();
+      const json line{{"event", "given_up"},
+                      {"member", what.name},
+                      {"text", what.name + " is gone for good: an operator has said so"},
+                      {"at", death.stamp.observed_at.time_since_epoch().count()}};
+      at.events->add({"given_up", what.name, lines::to_text(line), death});
+      return done({});
+    }
+  return no_member(what.name);
+}
+
+/// Does not wait for the end, because others want answers meanwhile.
+http_response leave(admin_context& at, const admin_request&) {
+  if (at.node.snapshot()->mode == node_mode::stopped)
+    return refusal(error{errc::not_started, "this node does not run"});
+  caf::anon_send(at.node.gossiper(), stop_gossip{});
+  return {202, "application/json", ""};
+}
+
+http_response reload_keys(admin_context& at, const admin_request&) {
+  return done(at.node.reload_keys());
+}
+
+// -- this process ---------------------------------------------------------------------------------
+
+http_response settings(admin_context& at, const admin_request&) {
+  const auto now = at.node.settings();
+  return now ? json_answer(json(now->values)) : refusal(now.error());
+}
+
+http_response change_setting(admin_context& at, const admin_request& what) {
+  return done(at.node.change_setting(what.name, what.request.body));
+}
+
+/// Describes all routes for other programs (OpenAPI 3.0.3).
+http_response description(admin_context&, const admin_request&) {
+  json paths = json::object();
+  for (const auto& one : admin_routes()) {
+    std::string method{one.method};
+    std::transform(method.begin(), method.end(), method.begin(),
+                   [](unsigned char c) { return std::tolower(c); });
+    auto path = std::string{one.path};
+    if (!one.name.empty())
+      path += "{" + std::string{one.name} + "}";
+    paths[path][method] = describe(one);
+  }
+  return json_answer(
+      {{"openapi", "3.0.3"},
+       {"info", {{"title", "Administration of a caf_gossip node"}, {"version", "1"}}},
+       {"components", {{"securitySchemes", {{"token", {{"type", "http"}, {"scheme", "bearer"}}}}}}},
+       {"security", json::array({json::object(), {{"token", json::array()}}})},
+       {"paths", std::move(paths)}});
+}
+
+http_response metrics(admin_context& at, const admin_request&) {
+  return {200, "text/plain; version=0.0.4", metrics_text(at.node) + at.durations->text()};
+}
+
+http_response live(admin_context&, const admin_request&) {
+  return {200, "text/plain", "alive\n"};
+}
+
+http_response ready(admin_context& at, const admin_request&) {
+  const auto why_not = at.node.why_not_ready();
+  return why_not ? http_response{503, "text/plain", why_not->what + "\n"}
+                 : http_response{200, "text/plain", "ready\n"};
+}
+
+} // namespace answers
+
+constexpr admin_route routes[] = {
+    {"GET", "/v1/members", "", answers::members, "members, as this node sees them"},
+    {"GET", "/v1/members/", "id", answers::member, "one member, and what has happened to it"},
+    {"GET", "/v1/node", "", answers::node, "this node"},
+    {"GET", "/v1/doctor", "", answers::doctor, "what looks wrong, and what to do"},
+    {"GET", "/v1/ping/", "id", answers::ping, "how long a connection to a member takes"},
+    {"GET", "/v1/state", "", answers::state, "what all members have published"},
+    {"GET", "/v1/state/", "key", answers::get_state, "one key of all members"},
+    {"PUT", "/v1/state/", "key", answers::set_state, "set a key of this node"},
+    {"DELETE", "/v1/state/", "key", answers::remove_state, "remove a key of this node"},
+    {"GET", "/v1/actors", "", answers::actors, "which actors run where, by name"},
+    {"GET", "/v1/entities", "", answers::entities, "how many entities run where, and what moves"},
+    {"GET", "/v1/events", "", answers::events, "events, as server-sent events"},
+    {"GET", "/v1/blocked", "", answers::blocked, "members with which this node exchanges no state"},
+    {"PUT", "/v1/blocked/", "id", answers::block, "exchange no state with a member"},
+    {"DELETE", "/v1/blocked/", "id", answers::unblock, "exchange state with it again"},
+    {"GET", "/v1/quarantine", "", answers::quarantine, "addresses that are kept out"},
+    {"PUT", "/v1/quarantine/", "address", answers::add_quarantine, "keep an address out"},
+    {"DELETE", "/v1/quarantine/", "address", answers::clear_quarantine, "let it in again"},
+    {"POST", "/v1/join/", "address", answers::join, "join the cluster of another node"},
+    {"POST", "/v1/down/", "id", answers::down,
+     "declare a member dead, or a dead one gone for good"},
+    {"POST", "/v1/leave", "", answers::leave, "leave the cluster"},
+    {"POST", "/v1/reload-keys", "", answers::reload_keys, "read the keys again"},
+    {"GET", "/v1/config", "", answers::settings, "all settings"},
+    {"PUT", "/v1/config/", "setting", answers::change_setting,
+     "change a setting of the running node"},
+    {"GET", "/v1/openapi.json", "", answers::description, "this description"},
+    {"GET", "/metrics", "", answers::metrics, "metrics for Prometheus"},
+    {"GET", "/health/live", "", answers::live, "does the process answer?", true},
+    {"GET", "/health/ready", "", answers::ready, "should the node get work? If not, why?", true},
+};
+
+bool fits(const admin_route& one, std::string_view path) {
+  return one.name.empty() ? path == one.path
+                          : path.size() > one.path.size() && path.starts_with(one.path);
+}
+
+bool is_health_check(const net::http_request& what) {
+  return std::any_of(std::begin(routes), std::end(routes), [&](const admin_route& one) {
+    return one.is_health_check && what.method == one.method && fits(one, what.path());
+  });
+}
+
+http_response answer_by_route(admin_context& at, const net::http_request& what) {
+  const auto path = what.path();
+  std::string other_methods;
+  for (const auto& one : routes) {
+    if (!fits(one, path))
+      continue;
+    if (what.method == one.method)
+      return one.run(at, {decode_url(path.substr(one.path.size())), what});
+    other_methods.append(other_methods.empty() ? "" : ", ").append(one.method);
+  }
+  if (const auto* file = what.method == "GET" ? find_page_file(path) : nullptr)
+    return {200, std::string{file->type}, std::string{file->text}};
+  if (other_methods.empty() && find_page_file(path) != nullptr)
+    other_methods = "GET";
+  if (!other_methods.empty()) {
+    auto result = problem(405, "allowed are " + other_methods);
+    if (const auto get = other_methods.find("GET"); get != std::string::npos)
+      other_methods.insert(get, "HEAD, "); // GET without the body
+    result.fields = {{"Allow", std::move(other_methods)}};
+    return result;
+  }
+  return problem(404, "there is no " + std::string{path}
+                          + "; docs/administration.md lists what there is");
+}
 
 /// Progress of the gossip would push out what has happened to members, so it is not kept.
 caf::behavior event_keeper(caf::event_based_actor*, const std::shared_ptr<event_log>& log,
@@ -100,6 +631,16 @@ std::optional<net::http_response> refuse_access(const net::http_request& what,
   return std::nullopt;
 }
 
+http_response answer_if_allowed(admin_context& at, const net::http_request& what) {
+  auto refused = refuse_access(what, at.token);
+  if (refused && !is_health_check(what))
+    return std::move(*refused);
+  auto result = answer_by_route(at, what);
+  if (refused && result.status != 200)
+    result.body = "not ready; the reason is for those only who may ask for it\n";
+  return result;
+}
+
 } // namespace
 
 expected<std::string> read_token(const std::string& file) {
@@ -118,40 +659,26 @@ expected<std::string> read_token(const std::string& file) {
   return result;
 }
 
-admin_endpoint::admin_endpoint(const cluster& node, const config& cfg,
-                               std::shared_ptr<shared_gossiper> state)
-    : context_{node, cfg, std::move(state),
-               std::make_shared<event_log>(event_log::first_of_run(time_of_day()))},
-      server_([this](const net::http_request& what) { return answer(what); }, {}, is_health_check) {
+std::span<const admin_route> admin_routes() {
+  return routes;
 }
 
-expected<std::string> admin_endpoint::start() {
-  if (!context_.cfg.admin_token_file.empty()) {
-    auto token = read_token(context_.cfg.admin_token_file);
-    if (!token)
-      return tl::unexpected{token.error()};
-    token_ = std::move(*token);
-  }
-  auto bound = server_.start(context_.cfg.admin_address);
+expected<admin_endpoint> open_admin_endpoint(caf::actor_system& sys, const config& cfg,
+                                             std::shared_ptr<shared_gossiper> state) {
+  const auto token =
+      cfg.admin_token_file.empty() ? std::string{} : read_token(cfg.admin_token_file);
+  if (!token)
+    return tl::unexpected{token.error()};
+  const auto at = std::make_shared<admin_context>(
+      admin_context{cluster::of(sys), cfg, *token, std::move(state)});
+  auto server = std::make_unique<net::http_server>(
+      [at](const net::http_request& what) { return answer_if_allowed(*at, what); },
+      net::http_limits{}, is_health_check);
+  auto bound = server->start(cfg.admin_address);
   if (!bound)
     return fail(bound.error().code, "gossip.admin-address: " + bound.error().text);
-  return bound;
-}
-
-caf::actor admin_endpoint::keep_events(caf::actor_system& sys) const {
-  return sys.spawn<caf::hidden>(event_keeper, context_.events, context_.durations);
-}
-
-net::http_response admin_endpoint::answer(const net::http_request& what) {
-  auto refused = refuse_access(what, token_);
-  if (!refused)
-    return caf_gossip::answer(context_, what);
-  if (!is_health_check(what))
-    return std::move(*refused);
-  auto result = caf_gossip::answer(context_, what);
-  if (result.status != 200)
-    result.body = "not ready; the reason is for those only who may ask for it\n";
-  return result;
+  return admin_endpoint{std::move(server), std::move(*bound),
+                        sys.spawn<caf::hidden>(event_keeper, at->events, at->durations)};
 }
 
 } // namespace caf_gossip

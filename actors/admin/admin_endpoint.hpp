@@ -2,13 +2,15 @@
 #pragma once
 
 #include <memory>
+#include <span>
 #include <string>
+#include <string_view>
 
+#include <caf/actor.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/admin/routes.hpp"
+#include "actors/state/shared_gossiper.hpp"
 #include "caf_gossip/base/config/config.hpp"
-#include "caf_gossip/cluster.hpp"
 #include "caf_gossip/net/http_server.hpp"
 
 namespace caf_gossip {
@@ -16,22 +18,37 @@ namespace caf_gossip {
 /// Reads the first line of a file that others cannot read. Errors: invalid_config.
 [[nodiscard]] expected<std::string> read_token(const std::string& file);
 
-class admin_endpoint {
-public:
-  admin_endpoint(const cluster& node, const config& cfg, std::shared_ptr<shared_gossiper> state);
+struct admin_context;
+struct admin_request;
 
-  /// Listens. Returns the bound address. Errors: invalid_config, network_error.
-  expected<std::string> start();
-
-  /// Returns an actor that keeps the events that it is sent.
-  [[nodiscard]] caf::actor keep_events(caf::actor_system& sys) const;
-
-private:
-  [[nodiscard]] net::http_response answer(const net::http_request& what);
-
-  admin_context context_;
-  std::string token_;
-  net::http_server server_;
+/// What operators can ask for or do, by method and path.
+struct admin_route {
+  std::string_view method;
+  std::string_view path;
+  /// What follows the path; empty if nothing does.
+  std::string_view name;
+  net::http_response (*run)(admin_context&, const admin_request&);
+  std::string_view summary;
+  /// Does it only tell whether this process lives, or whether it should get work? Everybody may
+  /// know that, but not why. It never waits, and may be answered while another request is.
+  bool is_health_check = false;
 };
+
+/// All there are, besides the files of the page.
+[[nodiscard]] std::span<const admin_route> admin_routes();
+
+struct admin_endpoint {
+  /// Answers for as long as it lives.
+  std::unique_ptr<net::http_server> server;
+  /// What was bound.
+  std::string address;
+  /// Keeps the events that it is sent.
+  caf::actor keeper;
+};
+
+/// Errors: invalid_config, network_error.
+[[nodiscard]] expected<admin_endpoint> open_admin_endpoint(caf::actor_system& sys,
+                                                           const config& cfg,
+                                                           std::shared_ptr<shared_gossiper> state);
 
 } // namespace caf_gossip

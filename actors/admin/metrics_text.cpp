@@ -26,10 +26,9 @@ CAF_GOSSIP_FIELDS(transport_stats, frames_sent, bytes_sent, frames_received, byt
 namespace {
 
 /// What may fall as well as rise.
-constexpr std::array<std::string_view, 15> gauges{
-    "members",   "quarantined", "tombstones",  "local_health",     "entries",
-    "bytes",     "blocked",     "waiting",     "in_flight",        "names",
-    "published", "kept",        "subscribers", "connections_open", "clients"};
+constexpr std::string_view gauges[] = {"members",   "quarantined",     "tombstones", "local_health",
+                                       "entries",   "bytes",           "blocked",    "waiting",
+                                       "in_flight", "connections_open"};
 
 /// An inspector that writes each field as a metric with its name.
 class metric_writer {
@@ -40,7 +39,7 @@ public:
 
   template <class... Fields>
   void read(std::string_view names, const Fields&... fields) {
-    (write(next(names), fields), ...);
+    (write(take_field_name(names), fields), ...);
   }
 
   void write(std::string_view field, std::uint64_t value) {
@@ -48,13 +47,6 @@ public:
   }
 
 private:
-  static std::string_view next(std::string_view& names) {
-    const auto end = std::min(names.find(','), names.size());
-    const auto result = names.substr(0, end);
-    names.remove_prefix(std::min(end + 2, names.size())); // ", "
-    return result;
-  }
-
   /// Counters by reason. Those that are 0 are left out, because most always are.
   template <std::size_t Count>
   void write(std::string_view field, const std::array<std::uint64_t, Count>& values) {
@@ -78,7 +70,7 @@ private:
 
   /// Writes the lines in front of a metric, and returns its name.
   std::string begin(std::string_view field, std::string_view by) {
-    const bool is_gauge = std::find(gauges.begin(), gauges.end(), field) != gauges.end();
+    const bool is_gauge = std::ranges::count(gauges, field) > 0;
     auto words = std::string{field};
     std::replace(words.begin(), words.end(), '_', ' ');
     auto name = "caf_gossip_" + std::string{part_} + "_" + std::string{field};

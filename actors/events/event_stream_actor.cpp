@@ -20,11 +20,6 @@ namespace {
 
 std::atomic<bool> are_updates_events = false;
 
-void send_event(const cluster_event& event, const caf::strong_actor_ptr& to) {
-  std::visit([&](const auto& what) { caf::anon_send(caf::actor_cast<caf::actor>(to), what); },
-             event);
-}
-
 template <class Event, class... Others>
 constexpr bool is_one_of = (std::is_same_v<Event, Others> || ...);
 
@@ -157,7 +152,7 @@ void event_stream_actor::snapshot(const caf::strong_actor_ptr& to) const {
   all.update.joined = all.update.members;
   all.update.left.clear();
   all.update.dead.clear();
-  send_event(all, to);
+  caf::anon_send(caf::actor_cast<caf::actor>(to), std::move(all));
 }
 
 std::uint64_t event_stream_actor::add(const subscribe_events& what) {

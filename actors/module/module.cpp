@@ -16,7 +16,6 @@
 #include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
 
-#include "actors/admin/admin_endpoint.hpp"
 #include "actors/clocks.hpp"
 #include "actors/directory/directory_actor.hpp"
 #include "actors/error.hpp"
@@ -71,16 +70,6 @@ std::function<std::uint64_t()> incarnations(std::uint64_t last) {
     return last;
   };
 }
-
-/// What `load` leaves in the configuration.
-struct module_factory {
-  transport_factory make_transport;
-  letters_factory make_letters;
-
-  caf::actor_system::module* operator()(caf::actor_system& sys) const {
-    return new cluster_module(sys, make_transport, make_letters);
-  }
-};
 
 } // namespace
 
@@ -152,11 +141,13 @@ void load(caf::actor_system_config& cfg, transport_factory make_transport,
 
 // -- as the actor system sees it ------------------------------------------------------------------
 
-cluster_module::cluster_module(caf::actor_system& sys, transport_factory make_transport,
-                               letters_factory make_letters)
+caf::actor_system::module* module_factory::operator()(caf::actor_system& sys) const {
+  return new cluster_module(sys, *this);
+}
+
+cluster_module::cluster_module(caf::actor_system& sys, module_factory made_by)
     : system_(sys),
-      make_transport_(std::move(make_transport)),
-      make_letters_(std::move(make_letters)),
+      factory_(std::move(made_by)),
       settings_(fail(errc::not_started, "the module is not initialized")),
       view_(std::make_shared<shared_view>()),
       counter_(std::make_shared<actor_counter>()) {}
@@ -201,7 +192,7 @@ void cluster_module::init(caf::actor_system_config& cfg) {
     settings_->node_id = random_node_id();
   if (settings_ && saved_)
     open_keys();
-  if (settings_ && settings_->actors_enabled && make_letters_)
+  if (settings_ && settings_->actors_enabled && factory_.make_letters)
     set_node_id(system_, settings_->node_id);
 }
 
@@ -241,13 +232,13 @@ void cluster_module::start() {
     open_log(*settings_);
   spawn_actors(*settings_);
   if (!settings_->admin_address.empty())
-    open_admin_endpoint(*settings_);
+    open_admin(*settings_);
   if (settings_->autostart)
     caf::anon_send(gossiper_, autostart_gossip{});
 }
 
 void cluster_module::spawn_actors(const config& cfg) {
-  network_ = make_transport_(cfg);
+  network_ = factory_.make_transport(cfg);
   network_->use_node_keys(keys_);
   network_->run_in(node_thread_);
   transport_ = system_.spawn<transport_actor, caf::hidden>(network_, node_thread_);
@@ -260,11 +251,11 @@ void cluster_module::spawn_actors(const config& cfg) {
                                                         membership_, view_, network_);
     add(finder);
   }
-  if (cfg.actors_enabled && make_letters_) {
+  if (cfg.actors_enabled && factory_.make_letters) {
     const auto self = [view = view_] { return view->summary().self; };
-    wire_ =
-        std::make_shared<actor_wire>(system_, make_letters_({system_, cfg, network_, self, keys_}),
-                                     cfg.network_bytes_max / 4, cfg.clients_max);
+    wire_ = std::make_shared<actor_wire>(
+        system_, factory_.make_letters({system_, cfg, network_, self, keys_}),
+        cfg.network_bytes_max / 4, cfg.clients_max);
   }
   directory_ = std::make_shared<actor_directory>(system_, cfg.node_id, state_, wire_);
   directory_actor_ = system_.spawn<class directory_actor, caf::hidden>(
@@ -296,16 +287,11 @@ void cluster_module::spawn_actors(const config& cfg) {
     add(system_.spawn<caf::hidden>(security_watch, std::move(risks), reload_keys_, stream_));
 }
 
-void cluster_module::open_admin_endpoint(const config& cfg) {
-  admin_ = std::make_unique<admin_endpoint>(cluster::of(system_), cfg, state_);
-  if (auto bound = admin_->start()) {
-    admin_address_ = std::move(*bound);
-    const auto keeper = admin_->keep_events(system_);
-    add_listener(keeper);
-  } else {
-    admin_failure_ = bound.error();
-    report(bound.error());
-  }
+void cluster_module::open_admin(const config& cfg) {
+  admin_ = open_admin_endpoint(system_, cfg, state_);
+  if (!admin_)
+    return report(admin_.error());
+  add_listener(std::exchange(admin_->keeper, nullptr));
 }
 
 void cluster_module::open_log(const config& cfg) {
@@ -335,7 +321,8 @@ void cluster_module::report(const error& why) {
 
 void cluster_module::stop() {
   finish();
-  admin_.reset();
+  if (admin_)
+    admin_->server.reset();
   for (const auto& who : actors())
     end(who);
   added_.clear();

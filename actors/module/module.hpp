@@ -14,6 +14,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/group.hpp>
 
+#include "actors/admin/admin_endpoint.hpp"
 #include "actors/consensus/consensus_actor.hpp"
 #include "actors/consensus/consensus_registry.hpp"
 #include "actors/directory/actor_directory.hpp"
@@ -31,8 +32,6 @@
 
 namespace caf_gossip {
 
-class admin_endpoint;
-
 /// Makes the network of a node. The default makes an Asio transport.
 using transport_factory = std::function<std::shared_ptr<net::transport>(const config&)>;
 
@@ -47,6 +46,14 @@ struct letters_context {
   std::shared_ptr<const net::node_keys> keys;
 };
 using letters_factory = std::function<std::shared_ptr<net::letter_network>(const letters_context&)>;
+
+/// What `load` leaves in the configuration.
+struct module_factory {
+  transport_factory make_transport;
+  letters_factory make_letters;
+
+  caf::actor_system::module* operator()(caf::actor_system& sys) const;
+};
 
 /// The settings of the default network.
 [[nodiscard]] net::transport_config network_settings(const config& cfg);
@@ -63,8 +70,7 @@ void load(caf::actor_system_config& cfg, transport_factory make_transport,
 /// with it. Nothing here throws; what goes wrong is kept as `status`.
 class cluster_module final : public caf::actor_system::module {
 public:
-  cluster_module(caf::actor_system& sys, transport_factory make_transport,
-                 letters_factory make_letters);
+  cluster_module(caf::actor_system& sys, module_factory made_by);
   ~cluster_module() override;
 
   /// Returns the module of a system, or nullptr when none is loaded.
@@ -102,10 +108,8 @@ public:
   /// Nothing when the configuration could not be read.
   [[nodiscard]] const std::shared_ptr<actor_directory>& directory() const { return directory_; }
   [[nodiscard]] const directory_actor_handle& directory_actor() const { return directory_actor_; }
-  /// Where operators reach this node; nothing if they do not.
-  [[nodiscard]] const std::optional<std::string>& admin_address() const { return admin_address_; }
-  /// Why they do not, although the settings want it.
-  [[nodiscard]] const std::optional<error>& admin_failure() const { return admin_failure_; }
+  /// Its address is empty if the settings want none. Errors: why it could not be opened.
+  [[nodiscard]] const expected<admin_endpoint>& admin() const { return admin_; }
 
   /// Reads all files with keys again. Errors: invalid_config; the keys of before stay in use.
   [[nodiscard]] expected<void> reload_keys() const;
@@ -119,7 +123,7 @@ private:
   void recall_last_run();
   void open_keys();
   void spawn_actors(const config& cfg);
-  void open_admin_endpoint(const config& cfg);
+  void open_admin(const config& cfg);
   void open_log(const config& cfg);
   /// Publishes that something did not start.
   void report(const error& why);
@@ -130,8 +134,7 @@ private:
   void end(const caf::strong_actor_ptr& who);
 
   caf::actor_system& system_;
-  transport_factory make_transport_;
-  letters_factory make_letters_;
+  const module_factory factory_;
   std::shared_ptr<actor_wire> wire_;
   expected<config> settings_;
   /// Nothing without the setting `state-dir`.
@@ -155,9 +158,7 @@ private:
   consensus_actor_handle consensus_actor_;
   std::shared_ptr<actor_directory> directory_;
   directory_actor_handle directory_actor_;
-  std::unique_ptr<admin_endpoint> admin_;
-  std::optional<std::string> admin_address_;
-  std::optional<error> admin_failure_;
+  expected<admin_endpoint> admin_;
   mutable std::mutex mutex_;
   std::vector<caf::strong_actor_ptr> added_;
   /// Where this module has added a group module to the configuration, which may outlive it.

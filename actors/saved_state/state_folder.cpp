@@ -26,19 +26,6 @@ auto refuse(errc code, const fs::path& what, const char* action, int why) {
   return fail(code, "'" + what.string() + "' cannot be " + action + ": " + std::strerror(why));
 }
 
-/// Closes a file at the end of its scope.
-struct file {
-  int number;
-
-  explicit file(int opened) : number(opened) {}
-  ~file() {
-    if (number >= 0)
-      ::close(number);
-  }
-  file(const file&) = delete;
-  file& operator=(const file&) = delete;
-};
-
 bool write_all(int to, std::string_view text) {
   while (!text.empty()) {
     const auto done = ::write(to, text.data(), text.size());
@@ -67,12 +54,9 @@ expected<state_folder> state_folder::open(const fs::path& where) {
                                        + "'; each node needs one of its own");
 }
 
-state_folder::state_folder(state_folder&& other) noexcept
-    : path_(std::move(other.path_)), lock_(std::exchange(other.lock_, -1)) {}
-
-state_folder::~state_folder() {
-  if (lock_ >= 0)
-    ::close(lock_);
+state_folder::file::~file() {
+  if (number >= 0)
+    ::close(number);
 }
 
 expected<std::string> state_folder::read(std::string_view name) const {

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "caf_gossip/base/errc.hpp"
 
@@ -18,10 +19,6 @@ public:
   /// invalid_state if another one has it; invalid_config if it cannot be used, with the reason.
   static expected<state_folder> open(const std::filesystem::path& where);
 
-  state_folder(state_folder&& other) noexcept;
-  state_folder& operator=(state_folder&&) = delete;
-  ~state_folder();
-
   /// Returns the text of a file, an empty one if there is none. Errors: invalid_state.
   [[nodiscard]] expected<std::string> read(std::string_view name) const;
 
@@ -35,10 +32,19 @@ public:
   [[nodiscard]] const std::filesystem::path& path() const { return path_; }
 
 private:
+  /// Closes a file at the end of its scope.
+  struct file {
+    int number;
+
+    explicit file(int opened) : number(opened) {}
+    file(file&& other) noexcept : number(std::exchange(other.number, -1)) {}
+    ~file();
+  };
+
   state_folder(std::filesystem::path where, int lock) : path_(std::move(where)), lock_(lock) {}
 
   std::filesystem::path path_;
-  int lock_ = -1;
+  file lock_;
 };
 
 } // namespace caf_gossip

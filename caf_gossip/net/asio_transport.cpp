@@ -110,7 +110,7 @@ expected<authority> asio_transport::start(const authority& where) {
 expected<void> asio_transport::send(outbound what) {
   auto result = implementation_->send(what);
   if (!result)
-    ++implementation_->numbers.sends_refused;
+    ++implementation_->numbers[&transport_stats::sends_refused];
   return result;
 }
 
@@ -155,7 +155,7 @@ void asio_transport::stop() {
     return;
   self.run->stop();
   self.run.reset();
-  self.numbers.discarded_at_stop += self.incoming.discard();
+  self.numbers[&transport_stats::discarded_at_stop] += self.incoming.discard();
 }
 
 void asio_transport::start_in_background(const authority& where,

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <cstring>
 #include <deque>
@@ -13,12 +14,24 @@
 #include <utility>
 #include <vector>
 
+#include <boost/asio/generic/stream_protocol.hpp>
+#include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/thread_pool.hpp>
+#include <boost/asio/write.hpp>
+#include <boost/beast/core/basic_stream.hpp>
+#include <boost/beast/core/flat_buffer.hpp>
+#include <boost/beast/http/message.hpp>
+#include <boost/beast/http/parser.hpp>
+#include <boost/beast/http/read.hpp>
+#include <boost/beast/http/string_body.hpp>
+#include <boost/beast/http/write.hpp>
 
 #include "caf_gossip/net/asio/listener.hpp"
 #include "caf_gossip/net/asio/sockets.hpp"
-#include "caf_gossip/net/http_session.hpp"
 
 namespace caf_gossip::net {
 
@@ -49,7 +62,282 @@ std::uint16_t port_of(const asio::generic::stream_protocol::endpoint& bound) {
   return result.port();
 }
 
+// -- one connection -------------------------------------------------------------------------------
+
+namespace beast = boost::beast;
+namespace http = beast::http;
+
+/// How often a response that goes on looks for something new.
+constexpr std::chrono::milliseconds pause_between_parts{50};
+
+/// Proxies may send a whole URL. Then its host counts (RFC 9112, 3.2.2).
+void split_url(http_request& what) {
+  for (const std::string_view scheme : {"http://", "https://"}) {
+    if (!what.target.starts_with(scheme))
+      continue;
+    const auto end = std::min(what.target.find_first_of("/?", scheme.size()), what.target.size());
+    what.host = what.target.substr(scheme.size(), end - scheme.size());
+    what.target.erase(0, end);
+    if (!what.target.starts_with('/'))
+      what.target.insert(0, 1, '/');
+    return;
+  }
+}
+
+http_request request_of(http::request<http::string_body>&& what) {
+  const auto field = [&](auto name) {
+    const auto value = what[name];
+    return std::string{value.data(), value.size()};
+  };
+  http_request result{what.method() == http::verb::head ? "GET" : std::string{what.method_string()},
+                      std::string{what.target()},
+                      field(http::field::host),
+                      field(http::field::origin),
+                      field("Sec-Fetch-Site"),
+                      field(http::field::authorization),
+                      field("Last-Event-ID"),
+                      std::move(what.body())};
+  split_url(result);
+  return result;
+}
+
+/// The text must not need to be escaped.
+http_response problem(unsigned status, const std::string& detail) {
+  return {status, "application/problem+json",
+          R"({"type":"about:blank","status":)" + std::to_string(status) + R"(,"detail":")" + detail
+              + "\"}\n"};
+}
+
+/// What the connections of a server share.
+struct http_service {
+  const http_server::handler& answer;
+  const http_limits& limits;
+  const http_server::condition& is_urgent;
+  /// Responses that go on.
+  std::size_t streams = 0;
+  std::atomic<std::uint64_t> refused{0};
+  asio::io_context connections{1};
+  /// Requests that wait here hold connections, so it ends first.
+  asio::thread_pool answers{1};
+};
+
+/// Request, response, and the next request.
+class http_session : public std::enable_shared_from_this<http_session> {
+public:
+  using socket = asio::generic::stream_protocol::socket;
+
+  /// The service must outlive the session.
+  http_session(socket connection, http_service& service)
+      : stream_(std::move(connection)), pause_(stream_.get_executor()), service_(service) {}
+  ~http_session() { service_.streams -= next_ ? 1 : 0; }
+
+  http_session(const http_session&) = delete;
+  http_session& operator=(const http_session&) = delete;
+
+  /// Reads the next request.
+  void read() {
+    is_waiting_ = true;
+    is_unread_ = true;
+    parser_.emplace();
+    parser_->header_limit(service_.limits.header_bytes_max);
+    parser_->body_limit(service_.limits.body_bytes_max);
+    stream_.expires_after(service_.limits.deadline);
+    http::async_read_header(stream_, buffer_, *parser_,
+                            [self = shared_from_this()](beast::error_code failure, std::size_t) {
+                              self->read_body(failure);
+                            });
+  }
+  /// Is it the client's turn, to send a request or to take a response?
+  [[nodiscard]] bool is_waiting() const { return is_waiting_; }
+  void close() {
+    beast::error_code ignored;
+    stream_.socket().shutdown(asio::socket_base::shutdown_both, ignored);
+    stream_.close();
+  }
+
+private:
+  /// A client may wait with its body until it is asked for it (RFC 9110, 10.1.1).
+  void read_body(beast::error_code failure) {
+    if (failure || parser_->is_done())
+      return respond(failure);
+    const auto go_on = [self = shared_from_this()](beast::error_code unsent, std::size_t = 0) {
+      if (unsent)
+        return self->close();
+      http::async_read(self->stream_, self->buffer_, *self->parser_,
+                       [self](beast::error_code unread, std::size_t) { self->respond(unread); });
+    };
+    if (!beast::iequals(parser_->get()[http::field::expect], "100-continue"))
+      return go_on({});
+    part_ = "HTTP/1.1 100 Continue\r\n\r\n";
+    asio::async_write(stream_, asio::buffer(part_), go_on);
+  }
+
+  void respond(beast::error_code failure) {
+    is_waiting_ = false;
+    if (failure == http::error::body_limit)
+      return refuse(413, "the body may have " + std::to_string(service_.limits.body_bytes_max)
+                             + " bytes");
+    if (failure == http::error::header_limit)
+      return refuse(431, "the header may have " + std::to_string(service_.limits.header_bytes_max)
+                             + " bytes");
+    if (failure.category() == http::make_error_code(http::error::body_limit).category()
+        && failure != http::error::end_of_stream && failure != http::error::partial_message)
+      return refuse(400, "this is no request of HTTP/1.1: " + failure.message());
+    if (failure)
+      return close();
+    is_unread_ = false;
+    const auto& request = parser_->get();
+    is_head_ = request.method() == http::verb::head;
+    const auto hosts = request.count(http::field::host);
+    if (hosts > 1 || (hosts == 0 && request.version() >= 11))
+      return refuse(400, "a request needs one header field 'Host'");
+    const bool goes_on = parser_->keep_alive();
+    answer(request_of(parser_->release()), goes_on);
+  }
+
+  void answer(http_request what, bool goes_on) {
+    if (service_.is_urgent && service_.is_urgent(what))
+      return send(answer_to(what), goes_on);
+    asio::post(
+        service_.answers, [self = shared_from_this(), what = std::move(what), goes_on]() mutable {
+          auto result = self->answer_to(what);
+          // The session may only end where its connection is served.
+          auto& connections = self->service_.connections;
+          asio::post(connections, [self = std::move(self), result = std::move(result),
+                                   goes_on]() mutable { self->send(std::move(result), goes_on); });
+        });
+  }
+
+  void send(http_response result, bool goes_on) {
+    if (!result.next)
+      return write(result, goes_on);
+    if (service_.streams < service_.limits.streams_max)
+      return begin_stream(std::move(result));
+    ++service_.refused;
+    result = problem(503, std::to_string(service_.limits.streams_max)
+                              + " clients follow this node already; ask again later");
+    result.fields = {{"Retry-After", std::to_string(service_.limits.deadline.count())}};
+    write(result, goes_on);
+  }
+
+  void refuse(unsigned status, const std::string& why) { write(problem(status, why), false); }
+
+  /// An exception here would end the process.
+  [[nodiscard]] http_response answer_to(const http_request& what) const {
+    try {
+      return service_.answer(what);
+    } catch (const std::exception& failure) {
+      return {500, "text/plain", std::string{failure.what()} + "\n"};
+    }
+  }
+
+  void write(const http_response& what, bool goes_on) {
+    response_ = {};
+    response_.result(what.status);
+    response_.set(http::field::content_type, what.type);
+    response_.set(http::field::cache_control, "no-store");
+    response_.set("X-Content-Type-Options", "nosniff");
+    // A page may load what this server has, and nothing else. Nobody may show it inside another
+    // one.
+    response_.set("Content-Security-Policy",
+                  "default-src 'none'; connect-src 'self'; img-src data:; script-src 'self'; "
+                  "style-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'");
+    for (const auto& [name, value] : what.fields)
+      response_.set(name, value);
+    response_.body() = what.body;
+    response_.keep_alive(goes_on);
+    response_.prepare_payload();
+    if (is_head_)
+      response_.body().clear(); // Its length stays.
+    is_waiting_ = true;
+    stream_.expires_after(service_.limits.deadline);
+    http::async_write(stream_, response_,
+                      [self = shared_from_this(), goes_on](beast::error_code failure, std::size_t) {
+                        if (!failure && goes_on)
+                          self->read();
+                        else if (!failure && self->is_unread_)
+                          self->drain();
+                        else
+                          self->close();
+                      });
+  }
+
+  /// Lets the client read the response to a request that was not read to its end.
+  /// A close with unread bytes is a reset, which takes the response away from the client (RFC 9112,
+  /// 9.6). The deadline of the response goes on.
+  void drain() {
+    beast::error_code ignored;
+    stream_.socket().shutdown(asio::socket_base::shutdown_send, ignored);
+    buffer_.clear();
+    constexpr std::size_t bytes_at_once = 64U << 10U;
+    stream_.async_read_some(buffer_.prepare(bytes_at_once),
+                            [self = shared_from_this()](beast::error_code failure, std::size_t) {
+                              if (failure)
+                                self->close();
+                              else
+                                self->drain();
+                            });
+  }
+
+  /// Sends a response that goes on, part by part.
+  void begin_stream(http_response what) {
+    auto head = "HTTP/1.1 200 OK\r\nContent-Type: " + what.type
+                + "\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n";
+    next_ = std::move(what.next);
+    ++service_.streams;
+    if (is_head_)
+      next_ = [] { return std::optional<std::string>{}; };
+    send_part(std::move(head));
+  }
+
+  void send_part(std::string text) {
+    part_ = std::move(text);
+    stream_.expires_after(service_.limits.deadline);
+    asio::async_write(stream_, asio::buffer(part_),
+                      [self = shared_from_this()](beast::error_code failure, std::size_t) {
+                        if (failure)
+                          self->close();
+                        else
+                          self->send_next();
+                      });
+  }
+
+  void send_next() {
+    std::optional<std::string> next;
+    try {
+      next = next_();
+    } catch (const std::exception&) {
+      return close();
+    }
+    if (!next)
+      return close();
+    if (!next->empty())
+      return send_part(std::move(*next));
+    pause_.expires_after(pause_between_parts);
+    pause_.async_wait([self = shared_from_this()](beast::error_code stopped) {
+      if (!stopped)
+        self->send_next();
+    });
+  }
+
+  beast::basic_stream<asio::generic::stream_protocol> stream_;
+  asio::steady_timer pause_;
+  http_service& service_;
+  beast::flat_buffer buffer_;
+  std::optional<http::request_parser<http::string_body>> parser_;
+  http::response<http::string_body> response_;
+  std::function<std::optional<std::string>()> next_;
+  std::string part_;
+  bool is_waiting_ = false;
+  /// The client wants no body (HEAD).
+  bool is_head_ = false;
+  /// A part of the request is still on its way.
+  bool is_unread_ = false;
+};
+
 } // namespace
+
+// -- the server -----------------------------------------------------------------------------------
 
 class http_server::implementation {
 public:

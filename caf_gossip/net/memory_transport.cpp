@@ -180,7 +180,7 @@ expected<void> memory_transport::implementation::send(const outbound& what) {
 
 void memory_transport::implementation::receive(const wire::bytes& data, const authority& from,
                                                channel via) {
-  numbers.bytes_received += data.size();
+  numbers[&transport_stats::bytes_received] += data.size();
   if (const auto decoded = wire::decode(data, cfg.frame_bytes_max))
     receive(*decoded, data.size(), from, via);
   else
@@ -195,7 +195,7 @@ void memory_transport::implementation::receive(const wire::frame& what, std::siz
     settle();
   } else if (found.what == reception::action::refuse && via != channel::datagram
              && rejects.allow(network.now())) {
-    ++numbers.rejects_sent;
+    ++numbers[&transport_stats::rejects_sent];
     if (auto* stranger = network.at(from))
       stranger->implementation_->receive(name.refusal_of_stranger(what.head), 0, *bound, via);
   }
@@ -260,7 +260,7 @@ expected<authority> memory_transport::start(const authority& where) {
 expected<void> memory_transport::send(outbound what) {
   auto result = implementation_->send(what);
   if (!result)
-    ++implementation_->numbers.sends_refused;
+    ++implementation_->numbers[&transport_stats::sends_refused];
   return result;
 }
 
@@ -284,7 +284,8 @@ void memory_transport::stop() {
   self.accounting->discard();
   for (const auto& [when, item] : std::exchange(self.unreachable, {}))
     self.accounting->failed(item, "the transport stops");
-  self.numbers.discarded_at_stop += self.network.unbind(*self.bound) + self.incoming.discard();
+  self.numbers[&transport_stats::discarded_at_stop] +=
+      self.network.unbind(*self.bound) + self.incoming.discard();
   self.bound.reset();
   self.watched.clear();
   self.accounting.reset();

@@ -21,17 +21,16 @@ const unsigned char* bytes_of(std::string_view text) {
 
 } // namespace
 
-secret_numbers::secret_numbers() {
-  static_assert(sizeof(key_) == crypto_shorthash_KEYBYTES);
-  if (sodium_init() < 0)
+void fill_secretly(std::span<std::uint8_t> to) {
+  if (sodium_init() < 0) // harmless when repeated
     throw std::runtime_error{"libsodium cannot start"};
-  randombytes_buf(key_.data(), key_.size());
+  randombytes_buf(to.data(), to.size());
 }
 
-std::uint64_t secret_numbers::next() {
+std::uint64_t secret_numbers::at(std::uint64_t index) const {
+  static_assert(sizeof(key_) == crypto_shorthash_KEYBYTES);
   std::array<std::uint8_t, crypto_shorthash_BYTES> hash{};
-  ++count_;
-  crypto_shorthash(hash.data(), reinterpret_cast<const unsigned char*>(&count_), sizeof count_,
+  crypto_shorthash(hash.data(), reinterpret_cast<const unsigned char*>(&index), sizeof index,
                    key_.data());
   std::uint64_t result = 0;
   std::memcpy(&result, hash.data(), sizeof result);

@@ -3,16 +3,23 @@
 
 #include <array>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 
 namespace caf_gossip::net {
 
+/// Fills `to` with random bytes. Throws when the system has none.
+void fill_secretly(std::span<std::uint8_t> to);
+
 /// Numbers that nobody can foretell who knows earlier ones. Not thread-safe.
 class secret_numbers {
 public:
-  secret_numbers();
-  [[nodiscard]] std::uint64_t next();
+  secret_numbers() { fill_secretly(key_); }
+
+  [[nodiscard]] std::uint64_t next() { return at(++count_); }
+  /// SipHash with a key that only this object has. Any thread.
+  [[nodiscard]] std::uint64_t at(std::uint64_t index) const;
 
 private:
   std::array<std::uint8_t, 16> key_{};

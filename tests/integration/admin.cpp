@@ -17,6 +17,7 @@
 #include <caf/actor_system_config.hpp>
 #include <nlohmann/json.hpp>
 
+#include "actors/admin/event_log.hpp"
 #include "actors/admin/page.hpp"
 #include "actors/lines/readable_value.hpp"
 #include "actors/module/module.hpp"

@@ -166,9 +166,9 @@ void serve(cluster& node, const sigset_t& signals) {
 int run(service_config& cfg, const sigset_t& signals) {
   std::unique_ptr<hooks> called;
   caf::actor_system sys{cfg};
-  if (const auto& failure = cluster_module::of(sys)->admin_failure()) {
-    const bool is_taken = failure->code == errc::network_error;
-    say(failure->text
+  if (const auto& admin = cluster_module::of(sys)->admin(); !admin) {
+    const bool is_taken = admin.error().code == errc::network_error;
+    say(admin.error().text
         + (is_taken ? "; choose another one, or \"\" for a node that nobody can administer" : ""));
     return is_taken ? 1 : 2;
   }

@@ -1,6 +1,7 @@
 /// How CAF 0.17 serializes and prints the structs of this library: one line per struct.
 #pragma once
 
+#include <algorithm>
 #include <concepts>
 #include <initializer_list>
 #include <optional>
@@ -69,9 +70,24 @@ std::string print_field(const std::optional<T>& field) {
   return field ? print_field(*field) : "none";
 }
 
+/// Takes the first of names that are separated by commas.
+inline std::string_view take_field_name(std::string_view& names) {
+  const auto end = std::min(names.find(','), names.size());
+  const auto result = names.substr(0, end);
+  names.remove_prefix(std::min(end + 2, names.size())); // ", "
+  return result;
+}
+
 /// Returns "type(name = value, ...)"; `names` are separated by commas.
-[[nodiscard]] std::string print_fields(std::string_view type, std::string_view names,
-                                       std::initializer_list<std::string> values);
+[[nodiscard]] inline std::string print_fields(std::string_view type, std::string_view names,
+                                              std::initializer_list<std::string> values) {
+  auto result = std::string{type} + '(';
+  for (const auto& value : values) {
+    result.append(take_field_name(names)).append(" = ").append(value);
+    result.append(names.empty() ? "" : ", ");
+  }
+  return result + ')';
+}
 
 template <class Inspector, class... Fields>
 typename Inspector::result_type inspect_fields(Inspector& f, [[maybe_unused]] std::string_view type,

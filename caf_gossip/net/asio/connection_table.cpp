@@ -49,11 +49,12 @@ void connection_table::accept(stream_connection::socket connected) {
       || strangers_.allow(stranger_limit::way::handshake, from, handshake_bytes, now());
   const bool is_full = proven_.size() + unproven_.size() >= cfg_.connections_max;
   if (!may_begin || (is_full && !make_room())) {
-    ++(may_begin ? counters_.connections_refused : counters_.strangers_refused);
+    ++(may_begin ? counters_[&transport_stats::connections_refused]
+                 : counters_[&transport_stats::strangers_refused]);
     connected.close(ignored);
     return;
   }
-  ++counters_.connections_accepted;
+  ++counters_[&transport_stats::connections_accepted];
   const auto added = add(std::move(connected), std::nullopt);
   unproven_.add(added->number(), added->source());
   added->start();
@@ -61,7 +62,7 @@ void connection_table::accept(stream_connection::socket connected) {
 
 connection_table::pointer connection_table::opened(stream_connection::socket connected,
                                                    const authority& target) {
-  ++counters_.connections_opened;
+  ++counters_[&transport_stats::connections_opened];
   auto added = add(std::move(connected), target);
   added->start();
   return added;
@@ -73,7 +74,7 @@ connection_table::pointer connection_table::add(stream_connection::socket connec
   auto added = std::make_shared<stream_connection>(
       ++last_number_, std::move(connected), std::move(tls), std::move(target), cfg_, events_);
   connections_.emplace(added->number(), added);
-  ++counters_.connections_open;
+  ++counters_[&transport_stats::connections_open];
   return added;
 }
 
@@ -90,7 +91,7 @@ void connection_table::prove(stream_connection& which) {
   auto least = longest_idle();
   if (!least)
     least = one_of_a_crowd(which.source());
-  ++counters_.connections_refused;
+  ++counters_[&transport_stats::connections_refused];
   (least ? *least : which).close("all places are needed");
 }
 
@@ -98,7 +99,7 @@ bool connection_table::may_bring(stream_connection& which, std::size_t bytes) {
   if (!which.accepted()
       || strangers_.allow(stranger_limit::way::stream, which.source(), bytes, now()))
     return true;
-  ++counters_.strangers_refused;
+  ++counters_[&transport_stats::strangers_refused];
   which.close("too many bytes without a valid frame");
   return false;
 }
@@ -130,7 +131,7 @@ bool connection_table::make_room() {
   const auto least = unproven.empty() ? longest_idle() : find(*unproven.begin());
   if (!least)
     return false;
-  ++counters_.connections_refused;
+  ++counters_[&transport_stats::connections_refused];
   least->close("made room for a newer connection");
   return true;
 }
@@ -154,7 +155,7 @@ void connection_table::holds(stream_connection& which, std::size_t bytes) {
   // A single frame is allowed in any case, because its own bound may be greater.
   while (held_bytes_ > std::max(cfg_.partial_bytes_max, bytes) && !which.closed()) {
     const auto greatest = greatest_unproven();
-    ++counters_.connections_refused;
+    ++counters_[&transport_stats::connections_refused];
     (greatest ? *greatest : which).close("unfinished frames took too much memory");
   }
 }
@@ -165,7 +166,7 @@ void connection_table::remove(const stream_connection& which) {
   (which.is_proven() ? proven_ : unproven_).remove(which.number(), which.source());
   if (const auto held = held_.extract(which.number()))
     held_bytes_ -= held.mapped();
-  --counters_.connections_open;
+  --counters_[&transport_stats::connections_open];
 }
 
 connection_table::pointer connection_table::find(std::uint64_t number) const {

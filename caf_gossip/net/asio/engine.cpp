@@ -120,7 +120,7 @@ void engine::wake() {
 void engine::stop() {
   if (thread_ == nullptr && !own_thread_.joinable())
     return;
-  parts_.numbers.discarded_at_stop += parts_.outgoing.close();
+  parts_.numbers[&transport_stats::discarded_at_stop] += parts_.outgoing.close();
   asio::post(io_, [this] {
     close_all();
     io_.stop();
@@ -243,7 +243,7 @@ void engine::on_not_opened(sealer::refusal why, stream_connection* from) {
   if (why == sealer::refusal::not_sealed)
     parts_.numbers.count(wire::decode_error::wrong_magic);
   else
-    ++parts_.numbers.wrong_key;
+    ++parts_.numbers[&transport_stats::wrong_key];
   if (from != nullptr)
     from->close("brought a frame that no key of this cluster fits");
 }
@@ -265,13 +265,13 @@ bool engine::is_genuine(const sealer::opened& data, wire::frame* what, stream_co
     }
   }
   if (proof == sender_proof::wrong) {
-    ++parts_.numbers.wrong_key;
+    ++parts_.numbers[&transport_stats::wrong_key];
     return false;
   }
   if (parts_.seals.is_new(data.unique,
                           proof == sender_proof::right ? what->head.sender.id : node_id{}))
     return true;
-  ++parts_.numbers.repeated;
+  ++parts_.numbers[&transport_stats::repeated];
   if (from != nullptr)
     from->close("brought a frame that has come before");
   return false;
@@ -306,7 +306,7 @@ void engine::refuse(const wire::frame& what, stream_connection* from) {
   });
   if (!data)
     return;
-  ++parts_.numbers.rejects_sent;
+  ++parts_.numbers[&transport_stats::rejects_sent];
   from->send(std::move(*data));
 }
 
@@ -324,7 +324,7 @@ void engine::remember_route(const wire::frame& what, const stream_connection& fr
 // -- stream_listener ----------------------------------------------------------------------------
 
 void engine::on_frame(stream_connection& from, std::span<const std::uint8_t> data) {
-  parts_.numbers.bytes_received += data.size();
+  parts_.numbers[&transport_stats::bytes_received] += data.size();
   receive(data, &from, from.source());
 }
 
@@ -353,7 +353,7 @@ void engine::on_written(stream_connection& to, const queued_frame& what) {
 
 void engine::on_closed(stream_connection& which, const std::string& reason, bool timed_out,
                        std::deque<queued_frame> unsent) {
-  parts_.numbers.connections_timed_out += timed_out ? 1 : 0;
+  parts_.numbers[&transport_stats::connections_timed_out] += timed_out ? 1 : 0;
   connections_.remove(which);
   const bool again = !timed_out && !stopping_ && (which.accepted() || which.has_carried());
   bool begun = which.has_begun();
@@ -377,21 +377,21 @@ void engine::on_closed(stream_connection& which, const std::string& reason, bool
 // -- datagram_listener --------------------------------------------------------------------------
 
 void engine::on_datagram(std::span<const std::uint8_t> data, const asio::ip::udp::endpoint& from) {
-  ++parts_.numbers.datagrams_received;
-  parts_.numbers.bytes_received += data.size();
+  ++parts_.numbers[&transport_stats::datagrams_received];
+  parts_.numbers[&transport_stats::bytes_received] += data.size();
   if (!trusts_datagrams()) {
-    ++parts_.numbers.wrong_key;
+    ++parts_.numbers[&transport_stats::wrong_key];
     return;
   }
   if (!strangers_.allow(stranger_limit::way::datagram, from.address(), data.size(), now())) {
-    ++parts_.numbers.strangers_refused;
+    ++parts_.numbers[&transport_stats::strangers_refused];
     return;
   }
   receive(data, nullptr, from.address());
 }
 
 void engine::on_datagram_written(const queued_frame& what) {
-  ++parts_.numbers.datagrams_sent;
+  ++parts_.numbers[&transport_stats::datagrams_sent];
   accounting_.written(what, 0);
 }
 

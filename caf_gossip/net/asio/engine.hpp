@@ -102,7 +102,7 @@ private:
   }
   void on_frame(stream_connection& from, std::span<const std::uint8_t> data) override;
   void on_broken(stream_connection& from, wire::decode_error why) override;
-  void on_untrusted(stream_connection&) override { ++parts_.numbers.wrong_key; }
+  void on_untrusted(stream_connection&) override { ++parts_.numbers[&transport_stats::wrong_key]; }
   void on_held(stream_connection& by, std::size_t bytes) override { connections_.holds(by, bytes); }
   void on_written(stream_connection& to, const queued_frame& what) override;
   void on_closed(stream_connection& which, const std::string& reason, bool timed_out,

@@ -66,7 +66,7 @@ void host_names::find(const std::string& host, handler done) {
   const auto when = now();
   const auto turn = memory_.needed(host, when);
   if (turn == name_memory::turn::no_room) {
-    ++counters_.lookups_refused;
+    ++counters_[&transport_stats::lookups_refused];
     return done(fail(errc::limit_reached, "cannot resolve '" + host
                                               + "': " + std::to_string(cfg_.host_names_max)
                                               + " other names are being looked up"));
@@ -103,7 +103,7 @@ void host_names::doubt(const std::string& host) {
 }
 
 void host_names::look_up(const std::string& host) {
-  ++counters_.lookups;
+  ++counters_[&transport_stats::lookups];
   auto& to = *background_;
   std::unique_lock guard{to.mutex};
   to.hosts.push_back(host);

@@ -95,7 +95,7 @@ void stream_connection::close(const std::string& reason, bool timed_out) {
 }
 
 void stream_connection::close_gently(std::string reason) {
-  if (closed_ || std::exchange(closing_, true))
+  if (closed_ || is_closing())
     return;
   closing_reason_ = std::move(reason);
   closing_since_ = now();
@@ -167,7 +167,7 @@ void stream_connection::on_end(const failure_code& failure) {
     return;
   if (failure.category() == asio::error::get_ssl_category() && !std::exchange(tls_failed_, true))
     events_.on_untrusted(*this);
-  if (reader_.holds_partial() && !closing_)
+  if (reader_.holds_partial() && !is_closing())
     events_.on_broken(*this, wire::decode_error::truncated);
   if (failure == asio::error::eof)
     close("connection closed by the peer");
@@ -176,7 +176,7 @@ void stream_connection::on_end(const failure_code& failure) {
 }
 
 void stream_connection::on_bytes(std::span<const std::uint8_t> data) {
-  if (closing_ || !events_.on_bytes(*this, data.size()))
+  if (is_closing() || !events_.on_bytes(*this, data.size()))
     return;
   last_traffic_ = now();
   reader_.append(data);
@@ -191,7 +191,7 @@ void stream_connection::on_bytes(std::span<const std::uint8_t> data) {
       break;
     completed = true;
     events_.on_frame(*this, **next);
-    if (closed_ || closing_)
+    if (closed_ || is_closing())
       return;
   }
   if (!reader_.holds_partial())
@@ -294,7 +294,7 @@ void stream_connection::on_written(std::size_t bytes) {
   if (successor_) {
     hand_over();
     events_.on_turn_done(); // The successor must not wait for other traffic.
-  } else if (closing_) {
+  } else if (is_closing()) {
     end_writing();
   }
 }
@@ -315,7 +315,7 @@ time_point stream_connection::deadline() const {
     result = std::min(result, partial_since_ + cfg_.frame_timeout);
   if (writing_)
     result = std::min(result, last_progress_ + cfg_.frame_timeout);
-  if (closing_)
+  if (is_closing())
     result = std::min(result, closing_since_ + linger);
   return result;
 }
@@ -344,10 +344,10 @@ void stream_connection::on_watch() {
     watch();
     return;
   }
-  const bool silent = now() < last_traffic_ + cfg_.idle_timeout && !closing_;
+  const bool silent = now() < last_traffic_ + cfg_.idle_timeout && !is_closing();
   if (silent && partial_since_ != never)
     events_.on_broken(*this, wire::decode_error::truncated);
-  if (closing_)
+  if (is_closing())
     close(closing_reason_);
   else
     close(silent ? "no progress within the frame timeout" : "idle", silent);

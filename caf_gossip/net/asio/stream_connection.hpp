@@ -126,6 +126,7 @@ private:
   void wait_to_write();
   void end_writing();
   void hand_over();
+  [[nodiscard]] bool is_closing() const { return closing_since_ != never; }
   [[nodiscard]] time_point deadline() const;
   void watch();
   void on_watch();
@@ -147,7 +148,6 @@ private:
   bool kept_ = false;
   bool has_carried_ = false;
   bool tls_failed_ = false;
-  bool closing_ = false;
   bool closed_ = false;
   std::string closing_reason_;
   /// Who gets the socket.

@@ -3,8 +3,6 @@
 #include <sodium.h>
 
 #include <algorithm>
-#include <cstring>
-#include <stdexcept>
 #include <utility>
 
 #include "caf_gossip/base/text/lines.hpp"
@@ -57,26 +55,17 @@ std::string to_digits(const public_key& key) {
   return text;
 }
 
-/// Throws when the system has no random numbers.
-void prepare() {
-  if (sodium_init() < 0)
-    throw std::runtime_error{"libsodium cannot start"};
-}
-
 } // namespace
 
 std::string make_secret() {
   node_keys::secret fresh{};
-  prepare();
-  randombytes_buf(fresh.data(), fresh.size());
+  fill_secretly(fresh);
   return to_digits(fresh);
 }
 
 node_keys::node_keys(node_id self, std::string cluster_name, const secret& own, options how)
     : self_(std::move(self)), cluster_name_(std::move(cluster_name)), how_(std::move(how)) {
-  prepare();
   crypto_sign_seed_keypair(own_.data(), signing_key_.data(), own.data());
-  randombytes_buf(number_key_.data(), number_key_.size());
 }
 
 node_keys::~node_keys() {
@@ -198,16 +187,8 @@ void node_keys::forget_unless(const std::function<bool(const node_id&)>& is_know
   std::erase_if(others_, [&](const auto& one) { return !is_known(one.first); });
 }
 
-/// SipHash with a key that exists only in this process.
 std::uint64_t node_keys::secret_number(std::uint64_t index) const {
-  static_assert(sizeof(number_key_) == crypto_shorthash_KEYBYTES);
-  static_assert(sizeof(index) == crypto_shorthash_BYTES);
-  std::array<unsigned char, crypto_shorthash_BYTES> in{};
-  std::array<unsigned char, crypto_shorthash_BYTES> out{};
-  std::memcpy(in.data(), &index, in.size());
-  crypto_shorthash(out.data(), in.data(), in.size(), number_key_.data());
-  std::memcpy(&index, out.data(), out.size());
-  return index;
+  return numbers_.at(index);
 }
 
 std::optional<node_keys::shared_secret> node_keys::secret_with(const node_id& other) {

@@ -16,6 +16,7 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/signatures/node_signatures.hpp"
+#include "caf_gossip/net/secret_numbers.hpp"
 
 namespace caf_gossip::net {
 
@@ -106,7 +107,8 @@ private:
   const options how_;
   public_key own_{};
   std::array<std::uint8_t, 64> signing_key_{};
-  std::array<std::uint8_t, 16> number_key_{};
+  /// Its constructor starts libsodium, too.
+  const secret_numbers numbers_;
   mutable std::mutex mutex_;
   std::optional<node_list> allowed_;
   std::map<node_id, known_node> others_;

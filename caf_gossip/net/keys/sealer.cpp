@@ -4,11 +4,11 @@
 
 #include <algorithm>
 #include <array>
-#include <stdexcept>
 #include <utility>
 
 #include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/net/keys/node_keys.hpp"
+#include "caf_gossip/net/secret_numbers.hpp"
 #include "caf_gossip/net/text_file.hpp"
 
 namespace caf_gossip::net {
@@ -87,12 +87,8 @@ tl::expected<std::size_t, wire::decode_error> sealed_size(std::span<const std::u
 }
 
 sealer::sealer(std::string keyring_file) : keyring_file_(std::move(keyring_file)) {
-  if (!is_on())
-    return;
-  // Harmless when repeated. Without random bytes two nodes could use one nonce.
-  if (sodium_init() < 0)
-    throw std::runtime_error{"libsodium cannot start"};
-  randombytes_buf(self_.data(), self_.size());
+  if (is_on())
+    fill_secretly(self_); // Without random bytes two nodes could use one nonce.
 }
 
 expected<void> sealer::read_keys() {

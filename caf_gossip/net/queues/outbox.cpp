@@ -100,7 +100,7 @@ expected<void> outbox::admit(const queued_frame& what) {
     return no_place(what, cfg_.requests_max, "requests wait for their answers already");
   const bool is_probe = what.via == channel::new_stream;
   if (is_probe && probes_ >= places_for(what.from, cfg_.probes_max)) {
-    ++counters_.probes_refused;
+    ++counters_[&transport_stats::probes_refused];
     return at_bound(what.target, cfg_.probes_max, "streams of their own are open already");
   }
   if (auto taken = is_probe ? expected<void>{} : take_place(what); !taken)

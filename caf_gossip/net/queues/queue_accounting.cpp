@@ -12,8 +12,8 @@ void queue_accounting::accept(queued_frame& what, time_point now) {
 
 // Places are released last, so that whoever waited for them finds everything counted.
 void queue_accounting::written(const queued_frame& what, std::uint64_t connection) {
-  ++counters_.frames_sent;
-  counters_.bytes_sent += what.data.size();
+  ++counters_[&transport_stats::frames_sent];
+  counters_[&transport_stats::bytes_sent] += what.data.size();
   if (what.request != 0)
     requests_.written_to(what.request, connection);
   outbox_.release(what);
@@ -29,7 +29,7 @@ void queue_accounting::failed(const queued_frame& what, const std::string& reaso
 }
 
 void queue_accounting::dropped(const queued_frame& what) {
-  ++counters_.deliveries_failed;
+  ++counters_[&transport_stats::deliveries_failed];
   outbox_.release(what);
 }
 
@@ -49,7 +49,7 @@ reception queue_accounting::classify(const wire::frame& what, const std::string&
                                      const authority* stream_to) {
   using action = reception::action;
   const bool is_ours = what.head.cluster == cluster_name;
-  counters_.wrong_cluster += is_ours ? 0 : 1;
+  counters_[&transport_stats::wrong_cluster] += is_ours ? 0 : 1;
   if (!is_ours && !std::holds_alternative<wire::reject>(what.body))
     return {action::refuse};
   if (const auto waiting = answered_by(what.head, stream_to)) {
@@ -73,7 +73,7 @@ std::optional<inbox> queue_accounting::answered_by(const envelope& what,
 }
 
 void queue_accounting::deliver(wire::frame what, std::size_t bytes, inbox whose) {
-  ++counters_.frames_received;
+  ++counters_[&transport_stats::frames_received];
   batch_.push_back({std::move(what), bytes, whose});
 }
 
@@ -87,22 +87,22 @@ void queue_accounting::expire(time_point now) {
 
 void queue_accounting::publish() {
   if (!batch_.empty())
-    counters_.inbound_dropped += inbound_.push(batch_);
+    counters_[&transport_stats::inbound_dropped] += inbound_.push(batch_);
 }
 
 void queue_accounting::discard() {
   discarding_ = true;
-  counters_.discarded_at_stop += requests_.expire(never).size() + batch_.size();
+  counters_[&transport_stats::discarded_at_stop] += requests_.expire(never).size() + batch_.size();
   batch_.clear();
 }
 
 void queue_accounting::report(const authority& target, std::uint64_t correlation, inbox whose,
                               errc code, const std::string& reason) {
   if (discarding_) {
-    ++counters_.discarded_at_stop;
+    ++counters_[&transport_stats::discarded_at_stop];
     return;
   }
-  ++counters_.deliveries_failed;
+  ++counters_[&transport_stats::deliveries_failed];
   auto why = error{code, "delivery to " + to_string(target) + ": " + reason};
   batch_.push_back({delivery_failed{target, correlation, std::move(why)}, 0, whose});
 }
