@@ -90,6 +90,10 @@ room room_of_parts(const Message& what) {
     result += room_of(what.ranges);
   if constexpr (requires { what.digest; })
     result += room_of(what.digest);
+  if constexpr (requires { what.scope; })
+    result += room_of(what.scope);
+  if constexpr (requires { what.wanted; })
+    result += room_of(what.wanted);
   return result;
 }
 

@@ -161,6 +161,19 @@ BOOST_AUTO_TEST_CASE(are_those_without_a_certificate) {
   BOOST_TEST(both.got == 1);
 }
 
+BOOST_AUTO_TEST_CASE(a_message_may_be_as_long_as_the_setting_says) {
+  pair_in_touch nodes{{}, [](const std::string& seed) {
+                        return options{{"seeds", list({seed})},
+                                       {"actors-message-bytes-max", caf::config_value{2048}}};
+                      }};
+  caf::scoped_actor self{nodes.other->sys()};
+  std::string said;
+  self->request(nodes.counter_of_one, patience, std::string(2049, 'x'))
+      .receive([](int) {}, [&](const caf::error& why) { said = self->system().render(why); });
+  BOOST_TEST(said.find("allowed are 2048") != std::string::npos, said);
+  BOOST_TEST(ask(*nodes.other, nodes.counter_of_one) == 2);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

@@ -75,6 +75,19 @@ struct administered_node {
 
 BOOST_AUTO_TEST_SUITE(admin)
 
+BOOST_AUTO_TEST_CASE(passes_commands_on_to_the_node) {
+  administered_node n;
+  BOOST_TEST(n.ask("PUT", "/v1/config/suspicion-timeout", "17s").status == 204);
+  BOOST_TEST(n.node.settings()->values.at("suspicion-timeout") == "17s");
+  BOOST_TEST(n.ask("PUT", "/v1/config/port", "1").status == 409);
+  BOOST_TEST(n.ask("POST", "/v1/reload-keys").status == 204);
+  BOOST_TEST(n.ask("POST", "/v1/join/no-port").status == 400);
+  BOOST_TEST(n.ask("DELETE", "/v1/blocked/nobody").body.find("unknown_authority")
+             != std::string::npos);
+  for (const auto* none : {"/v1/blocked", "/v1/entities"})
+    BOOST_TEST(n.ask("GET", none).body == "[]\n", none);
+}
+
 BOOST_AUTO_TEST_CASE(shows_members_state_settings_and_metrics) {
   administered_node n;
   const auto members = json::parse(n.ask("GET", "/v1/members").body);

@@ -57,6 +57,8 @@ BOOST_AUTO_TEST_CASE(knows_how_much_memory_a_message_takes) {
   state.state.members["node"].entries["key"].value.resize(5000);
   BOOST_TEST(wire::memory_of(carrying(state_payload{state})) > 5000U);
   BOOST_TEST(wire::memory_of(carrying(wire::reject{})) == 0U);
+  BOOST_TEST(wire::memory_of(carrying(membership_payload{sync_request{{}, {{1, 2, 3}}}})) == 24U);
+  BOOST_TEST(wire::memory_of(carrying(membership_payload{sync_response{{}, {1, 2}}})) == 16U);
 }
 
 BOOST_AUTO_TEST_CASE(has_samples_of_every_payload) {

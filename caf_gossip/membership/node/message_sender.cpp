@@ -17,15 +17,14 @@ constexpr std::size_t newer_targets_max = 1024;
 
 /// Returns the records that a message carries besides its own content, or null.
 shared_records* updates_in(membership_payload& payload) {
-  if (auto* what = std::get_if<heartbeat>(&payload))
-    return &what->updates;
-  if (auto* what = std::get_if<ping>(&payload))
-    return &what->updates;
-  if (auto* what = std::get_if<ping_ack>(&payload))
-    return &what->updates;
   if (auto* what = std::get_if<delta>(&payload))
     return &what->records;
-  return nullptr;
+  const auto of_any = [](auto& what) -> shared_records* {
+    if constexpr (requires { what.updates; })
+      return &what.updates;
+    return nullptr;
+  };
+  return std::visit(of_any, payload);
 }
 
 } // namespace

@@ -56,6 +56,25 @@ BOOST_AUTO_TEST_CASE(who_is_declared_dead_again_soon_is_kept_out_longer) { // RF
   BOOST_TEST(told<member_quarantined>()[0].expires_at > clock.at(now + cfg.quarantine_ttl));
 }
 
+BOOST_FIXTURE_TEST_CASE(no_more_are_quarantined_than_the_setting_allows, coordinator_fixture) {
+  cfg.quarantine_max = 2;
+  start();
+  for (const auto* id : {"a", "b", "c"})
+    BOOST_TEST(core->quarantine_authority(named(id).address, "", 1min, now).has_value());
+  BOOST_TEST(core->quarantined(now).size() == 2U);
+}
+
+BOOST_AUTO_TEST_CASE(a_node_that_is_declared_dead_returns_only_if_the_setting_says_so) {
+  for (const bool returns : {true, false}) {
+    coordinator_fixture node;
+    node.cfg.rejoin_when_declared_dead = returns;
+    node.start();
+    node.add(a);
+    (void)node.tell(a, record_of(node.core->self(), dead, 9));
+    BOOST_TEST(node.told<self_declared_dead>().at(0).returns_at.has_value() == returns);
+  }
+}
+
 // Who is new has not seen the removals, and lets it in.
 BOOST_AUTO_TEST_CASE(a_quarantine_ends_when_others_have_let_the_member_in) {
   down(a);
