@@ -22,6 +22,10 @@ set(moved
     caf_gossip/state/key.hpp                caf_gossip/state/store/key.hpp
     caf_gossip/state/map_codec.hpp          caf_gossip/state/store/map_codec.hpp
     caf_gossip/state/member_heartbeat.hpp   caf_gossip/state/liveness/member_heartbeat.hpp)
+if(CAF_GOSSIP_CORE_ONLY)
+  list(APPEND moved
+       caf_gossip/state/outcome.hpp             caf_gossip/state/store/state_context.hpp)
+endif()
 while(moved)
   list(POP_FRONT moved before now)
   file(CONFIGURE OUTPUT "${CAF_GOSSIP_DEPRECATED}/${before}" @ONLY CONTENT

@@ -31,9 +31,9 @@ time_point follower::look() {
   if (!guide_)
     choose_guide(now);
   bool begins_again = false;
-  with_mirror([&](state_mirror& mirror, time_point at) {
-    begins_again = mirror.tick(at);
-    next = std::min(next, mirror.next_deadline());
+  with_mirror([&](state_mirror& mirror) {
+    begins_again = mirror.tick();
+    next = std::min(next, mirror.compare_at());
   });
   if (guide_ && begins_again)
     ask(cfg_.gossip_request_timeout);
@@ -81,7 +81,7 @@ void follower::choose_guide(time_point now) {
   if (!stream)
     return;
   guide_ = guide{best->first, best->second.link, stream};
-  with_mirror([this](state_mirror& mirror, time_point at) { mirror.follow(guide_->id, at); });
+  with_mirror([this](state_mirror& mirror) { mirror.follow(guide_->id); });
   ask(cfg_.gossip_request_timeout);
 }
 
@@ -89,7 +89,7 @@ void follower::drop_guide(time_point now) {
   if (const auto known = contacts_.find(guide_->id); known != contacts_.end())
     rest(known->second, now);
   guide_.reset();
-  with_mirror([](state_mirror& mirror, time_point at) { mirror.follow({}, at); });
+  with_mirror([](state_mirror& mirror) { mirror.follow({}); });
   inform_({}, [] {});
 }
 
@@ -125,11 +125,11 @@ void follower::take(const client_news& what) {
   if (!guide_ || what.number != asked_)
     return;
   guide_->roster = what.roster;
-  with_mirror([&](state_mirror& mirror, time_point now) { mirror.take(what.page, now); });
+  with_mirror([&](state_mirror& mirror) { mirror.take(what.page); });
   ask(cfg_.gossip_request_timeout);
 }
 
-void follower::with_mirror(const std::function<void(state_mirror&, time_point)>& call) {
+void follower::with_mirror(const std::function<void(state_mirror&)>& call) {
   const auto view = view_->snapshot();
   state_->with([&](gossiper& core, time_point now) {
     if (!core.require_running())
@@ -139,9 +139,9 @@ void follower::with_mirror(const std::function<void(state_mirror&, time_point)>&
       for (const auto& one : view->members)
         if (is_active(one.rec.status))
           members.push_back(ref_of(one.rec));
-      core.mirror().set_members(members, now);
+      core.mirror(now).set_members(members);
     }
-    call(core.mirror(), now);
+    call(core.mirror(now));
   });
 }
 

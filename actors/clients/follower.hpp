@@ -70,7 +70,7 @@ private:
   void ask(duration limit);
   void take(const client_news& what);
   /// Calls `call(mirror, now)` with the members of the view, if this node runs.
-  void with_mirror(const std::function<void(state_mirror&, time_point)>& call);
+  void with_mirror(const std::function<void(state_mirror&)>& call);
 
   config cfg_;
   std::shared_ptr<const shared_view> view_;

@@ -130,7 +130,7 @@ void protocol_set::begin_incarnation(std::uint64_t exceed, const authority& cont
 void protocol_set::advance(time_point now) {
   const bool was_away = now > node.now + self_check.pause_min();
   const auto due = was_away ? next_deadline() : never;
-  node.now = std::max(node.now, now);
+  node.advance(now);
   if (now > due)
     self_check.woke_up_late(now - due);
   admission.tick();

@@ -1,6 +1,6 @@
 /// The core of the key/value plane: what members publish, in every member's hands.
 ///
-/// It decides who may say what, puts it into the store, and tells its parts what has changed:
+/// It decides who may say what, puts it into the store, and tells its protocols what has changed:
 ///
 /// - liveness: which members state is exchanged with (heartbeats, blocks, members that left)
 /// - broadcasts: changed entries to a few random peers, at once
@@ -39,10 +39,9 @@
 #include "caf_gossip/state/liveness/member_liveness.hpp"
 #include "caf_gossip/state/message.hpp"
 #include "caf_gossip/state/mirror/state_mirror.hpp"
-#include "caf_gossip/state/outcome.hpp"
 #include "caf_gossip/state/repair/state_repair.hpp"
-#include "caf_gossip/state/store/expiry_queue.hpp"
 #include "caf_gossip/state/store/key.hpp"
+#include "caf_gossip/state/store/state_context.hpp"
 #include "caf_gossip/state/store/state_store.hpp"
 
 namespace caf_gossip {
@@ -52,12 +51,13 @@ inline constexpr std::chrono::hours state_ttl_max{24 * 365};
 
 /// Calls of users return not_started or already_stopped unless the gossiper runs. Nothing has
 /// changed then.
-class gossiper {
+class gossiper : private peer_listener {
 public:
   /// Has no side effects. `cfg` must be valid; `seed` decides the choice of targets. With
   /// `signatures` members sign what they publish, and nobody else can write it.
   explicit gossiper(const config& cfg, std::uint64_t seed = 0, unix_clock clock = {},
                     std::shared_ptr<const node_signatures> signatures = nullptr);
+  virtual ~gossiper() = default;
   gossiper(const gossiper&) = delete;
   gossiper& operator=(const gossiper&) = delete;
 
@@ -95,7 +95,7 @@ public:
   /// A frame of a member has arrived, with the hash of its store; 0 = none.
   void heard(const member_ref& who, std::uint64_t state_hash, time_point now);
   /// So many calls of `heard` were left out.
-  void missed(std::uint64_t signs) { sink_.count(&state_metrics::signs_dropped, signs); }
+  void missed(std::uint64_t signs) { node_.counted.signs_dropped += signs; }
   /// The failure detector takes a member for alive: a sign of life, and the end of a block that was
   /// put on it because its heartbeat had expired.
   void confirm_alive(const member_ref& who, time_point now);
@@ -154,7 +154,7 @@ public:
   /// Returns what is stored under a key, or under all keys that begin with it, as updates.
   [[nodiscard]] std::vector<gossip_update> read_updates(std::string_view key,
                                                         bool is_prefix) const {
-    return store_.read_updates(key, is_prefix);
+    return node_.store.read_updates(key, is_prefix);
   }
 
   // -- members ----------------------------------------------------------------------------------
@@ -188,9 +188,12 @@ public:
   void failed(std::uint64_t token, const error& why, time_point now);
 
   /// The way of the state to clients. Only while the gossiper runs.
-  [[nodiscard]] state_mirror& mirror() { return mirror_; }
+  [[nodiscard]] state_mirror& mirror(time_point now) {
+    node_.advance(now);
+    return mirror_;
+  }
   [[nodiscard]] const state_mirror& mirror() const { return mirror_; }
-  [[nodiscard]] bool is_client() const { return is_client_; }
+  [[nodiscard]] bool is_client() const { return caf_gossip::is_client(node_.cfg); }
 
   // -- time and effects -------------------------------------------------------------------------
 
@@ -199,24 +202,26 @@ public:
   void tick(time_point now);
   [[nodiscard]] time_point next_deadline() const;
   [[nodiscard]] bool is_round_due(time_point now) const { return now >= next_round_; }
-  [[nodiscard]] gossiper_outcome take_outcome() { return sink_.take(); }
-  [[nodiscard]] bool has_outcome() const { return !sink_.empty(); }
+  [[nodiscard]] gossiper_outcome take_outcome() { return std::exchange(node_.outcome, {}); }
+  [[nodiscard]] bool has_outcome() const { return !node_.outcome.empty(); }
 
   // -- queries ----------------------------------------------------------------------------------
 
-  [[nodiscard]] const member_ref& self() const { return sink_.self(); }
+  [[nodiscard]] const member_ref& self() const { return node_.self; }
   /// Rounds since construction.
   [[nodiscard]] std::uint64_t ticks() const { return rounds_; }
   /// Grows with every change that a reader could see: of values, members and blocks.
-  [[nodiscard]] std::uint64_t revision() const { return store_.revision(); }
+  [[nodiscard]] std::uint64_t revision() const { return node_.store.revision(); }
   /// Returns the number of this node's writes, heartbeats included.
-  [[nodiscard]] std::uint64_t own_sequence() const { return store_.own_sequence(); }
+  [[nodiscard]] std::uint64_t own_sequence() const { return node_.store.own_sequence(); }
   /// Equal hashes mean equal values; of a heartbeat its content counts. 0 while not running.
-  [[nodiscard]] std::uint64_t state_hash() const { return is_active() ? store_.wire_hash() : 0; }
+  [[nodiscard]] std::uint64_t state_hash() const {
+    return is_active() ? node_.store.wire_hash() : 0;
+  }
   [[nodiscard]] state_holders holders() const { return exchange_.holders(); }
   /// Has this node had the state of all members since this incarnation of it came?
   [[nodiscard]] bool is_whole() const { return transfer_.is_whole() || mirror_.is_whole(); }
-  [[nodiscard]] std::uint64_t entries() const { return store_.entries(); }
+  [[nodiscard]] std::uint64_t entries() const { return node_.store.entries(); }
   /// Returns how many a member has whose state this node receives; 0 = unknown.
   [[nodiscard]] std::uint64_t entries_expected() const { return transfer_.expected(); }
   [[nodiscard]] state_metrics metrics() const;
@@ -228,28 +233,25 @@ private:
     return is_running() || state_ == gossiper_state::stopping;
   }
   [[nodiscard]] expected<void> require_writable() const;
-  void run_round(time_point now);
-  void apply(const peer_changes& changes, time_point now);
-  void remove_own(const std::string& stored, time_point now);
+  void run_round();
+  template <class Self, class Call>
+  static void each_protocol(Self& of, const Call& call);
+  void changed(const peer_change& what) override;
+  void remove_own(const std::string& stored);
   void expire_at(const std::string& stored, time_point deadline);
 
   [[nodiscard]] errc refusal_of(const envelope& head, const gossip_request& what) const;
-  bool merge_request(const envelope& head, const gossip_request& what, time_point now);
+  bool merge_request(const envelope& head, const gossip_request& what);
   gossip_response answer(const envelope& head, const gossip_request& what);
-  void go_on(const delta_exchange::ended_request& after, const gossip_response& what,
-             time_point now);
-  void request_failed(const delta_exchange::ended_request& which, time_point now);
+  void go_on(const delta_exchange::ended_request& after, const gossip_response& what);
+  void request_failed(const delta_exchange::ended_request& which);
   void continue_leave();
 
-  std::uint64_t merge(const gossip_state& remote, std::uint32_t source, time_point now,
-                      bool is_news = true);
+  std::uint64_t merge(const gossip_state& remote, std::uint32_t source, bool is_news = true);
   void merge_member(const node_id& id, const gossip_member_state& remote, std::uint32_t source,
-                    time_point now, bool is_news);
+                    bool is_news);
 
-  duration interval_;
-  bool is_client_;
-  outcome_sink sink_;
-  state_store store_;
+  state_context node_;
   member_liveness liveness_;
   delta_exchange exchange_;
   state_broadcaster broadcasts_;
@@ -266,7 +268,7 @@ private:
   time_point next_round_ = never;
   std::uint64_t rounds_ = 0;
   /// Entries of this node that are removed by themselves.
-  expiry_queue expiries_;
+  named_deadlines expiries_;
   /// Of requests that have to be answered.
   sender_limit requests_;
 };

@@ -41,7 +41,7 @@ private:
   std::map<authority, member_ref> watched_;
   /// The number of the message that opens each stream.
   std::map<authority, std::uint64_t> opening_;
-  member_deadlines reopening_;
+  named_deadlines reopening_;
 };
 
 } // namespace caf_gossip

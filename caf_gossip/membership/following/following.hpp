@@ -33,7 +33,6 @@ public:
   [[nodiscard]] bool is_informed() const;
 
   void clear() override;
-  [[nodiscard]] time_point next_deadline() const override { return never; }
 
 private:
   /// Returns false for a record that its member has not signed.

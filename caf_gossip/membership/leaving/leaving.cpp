@@ -93,7 +93,7 @@ void leaving::changed(const member_change& what) {
 }
 
 void leaving::remove_due() {
-  for (const auto& id : deadlines_.take_due(node_.now))
+  for (const auto& id : deadlines_.take_due_by_name(node_.now))
     (void)node_.members.transition(*node_.members.table().find(id), member_status::removed,
                                    cause{cause_kind::leaving_timeout});
 }

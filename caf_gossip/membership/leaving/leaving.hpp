@@ -43,7 +43,7 @@ private:
   node_context& node_;
   const dissemination& updates_;
   /// When each leaving member is removed.
-  member_deadlines deadlines_;
+  named_deadlines deadlines_;
 };
 
 } // namespace caf_gossip

@@ -30,9 +30,8 @@ bool is_one_of(const node_life& what) {
 
 node_context::node_context(config settings, std::uint64_t seed, unix_clock wall_clock,
                            member_listener& listener, std::shared_ptr<node_signatures> signatures)
-    : cfg(std::move(settings)),
+    : plane_context(std::move(settings), wall_clock),
       random(seed),
-      clock(wall_clock),
       host_clock(wall_clock),
       members(*this, listener),
       trust(cfg, members.table(), std::move(signatures)),

@@ -23,7 +23,7 @@ expected<bool> probe_relay::handle(const envelope& head, const probe_request& wh
     return false;
   }
   if (open_.size() >= probes_max) {
-    ++refused_;
+    ++node_.counted.probes_refused;
     return fail(errc::limit_reached, "too many probes are being made for others");
   }
   const auto correlation = node_.new_correlation();

@@ -30,7 +30,6 @@ public:
   /// Tells those that wait that there is no answer yet (Lifeguard 4.1: nack).
   void tick();
 
-  void add_to(membership_metrics& result) const override { result.probes_refused += refused_; }
   [[nodiscard]] time_point next_deadline() const override;
 
 private:
@@ -49,7 +48,6 @@ private:
   node_context& node_;
   /// By the number of this node's ping.
   std::map<std::uint64_t, probe_for_other> open_;
-  std::uint64_t refused_ = 0;
 };
 
 } // namespace caf_gossip

@@ -61,7 +61,7 @@ void probing::begin(const member_entry& entry, probe_mode mode) {
       || node_.is_declared_dead() || open_.contains(subject.id))
     return;
   if (open_.size() >= probes_max) {
-    ++refused_;
+    ++node_.counted.probes_refused;
     return;
   }
   ++node_.counted.probes;

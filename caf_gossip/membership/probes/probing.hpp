@@ -148,7 +148,6 @@ public:
 
   // -- queries --------------------------------------------------------------------------------
 
-  void add_to(membership_metrics& result) const override { result.probes_refused += refused_; }
   [[nodiscard]] time_point next_deadline() const override;
 
 private:
@@ -165,7 +164,6 @@ private:
   self_check& health_;
   /// By the member that is probed.
   std::map<node_id, probe> open_;
-  std::uint64_t refused_ = 0;
   probe_schedule schedule_;
   time_point next_turn_ = never;
 };

@@ -65,7 +65,6 @@ public:
 
   /// Returns the members whose clocks are off, and how far they are ahead of this host's.
   [[nodiscard]] const std::map<node_id, std::chrono::milliseconds>& off() const { return off_; }
-  [[nodiscard]] time_point next_deadline() const override { return never; }
 
 private:
   [[nodiscard]] std::chrono::milliseconds host_time() const {

@@ -151,12 +151,12 @@ void suspicion::heard(const member_entry& entry, bool was_reached) {
 }
 
 void suspicion::grant(duration paused) {
-  for (const auto& id : deadlines_.members())
+  for (const auto& id : deadlines_.names())
     node_.members.grant(id, paused);
 }
 
 void suspicion::reassess() {
-  for (const auto& id : deadlines_.members())
+  for (const auto& id : deadlines_.names())
     schedule(*node_.members.table().find(id));
 }
 
@@ -173,7 +173,7 @@ void suspicion::schedule(const member_entry& entry) {
 }
 
 void suspicion::tick() {
-  for (const auto& id : deadlines_.take_due(node_.now))
+  for (const auto& id : deadlines_.take_due_by_name(node_.now))
     declare_dead(id);
 }
 

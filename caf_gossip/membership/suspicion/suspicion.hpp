@@ -119,7 +119,7 @@ private:
   flap_damping damping_;
   unconfirmed_deaths unconfirmed_;
   /// When each suspect is declared dead.
-  member_deadlines deadlines_;
+  named_deadlines deadlines_;
 };
 
 } // namespace caf_gossip

@@ -13,36 +13,17 @@ constexpr duration try_pause_max = std::chrono::seconds{10};
 
 } // namespace
 
-delta_exchange::delta_exchange(const config& cfg, std::uint64_t seed, const state_store& store,
-                               outcome_sink& sink)
-    : interval_(cfg.gossip_interval),
-      fan_out_(cfg.gossip_fan_out),
-      limits_(message_limits(cfg)),
-      random_(seed),
-      store_(store),
-      sink_(sink) {}
-
 // -- peers ----------------------------------------------------------------------------------------
 
-std::uint32_t delta_exchange::add(const member_ref& who) {
-  remove(who.id);
-  auto& added = peers_[who.id];
-  added.ref = who;
-  added.source = ++last_source_;
-  return added.source;
-}
-
-void delta_exchange::remove(const node_id& id) {
-  const auto found = peers_.find(id);
-  if (found == peers_.end())
-    return;
-  pending_.erase(found->second.token);
-  peers_.erase(found);
-}
-
-void delta_exchange::move(const member_ref& who) {
-  if (auto* known = find(who.id); known != nullptr)
-    known->ref = who;
+void delta_exchange::changed(const peer_change& what) {
+  auto& one = peers_[what.who.id];
+  one.ref = what.who;
+  if (what.how == peer_change::added) {
+    one.source = ++last_source_;
+  } else if (what.how == peer_change::removed) {
+    pending_.erase(one.token);
+    peers_.erase(what.who.id);
+  }
 }
 
 void delta_exchange::restart() {
@@ -65,9 +46,9 @@ bool delta_exchange::hash_received(const node_id& id, std::uint64_t state_hash) 
   auto* from = find(id);
   if (from == nullptr)
     return false;
-  if (state_hash == store_.wire_hash())
-    from->watermark = store_.revision();
-  return from->watermark >= store_.revision();
+  if (state_hash == node_.store.wire_hash())
+    from->watermark = node_.store.revision();
+  return from->watermark >= node_.store.revision();
 }
 
 std::uint32_t delta_exchange::request_received(const node_id& id) {
@@ -80,14 +61,14 @@ std::uint32_t delta_exchange::request_received(const node_id& id) {
 
 void delta_exchange::acknowledged(const node_id& id, std::uint64_t revision) {
   if (auto* by = find(id); by != nullptr)
-    by->watermark = std::max(by->watermark, std::min(revision, store_.revision()));
+    by->watermark = std::max(by->watermark, std::min(revision, node_.store.revision()));
 }
 
 // -- requests -------------------------------------------------------------------------------------
 
 state_delta delta_exchange::delta_for(const peer& target) {
-  return store_.delta_for({target.ref.id, target.source, target.watermark, target.others_turn},
-                          limits_, heartbeat_cursor_);
+  return node_.store.delta_for({target.ref.id, target.source, target.watermark, target.others_turn},
+                               message_limits(node_.cfg), heartbeat_cursor_);
 }
 
 /// Returns false when the peer lacks nothing.
@@ -102,20 +83,21 @@ bool delta_exchange::send_delta(peer& target) {
 }
 
 void delta_exchange::send(peer& target, gossip_request what, std::uint64_t up_to, question asked) {
-  what.from_member_id = sink_.self().id;
-  const bool has_rest = asked != question::comparison && up_to < store_.revision();
+  what.from_member_id = node_.self.id;
+  const bool has_rest = asked != question::comparison && up_to < node_.store.revision();
   target.token = ++last_token_;
   pending_.emplace(target.token, request{target.ref.id, up_to, asked, has_rest});
-  sink_.count(&state_metrics::requests_sent);
-  sink_.send_request(target.ref, target.token, std::move(what), store_.wire_hash());
+  ++node_.counted.requests_sent;
+  node_.outcome.requests.push_back(
+      {target.ref, target.token, node_.head_for(target.ref, target.token), std::move(what)});
 }
 
-void delta_exchange::send_round(std::uint32_t count, time_point now) {
+void delta_exchange::send_round(std::uint32_t count) {
   if (count == 0)
     return;
   std::vector<peer*> candidates;
   for (auto& [id, one] : peers_)
-    if (one.token == 0 && one.watermark < store_.revision() && one.next_try <= now)
+    if (one.token == 0 && one.watermark < node_.store.revision() && one.next_try <= node_.now)
       candidates.push_back(&one);
   while (count > 0 && !candidates.empty()) {
     std::swap(candidates[random_.below(candidates.size())], candidates.back());
@@ -129,7 +111,7 @@ bool delta_exchange::send_rest(const node_id& id) {
   auto* to = find(id);
   if (to == nullptr)
     return false;
-  return to->token != 0 || (to->watermark < store_.last_own_arrival() && send_delta(*to));
+  return to->token != 0 || (to->watermark < node_.store.last_own_arrival() && send_delta(*to));
 }
 
 void delta_exchange::send_more(const node_id& id) {
@@ -152,7 +134,7 @@ void delta_exchange::ask_for_page(const node_id& id, state_position after) {
 
 /// Before its first round a node could pass on entries of others without any of its own.
 bool delta_exchange::has_heartbeat() const {
-  return store_.find(store_.self(), heartbeat_key) != nullptr;
+  return node_.store.find(node_.store.self(), heartbeat_key) != nullptr;
 }
 
 gossip_response delta_exchange::answer(const node_id& id) {
@@ -171,28 +153,28 @@ gossip_response delta_exchange::answer(const node_id& id) {
 std::optional<delta_exchange::request> delta_exchange::take_pending(std::uint64_t token) {
   const auto found = pending_.extract(token);
   if (!found) {
-    sink_.count(&state_metrics::answers_unexpected);
+    ++node_.counted.answers_unexpected;
     return std::nullopt;
   }
   find(found.mapped().to)->token = 0;
   return found.mapped();
 }
 
-std::optional<delta_exchange::ended_request>
-delta_exchange::answered(std::uint64_t token, errc rejected, time_point now) {
+std::optional<delta_exchange::ended_request> delta_exchange::answered(std::uint64_t token,
+                                                                      errc rejected) {
   const auto sent = take_pending(token);
   if (!sent)
     return std::nullopt;
   auto& from = *find(sent->to);
   if (rejected != errc::none) {
-    sink_.count(&state_metrics::requests_rejected);
+    ++node_.counted.requests_rejected;
     // A newcomer asks members that may not know it yet, and has its own pauses.
     if (sent->asked == question::page)
       return ended_request{{from.ref, from.source}, sent->asked, true};
-    postpone(from, now);
-    return fail(*sent, {rejected, "rejected by the receiver"}, now);
+    postpone(from);
+    return fail(*sent, {rejected, "rejected by the receiver"});
   }
-  sink_.count(&state_metrics::requests_answered);
+  ++node_.counted.requests_answered;
   accepted(from);
   if (sent->asked != question::comparison)
     from.others_turn = !from.others_turn;
@@ -200,27 +182,25 @@ delta_exchange::answered(std::uint64_t token, errc rejected, time_point now) {
   return ended_request{{from.ref, from.source}, sent->asked, false, sent->has_rest};
 }
 
-std::optional<delta_exchange::ended_request>
-delta_exchange::failed(std::uint64_t token, const error& why, time_point now) {
+std::optional<delta_exchange::ended_request> delta_exchange::failed(std::uint64_t token,
+                                                                    const error& why) {
   const auto sent = take_pending(token);
   if (!sent)
     return std::nullopt;
-  sink_.count(why.code == errc::timeout ? &state_metrics::requests_timed_out
-                                        : &state_metrics::requests_failed);
-  return fail(*sent, why, now);
+  ++(why.code == errc::timeout ? node_.counted.requests_timed_out : node_.counted.requests_failed);
+  return fail(*sent, why);
 }
 
-delta_exchange::ended_request delta_exchange::fail(const request& what, const error& why,
-                                                   time_point now) {
+delta_exchange::ended_request delta_exchange::fail(const request& what, const error& why) {
   const auto& to = *find(what.to);
-  sink_.emit(gossip_request_failed{{}, to.ref, why.code, why.text}, now);
+  node_.emit(gossip_request_failed{{}, to.ref, why.code, why.text});
   return {{to.ref, to.source}, what.asked, true};
 }
 
 /// The next request has to wait for one interval, then for two, and so on up to ten seconds.
-void delta_exchange::postpone(peer& from, time_point now) const {
-  from.next_try = now + from.try_pause;
-  from.try_pause = back_off{interval_, try_pause_max}.after(from.try_pause);
+void delta_exchange::postpone(peer& from) const {
+  from.next_try = node_.now + from.try_pause;
+  from.try_pause = back_off{node_.cfg.gossip_interval, try_pause_max}.after(from.try_pause);
 }
 
 void delta_exchange::accepted(peer& by) {
@@ -232,16 +212,16 @@ void delta_exchange::accepted(peer& by) {
 
 std::set<node_id> delta_exchange::sample_peers() {
   auto all = peers();
-  random_.sample(all, fan_out_);
+  random_.sample(all, node_.cfg.gossip_fan_out);
   return {all.begin(), all.end()};
 }
 
 std::vector<peer_source> delta_exchange::sample_behind() {
   std::vector<const peer*> behind;
   for (const auto& [id, one] : peers_)
-    if (one.watermark < store_.revision())
+    if (one.watermark < node_.store.revision())
       behind.push_back(&one);
-  random_.sample(behind, fan_out_);
+  random_.sample(behind, node_.cfg.gossip_fan_out);
   std::vector<peer_source> result;
   result.reserve(behind.size());
   for (const auto* one : behind)
@@ -251,9 +231,9 @@ std::vector<peer_source> delta_exchange::sample_behind() {
 
 // -- queries --------------------------------------------------------------------------------------
 
-std::optional<peer_source> delta_exchange::find_ready(const node_id& id, time_point now) const {
+std::optional<peer_source> delta_exchange::find_ready(const node_id& id) const {
   const auto found = peers_.find(id);
-  if (found == peers_.end() || found->second.token != 0 || now < found->second.next_try)
+  if (found == peers_.end() || found->second.token != 0 || node_.now < found->second.next_try)
     return std::nullopt;
   return peer_source{found->second.ref, found->second.source};
 }
@@ -278,7 +258,7 @@ bool delta_exchange::is_free(const node_id& id) const {
 }
 
 std::uint64_t delta_exchange::acknowledged_by_all() const {
-  auto result = store_.revision();
+  auto result = node_.store.revision();
   for (const auto& [id, one] : peers_)
     result = std::min(result, one.watermark);
   return result;
@@ -286,7 +266,7 @@ std::uint64_t delta_exchange::acknowledged_by_all() const {
 
 state_holders delta_exchange::holders() const {
   const auto holds = [this](const auto& item) {
-    return item.second.watermark >= store_.last_own_arrival();
+    return item.second.watermark >= node_.store.last_own_arrival();
   };
   return {static_cast<std::uint64_t>(std::count_if(peers_.begin(), peers_.end(), holds)),
           peers_.size()};

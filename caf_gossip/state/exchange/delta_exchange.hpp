@@ -12,12 +12,11 @@
 #include <set>
 #include <vector>
 
-#include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/metrics.hpp"
-#include "caf_gossip/state/outcome.hpp"
+#include "caf_gossip/state/store/state_context.hpp"
 #include "caf_gossip/state/store/state_store.hpp"
 
 namespace caf_gossip {
@@ -31,7 +30,7 @@ struct peer_source {
   std::uint64_t watermark = 0;
 };
 
-class delta_exchange {
+class delta_exchange final : public state_protocol {
 public:
   /// What a request asks for besides what the peer has to say anyway.
   enum class question : std::uint8_t { nothing, comparison, page };
@@ -46,22 +45,14 @@ public:
     bool has_rest = false;
   };
 
-  /// Sends through `sink` what `store` has. Both must outlive this object.
-  delta_exchange(const config& cfg, std::uint64_t seed, const state_store& store,
-                 outcome_sink& sink);
+  delta_exchange(state_context& node, std::uint64_t seed) : node_(node), random_(seed) {}
 
   // -- notices ----------------------------------------------------------------------------------
 
-  /// Adds a peer that has acknowledged nothing. Returns the mark for the entries that it sends,
-  /// which are not sent back to it.
-  std::uint32_t add(const member_ref& who);
-  void remove(const node_id& id);
-  /// A peer has another address.
-  void move(const member_ref& who);
-  /// This node has a new incarnation. No peer has its entries, and answers to the old incarnation
-  /// do not count.
-  void restart();
-  void clear();
+  /// A new peer has acknowledged nothing.
+  void changed(const peer_change& what) override;
+  void restart() override;
+  void clear() override;
 
   /// A peer has shown the hash of its store. An equal one acknowledges everything. Returns whether
   /// the peer has acknowledged everything.
@@ -73,7 +64,7 @@ public:
   // -- what is sent -----------------------------------------------------------------------------
 
   /// Sends deltas to `count` random peers out of those that may lack something.
-  void send_round(std::uint32_t count, time_point now);
+  void send_round(std::uint32_t count);
   /// Sends a peer the entries of this node that it lacks. Returns false when it lacks none, or is
   /// no peer any more.
   bool send_rest(const node_id& id);
@@ -94,9 +85,9 @@ public:
   // gossip_request_failed for a request that has failed.
 
   /// A request was answered; `rejected` is the answer's.
-  std::optional<ended_request> answered(std::uint64_t token, errc rejected, time_point now);
+  std::optional<ended_request> answered(std::uint64_t token, errc rejected);
   /// A request will not be answered.
-  std::optional<ended_request> failed(std::uint64_t token, const error& why, time_point now);
+  std::optional<ended_request> failed(std::uint64_t token, const error& why);
 
   // -- choices ----------------------------------------------------------------------------------
 
@@ -109,11 +100,11 @@ public:
 
   [[nodiscard]] std::size_t size() const { return peers_.size(); }
   [[nodiscard]] std::size_t pending_requests() const { return pending_.size(); }
-  void add_to(state_metrics& result) const { result.in_flight = pending_.size(); }
+  void add_to(state_metrics& result) const override { result.in_flight = pending_.size(); }
   [[nodiscard]] peer_source source_of(const node_id& id) const;
   /// Returns a peer that a request may be sent to now: none is pending, and it has not rejected one
   /// lately.
-  [[nodiscard]] std::optional<peer_source> find_ready(const node_id& id, time_point now) const;
+  [[nodiscard]] std::optional<peer_source> find_ready(const node_id& id) const;
   [[nodiscard]] std::vector<node_id> peers() const;
   /// Is no request pending to this peer? False for one that is no peer.
   [[nodiscard]] bool is_free(const node_id& id) const;
@@ -150,17 +141,13 @@ private:
   bool send_delta(peer& target);
   [[nodiscard]] bool has_heartbeat() const;
   void send(peer& target, gossip_request what, std::uint64_t up_to, question asked);
-  void postpone(peer& from, time_point now) const;
+  void postpone(peer& from) const;
   static void accepted(peer& by);
   std::optional<request> take_pending(std::uint64_t token);
-  ended_request fail(const request& what, const error& why, time_point now);
+  ended_request fail(const request& what, const error& why);
 
-  duration interval_;
-  std::uint32_t fan_out_;
-  delta_limits limits_;
+  state_context& node_;
   random_source random_;
-  const state_store& store_;
-  outcome_sink& sink_;
   std::map<node_id, peer> peers_;
   /// Requests that were neither answered nor failed yet, by token. Each leaves the table once, so a
   /// late or a doubled answer finds none.

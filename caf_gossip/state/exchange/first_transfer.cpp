@@ -26,62 +26,55 @@ bool is_behind(const state_position& what, const state_position& other) {
 
 } // namespace
 
-first_transfer::first_transfer(const config& cfg, std::uint64_t seed, const state_store& store,
-                               delta_exchange& exchange, outcome_sink& sink)
-    : interval_(cfg.gossip_interval),
-      patience_(3 * duration{cfg.gossip_request_timeout}),
-      limits_(message_limits(cfg)),
-      random_(seed),
-      store_(store),
-      exchange_(exchange),
-      sink_(sink) {}
-
 // -- notices --------------------------------------------------------------------------------------
 
-void first_transfer::formed_cluster(bool is_founder, time_point now) {
+void first_transfer::formed_cluster(bool is_founder) {
   if (std::exchange(is_founder_, is_founder) == is_founder)
     return;
   if (!is_founder)
-    begin(now);
+    begin();
   else if (!is_whole_)
-    finish({}, now);
+    finish({});
 }
 
-void first_transfer::members_known(time_point now) {
-  if (!is_whole_ && !is_running_)
-    begin(now);
+void first_transfer::members_known() {
+  if (!is_whole_ && !is_running())
+    begin();
 }
 
-void first_transfer::peer_removed(const node_id& id, time_point now) {
-  asked_.erase(id);
-  if (source_ != id)
+void first_transfer::changed(const peer_change& what) {
+  if (what.how != peer_change::removed)
+    return;
+  asked_.erase(what.who.id);
+  if (source_ != what.who.id)
     return;
   source_.clear();
-  next_ = now;
+  next_ = node_.now;
 }
 
-void first_transfer::restart(std::vector<gossip_update> had, time_point now) {
+void first_transfer::restart() {
   stop();
   is_founder_ = is_whole_ = false;
+}
+
+void first_transfer::await_again(std::vector<gossip_update> had) {
   if (had.empty())
     return;
   for (auto& what : had)
     had_.insert_or_assign({what.member_id, stored_key_of(what)}, std::move(what));
-  missing_at_ = now + time_to_come_again;
+  missing_at_ = node_.now + time_to_come_again;
 }
 
 void first_transfer::clear() {
-  stop();
-  is_founder_ = is_whole_ = false;
+  restart();
   had_.clear();
   missing_at_ = never;
 }
 
-void first_transfer::begin(time_point now) {
+void first_transfer::begin() {
   stop();
-  is_running_ = true;
-  begun_ = next_ = now;
-  tick(now);
+  begun_ = next_ = node_.now;
+  tick();
 }
 
 void first_transfer::stop() {
@@ -90,45 +83,46 @@ void first_transfer::stop() {
   position_ = {};
   expected_ = 0;
   pause_ = pause_min;
-  next_ = never;
-  is_running_ = false;
+  begun_ = next_ = never;
 }
 
-void first_transfer::finish(const node_id& source, time_point now) {
-  const auto took = std::chrono::floor<milliseconds>(is_running_ ? now - begun_ : duration{});
+void first_transfer::finish(const node_id& source) {
+  const auto took =
+      std::chrono::floor<milliseconds>(is_running() ? node_.now - begun_ : duration{});
   stop();
   if (!std::exchange(is_whole_, true))
-    sink_.emit(state_received{{}, source, store_.entries(), took, sink_.self().incarnation}, now);
+    node_.emit(state_received{{}, source, node_.store.entries(), took, node_.self.incarnation});
 }
 
 // -- questions of this node -----------------------------------------------------------------------
 
-bool first_transfer::is_over(const asked_member& who, time_point now) const {
-  return who.has_given_its_own || now - who.silent_since >= patience_;
+bool first_transfer::is_over(const asked_member& who) const {
+  return who.has_given_its_own
+         || node_.now - who.silent_since >= 3 * node_.cfg.gossip_request_timeout;
 }
 
-void first_transfer::tick(time_point now) {
-  if (now >= missing_at_)
-    report_missing(now);
-  if (now < next_)
+void first_transfer::tick() {
+  if (node_.now >= missing_at_)
+    report_missing();
+  if (node_.now < next_)
     return;
-  next_ = now + pause_; // if all are busy
+  next_ = node_.now + pause_; // if all are busy
   bool is_everybody_over = true;
   std::vector<node_id> candidates;
   for (const auto& id : exchange_.peers()) {
     const auto known = asked_.find(id);
-    if (known != asked_.end() && is_over(known->second, now))
+    if (known != asked_.end() && is_over(known->second))
       continue;
     is_everybody_over = false;
-    if (exchange_.is_free(id) && (known == asked_.end() || known->second.next <= now))
+    if (exchange_.is_free(id) && (known == asked_.end() || known->second.next <= node_.now))
       candidates.push_back(id);
   }
   if (is_everybody_over)
-    return all_were_asked(now);
+    return all_were_asked();
   random_.sample(candidates, 1);
   if (candidates.empty())
     return;
-  asked_.try_emplace(candidates.front(), asked_member{now});
+  asked_.try_emplace(candidates.front(), asked_member{node_.now});
   auto after = position_;
   after.revision = 0; // that of another member
   ask(candidates.front(), std::move(after));
@@ -136,12 +130,12 @@ void first_transfer::tick(time_point now) {
 
 /// Nobody has everything, but each member has sent what it has published. Members that do not
 /// answer for long are left out, but not all of them.
-void first_transfer::all_were_asked(time_point now) {
+void first_transfer::all_were_asked() {
   const auto has_answered = [](const auto& one) { return one.second.has_answered; };
   if (asked_.empty() || std::ranges::any_of(asked_, has_answered))
-    return finish({}, now);
+    return finish({});
   asked_.clear();
-  next_ = now + interval_;
+  next_ = node_.now + node_.cfg.gossip_interval;
 }
 
 void first_transfer::ask(const node_id& whom, state_position after) {
@@ -150,26 +144,25 @@ void first_transfer::ask(const node_id& whom, state_position after) {
   exchange_.ask_for_page(whom, std::move(after));
 }
 
-void first_transfer::answered(const peer_source& from, const gossip_response& what,
-                              time_point now) {
+void first_transfer::answered(const peer_source& from, const gossip_response& what) {
   if (source_ != from.peer.id)
     return;
   source_.clear();
   auto& who = asked_[from.peer.id];
   who.has_answered = true;
   pause_ = pause_min;
-  next_ = now + pause_;
+  next_ = node_.now + pause_;
   if (!what.page) { // a node before 1.5: nothing is all that it can say
-    who.next = now + interval_;
-    return what.state ? void() : finish(from.peer.id, now);
+    who.next = node_.now + node_.cfg.gossip_interval;
+    return what.state ? void() : finish(from.peer.id);
   }
-  who.silent_since = now;
+  who.silent_since = node_.now;
   const auto& [next, is_whole, entries] = *what.page;
   if (is_whole)
     expected_ = entries;
   if (!next) {
     who.has_given_its_own = true;
-    return is_whole ? finish(from.peer.id, now) : void();
+    return is_whole ? finish(from.peer.id) : void();
   }
   if (++who.pages > pages_max || (!next->is_own && !is_behind(*next, position_))) {
     who.has_given_its_own = true; // it would go on for ever
@@ -180,50 +173,50 @@ void first_transfer::answered(const peer_source& from, const gossip_response& wh
   ask(from.peer.id, *next);
 }
 
-void first_transfer::failed(const node_id& whom, time_point now) {
+void first_transfer::failed(const node_id& whom) {
   if (source_ != whom)
     return;
   source_.clear();
-  next_ = now + pause_;
+  next_ = node_.now + pause_;
   // A round postpones the next question by this.
-  pause_ = back_off{.most = interval_ / 2}.after(pause_);
+  pause_ = back_off{.most = duration{node_.cfg.gossip_interval} / 2}.after(pause_);
 }
 
 // -- what the incarnation before had received -----------------------------------------------------
 
-void first_transfer::report_missing(time_point now) {
+void first_transfer::report_missing() {
   missing_at_ = never;
   for (auto& [key, what] : std::exchange(had_, {}))
     if (!is_there_again(what)) {
-      what.revision = store_.revision();
+      what.revision = node_.store.revision();
       ++what.sequence_number; // the owner has written at least that
-      sink_.emit(std::move(what), now);
+      node_.emit(std::move(what));
     }
 }
 
 /// A tombstone was told when it came, and a map under the same key is another value of that key.
 bool first_transfer::is_there_again(const gossip_update& what) const {
-  return store_.find(what.member_id, stored_key_of(what)) != nullptr
-         || (!what.map_key && store_.get(what.member_id, what.key));
+  return node_.store.find(what.member_id, stored_key_of(what)) != nullptr
+         || (!what.map_key && node_.store.get(what.member_id, what.key));
 }
 
 // -- questions of others --------------------------------------------------------------------------
 
 gossip_response first_transfer::answer(const peer_source& from, state_position after,
                                        std::uint64_t state_hash) {
-  const bool is_whole = is_whole_ && !is_running_;
+  const bool is_whole = is_whole_ && !is_running();
   gossip_response result;
-  auto& page = result.page.emplace(state_page{{}, is_whole, store_.entries()});
-  if (state_hash == store_.wire_hash())
+  auto& page = result.page.emplace(state_page{{}, is_whole, node_.store.entries()});
+  if (state_hash == node_.store.wire_hash())
     return result;
   if (!is_whole && !after.is_own)
     after = {{}, {}, true};
   page.is_whole = !after.is_own;
   if (after.owner.empty())
-    after.revision = store_.revision();
+    after.revision = node_.store.revision();
   const delta_target target{from.peer.id, from.source};
-  delta_builder state{target, limits_, store_.revision()};
-  page.next = store_.add_page(after, state);
+  delta_builder state{target, message_limits(node_.cfg), node_.store.revision()};
+  page.next = node_.store.add_page(after, state);
   // If this answer gets lost, the peer asks for it again.
   if (!page.next && !after.is_own)
     exchange_.acknowledged(from.peer.id, after.revision);

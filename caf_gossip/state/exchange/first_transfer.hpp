@@ -16,49 +16,47 @@
 #include <utility>
 #include <vector>
 
-#include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/event.hpp"
 #include "caf_gossip/state/exchange/delta_exchange.hpp"
 #include "caf_gossip/state/message.hpp"
-#include "caf_gossip/state/outcome.hpp"
+#include "caf_gossip/state/store/state_context.hpp"
 #include "caf_gossip/state/store/state_store.hpp"
 
 namespace caf_gossip {
 
-class first_transfer {
+class first_transfer final : public state_protocol {
 public:
-  /// Asks for the entries that `store` lacks through `exchange`. All must outlive this object.
-  first_transfer(const config& cfg, std::uint64_t seed, const state_store& store,
-                 delta_exchange& exchange, outcome_sink& sink);
+  first_transfer(state_context& node, delta_exchange& exchange, std::uint64_t seed)
+      : node_(node), exchange_(exchange), random_(seed) {}
 
   // -- notices ----------------------------------------------------------------------------------
 
   /// This node has formed its cluster (true), or has joined one since. Whoever forms a cluster
   /// lacks nothing. If it joins another cluster later, it stays whole, and asks nevertheless.
-  void formed_cluster(bool is_founder, time_point now);
+  void formed_cluster(bool is_founder);
   /// The peers are those of the whole cluster now.
-  void members_known(time_point now);
-  void peer_removed(const node_id& id, time_point now);
-  /// This node is a new incarnation, and has to get everything again. `had` is what
-  /// `state_store::forget` has returned. After 10 s the part of it that has not come is reported as
-  /// removed.
-  void restart(std::vector<gossip_update> had, time_point now);
-  void clear();
+  void members_known();
+  void changed(const peer_change& what) override;
+  /// The incarnation before had received this, as `state_store::forget` has returned it. After 10 s
+  /// the part of it that has not come again is reported as removed.
+  void await_again(std::vector<gossip_update> had);
+  void restart() override;
+  void clear() override;
 
   /// Requests have gone to as many members as a round may ask.
-  void round_sent(time_point now) { next_ = std::max(next_, now + pause_); }
+  void round_sent() { next_ = std::max(next_, node_.now + pause_); }
 
   // -- time and answers -------------------------------------------------------------------------
 
   /// Asks the next member, if it is time and none is asked.
-  void tick(time_point now);
+  void tick();
   /// Takes the answer to a question of this node, after the entries in it were merged.
-  void answered(const peer_source& from, const gossip_response& what, time_point now);
+  void answered(const peer_source& from, const gossip_response& what);
   /// A question was not answered, or it was rejected.
-  void failed(const node_id& whom, time_point now);
+  void failed(const node_id& whom);
 
   /// Answers the question of a peer, whose store has this hash.
   gossip_response answer(const peer_source& from, state_position after, std::uint64_t state_hash);
@@ -69,7 +67,7 @@ public:
   [[nodiscard]] bool is_whole() const { return is_whole_; }
   /// Returns how many entries a member that has everything has; 0 = none has said so yet.
   [[nodiscard]] std::uint64_t expected() const { return expected_; }
-  [[nodiscard]] time_point next_deadline() const { return std::min(next_, missing_at_); }
+  [[nodiscard]] time_point next_deadline() const override { return std::min(next_, missing_at_); }
 
 private:
   /// What became of the questions to a member.
@@ -82,22 +80,19 @@ private:
     bool has_given_its_own = false;
   };
 
-  void report_missing(time_point now);
+  [[nodiscard]] bool is_running() const { return begun_ != never; }
+  void report_missing();
   [[nodiscard]] bool is_there_again(const gossip_update& what) const;
-  void begin(time_point now);
+  void begin();
   void stop();
-  void finish(const node_id& source, time_point now);
-  [[nodiscard]] bool is_over(const asked_member& who, time_point now) const;
-  void all_were_asked(time_point now);
+  void finish(const node_id& source);
+  [[nodiscard]] bool is_over(const asked_member& who) const;
+  void all_were_asked();
   void ask(const node_id& whom, state_position after);
 
-  duration interval_;
-  duration patience_;
-  delta_limits limits_;
-  random_source random_;
-  const state_store& store_;
+  state_context& node_;
   delta_exchange& exchange_;
-  outcome_sink& sink_;
+  random_source random_;
   std::map<node_id, asked_member> asked_;
   /// Where the state of all members goes on, whoever sends it.
   state_position position_;
@@ -105,11 +100,10 @@ private:
   node_id source_;
   bool is_founder_ = false;
   bool is_whole_ = false;
-  /// Questions are being asked, or will be.
-  bool is_running_ = false;
-  duration pause_;
+  duration pause_{};
   time_point next_ = never;
-  time_point begun_{};
+  /// Since when questions are being asked; `never` = none are, or will be.
+  time_point begun_ = never;
   std::uint64_t expected_ = 0;
   /// What the incarnation before had received, by member and stored key, and when the missing part
   /// of it is reported.

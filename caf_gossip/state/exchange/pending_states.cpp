@@ -5,15 +5,15 @@
 
 namespace caf_gossip {
 
-void pending_states::add(const node_id& id, const gossip_state::member& what, time_point now) {
+void pending_states::add(const node_id& id, const gossip_state::member& what) {
   const std::pair run{id, what.incarnation};
   auto found = pending_.find(run);
   if (found == pending_.end()) {
     if (pending_.size() >= members_max) {
-      ++dropped_;
+      ++node_.counted.waiting_dropped;
       return;
     }
-    found = pending_.emplace(run, pending{{what.incarnation, {}}, 0, now}).first;
+    found = pending_.emplace(run, pending{{what.incarnation, {}}, 0, node_.now}).first;
   }
   for (const auto& [key, value] : what.entries)
     add_entry(found->second, key, value);
@@ -25,8 +25,8 @@ void pending_states::add_entry(pending& to, const std::string& key, const gossip
     return;
   const auto bytes = entry_bytes(key, what.value);
   const auto replaced = known == to.state.entries.end() ? 0 : entry_bytes(key, known->second.value);
-  if (bytes_ - replaced + bytes > bytes_max_) {
-    ++dropped_;
+  if (bytes_ - replaced + bytes > node_.cfg.state_bytes_max / share) {
+    ++node_.counted.waiting_dropped;
     return;
   }
   to.state.entries[key] = what;
@@ -44,10 +44,10 @@ std::optional<gossip_state::member> pending_states::take(const node_id& id,
   return result;
 }
 
-void pending_states::expire(time_point now) {
+void pending_states::expire() {
   for (auto i = pending_.begin(); i != pending_.end();) {
-    const bool is_old = now - i->second.since > time_max;
-    dropped_ += is_old ? 1 : 0;
+    const bool is_old = node_.now - i->second.since > time_max;
+    node_.counted.waiting_dropped += is_old ? 1 : 0;
     i = is_old ? erase(i) : std::next(i);
   }
 }

@@ -104,20 +104,11 @@ gossip_state entry_broadcasts::take(const state_store& store, const delta_target
 
 // -- when, and to whom ----------------------------------------------------------------------------
 
-state_broadcaster::state_broadcaster(const config& cfg, const state_store& store,
-                                     delta_exchange& exchange, outcome_sink& sink)
-    : limits_(broadcast_limits(cfg)),
-      store_(store),
-      exchange_(exchange),
-      sink_(sink),
-      schedule_(cfg) {}
-
-void state_broadcaster::entry_changed(const node_id& owner, const std::string& stored_key,
-                                      time_point now) {
+void state_broadcaster::entry_changed(const node_id& owner, const std::string& stored_key) {
   if (stored_key == heartbeat_key)
     return;
-  schedule_.update_added(now);
-  own_changes_ += owner == store_.self() ? 1 : 0;
+  schedule_.update_added(node_.now);
+  own_changes_ += owner == node_.store.self() ? 1 : 0;
   if (schedule_.has_bursts())
     queue_.add(owner, stored_key);
 }
@@ -125,7 +116,7 @@ void state_broadcaster::entry_changed(const node_id& owner, const std::string& s
 void state_broadcaster::entries_received(const node_id& owner, const gossip_member_state& entries) {
   const auto limit = schedule_.transmissions(exchange_.size());
   for (const auto& [key, entry] : entries) {
-    const auto* own = store_.find(owner, key);
+    const auto* own = node_.store.find(owner, key);
     if (own != nullptr && own->sequence_number == entry.sequence_number)
       queue_.heard_again(owner, key, limit);
     if (own == nullptr && key == heartbeat_key)
@@ -133,31 +124,33 @@ void state_broadcaster::entries_received(const node_id& owner, const gossip_memb
   }
 }
 
-void state_broadcaster::tick(time_point now) {
-  if (!schedule_.is_burst_due(now))
+void state_broadcaster::tick() {
+  if (!schedule_.is_burst_due(node_.now))
     return;
   const auto limit = schedule_.transmissions(exchange_.size());
   bool has_sent = false;
   for (const auto& [peer, source, watermark] : exchange_.sample_behind()) {
-    auto updates = queue_.take(store_, {peer.id, source, watermark}, limits_, limit);
+    auto updates =
+        queue_.take(node_.store, {peer.id, source, watermark}, broadcast_limits(node_.cfg), limit);
     if (updates.members.empty())
       continue;
     has_sent = true;
-    sink_.count(&state_metrics::broadcasts_sent);
-    sink_.send_broadcast(peer, {sink_.self().id, std::move(updates)}, store_.wire_hash());
+    ++node_.counted.broadcasts_sent;
+    node_.outcome.broadcasts.push_back(
+        {peer, node_.head_for(peer), {node_.self.id, std::move(updates)}});
   }
-  schedule_.burst_sent(queue_, has_sent, now);
+  schedule_.burst_sent(queue_, has_sent, node_.now);
   if (std::min(own_changes_, queue_.size()) > own_changes_max) // one key may change often
-    send_deltas(schedule_.fan_out(), now);
+    send_deltas(schedule_.fan_out());
 }
 
-void state_broadcaster::send_deltas(std::uint32_t count, time_point now) {
+void state_broadcaster::send_deltas(std::uint32_t count) {
   own_changes_ = 0;
-  exchange_.send_round(count, now);
+  exchange_.send_round(count);
 }
 
-void state_broadcaster::run_round(time_point now) {
-  send_deltas(schedule_.begin_round(exchange_.size()), now);
+void state_broadcaster::run_round() {
+  send_deltas(schedule_.begin_round(exchange_.size()));
 }
 
 void state_broadcaster::clear() {

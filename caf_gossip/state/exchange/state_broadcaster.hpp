@@ -11,14 +11,13 @@
 #include <utility>
 #include <vector>
 
-#include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/gossip/broadcast_queue.hpp"
 #include "caf_gossip/base/gossip/broadcast_schedule.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/exchange/delta_exchange.hpp"
 #include "caf_gossip/state/message.hpp"
-#include "caf_gossip/state/outcome.hpp"
+#include "caf_gossip/state/store/state_context.hpp"
 #include "caf_gossip/state/store/state_store.hpp"
 
 namespace caf_gossip {
@@ -65,18 +64,16 @@ private:
   std::uint64_t deferred_ = 0;
 };
 
-class state_broadcaster {
+class state_broadcaster final : public state_protocol {
 public:
-  /// Sends through `sink` what `store` has to peers of `exchange`. All must outlive this object.
-  state_broadcaster(const config& cfg, const state_store& store, delta_exchange& exchange,
-                    outcome_sink& sink);
+  state_broadcaster(state_context& node, delta_exchange& exchange)
+      : node_(node), exchange_(exchange), schedule_(node.cfg) {}
 
   // -- notices ----------------------------------------------------------------------------------
 
   /// An entry has changed in the store. Heartbeats are not broadcast.
-  void entry_changed(const node_id& owner, const std::string& stored_key, time_point now);
-  /// This node is a new incarnation, and has to get everything again.
-  void restart() { schedule_.catch_up(); }
+  void entry_changed(const node_id& owner, const std::string& stored_key);
+  void restart() override { schedule_.catch_up(); }
   /// A message with these entries of one member has arrived, and is not merged yet. What this node
   /// has in the same version is known to others, and sent less often therefore. The first heartbeat
   /// of a member travels with the rounds, which go to the whole fan-out again.
@@ -86,22 +83,22 @@ public:
 
   /// Sends one datagram each to `gossip_fan_out` random peers, if a burst is due. When this node
   /// has changed more than datagrams can carry soon, it sends deltas before the next round.
-  void tick(time_point now);
+  void tick();
   /// Runs a periodic round: deltas to as many peers as the time since the last change asks for.
-  void run_round(time_point now);
-  [[nodiscard]] time_point next_deadline() const { return schedule_.next_deadline(); }
+  void run_round();
+  [[nodiscard]] time_point next_deadline() const override { return schedule_.next_deadline(); }
 
-  void clear();
+  void clear() override;
 
-  void add_to(state_metrics& result) const { result.broadcasts_deferred = queue_.deferred(); }
+  void add_to(state_metrics& result) const override {
+    result.broadcasts_deferred = queue_.deferred();
+  }
 
 private:
-  void send_deltas(std::uint32_t count, time_point now);
+  void send_deltas(std::uint32_t count);
 
-  delta_limits limits_;
-  const state_store& store_;
+  state_context& node_;
   delta_exchange& exchange_;
-  outcome_sink& sink_;
   entry_broadcasts queue_;
   broadcast_schedule schedule_;
   /// Changes of this node since deltas were last sent.

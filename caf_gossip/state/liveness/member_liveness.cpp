@@ -73,13 +73,6 @@ std::vector<blocked_member> block_list::list() const {
 
 // -- the members ----------------------------------------------------------------------------------
 
-member_liveness::member_liveness(const config& cfg, outcome_sink& sink)
-    : heartbeat_expiration_(cfg.heartbeat_expiration),
-      heartbeat_bytes_max_(cfg.state_value_bytes_max),
-      sink_(sink),
-      blocked_(cfg.tombstones_max, cfg.tombstone_ttl),
-      own_heartbeat_(encode_heartbeat({}).value()) {}
-
 void member_liveness::clear() {
   members_.clear();
   peer_count_ = 0;
@@ -90,32 +83,30 @@ void member_liveness::clear() {
 
 // -- who is a peer --------------------------------------------------------------------------------
 
-peer_changes member_liveness::set_members(const std::vector<member_ref>& members, time_point now) {
+void member_liveness::set_members(const std::vector<member_ref>& members) {
   std::map<node_id, member> fresh;
   for (const auto& who : members)
-    if (who.id != sink_.self().id)
+    if (who.id != node_.self.id)
       fresh.emplace(who.id, member{who});
-  peer_changes changes;
   for (auto& [id, known] : members_) {
     const auto found = fresh.find(id);
     if (found == fresh.end() || found->second.ref.incarnation != known.ref.incarnation) {
-      exclude(known, block_reason::removed, now, changes);
+      exclude(known, block_reason::removed);
       continue;
     }
     const bool has_moved = found->second.ref.address != known.ref.address;
     known.ref = found->second.ref;
     found->second = known;
     if (has_moved && known.is_peer)
-      changes.moved.push_back(known.ref);
+      listener_.changed({peer_change::moved, known.ref});
   }
   members_ = std::move(fresh);
   for (auto& [id, one] : members_)
-    admit(one, now, changes);
-  return changes;
+    admit(one);
 }
 
 /// Makes a member a peer, unless it is one or this incarnation of it is blocked.
-void member_liveness::admit(member& who, time_point now, peer_changes& changes) {
+void member_liveness::admit(member& who) {
   if (who.is_peer)
     return;
   const auto& id = who.ref.id;
@@ -125,30 +116,29 @@ void member_liveness::admit(member& who, time_point now, peer_changes& changes) 
     blocked_.remove(id); // the membership has it again
   } else if (const auto* old = blocked_.find_blocked(id); old != nullptr) {
     // The incarnation before stays refused, but the member is not blocked any more.
-    const blocked_member replaced{id, old->incarnation, block_reason::removed, now};
+    const blocked_member replaced{id, old->incarnation, block_reason::removed, node_.now};
     blocked_.remove(id);
     blocked_.add(replaced);
   }
   who.is_peer = true;
   who.is_heartbeat_bad = false;
-  who.last_sign = now;
+  who.last_sign = node_.now;
   ++peer_count_;
-  changes.added.push_back(who.ref);
+  listener_.changed({peer_change::added, who.ref});
 }
 
 /// Refuses this incarnation of a member from now on. A block that it has already stays.
-void member_liveness::exclude(member& who, block_reason reason, time_point now,
-                              peer_changes& changes) {
+void member_liveness::exclude(member& who, block_reason reason) {
   const auto& [id, incarnation, address] = who.ref;
-  if (std::exchange(who.is_peer, false)) {
-    --peer_count_;
-    changes.removed.push_back(id);
-  }
   // The membership may know that a member has left before the round that would block it.
   if (left_.erase(id) > 0)
     reason = block_reason::gracefully_left;
-  if (blocked_.add({id, incarnation, reason, now}) && reason != block_reason::removed)
-    sink_.emit(member_blocked{{}, id, incarnation, reason}, now);
+  if (blocked_.add({id, incarnation, reason, node_.now}) && reason != block_reason::removed)
+    node_.emit(member_blocked{{}, id, incarnation, reason});
+  if (std::exchange(who.is_peer, false)) {
+    --peer_count_;
+    listener_.changed({peer_change::removed, who.ref});
+  }
 }
 
 // -- signs of life --------------------------------------------------------------------------------
@@ -158,94 +148,87 @@ member_liveness::member* member_liveness::find_peer(const node_id& id) {
   return found != members_.end() && found->second.is_peer ? &found->second : nullptr;
 }
 
-bool member_liveness::heard(const member_ref& who, time_point now) {
+bool member_liveness::heard(const member_ref& who) {
   auto* peer = find_peer(who.id);
   if (peer == nullptr || peer->ref.incarnation != who.incarnation)
     return false;
-  peer->last_sign = std::max(peer->last_sign, now);
+  peer->last_sign = std::max(peer->last_sign, node_.now);
   return true;
 }
 
-void member_liveness::entry_changed(const gossip_update& what, time_point now) {
+void member_liveness::entry_changed(const gossip_update& what) {
   if (what.key == gracefully_left_key && !what.removed)
     left_.insert(what.member_id);
   auto* owner = what.key == heartbeat_key ? find_peer(what.member_id) : nullptr;
   if (owner == nullptr)
     return;
-  owner->last_sign = std::max(owner->last_sign, now);
+  owner->last_sign = std::max(owner->last_sign, node_.now);
   const bool was_bad = std::exchange(owner->is_heartbeat_bad, !decode_heartbeat(what.value));
   if (owner->is_heartbeat_bad && !was_bad)
-    sink_.emit(
-        gossip_input_refused{
-            {}, what.member_id, std::string{heartbeat_key}, "the heartbeat is undecodable"},
-        now);
+    node_.emit(gossip_input_refused{
+        {}, what.member_id, std::string{heartbeat_key}, "the heartbeat is undecodable"});
 }
 
-void member_liveness::was_asleep(duration asleep, time_point now) {
+void member_liveness::was_asleep(duration asleep) {
   for (auto& [id, one] : members_)
-    one.last_sign = std::min(one.last_sign + asleep, now); // it may have been heard since
+    one.last_sign = std::min(one.last_sign + asleep, node_.now); // it may have been heard since
 }
 
 // -- rounds ---------------------------------------------------------------------------------------
 
-peer_changes member_liveness::block_absent(time_point now) {
-  peer_changes changes;
-  block_expired(now, changes);
+void member_liveness::block_absent() {
+  block_expired();
   for (const auto& id : std::exchange(left_, {}))
     if (auto* peer = find_peer(id); peer != nullptr)
-      exclude(*peer, block_reason::gracefully_left, now, changes);
-  return changes;
+      exclude(*peer, block_reason::gracefully_left);
 }
 
-void member_liveness::block_expired(time_point now, peer_changes& changes) {
-  if (!heartbeat_expiration_ || now <= nobody_expires_until_)
+void member_liveness::block_expired() {
+  const auto& expiration = node_.cfg.heartbeat_expiration;
+  if (!expiration || node_.now <= nobody_expires_until_)
     return;
-  nobody_expires_until_ = now + *heartbeat_expiration_;
+  nobody_expires_until_ = node_.now + *expiration;
   for (auto& [id, one] : members_) {
     if (!one.is_peer)
       continue;
-    if (now - one.last_sign > *heartbeat_expiration_)
-      exclude(one, block_reason::expired_heartbeat, now, changes);
+    if (node_.now - one.last_sign > *expiration)
+      exclude(one, block_reason::expired_heartbeat);
     else
-      nobody_expires_until_ =
-          std::min(nobody_expires_until_, one.last_sign + *heartbeat_expiration_);
+      nobody_expires_until_ = std::min(nobody_expires_until_, one.last_sign + *expiration);
   }
 }
 
-peer_changes member_liveness::expire_blocks(time_point now) {
-  blocked_.expire(now);
-  peer_changes changes;
+void member_liveness::expire_blocks() {
+  blocked_.expire(node_.now);
   if (peer_count_ < members_.size())
     for (auto& [id, one] : members_)
-      admit(one, now, changes);
-  return changes;
+      admit(one);
 }
 
 // -- operators ------------------------------------------------------------------------------------
 
-expected<peer_changes> member_liveness::block(const std::vector<node_id>& ids, time_point now) {
+expected<void> member_liveness::block(const std::vector<node_id>& ids) {
   for (const auto& id : ids) {
-    if (id == sink_.self().id)
+    if (id == node_.self.id)
       return fail(errc::invalid_argument, "a member cannot block itself (\"" + id + "\")");
     if (!members_.contains(id) && blocked_.find_blocked(id) == nullptr)
       return fail(errc::unknown_authority, "no member has the id \"" + id + "\"");
   }
-  peer_changes changes;
   for (const auto& id : ids)
     if (auto* peer = find_peer(id); peer != nullptr)
-      exclude(*peer, block_reason::requested, now, changes);
-  return changes;
+      exclude(*peer, block_reason::requested);
+  return {};
 }
 
-expected<peer_changes> member_liveness::unblock(const node_id& id, time_point now) {
+expected<void> member_liveness::unblock(const node_id& id) {
   if (blocked_.find_blocked(id) == nullptr)
     return fail(errc::unknown_authority, "no blocked member has the id \"" + id + "\"");
   blocked_.remove(id);
-  sink_.emit(member_unblocked{{}, id}, now);
-  peer_changes changes;
+  node_.store.bump();
+  node_.emit(member_unblocked{{}, id});
   if (const auto found = members_.find(id); found != members_.end())
-    admit(found->second, now, changes);
-  return changes;
+    admit(found->second);
+  return {};
 }
 
 // -- heartbeat ------------------------------------------------------------------------------------
@@ -254,10 +237,10 @@ expected<void> member_liveness::set_actor_counts(const member_heartbeat& counts)
   auto encoded = encode_heartbeat(counts);
   if (!encoded)
     return tl::unexpected<error>{encoded.error()};
-  if (encoded->size() > heartbeat_bytes_max_)
+  if (encoded->size() > node_.cfg.state_value_bytes_max)
     return fail(errc::invalid_argument,
                 "the counts of actors take " + std::to_string(encoded->size())
-                    + " bytes; allowed are " + std::to_string(heartbeat_bytes_max_));
+                    + " bytes; allowed are " + std::to_string(node_.cfg.state_value_bytes_max));
   own_heartbeat_ = std::move(*encoded);
   return {};
 }

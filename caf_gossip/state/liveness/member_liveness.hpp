@@ -13,13 +13,12 @@
 #include <utility>
 #include <vector>
 
-#include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/event.hpp"
 #include "caf_gossip/state/liveness/member_heartbeat.hpp"
-#include "caf_gossip/state/outcome.hpp"
+#include "caf_gossip/state/store/state_context.hpp"
 
 namespace caf_gossip {
 
@@ -69,47 +68,39 @@ private:
   std::uint64_t dropped_ = 0;
 };
 
-/// What one input has changed about the peers, to be applied in this order.
-struct peer_changes {
-  std::vector<node_id> removed;
-  /// Peers that have another address.
-  std::vector<member_ref> moved;
-  std::vector<member_ref> added;
-
-  friend bool operator==(const peer_changes&, const peer_changes&) = default;
-};
-
-class member_liveness {
+class member_liveness final : public state_protocol {
 public:
-  /// Emits member_blocked, member_unblocked and gossip_input_refused to `sink`, which must outlive
-  /// this object.
-  member_liveness(const config& cfg, outcome_sink& sink);
+  /// `listener` is told of every change of the peers.
+  member_liveness(state_context& node, peer_listener& listener)
+      : node_(node),
+        listener_(listener),
+        blocked_(node.cfg.tombstones_max, node.cfg.tombstone_ttl) {}
 
   // -- notices ----------------------------------------------------------------------------------
 
   /// The membership has these members. This node itself is left out.
-  peer_changes set_members(const std::vector<member_ref>& members, time_point now);
+  void set_members(const std::vector<member_ref>& members);
   /// A member has given a sign of life. Returns whether this incarnation of it is a peer.
-  bool heard(const member_ref& who, time_point now);
+  bool heard(const member_ref& who);
   /// A peer has changed an entry. The reserved keys mean something here.
-  void entry_changed(const gossip_update& what, time_point now);
+  void entry_changed(const gossip_update& what);
   /// This process was asleep for that long and could hear nobody (Lifeguard 3).
-  void was_asleep(duration asleep, time_point now);
+  void was_asleep(duration asleep);
 
   // -- once per round ---------------------------------------------------------------------------
 
   /// Blocks the peers whose heartbeat has expired, then those that have left.
-  peer_changes block_absent(time_point now);
+  void block_absent();
   /// Forgets old blocks. Members whose block was forgotten are peers again.
-  peer_changes expire_blocks(time_point now);
+  void expire_blocks();
 
   // -- requests of an operator ------------------------------------------------------------------
 
   /// Blocks the present incarnations of these members. Errors: unknown_authority (no such member),
   /// invalid_argument (this node itself). Nobody is blocked then.
-  expected<peer_changes> block(const std::vector<node_id>& ids, time_point now);
+  expected<void> block(const std::vector<node_id>& ids);
   /// Errors: unknown_authority (not blocked).
-  expected<peer_changes> unblock(const node_id& id, time_point now);
+  expected<void> unblock(const node_id& id);
 
   // -- this node's heartbeat --------------------------------------------------------------------
 
@@ -118,7 +109,7 @@ public:
   expected<void> set_actor_counts(const member_heartbeat& counts);
   [[nodiscard]] const byte_buffer& own_heartbeat() const { return own_heartbeat_; }
 
-  void clear();
+  void clear() override;
 
   // -- queries ----------------------------------------------------------------------------------
 
@@ -130,7 +121,7 @@ public:
   [[nodiscard]] const block_list& blocks() const { return blocked_; }
   /// Sorted by id.
   [[nodiscard]] std::vector<member_ref> peers() const;
-  void add_to(state_metrics& result) const;
+  void add_to(state_metrics& result) const override;
 
 private:
   struct member {
@@ -142,14 +133,13 @@ private:
     time_point last_sign{};
   };
 
-  void admit(member& who, time_point now, peer_changes& changes);
-  void exclude(member& who, block_reason reason, time_point now, peer_changes& changes);
-  void block_expired(time_point now, peer_changes& changes);
+  void admit(member& who);
+  void exclude(member& who, block_reason reason);
+  void block_expired();
   member* find_peer(const node_id& id);
 
-  std::optional<duration> heartbeat_expiration_;
-  std::size_t heartbeat_bytes_max_;
-  outcome_sink& sink_;
+  state_context& node_;
+  peer_listener& listener_;
   /// All members but this node, the blocked ones too.
   std::map<node_id, member> members_;
   std::size_t peer_count_ = 0;
@@ -158,7 +148,7 @@ private:
   std::set<node_id> left_;
   /// No peer's heartbeat can expire before this moment.
   time_point nobody_expires_until_{};
-  byte_buffer own_heartbeat_;
+  byte_buffer own_heartbeat_ = encode_heartbeat({}).value();
 };
 
 } // namespace caf_gossip

@@ -13,12 +13,11 @@
 #include <utility>
 #include <vector>
 
-#include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/guide_lag.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/message.hpp"
-#include "caf_gossip/state/outcome.hpp"
+#include "caf_gossip/state/store/state_context.hpp"
 #include "caf_gossip/state/store/state_store.hpp"
 
 namespace caf_gossip {
@@ -38,11 +37,9 @@ struct mirror_page {
   mirror_position next;
 };
 
-class state_mirror {
+class state_mirror final : public state_protocol {
 public:
-  /// `store` and `sink` must outlive this object.
-  state_mirror(const config& cfg, state_store& store, outcome_sink& sink)
-      : page_bytes_(cfg.state_message_bytes_max), store_(store), sink_(sink) {}
+  explicit state_mirror(state_context& node) : node_(node) {}
 
   // -- on a member ------------------------------------------------------------------------------
 
@@ -52,26 +49,25 @@ public:
   // -- on a client ------------------------------------------------------------------------------
 
   /// Only the entries of these members are kept.
-  void set_members(const std::vector<member_ref>& members, time_point now);
+  void set_members(const std::vector<member_ref>& members);
   /// Begins with the store of another member; empty = there is none.
-  void follow(const node_id& guide, time_point now);
+  void follow(const node_id& guide);
   /// Takes the page that follows `position`.
-  void take(const mirror_page& page, time_point now);
+  void take(const mirror_page& page);
   /// Compares the hashes if it is time. Returns whether `position` has changed.
-  bool tick(time_point now);
-  void clear();
+  bool tick();
+  void clear() override;
 
   [[nodiscard]] const mirror_position& position() const { return position_; }
-  [[nodiscard]] time_point next_deadline() const { return compare_at_; }
+  /// When `tick` is due. Whoever talks to the guide calls it, because it may have to ask again.
+  [[nodiscard]] time_point compare_at() const { return compare_at_; }
   /// Has this client had all that a guide has?
   [[nodiscard]] bool is_whole() const { return is_whole_; }
 
 private:
-  void compare(time_point now);
+  void compare();
 
-  std::size_t page_bytes_;
-  state_store& store_;
-  outcome_sink& sink_;
+  state_context& node_;
   node_id guide_;
   time_point begun_{};
   mirror_position position_;

@@ -136,40 +136,35 @@ bool comparison::take(const state_findings& what, const gossip_state& came,
 
 // -- the comparisons of this node -----------------------------------------------------------------
 
-state_repair::state_repair(const config& cfg, const state_store& store, delta_exchange& exchange,
-                           outcome_sink& sink)
-    : interval_(cfg.gossip_interval),
-      limits_(message_limits(cfg)),
-      store_(store),
-      exchange_(exchange),
-      sink_(sink) {}
-
 // -- notices --------------------------------------------------------------------------------------
 
 void state_repair::hash_received(const member_ref& peer, std::uint64_t state_hash,
-                                 bool has_acknowledged_all, time_point now) {
-  if (state_hash == store_.wire_hash()) {
+                                 bool has_acknowledged_all) {
+  if (state_hash == node_.store.wire_hash()) {
     if (comparison_ && comparison_->with() == peer && !is_pending_)
       comparison_.reset(); // the rest is not needed any more
-    return schedule_.is_equal(peer.id, now);
+    return schedule_.is_equal(peer.id, node_.now);
   }
-  if (std::exchange(last_hash_, store_.wire_hash()) != store_.wire_hash())
-    schedule_.changed(now);
+  if (std::exchange(last_hash_, node_.store.wire_hash()) != node_.store.wire_hash())
+    schedule_.changed(node_.now);
   // A change takes a number of rounds that grows with the logarithm of the members to reach all.
   const auto rounds = static_cast<int>(4 + 2 * std::bit_width(exchange_.size()));
-  if (!schedule_.is_different(peer.id, has_acknowledged_all, rounds * interval_, now))
+  if (!schedule_.is_different(peer.id, has_acknowledged_all, rounds * node_.cfg.gossip_interval,
+                              node_.now))
     return;
-  if (const auto ready = exchange_.find_ready(peer.id, now); ready && !is_pending_)
-    begin(*ready, now);
+  if (const auto ready = exchange_.find_ready(peer.id); ready && !is_pending_)
+    begin(*ready);
 }
 
-void state_repair::comparison_received(const node_id& peer, time_point now) {
-  schedule_.compared_by(peer, now);
+void state_repair::comparison_received(const node_id& peer) {
+  schedule_.compared_by(peer, node_.now);
 }
 
-void state_repair::peer_removed(const node_id& id) {
-  schedule_.remove(id);
-  if (comparison_ && comparison_->with().id == id)
+void state_repair::changed(const peer_change& what) {
+  if (what.how != peer_change::removed)
+    return;
+  schedule_.remove(what.who.id);
+  if (comparison_ && comparison_->with().id == what.who.id)
     is_pending_ = false;
 }
 
@@ -185,58 +180,55 @@ void state_repair::clear() {
 }
 
 /// Takes up the last comparison if it was with the same peer: its request has failed.
-void state_repair::begin(const peer_source& with, time_point now) {
+void state_repair::begin(const peer_source& with) {
   if (!comparison_ || comparison_->with() != with.peer) {
-    sink_.count(&state_metrics::repairs);
+    ++node_.counted.repairs;
     comparison_.emplace(with.peer);
   }
-  send_next(with, now);
+  send_next(with);
 }
 
-void state_repair::send_next(const peer_source& to, time_point now) {
-  auto next = comparison_->next(store_, {to.peer.id, to.source}, limits_);
+void state_repair::send_next(const peer_source& to) {
+  auto next = comparison_->next(node_.store, {to.peer.id, to.source}, message_limits(node_.cfg));
   if (!next)
-    return finish(now);
+    return finish();
   is_pending_ = true;
-  sink_.count(&state_metrics::ranges_compared,
-              next->question.ranges.size() + next->question.scope.size());
+  node_.counted.ranges_compared += next->question.ranges.size() + next->question.scope.size();
   exchange_.send_comparison(to.peer.id, {{}, std::move(next->state), std::move(next->question)});
 }
 
-void state_repair::finish(time_point now) {
-  schedule_.finished(comparison_->with().id, now);
+void state_repair::finish() {
+  schedule_.finished(comparison_->with().id, node_.now);
   comparison_.reset();
 }
 
-void state_repair::answered(const peer_source& from, const gossip_response& what, time_point now) {
+void state_repair::answered(const peer_source& from, const gossip_response& what) {
   is_pending_ = false;
   if (what.findings
-      && comparison_->take(*what.findings, what.state.value_or(gossip_state{}), store_))
-    return send_next(from, now);
-  sink_.count(&state_metrics::repairs_refused);
-  sink_.emit(
-      gossip_request_failed{{}, from.peer, errc::invalid_argument, "answered what was not asked"},
-      now);
-  finish(now);
+      && comparison_->take(*what.findings, what.state.value_or(gossip_state{}), node_.store))
+    return send_next(from);
+  ++node_.counted.repairs_refused;
+  node_.emit(
+      gossip_request_failed{{}, from.peer, errc::invalid_argument, "answered what was not asked"});
+  finish();
 }
 
-void state_repair::failed(const peer_source& to, time_point now) {
+void state_repair::failed(const peer_source& to) {
   is_pending_ = false;
-  schedule_.failed(to.peer.id, interval_, now);
+  schedule_.failed(to.peer.id, node_.cfg.gossip_interval, node_.now);
 }
 
 // -- comparisons of others ------------------------------------------------------------------------
 
 gossip_response state_repair::answer(const peer_source& from, const gossip_request& what) {
   const delta_target target{from.peer.id, from.source};
-  delta_builder state{target, limits_, store_.revision()};
-  const state_ranges mine{store_};
+  delta_builder state{target, message_limits(node_.cfg), node_.store.revision()};
+  const state_ranges mine{node_.store};
   (void)mine.add(mine.newer_than(what.state), state);
   gossip_response result{errc::none, std::nullopt, mine.compare(*what.question, state)};
   if (!state.delta().state.members.empty())
     result.state = std::move(state.delta().state);
-  sink_.count(&state_metrics::ranges_compared,
-              what.question->ranges.size() + what.question->scope.size());
+  node_.counted.ranges_compared += what.question->ranges.size() + what.question->scope.size();
   return result;
 }
 

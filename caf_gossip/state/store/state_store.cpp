@@ -32,7 +32,7 @@ void state_store::set_incarnation(std::uint64_t incarnation) {
     ++revision_;
     list(what, when);
   }
-  last_own_arrival_ = revision_;
+  last_own_.arrival = revision_;
 }
 
 void state_store::clear() {
@@ -43,8 +43,8 @@ void state_store::clear() {
   log_.clear();
   tombstones_.clear();
   ++revision_;
-  own_sequence_ = last_heartbeat_ = last_own_arrival_ = hash_ = 0;
-  entry_count_ = bytes_ = 0;
+  last_own_ = {};
+  all_ = {};
 }
 
 void state_store::admit(const node_id& id, std::uint64_t incarnation) {
@@ -99,7 +99,7 @@ expected<void> state_store::set_own(std::string_view key, byte_buffer value, tim
                 "a value of " + std::to_string(value.size()) + " bytes; allowed are "
                     + std::to_string(limits_.value_bytes) + " (gossip.state-value-bytes-max)");
   const auto at = self_->entries.lower_bound(key);
-  const auto replaced = replaced_by(*self_, at, key, own_sequence_ + 1);
+  const auto replaced = replaced_by(*self_, at, key, last_own_.sequence + 1);
   if (auto room = fits(*self_, replaced, std::string{key}, value); !room)
     return room;
   publish_own(key, std::move(value), false, now);
@@ -114,11 +114,11 @@ bool state_store::remove_own(std::string_view key, time_point now) {
 }
 
 std::uint64_t state_store::next_number(std::string_view key) {
-  ++own_sequence_;
+  ++last_own_.sequence;
   if (key != heartbeat_key)
-    return own_sequence_;
-  last_heartbeat_ = std::max(own_sequence_, last_heartbeat_ + 1);
-  return last_heartbeat_;
+    return last_own_.sequence;
+  last_own_.heartbeat = std::max(last_own_.sequence, last_own_.heartbeat + 1);
+  return last_own_.heartbeat;
 }
 
 void state_store::publish_own(std::string_view key, byte_buffer value, bool removed,
@@ -127,7 +127,7 @@ void state_store::publish_own(std::string_view key, byte_buffer value, bool remo
   sign_own(key, what);
   const auto& written =
       apply(*self_, self_->entries.lower_bound(key), key, std::move(what), 0, now);
-  last_own_arrival_ = std::max(last_own_arrival_, written.second.arrival);
+  last_own_.arrival = std::max(last_own_.arrival, written.second.arrival);
 }
 
 std::uint64_t state_store::resolve_own(const gossip_member_state& remote, time_point now) {
@@ -145,7 +145,7 @@ std::uint64_t state_store::resolve_own(const gossip_member_state& remote, time_p
         && (what.value != mine->second.kv.value || what.removed != mine->second.kv.removed);
     if ((!is_newer && !is_other) || !is_signed(*self_, key, what))
       continue;
-    auto& last = key == heartbeat_key ? last_heartbeat_ : own_sequence_;
+    auto& last = key == heartbeat_key ? last_own_.heartbeat : last_own_.sequence;
     last = std::max(last, what.sequence_number);
     conflicts.push_back(key);
   }
@@ -306,7 +306,7 @@ expected<void> state_store::fits(const member& owner, const footprint& replaced,
                 limits_.member_bytes);
   const bool is_own = &owner == self_;
   const auto own = is_own ? owner.bytes - replaced.bytes + added : self_->bytes;
-  const auto others = bytes_ - self_->bytes + (is_own ? 0 : added - replaced.bytes);
+  const auto others = all_.bytes - self_->bytes + (is_own ? 0 : added - replaced.bytes);
   if ((!is_own || own > limits_.own_bytes())
       && others + std::max(own, limits_.own_bytes()) > limits_.bytes)
     return full("all members' state would exceed gossip.state-bytes-max = ", limits_.bytes);
@@ -360,9 +360,9 @@ void state_store::account(const item& what, bool added) {
   const auto size = entry_bytes(what.first, what.second.kv.value);
   const auto term = hash_of(what);
   const auto step = [added](auto& counter, auto by) { added ? counter += by : counter -= by; };
-  step(entry_count_, std::size_t{1});
-  step(bytes_, size);
-  step(hash_, term);
+  step(all_.entries, std::size_t{1});
+  step(all_.bytes, size);
+  step(all_.hash, term);
   step(owner.sum, term);
   step(owner.live, std::size_t{what.second.kv.removed ? 0U : 1U});
   if (is_free(what.first, what.second.kv.value))
@@ -583,8 +583,8 @@ std::set<std::pair<node_id, std::string>> state_store::keys() const {
 
 void state_store::add_to(state_metrics& result) const {
   result.members = members_.size();
-  result.entries = entry_count_;
-  result.bytes = bytes_;
+  result.entries = all_.entries;
+  result.bytes = all_.bytes;
   result.tombstones = tombstones_.size();
   result.entries_accepted = counts_.accepted;
   result.entries_stale = counts_.stale;

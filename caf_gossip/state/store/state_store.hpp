@@ -266,14 +266,14 @@ public:
   [[nodiscard]] std::uint64_t revision() const { return revision_; }
   /// Raises the revision for a change that readers see but that is not one of entries.
   void bump() { ++revision_; }
-  [[nodiscard]] std::uint64_t own_sequence() const { return own_sequence_; }
+  [[nodiscard]] std::uint64_t own_sequence() const { return last_own_.sequence; }
   /// Returns the arrival number of the last entry of this node that peers need.
-  [[nodiscard]] std::uint64_t last_own_arrival() const { return last_own_arrival_; }
-  [[nodiscard]] std::uint64_t hash() const { return hash_; }
+  [[nodiscard]] std::uint64_t last_own_arrival() const { return last_own_.arrival; }
+  [[nodiscard]] std::uint64_t hash() const { return all_.hash; }
   /// Returns the hash that messages carry. It is never 0, which would mean "not said".
-  [[nodiscard]] std::uint64_t wire_hash() const { return std::max<std::uint64_t>(hash_, 1); }
-  [[nodiscard]] std::size_t entries() const { return entry_count_; }
-  [[nodiscard]] std::size_t bytes() const { return bytes_; }
+  [[nodiscard]] std::uint64_t wire_hash() const { return std::max<std::uint64_t>(all_.hash, 1); }
+  [[nodiscard]] std::size_t entries() const { return all_.entries; }
+  [[nodiscard]] std::size_t bytes() const { return all_.bytes; }
   [[nodiscard]] std::size_t tombstones() const { return tombstones_.size(); }
   [[nodiscard]] const merge_counts& counts() const { return counts_; }
   void add_to(state_metrics& result) const;
@@ -315,6 +315,20 @@ private:
 
   [[nodiscard]] static std::vector<const gossip_member_state::value_type*>
   newer_than(const entry_map& mine, const gossip_member_state& received);
+
+  /// Of the entries of this node.
+  struct own_numbers {
+    std::uint64_t sequence = 0;
+    /// That of its heartbeat, or a higher one that somebody has made up.
+    std::uint64_t heartbeat = 0;
+    std::uint64_t arrival = 0;
+  };
+
+  struct totals {
+    std::uint64_t hash = 0;
+    std::size_t entries = 0;
+    std::size_t bytes = 0;
+  };
 
   enum class merge_result : std::uint8_t { accepted, stale, refused };
 
@@ -376,13 +390,8 @@ private:
   /// The times at which the tombstones arrived, by arrival number.
   std::map<std::uint64_t, time_point> tombstones_;
   std::uint64_t revision_ = 0;
-  std::uint64_t own_sequence_ = 0;
-  /// The number of the last heartbeat of this node, or a higher one that somebody has made up.
-  std::uint64_t last_heartbeat_ = 0;
-  std::uint64_t last_own_arrival_ = 0;
-  std::uint64_t hash_ = 0;
-  std::size_t entry_count_ = 0;
-  std::size_t bytes_ = 0;
+  own_numbers last_own_;
+  totals all_;
   merge_counts counts_;
 };
 
@@ -451,7 +460,7 @@ private:
   }
 
   const delta_target& target_;
-  const delta_limits& limits_;
+  delta_limits limits_;
   state_delta delta_;
   std::size_t bytes_ = 0;
 };

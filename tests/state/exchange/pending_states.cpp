@@ -11,13 +11,20 @@ namespace caf_gossip::test {
 
 namespace {
 
-struct room {
+struct room : state_parts {
+  room() { context.cfg.state_bytes_max = bytes_max * caf_gossip::pending_states::share; }
+
   static constexpr std::size_t bytes_max = 1000;
-  caf_gossip::pending_states sut{bytes_max};
-  time_point begin{1h};
+  caf_gossip::pending_states sut{context};
+
+  [[nodiscard]] std::uint64_t waiting() const {
+    state_metrics result;
+    sut.add_to(result);
+    return result.waiting;
+  }
 
   void add(const node_id& id, std::uint64_t incarnation, gossip_member_state entries) {
-    sut.add(id, {incarnation, std::move(entries)}, begin);
+    sut.add(id, {incarnation, std::move(entries)});
   }
 
   /// An entry that counts for so many bytes under a key of one byte.
@@ -39,7 +46,7 @@ BOOST_AUTO_TEST_CASE(keeps_the_newest_entries_until_they_are_taken, *description
   BOOST_REQUIRE(taken.has_value());
   BOOST_TEST(*taken == (gossip_state::member{3, all}));
   BOOST_TEST(!sut.take("b", 3).has_value());
-  BOOST_TEST(sut.size() == 0U);
+  BOOST_TEST(waiting() == 0U);
 }
 
 BOOST_AUTO_TEST_CASE(forgets_earlier_incarnations_with_the_real_one, *description("D15")) {
@@ -49,7 +56,7 @@ BOOST_AUTO_TEST_CASE(forgets_earlier_incarnations_with_the_real_one, *descriptio
   BOOST_TEST(!sut.take("b", 3).has_value());
   add("b", 4, {{"k", entry("4", 1)}});
   BOOST_TEST(!sut.take("b", 5).has_value(), "a newer one is there already");
-  BOOST_TEST(sut.size() == 0U);
+  BOOST_TEST(waiting() == 0U);
 }
 
 BOOST_AUTO_TEST_CASE(keeps_the_state_of_a_member_beside_a_made_up_incarnation) {
@@ -61,45 +68,48 @@ BOOST_AUTO_TEST_CASE(keeps_the_state_of_a_member_beside_a_made_up_incarnation) {
 
 BOOST_AUTO_TEST_CASE(drops_and_counts_what_exceeds_its_bytes) {
   add("b", 1, {{"k", of_size(bytes_max)}});
-  BOOST_TEST(sut.dropped() == 0U);
+  BOOST_TEST(context.counted.waiting_dropped == 0U);
   add("c", 1, {{"k", of_size(129)}});
-  BOOST_TEST(sut.dropped() == 1U);
+  BOOST_TEST(context.counted.waiting_dropped == 1U);
   BOOST_TEST(sut.take("c", 1)->entries.empty());
   add("b", 1, {{"k", of_size(bytes_max + 1, 2)}});
-  BOOST_TEST(sut.dropped() == 2U, "what it replaces leaves, but one byte is too much");
+  BOOST_TEST(context.counted.waiting_dropped == 2U,
+             "what it replaces leaves, but one byte is too much");
   add("b", 1, {{"k", of_size(bytes_max - 129, 2)}});
   add("c", 1, {{"k", of_size(129)}});
-  BOOST_TEST(sut.dropped() == 2U);
+  BOOST_TEST(context.counted.waiting_dropped == 2U);
   (void)sut.take("b", 1);
   (void)sut.take("c", 1);
   add("d", 1, {{"k", of_size(bytes_max)}});
-  BOOST_TEST(sut.dropped() == 2U, "what is taken makes room");
+  BOOST_TEST(context.counted.waiting_dropped == 2U, "what is taken makes room");
 }
 
 BOOST_AUTO_TEST_CASE(drops_and_counts_members_above_its_limit) {
   for (std::size_t i = 0; i < caf_gossip::pending_states::members_max; ++i)
     add(std::to_string(i), 1, {});
-  BOOST_TEST(sut.dropped() == 0U);
+  BOOST_TEST(context.counted.waiting_dropped == 0U);
   add("one more", 1, {});
-  BOOST_TEST(sut.dropped() == 1U);
-  BOOST_TEST(sut.size() == caf_gossip::pending_states::members_max);
+  BOOST_TEST(context.counted.waiting_dropped == 1U);
+  BOOST_TEST(waiting() == caf_gossip::pending_states::members_max);
   add("0", 1, {{"k", entry("of one that is here", 1)}});
-  BOOST_TEST(sut.dropped() == 1U);
+  BOOST_TEST(context.counted.waiting_dropped == 1U);
 }
 
 BOOST_AUTO_TEST_CASE(drops_states_after_thirty_seconds, *description("D15")) {
   constexpr auto time_max = caf_gossip::pending_states::time_max;
   add("b", 1, {{"k", of_size(bytes_max)}});
-  sut.expire(begin + time_max);
-  BOOST_TEST(sut.size() == 1U);
-  sut.expire(begin + time_max + 1ns);
-  BOOST_TEST(sut.size() == 0U);
-  BOOST_TEST(sut.dropped() == 1U);
+  now += time_max;
+  sut.expire();
+  BOOST_TEST(waiting() == 1U);
+  now += 1ns;
+  sut.expire();
+  BOOST_TEST(waiting() == 0U);
+  BOOST_TEST(context.counted.waiting_dropped == 1U);
   add("c", 1, {{"k", of_size(bytes_max)}});
-  BOOST_TEST(sut.dropped() == 1U, "the bytes are free again");
+  BOOST_TEST(context.counted.waiting_dropped == 1U, "the bytes are free again");
   sut.clear();
   add("d", 1, {{"k", of_size(bytes_max)}});
-  BOOST_TEST(sut.dropped() == 1U);
+  BOOST_TEST(context.counted.waiting_dropped == 1U);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -15,19 +15,19 @@ namespace {
 
 struct broadcaster_with_two : state_parts {
   broadcaster_with_two() {
-    exchange.add(node("b"));
-    exchange.add(node("c"));
+    exchange.changed({peer_change::added, node("b")});
+    exchange.changed({peer_change::added, node("c")});
   }
 
-  caf_gossip::delta_exchange exchange{cfg, 1, ours.sut, sink};
-  caf_gossip::state_broadcaster sut{cfg, ours.sut, exchange, sink};
+  caf_gossip::delta_exchange exchange{context, 1};
+  caf_gossip::state_broadcaster sut{context, exchange};
 
   /// Returns the number of peers that a round goes to. None of them answers.
   std::size_t round() {
-    sut.run_round(now);
+    sut.run_round();
     const auto sent = requests();
     for (const auto& request : sent)
-      (void)exchange.failed(request.token, {errc::timeout, ""}, now);
+      (void)exchange.failed(request.token, {errc::timeout, ""});
     return sent.size();
   }
 };

@@ -12,13 +12,22 @@ namespace caf_gossip::test {
 
 namespace {
 
-using ids = std::vector<node_id>;
+using changes = std::vector<peer_change>;
 using refs = std::vector<member_ref>;
 
-struct members_b_and_c : state_parts {
-  members_b_and_c() { (void)sut.set_members({node("a"), node("b"), node("c")}, now); }
+struct members_b_and_c : state_parts, peer_listener {
+  members_b_and_c() { sut.set_members({node("a"), node("b"), node("c")}); }
 
-  caf_gossip::member_liveness sut{cfg, sink};
+  changes told;
+  caf_gossip::member_liveness sut{context, *this};
+
+  void changed(const peer_change& what) override { told.push_back(what); }
+
+  changes changes_by(const refs& members) {
+    told.clear();
+    sut.set_members(members);
+    return told;
+  }
 };
 
 struct list_of_three_at_most {
@@ -44,22 +53,23 @@ BOOST_FIXTURE_TEST_SUITE(member_liveness, members_b_and_c)
 
 BOOST_AUTO_TEST_CASE(takes_all_other_members_for_peers, *description("S2.7.1")) {
   BOOST_TEST(sut.peers() == (refs{node("b"), node("c")}));
-  const auto changes = sut.set_members({node("a"), node("b", 2), node("d")}, now);
-  BOOST_TEST(changes.removed == (ids{"b", "c"}));
-  BOOST_TEST(changes.added == (refs{node("b", 2), node("d")}));
-  BOOST_TEST(sut.set_members({node("b", 2), node("d")}, now) == peer_changes{});
+  const changes wanted{{peer_change::removed, node("b")},
+                       {peer_change::removed, node("c")},
+                       {peer_change::added, node("b", 2)},
+                       {peer_change::added, node("d")}};
+  BOOST_TEST(changes_by({node("a"), node("b", 2), node("d")}) == wanted);
+  BOOST_TEST(changes_by({node("b", 2), node("d")}).empty());
 }
 
 BOOST_AUTO_TEST_CASE(reports_another_address) {
   auto b = node("b");
   b.address.port = 1;
-  const auto changes = sut.set_members({b, node("c")}, now);
-  BOOST_TEST(changes == (peer_changes{{}, {b}, {}}));
+  BOOST_TEST(changes_by({b, node("c")}) == (changes{{peer_change::moved, b}}));
 }
 
 BOOST_AUTO_TEST_CASE(names_why_an_incarnation_is_refused, *description("S2.8.2")) {
-  BOOST_REQUIRE(sut.block({"c"}, now));
-  (void)sut.set_members({node("b", 2), node("c")}, now);
+  BOOST_REQUIRE(sut.block({"c"}));
+  sut.set_members({node("b", 2), node("c")});
   BOOST_TEST(sut.refusal_of("b", 2) == errc::none);
   BOOST_TEST(sut.refusal_of("b", 1) == errc::stale_incarnation);
   BOOST_TEST(sut.refusal_of("b", 3) == errc::unknown_authority);

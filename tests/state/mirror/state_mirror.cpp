@@ -13,22 +13,20 @@ namespace {
 
 using namespace std::chrono_literals;
 
-struct mirrored_node {
-  explicit mirrored_node(const node_id& id) {
+struct mirrored_node : state_context {
+  explicit mirrored_node(const node_id& id) : state_context({}, {time_point{}, unix_time{1000h}}) {
+    now = time_point{1h};
     store.open(id);
     store.set_incarnation(1);
   }
 
-  unix_clock clock{time_point{}, unix_time{1000h}};
-  caf_gossip::state_store store{{}, clock};
-  outcome_sink sink{"cluster", clock};
-  caf_gossip::state_mirror mirror{config{}, store, sink};
+  caf_gossip::state_mirror mirror{*this};
 };
 
 struct mirror_fixture {
   mirror_fixture() {
-    client.mirror.set_members({{"guide", 1, {}}}, now);
-    client.mirror.follow("guide", now);
+    client.mirror.set_members({{"guide", 1, {}}});
+    client.mirror.follow("guide");
     write("kept");
     write("removed");
   }
@@ -40,16 +38,16 @@ struct mirror_fixture {
   mirror_page read_page() {
     auto page =
         guide.mirror.page_after(client.mirror.position().watermark, client.store.wire_hash());
-    client.mirror.take(page, now);
+    client.mirror.take(page);
     return page;
   }
 
   /// Returns how often the client has read everything again.
   int pass(duration span) {
     int result = 0;
-    for (const auto end = now + span; client.mirror.next_deadline() <= end;) {
-      now = client.mirror.next_deadline();
-      if (client.mirror.tick(now)) {
+    for (const auto end = now + span; client.mirror.compare_at() <= end;) {
+      now = client.mirror.compare_at();
+      if (client.mirror.tick()) {
         ++result;
         read_page();
       }
@@ -57,9 +55,9 @@ struct mirror_fixture {
     return result;
   }
 
-  time_point now{1h};
   mirrored_node guide{"guide"};
   mirrored_node client{"client"};
+  time_point& now = client.now;
 };
 
 } // namespace
@@ -82,7 +80,7 @@ BOOST_AUTO_TEST_CASE(is_whole_after_the_last_page_and_gets_only_changes_then) {
 
 BOOST_AUTO_TEST_CASE(gets_nothing_from_a_new_guide_that_has_the_same) {
   read_page();
-  client.mirror.follow("next", now);
+  client.mirror.follow("next");
   BOOST_TEST(read_page().state.members.empty());
   BOOST_TEST(pass(1h) == 0);
   BOOST_TEST(client.store.entries() == 2U);
@@ -90,7 +88,7 @@ BOOST_AUTO_TEST_CASE(gets_nothing_from_a_new_guide_that_has_the_same) {
 
 BOOST_AUTO_TEST_CASE(drops_an_entry_whose_tombstone_it_has_missed) {
   read_page();
-  (void)client.sink.take();
+  client.outcome = {};
   guide.store.remove_own("removed", now);
   now += 1min;
   guide.store.collect(guide.store.revision(), now);
@@ -99,18 +97,18 @@ BOOST_AUTO_TEST_CASE(drops_an_entry_whose_tombstone_it_has_missed) {
   BOOST_TEST(client.store.entries() == 2U, "the guide may only be late");
   BOOST_TEST(pass(guide_lag_max) == 0);
   BOOST_TEST(client.store.hash() == guide.store.hash());
-  const auto events = client.sink.take().events;
+  const auto& events = client.outcome.events;
   BOOST_REQUIRE(events.size() == 1U);
   const auto& told = std::get<gossip_update>(events[0]);
   BOOST_TEST((told.key == "removed" && told.removed));
 }
 
 BOOST_AUTO_TEST_CASE(reads_ever_more_rarely_what_it_cannot_keep) {
-  client.mirror.set_members({{"guide", 2, {}}}, now);
+  client.mirror.set_members({{"guide", 2, {}}});
   read_page();
   BOOST_TEST(pass(1min) == 4);
   BOOST_TEST(client.store.entries() == 0U);
-  client.mirror.set_members({{"guide", 1, {}}}, now);
+  client.mirror.set_members({{"guide", 1, {}}});
   BOOST_TEST(pass(1h) == 1);
   BOOST_TEST(client.store.entries() == 2U);
 }

@@ -16,15 +16,16 @@ namespace {
 /// The peer "b" has acknowledged everything and shows another hash.
 struct peer_with_another_hash : state_parts {
   peer_with_another_hash() {
-    exchange.add(node("b"));
-    (void)ours.merge("c", {{"k", entry("v", 1)}});
+    exchange.changed({peer_change::added, node("b")});
+    std::vector<gossip_update> updates;
+    store.merge("c", {{"k", entry("v", 1)}}, 1, now, updates);
   }
 
-  caf_gossip::delta_exchange exchange{cfg, 1, ours.sut, sink};
-  caf_gossip::state_repair sut{cfg, ours.sut, exchange, sink};
+  caf_gossip::delta_exchange exchange{context, 1};
+  caf_gossip::state_repair sut{context, exchange};
 
   void hear(std::uint64_t hash, bool has_all = true) {
-    sut.hash_received(node("b"), hash, has_all, now);
+    sut.hash_received(node("b"), hash, has_all);
   }
 };
 
@@ -78,7 +79,7 @@ BOOST_FIXTURE_TEST_SUITE(state_repair, peer_with_another_hash)
 BOOST_AUTO_TEST_CASE(does_not_compare_with_a_peer_that_still_lacks_something) {
   for (int i = 0; i < 100; ++i, now += 500ms) {
     hear(12345, false);
-    sut.hash_received(node("c"), ours.sut.wire_hash(), true, now);
+    sut.hash_received(node("c"), store.wire_hash(), true);
   }
   BOOST_TEST(requests().empty());
 }

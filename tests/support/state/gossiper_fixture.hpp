@@ -10,7 +10,7 @@
 
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/state/gossiper.hpp"
-#include "caf_gossip/state/outcome.hpp"
+#include "caf_gossip/state/store/state_context.hpp"
 
 namespace caf_gossip::test {
 
@@ -176,17 +176,23 @@ struct one_gossiper {
   }
 };
 
-/// The surroundings of a part of the member "a", which knows "b" and "c".
+/// The surroundings of a protocol of the member "a", which knows "b" and "c".
 struct state_parts {
-  state_parts() { sink.set_self(node("a")); }
+  state_parts() {
+    now = time_point{std::chrono::hours{1}};
+    context.self = node("a");
+    store.open("a");
+    store.set_incarnation(1);
+    store.admit("b", 1);
+    store.admit("c", 1);
+  }
 
-  config cfg;
-  one_store ours;
-  outcome_sink sink{"cluster", ours.clock};
-  time_point now = ours.now;
+  state_context context{{}, {}};
+  caf_gossip::state_store& store = context.store;
+  time_point& now = context.now;
 
-  void set(std::string_view key, std::string_view value = "v") { ours.set(key, value); }
-  std::vector<state_outbound> requests() { return sink.take().requests; }
+  void set(std::string_view key) { (void)store.set_own(key, bytes("v"), now); }
+  std::vector<state_outbound> requests() { return std::exchange(context.outcome, {}).requests; }
 };
 
 /// Tells whether a message carries an entry.
