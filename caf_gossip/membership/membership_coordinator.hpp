@@ -4,41 +4,40 @@
 /// effects collect in one outcome, which the caller takes, sends and publishes. `next_deadline` is
 /// the moment at which the core wants `tick`; ticking earlier does no harm.
 ///
-/// This class checks commands and carries them out. protocol_set.hpp holds the protocols and runs
-/// them in order; message_router.hpp passes messages to them.
+/// This class checks commands, decides who is listened to and what is believed, passes each message
+/// to its protocol, and runs the protocols in order.
 #pragma once
 
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "caf_gossip/base/config/config.hpp"
+#include "caf_gossip/base/rate_limit.hpp"
 #include "caf_gossip/base/signatures/node_signatures.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/membership/admission/quarantine.hpp"
 #include "caf_gossip/membership/admission/seed_list.hpp"
 #include "caf_gossip/membership/members/member_table.hpp"
 #include "caf_gossip/membership/message.hpp"
-#include "caf_gossip/membership/node/node_life.hpp"
-#include "caf_gossip/membership/node/outcome.hpp"
+#include "caf_gossip/membership/node/node_context.hpp"
 #include "caf_gossip/membership/snapshot.hpp"
 
 namespace caf_gossip {
 
 class dissemination;
-class message_router;
-class protocol_set;
-struct node_context;
 
-class membership_coordinator {
+class membership_coordinator : private member_listener {
 public:
   /// `cfg` must be valid. Equal configurations, seeds and inputs give equal outcomes. With
   /// `signatures` the members sign what they say of themselves, and nobody else can say it.
   membership_coordinator(config cfg, std::uint64_t seed, unix_clock clock = {},
                          std::shared_ptr<node_signatures> signatures = nullptr);
-  ~membership_coordinator();
+  virtual ~membership_coordinator();
   membership_coordinator(const membership_coordinator&) = delete;
   membership_coordinator& operator=(const membership_coordinator&) = delete;
 
@@ -140,20 +139,20 @@ public:
   void tick(time_point now);
 
   /// The clock of the host may have jumped. Only comparisons with other hosts use it.
-  void set_host_clock(const unix_clock& now);
+  void set_host_clock(const unix_clock& now) { node_.host_clock = now; }
 
   [[nodiscard]] time_point next_deadline() const;
 
   /// Returns the effects of all inputs since the last call.
-  [[nodiscard]] membership_outcome take_outcome();
+  [[nodiscard]] membership_outcome take_outcome() { return std::exchange(node_.outcome, {}); }
 
   // -- queries --------------------------------------------------------------------------------
 
-  [[nodiscard]] const config& settings() const;
+  [[nodiscard]] const config& settings() const { return node_.cfg; }
   [[nodiscard]] node_mode mode() const;
-  [[nodiscard]] const node_life& life() const;
-  [[nodiscard]] const member_ref& self() const;
-  [[nodiscard]] const member_table& table() const;
+  [[nodiscard]] const node_life& life() const { return node_.life; }
+  [[nodiscard]] const member_ref& self() const { return node_.self; }
+  [[nodiscard]] const member_table& table() const { return node_.members.table(); }
   [[nodiscard]] const dissemination& updates() const;
   [[nodiscard]] gossip_phase phase() const;
   /// Has this node received the roster, and do others know it? A client: does it follow a member?
@@ -165,11 +164,15 @@ public:
   [[nodiscard]] membership_snapshot snapshot() const;
   [[nodiscard]] std::vector<quarantine_entry> quarantined(time_point now) const;
   /// Returns the last refused changes of status, oldest first.
-  [[nodiscard]] const std::deque<transition_refused>& refusals() const;
+  [[nodiscard]] const std::deque<transition_refused>& refusals() const {
+    return node_.members.refusals();
+  }
   /// Errors: disabled.
   [[nodiscard]] expected<membership_metrics> metrics() const;
 
 private:
+  struct protocol_set;
+
   expected<void> begin(node_life life, const member_ref& self, time_point now);
   /// Lets time pass before a command or a message. Errors: not_started.
   expected<void> proceed(time_point now);
@@ -177,9 +180,95 @@ private:
   expected<void> proceed_as_member(time_point now);
   [[nodiscard]] expected<const member_entry*> require_entry(const authority& who) const;
 
-  std::unique_ptr<protocol_set> protocols_;
-  std::unique_ptr<message_router> router_;
-  node_context& node_;
+  // -- messages ----------------------------------------------------------------------------------
+
+  expected<void> route(const membership_message& what);
+  /// Only active members are listened to, and only in the incarnation that is known of them.
+  expected<void> require_sender(const envelope& head, bool proves_receiving);
+
+  expected<void> on(const envelope& head, const heartbeat& what);
+  expected<void> on(const envelope& head, const delta& what);
+  expected<void> on(const envelope& head, const ack& what);
+  expected<void> on(const envelope& head, const join_request& what);
+  expected<void> on(const envelope& head, const join_response& what);
+  expected<void> on(const envelope& head, const roster_request& what);
+  expected<void> on(const envelope& head, const roster_response& what);
+  expected<void> on(const envelope& head, const sync_request& what);
+  expected<void> on(const envelope& head, const sync_response& what);
+  expected<void> on(const envelope& head, const ping& what);
+  expected<void> on(const envelope& head, const ping_ack& what);
+  expected<void> on(const envelope& head, const probe_request& what);
+  expected<void> on(const envelope& head, const probe_report& what);
+  expected<void> on(const envelope& head, const suspicion_report& what);
+  expected<void> on(const envelope& head, const range_request& what);
+  expected<void> on(const envelope& head, const range_response& what);
+
+  /// A seed refused the join request with this number. `by` is empty if it is unknown.
+  void refused_by_seed(std::uint64_t correlation, const authority& seed, const node_id& by,
+                       const refusal& why);
+
+  // -- records ----------------------------------------------------------------------------------
+
+  /// Keeps what is new of the records, and refuses and counts what cannot be true.
+  void merge(const envelope& head, const shared_records& records,
+             cause_kind kind = cause_kind::gossip);
+  void merge_page(const envelope& head, const roster_page& page);
+  /// Reacts to a record of this node that another member has sent.
+  void handle_own_record(const record& own, const node_id& informant);
+  /// A sender that is no member here knows this node: as dead, or as an earlier run. Its other
+  /// records are not believed.
+  void heed_stranger(const envelope& head, const shared_records& records);
+
+  /// Returns why a record does not count; errc::none if it does.
+  [[nodiscard]] errc flaw_of(const envelope& head, const record& rec);
+  [[nodiscard]] bool is_newcomer(const record& rec) const;
+  /// Names the record another address than is known? Two processes may run with one name.
+  [[nodiscard]] bool has_moved(const record& rec) const;
+  /// Is this node still getting to know the cluster? It has to believe the roster that it gets.
+  [[nodiscard]] bool is_new_here() const;
+  /// One member alone cannot say of others how an incarnation ended that this node has never seen.
+  /// Returns false if the record does not count therefore. If the member has only begun a new one,
+  /// notes that first.
+  bool has_seen_life_of(const record& rec, const cause& why);
+  /// An operator has quarantined it here, so the others must not keep it either.
+  void end_quarantined(const record& newcomer);
+
+  // -- changes -----------------------------------------------------------------------------------
+
+  void changed(const member_change& what) override;
+  void received_again(member_slot what) override;
+  void conflicting(const node_id& informant) override;
+  void self_displaced(const node_id& informant) override { fall_silent(informant, 0, false); }
+  /// There is a sign of life from an active member.
+  void heard_from(const member_entry& entry, bool was_reached);
+  /// Probes a member whose process may have died.
+  void look_at(const std::optional<node_id>& who);
+  void begin_leave();
+  /// Others have declared this incarnation dead; see rejoin::fall_silent.
+  void fall_silent(const node_id& informant, std::uint64_t exceed, bool may_rejoin);
+  /// This node becomes a new incarnation above `exceed`, and joins through `contact` first.
+  void begin_incarnation(std::uint64_t exceed, const authority& contact);
+
+  // -- time --------------------------------------------------------------------------------------
+
+  void advance(time_point now);
+  void tick_member();
+  void tick_probes();
+  void poll();
+  /// Has this node received the roster, or formed a cluster? Clients know what they have polled.
+  [[nodiscard]] bool knows_cluster() const { return node_.is<life::client>() || node_.has_roster; }
+  void publish_topology();
+  /// Publishes whether all peers have caught up.
+  void publish_progress();
+
+  node_context node_;
+  /// Behind a pointer, so that users of this header do not get the names of all protocols.
+  std::unique_ptr<protocol_set> parts_;
+  /// Made-up members disappear when nobody reaches them. A single member must not make them up
+  /// faster, and fill all tables.
+  sender_limit newcomers_;
+  /// Of the questions that begin or continue one.
+  sender_limit comparisons_;
 };
 
 } // namespace caf_gossip

@@ -161,8 +161,8 @@ void admission::ask_next() {
   const auto patience =
       std::max<duration>(node_.cfg.gossip_request_timeout / 2, 4 * node_.cfg.probe_timeout);
   if (const auto* next = candidates_.next(correlation, node_.now + patience))
-    node_.out.send(next->head.sender, roster_request::for_no_record(node_.members.newest()),
-                   channel::new_stream, correlation, true);
+    node_.send(next->head.sender, roster_request::for_no_record(node_.members.newest()),
+               channel::new_stream, correlation, true);
 }
 
 expected<void> admission::answered(const envelope& head, const roster_page& page) {
@@ -200,7 +200,7 @@ expected<void> admission::reply(const envelope& head, std::optional<refusal> ref
     result = fail(refused->code, refused->text);
   else
     page = first_page();
-  node_.out.reply(head, join_response{std::move(refused), std::move(page)}, channel::same_stream);
+  node_.reply(head, join_response{std::move(refused), std::move(page)}, channel::same_stream);
   return result;
 }
 

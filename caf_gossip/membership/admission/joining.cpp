@@ -75,8 +75,8 @@ void joining::clear() {
   admitted_at_ = never;
   next_missing_ = never;
   confirmed_by_ = never;
-  page_request_ = 0;
-  node_.has_roster = comes_alone_ = may_be_renumbered_ = has_formed_ = false;
+  fetch_ = {};
+  node_.has_roster = may_be_renumbered_ = has_formed_ = false;
 }
 
 void joining::stop() {
@@ -147,10 +147,10 @@ void joining::ask(const authority& seed, std::uint64_t correlation) {
   const auto& own = *node_.members.table().find(node_.self.id)->rec;
   may_be_renumbered_ = true;
   const auto member = looked_for_.find(seed);
-  node_.out.send(seed,
-                 join_request{with_status(own, member_status::joining),
-                              member == looked_for_.end() ? node_id{} : member->second},
-                 channel::new_stream, correlation, true);
+  node_.send(seed,
+             join_request{with_status(own, member_status::joining),
+                          member == looked_for_.end() ? node_id{} : member->second},
+             channel::new_stream, correlation, true);
 }
 
 void joining::tick() {
@@ -243,8 +243,8 @@ void joining::admitted(const envelope& head) {
   admitted_at_ = node_.now;
   confirmed_by_ = node_.now + time_to_be_known;
   only_witness_ = head.sender.id;
-  pages_until_ = node_.now + node_.cfg.join_retry_max;
-  comes_alone_ = updates_.peer_count() == 0;
+  fetch_.until = node_.now + node_.cfg.join_retry_max;
+  fetch_.comes_alone = updates_.peer_count() == 0;
 }
 
 void joining::refused(std::uint64_t correlation, const authority& seed, const node_id& by,
@@ -290,9 +290,9 @@ void joining::failed(std::uint64_t correlation, const std::string& why) {
     formation_.no_cluster_at(*seed);
     tell_if_ordered(*seed, why);
   }
-  if (page_request_ == 0 || correlation != page_request_)
+  if (fetch_.request == 0 || correlation != fetch_.request)
     return;
-  page_request_ = 0;
+  fetch_.request = 0;
   // The comparison of rosters brings what is missing.
   node_.has_roster = node_.has_roster || !node_.is<life::client>();
 }
@@ -309,34 +309,34 @@ time_point joining::next_deadline() const {
 void joining::poll_roster() {
   auto sources = node_.members.table().members();
   const auto& seeds = seeds_.others();
-  if (page_request_ != 0 || (sources.empty() && seeds.empty()))
+  if (fetch_.request != 0 || (sources.empty() && seeds.empty()))
     return;
   node_.random.sample(sources, 1);
-  pages_until_ = node_.now + node_.cfg.join_retry_max;
+  fetch_.until = node_.now + node_.cfg.join_retry_max;
   // All members that it knows may have been replaced.
   const bool asks_seed = sources.empty() || (!seeds.empty() && node_.random.below(2) == 0);
   request_page(asks_seed ? seeds[node_.random.below(seeds.size())] : sources.front().address, {});
 }
 
 void joining::request_page(const authority& from, const node_id& after) {
-  page_request_ = node_.new_correlation();
-  node_.out.send(from, roster_request{after}, channel::stream, page_request_, true);
+  fetch_.request = node_.new_correlation();
+  node_.send(from, roster_request{after}, channel::stream, fetch_.request, true);
 }
 
 expected<void> joining::take_page(const envelope& head) {
-  if (page_request_ == 0 || head.correlation != page_request_)
+  if (fetch_.request == 0 || head.correlation != fetch_.request)
     return fail(errc::invalid_state, "an answer to no open roster request");
-  page_request_ = 0;
+  fetch_.request = 0;
   return {};
 }
 
 void joining::received_page(const envelope& head, const roster_page& page) {
-  if (!page.next.empty() && node_.now < pages_until_)
+  if (!page.next.empty() && node_.now < fetch_.until)
     return request_page(head.sender.address, page.next);
   if (node_.is<life::client>())
     return;
   node_.has_roster = true;
-  if (std::exchange(comes_alone_, false))
+  if (std::exchange(fetch_.comes_alone, false))
     updates_.announce_only_self();
 }
 

@@ -109,6 +109,15 @@ public:
   [[nodiscard]] time_point next_deadline() const override;
 
 private:
+  struct roster_fetch {
+    /// Correlation id of the request for the next page; 0 = none.
+    std::uint64_t request = 0;
+    /// No page is asked for later: the member that sends the roster may go on for ever.
+    time_point until{};
+    /// This node brings nobody to the cluster that it joins, so only its own record is an update.
+    bool comes_alone = false;
+  };
+
   void take(seed_answers answers);
   void request_page(const authority& from, const node_id& after);
   void ask(const authority& seed, std::uint64_t correlation);
@@ -139,13 +148,8 @@ private:
   time_point confirmed_by_ = never;
   /// The member that has admitted this node, until another one is heard.
   node_id only_witness_;
-  /// Correlation id of the request for the next page; 0 = none.
-  std::uint64_t page_request_ = 0;
-  /// No page is asked for later: the member that sends the roster may go on for ever.
-  time_point pages_until_{};
+  roster_fetch fetch_;
   bool may_be_renumbered_ = false;
-  /// This node brings nobody to the cluster that it joins, so only its own record is an update.
-  bool comes_alone_ = false;
 };
 
 } // namespace caf_gossip

@@ -107,7 +107,7 @@ void heartbeats::tick() {
   if (observers.empty())
     return;
   const auto target = ref_of(*observers[turn_++ % observers.size()]->rec);
-  node_.out.send(target, heartbeat{own->rec->version, updates_.take_updates(target.id)});
+  node_.send(target, heartbeat{own->rec->version, updates_.take_updates(target.id)});
 }
 
 // -- the ring -----------------------------------------------------------------------------------

@@ -40,7 +40,7 @@ void process_watch::open(const member_ref& member) {
   reopening_.erase(member.id);
   const auto number = node_.new_correlation();
   opening_.insert_or_assign(member.address, number);
-  node_.out.send(member, ack{}, channel::stream, number);
+  node_.send(member, ack{}, channel::stream, number);
 }
 
 std::optional<node_id> process_watch::failed(std::uint64_t correlation) {

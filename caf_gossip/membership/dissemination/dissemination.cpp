@@ -38,8 +38,7 @@ void dissemination::announce_only_self() {
   updates_.clear();
   add(*node_.members.table().slot_of(node_.self.id));
   for (const auto& witness : sample(witnesses))
-    node_.out.send(witness, ping{node_.own_version(), {}}, channel::datagram,
-                   node_.new_correlation());
+    node_.send(witness, ping{node_.own_version(), {}}, channel::datagram, node_.new_correlation());
 }
 
 shared_records dissemination::take_updates(const node_id& target) {
@@ -65,8 +64,8 @@ shared_records dissemination::take_updates(const node_id& target) {
 std::optional<node_id> dissemination::round() {
   const auto targets = sample_behind(schedule_.begin_round(peer_count()));
   for (const auto& target : targets)
-    node_.out.send(target, ping{node_.own_version(), take_updates(target.id)}, channel::datagram,
-                   node_.new_correlation());
+    node_.send(target, ping{node_.own_version(), take_updates(target.id)}, channel::datagram,
+               node_.new_correlation());
   publish(targets);
   return targets.empty() ? std::nullopt : std::optional{targets.front().id};
 }
@@ -75,11 +74,11 @@ void dissemination::tick() {
   if (!schedule_.is_burst_due(node_.now))
     return;
   std::vector<member_ref> reached;
-  for (auto& target : sample_behind(schedule_.fan_out())) {
+  for (auto& target : sample_behind(node_.cfg.gossip_fan_out)) {
     auto records = take_updates(target.id);
     if (records.empty())
       continue;
-    node_.out.send(target, delta{0, node_.members.table().version(), std::move(records)});
+    node_.send(target, delta{0, node_.members.table().version(), std::move(records)});
     reached.push_back(std::move(target));
   }
   schedule_.burst_sent(updates_, !reached.empty(), node_.now);

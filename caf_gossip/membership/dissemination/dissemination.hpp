@@ -1,7 +1,7 @@
 /// Passes updates on (SWIM 4.1: infection-style dissemination), and knows which peers have
 /// everything.
 ///
-/// An update is sent at once and a bounded number of times (base/gossip/broadcast_schedule.hpp).
+/// An update is sent at once and a bounded number of times (base/gossip/broadcast_queue.hpp).
 /// This reaches nearly all members. What is missing shows in the roster hash that every message
 /// carries: a peer with the same hash has everything, a peer with another one is compared with
 /// (reconciliation/reconciliation.hpp).
@@ -13,7 +13,6 @@
 #include <vector>
 
 #include "caf_gossip/base/gossip/broadcast_queue.hpp"
-#include "caf_gossip/base/gossip/broadcast_schedule.hpp"
 #include "caf_gossip/membership/node/node_context.hpp"
 
 namespace caf_gossip {
@@ -72,7 +71,7 @@ public:
   [[nodiscard]] std::size_t update_count() const { return updates_.size(); }
   /// How often one update is sent at the present size of the cluster.
   [[nodiscard]] std::uint32_t transmissions() const {
-    return schedule_.transmissions(peer_count());
+    return transmissions_of(node_.cfg.dissemination_retransmit, peer_count() + 1);
   }
   [[nodiscard]] time_point next_deadline() const override {
     return node_.may_gossip() && peer_count() > 0 ? schedule_.next_deadline() : never;

@@ -21,7 +21,7 @@ void following::follow(const node_id& guide, const std::vector<record>& members)
     if (before.contains(death->id))
       believe(death);
     else
-      deaths_.check(death, why());
+      deaths_.check(death->id, death, why());
   }
 }
 
@@ -46,7 +46,7 @@ void following::round() {
 
 void following::unreachable(const authority& where) {
   if (const auto* entry = node_.members.table().find(where); entry != nullptr && !has_guide())
-    deaths_.check(with_status(*entry->rec, member_status::dead), why());
+    deaths_.check(entry->rec->id, with_status(*entry->rec, member_status::dead), why());
 }
 
 bool following::take(const shared_record& said) {

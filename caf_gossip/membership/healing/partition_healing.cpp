@@ -23,8 +23,8 @@ bool partition_healing::is_lost(const member_entry& entry) const {
 }
 
 void partition_healing::ping_dead(const member_entry& dead) {
-  node_.out.send(ref_of(*dead.rec), ping{node_.own_version(), {dead.rec}}, channel::datagram,
-                 node_.new_correlation());
+  node_.send(ref_of(*dead.rec), ping{node_.own_version(), {dead.rec}}, channel::datagram,
+             node_.new_correlation());
 }
 
 void partition_healing::tell(const member_entry& dead) {

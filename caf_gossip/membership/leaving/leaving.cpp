@@ -33,8 +33,8 @@ void leaving::begin(const std::vector<authority>& seeds) {
   node_.become(std::move(state));
   if (knows_nobody)
     for (const auto& seed : seeds)
-      node_.out.send(seed, delta{0, 0, {node_.members.table().find(node_.self.id)->rec}},
-                     channel::stream);
+      node_.send(seed, delta{0, 0, {node_.members.table().find(node_.self.id)->rec}},
+                 channel::stream);
   tick();
 }
 
@@ -74,7 +74,7 @@ void leaving::tick() {
   const auto& own = table.find(node_.self.id)->rec;
   for (const auto& peer : state->asked)
     if (!state->acknowledged.contains(peer.id))
-      node_.out.send(peer, ping{own->version, {own}}, channel::stream, state->correlation);
+      node_.send(peer, ping{own->version, {own}}, channel::stream, state->correlation);
 }
 
 void leaving::answer(life::leaving& state) {

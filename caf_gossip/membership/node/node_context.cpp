@@ -1,18 +1,36 @@
 #include "caf_gossip/membership/node/node_context.hpp"
 
+#include <algorithm>
 #include <cassert>
+#include <chrono>
 #include <utility>
+#include <variant>
 
 namespace caf_gossip {
 
 namespace {
+
+constexpr std::chrono::milliseconds newer_interval{200};
+constexpr std::size_t newer_targets_max = 1024;
+
+/// Returns the records that a message carries besides its own content, or null.
+shared_records* updates_in(membership_payload& payload) {
+  const auto of = [](auto& message) -> shared_records* {
+    if constexpr (requires { message.updates; })
+      return &message.updates;
+    else
+      return nullptr;
+  };
+  auto* alone = std::get_if<delta>(&payload);
+  return alone != nullptr ? &alone->records : std::visit(of, payload);
+}
 
 template <class... States>
 bool is_one_of(const node_life& what) {
   return (std::holds_alternative<States>(what) || ...);
 }
 
-/// Has the diagram in node_life.hpp an arrow from one to the other?
+/// Has the diagram of `life` an arrow from one to the other?
 [[maybe_unused]] bool can_become(const node_life& from, const node_life& to) {
   const bool took_part = is_one_of<life::joining, life::member, life::isolated>(from);
   if (is_one_of<life::stopped>(to))
@@ -34,8 +52,7 @@ node_context::node_context(config settings, std::uint64_t seed, unix_clock wall_
       random(seed),
       host_clock(wall_clock),
       members(*this, listener),
-      trust(cfg, members.table(), std::move(signatures)),
-      out(*this) {}
+      trust(cfg, members.table(), std::move(signatures)) {}
 
 void node_context::become(node_life next) {
   assert(can_become(life, next));
@@ -65,6 +82,47 @@ record node_context::new_record() const {
 std::uint64_t node_context::own_version() const {
   const auto* own = members.table().find(self.id);
   return own == nullptr ? 0 : own->rec->version;
+}
+
+// -- the way out ---------------------------------------------------------------------------------
+
+void node_context::send(const member_ref& target, membership_payload payload, channel via,
+                        std::uint64_t correlation, bool expects_reply) {
+  const bool is_isolated = is<life::isolated>();
+  if (!cfg.gossip_enabled || target.address == self.address
+      || (is_isolated && !kind_of(payload).is_question && !trust.is_owed(payload)))
+    return;
+  if (!is_isolated)
+    inform_suspect(target.address, payload);
+  envelope head{cfg.cluster_name, self, target.incarnation, correlation,
+                is<life::client>() ? 0 : members.table().roster_hash()};
+  outcome.outbounds.push_back(
+      {target.address, target.id, std::move(head), std::move(payload), via, expects_reply});
+}
+
+/// Lifeguard 4.3 (buddy system): every message that can carry updates tells a suspect first that it
+/// is suspected, so that it can refute.
+void node_context::inform_suspect(const authority& target, membership_payload& payload) const {
+  const auto* entry = members.table().find(target);
+  auto* updates = updates_in(payload);
+  if (updates == nullptr || entry == nullptr || entry->rec->status != member_status::suspect)
+    return;
+  if (std::find(updates->begin(), updates->end(), entry->rec) == updates->end())
+    updates->insert(updates->begin(), entry->rec);
+}
+
+void node_context::send_newer(const member_ref& peer, const member_entry& newer) {
+  if (last_newer_.size() >= newer_targets_max)
+    std::erase_if(last_newer_,
+                  [&](const auto& item) { return item.second + newer_interval <= now; });
+  const auto last = last_newer_.find(peer.address);
+  const bool too_soon = last != last_newer_.end() && now < last->second + newer_interval;
+  if (too_soon || (last == last_newer_.end() && last_newer_.size() >= newer_targets_max)) {
+    ++counted.newer_records_suppressed;
+    return;
+  }
+  last_newer_.insert_or_assign(peer.address, now);
+  send(peer, delta{0, 0, {newer.rec}});
 }
 
 } // namespace caf_gossip

@@ -1,32 +1,117 @@
-/// What the protocols of one node have in common: settings, time, randomness, the node's own
-/// identity and life, the members, the way out, and the functions by which protocol_set.hpp treats
-/// them alike.
+/// What the protocols of the membership have in common: the node's own life, the members, the way
+/// out, and the functions by which the coordinator treats them alike.
 ///
-/// A protocol reaches nothing else. It changes members through `members` only and sends through
-/// `out` only; it never reads the fields of another protocol.
+/// A protocol reaches nothing else. It changes members through `members` only and sends by `send`
+/// only.
 #pragma once
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
 #include <utility>
 #include <variant>
 #include <vector>
 
+#include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/config/config.hpp"
+#include "caf_gossip/base/envelope.hpp"
 #include "caf_gossip/base/gossip/plane.hpp"
+#include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/base/signatures/node_signatures.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/membership/event.hpp"
+#include "caf_gossip/membership/members/member_table.hpp"
+#include "caf_gossip/membership/message.hpp"
 #include "caf_gossip/membership/node/member_registry.hpp"
-#include "caf_gossip/membership/node/message_sender.hpp"
-#include "caf_gossip/membership/node/node_life.hpp"
-#include "caf_gossip/membership/node/outcome.hpp"
 #include "caf_gossip/membership/snapshot.hpp"
 #include "caf_gossip/membership/trust/member_trust.hpp"
 
 namespace caf_gossip {
+
+/// What this node is at the moment. It is always exactly one of these, and each state carries the
+/// data that exists only in it.
+///
+///     stopped -> client
+///     stopped -> joining -> member <-> isolated, joining -> isolated
+///     joining, member, isolated -> declared_dead -> joining (as a new incarnation)
+///     joining, member, isolated -> joining (as a new incarnation)
+///     all but stopped and client -> leaving
+///     all -> stopped
+namespace life {
+
+struct stopped {};
+
+/// Sees the cluster without being in it.
+struct client {};
+
+/// Asks seeds to be admitted. No other member has confirmed yet that it is up.
+struct joining {};
+
+struct member {};
+
+/// A member that does not receive what others send. It sends only questions, so that the others
+/// remove it if it stays like this.
+struct isolated {};
+
+/// Other members have declared this incarnation dead or replaced. It neither sends nor listens
+/// until it joins again as a new incarnation.
+struct declared_dead {
+  /// `never` = it does not join again.
+  time_point rejoin_at = never;
+  /// The member that said so, which is asked first; empty when it is unknown.
+  authority rejoin_through;
+  /// The new incarnation has to be greater.
+  std::uint64_t incarnation_to_exceed = 0;
+};
+
+/// Announces its leave until enough members have acknowledged it (leaving/leaving.hpp).
+struct leaving {
+  std::vector<member_ref> asked;
+  std::set<authority> unreachable;
+  std::set<node_id> acknowledged;
+  /// Correlation id of the pings that carry the announcement.
+  std::uint64_t correlation = 0;
+  time_point deadline = never;
+  time_point resend_at = never;
+  /// The caller has its answer.
+  bool is_finished = false;
+  /// Others had declared it dead, so nobody listens to it.
+  bool is_declared_dead = false;
+};
+
+} // namespace life
+
+using node_life = std::variant<life::stopped, life::client, life::joining, life::member,
+                               life::isolated, life::declared_dead, life::leaving>;
+
+/// Answers `leave_cluster`: `acknowledged` of the `asked` members know that this node leaves. Fewer
+/// than wanted when the leave timeout passed first.
+struct leave_finished {
+  std::size_t acknowledged = 0;
+  std::size_t asked = 0;
+
+  friend bool operator==(const leave_finished&, const leave_finished&) = default;
+};
+
+/// The effects of the inputs of the core, in the order in which they happened.
+struct membership_outcome {
+  std::vector<membership_outbound> outbounds;
+  /// The members that have changed, each as it was after the change.
+  std::vector<member_entry> changed;
+  std::vector<membership_event> events;
+  std::vector<leave_finished> replies;
+  /// The peers whose streams are kept open from now on, and whose ends the core wants to know.
+  std::optional<std::set<authority>> watched;
+
+  [[nodiscard]] bool empty() const {
+    return outbounds.empty() && changed.empty() && events.empty() && replies.empty() && !watched;
+  }
+};
 
 struct node_context : plane_context<membership_outcome, membership_metrics> {
   /// `settings` must be valid. `listener` is told of every change of a member and must outlive
@@ -42,14 +127,13 @@ struct node_context : plane_context<membership_outcome, membership_metrics> {
   bool has_roster = false;
   member_registry members;
   member_trust trust;
-  message_sender out;
 
   template <class State>
   [[nodiscard]] bool is() const {
     return std::holds_alternative<State>(life);
   }
 
-  /// Changes the life of this node as the diagram in node_life.hpp allows.
+  /// Changes the life of this node as the diagram above allows.
   void become(node_life next);
 
   /// Has somebody declared this incarnation dead? It may be leaving meanwhile.
@@ -79,9 +163,41 @@ struct node_context : plane_context<membership_outcome, membership_metrics> {
     const auto secret = trust.secret_number();
     return std::max<std::uint64_t>(secret ? *secret : random.bits(), 1);
   }
+
+  /// Sends a message, unless gossip is disabled, the target is this node itself, or this node is
+  /// isolated and the message is neither a question nor owed. `expects_reply`: the network reports
+  /// a timeout when no message with the same correlation id comes back.
+  void send(const member_ref& target, membership_payload payload, channel via = channel::datagram,
+            std::uint64_t correlation = 0, bool expects_reply = false);
+  /// The same for a node of which only the address is known.
+  void send(const authority& target, membership_payload payload, channel via = channel::datagram,
+            std::uint64_t correlation = 0, bool expects_reply = false) {
+    send(member_ref{{}, 0, target}, std::move(payload), via, correlation, expects_reply);
+  }
+
+  /// Answers the message with this envelope.
+  void reply(const envelope& head, membership_payload payload, channel via = channel::datagram) {
+    send(head.sender, std::move(payload), via, head.correlation);
+  }
+
+  /// Sends a peer the tombstone, or the newer record, of a member that it has an older record of.
+  /// The same peer gets one every 200 ms at most; what is not sent is counted.
+  void send_newer(const member_ref& peer, const member_entry& newer);
+
+  /// The node has stopped.
+  void clear() {
+    members.clear();
+    last_newer_.clear();
+  }
+
+private:
+  void inform_suspect(const authority& target, membership_payload& payload) const;
+
+  /// When `send_newer` last sent something to whom.
+  std::map<authority, time_point> last_newer_;
 };
 
-/// What protocol_set.hpp calls. Each protocol is a class in the folder of its name.
+/// What the coordinator calls. Each protocol is a class in the folder of its name.
 class protocol : public plane_protocol<member_change, membership_metrics> {
 public:
   /// The node begins to run as a member.

@@ -18,8 +18,7 @@ expected<bool> probe_relay::handle(const envelope& head, const probe_request& wh
   const auto* entry = node_.members.table().find(what.subject.id);
   const bool is_known = entry != nullptr && ref_of(*entry->rec) == what.subject;
   if (what.subject == node_.self || !is_known || is_final(entry->rec->status)) {
-    node_.out.reply(head,
-                    probe_report{what.subject, what.subject == node_.self, node_.own_version()});
+    node_.reply(head, probe_report{what.subject, what.subject == node_.self, node_.own_version()});
     return false;
   }
   if (open_.size() >= probes_max) {
@@ -32,7 +31,7 @@ expected<bool> probe_relay::handle(const envelope& head, const probe_request& wh
                          probe_for_other{head.sender, head.correlation, what.subject,
                                          node_.now + wait * nack_numerator / nack_denominator,
                                          node_.now + wait});
-  node_.out.send(what.subject, ping{node_.own_version(), {}}, channel::datagram, correlation);
+  node_.send(what.subject, ping{node_.own_version(), {}}, channel::datagram, correlation);
   return true;
 }
 
@@ -42,8 +41,8 @@ void probe_relay::handle(const envelope& head, const ping_ack& what) {
 }
 
 void probe_relay::report(const probe_for_other& one, bool answered, std::uint64_t version) {
-  node_.out.send(one.asker, probe_report{one.subject, answered, version}, channel::datagram,
-                 one.request);
+  node_.send(one.asker, probe_report{one.subject, answered, version}, channel::datagram,
+             one.request);
 }
 
 void probe_relay::tick() {

@@ -76,8 +76,8 @@ void probing::begin(const member_entry& entry, probe_mode mode) {
     ask(item, helpers_for(node_, updates_, subject.id, 0,
                           std::min<std::size_t>(node_.cfg.probe_helpers, 1)));
   auto updates = node_.is<life::isolated>() ? shared_records{} : updates_.take_updates(subject.id);
-  node_.out.send(subject, ping{node_.own_version(), std::move(updates)}, channel::datagram,
-                 item.direct);
+  node_.send(subject, ping{node_.own_version(), std::move(updates)}, channel::datagram,
+             item.direct);
 }
 
 /// Opens a stream to the member itself. Members answer only the pings of members, but anybody may
@@ -89,7 +89,7 @@ void probing::call(probe& item) {
   membership_payload question = roster_request::for_no_record();
   if (!node_.is<life::client>())
     question = ping{node_.own_version(), self_of(item.subject)};
-  node_.out.send(item.subject, std::move(question), channel::new_stream, item.stream, true);
+  node_.send(item.subject, std::move(question), channel::new_stream, item.stream, true);
 }
 
 /// An isolated node tells nobody what it thinks of others.
@@ -103,7 +103,7 @@ void probing::ask(probe& item, const std::vector<member_ref>& helpers) {
   item.indirect = node_.new_correlation();
   item.asked = helpers.size();
   for (const auto& helper : helpers)
-    node_.out.send(helper, probe_request{item.subject}, channel::datagram, item.indirect);
+    node_.send(helper, probe_request{item.subject}, channel::datagram, item.indirect);
   item.deadline = node_.now + health_.patient(widened_probe_time(node_.cfg.probe_timeout));
   call(item);
 }

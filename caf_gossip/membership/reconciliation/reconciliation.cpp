@@ -1,6 +1,7 @@
 #include "caf_gossip/membership/reconciliation/reconciliation.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 namespace caf_gossip {
@@ -10,7 +11,80 @@ namespace {
 /// Updates delay a comparison, but not by more than so many times `reconciliation-delay`.
 constexpr int delays_max = 5;
 
+template <class Visit>
+void visit_scope(const member_table& table, const std::vector<hash_range>& scope,
+                 const Visit& visit) {
+  if (scope.empty())
+    table.visit_range(all_hashes.first, all_hashes.last, visit);
+  for (const auto& range : scope)
+    table.visit_range(range.first, range.last, visit);
+}
+
+const digest_entry* find(const std::vector<digest_entry>& sorted, std::uint64_t id_hash) {
+  const auto found = std::lower_bound(sorted.begin(), sorted.end(), digest_entry{id_hash, 0});
+  return found == sorted.end() || found->id_hash != id_hash ? nullptr : &*found;
+}
+
+range_content content_of(const member_table& table, const hash_range& range) {
+  range_content result;
+  table.visit_range(range.first, range.last, [&](const member_entry& entry) {
+    if (!is_active(entry.rec->status))
+      return;
+    result.sum += entry.rec.hash();
+    ++result.elements;
+  });
+  return result;
+}
+
 } // namespace
+
+range_sum sums_of(const member_table& table) {
+  return [&table](const hash_range& range) { return content_of(table, range).sum; };
+}
+
+range_step next_step(const member_table& table, std::vector<hash_range> different) {
+  const range_step_limits limits{listed_members_max, ranges_max,
+                                 std::numeric_limits<std::size_t>::max()};
+  auto step = take_range_step(
+      different, [&table](const hash_range& range) { return content_of(table, range); }, limits);
+  step.listed.insert(step.listed.end(), different.begin(), different.end());
+  return step;
+}
+
+std::vector<digest_entry> digest_of(const member_table& table,
+                                    const std::vector<hash_range>& scope) {
+  std::vector<digest_entry> result;
+  visit_scope(table, scope, [&](const member_entry& entry) {
+    if (is_active(entry.rec->status))
+      result.push_back({entry.rec.id_hash(), entry.rec.hash()});
+  });
+  return result;
+}
+
+roster_difference compare_with(const member_table& table, const std::vector<digest_entry>& theirs,
+                               const std::vector<hash_range>& scope, std::size_t bytes_max) {
+  roster_difference result;
+  for (const auto& item : theirs) {
+    const auto* own = table.find_hash(item.id_hash);
+    const bool same = own != nullptr && own->rec.hash() == item.record_hash;
+    // What is final here can only be told, not learned.
+    if (!same && (own == nullptr || !is_final(own->rec->status)))
+      result.wanted.push_back(item.id_hash);
+  }
+  std::size_t bytes = 0;
+  visit_scope(table, scope, [&](const member_entry& entry) {
+    const auto* other = find(theirs, entry.rec.id_hash());
+    const bool same = other != nullptr && other->record_hash == entry.rec.hash();
+    if (same || (other == nullptr && !is_active(entry.rec->status)))
+      return;
+    bytes += estimated_bytes(*entry.rec);
+    if (bytes <= bytes_max || result.records.empty())
+      result.records.push_back(entry.rec);
+  });
+  return result;
+}
+
+// -- the protocol --------------------------------------------------------------------------------
 
 void reconciliation::clear() {
   difference_.reset();
@@ -58,7 +132,7 @@ void reconciliation::tick() {
   difference_.reset();
   open_ = comparison{peer.id, node_.now + node_.cfg.gossip_request_timeout, false, 0, 0, {}};
   node_.emit(reconciling_requested{{}, peer.id});
-  auto whole = whole_roster;
+  auto whole = all_hashes;
   whole.sum = node_.members.table().roster_hash();
   ask_about(peer, {whole});
 }
@@ -73,7 +147,7 @@ void reconciliation::ask_about(const member_ref& peer, const std::vector<hash_ra
   scope.insert(scope.end(), next.listed.begin(), next.listed.end());
   const auto request = open_->request = node_.new_correlation();
   if (!next.parts.empty()) {
-    node_.out.send(peer, range_request{std::move(next.parts)}, channel::stream, request, true);
+    node_.send(peer, range_request{std::move(next.parts)}, channel::stream, request, true);
     return;
   }
   if (scope.empty()) // The rosters are equal by now.
@@ -81,19 +155,19 @@ void reconciliation::ask_about(const member_ref& peer, const std::vector<hash_ra
   std::sort(scope.begin(), scope.end(),
             [](const auto& lhs, const auto& rhs) { return lhs.first < rhs.first; });
   auto digest = digest_of(table, scope);
-  node_.out.send(peer, sync_request{std::move(digest), std::exchange(scope, {})}, channel::stream,
-                 request, true);
+  node_.send(peer, sync_request{std::move(digest), std::exchange(scope, {})}, channel::stream,
+             request, true);
 }
 
 void reconciliation::handle(const envelope& head, const range_request& what) {
-  node_.out.reply(head, range_response{differing(node_.members.table(), what.ranges)},
-                  channel::same_stream);
+  node_.reply(head, range_response{differing(what.ranges, sums_of(node_.members.table()))},
+              channel::same_stream);
 }
 
 void reconciliation::handle(const envelope& head, const sync_request& what) {
   auto found = compare_with(node_.members.table(), what.digest, what.scope, page_bytes_max);
-  node_.out.reply(head, sync_response{std::move(found.records), std::move(found.wanted)},
-                  channel::same_stream);
+  node_.reply(head, sync_response{std::move(found.records), std::move(found.wanted)},
+              channel::same_stream);
 }
 
 expected<void> reconciliation::awaits(const envelope& head) const {
@@ -127,7 +201,7 @@ void reconciliation::finish(const envelope& head, const sync_response& what) {
     missing.records.push_back(entry->rec);
   }
   if (!missing.records.empty())
-    node_.out.send(head.sender, std::move(missing), channel::stream);
+    node_.send(head.sender, std::move(missing), channel::stream);
   open_.reset();
 }
 

@@ -40,7 +40,8 @@ void self_check::clear() {
   receiving_.clear();
   silent_since_ = unsound_since_ = next_check_ = next_poll_ = never;
   pause_.reset();
-  round_checks_ = has_lost_all_ = has_no_contact_ = has_heard_ = false;
+  round_checks_ = false;
+  contact_ = {};
 }
 
 void self_check::changed(const member_change& what) {
@@ -49,13 +50,13 @@ void self_check::changed(const member_change& what) {
   if (!what.is)
     receiving_.forget(what.id);
   if (what.is)
-    has_lost_all_ = false;
+    contact_.has_lost_all = false;
   else if (what.was && node_.members.table().active_count() < 2)
-    has_lost_all_ = is_silence(what.why.kind);
+    contact_.has_lost_all = is_silence(what.why.kind);
 }
 
 void self_check::received_from(const node_id& who) {
-  has_heard_ = true;
+  contact_.has_heard = true;
   last_received_ = node_.now;
   if (const auto silent_at = silent_for_turns_at(); silent_at != never && score() > 0)
     next_check_ = node_.now + (silent_at - node_.now) / 2;
@@ -103,7 +104,7 @@ void self_check::plan_poll(time_point first_failure, bool has_suspects) {
 }
 
 bool self_check::finds_nothing_wrong() const {
-  return !pause_ && !hears_nobody() && !has_no_contact_ && !node_.is<life::isolated>()
+  return !pause_ && !hears_nobody() && !contact_.is_broken && !node_.is<life::isolated>()
          && unsound_since_ == never && health_.is_sound() && !receiving_.cannot_receive();
 }
 
@@ -136,11 +137,11 @@ void self_check::assess(bool watched_are_silent) {
     node_.become(life::isolated{});
   else if (!is_isolated && node_.is<life::isolated>())
     node_.become(life::member{});
-  const bool has_heard = std::exchange(has_heard_, false);
+  const bool has_heard = std::exchange(contact_.has_heard, false);
   if (is_isolated)
-    has_no_contact_ = !have_others_ended();
+    contact_.is_broken = !have_others_ended();
   else if (has_heard)
-    has_no_contact_ = false;
+    contact_.is_broken = false;
 }
 
 bool self_check::have_others_ended() const {

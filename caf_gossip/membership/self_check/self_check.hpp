@@ -115,7 +115,7 @@ public:
 
   /// Has this node no contact to its cluster? That stays so when it has given up all other members,
   /// until it hears one. Those that have left, or whose processes have ended, do not count as lost.
-  [[nodiscard]] bool is_cut_off() const { return has_lost_all_ || has_no_contact_; }
+  [[nodiscard]] bool is_cut_off() const { return contact_.has_lost_all || contact_.is_broken; }
 
   [[nodiscard]] std::uint32_t score() const { return health_.score(); }
   void add_to(membership_metrics& result) const override;
@@ -123,6 +123,15 @@ public:
   [[nodiscard]] time_point next_poll() const { return next_poll_; }
 
 private:
+  struct contact {
+    /// The last other member was declared dead because it was silent.
+    bool has_lost_all = false;
+    /// Has been isolated, and has heard no member since.
+    bool is_broken = false;
+    /// A member was heard since the last poll.
+    bool has_heard = false;
+  };
+
   [[nodiscard]] bool receives_nothing() const;
   [[nodiscard]] bool is_running() const { return next_check_ != never; }
   [[nodiscard]] bool finds_nothing_wrong() const;
@@ -136,12 +145,7 @@ private:
   receive_health receiving_;
   /// Since when all watched members have been silent.
   time_point silent_since_ = never;
-  /// The last other member was declared dead because it was silent.
-  bool has_lost_all_ = false;
-  /// Has been isolated, and has heard no member since.
-  bool has_no_contact_ = false;
-  /// A member was heard since the last poll.
-  bool has_heard_ = false;
+  contact contact_;
   /// Since when the local health has been too bad to suspect others.
   time_point unsound_since_ = never;
   /// The next network failure counts from then on.

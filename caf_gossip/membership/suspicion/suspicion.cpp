@@ -1,5 +1,8 @@
 #include "caf_gossip/membership/suspicion/suspicion.hpp"
 
+#include <utility>
+
+#include "caf_gossip/base/back_off.hpp"
 #include "caf_gossip/membership/detection/heartbeats.hpp"
 
 namespace caf_gossip {
@@ -27,8 +30,7 @@ suspicion::suspicion(node_context& node, const dissemination& updates, const hea
       watched_(watched),
       health_(health),
       policy_(std::make_unique<suspicion_timeout>(node.cfg)),
-      damping_(node.cfg),
-      unconfirmed_(node) {}
+      damping_(node.cfg) {}
 
 void suspicion::settings_changed() {
   policy_ = std::make_unique<suspicion_timeout>(node_.cfg);
@@ -42,7 +44,7 @@ void suspicion::clear() {
 
 void suspicion::cancel() {
   evidence_.clear();
-  unconfirmed_.clear();
+  claims_.clear();
   deadlines_.clear();
 }
 
@@ -59,9 +61,11 @@ void suspicion::changed(const member_change& what) {
   else
     deadlines_.erase(what.id);
   if (what.is_new_run())
-    unconfirmed_.forget(what.id);
-  else if (what.to == member_status::up)
-    unconfirmed_.drop_own(what.id);
+    claims_.erase(what.id);
+  // The member has refuted a suspicion, so this node's own conclusion from it is void.
+  if (const auto own = claims_.find(what.id);
+      what.to == member_status::up && own != claims_.end() && own->second.why.informant.empty())
+    own->second.said.reset();
   if (!what.is && what.id != node_.self.id)
     evidence_.close(what.id);
   else if (what.where)
@@ -77,7 +81,7 @@ void suspicion::probe_failed(const probe& item) {
                          && is_active(entry->rec->status);
   node_.counted.probes_failed += is_member ? 1 : 0;
   // Clients probe only to check what members say.
-  if ((is_member && unconfirmed_.confirm(item.subject.id)) || node_.is<life::client>())
+  if ((is_member && confirm_claim(item.subject.id)) || node_.is<life::client>())
     return;
   // Lifeguard 4.1: when the helpers are silent too, the fault may be this node's own.
   if (item.asked > 0 && item.answered == 0 && found != evidence::refused)
@@ -106,7 +110,7 @@ void suspicion::report(const member_entry& entry, evidence found) {
   const auto subject = ref_of(*entry.rec);
   evidence_.add(subject, entry.rec->version, node_.self.id, found);
   schedule(entry);
-  node_.out.send(subject, delta{0, 0, {entry.rec}});
+  node_.send(subject, delta{0, 0, {entry.rec}});
   // Every report says so when anybody has found the host alive. A single lost packet must not hide
   // that.
   const bool is_alive = found == evidence::silent && evidence_about(*entry.rec).host_alive;
@@ -116,7 +120,7 @@ void suspicion::report(const member_entry& entry, evidence found) {
                           ? helpers_for(node_, updates_, subject.id, 0, node_.cfg.probe_helpers)
                           : other_observers_of(node_, subject.id);
   for (const auto& other : others)
-    node_.out.send(other, said);
+    node_.send(other, said);
 }
 
 expected<const member_entry*> suspicion::handle(const envelope& head,
@@ -132,15 +136,15 @@ expected<const member_entry*> suspicion::handle(const envelope& head,
 }
 
 bool suspicion::holds_back(const shared_record& said, const cause& why) {
-  const auto* ended = unconfirmed_.ended_by(said);
+  const auto* ended = ended_by(said);
   if (ended == nullptr || has_failed_here(*ended->rec))
     return false;
-  unconfirmed_.add(ended->rec->id, said, why);
+  check(ended->rec->id, said, why);
   return true;
 }
 
 void suspicion::heard(const member_entry& entry, bool was_reached) {
-  unconfirmed_.refute(entry, was_reached);
+  refuse_claim(entry, was_reached);
   if (is_shared(entry))
     damping_.came_back(entry.rec->id, node_.now);
   evidence_.close(entry.rec->id);
@@ -240,6 +244,81 @@ cause_kind suspicion::cause_of_death(const member_entry& entry) const {
   if (context.flapping && !is_proven(found, context))
     return cause_kind::flapping;
   return found.refusals > 0 ? cause_kind::refused : cause_kind::suspicion_timeout;
+}
+
+// -- what others claim ---------------------------------------------------------------------------
+
+const member_entry* suspicion::ended_by(const shared_record& said) const {
+  const bool can_probe = !node_.is<life::leaving>() && !node_.is_declared_dead();
+  if (node_.trust.is_enough(1) || !can_probe)
+    return nullptr;
+  const auto& table = node_.members.table();
+  if (const auto* other = table.displaced_by(said))
+    return other;
+  const auto* same = table.find(said->id);
+  const bool ends = said->status == member_status::dead && same != nullptr
+                    && is_active(same->rec->status) && same->rec->incarnation <= said->incarnation;
+  return ends ? same : nullptr;
+}
+
+void suspicion::check(const node_id& who, const shared_record& said, const cause& why) {
+  auto& known = claims_.try_emplace(who, claim{{}, {}, node_.now, {}}).first->second;
+  known.said = said;
+  known.why = why;
+  if (who == node_.self.id)
+    refuse_claim(*node_.members.table().find(who), true);
+}
+
+bool suspicion::confirm_claim(const node_id& who) {
+  const auto found = claims_.find(who);
+  if (found == claims_.end() || !found->second.said)
+    return false;
+  const auto confirmed = std::move(found->second);
+  claims_.erase(found);
+  // Meanwhile its name may belong to somebody else.
+  if (!node_.trust.is_authentic(**confirmed.said))
+    return false;
+  node_.members.apply(*confirmed.said, confirmed.why, confirmed.why.informant);
+  return true;
+}
+
+bool suspicion::is_address_claimed(const node_id& who) const {
+  const auto found = claims_.find(who);
+  return found != claims_.end() && found->second.said && (*found->second.said)->id != who;
+}
+
+void suspicion::refuse_claim(const member_entry& entry, bool was_reached) {
+  const auto found = claims_.find(entry.rec->id);
+  if (found == claims_.end() || !found->second.said
+      || (!was_reached && is_address_claimed(entry.rec->id)))
+    return;
+  const auto to =
+      (*found->second.said)->id == entry.rec->id ? member_status::dead : member_status::removed;
+  found->second.said.reset();
+  node_.members.refuse(ref_of(*entry.rec), entry.status(), to, found->second.why.informant);
+}
+
+void suspicion::drop_claims_of(const node_id& id, const authority& where) {
+  std::erase_if(claims_, [&](const auto& one) {
+    const auto& said = one.second.said;
+    return said && ((*said)->id == id || (*said)->address == where);
+  });
+}
+
+std::vector<node_id> suspicion::take_unconfirmed() {
+  std::vector<node_id> result;
+  for (auto& [who, known] : claims_)
+    if (known.said && known.next_probe <= node_.now) {
+      // At first the two steps of a probe, and some time for it to begin while there are many.
+      const back_off pauses{2 * widened_probe_time(node_.cfg.probe_timeout), claim_pause_max};
+      known.pause = pauses.after(known.pause);
+      known.next_probe = node_.now + known.pause;
+      result.push_back(who);
+    }
+  std::erase_if(claims_, [this](const auto& one) {
+    return !one.second.said && one.second.next_probe <= node_.now;
+  });
+  return result;
 }
 
 } // namespace caf_gossip

@@ -3,11 +3,18 @@
 /// A member whose probe fails becomes suspect. Its observers send each other what their own probes
 /// have shown. The downing policy turns this evidence into the moment at which the suspect is
 /// declared dead, unless it refutes before.
+///
+/// Where members sign their records, nobody believes a single one of them: one that has the keys of
+/// the cluster must not be able to declare a healthy member dead, or to take its address. What it
+/// says is a claim, until this node has probed that member itself.
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
+#include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "caf_gossip/membership/detection/heartbeats.hpp"
@@ -16,7 +23,6 @@
 #include "caf_gossip/membership/self_check/self_check.hpp"
 #include "caf_gossip/membership/suspicion/downing_policy.hpp"
 #include "caf_gossip/membership/suspicion/flap_damping.hpp"
-#include "caf_gossip/membership/suspicion/unconfirmed_deaths.hpp"
 
 namespace caf_gossip {
 
@@ -49,25 +55,21 @@ public:
   expected<const member_entry*> handle(const envelope& head, const suspicion_report& what);
 
   /// Keeps a record that would end a member, if this node has to probe that member before it can
-  /// believe so (unconfirmed_deaths.hpp). Returns false if it can be believed.
+  /// believe so. Returns false if it can be believed.
   bool holds_back(const shared_record& said, const cause& why);
-  /// Believes a death when a probe of that member has failed.
-  void check(const shared_record& death, const cause& why) {
-    unconfirmed_.add(death->id, death, why);
-  }
-  /// Returns the members that are to be probed for these.
-  [[nodiscard]] std::vector<node_id> take_unconfirmed() { return unconfirmed_.take_due(); }
+  /// Keeps the record until the member's probe has an outcome. This node knows that it is alive
+  /// itself, so it refuses at once what would end it.
+  void check(const node_id& who, const shared_record& said, const cause& why);
+  /// Returns the members that are to be probed now. Each is returned again if its probe brings no
+  /// outcome.
+  [[nodiscard]] std::vector<node_id> take_unconfirmed();
 
   /// This node has received a message from the member itself, so it is no suspect here any more.
   void heard(const member_entry& entry, bool was_reached);
   /// Forgets what this node, or one at this address, claims: it is kept out.
-  void drop_claims_of(const node_id& id, const authority& where) {
-    unconfirmed_.drop_claims_of(id, where);
-  }
+  void drop_claims_of(const node_id& id, const authority& where);
   /// Does another node claim the address of this member?
-  [[nodiscard]] bool is_address_claimed(const node_id& who) const {
-    return unconfirmed_.is_address_claimed(who);
-  }
+  [[nodiscard]] bool is_address_claimed(const node_id& who) const;
 
   /// This process was paused for so long: every suspect gets that much more time, as its refutation
   /// may not have been read yet.
@@ -93,10 +95,22 @@ public:
     result.flap_histories_dropped = damping_.dropped();
   }
   [[nodiscard]] time_point next_deadline() const override {
-    return std::min(deadlines_.next(), unconfirmed_.next_deadline());
+    return std::min(deadlines_.next(), earliest(claims_, &claim::next_probe));
   }
 
 private:
+  /// A liar that goes on for ever costs each node one probe of the member in this time.
+  static constexpr std::chrono::minutes claim_pause_max{1};
+
+  struct claim {
+    /// Nothing = the member has answered, and is left in peace until `next_probe`.
+    std::optional<shared_record> said;
+    cause why;
+    time_point next_probe;
+    /// Until the next probe; twice as long after each one.
+    duration pause;
+  };
+
   void suspect(const member_entry& entry, evidence found);
   void report(const member_entry& entry, evidence found);
   void schedule(const member_entry& entry);
@@ -110,6 +124,16 @@ private:
   [[nodiscard]] bool is_shared(const member_entry& entry) const;
   [[nodiscard]] cause_kind cause_of_death(const member_entry& entry) const;
 
+  /// Returns the active member that the record would end although that member has not said so
+  /// itself; null if there is none, or if this node believes every member.
+  [[nodiscard]] const member_entry* ended_by(const shared_record& said) const;
+  /// A probe of the member has failed: applies the record. Returns false when there is none, or
+  /// when it does not count any more.
+  bool confirm_claim(const node_id& who);
+  /// A message of the member has arrived: refuses the record, and reports who has sent it. If
+  /// another one claims its address, only an answer from there counts (`was_reached`).
+  void refuse_claim(const member_entry& entry, bool was_reached);
+
   node_context& node_;
   const dissemination& updates_;
   const heartbeats& watched_;
@@ -117,7 +141,8 @@ private:
   std::unique_ptr<downing_policy> policy_;
   evidence_table evidence_;
   flap_damping damping_;
-  unconfirmed_deaths unconfirmed_;
+  /// By the member that they would end, so there is one for each active member at most.
+  std::map<node_id, claim> claims_;
   /// When each suspect is declared dead.
   named_deadlines deadlines_;
 };

@@ -109,12 +109,12 @@ void state_broadcaster::entry_changed(const node_id& owner, const std::string& s
     return;
   schedule_.update_added(node_.now);
   own_changes_ += owner == node_.store.self() ? 1 : 0;
-  if (schedule_.has_bursts())
+  if (node_.cfg.dissemination_bursts > 0)
     queue_.add(owner, stored_key);
 }
 
 void state_broadcaster::entries_received(const node_id& owner, const gossip_member_state& entries) {
-  const auto limit = schedule_.transmissions(exchange_.size());
+  const auto limit = transmissions_of(node_.cfg.dissemination_retransmit, exchange_.size() + 1);
   for (const auto& [key, entry] : entries) {
     const auto* own = node_.store.find(owner, key);
     if (own != nullptr && own->sequence_number == entry.sequence_number)
@@ -127,7 +127,7 @@ void state_broadcaster::entries_received(const node_id& owner, const gossip_memb
 void state_broadcaster::tick() {
   if (!schedule_.is_burst_due(node_.now))
     return;
-  const auto limit = schedule_.transmissions(exchange_.size());
+  const auto limit = transmissions_of(node_.cfg.dissemination_retransmit, exchange_.size() + 1);
   bool has_sent = false;
   for (const auto& [peer, source, watermark] : exchange_.sample_behind()) {
     auto updates =
@@ -141,7 +141,7 @@ void state_broadcaster::tick() {
   }
   schedule_.burst_sent(queue_, has_sent, node_.now);
   if (std::min(own_changes_, queue_.size()) > own_changes_max) // one key may change often
-    send_deltas(schedule_.fan_out());
+    send_deltas(node_.cfg.gossip_fan_out);
 }
 
 void state_broadcaster::send_deltas(std::uint32_t count) {

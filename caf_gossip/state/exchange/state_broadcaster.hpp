@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "caf_gossip/base/gossip/broadcast_queue.hpp"
-#include "caf_gossip/base/gossip/broadcast_schedule.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/exchange/delta_exchange.hpp"

@@ -1,5 +1,5 @@
 /// When updates are broadcast, and to how many peers.
-#include "caf_gossip/base/gossip/broadcast_schedule.hpp"
+#include "caf_gossip/base/gossip/broadcast_queue.hpp"
 
 #include <vector>
 
@@ -151,8 +151,8 @@ BOOST_AUTO_TEST_CASE(runs_smaller_rounds_after_some_without_updates) {
 }
 
 BOOST_AUTO_TEST_CASE(sends_an_update_more_often_in_a_larger_cluster) {
-  BOOST_TEST(sut.transmissions(0) == 2U);
-  BOOST_TEST(sut.transmissions(999) == 20U);
+  BOOST_TEST(transmissions_of(cfg.dissemination_retransmit, 1) == 2U);
+  BOOST_TEST(transmissions_of(cfg.dissemination_retransmit, 1000) == 20U);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -5,7 +5,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "caf_gossip/membership/reconciliation/roster_ranges.hpp"
+#include "caf_gossip/membership/reconciliation/reconciliation.hpp"
 #include "tests/support/membership/coordinator_fixture.hpp"
 #include "tests/support/membership/protocol_fixture.hpp"
 
@@ -353,7 +353,7 @@ BOOST_AUTO_TEST_CASE(asked_for_ranges_those_that_differ_are_named) {
   with_confirmed_peer();
   for (int i = 0; i < 40; ++i)
     add(named("p" + std::to_string(i)));
-  auto ranges = split(core->table(), whole_roster);
+  auto ranges = split(all_hashes, sums_of(core->table()));
   ranges[5].sum += 1;
   forget();
   (void)receive(a, range_request{ranges}, 31);
@@ -361,7 +361,7 @@ BOOST_AUTO_TEST_CASE(asked_for_ranges_those_that_differ_are_named) {
   const auto answer = sent<range_response>(a)[0].ranges;
   BOOST_REQUIRE(answer.size() == 1U);
   BOOST_TEST(answer[0].first == ranges[5].first);
-  BOOST_TEST(answer[0].sum == sum_of(core->table(), ranges[5]));
+  BOOST_TEST(answer[0].sum == sums_of(core->table())(ranges[5]));
   BOOST_TEST(outbounds.back().head.correlation == 31U);
   BOOST_TEST(outbounds.back().via == channel::same_stream);
 }

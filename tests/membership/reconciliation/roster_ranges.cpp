@@ -1,4 +1,4 @@
-#include "caf_gossip/membership/reconciliation/roster_ranges.hpp"
+#include "caf_gossip/membership/reconciliation/reconciliation.hpp"
 
 #include <algorithm>
 #include <set>
@@ -48,12 +48,12 @@ struct fixture {
   exchange run() const {
     exchange result;
     std::vector<hash_range> scope;
-    auto different = std::vector{whole_roster};
+    auto different = std::vector{all_hashes};
     for (auto next = next_step(ours, different);; next = next_step(ours, different)) {
       scope.insert(scope.end(), next.listed.begin(), next.listed.end());
       if (next.parts.empty())
         break;
-      different = differing(theirs, next.parts);
+      different = differing(next.parts, sums_of(theirs));
       result.messages += 2;
       result.bytes += 24 * (next.parts.size() + different.size());
     }
@@ -97,24 +97,24 @@ BOOST_FIXTURE_TEST_SUITE(roster_ranges, fixture)
 
 BOOST_AUTO_TEST_CASE(parts_cover_the_whole_without_gap_or_overlap) {
   both(100);
-  const auto parts = split(ours, whole_roster);
+  const auto parts = split(all_hashes, sums_of(ours));
   BOOST_REQUIRE(parts.size() == range_fan_out);
-  BOOST_TEST(parts.front().first == whole_roster.first);
-  BOOST_TEST(parts.back().last == whole_roster.last);
+  BOOST_TEST(parts.front().first == all_hashes.first);
+  BOOST_TEST(parts.back().last == all_hashes.last);
   std::uint64_t sum = 0;
   for (std::size_t i = 0; i < parts.size(); ++i) {
     BOOST_TEST((i == 0 || parts[i].first == parts[i - 1].last + 1));
-    BOOST_TEST(parts[i].sum == sum_of(ours, parts[i]));
+    BOOST_TEST(parts[i].sum == sums_of(ours)(parts[i]));
     sum += parts[i].sum;
   }
   BOOST_TEST(sum == ours.roster_hash());
 }
 
 BOOST_AUTO_TEST_CASE(even_the_narrowest_range_is_split_into_parts_that_cover_it) {
-  const auto top = whole_roster.last;
+  const auto top = all_hashes.last;
   for (const std::uint64_t width : {0U, 1U, 2U, 15U, 16U, 17U, 100U})
     for (const std::uint64_t first : {std::uint64_t{0}, std::uint64_t{1000}, top - width}) {
-      const auto parts = split(ours, {first, first + width, 0});
+      const auto parts = split({first, first + width, 0}, sums_of(ours));
       BOOST_TEST(parts.size() <= range_fan_out);
       BOOST_TEST(parts.front().first == first);
       BOOST_TEST(parts.back().last == first + width);
@@ -127,7 +127,7 @@ BOOST_AUTO_TEST_CASE(sums_tell_of_active_members_only) {
   put(ours, member(1));
   put(ours, member(2, 1, member_status::dead));
   put(theirs, member(1));
-  BOOST_TEST(sum_of(ours, whole_roster) == sum_of(theirs, whole_roster));
+  BOOST_TEST(sums_of(ours)(all_hashes) == sums_of(theirs)(all_hashes));
   BOOST_TEST(digest_of(ours, {}).size() == 1U);
 }
 
@@ -227,7 +227,7 @@ BOOST_AUTO_TEST_CASE(repeated_exchanges_with_little_room_make_the_rosters_equal)
 BOOST_AUTO_TEST_CASE(a_listing_says_nothing_of_what_lies_outside_its_scope) {
   both(200);
   put(theirs, member(999));
-  const auto parts = split(ours, whole_roster);
+  const auto parts = split(all_hashes, sums_of(ours));
   const auto id_hash = theirs.find("n999")->rec.id_hash();
   for (const auto& part : parts) {
     const auto found = compare_with(theirs, digest_of(ours, {part}), {part}, roomy);
@@ -256,7 +256,7 @@ BOOST_AUTO_TEST_CASE(records_are_bounded_but_at_least_one_comes) {
 
 BOOST_AUTO_TEST_CASE(the_parts_of_one_message_are_bounded) {
   both(1000);
-  const std::vector<hash_range> many(1000, whole_roster);
+  const std::vector<hash_range> many(1000, all_hashes);
   const auto next = next_step(ours, many);
   BOOST_TEST(next.parts.size() <= ranges_max);
   BOOST_TEST(next.parts.size() / range_fan_out + next.listed.size() == many.size());
