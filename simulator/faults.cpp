@@ -124,6 +124,21 @@ void simulator::start(std::uint32_t number, const std::vector<std::uint32_t>& se
   settle(who);
 }
 
+expected<void> simulator::stop(std::uint32_t number) {
+  return call(number, [](sim_node& who, time_point now) { return who.core->stop(now); });
+}
+
+void simulator::take(sim_node& who, stop_step step) {
+  if (step == stop_step::hand_over) {
+    call(who.number, [step](sim_node& same, time_point now) { same.core->done(step, now); });
+  } else if (step == stop_step::leave) {
+    call(who.number,
+         [](sim_node& same, time_point now) { (void)same.membership->leave_cluster(now); });
+  } else if (step == stop_step::shut_down) { // later, because the caller still uses the core
+    at(now_, [this, number = who.number] { kill(number); });
+  }
+}
+
 void simulator::kill(std::uint32_t number) {
   auto& who = nodes_[number];
   if (who.is_alive())

@@ -153,6 +153,7 @@ void simulator::settle(sim_node& who) {
   who.deadline = who.core->next_deadline();
   check_cores(who);
   arm(who);
+  take(who, outcome.stopping);
 }
 
 void simulator::arm(sim_node& who) {

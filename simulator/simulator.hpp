@@ -65,6 +65,8 @@ public:
   void take_address(std::uint32_t number, std::uint32_t of);
   /// The clock of its host is off by so much from the next start on.
   void set_clock(std::uint32_t number, duration offset) { nodes_[number].unix_offset = offset; }
+  /// Stops a node with state on purpose, by the steps of a real one. Its process ends then.
+  expected<void> stop(std::uint32_t number);
   /// The process ends without a goodbye; its host goes on and refuses connections.
   void kill(std::uint32_t number);
   /// The host and everything on it stop answering.
@@ -170,6 +172,7 @@ private:
   [[nodiscard]] bool defer(sim_node& who, const task& what);
   /// What one input of the node has brought about.
   void settle(sim_node& who);
+  void take(sim_node& who, stop_step step);
   void arm(sim_node& who);
 
   // start.cpp: a converged start without the network

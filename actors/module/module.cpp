@@ -263,7 +263,7 @@ void cluster_module::spawn_actors(const config& cfg) {
                         caf::actor_cast<caf::actor>(membership_), node_thread_});
   gossiper_ = system_.spawn<gossiper_actor, caf::hidden>(
       gossiper_context{cfg, network_, transport_, membership_, std::move(finder), stream_,
-                       incarnations(last.incarnation), last.members, state_, view_, counter_,
+                       incarnations(last.incarnation), last.members, state_, counter_,
                        caf::actor_cast<caf::actor>(directory_actor_), node_thread_});
   if (saved_)
     add(system_.spawn<caf::hidden + caf::detached>(state_saver, saved_, view_, stream_, keys_));

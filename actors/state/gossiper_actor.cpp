@@ -1,6 +1,5 @@
 #include "actors/state/gossiper_actor.hpp"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -130,7 +129,6 @@ void gossiper_actor::tick() {
     write_actor_counts();
   carry_out(
       context_.state->step([](node_core& node, time_point at) { node.tick(at, planes::state); }));
-  leave_when_idle();
 }
 
 /// The membership runs on the same thread, so code of the application does not.
@@ -152,7 +150,6 @@ void gossiper_actor::receive() {
       return caf::anon_send(this, frames_arrived{});
     feed(arrived_.front());
   }
-  leave_when_idle();
 }
 
 void gossiper_actor::feed(net::inbound& what) {
@@ -171,14 +168,15 @@ void gossiper_actor::carry_out(node_outcome what) {
   if (what.is_defeated)
     caf::anon_send(this, stop_gossip{});
   arm_timer();
-  // Last, because the core may answer a failure with events and further requests.
+  // Late, because the core may answer a failure with events and further requests.
   for (auto& one : refused)
     feed(one);
+  take(what.stopping);
 }
 
 void gossiper_actor::arm_timer() {
   if (!starting_)
-    wake_at(std::min(context_.state->next_deadline(), leave_deadline_), loop_tick{});
+    wake_at(context_.state->next_deadline(), loop_tick{});
 }
 
 // -- start and stop -------------------------------------------------------------------------------
@@ -192,9 +190,6 @@ constexpr std::chrono::seconds answer_grace{2};
 constexpr std::chrono::milliseconds flush_limit{200};
 
 constexpr std::chrono::seconds start_limit{10};
-
-/// Requests end by their own timeout; this much longer a stop waits for that.
-constexpr std::chrono::milliseconds leave_grace{100};
 
 } // namespace
 
@@ -232,18 +227,10 @@ caf::result<void> gossiper_actor::join_autostart() {
 }
 
 void gossiper_actor::start_membership_at(const authority& bound, const void_promise& answer) {
-  auto address = bound;
-  if (!context_.cfg.advertise.empty())
-    address = parse_authority(context_.cfg.advertise).value_or(bound);
-  if (address.port == 0)
-    address.port = bound.port;
-  if (is_unspecified(address.host))
-    return start_failed(
-        to_caf({errc::invalid_config, "bound to " + to_string(bound)
-                                          + ", which does not say where others reach "
-                                            "this node; set gossip.advertise"}),
-        answer);
-  const member_ref self{context_.cfg.node_id, context_.new_incarnation(), address};
+  const auto address = advertised_address(context_.cfg, bound);
+  if (!address)
+    return start_failed(to_caf(address.error()), answer);
+  const member_ref self{context_.cfg.node_id, context_.new_incarnation(), *address};
   drive([&](gossiper& core, time_point now) { core.set_self(self, now); });
   start_membership request_start{self,
                                  {},
@@ -288,79 +275,58 @@ void gossiper_actor::start_failed(const caf::error& why, void_promise answer) {
 caf::result<void> gossiper_actor::stop() {
   if (starting_)
     return to_caf({errc::invalid_state, "the gossiper is still starting"});
-  if (stopping_)
-    return to_caf({errc::already_stopped, "the gossiper is stopping"});
-  if (auto running = context_.state->read([](const auto& core) { return core.require_running(); });
-      !running)
-    return to_caf(running.error());
+  expected<void> begun;
+  auto first =
+      context_.state->step([&](node_core& node, time_point now) { begun = node.stop(now); });
+  if (!begun) {
+    carry_out(std::move(first));
+    return to_caf(begun.error());
+  }
   is_autostart_ = false;
   auto answer = make_response_promise<void>();
   stopping_ = answer;
   stop_error_ = {};
-  // Who hears nobody waits for answers in vain.
-  if (!context_.directory || context_.view->summary().is_isolated) {
-    begin_leave();
-    return answer;
-  }
-  const auto limit = context_.cfg.leave_timeout;
-  request(context_.directory, limit + answer_grace, prepare_leave{limit})
-      .then([this]() { begin_leave(); }, [this](const caf::error&) { begin_leave(); });
+  carry_out(std::move(first));
   return answer;
 }
 
-void gossiper_actor::begin_leave() {
-  drive([](gossiper& core, time_point now) { (void)core.begin_stop(now); });
-  leave_deadline_ = clock().now() + context_.cfg.gossip_request_timeout + leave_grace;
-  leave_when_idle();
+template <class... Answer, class Handle, class Message>
+void gossiper_actor::have_done(stop_step step, const Handle& by, milliseconds limit, Message what) {
+  request(by, limit + answer_grace, what)
+      .then([this, step](const Answer&...) { done(step); },
+            [this, step](caf::error& why) {
+              if (step != stop_step::hand_over) // a slow application is no fault of the node
+                stop_error_ = why;
+              done(step);
+            });
 }
 
-/// Waits until nobody owes an answer any more: then the peers know that this node leaves.
-void gossiper_actor::leave_when_idle() {
-  if (leave_deadline_ == never)
-    return;
-  const bool is_idle = context_.state->read([](const gossiper& core) { return core.is_idle(); });
-  if (!is_idle && clock().now() < leave_deadline_) {
-    arm_timer();
-    return;
+void gossiper_actor::take(stop_step step) {
+  const auto limit = context_.cfg.leave_timeout;
+  switch (step) {
+    case stop_step::none:
+    case stop_step::announce:
+      return;
+    case stop_step::hand_over:
+      return context_.directory ? have_done(step, context_.directory, limit, prepare_leave{limit})
+                                : done(step);
+    case stop_step::leave:
+      return have_done<leave_finished>(step, context_.membership, limit, leave_cluster{});
+    case stop_step::shut_down:
+      return have_done(step, context_.membership, {}, shut_down_membership{});
+    case stop_step::close:
+      return have_done(step, context_.transport, {}, stop_transport{flush_limit});
+    case stop_step::ended:
+      return stopped();
   }
-  leave_deadline_ = never;
-  leave();
 }
 
-void gossiper_actor::leave() {
-  if (is_client(context_.cfg))
-    return shut_down();
-  request(context_.membership, context_.cfg.leave_timeout + answer_grace, leave_cluster{})
-      .then([this](const leave_finished&) { shut_down(); },
-            [this](caf::error& why) {
-              stop_error_ = why;
-              shut_down();
-            });
-}
-
-void gossiper_actor::shut_down() {
-  request(context_.membership, answer_grace, shut_down_membership{})
-      .then([this]() { close_transport(); },
-            [this](caf::error& why) {
-              stop_error_ = why;
-              close_transport();
-            });
-}
-
-void gossiper_actor::close_transport() {
-  request(context_.transport, answer_grace, stop_transport{flush_limit})
-      .then([this]() { stopped(); },
-            [this](caf::error& why) {
-              stop_error_ = why;
-              stopped();
-            });
+void gossiper_actor::done(stop_step step) {
+  carry_out(
+      context_.state->step([step](node_core& node, time_point now) { node.done(step, now); }));
 }
 
 void gossiper_actor::stopped() {
-  carry_out(context_.state->step([](node_core& node, time_point now) {
-    node.fail_requests({errc::send_failed, "the transport was stopped"}, now);
-  }));
-  drive([](gossiper& core, time_point) { (void)core.finish_stop(); });
   unregister();
   auto answer = std::exchange(stopping_, std::nullopt);
   if (!stop_error_) {

@@ -1,10 +1,8 @@
 /// The gossiper as an actor: owns the lifecycle of a node and its periodic loop.
 ///
 /// created → running → stopping → stopped → running ... Starting binds the transport, starts the
-/// membership and then the loop. Stopping lets the actors of this node answer what others have
-/// asked, tells some peers, waits for their acknowledgements, leaves the cluster, and closes in the
-/// reverse order. A start that fails halfway undoes what it
-/// did.
+/// membership and then the loop. A start that fails halfway undoes what it did. To stop, it has the
+/// steps done that the core names.
 ///
 /// The core is shared. This actor lets time pass in it, hands it what the
 /// network brings, and carries out what comes out of it, whoever called it. It sends and receives
@@ -29,7 +27,6 @@
 #include "actors/error.hpp"
 #include "actors/events/event_stream_actor.hpp"
 #include "actors/membership/membership_coordinator_actor.hpp"
-#include "actors/membership/shared_view.hpp"
 #include "actors/state/actor_counter.hpp"
 #include "actors/state/shared_gossiper.hpp"
 #include "actors/transport/transport_actor.hpp"
@@ -57,7 +54,6 @@ struct gossiper_context {
   /// The other members when this node ran last, because all seeds may be gone.
   std::vector<member_ref> known_members;
   std::shared_ptr<shared_gossiper> state;
-  std::shared_ptr<const shared_view> view;
   std::shared_ptr<actor_counter> counter;
   /// Gets `prepare_leave` before this node leaves. May be nobody.
   caf::actor directory;
@@ -84,11 +80,11 @@ private:
   void started(void_promise answer);
   void start_failed(const caf::error& why, void_promise answer);
   caf::result<void> stop();
-  void begin_leave();
-  void leave_when_idle();
-  void leave();
-  void shut_down();
-  void close_transport();
+  void take(stop_step step);
+  /// Has another actor do a step. The stop goes on if that fails, and reports it in the end.
+  template <class... Answer, class Handle, class Message>
+  void have_done(stop_step step, const Handle& by, milliseconds limit, Message what);
+  void done(stop_step step);
   void stopped();
   void unregister();
 
@@ -113,8 +109,6 @@ private:
   std::optional<void_promise> joined_start_;
   std::optional<void_promise> stopping_;
   caf::error stop_error_;
-  /// Until when a stop waits for the answers of peers; `never` when none does.
-  time_point leave_deadline_ = never;
   /// Frames that had no time yet.
   std::deque<net::inbound> arrived_;
 };

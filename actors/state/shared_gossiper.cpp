@@ -24,7 +24,7 @@ void shared_gossiper::followed(std::uint64_t incarnation) {
 
 void shared_gossiper::leave(lock& guard, bool has_changed, bool is_awaited) {
   ++calls_;
-  is_whole_ = core_.is_whole() && core_.self().incarnation == followed_;
+  is_whole_ = node_.state().is_whole() && node_.state().self().incarnation == followed_;
   next_deadline_ = node_.next_deadline(planes::state);
   const bool has_waiters = waiting_ > 0;
   guard.unlock();

@@ -89,7 +89,7 @@ public:
   template <class Call>
   auto read(Call&& call) const {
     const std::lock_guard guard{mutex_};
-    return std::forward<Call>(call)(std::as_const(core_));
+    return std::forward<Call>(call)(node_.state());
   }
 
   /// The same for a call that may copy very much. The actors of the node let others have their
@@ -114,11 +114,11 @@ public:
     if (on_outcome_)
       on_outcome_->reset();
     lock guard{mutex_};
-    const auto before = core_.revision();
+    const auto before = node_.state().revision();
     const auto now = now_();
     std::forward<Call>(call)(node_, now);
     auto result = node_.take_outcome(now, planes::state);
-    leave(guard, core_.revision() != before, false);
+    leave(guard, node_.state().revision() != before, false);
     return result;
   }
 
@@ -172,17 +172,18 @@ private:
 
   template <class Call>
   auto run(lock& guard, Call&& call) {
-    const auto before = core_.revision();
-    const auto deadline = core_.next_deadline();
+    const auto before = node_.state().revision();
+    const auto deadline = node_.state().next_deadline();
     const auto finish = [&] {
-      const bool is_awaited = core_.has_outcome() || core_.next_deadline() < deadline;
-      leave(guard, core_.revision() != before, is_awaited);
+      const bool is_awaited =
+          node_.state().has_outcome() || node_.state().next_deadline() < deadline;
+      leave(guard, node_.state().revision() != before, is_awaited);
     };
     if constexpr (std::is_void_v<std::invoke_result_t<Call, gossiper&, time_point>>) {
-      std::forward<Call>(call)(core_, now_());
+      std::forward<Call>(call)(node_.state(), now_());
       finish();
     } else {
-      auto result = std::forward<Call>(call)(core_, now_());
+      auto result = std::forward<Call>(call)(node_.state(), now_());
       finish();
       return result;
     }
@@ -198,7 +199,6 @@ private:
   mutable std::recursive_timed_mutex turn_;
   mutable std::condition_variable_any called_;
   node_core node_;
-  gossiper& core_ = node_.state();
   /// Calls so far. What peers have acknowledged changes without a new revision.
   std::uint64_t calls_ = 0;
   /// The run of this node whose state the directory of actors follows.

@@ -1,6 +1,7 @@
 #include "caf_gossip/planes/node_core.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <variant>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
@@ -14,6 +15,19 @@ node_core::node_core(const config& cfg, std::uint64_t seed, unix_clock clock,
       news_(cfg),
       draw_([seed, drawn = std::uint64_t{0}]() mutable { return mix(seed, ++drawn); }) {}
 
+// -- start and stop -------------------------------------------------------------------------------
+
+expected<authority> advertised_address(const config& cfg, const authority& bound) {
+  auto address = parse_authority(cfg.advertise).value_or(bound);
+  if (address.port == 0)
+    address.port = bound.port;
+  if (is_unspecified(address.host))
+    return fail(errc::invalid_config,
+                "bound to " + to_string(bound)
+                    + ", which does not say where others reach this node; set gossip.advertise");
+  return address;
+}
+
 expected<void> node_core::start(const member_ref& self, std::vector<authority> seeds,
                                 time_point now) {
   return membership_.start_member(self, std::move(seeds), now).map([&] {
@@ -22,6 +36,53 @@ expected<void> node_core::start(const member_ref& self, std::vector<authority> s
     look_at_state();
     membership_.tick(now);
   });
+}
+
+expected<void> node_core::stop(time_point now) {
+  if (step_ != stop_step::none)
+    return fail(errc::already_stopped, "the gossiper is stopping");
+  return state_.require_running().map([&] {
+    step_ = stop_step::hand_over;
+    // Who hears nobody waits for answers in vain.
+    if (std::holds_alternative<life::isolated>(membership_.life()))
+      done(step_, now);
+  });
+}
+
+void node_core::done(stop_step step, time_point now) {
+  // Requests end by their own timeout; this much longer a stop waits for that.
+  constexpr std::chrono::milliseconds grace{100};
+  if (step != step_)
+    return;
+  switch (step) {
+    case stop_step::none:
+      break;
+    case stop_step::hand_over:
+      (void)informed_state(now).begin_stop(now);
+      announced_until_ = now + membership_.settings().gossip_request_timeout + grace;
+      step_ = stop_step::announce;
+      break;
+    case stop_step::announce:
+      announced_until_ = never;
+      step_ = state_.is_client() ? stop_step::shut_down : stop_step::leave;
+      break;
+    case stop_step::leave:
+      step_ = stop_step::shut_down;
+      break;
+    case stop_step::shut_down:
+      step_ = stop_step::close;
+      break;
+    case stop_step::close:
+      for (const auto& [correlation, request] : std::exchange(requests_, {}))
+        informed_state(now).failed(request.token, {errc::send_failed, "the transport was stopped"},
+                                   now);
+      step_ = stop_step::ended;
+      break;
+    case stop_step::ended:
+      (void)informed_state(now).finish_stop();
+      step_ = stop_step::none;
+      break;
+  }
 }
 
 // -- between the planes ---------------------------------------------------------------------------
@@ -116,11 +177,6 @@ void node_core::delivery_failed(std::uint64_t correlation, const authority& targ
     informed_state(now).failed(request.mapped().token, why, now);
 }
 
-void node_core::fail_requests(const error& why, time_point now) {
-  for (const auto& [correlation, request] : std::exchange(requests_, {}))
-    informed_state(now).failed(request.token, why, now);
-}
-
 // -- time and effects -----------------------------------------------------------------------------
 
 void node_core::tick(time_point now, planes which) {
@@ -137,7 +193,8 @@ void node_core::tick(time_point now, planes which) {
 
 time_point node_core::next_deadline(planes which) const {
   return std::min(which == planes::state ? never : membership_.next_deadline(),
-                  which == planes::membership ? never : state_.next_deadline());
+                  which == planes::membership ? never
+                                              : std::min(state_.next_deadline(), announced_until_));
 }
 
 node_outcome node_core::take_outcome(time_point now, planes which) {
@@ -152,7 +209,9 @@ node_outcome node_core::take_outcome(time_point now, planes which) {
   if (which != planes::membership) {
     if (result.wakes_other_plane)
       news_.tell(state_, now);
-    take_state_outcome(result);
+    if (!result.membership.replies.empty())
+      done(stop_step::leave, now);
+    take_state_outcome(result, now);
   }
   if (which == planes::both)
     result.wakes_other_plane = false;
@@ -161,7 +220,7 @@ node_outcome node_core::take_outcome(time_point now, planes which) {
   return result;
 }
 
-void node_core::take_state_outcome(node_outcome& result) {
+void node_core::take_state_outcome(node_outcome& result, time_point now) {
   auto taken = state_.take_outcome();
   auto& all = result.state_outbounds = std::exchange(answers_, {});
   for (auto& [target, token, head, what] : taken.requests) {
@@ -176,6 +235,12 @@ void node_core::take_state_outcome(node_outcome& result) {
   result.state_events = std::move(taken.events);
   result.is_defeated = news_.take_defeat();
   result.wakes_other_plane = taken.rounds > 0;
+  // When nobody owes an answer any more, the peers know that this node leaves.
+  if (state_.is_idle() || now >= announced_until_)
+    done(stop_step::announce, now);
+  if (std::exchange(told_step_, step_) != step_)
+    result.stopping = step_;
+  done(stop_step::ended, now); // only now, because the state forgets its events too
   look_at_state();
 }
 

@@ -34,6 +34,28 @@ struct outbound_state {
   bool expects_reply = false;
 };
 
+/// The steps by which a node stops, in their order. The core leaves out those that it does not
+/// need.
+enum class stop_step : std::uint8_t {
+  none,
+  /// The shell lets the application answer what other members have asked.
+  hand_over,
+  /// The core tells some peers what this node has published. The shell only goes on as ever.
+  announce,
+  /// The shell calls `leave_cluster` of the membership. An outcome of both planes with the reply
+  /// ends this step by itself.
+  leave,
+  /// The shell calls `shut_down` of the membership.
+  shut_down,
+  /// The shell closes its network.
+  close,
+  /// The node may start again.
+  ended,
+};
+
+/// Returns where others reach a node that listens at `bound`. Errors: invalid_config.
+[[nodiscard]] expected<authority> advertised_address(const config& cfg, const authority& bound);
+
 /// The effects of all inputs since the last outcome.
 struct node_outcome {
   membership_outcome membership;
@@ -41,6 +63,8 @@ struct node_outcome {
   std::vector<state_event> state_events;
   /// Another process has taken the name of this node, which has to stop for that.
   bool is_defeated = false;
+  /// The step that has begun; each is told once.
+  stop_step stopping = stop_step::none;
   /// The plane that was left out wants `tick` at once.
   bool wakes_other_plane = false;
 
@@ -70,6 +94,12 @@ public:
   /// changed then.
   expected<void> start(const member_ref& self, std::vector<authority> seeds, time_point now);
 
+  /// Begins to stop; the outcomes name the steps. Errors: not_started, already_stopped (also while
+  /// it stops). This call and the next use the store.
+  expected<void> stop(time_point now);
+  /// The shell has done a step, or has failed in it. Without effect unless it is the present one.
+  void done(stop_step step, time_point now);
+
   // -- commands and queries ---------------------------------------------------------------------
 
   /// A node whose shell starts only one of the two has only that plane.
@@ -94,8 +124,6 @@ public:
   /// A message could not be delivered, or a request had no answer within `request-timeout`.
   void delivery_failed(std::uint64_t correlation, const authority& target, const error& why,
                        time_point now, planes which = planes::both);
-  /// No request for state that is under way will be answered.
-  void fail_requests(const error& why, time_point now);
 
   // -- time and effects -------------------------------------------------------------------------
 
@@ -116,7 +144,7 @@ private:
   [[nodiscard]] bool concerns_state(std::uint64_t correlation, planes which) const;
   void answer(const envelope& head, const gossip_request& what, time_point now);
   void end_request(const envelope& head, expected<const gossip_response*> response, time_point now);
-  void take_state_outcome(node_outcome& result);
+  void take_state_outcome(node_outcome& result, time_point now);
   void look_at_state();
 
   membership_coordinator membership_;
@@ -137,6 +165,12 @@ private:
   /// By correlation id. Each ends by its answer, or by `delivery_failed`.
   std::map<std::uint64_t, open_request> requests_;
   std::vector<outbound_state> answers_;
+
+  // -- while the node stops
+  stop_step step_ = stop_step::none;
+  stop_step told_step_ = stop_step::none;
+  /// Until when it waits for the answers of peers; `never` when it does not.
+  time_point announced_until_ = never;
 };
 
 } // namespace caf_gossip

@@ -7,6 +7,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "simulator/simulator.hpp"
 #include "tests/support/shown_values.hpp"
 
 namespace caf_gossip::test {
@@ -41,6 +42,12 @@ struct two_cores {
     for (const auto& out : outcome.state_outbounds)
       to.receive(out.head, out.payload, now);
     return !outcome.membership.outbounds.empty() || !outcome.state_outbounds.empty();
+  }
+
+  /// Returns the step that begins when `who` has done this one.
+  stop_step after(node_core& who, stop_step step) const {
+    who.done(step, now);
+    return who.take_outcome(now).stopping;
   }
 
   /// Lets `a` write, and returns the request of its next round.
@@ -124,6 +131,64 @@ BOOST_AUTO_TEST_CASE(starts_no_plane_when_one_cannot_start) {
   caf_gossip::node_core nameless{cfg, 3};
   BOOST_TEST(nameless.start({}, {}, now).error().code == errc::invalid_config);
   BOOST_TEST((nameless.next_deadline() == never));
+}
+
+BOOST_AUTO_TEST_CASE(stops_in_steps_although_no_peer_answers) {
+  using enum stop_step;
+  BOOST_REQUIRE(a.stop(now));
+  BOOST_TEST(a.stop(now).error().code == errc::already_stopped);
+  BOOST_TEST((after(a, none) == hand_over));
+  BOOST_TEST((after(a, leave) == none), "that is not the present step");
+  BOOST_TEST((after(a, hand_over) == announce));
+  const auto end = now + cfg.gossip_request_timeout + 100ms;
+  a.tick(now = end - 1ms, planes::state);
+  BOOST_TEST((after(a, none) == none));
+  BOOST_TEST((a.next_deadline(planes::state) == end));
+  now = end;
+  BOOST_TEST((after(a, none) == leave));
+  BOOST_TEST((after(a, leave) == shut_down));
+  BOOST_REQUIRE(a.membership().shut_down(now));
+  BOOST_TEST((after(a, shut_down) == close));
+  a.done(close, now);
+  const auto last = a.take_outcome(now);
+  BOOST_TEST((last.stopping == ended));
+  BOOST_TEST(std::holds_alternative<gossip_request_failed>(last.state_events.at(0)));
+  BOOST_TEST((a.next_deadline() == never));
+  BOOST_TEST((a.start({"a", 11, first.address}, {}, now) && a.stop(now)));
+}
+
+BOOST_AUTO_TEST_CASE(stops_a_client_without_a_leave) {
+  cfg.mode = "client";
+  caf_gossip::node_core client{cfg, 3};
+  BOOST_TEST(client.stop(now).error().code == errc::not_started);
+  BOOST_REQUIRE(client.state().start("c", now) && client.stop(now));
+  BOOST_TEST((after(client, stop_step::hand_over) == stop_step::shut_down));
+}
+
+BOOST_AUTO_TEST_CASE(hands_nothing_over_while_it_hears_nobody) {
+  simulator world{1, cfg};
+  BOOST_REQUIRE(world.start_converged(4));
+  for (const auto other : {1U, 2U, 3U})
+    world.lose_host(other);
+  auto& last = *world.node(0).core;
+  BOOST_REQUIRE(world.run_until([&] { return last.membership().summary().is_isolated; }, 20s));
+  BOOST_REQUIRE(last.stop(world.now()));
+  BOOST_TEST((last.take_outcome(world.now()).stopping == stop_step::announce));
+}
+
+BOOST_AUTO_TEST_CASE(is_taken_for_dead_by_nobody_when_it_has_stopped) {
+  simulator world{1, cfg};
+  BOOST_REQUIRE(world.start_converged(12));
+  BOOST_REQUIRE(world.stop(0));
+  world.run_for(100ms);
+  BOOST_TEST(!world.node(0).is_alive());
+  world.run_for(10s);
+  for (std::uint32_t number = 1; number < world.size(); ++number) {
+    const auto& other = world.node(number);
+    BOOST_TEST(other.membership->metrics()->left == 1U);
+    BOOST_TEST(other.membership->metrics()->dead == 0U);
+    BOOST_TEST((other.state->blocks().at(0).reason == block_reason::gracefully_left));
+  }
 }
 
 BOOST_AUTO_TEST_SUITE_END()

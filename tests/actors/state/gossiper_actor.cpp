@@ -82,7 +82,6 @@ struct lonely_gossiper {
   std::shared_ptr<notes> seen = std::make_shared<notes>();
   std::shared_ptr<played_network> network = std::make_shared<played_network>();
   std::shared_ptr<shared_gossiper> state;
-  std::shared_ptr<shared_view> view = std::make_shared<shared_view>();
   std::shared_ptr<actor_counter> counter = std::make_shared<actor_counter>();
   std::vector<caf::actor> actors;
   gossiper_actor_handle sut;
@@ -98,7 +97,6 @@ struct lonely_gossiper {
     context.events = play<event_stream_actor_handle>(events());
     context.new_incarnation = [next = std::uint64_t{6}]() mutable { return ++next; };
     context.state = state;
-    context.view = view;
     context.counter = counter;
     sut = node.sys().spawn<class gossiper_actor, caf::hidden>(std::move(context));
     actors.push_back(caf::actor_cast<caf::actor>(sut));
