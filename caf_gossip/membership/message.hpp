@@ -54,7 +54,7 @@ struct heartbeat {
 
 /// Updates: records that the receiver does not have yet, as far as the sender knows.
 struct delta {
-  /// Always 0; the wire format keeps its place.
+  /// Deprecated: not on the wire, and 0 when it is received.
   std::uint64_t from = 0;
   /// The sender's change counter. The receiver returns it in its ack; 0 = it sends none.
   std::uint64_t to = 0;
@@ -163,7 +163,7 @@ struct sync_response {
 
 /// "Are you alive?" Answered at once by a ping_ack with the same correlation id (SWIM 3.1).
 struct ping {
-  /// As in a heartbeat.
+  /// Deprecated: not on the wire, and 0 when it is received.
   std::uint64_t version = 0;
   shared_records updates{};
 
@@ -191,7 +191,7 @@ struct probe_report {
   member_ref subject;
   /// Not: it has not answered yet, but whoever reports this is alive (Lifeguard 4.1: nack).
   bool answered = false;
-  /// The version of the subject's record when it answered.
+  /// Deprecated: not on the wire, and 0 when it is received.
   std::uint64_t version = 0;
 
   friend bool operator==(const probe_report&, const probe_report&) = default;

@@ -114,7 +114,7 @@ offset<schema::heartbeat> pack(builder& out, const heartbeat& what) {
 }
 
 offset<schema::delta> pack(builder& out, const delta& what) {
-  return schema::Createdelta(out, what.from, what.to, pack_records(out, what.records));
+  return schema::Createdelta(out, what.to, pack_records(out, what.records));
 }
 
 offset<schema::ack> pack(builder& out, const ack& what) {
@@ -160,7 +160,7 @@ offset<schema::sync_response> pack(builder& out, const sync_response& what) {
 }
 
 offset<schema::ping> pack(builder& out, const ping& what) {
-  return schema::Createping(out, what.version, pack_records(out, what.updates));
+  return schema::Createping(out, pack_records(out, what.updates));
 }
 
 offset<schema::ping_ack> pack(builder& out, const ping_ack& what) {
@@ -172,7 +172,7 @@ offset<schema::probe_request> pack(builder& out, const probe_request& what) {
 }
 
 offset<schema::probe_report> pack(builder& out, const probe_report& what) {
-  return schema::Createprobe_report(out, pack(out, what.subject), what.answered, what.version);
+  return schema::Createprobe_report(out, pack(out, what.subject), what.answered);
 }
 
 offset<schema::suspicion_report> pack(builder& out, const suspicion_report& what) {

@@ -160,7 +160,6 @@ private:
   }
 
   static bool read(const schema::delta& from, delta& to) {
-    to.from = from.from();
     to.to = from.to();
     return unpack_records(from.records(), to.records);
   }
@@ -221,7 +220,6 @@ private:
   }
 
   static bool read(const schema::ping& from, ping& to) {
-    to.version = from.version();
     return unpack_records(from.updates(), to.updates);
   }
 
@@ -237,7 +235,6 @@ private:
 
   bool read(const schema::probe_report& from, probe_report& to) {
     to.answered = from.answered();
-    to.version = from.version();
     return read(from.subject(), to.subject);
   }
 

@@ -192,7 +192,7 @@ BOOST_FIXTURE_TEST_CASE(who_is_asked_pings_and_passes_the_answer_on, fixture,
   BOOST_TEST(sent<probe_report>(b).empty());
   (void)receive(a, ping_ack{5}, number);
   BOOST_REQUIRE(sent<probe_report>(b).size() == 1U);
-  BOOST_TEST(sent<probe_report>(b)[0] == (probe_report{a, true, 5}));
+  BOOST_TEST(sent<probe_report>(b)[0] == (probe_report{a, true}));
   BOOST_TEST(outbounds.back().head.correlation == 77U);
   (void)receive(a, ping_ack{5}, number);
   BOOST_TEST(sent<probe_report>(b).size() == 1U);

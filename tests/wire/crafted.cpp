@@ -42,7 +42,7 @@ using cores = std::vector<schema::record_core>;
 wire::bytes delta_of(const cores* core_column, const texts* text_column) {
   builder out;
   const auto records = schema::Createrecord_listDirect(out, core_column, text_column);
-  return finish(out, schema::Createdelta(out, 0, 0, records));
+  return finish(out, schema::Createdelta(out, 0, records));
 }
 
 wire::bytes delta_of(const cores& core_column, const texts& text_column) {
@@ -85,7 +85,7 @@ misaligned_list push_range_of_one(builder& out) {
 wire::bytes finish_delta(builder& out, misaligned_list cores_column) {
   const auto text_column = out.CreateVector(texts{1, 'n'});
   const auto records = schema::Createrecord_list(out, cores_column, text_column);
-  return finish(out, schema::Createdelta(out, 0, 0, records));
+  return finish(out, schema::Createdelta(out, 0, records));
 }
 
 /// Every key gets the value "v".

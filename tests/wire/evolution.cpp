@@ -51,7 +51,7 @@ BOOST_AUTO_TEST_CASE(unknown_fields_of_a_newer_minor_are_skipped,
   expected.version = 22;
   expected.attrs["role"] = "worker";
   const wire::frame message{{"caf-gossip", {"node-1", 11, {"127.0.0.1", 7101}}, 12, 0, 13, 14},
-                            membership_payload{delta{1, 2, {expected}}}};
+                            membership_payload{delta{0, 2, {expected}}}};
   const auto result = wire::decode(sealed(body, newer_minor), frame_bytes_max);
   BOOST_TEST_REQUIRE(result.has_value());
   BOOST_TEST(*result == message);

@@ -38,7 +38,7 @@ void dissemination::announce_only_self() {
   updates_.clear();
   add(*node_.members.table().slot_of(node_.self.id));
   for (const auto& witness : sample(witnesses))
-    node_.send(witness, ping{node_.own_version(), {}}, channel::datagram, node_.new_correlation());
+    node_.send(witness, ping{}, channel::datagram, node_.new_correlation());
 }
 
 shared_records dissemination::take_updates(const node_id& target) {
@@ -64,7 +64,7 @@ shared_records dissemination::take_updates(const node_id& target) {
 std::optional<node_id> dissemination::round() {
   const auto targets = sample_behind(schedule_.begin_round(peer_count()));
   for (const auto& target : targets)
-    node_.send(target, ping{node_.own_version(), take_updates(target.id)}, channel::datagram,
+    node_.send(target, ping{.updates = take_updates(target.id)}, channel::datagram,
                node_.new_correlation());
   publish(targets);
   return targets.empty() ? std::nullopt : std::optional{targets.front().id};

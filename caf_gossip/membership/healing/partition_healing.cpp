@@ -23,7 +23,7 @@ bool partition_healing::is_lost(const member_entry& entry) const {
 }
 
 void partition_healing::ping_dead(const member_entry& dead) {
-  node_.send(ref_of(*dead.rec), ping{node_.own_version(), {dead.rec}}, channel::datagram,
+  node_.send(ref_of(*dead.rec), ping{.updates = {dead.rec}}, channel::datagram,
              node_.new_correlation());
 }
 

@@ -74,7 +74,7 @@ void leaving::tick() {
   const auto& own = table.find(node_.self.id)->rec;
   for (const auto& peer : state->asked)
     if (!state->acknowledged.contains(peer.id))
-      node_.send(peer, ping{own->version, {own}}, channel::stream, state->correlation);
+      node_.send(peer, ping{.updates = {own}}, channel::stream, state->correlation);
 }
 
 void leaving::answer(life::leaving& state) {

@@ -18,7 +18,7 @@ expected<bool> probe_relay::handle(const envelope& head, const probe_request& wh
   const auto* entry = node_.members.table().find(what.subject.id);
   const bool is_known = entry != nullptr && ref_of(*entry->rec) == what.subject;
   if (what.subject == node_.self || !is_known || is_final(entry->rec->status)) {
-    node_.reply(head, probe_report{what.subject, what.subject == node_.self, node_.own_version()});
+    node_.reply(head, probe_report{what.subject, what.subject == node_.self});
     return false;
   }
   if (open_.size() >= probes_max) {
@@ -31,25 +31,24 @@ expected<bool> probe_relay::handle(const envelope& head, const probe_request& wh
                          probe_for_other{head.sender, head.correlation, what.subject,
                                          node_.now + wait * nack_numerator / nack_denominator,
                                          node_.now + wait});
-  node_.send(what.subject, ping{node_.own_version(), {}}, channel::datagram, correlation);
+  node_.send(what.subject, ping{}, channel::datagram, correlation);
   return true;
 }
 
-void probe_relay::handle(const envelope& head, const ping_ack& what) {
+void probe_relay::handle(const envelope& head, const ping_ack&) {
   if (const auto answered = open_.extract(head.correlation))
-    report(answered.mapped(), true, what.version);
+    report(answered.mapped(), true);
 }
 
-void probe_relay::report(const probe_for_other& one, bool answered, std::uint64_t version) {
-  node_.send(one.asker, probe_report{one.subject, answered, version}, channel::datagram,
-             one.request);
+void probe_relay::report(const probe_for_other& one, bool answered) {
+  node_.send(one.asker, probe_report{one.subject, answered}, channel::datagram, one.request);
 }
 
 void probe_relay::tick() {
   for (auto& [correlation, one] : open_)
     if (one.nack_at <= node_.now) {
       one.nack_at = never;
-      report(one, false, 0);
+      report(one, false);
     }
   std::erase_if(open_, [this](const auto& one) { return one.second.expires_at <= node_.now; });
 }

@@ -43,7 +43,7 @@ private:
     time_point expires_at = never;
   };
 
-  void report(const probe_for_other& one, bool answered, std::uint64_t version);
+  void report(const probe_for_other& one, bool answered);
 
   node_context& node_;
   /// By the number of this node's ping.

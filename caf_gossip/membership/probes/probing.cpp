@@ -76,8 +76,7 @@ void probing::begin(const member_entry& entry, probe_mode mode) {
     ask(item, helpers_for(node_, updates_, subject.id, 0,
                           std::min<std::size_t>(node_.cfg.probe_helpers, 1)));
   auto updates = node_.is<life::isolated>() ? shared_records{} : updates_.take_updates(subject.id);
-  node_.send(subject, ping{node_.own_version(), std::move(updates)}, channel::datagram,
-             item.direct);
+  node_.send(subject, ping{.updates = std::move(updates)}, channel::datagram, item.direct);
 }
 
 /// Opens a stream to the member itself. Members answer only the pings of members, but anybody may
@@ -88,7 +87,7 @@ void probing::call(probe& item) {
   item.stream = node_.new_correlation();
   membership_payload question = roster_request::for_no_record();
   if (!node_.is<life::client>())
-    question = ping{node_.own_version(), self_of(item.subject)};
+    question = ping{.updates = self_of(item.subject)};
   node_.send(item.subject, std::move(question), channel::new_stream, item.stream, true);
 }
 

@@ -270,7 +270,7 @@ BOOST_AUTO_TEST_CASE(a_helper_says_once_that_there_is_no_answer_yet_and_still_pa
   BOOST_TEST(sent<probe_report>(observers[0]) == std::vector{none});
   (void)receive(subject, ping_ack{7}, number);
   (void)receive(subject, ping_ack{7}, number);
-  const probe_report alive{subject, true, 7};
+  const probe_report alive{subject, true};
   BOOST_TEST(sent<probe_report>(observers[0]) == (std::vector{none, alive}));
 }
 
