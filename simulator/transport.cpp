@@ -150,10 +150,13 @@ void simulator::send_stream(std::uint64_t slot, host to) {
       !is_answer(what) && (way.last_use == time_point{} || now_ - way.last_use > stream_idle_max);
   count_sent(what, false, opens);
   auto arrival = now_ + network.latency(random_);
-  if (opens)
-    arrival += network.latency(random_) + network.latency(random_)
-               + network.retransmission(what.from, to, 1, random_)
-               + network.retransmission(to, what.from, 1, random_);
+  if (opens) {
+    // One draw in each statement, because compilers evaluate operands in different orders.
+    arrival += network.retransmission(to, what.from, 1, random_);
+    arrival += network.retransmission(what.from, to, 1, random_);
+    arrival += network.latency(random_);
+    arrival += network.latency(random_);
+  }
   arrival += network.retransmission(what.from, to, what.bytes / segment_bytes + 1, random_);
   way.last_use = now_;
   way.last_arrival = std::max(way.last_arrival, arrival);
@@ -213,9 +216,8 @@ void simulator::open(const task& what) {
     return fail_later(slot, errc::connection_refused, way_back);
   message.tries = 0;
   const auto packets = message.bytes / segment_bytes + 1;
-  arrive_by_stream(slot, what.node,
-                   now_ + way_back + network.latency(random_)
-                       + network.retransmission(from, what.node, packets, random_));
+  const auto repeated = network.retransmission(from, what.node, packets, random_);
+  arrive_by_stream(slot, what.node, now_ + way_back + repeated + network.latency(random_));
 }
 
 void simulator::arrive(const task& what) {

@@ -32,12 +32,15 @@ public:
         return slow(victim);
       case 6:
         return world_.network.cut(victim, any());
-      case 7:
-        return world_.network.flap(victim, any(), world_.now(), between(1s, 10s, world_),
-                                   between(100ms, 5s, world_));
-      case 8:
-        return world_.network.set_host_loss(victim, world_.random().fraction() * 0.9,
-                                            world_.random().fraction() * 0.9);
+      case 7: { // Compilers evaluate arguments in different orders.
+        const auto down = between(100ms, 5s, world_);
+        const auto period = between(1s, 10s, world_);
+        return world_.network.flap(victim, any(), world_.now(), period, down);
+      }
+      case 8: {
+        const auto outgoing = world_.random().fraction() * 0.9;
+        return world_.network.set_host_loss(victim, world_.random().fraction() * 0.9, outgoing);
+      }
       case 9:
         return divide();
       case 10:
