@@ -24,6 +24,7 @@ set(moved
     caf_gossip/state/member_heartbeat.hpp   caf_gossip/state/liveness/member_heartbeat.hpp)
 if(CAF_GOSSIP_CORE_ONLY)
   list(APPEND moved
+       caf_gossip/base/gossip/broadcast_schedule.hpp caf_gossip/base/gossip/broadcast_queue.hpp
        caf_gossip/membership/node/node_life.hpp caf_gossip/membership/node/node_context.hpp
        caf_gossip/membership/node/outcome.hpp   caf_gossip/membership/node/node_context.hpp
        caf_gossip/state/outcome.hpp             caf_gossip/state/store/state_context.hpp)
