@@ -21,6 +21,11 @@ if(NOT DEFINED CMAKE_UNITY_BUILD)
   set(CMAKE_UNITY_BUILD_BATCH_SIZE 16)
 endif()
 
+# All at once take less still, but on one core, and again after each change. See docs/ci.md.
+if(DEFINED ENV{CAF_GOSSIP_MERGE_ALL})
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
+endif()
+
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(GNUInstallDirs)
 # Versioned, so that the folder actors/ cannot clash with anything in /usr/include.

@@ -21,6 +21,9 @@ add_custom_command(
   COMMAND "${CMAKE_COMMAND}" "-DOUTPUT=${page}" "-DFOLDER=${CMAKE_CURRENT_SOURCE_DIR}/admin/page" -P
           "${PROJECT_SOURCE_DIR}/cmake/embed_page.cmake"
   DEPENDS ${page_files} "${PROJECT_SOURCE_DIR}/cmake/embed_page.cmake" VERBATIM)
+# With a target of its own the page, and so this layer, need not wait until those below are linked.
+add_custom_target(caf_gossip_page DEPENDS "${page}")
+add_dependencies(caf_gossip_actors caf_gossip_page)
 target_sources(caf_gossip_actors PRIVATE "${page}")
 set_source_files_properties("${page}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 

@@ -49,7 +49,8 @@ else()
     COMMAND
       "${CMAKE_CTEST_COMMAND}" --build-and-test "${CMAKE_CURRENT_SOURCE_DIR}/subproject"
       "${CMAKE_CURRENT_BINARY_DIR}/subproject" --build-generator "${CMAKE_GENERATOR}" --build-noclean
-      --build-target CMakeFiles/subproject.dir/main.cpp.o --build-options -Werror=dev
+      --build-target CMakeFiles/subproject.dir/main.cpp.o --build-target caf_gossip_core
+      --build-target caf_gossip_wire --build-target caf_gossip_net --build-options -Werror=dev
       "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_GOSSIP_SOURCE_DIR=${PROJECT_SOURCE_DIR}"
       "-DCMAKE_CXX_FLAGS=-Wall -Wextra -Wconversion -Wold-style-cast -Wshadow -Werror")
   set_tests_properties(install.subproject PROPERTIES LABELS integration TIMEOUT 600 COST 1000)
