@@ -44,7 +44,7 @@ expected<std::string> read_text_file(const std::string& file, std::size_t bytes_
   text.resize(static_cast<std::size_t>(in.gcount()));
   if (text.size() > bytes_max)
     return refuse("is longer than " + std::to_string(bytes_max) + " bytes");
-  return plain_text(std::move(text));
+  return text_of_file(std::move(text));
 }
 
 expected<std::string> read_trusted_file(const std::string& file, std::size_t bytes_max) {

@@ -15,7 +15,7 @@ inline constexpr std::size_t secret_bytes_max = 16U << 10U;
 inline constexpr std::size_t text_bytes_max = 1U << 20U;
 
 /// Each returns the text of a file of at most `bytes_max` bytes, whatever editor has saved it
-/// (`plain_text`). Errors: invalid_config; the text goes on where a sentence has named the file.
+/// (`text_of_file`). Errors: invalid_config; the text goes on where a sentence has named the file.
 [[nodiscard]] expected<std::string> read_text_file(const std::string& file,
                                                    std::size_t bytes_max = text_bytes_max);
 /// The same for a regular file that other users of this host cannot write.

@@ -199,7 +199,7 @@ client node::connect() const {
   if (token_file.empty())
     return {address, {}};
   std::ifstream in{token_file};
-  const auto text = plain_text({std::istreambuf_iterator{in}, {}});
+  const auto text = text_of_file({std::istreambuf_iterator{in}, {}});
   if (!in || !text || text->empty())
     throw std::runtime_error{"cannot read the token in '" + token_file + "'"};
   return {address, first_line(*text)};

@@ -45,7 +45,7 @@ struct file_settings {
   std::optional<error> failure;
 };
 
-/// Reads a plain text (`plain_text`).
+/// Reads a plain text (`text_of_file`).
 [[nodiscard]] file_settings read_settings(std::string_view text);
 
 } // namespace caf_gossip

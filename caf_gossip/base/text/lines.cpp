@@ -19,7 +19,7 @@ std::string_view trimmed(std::string_view text) {
   return text.substr(begin, text.find_last_not_of(blanks) - begin + 1);
 }
 
-expected<std::string> plain_text(std::string bytes) {
+expected<std::string> text_of_file(std::string bytes) {
   if (bytes.starts_with("\xff\xfe") || bytes.starts_with("\xfe\xff"))
     return fail(errc::invalid_config, "is UTF-16; save it as UTF-8");
   if (bytes.find('\0') != std::string::npos)

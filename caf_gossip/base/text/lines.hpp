@@ -19,7 +19,7 @@ inline constexpr std::string_view blanks = " \t\r\f\v";
 /// Returns the text of a file without a byte-order mark, and with '\n' behind each line, whatever
 /// the editor writes. Errors: invalid_config for UTF-16 and other bytes that are no text; the text
 /// goes on where a sentence has named the file.
-[[nodiscard]] expected<std::string> plain_text(std::string bytes);
+[[nodiscard]] expected<std::string> text_of_file(std::string bytes);
 
 struct text_line {
   /// From 1 on, as editors show it.

@@ -9,9 +9,9 @@ BOOST_AUTO_TEST_SUITE(lines)
 
 BOOST_AUTO_TEST_CASE(are_the_same_whatever_the_editor_writes) {
   for (const auto* saved : {"a\nb\n", "a\nb", "a\r\nb\r\n", "a\rb\r", "a\rb", "\uFEFFa\r\nb"})
-    BOOST_TEST(plain_text(saved).value() == "a\nb\n");
-  BOOST_TEST(plain_text("").value().empty());
-  BOOST_TEST(plain_text("\xef\xbb\xbf").value().empty());
+    BOOST_TEST(text_of_file(saved).value() == "a\nb\n");
+  BOOST_TEST(text_of_file("").value().empty());
+  BOOST_TEST(text_of_file("\xef\xbb\xbf").value().empty());
 }
 
 BOOST_AUTO_TEST_CASE(of_other_encodings_are_refused) {
@@ -19,7 +19,7 @@ BOOST_AUTO_TEST_CASE(of_other_encodings_are_refused) {
   for (const auto& saved : {"\xff\xfe"
                             "a\0"s,
                             "\xfe\xff\0a"s, "a\0b\0"s})
-    BOOST_TEST(plain_text(saved).error().text.find("UTF-16; save it as UTF-8")
+    BOOST_TEST(text_of_file(saved).error().text.find("UTF-16; save it as UTF-8")
                != std::string::npos);
 }
 
