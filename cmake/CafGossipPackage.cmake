@@ -1,7 +1,7 @@
 # Debian packages by `cpack`: the libraries, what is needed to build with them, and the programs.
 # scripts/package calls it.
 set(CPACK_GENERATOR DEB)
-set(CPACK_PACKAGE_CONTACT "the authors of caf_gossip <https://github.com/actor-framework>")
+set(CPACK_PACKAGE_CONTACT "the authors of caf_gossip")
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "${PROJECT_DESCRIPTION}")
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_COMPONENTS_ALL library development tools)
