@@ -4,6 +4,7 @@
 #include <cmath>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <type_traits>
 #include <utility>
 
@@ -96,10 +97,12 @@ public:
     if (auto failed = note(source_.begin_object(number, name)))
       return failed;
     // CAF does not tell the end of an empty message.
-    if (name == "@<>")
+    if (std::string_view{name} == "@<>")
       return {};
-    for (const auto* steering : {"@group", "@open_stream_msg", "@upstream_msg", "@downstream_msg"})
-      if (name.find(steering) != std::string::npos)
+    for (auto at = name.find('@'); at != std::string::npos; at = name.find('@', at + 1))
+      if (const auto rest = std::string_view{name}.substr(at);
+          rest.starts_with("@group") || rest.starts_with("@open_stream_msg")
+          || rest.starts_with("@upstream_msg") || rest.starts_with("@downstream_msg"))
         return note(caf::sec::unknown_type);
     return enter();
   }

@@ -10,6 +10,23 @@ constexpr std::chrono::milliseconds look_interval{1};
 /// So many looks without any traffic are the last ones.
 constexpr int quiet_looks_max = 20;
 
+/// Runs the next handler. Returns false if there will be none.
+bool run_next(boost::asio::io_context& io, wakefulness& habit) {
+  constexpr std::chrono::microseconds awake_for{50};
+  if (habit.shall_stay_awake()) {
+    const auto end = std::chrono::steady_clock::now() + awake_for;
+    if (io.poll_one() > 0)
+      return true;
+    while (std::chrono::steady_clock::now() < end)
+      if (io.poll_one() > 0) {
+        habit.was_worth_it();
+        return true;
+      }
+    habit.was_in_vain();
+  }
+  return io.run_one() > 0;
+}
+
 } // namespace
 
 reading_threads::~reading_threads() {
@@ -32,8 +49,9 @@ void reading_threads::do_long(const std::function<void()>& what) {
     changed_.notify_all();
   }
   what();
-  // Unless the other thread leads now, and has one of its own.
-  current_.compare_exchange_strong(task, 0);
+  // If the other thread takes over, it leads when it lets go of the lock.
+  if (!current_.compare_exchange_strong(task, 0))
+    const std::lock_guard lock{mutex_};
 }
 
 void reading_threads::run(std::size_t me) {
@@ -44,11 +62,8 @@ void reading_threads::run(std::size_t me) {
       continue;
     }
     lock.unlock();
-    const bool has_worked = io_.run_one() > 0;
-    if (has_worked && leader_ == me) {
-      // Most turns need no lock.
-      while (leader_ == me && io_.run_one() > 0) {
-      }
+    wakefulness habit;
+    while (leader_ == me && run_next(io_, habit)) {
     }
     lock.lock();
     if (leader_ == me && io_.stopped()) {
@@ -66,11 +81,10 @@ void reading_threads::watch(std::size_t me, std::unique_lock<std::mutex>& lock) 
       changed_.wait(lock, [&] { return !is_asleep_ || is_over_; });
       quiet = 0;
     }
-    const std::uint64_t task = current_;
+    std::uint64_t task = current_;
     changed_.wait_for(lock, look_interval, [&] { return is_over_; });
-    if (task != 0 && current_ == task) {
+    if (task != 0 && current_.compare_exchange_strong(task, 0)) {
       ++takeovers_;
-      current_ = 0;
       leader_ = me;
     }
     quiet = tasks_ == seen && current_ == 0 ? quiet + 1 : 0;

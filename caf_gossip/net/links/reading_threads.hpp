@@ -10,6 +10,7 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <condition_variable>
@@ -20,6 +21,23 @@
 #include <thread>
 
 namespace caf_gossip::net {
+
+/// Says when a thread looks for its next work for a moment before it sleeps. To wake up costs as
+/// much as a whole request, but to look in vain takes the processor from others.
+class wakefulness {
+public:
+  [[nodiscard]] bool shall_stay_awake() {
+    return std::exchange(sleeps_, std::max(sleeps_ - 1, 0)) == 0;
+  }
+  void was_worth_it() { doubt_ = doubt_ * 7 / 8; }
+  void was_in_vain() { sleeps_ = doubt_ = std::min(2 * doubt_ + 1, sleeps_max); }
+
+private:
+  static constexpr int sleeps_max = 255;
+  int doubt_ = 0;
+  /// Until it tries again.
+  int sleeps_ = 0;
+};
 
 class reading_threads {
 public:

@@ -34,6 +34,20 @@ BOOST_AUTO_TEST_CASE(go_on_while_one_of_them_waits) {
   BOOST_TEST(takeovers == 3U);
 }
 
+BOOST_AUTO_TEST_CASE(stay_awake_only_while_that_is_mostly_worth_it) {
+  net::wakefulness sut;
+  const auto tries_if_in_vain = [&](int one_of) {
+    int tries = 0;
+    for (int i = 0; i < 100'000; ++i)
+      if (sut.shall_stay_awake())
+        ++tries % one_of == 0 ? sut.was_in_vain() : sut.was_worth_it();
+    return tries;
+  };
+  BOOST_TEST(tries_if_in_vain(1) < 500);
+  BOOST_TEST(tries_if_in_vain(2) < 1000);
+  BOOST_TEST(tries_if_in_vain(20) > 90'000);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
