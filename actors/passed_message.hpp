@@ -49,4 +49,19 @@ inline void turn_back(const caf::mailbox_element& what, const caf::error& why) {
   fail_request(what.sender, what.mid, may_be_seen(what) ? why : as_not_delivered(why));
 }
 
+/// Sends an answer where CAF would: to the next stage of the request, or else to its asker.
+inline void answer_request(const caf::strong_actor_ptr& asker, caf::message_id request,
+                           caf::mailbox_element::forwarding_stack stages,
+                           caf::strong_actor_ptr from, caf::message what,
+                           caf::execution_unit* ctx) {
+  if (!stages.empty()) {
+    const auto next = std::move(stages.back());
+    stages.pop_back();
+    next->enqueue(caf::make_mailbox_element(asker, request, std::move(stages), std::move(what)),
+                  ctx);
+  } else if (asker && (request.is_request() || !what.empty())) {
+    asker->enqueue(std::move(from), request.response_id(), std::move(what), ctx);
+  }
+}
+
 } // namespace caf_gossip

@@ -365,6 +365,13 @@ void actor_directory::member_gone(const node_id& who, std::uint64_t incarnation)
   of.link->close();
 }
 
+void actor_directory::give_up(member_link& link) {
+  for (const auto& [id, other] : others_)
+    if (other.link.get() == &link)
+      return member_gone(id, other.incarnation);
+  link.close();
+}
+
 void actor_directory::node_stopped() {
   if (wire_)
     wire_->dismiss_clients([](const net::caller&) { return true; });
@@ -401,10 +408,8 @@ expected<void> actor_directory::let_in(const net::caller& guest) {
 
 std::vector<std::shared_ptr<member_link>> actor_directory::begin_leave() {
   is_leaving_ = true;
-  if (is_client_) // It has no names, and members do not part from it.
-    return {};
   auto all = wire_->links();
-  std::erase_if(all, [](const auto& one) { return !one->is_connected(); });
+  std::erase_if(all, [](const auto& one) { return !one->is_in_use(); });
   if (!all.empty())
     withdraw_elsewhere([](const listed_actor& one) { return !is_kept_while_leaving(one.name); });
   return all;

@@ -92,8 +92,8 @@ public:
   /// authority_conflict for a client with the id of a member, invalid_state on a client.
   expected<void> let_in(const net::caller& guest);
   /// Lets nobody in any more. Returns the links to all who may use actors of this member: those
-  /// that are connected, whoever has called. If there are any, the names are withdrawn everywhere
-  /// else.
+  /// that are connected, whoever has called, or soon will be. If there are any, the names are
+  /// withdrawn everywhere else.
   std::vector<std::shared_ptr<member_link>> begin_leave();
   /// Goes back to normal, for the next start.
   void finish_leave() { is_leaving_ = false; }
@@ -121,6 +121,8 @@ public:
   void entry_changed(const gossip_update& what);
   /// This incarnation of a member is gone, and so are those before.
   void member_gone(const node_id& who, std::uint64_t incarnation);
+  /// No member is behind this link.
+  void give_up(member_link& link);
   /// Lets others reach an actor that this node has spawned for one of them. The actor system does
   /// not wait for it: it ends with the module. Returns its number.
   std::uint64_t host(const caf::strong_actor_ptr& who);

@@ -34,6 +34,13 @@ bool is_refusal_of_client(errc code) {
          || code == errc::authority_conflict || code == errc::disabled;
 }
 
+expected<void> check_guide(const config& cfg) {
+  if (cfg.actors_message_bytes_max >= note_bytes_max(cfg))
+    return {};
+  return fail(errc::disabled, "for clients the member needs a gossip.actors-message-bytes-max of "
+                                  + std::to_string(note_bytes_max(cfg)) + " or more");
+}
+
 /// Spawns an actor for another node.
 caf::result<spawned_at_gate> spawn_here(caf::event_based_actor* self, actor_directory& directory,
                                         spawn_at_gate& what) {
@@ -97,7 +104,10 @@ directory_actor::directory_actor(caf::actor_config& cfg, directory_context conte
         [this, post](const std::shared_ptr<member_link>& link) {
           post([this, link] { connect(link, clock().now() + connect_limit); });
         },
-        [directory = std::weak_ptr{context_.directory}](const net::caller& guest) {
+        [directory = std::weak_ptr{context_.directory},
+         guides = check_guide(context_.cfg)](const net::caller& guest) {
+          if (guest.is_client && !guides)
+            return guides;
           const auto found = directory.lock();
           return found ? found->let_in(guest) : fail(errc::already_stopped, "this node is ending");
         },
@@ -280,8 +290,7 @@ void directory_actor::retry(const std::shared_ptr<member_link>& link, time_point
     return link->not_connected(
         to_caf({why.code, "the member at " + to_string(whom->address)
                               + " is up, but its actors cannot be reached: " + why.text}));
-  context_.directory->part_from(link->node(), actor_down_cause::member_gone, {});
-  link->close();
+  context_.directory->give_up(*link);
 }
 
 // -- those who wait -------------------------------------------------------------------------------
@@ -387,16 +396,19 @@ caf::result<void> directory_actor::prepare(const prepare_leave& what) {
     context_.directory->part_from({}, actor_down_cause::member_gone,
                                   until_released(done, deadline));
   };
+  // Once more, for what was sent and who was called meanwhile.
+  const auto end_messages = [=, this] {
+    say_farewell(what.limit, until_released(end_own_requests, deadline));
+  };
   const auto end_singletons = [=, this] {
     const auto limit = std::max(deadline, clock().now() + singleton_limit);
-    const auto open = until_released(end_own_requests, limit);
+    const auto open = until_released(end_messages, limit);
     hand_over_singletons(open);
     hand_over_entities(what.limit, open); // The last letters go back to their senders.
   };
   const auto end_requests = [=, this] {
     const auto open = until_released(end_singletons, deadline);
-    for (const auto& guest : context_.directory->begin_leave())
-      say_farewell(*guest, what.limit, open);
+    say_farewell(what.limit, open);
     hand_over_entities(what.limit, open); // Those that have not moved in time end at once.
   };
   // Others can still send to the entities while these move.
@@ -424,15 +436,17 @@ void directory_actor::hand_over_singletons(const std::shared_ptr<void>& open) {
             [open](const caf::error&) {});
 }
 
-void directory_actor::say_farewell(member_link& to, std::chrono::milliseconds limit,
+/// Its answer shows, too, that all earlier messages have arrived.
+void directory_actor::say_farewell(std::chrono::milliseconds limit,
                                    const std::shared_ptr<void>& open) {
-  const auto gate = to.handle_of(actor_wire::gate_number, {});
-  request(caf::actor_cast<caf::actor>(gate), limit, farewell{})
-      .then([open] {},
-            [=, this](const caf::error& why) {
-              if (why != caf::sec::request_receiver_down)
-                delayed_send(this, silent_guest_limit, directory_call{[open] {}});
-            });
+  for (const auto& to : context_.directory->begin_leave())
+    request(caf::actor_cast<caf::actor>(to->handle_of(actor_wire::gate_number, {})), limit,
+            farewell{})
+        .then([open] {},
+              [=, this](const caf::error& why) {
+                if (why != caf::sec::request_receiver_down)
+                  delayed_send(this, silent_guest_limit, directory_call{[open] {}});
+              });
 }
 
 caf::result<void> directory_actor::part(const farewell&) {

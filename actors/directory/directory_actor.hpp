@@ -62,8 +62,7 @@ private:
   caf::result<void> prepare(const prepare_leave& what);
   void hand_over_singletons(const std::shared_ptr<void>& open);
   void hand_over_entities(std::chrono::milliseconds limit, const std::shared_ptr<void>& open);
-  void say_farewell(member_link& to, std::chrono::milliseconds limit,
-                    const std::shared_ptr<void>& open);
+  void say_farewell(std::chrono::milliseconds limit, const std::shared_ptr<void>& open);
   /// The node of the sender leaves.
   caf::result<void> part(const farewell& what);
 

@@ -72,13 +72,15 @@ private:
 /// Lets actors run in this thread for a moment, and then in those of CAF. Most answers take less
 /// time than to wake another thread.
 void run_some(caf::actor_system& sys, std::vector<caf::resumable*> jobs) {
-  constexpr std::chrono::microseconds moment{100};
+  constexpr std::chrono::microseconds moment{500};
+  constexpr std::chrono::microseconds behind_others{100};    // They could run side by side.
   const bool is_allowed = sys.scheduler().num_workers() > 1; // With one, actors run one by one.
   const auto end = std::chrono::steady_clock::now() + moment;
   arrivals next{sys};
   while (!jobs.empty()) {
+    const auto last_start = std::min(end, std::chrono::steady_clock::now() + behind_others);
     for (auto* job : jobs) {
-      if (!is_allowed || std::chrono::steady_clock::now() >= end)
+      if (!is_allowed || std::chrono::steady_clock::now() >= last_start)
         sys.scheduler().enqueue(job);
       else
         reader_unit::run(job, next);
@@ -141,10 +143,10 @@ wire::letter letter_of_end(std::uint64_t who, const caf::error& why) {
 } // namespace
 
 actor_wire::actor_wire(caf::actor_system& sys, std::shared_ptr<net::letter_network> network,
-                       std::size_t mailbox_bytes_max, std::size_t clients_max)
+                       std::size_t waiting_bytes_max, std::size_t clients_max)
     : system_(sys),
       network_(std::move(network)),
-      mailbox_bytes_max_(mailbox_bytes_max),
+      waiting_bytes_max_(waiting_bytes_max),
       clients_max_(clients_max),
       exposed_(std::make_shared<exposed_actors>(sys)),
       proxies_(sys, *this) {}
@@ -181,9 +183,10 @@ void actor_wire::start(connector connect,
 
 std::shared_ptr<net::letter_reader> actor_wire::come(const net::caller& guest,
                                                      std::shared_ptr<net::letter_stream> stream) {
+  // A client that calls again has lost its stream, which this node may not have noticed.
   dismiss_clients([&](const net::caller& known) {
     return known.who.id == guest.who.id
-           && (!guest.is_client || known.who.incarnation < guest.who.incarnation);
+           && (!guest.is_client || known.who.incarnation <= guest.who.incarnation);
   });
   const auto node = caf_node_of(guest.who.id);
   auto link = std::make_shared<member_link>(shared_from_this(), node);
@@ -359,7 +362,7 @@ void actor_wire::dismiss_clients(const std::function<bool(const net::caller&)>& 
 /// Its sender would wait for ever if a note was only dropped.
 void actor_wire::take_note(const wire::letter& what, const std::shared_ptr<member_link>& from) {
   constexpr std::size_t overhead = 256;
-  if (!what.is_whole() || *note_bytes_ > mailbox_bytes_max_) {
+  if (!what.is_whole() || *note_bytes_ > waiting_bytes_max_) {
     ++counters_.messages_refused;
     return from->lost();
   }
@@ -434,11 +437,8 @@ void actor_wire::deliver(const wire::letter& what, const std::shared_ptr<member_
   if (open && id.is_response() && (what.sender != 0 || open->may_be_seen))
     content = as_delivered(std::move(content));
   if (open && id.is_response() && !open->stages.empty()) {
-    const auto next = std::move(open->stages.back());
-    open->stages.pop_back();
-    next->enqueue(caf::make_mailbox_element(open->asker, open->id, std::move(open->stages),
-                                            std::move(content)),
-                  &unit);
+    answer_request(open->asker, open->id, std::move(open->stages), nullptr, std::move(content),
+                   &unit);
   } else if (target.waiting) {
     caf::mailbox_element_ptr counted{new counted_message(std::move(sender), id, std::move(content),
                                                          is_passed_on, target.waiting, what.bytes)};
@@ -490,7 +490,7 @@ caf::expected<caf::message> actor_wire::read(const wire::letter& what,
                                             + " bytes is too long for this node"});
   if (!target.who)
     return caf::error{caf::sec::request_receiver_down};
-  if (target.waiting && *target.waiting > mailbox_bytes_max_)
+  if (target.waiting && *target.waiting > waiting_bytes_max_)
     return to_caf(
         {errc::limit_reached, "the actor does not keep up: " + std::to_string(*target.waiting)
                                   + " bytes of messages wait for it"});

@@ -84,11 +84,12 @@ public:
   /// Begins to connect a link, later.
   using connector = std::function<void(const std::shared_ptr<member_link>&)>;
 
-  /// Messages for one actor that it has not looked at take at most `mailbox_bytes_max`.
+  /// Messages for one actor that it has not looked at, and those that wait for one connection, take
+  /// at most `waiting_bytes_max`.
   actor_wire(caf::actor_system& sys, std::shared_ptr<net::letter_network> network,
-             std::size_t mailbox_bytes_max, std::size_t clients_max = 0);
+             std::size_t waiting_bytes_max, std::size_t clients_max = 0);
 
-  /// Those that somebody still holds take at most `mailbox_bytes_max`.
+  /// Those that somebody still holds take at most `waiting_bytes_max`.
   using note = std::shared_ptr<const std::vector<std::uint8_t>>;
   using note_reader = std::function<void(const std::shared_ptr<member_link>&, const note&)>;
 
@@ -126,6 +127,7 @@ public:
   void dismiss_clients(const std::function<bool(const net::caller&)>& is_meant);
 
   [[nodiscard]] caf::actor_system& system() { return system_; }
+  [[nodiscard]] std::size_t waiting_bytes_max() const { return waiting_bytes_max_; }
   [[nodiscard]] exposed_actors& exposed() { return *exposed_; }
   [[nodiscard]] open_requests& requests() { return requests_; }
   [[nodiscard]] caf::proxy_registry& proxies() { return proxies_; }
@@ -174,7 +176,7 @@ private:
 
   caf::actor_system& system_;
   const std::shared_ptr<net::letter_network> network_;
-  const std::size_t mailbox_bytes_max_;
+  const std::size_t waiting_bytes_max_;
   const std::size_t clients_max_;
   const std::shared_ptr<exposed_actors> exposed_;
   open_requests requests_;

@@ -46,6 +46,12 @@ bool exposed_actors::watch(std::uint64_t number, const caf::node_id& by) {
   return known != by_number_.end();
 }
 
+void exposed_actors::unwatch(const caf::node_id& by) {
+  const std::lock_guard guard{mutex_};
+  for (auto& [number, one] : by_number_)
+    one.watchers.erase(by);
+}
+
 exposed_actors::entry exposed_actors::take(caf::actor_id who, std::uint64_t& number) {
   {
     const std::lock_guard guard{mutex_};

@@ -54,6 +54,8 @@ public:
   [[nodiscard]] found find(std::uint64_t number) const;
   /// Returns false if there is no such actor.
   bool watch(std::uint64_t number, const caf::node_id& by);
+  /// That node is gone.
+  void unwatch(const caf::node_id& by);
 
   /// Lets go of an actor, so that it ends when nobody else holds it.
   void forget(caf::actor_id who);

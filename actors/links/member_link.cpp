@@ -17,6 +17,7 @@
 #include "actors/error.hpp"
 #include "actors/links/actor_wire.hpp"
 #include "actors/links/content.hpp"
+#include "actors/messages.hpp"
 #include "actors/passed_message.hpp"
 
 namespace caf_gossip {
@@ -89,6 +90,13 @@ caf::strong_actor_ptr member_link::handle_of(std::uint64_t who, const actor_inte
 void member_link::send(const remote_actor& to, caf::mailbox_element_ptr what,
                        caf::execution_unit* ctx, caf::actor_control_block* chooser) {
   std::unique_lock guard{mutex_};
+  std::size_t bytes = 0;
+  if (state_ == state::idle || state_ == state::connecting) {
+    guard.unlock();
+    bytes = size_of(*what);
+    guard.lock();
+    bytes += waiting_.empty() ? 0 : waiting_.back().bytes;
+  }
   const bool is_parting = state_ == state::parting;
   const bool is_connected = state_ == state::connected || is_parting;
   const bool is_gone =
@@ -98,11 +106,12 @@ void member_link::send(const remote_actor& to, caf::mailbox_element_ptr what,
     refusal = *barred_;
   else if (!is_gone && has_ended(to))
     refusal = caf::sec::request_receiver_down;
-  else if (!is_gone && !is_connected && waiting_.size() >= waiting_max)
-    refusal =
-        to_caf({errc::limit_reached, "too many messages wait for the connection to this member"});
+  else if (!waiting_.empty() && bytes > wire_->waiting_bytes_max())
+    refusal = to_caf({errc::limit_reached,
+                      "as many bytes as allowed wait for the connection to this member already: "
+                          + std::to_string(wire_->waiting_bytes_max())});
   if (!refusal && !is_gone && !is_connected) {
-    waiting_.push_back({to.id(), std::move(what), chooser});
+    waiting_.push_back({to.id(), std::move(what), chooser, bytes});
     return connect(guard);
   }
   // Whoever learns of it may send something over this link.
@@ -128,22 +137,36 @@ void member_link::connect(std::unique_lock<std::mutex>& guard) {
   wire_->connect(shared_from_this());
 }
 
+caf::error member_link::encode(const caf::mailbox_element& what, std::vector<char>& to) {
+  caf::scoped_execution_unit unit{&wire_->system()};
+  auto failed = save_content(unit, what.content(), to);
+  if (!failed)
+    wire_->exposed().write_numbers(to);
+  return failed;
+}
+
+std::size_t member_link::size_of(const caf::mailbox_element& what) {
+  constexpr std::size_t overhead = 256;
+  std::vector<char> content;
+  (void)encode(what, content);
+  return content.size() + overhead;
+}
+
 void member_link::transmit(std::uint64_t target, const caf::mailbox_element& what,
                            caf::execution_unit* ctx) {
   auto& sys = wire_->system();
-  caf::scoped_execution_unit other_unit{&sys};
   const bool is_own_unit = ctx != nullptr && &ctx->system() == &sys;
   // Memory is kept for the next message. Saving a value may send another one.
   thread_local std::vector<char> kept;
   auto content = std::exchange(kept, {});
-  if (const auto failed = save_content(is_own_unit ? *ctx : other_unit, what.content(), content))
-    return refuse(what, failed);
-  wire_->exposed().write_numbers(content);
+  if (const auto failed = encode(what, content))
+    return not_sent(target, what, failed);
   const auto number = note_request(target, what);
   if (!number)
     return refuse(what, to_caf(number.error()));
   wire::letter letter{wire::letter_kind::message, target};
   letter.message_id = number->integer_value();
+  letter.is_last = target == actor_wire::gate_number && what.content().match_elements<farewell>();
   const bool passes_through = *number != what.mid;
   const auto& sender = what.sender;
   node_bytes other_node{};
@@ -167,9 +190,26 @@ void member_link::transmit(std::uint64_t target, const caf::mailbox_element& wha
   if (!sent && passes_through && !is_failed)
     answered();
   if (!sent && !is_failed)
-    refuse(what, to_caf(sent.error()));
+    not_sent(target, what, to_caf(sent.error()));
   if (content.capacity() <= kept_bytes_max)
     kept = std::move(content);
+}
+
+void member_link::not_sent(std::uint64_t target, const caf::mailbox_element& what,
+                           const caf::error& why) {
+  refuse(what, why);
+  const auto stream = first_stream();
+  if (!what.mid.is_response() || !stream)
+    return;
+  auto cause = from_caf(why);
+  cause.text = "the actor has answered, but that cannot be sent: " + cause.text;
+  std::vector<char> content;
+  (void)encode(*caf::make_mailbox_element(nullptr, what.mid, {}, to_caf(cause)), content);
+  wire::letter letter{wire::letter_kind::message, target};
+  letter.message_id = what.mid.integer_value();
+  letter.is_notice = true;
+  if (stream->send(letter, content))
+    stream->flush();
 }
 
 /// Returns the number that the message travels with. Only the answers to requests of this node, and
@@ -183,7 +223,7 @@ expected<caf::message_id> member_link::note_request(std::uint64_t target,
     return what.mid;
   ++open_;
   if (const auto number = wire_->requests().add(
-          {what.sender, what.mid, what.stages, this, target, may_be_seen(what)}))
+          {what.sender, what.mid, what.stages, shared_from_this(), target, may_be_seen(what)}))
     return *number;
   answered();
   return tl::unexpected<error>{
@@ -196,7 +236,8 @@ std::shared_ptr<net::letter_stream> member_link::first_stream() const {
   return streams_.empty() ? nullptr : streams_.front();
 }
 
-void member_link::write(const wire::letter& what, caf::execution_unit* ctx) {
+void member_link::write(wire::letter what, caf::execution_unit* ctx) {
+  what.is_notice = true;
   const auto stream = first_stream();
   if (!stream)
     return;
@@ -237,6 +278,11 @@ void member_link::write_link(std::uint64_t there, const caf::strong_actor_ptr& h
 void member_link::answered() {
   if (--open_ == 0)
     release_parted();
+}
+
+void member_link::abandon(const caf::actor_control_block* asker, std::uint64_t target) {
+  open_ -= wire_->requests().take_all(this, target, asker).size();
+  release_parted();
 }
 
 void member_link::release_parted() {
@@ -282,8 +328,9 @@ void member_link::connected(std::shared_ptr<net::letter_stream> stream) {
   while (state_ == state::connecting && !waiting_.empty()) {
     auto all = std::exchange(waiting_, {});
     guard.unlock();
+    caf::scoped_execution_unit unit{&wire_->system()}; // so that they are written together
     for (auto& one : all)
-      transmit(one.target, *one.what, nullptr);
+      transmit(one.target, *one.what, &unit);
     guard.lock();
   }
   if (state_ != state::connecting)
@@ -319,7 +366,7 @@ void member_link::lost(const net::letter_stream* which) {
   bool is_needed = false;
   for (const auto& handle : wire_->handles_of(node_)) {
     constexpr std::size_t unused = 2; // here and there
-    if (handle->strong_refs == unused)
+    if (handle->strong_refs == unused && !static_cast<remote_actor*>(handle->get())->is_observed())
       wire_->proxies().erase(node_, handle->id());
     else
       is_needed = true;
@@ -412,6 +459,7 @@ void member_link::close() {
   auto waiting = std::exchange(waiting_, {});
   const auto streams = std::exchange(streams_, {});
   guard.unlock();
+  wire_->exposed().unwatch(node_);
   wire_->forget(*this);
   wire_->changed();
   for (const auto& each : streams)
@@ -422,6 +470,11 @@ void member_link::close() {
   for (const auto& handle : wire_->handles_of(node_))
     end_handle(handle, caf::exit_reason::remote_link_unreachable);
   wire_->proxies().erase(node_);
+}
+
+bool member_link::is_in_use() const {
+  const std::lock_guard guard{mutex_};
+  return !streams_.empty() || !waiting_.empty();
 }
 
 bool member_link::is_connecting() const {
@@ -489,6 +542,10 @@ bool remote_actor::remove_backlink(caf::abstract_actor* who) {
     link_->link_later(id(), caf::strong_actor_ptr{who->ctrl()}, false);
   }
   return is_gone;
+}
+
+bool remote_actor::is_observed() {
+  return exclusive_critical_section([this] { return attachables_head_ != nullptr; });
 }
 
 std::vector<caf::strong_actor_ptr> remote_actor::linked() const {

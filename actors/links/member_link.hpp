@@ -37,8 +37,6 @@ class remote_actor;
 /// Thread-safe.
 class member_link : public std::enable_shared_from_this<member_link> {
 public:
-  /// Messages that wait for the connection. Further ones are refused: a request gets limit_reached.
-  static constexpr std::size_t waiting_max = 4096;
   /// Handles of actors there that others may bring to this node.
   static constexpr std::size_t handles_max = std::size_t{1} << 18U;
 
@@ -62,7 +60,7 @@ public:
   void link_later(std::uint64_t there, caf::strong_actor_ptr here, bool on);
 
   /// Writes a letter if there is a connection.
-  void write(const wire::letter& what, caf::execution_unit* ctx = nullptr);
+  void write(wire::letter what, caf::execution_unit* ctx = nullptr);
   /// The same for a note (actors/clients/notes.hpp). It arrives, or the connection ends.
   void write_note(std::span<const std::uint8_t> what);
 
@@ -91,13 +89,16 @@ public:
 
   /// An answer has come, or the request has failed.
   void answered();
+  /// `asker` waits for no answer of that actor any more.
+  void abandon(const caf::actor_control_block* asker, std::uint64_t target);
 
   /// Each handle counts itself.
   void add_handle() { ++handles_; }
   void remove_handle() { --handles_; }
   [[nodiscard]] bool has_room_for_handle() const { return handles_ < handles_max; }
 
-  /// Do messages wait for the connection?
+  /// Is there a connection, or do messages wait for one?
+  [[nodiscard]] bool is_in_use() const;
   [[nodiscard]] bool is_connecting() const;
   [[nodiscard]] bool is_connected() const;
   [[nodiscard]] bool is_barred() const;
@@ -112,9 +113,15 @@ private:
     std::uint64_t target = 0;
     caf::mailbox_element_ptr what;
     caf::strong_actor_ptr chooser;
+    /// Together with those before it.
+    std::size_t bytes = 0;
   };
 
   void write_link(std::uint64_t there, const caf::strong_actor_ptr& here, bool on);
+  caf::error encode(const caf::mailbox_element& what, std::vector<char>& to);
+  [[nodiscard]] std::size_t size_of(const caf::mailbox_element& what);
+  /// Tells whoever waits for an answer.
+  void not_sent(std::uint64_t target, const caf::mailbox_element& what, const caf::error& why);
   void transmit(std::uint64_t target, const caf::mailbox_element& what, caf::execution_unit* ctx);
   expected<caf::message_id> note_request(std::uint64_t target, const caf::mailbox_element& what);
   void connect(std::unique_lock<std::mutex>& guard);
@@ -160,6 +167,8 @@ public:
     cleanup(std::move(reason), ctx);
   }
 
+  /// Has it monitors or links? These do not hold it.
+  [[nodiscard]] bool is_observed();
   /// The actors of this node that are linked to it.
   [[nodiscard]] std::vector<caf::strong_actor_ptr> linked() const;
 

@@ -55,14 +55,18 @@ std::vector<open_requests::request> open_requests::take_if(const Predicate& is_m
 }
 
 std::vector<open_requests::request> open_requests::take_all(const member_link* over,
-                                                            std::optional<std::uint64_t> target) {
-  return take_if(
-      [&](const request& one) { return one.over == over && (!target || one.target == *target); });
+                                                            std::optional<std::uint64_t> target,
+                                                            const caf::actor_control_block* asker) {
+  return take_if([&](const request& one) {
+    return one.over.get() == over && (!target || one.target == *target)
+           && (asker == nullptr || one.asker == asker);
+  });
 }
 
 std::size_t open_requests::forget_ended(const member_link* over) {
-  return take_if(
-             [&](const request& one) { return one.over == over && has_ended(*one.asker->get()); })
+  return take_if([&](const request& one) {
+           return one.over.get() == over && has_ended(*one.asker->get());
+         })
       .size();
 }
 

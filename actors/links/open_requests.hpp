@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <vector>
@@ -31,7 +32,7 @@ public:
     caf::strong_actor_ptr asker;
     caf::message_id id;
     caf::mailbox_element::forwarding_stack stages;
-    member_link* over = nullptr;
+    std::shared_ptr<member_link> over;
     std::uint64_t target = 0;
     /// Whatever becomes of it there (passed_message.hpp).
     bool may_be_seen = false;
@@ -41,9 +42,10 @@ public:
   std::optional<caf::message_id> add(request what);
   /// Ends a request. Nothing if there is none with this number.
   std::optional<request> take(caf::message_id number);
-  /// Ends the requests over a link, or those to one actor there.
+  /// Ends the requests over a link, or those to one actor there, or only those of one asker.
   std::vector<request> take_all(const member_link* over,
-                                std::optional<std::uint64_t> target = std::nullopt);
+                                std::optional<std::uint64_t> target = std::nullopt,
+                                const caf::actor_control_block* asker = nullptr);
   /// Forgets the requests of actors that do not wait for their answers any more.
   /// Returns how many.
   std::size_t forget_ended(const member_link* over);

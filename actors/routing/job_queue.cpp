@@ -210,15 +210,9 @@ private:
   void pass_answer(caf::mailbox_element& to, const caf::strong_actor_ptr& from, caf::message what) {
     if (may_be_seen(to))
       what = as_delivered(std::move(what));
-    if (from && !to.stages.empty()) {
-      const auto stage = std::move(to.stages.back());
-      to.stages.pop_back();
-      stage->enqueue(
-          caf::make_mailbox_element(to.sender, to.mid, std::move(to.stages), std::move(what)),
-          context());
-    } else if (to.sender && (to.mid.is_request() || !what.empty())) {
-      to.sender->enqueue(from, to.mid.response_id(), std::move(what), context());
-    }
+    if (!from && what.match_elements<caf::error>())
+      to.stages.clear(); // No actor has answered.
+    answer_request(to.sender, to.mid, std::move(to.stages), from, std::move(what), context());
   }
 
   /// For the time in which nobody has the name.
@@ -280,6 +274,8 @@ private:
       if (one.at->who->address() != who || !has_ended(*one.at->who->get()))
         return false;
       --one.at->jobs;
+      if (const auto link = wire_->find_link(who.node()))
+        link->abandon(ctrl(), who.id());
       ++wire_->counters().requests_failed;
       if (!one.what->mid.is_request())
         wire_->lost(why);

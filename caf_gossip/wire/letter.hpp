@@ -42,6 +42,12 @@ struct letter {
   std::uint8_t reason = 0;
   std::uint64_t category = 0;
 
+  // These two are for the stream that writes it, and do not travel.
+  /// It overtakes no letter.
+  bool is_last = false;
+  /// It is short, and somebody would wait for ever without it. A full stream has room for such.
+  bool is_notice = false;
+
   [[nodiscard]] bool is_whole() const { return bytes == content.size(); }
 };
 

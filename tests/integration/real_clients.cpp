@@ -124,6 +124,34 @@ BOOST_AUTO_TEST_CASE(have_to_be_on_the_list_of_nodes) {
   BOOST_TEST(one->facade().actor_metrics().clients == 0U);
 }
 
+BOOST_AUTO_TEST_CASE(lose_nothing_that_they_send_just_before_their_end) {
+  std::atomic<int> got = 0;
+  const auto one = member(nullptr);
+  const auto sink = one->sys().spawn<caf::hidden>(
+      [&got] { return caf::behavior{[&got](const std::string&) { ++got; }}; });
+  BOOST_REQUIRE(one->facade().publish("sink", sink));
+  const auto front = client(*one, {{"leave-timeout", span(patience)}});
+  const auto text = caf::make_message(std::string(std::size_t{8} << 20U, 'x'));
+  for (int i = 0; i < 5; ++i)
+    caf::anon_send(front->facade().await("sink", patience).value(), text);
+  front->end();
+  BOOST_TEST(eventually([&] { return got == 5; }));
+}
+
+BOOST_AUTO_TEST_CASE(learn_that_an_answer_is_too_long) {
+  const auto one = member(nullptr, {{"actors-message-bytes-max", caf::config_value{1 << 20}}});
+  const auto talker = one->sys().spawn<caf::hidden>(
+      [] { return caf::behavior{[](int) { return std::string(std::size_t{1} << 20U, 'x'); }}; });
+  BOOST_REQUIRE(one->facade().publish("talker", talker));
+  const auto front = client(*one);
+  BOOST_TEST(ask(*front, front->facade().await("talker", patience).value()) == errc::limit_reached);
+}
+
+BOOST_AUTO_TEST_CASE(are_told_when_messages_have_no_room_for_the_state) {
+  const auto one = member(nullptr, {{"actors-message-bytes-max", caf::config_value{65536}}});
+  BOOST_TEST(is_told(*client(*one), "actors-message-bytes-max of 1048576 or more"));
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

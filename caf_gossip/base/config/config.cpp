@@ -42,6 +42,9 @@ expected<void> check_relations(const config& cfg) {
                   "listed together with gossip.security-nodes-file");
   if (is_client(cfg) && !cfg.actors_enabled)
     return refuse("mode", show(cfg.mode), "member, and client together with gossip.actors-enabled");
+  if (is_client(cfg) && cfg.actors_message_bytes_max < note_bytes_max(cfg))
+    return refuse("actors-message-bytes-max", show(cfg.actors_message_bytes_max),
+                  "at least " + std::to_string(note_bytes_max(cfg)) + " with gossip.mode=client");
   const auto admin = parse_authority(cfg.admin_address);
   if (admin && !is_loopback(admin->host) && cfg.admin_token_file.empty())
     return refuse("admin-address", show(cfg.admin_address),

@@ -208,6 +208,12 @@ struct config {
 /// Returns the error for what only members can do: invalid_state. `what` follows "cannot".
 [[nodiscard]] tl::unexpected<error> not_for_clients(std::string_view what);
 
+/// What a client is told in one message: a page of the state, and all members.
+[[nodiscard]] inline std::size_t note_bytes_max(const config& cfg) {
+  constexpr std::size_t for_members = std::size_t{1} << 19U;
+  return 2 * std::size_t{cfg.state_message_bytes_max} + for_members;
+}
+
 /// Checks every setting against its bounds. Errors: invalid_config naming field, value and what
 /// is allowed.
 [[nodiscard]] expected<void> validate(const config& cfg);

@@ -39,6 +39,8 @@ constexpr std::size_t long_spare_max = std::size_t{4} << 20U;
 
 /// The first letter after such a pause does not wait for others.
 constexpr std::chrono::microseconds pause_before_alone{20};
+/// The same while letters wait for a `flush`. A write takes as long as ten of them.
+constexpr std::chrono::microseconds pause_in_a_burst{100};
 /// An actor that sends more than this in one turn does not keep it all in memory.
 constexpr std::size_t unwritten_bytes_max = std::size_t{256} << 10U;
 
@@ -98,10 +100,12 @@ expected<bool> link::send(wire::letter what, std::vector<char>& content) {
     size = wire::aligned_size(packed.size());
   }
   guard lock{mutex_};
-  if (auto place = take_place(size); !place)
+  if (auto place = take_place(size, what.is_notice); !place)
     return tl::unexpected{place.error()};
   const pair between{what.sender, what.target};
-  if (is_short && (lanes_.empty() || !lanes_.contains(between))) {
+  if (is_short && (what.is_last || what.kind == wire::letter_kind::ended)) {
+    append_behind_lanes(what, packed);
+  } else if (is_short && (lanes_.empty() || !lanes_.contains(between))) {
     append(packed);
   } else {
     const auto [at, is_new] = lanes_.try_emplace(between);
@@ -117,23 +121,30 @@ expected<bool> link::send(wire::letter what, std::vector<char>& content) {
   }
   if (is_writing_ || is_full_ || is_quiet_)
     return false;
-  if (waiting_ > unwritten_bytes_max || now() - last_write_ > pause_before_alone) {
+  if (waiting_ > unwritten_bytes_max
+      || now() - last_write_ > (is_woken_ ? pause_in_a_burst : pause_before_alone)) {
     write(lock);
     return false;
   }
   return !std::exchange(is_woken_, true);
 }
 
-expected<void> link::take_place(std::size_t bytes) {
+expected<void> link::take_place(std::size_t bytes, bool is_notice) {
   if (is_closed_)
     return fail(errc::send_failed, "the connection has ended");
   const auto too_many = [](std::size_t most, const char* where) {
     return fail(errc::limit_reached, "as many bytes as allowed wait for " + std::string{where}
                                          + " already: " + std::to_string(most));
   };
-  if (waiting_ > 0 && waiting_ + bytes > budget_->waiting_bytes_max)
+  // One long letter may be beyond the bounds by itself.
+  const auto is_over = [&](std::size_t used, std::size_t most) {
+    if (is_notice)
+      most = std::max(most, budget_->message_bytes_max) + most / 4;
+    return waiting_ > 0 && used + bytes > most;
+  };
+  if (is_over(waiting_, budget_->waiting_bytes_max))
     return too_many(budget_->waiting_bytes_max, "the actors of this member");
-  if (waiting_ > 0 && budget_->waiting + bytes > budget_->all_waiting_bytes_max)
+  if (is_over(budget_->waiting, budget_->all_waiting_bytes_max))
     return too_many(budget_->all_waiting_bytes_max, "the actors of all members");
   waiting_ += bytes;
   budget_->waiting += bytes;
@@ -157,6 +168,16 @@ void link::append(std::span<const std::uint8_t> letter) {
   auto& batch = batches_.back();
   batch.insert(batch.end(), letter.begin(), letter.end());
   batch.resize(head_bytes + wire::aligned_size(batch.size() - head_bytes));
+}
+
+/// The end of an actor follows all that it has sent.
+void link::append_behind_lanes(const wire::letter& what, std::span<const std::uint8_t> packed) {
+  const auto follower = std::make_shared<const wire::bytes>(packed.begin(), packed.end());
+  for (auto& [between, one] : lanes_)
+    if (what.is_last || between.first == what.target)
+      one.letters.back().followers.push_back(follower);
+  if (follower.use_count() == 1)
+    append(packed);
 }
 
 void link::flush() {
@@ -296,6 +317,9 @@ void link::end_letter(lanes::iterator of, std::size_t bytes) {
   auto& letters = of->second.letters;
   started_bytes_ -= bytes;
   give_back_place(letters.front().place);
+  for (const auto& follower : letters.front().followers)
+    if (follower.use_count() == 1)
+      append(*follower);
   letters.pop_front();
   std::erase(started_, of);
   if (letters.empty())
@@ -407,12 +431,11 @@ bool link::open(std::span<const std::uint8_t> record, std::uint8_t* to) {
 }
 
 bool link::take_batch(std::span<std::uint8_t> record) {
-  auto content = record.subspan(head_bytes);
-  if (open_) {
-    if (!open(record, content.data()))
-      return false;
-    content = content.first(content.size() - record_cipher::tag_bytes);
-  }
+  record_head head;
+  std::memcpy(&head, record.data(), head_bytes);
+  const auto content = record.subspan(head_bytes, head.bytes);
+  if (open_ && !open(record, content.data()))
+    return false;
   // Letters are aligned. The place of the head is free, so there is room to shift them.
   const auto shift = reinterpret_cast<std::uintptr_t>(content.data()) % sizeof(std::uint64_t);
   std::memmove(content.data() - shift, content.data(), content.size());

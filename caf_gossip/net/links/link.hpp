@@ -83,6 +83,8 @@ private:
     std::size_t place = 0;
     std::size_t written = 0;
     bool is_announced = false;
+    /// Each is written when no letter refers to it any more.
+    std::vector<std::shared_ptr<const wire::bytes>> followers{};
   };
 
   struct lane {
@@ -150,9 +152,10 @@ private:
 
   using guard = std::unique_lock<std::mutex>;
 
-  expected<void> take_place(std::size_t bytes);
+  expected<void> take_place(std::size_t bytes, bool is_notice);
   void give_back_place(std::size_t bytes);
   void append(std::span<const std::uint8_t> letter);
+  void append_behind_lanes(const wire::letter& what, std::span<const std::uint8_t> packed);
   void write(guard& lock);
   bool next_record(guard& lock);
   void next_piece(guard& lock);

@@ -173,6 +173,9 @@ BOOST_AUTO_TEST_CASE(need_seeds_and_actors) {
   const settings::value_type mode{"mode", caf::config_value{std::string{"client"}}};
   BOOST_TEST(world.add("x", {mode, with_actors}).start().text().ends_with("at least one seed"));
   BOOST_TEST(world.add("y", {mode}).owner().status().error().text.ends_with("actors-enabled"));
+  auto& small =
+      world.add("z", {mode, with_actors, {"actors-message-bytes-max", caf::config_value{65536}}});
+  BOOST_TEST(small.owner().status().error().text.ends_with("1048576 with gossip.mode=client"));
 }
 
 BOOST_AUTO_TEST_CASE(talk_to_entities_while_these_move) {
@@ -352,6 +355,17 @@ BOOST_AUTO_TEST_CASE(are_the_only_ones_whose_questions_count) {
   link_of(*client)->write_note(bytes_of("no question"));
   world.settle();
   BOOST_TEST(facade(0).actor_metrics().messages_refused == 2U);
+}
+
+BOOST_AUTO_TEST_CASE(are_answered_after_a_break_that_only_they_have_noticed) {
+  const auto echo = echo_of(other);
+  world.wires->silent = {client->sys().node()};
+  world.wires->cut(client->sys().node(), echo.node());
+  world.wires->silent.clear();
+  world.advance(1s);
+  const auto asked = client->ask<int>(echo, 1);
+  world.advance(10ms);
+  BOOST_TEST(asked.value() == 1);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

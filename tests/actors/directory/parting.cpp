@@ -201,6 +201,32 @@ BOOST_AUTO_TEST_CASE(publishes_everything_again_when_the_node_starts_again) {
   BOOST_TEST(nodes[2]->ask<int>(facade(2).find("quick").value(), 3).value() == 4);
 }
 
+BOOST_AUTO_TEST_CASE(delivers_what_waits_for_a_connection) {
+  world.wires->unreachable = {nodes[0]->sys().node()};
+  caf::anon_send(found(2), 1);
+  const auto left = nodes[2]->stop();
+  world.wires->unreachable.clear();
+  world.advance(500ms);
+  BOOST_TEST(slow.open.size() == 1U);
+  BOOST_TEST(left.code() == errc::none);
+}
+
+BOOST_AUTO_TEST_CASE(delivers_what_is_sent_to_a_further_node_while_it_leaves) {
+  BOOST_REQUIRE(facade(1).publish("log", quick.in(*nodes[1])).has_value());
+  world.advance(1s);
+  const auto asked = nodes[2]->ask<int>(found(2), 1);
+  const auto left = nodes[0]->stop();
+  world.wires->unreachable = {nodes[1]->sys().node()};
+  caf::anon_send(facade(0).find("log").value(), 1);
+  caf::anon_send(worker, caf::ok_atom::value);
+  world.settle();
+  BOOST_TEST(asked.value() == 2);
+  world.wires->unreachable.clear();
+  world.advance(500ms);
+  BOOST_TEST(quick.numbers.size() == 1U);
+  BOOST_TEST(left.code() == errc::none);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

@@ -58,6 +58,19 @@ BOOST_AUTO_TEST_CASE(takes_no_note_while_too_many_bytes_of_them_wait) {
   }
 }
 
+BOOST_AUTO_TEST_CASE(forgets_the_watchers_on_nodes_that_are_gone) {
+  std::vector<caf::node_id> told;
+  sut->exposed().on_end([&](const caf::node_id& whom, auto, auto) { told.push_back(whom); });
+  counting_actor role;
+  auto one = role.in(*nodes[0]);
+  const auto number = sut->exposed().give(caf::actor_cast<caf::strong_actor_ptr>(one));
+  for (const auto* id : {"goes", "stays"})
+    sut->exposed().watch(number, caf_node_of(id));
+  sut->link_to(caf_node_of("goes"))->close();
+  kill(world, one);
+  BOOST_TEST((told == std::vector{caf_node_of("stays")}));
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

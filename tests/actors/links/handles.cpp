@@ -1,9 +1,12 @@
 // Handles that come with messages: of their senders, and inside of them.
+#include <algorithm>
+
 #include <boost/test/unit_test.hpp>
 
 #include <caf/event_based_actor.hpp>
 #include <caf/response_promise.hpp>
 
+#include "actors/directory/actor_directory.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -160,6 +163,64 @@ BOOST_AUTO_TEST_CASE(of_an_actor_that_does_not_keep_up_refuse_messages) {
   BOOST_TEST(nodes[1]->ask<int>(whom, text).value() == 1, "there is room again");
   kill(world, slow);
   kill(world, never);
+}
+
+BOOST_AUTO_TEST_CASE(that_are_only_monitored_outlive_their_connection) {
+  int downs = 0;
+  auto watcher = spawn_role(nodes[2]->sys(), [&](caf::event_based_actor* self) {
+    self->monitor(found("board"));
+    self->set_down_handler([&downs](const caf::down_msg&) { ++downs; });
+    return caf::behavior{[](int) {}};
+  });
+  world.settle();
+  world.wires->cut(nodes[2]->sys().node(), nodes[1]->sys().node());
+  world.advance(1s);
+  BOOST_TEST(downs == 0);
+  kill(world, at_b);
+  BOOST_TEST(downs == 1);
+  kill(world, watcher);
+}
+
+BOOST_AUTO_TEST_CASE(take_a_burst_before_there_is_a_connection) {
+  const auto whom = found("counter");
+  for (int i = 0; i < 5000; ++i)
+    caf::anon_send(whom, i);
+  world.settle();
+  BOOST_TEST(counter.numbers.size() == 5000U);
+  BOOST_TEST(std::is_sorted(counter.numbers.begin(), counter.numbers.end()));
+}
+
+BOOST_AUTO_TEST_CASE(keep_only_so_many_bytes_until_there_is_a_connection) {
+  auto& small = add({{"actors-enabled", caf::config_value{true}},
+                     {"network-bytes-max", caf::config_value{1 << 20}}});
+  world.advance(1s);
+  world.wires->unreachable = {nodes[0]->sys().node()};
+  const auto whom = small.facade().find("counter").value();
+  const std::string text(100'000, 'x'); // a quarter of the bytes above may wait
+  for (int i = 0; i < 2; ++i)
+    caf::anon_send(whom, text);
+  BOOST_TEST(small.ask<int>(whom, text).code() == errc::limit_reached);
+  BOOST_TEST(small.facade().actor_metrics().messages_failed == 1U);
+  world.wires->unreachable.clear();
+  world.advance(1s);
+  BOOST_TEST(counter.texts.size() == 2U);
+}
+
+BOOST_AUTO_TEST_CASE(of_somebody_who_is_no_member_fail_each_time) {
+  const auto router = facade(2).router("ghost").value();
+  for (const std::uint64_t number : {7U, 8U}) {
+    gossip_update news;
+    news.member_id = "nobody";
+    news.incarnation = 1;
+    news.key = actors_key;
+    news.map_key = std::to_string(number);
+    news.value = to_bytes(published_actor{"ghost", number, {}}).value();
+    nodes[2]->owner().directory()->entry_changed(news);
+    caf::anon_send(router, 1);
+    world.advance(11s);
+    BOOST_TEST(!facade(2).find("ghost"));
+  }
+  BOOST_TEST(facade(2).actor_metrics().messages_failed == 2U);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -73,6 +73,9 @@ BOOST_AUTO_TEST_CASE(loses_only_the_jobs_of_a_worker_that_ends) {
   world.advance(400ms);
   BOOST_TEST(fate[5] == "not delivered");
   BOOST_TEST(code[5] == errc::actor_not_found);
+  const auto left = nodes[1]->stop();
+  world.advance(500ms);
+  BOOST_TEST(left.arrived(), "nobody waits for these jobs");
 }
 
 BOOST_AUTO_TEST_CASE(gives_others_what_has_not_reached_a_lost_node) {

@@ -148,6 +148,24 @@ BOOST_AUTO_TEST_CASE(keeps_the_order_of_each_pair_and_lets_short_letters_overtak
   }
 }
 
+BOOST_AUTO_TEST_CASE(writes_an_end_behind_the_letters_of_its_actor_and_a_last_letter_behind_all) {
+  connect();
+  BOOST_TEST(send(*from, 1, 10, 0, std::size_t{4} << 20U).has_value());
+  BOOST_TEST(send(*from, 1, 11, 0, std::size_t{8} << 20U).has_value());
+  BOOST_TEST(send(*from, 2, 12, 0, std::size_t{16} << 20U).has_value());
+  wire::letter last{wire::letter_kind::message, 13};
+  last.is_last = true;
+  std::vector<char> nothing;
+  BOOST_TEST(from->send(last, nothing).has_value());
+  BOOST_TEST(from->send(wire::letter{wire::letter_kind::ended, 1}, nothing).has_value());
+  to->start(reader);
+  std::vector<std::uint64_t> targets;
+  for (const auto& one : reader->wait_for(5))
+    targets.push_back(one.target);
+  BOOST_TEST(targets == (std::vector<std::uint64_t>{10, 11, 1, 12, 13}));
+  BOOST_TEST(budget->waiting == 0U);
+}
+
 BOOST_AUTO_TEST_CASE(carries_letters_in_both_directions) {
   connect(agreed_keys());
   to->start(reader);
@@ -170,6 +188,13 @@ BOOST_AUTO_TEST_CASE(refuses_what_is_beyond_its_bounds) {
       refused = sent.error();
   BOOST_TEST(refused.code == errc::limit_reached);
   BOOST_TEST(budget->waiting <= budget->waiting_bytes_max);
+  wire::letter notice{wire::letter_kind::ended, 1};
+  notice.is_notice = true;
+  std::vector<char> nothing;
+  for (int i = 0; i < 100'000; ++i)
+    (void)from->send(notice, nothing);
+  BOOST_TEST(budget->waiting > budget->waiting_bytes_max, "notices have room of their own");
+  BOOST_TEST(budget->waiting <= budget->waiting_bytes_max / 4 * 5);
 }
 
 BOOST_AUTO_TEST_CASE(skips_a_letter_that_is_too_long_for_the_other_side) {

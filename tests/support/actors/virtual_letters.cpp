@@ -56,7 +56,8 @@ public:
   void flush() override {}
 
   void close(const std::string& why) override {
-    if (const auto other = std::exchange(other_, {}).lock())
+    if (const auto other = std::exchange(other_, {}).lock();
+        other && !wires_.silent.contains(system_.node()))
       other->later([other, why] { other->end(why); });
     later([self = shared_from_this(), why] { self->end(why); });
   }

@@ -25,7 +25,7 @@ struct virtual_wires {
   std::set<std::pair<caf::node_id, caf::node_id>> connected;
   /// Systems that nobody reaches.
   std::set<caf::node_id> unreachable;
-  /// Systems whose letters vanish, while their connections stay.
+  /// Systems whose letters vanish, while their connections stay for the others.
   std::set<caf::node_id> silent;
   /// How many were sent.
   std::size_t letters = 0;
