@@ -23,7 +23,7 @@ expected<byte_buffer> written_by(const std::function<caf::error(caf::serializer&
   std::vector<char> bytes;
   caf::binary_serializer sink{no_actors, bytes};
   const auto why = write(sink);
-  if (why == caf::sec::no_context)
+  if (why && why == caf::sec::no_context)
     return fail(errc::invalid_argument,
                 "the value holds the handle of an actor, which other nodes cannot read; publish "
                 "the actor by cluster.publish, and store its name");

@@ -12,6 +12,7 @@
 #include <caf/send.hpp>
 
 #include "actors/directory/actor_directory.hpp"
+#include "actors/entities/entity_parcel.hpp"
 #include "actors/entities/entity_run.hpp"
 #include "actors/error.hpp"
 #include "actors/module/module.hpp"
@@ -38,13 +39,7 @@ std::unique_ptr<entity_core> make_entity_core(const config& node, const entity_o
 
 /// Returns a letter as it goes from door to door.
 caf::mailbox_element_ptr for_door(entity_letter what) {
-  auto& inside = opened(what.what);
-  what.head.may_be_seen = inside.may_be_seen;
-  caf::mailbox_element_ptr result{new passed_message(
-      std::move(inside.envelope->sender), inside.envelope->mid,
-      caf::make_message(std::move(what.head)) + inside.content, inside.may_be_seen)};
-  result->stages = std::move(inside.envelope->stages);
-  return result;
+  return entity_parcel::to(entity_parcel::addressee::door, std::move(what));
 }
 
 /// Calls a store, which may throw.
@@ -113,32 +108,42 @@ time_point entity_kind::now() const {
 // -- inputs ---------------------------------------------------------------------------------------
 
 void entity_kind::take(caf::mailbox_element_ptr what, caf::execution_unit* ctx) {
-  auto content = what->move_content_to_message();
-  if (content.match_elements<letter_recall>() && what->sender)
-    return give_back(content.get_as<letter_recall>(0), what->sender, ctx);
-  if (content.match_elements<letters_recalled>())
-    return drive(ctx, [&](entity_core& core, time_point at) {
-      core.recalled(content.get_as<letters_recalled>(0).number, at);
-    });
+  const auto& content = what->content();
+  if (content.size() < 2 && take_notice(*what, ctx))
+    return;
   const bool is_letter = content.size() > 1 && content.match_element<letter_head>(0);
-  letter_head head;
+  entity_letter letter;
   if (is_letter)
-    head = content.get_as<letter_head>(0);
+    letter.head = content.get_as<letter_head>(0);
   else if (const auto key = type_.key_of(content))
-    head = {{key->begin(), key->end()}, 0, 0, 0, may_be_seen(*what)};
+    letter.head = {{key->begin(), key->end()}, 0, 0, 0, may_be_seen(*what)};
   else
     return module_.directory()->wire()->give_up(*what, to_caf(key.error()));
-  auto inside = make_parcel(std::move(what));
-  inside->content = std::exchange(content, {}).drop(1);
-  inside->may_be_seen = head.may_be_seen;
+  if (is_letter && entity_parcel::is_one(*what)) // It could not be sent.
+    letter = entity_parcel::take_back(std::move(what));
+  else
+    letter.what = std::make_unique<entity_parcel>(std::move(what), letter.head.may_be_seen);
   drive(ctx, [&](entity_core& core, time_point at) {
     if (is_letter)
-      core.receive({std::move(head), std::move(inside)}, at);
+      core.receive(std::exchange(letter, {}), at);
     else
-      core.send(std::move(head.key), std::move(inside), at);
+      core.send(std::move(letter.head.key), std::move(letter.what), at);
   });
-  if (inside)
-    turn_back(*inside->envelope, to_caf({errc::already_stopped, "this program ends"}));
+  if (letter.what)
+    turn_back(*for_door(std::move(letter)), to_caf({errc::already_stopped, "this program ends"}));
+}
+
+bool entity_kind::take_notice(const caf::mailbox_element& what, caf::execution_unit* ctx) {
+  const auto& content = what.content();
+  if (content.match_elements<letter_recall>() && what.sender)
+    give_back(content.get_as<letter_recall>(0), what.sender, ctx);
+  else if (content.match_elements<letters_recalled>())
+    drive(ctx, [&](entity_core& core, time_point at) {
+      core.recalled(content.get_as<letters_recalled>(0).number, at);
+    });
+  else
+    return content.match_elements<caf::exit_msg>(); // The door ends with nobody.
+  return true;
 }
 
 void entity_kind::give_back(const letter_recall& which, const caf::strong_actor_ptr& to,
@@ -244,7 +249,8 @@ void entity_kind::carry_out(entity_step::start& step, caf::execution_unit*) {
 
 void entity_kind::carry_out(entity_step::deliver& step, caf::execution_unit* ctx) {
   if (const auto found = entities_.find(step.what.head.key); found != entities_.end())
-    found->second->enqueue(for_entity(std::move(step.what)), ctx);
+    found->second->enqueue(
+        entity_parcel::to(entity_parcel::addressee::entity, std::move(step.what)), ctx);
   else
     core_->refuse(std::move(step.what),
                   {errc::invalid_state, "the state of the entity has thrown"});
@@ -258,7 +264,7 @@ void entity_kind::carry_out(entity_step::end& step, caf::execution_unit* ctx) {
 }
 
 void entity_kind::carry_out(entity_step::answer& step, caf::execution_unit* ctx) {
-  auto& what = opened(step.what).envelope;
+  auto& what = static_cast<answer_parcel&>(*step.what).what;
   if (step.is_safe)
     return answers_.push_back(std::move(what));
   fail_request(what->sender, what->mid,

@@ -85,6 +85,8 @@ public:
 private:
   [[nodiscard]] time_point now() const;
   void settle(std::unique_lock<std::recursive_mutex>& guard, caf::execution_unit* ctx);
+  /// Returns false if it is not for the door itself.
+  bool take_notice(const caf::mailbox_element& what, caf::execution_unit* ctx);
   void give_back(const letter_recall& which, const caf::strong_actor_ptr& to,
                  caf::execution_unit* ctx);
   void publish(cluster_event what) const;

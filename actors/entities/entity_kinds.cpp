@@ -36,8 +36,7 @@ public:
       : caf::monitorable_actor(cfg), kind_(std::move(kind)) {}
 
   void enqueue(caf::mailbox_element_ptr what, caf::execution_unit* ctx) override {
-    if (!what->content().match_elements<caf::exit_msg>())
-      kind_->take(std::move(what), ctx);
+    kind_->take(std::move(what), ctx);
   }
   [[nodiscard]] std::set<std::string> message_types() const override {
     return kind_->type().interface;

@@ -11,6 +11,7 @@
 #include <caf/send.hpp>
 
 #include "actors/entities/entity_kind.hpp"
+#include "actors/entities/entity_parcel.hpp"
 #include "actors/error.hpp"
 #include "actors/links/content.hpp"
 #include "actors/passed_message.hpp"
@@ -19,27 +20,6 @@
 namespace caf_gossip {
 
 namespace {
-
-/// A letter in the mailbox of its entity.
-class delivered_letter final : public passed_message {
-public:
-  delivered_letter(entity_parcel& inside, entity_letter what)
-      : passed_message(inside.envelope->sender, inside.envelope->mid, std::move(inside.content),
-                       true),
-        letter_(std::move(what)) {
-    stages.swap(inside.envelope->stages);
-  }
-
-  entity_letter take_back() {
-    auto& inside = opened(letter_.what);
-    inside.content = move_content_to_message();
-    stages.swap(inside.envelope->stages);
-    return std::move(letter_);
-  }
-
-private:
-  entity_letter letter_;
-};
 
 /// Gets the answer to one request first. So the asker gets no handle of an actor that may end at
 /// any time, and learns when no answer can come any more.
@@ -90,9 +70,9 @@ std::vector<entity_letter> take_unread(caf::scheduled_actor& self) {
   std::vector<entity_letter> result;
   self.peek_at_next_mailbox_element(); // which brings all that have arrived into the queues
   const auto take = [&](auto& queue) {
-    while (const auto one = queue.take_front()) {
-      if (auto* letter = dynamic_cast<delivered_letter*>(one.get()))
-        result.push_back(letter->take_back());
+    while (auto one = queue.take_front()) {
+      if (entity_parcel::is_one(*one))
+        result.push_back(entity_parcel::take_back(std::move(one)));
       else
         fail_request(one->sender, one->mid, caf::sec::request_receiver_down);
     }
@@ -104,18 +84,14 @@ std::vector<entity_letter> take_unread(caf::scheduled_actor& self) {
 
 } // namespace
 
-caf::mailbox_element_ptr for_entity(entity_letter what) {
-  auto& inside = opened(what.what);
-  return caf::mailbox_element_ptr{new delivered_letter(inside, std::move(what))};
-}
-
 void pass_answer_on(caf::mailbox_element_ptr what, caf::execution_unit* ctx) {
-  if (what->stages.empty())
-    return what->sender->enqueue(nullptr, what->mid.response_id(),
-                                 as_delivered(what->move_content_to_message()), ctx);
-  const auto next = std::move(what->stages.back());
-  what->stages.pop_back();
-  next->enqueue(std::move(what), ctx);
+  if (what->stages.empty() && !what->content().match_elements<caf::error>()) {
+    what->mid = what->mid.response_id();
+    const auto asker = std::move(what->sender);
+    return asker->enqueue(std::move(what), ctx);
+  }
+  answer_request(what->sender, what->mid, std::move(what->stages), nullptr,
+                 as_delivered(what->move_content_to_message()), ctx);
 }
 
 entity_run::entity_run(std::shared_ptr<entity_kind> kind, std::string key, std::string state)
@@ -148,8 +124,7 @@ caf::invoke_message_result entity_run::consume(entity_body& who, caf::mailbox_el
     is_in_turn_ = true;
   }
   auto result = caf::invoke_message_result::consumed;
-  if (what.content().match_elements<entity_ends>()
-      && dynamic_cast<delivered_letter*>(&what) == nullptr) {
+  if (!entity_parcel::is_one(what) && what.content().match_elements<entity_ends>()) {
     shall_end_ =
         !what.mid.is_urgent_message() && (who.waits_for_answers() || !self.mailbox().empty());
     if (shall_end_)
@@ -171,7 +146,7 @@ caf::invoke_message_result entity_run::consume(entity_body& who, caf::mailbox_el
 }
 
 caf::invoke_message_result entity_run::handle(entity_body& who, caf::mailbox_element& what) {
-  if (dynamic_cast<delivered_letter*>(&what) == nullptr)
+  if (!entity_parcel::is_one(what))
     return who.handle(what);
   const bool is_request = what.sender && what.mid.is_request();
   if (is_request) {
@@ -205,7 +180,7 @@ void entity_run::finish_turn(caf::scheduled_actor& self,
     if (has_changed)
       core.changed(key_, state_ = std::move(**state), now);
     for (auto& one : take_answers())
-      core.answer(key_, make_parcel(std::move(one)), now);
+      core.answer(key_, std::make_unique<answer_parcel>(std::move(one)), now);
   });
 }
 
@@ -221,7 +196,7 @@ void entity_run::answered(caf::mailbox_element_ptr what, caf::execution_unit* ct
   if (const std::lock_guard guard{mutex_}; is_in_turn_)
     return answers_.push_back(std::move(what));
   kind_->drive(ctx, [&](entity_core& core, time_point now) {
-    core.answer(key_, make_parcel(std::move(what)), now);
+    core.answer(key_, std::make_unique<answer_parcel>(std::move(what)), now);
   });
 }
 

@@ -13,34 +13,10 @@
 #include <caf/message.hpp>
 
 #include "caf_gossip/entities.hpp"
-#include "caf_gossip/entities/outcome.hpp"
 
 namespace caf_gossip {
 
 class entity_kind;
-
-/// A message for an entity, or its answer.
-struct entity_parcel final : parcel {
-  /// Has the sender. What came from another node counts as unread while this lives.
-  caf::mailbox_element_ptr envelope;
-  /// Without the identity that it began with.
-  caf::message content;
-  /// By another actor, which has passed it on.
-  bool may_be_seen = false;
-};
-
-[[nodiscard]] inline std::unique_ptr<entity_parcel> make_parcel(caf::mailbox_element_ptr envelope) {
-  auto result = std::make_unique<entity_parcel>();
-  result->envelope = std::move(envelope);
-  return result;
-}
-
-[[nodiscard]] inline entity_parcel& opened(const std::unique_ptr<parcel>& what) {
-  return static_cast<entity_parcel&>(*what);
-}
-
-/// Returns what the entity gets of a letter.
-[[nodiscard]] caf::mailbox_element_ptr for_entity(entity_letter what);
 
 /// Brings an answer to whoever has asked.
 void pass_answer_on(caf::mailbox_element_ptr what, caf::execution_unit* ctx);

@@ -18,9 +18,11 @@
 #include <chrono>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 #include <functional>
 #include <iostream>
 #include <memory>
+#include <span>
 #include <stdexcept>
 #include <string>
 #include <thread>
@@ -81,11 +83,16 @@ caf::behavior make_session(caf::stateful_actor<session>* self, std::size_t user)
   return {[self](int more) { return self->state.total += more; }};
 }
 
+caf::behavior make_plain(caf::event_based_actor*) {
+  return {[](int more) { return more; }};
+}
+
 struct settings : caf::actor_system_config {
   explicit settings(const std::vector<std::string>& seeds = {}) {
     set("scheduler.policy", caf::atom("sharing"));
     set("scheduler.max-threads", 2);
     caf_gossip::load(*this);
+    add_actor_type("plain", make_plain);
     set("gossip.seeds", seeds);
   }
 };
@@ -95,12 +102,9 @@ int serve(const std::string& seed, std::size_t copies) {
   settings cfg{{seed}};
   caf::actor_system sys{cfg};
   auto node = cluster::of(sys);
-  const auto plain = [](caf::event_based_actor*, int) {
-    return caf::behavior{[](int x) { return x; }};
-  };
   if (!node.entities<std::size_t>("user", make_session,
                                   {.copies = copies, .running_max = 1'000'000})
-      || !node.publish("plain", sys.spawn<caf::hidden>(plain, 0)) || !node.start())
+      || !node.start())
     return 1;
   std::cin.get();
   return 0;
@@ -313,12 +317,51 @@ bool restart(std::size_t copies) {
   return report(load.finish());
 }
 
+/// Sends the next request when an answer comes.
+struct asker {
+  caf::event_based_actor* self = nullptr;
+  /// Either is empty.
+  caf::actor entities;
+  std::span<const caf::actor> plain;
+  std::size_t users = 0;
+  std::size_t left = 0;
+
+  void ask() {
+    if (left == 0)
+      return;
+    --left;
+    const auto next = [this](int) { ask(); };
+    const auto failed = [](const caf::error&) { std::abort(); };
+    if (!entities)
+      self->request(plain[left % users], caf::infinite, 1).then(next, failed);
+    else
+      self->request(entities, caf::infinite, left % users, 1).then(next, failed);
+  }
+};
+
+/// Returns the microseconds for each request of an actor that keeps so many open.
+double time_of_requests(caf::actor_system& sys, asker one, int open) {
+  constexpr std::size_t count = 1000;
+  one.left = count;
+  const auto begun = steady_clock::now();
+  caf::scoped_actor {
+    sys
+    } -> wait_for(sys.spawn([&](caf::event_based_actor* self) {
+      one.self = self;
+      for (int i = 0; i < open; ++i)
+        one.ask();
+    }));
+  return 1000 * ms_since(begun) / count;
+}
+
 bool latency(std::size_t copies) {
   constexpr std::size_t count = 20'000;
   stage at{copies};
   at.add(1 + static_cast<int>(copies));
   at.await_hosts(1 + copies);
-  const auto plain = at.node.find("plain").value();
+  std::vector<caf::actor> plain(1000);
+  for (std::size_t i = 0; i < plain.size(); ++i)
+    plain[i] = at.node.spawn_on(at.node.owner("user", i).value(), "plain", {}).value();
   const caf::scoped_actor self{at.sys};
   const auto timed = [&](const caf::actor& whom, auto... what) {
     const auto begun = steady_clock::now();
@@ -336,10 +379,20 @@ bool latency(std::size_t copies) {
     std::vector<double> found;
     for (std::size_t i = 0; i < count; ++i) {
       later.push_back(timed(at.users, i % users, 1));
-      found.push_back(timed(plain, 1));
+      found.push_back(timed(plain[i % users], 1));
     }
-    std::printf("  later ones, to %zu in turn: %.1f us; to one found handle: %.1f us\n", users,
-                median(later), median(found));
+    std::printf("  later ones, to %zu in turn: %.1f us; to as many ordinary actors: %.1f us\n",
+                users, median(later), median(found));
+    for (const int open : {1, 64}) {
+      later.clear();
+      found.clear();
+      for (int round = 0; round < 21; ++round) {
+        later.push_back(time_of_requests(at.sys, {nullptr, at.users, {}, users}, open));
+        found.push_back(time_of_requests(at.sys, {nullptr, {}, plain, users}, open));
+      }
+      std::printf("    from an actor, %d open: %.1f us beside %.1f us\n", open, median(later),
+                  median(found));
+    }
   }
   return true;
 }

@@ -441,6 +441,39 @@ BOOST_FIXTURE_TEST_CASE(stop_with_singletons_on_the_smaller_side_and_come_back, 
   expect_sides(true);
 }
 
+BOOST_AUTO_TEST_CASE(of_one_kind_may_need_the_majority_alone) {
+  run_on_all({.needs_majority = true});
+  const auto guests = facade(2).entities<std::string>("guest", count_for).value();
+  cut_off(2);
+  world.advance(30s);
+  BOOST_TEST(not_delivered(failure(2, caf::make_message(name(1), 1))));
+  BOOST_TEST(add(0, name(1)) == 1);
+  BOOST_TEST(nodes[2]->ask<int>(guests, name(1), 1).value() == 1);
+}
+
+BOOST_AUTO_TEST_CASE(need_messages_that_have_room_for_their_states) {
+  auto& small = started_nodes::add({{"actors-enabled", caf::config_value{true}},
+                                    {"actors-message-bytes-max", caf::config_value{65536}}});
+  const auto refused = small.facade().entities<std::string>("user", count_for);
+  BOOST_REQUIRE(!refused);
+  BOOST_TEST(refused.error().text.find("actors-message-bytes-max") != std::string::npos);
+}
+
+BOOST_AUTO_TEST_CASE(may_delegate_through_routers_also_to_entities) {
+  run_on(0);
+  const auto to_berta = spawn_role(nodes[0]->sys(), [this](caf::event_based_actor* self) {
+    return caf::behavior{[=, this](int more) { return self->delegate(users[0], "berta", more); }};
+  });
+  BOOST_REQUIRE(facade(0).publish("worker", to_berta).has_value());
+  world.advance(1s);
+  int total = 0;
+  for (const auto& how : std::vector<routing_policy>{route::idle{}, route::broadcast{}}) {
+    const auto asked = nodes[0]->ask<int>(users[0], name(1), caf::forward_atom::value,
+                                          facade(0).router("worker", how).value());
+    BOOST_TEST(asked.value() == ++total);
+  }
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
