@@ -73,9 +73,20 @@ BOOST_AUTO_TEST_CASE(loses_only_the_jobs_of_a_worker_that_ends) {
   world.advance(400ms);
   BOOST_TEST(fate[5] == "not delivered");
   BOOST_TEST(code[5] == errc::actor_not_found);
+}
+
+BOOST_AUTO_TEST_CASE(holds_no_node_up_with_the_job_of_a_worker_that_has_ended) {
+  const auto& one = hire(1);
+  const auto sut = router(route::idle{});
+  ask(sut, 1);
+  BOOST_REQUIRE(facade(1).withdraw("worker", one.handle).has_value());
+  world.advance(1s);
+  caf::anon_send(one.handle, caf::close_atom::value);
+  world.advance(1s);
+  BOOST_TEST(fate[1] == "unknown");
   const auto left = nodes[1]->stop();
   world.advance(500ms);
-  BOOST_TEST(left.arrived(), "nobody waits for these jobs");
+  BOOST_TEST(left.arrived());
 }
 
 BOOST_AUTO_TEST_CASE(gives_others_what_has_not_reached_a_lost_node) {
