@@ -334,7 +334,8 @@ void actor_directory::set_actor(const node_id& id, other_member& of, const std::
                                 const published_actor& what) {
   if (what.has_ended) {
     remove_actor(of, key, actor_down_cause::ended);
-    of.link->ended(what.id, what.end());
+    if (!of.link->is_connected()) // A stream tells of it behind its last messages.
+      of.link->ended(what.id, what.end());
     return;
   }
   // The member may have said that it leaves before its names have come.
@@ -409,7 +410,9 @@ expected<void> actor_directory::let_in(const net::caller& guest) {
 std::vector<std::shared_ptr<member_link>> actor_directory::begin_leave() {
   is_leaving_ = true;
   auto all = wire_->links();
-  std::erase_if(all, [](const auto& one) { return !one->is_in_use(); });
+  std::erase_if(all, [this](const auto& one) {
+    return !one->is_in_use() || (is_client_ && !one->has_sent());
+  });
   if (!all.empty())
     withdraw_elsewhere([](const listed_actor& one) { return !is_kept_while_leaving(one.name); });
   return all;

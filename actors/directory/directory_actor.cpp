@@ -444,7 +444,8 @@ void directory_actor::say_farewell(std::chrono::milliseconds limit,
             farewell{})
         .then([open] {},
               [=, this](const caf::error& why) {
-                if (why != caf::sec::request_receiver_down)
+                if (why != caf::sec::request_receiver_down
+                    && from_caf(why).code != errc::send_failed)
                   delayed_send(this, silent_guest_limit, directory_call{[open] {}});
               });
 }

@@ -467,7 +467,7 @@ std::optional<actor_wire::delivery> actor_wire::address(const wire::letter& what
     result.open = requests_.take(result.id);
     if (!result.open)
       return std::nullopt;
-    result.open->over->answered();
+    result.open->over->answered(*result.open);
   }
   if (result.id.is_response()) {
     result.target.who = result.open->asker;

@@ -56,6 +56,10 @@ caf::error connection_ended() {
                          "received the request");
 }
 
+bool is_farewell(std::uint64_t target, const caf::mailbox_element& what) {
+  return target == actor_wire::gate_number && what.content().match_elements<farewell>();
+}
+
 void end_handle(const caf::strong_actor_ptr& who, const caf::error& why) {
   static_cast<remote_actor*>(who->get())->kill_proxy(nullptr, why);
 }
@@ -90,8 +94,10 @@ caf::strong_actor_ptr member_link::handle_of(std::uint64_t who, const actor_inte
 void member_link::send(const remote_actor& to, caf::mailbox_element_ptr what,
                        caf::execution_unit* ctx, caf::actor_control_block* chooser) {
   std::unique_lock guard{mutex_};
+  has_sent_ = true;
+  const bool is_last = is_farewell(to.id(), *what);
   std::size_t bytes = 0;
-  if (state_ == state::idle || state_ == state::connecting) {
+  if ((state_ == state::idle || state_ == state::connecting) && !barred_ && !has_ended(to)) {
     guard.unlock();
     bytes = size_of(*what);
     guard.lock();
@@ -100,13 +106,14 @@ void member_link::send(const remote_actor& to, caf::mailbox_element_ptr what,
   const bool is_parting = state_ == state::parting;
   const bool is_connected = state_ == state::connected || is_parting;
   const bool is_gone =
-      state_ == state::closed || (is_parting && (chooser != nullptr || what->mid.is_request()));
+      state_ == state::closed
+      || (is_parting && !is_last && (chooser != nullptr || what->mid.is_request()));
   caf::error refusal;
   if (barred_)
     refusal = *barred_;
   else if (!is_gone && has_ended(to))
     refusal = caf::sec::request_receiver_down;
-  else if (!waiting_.empty() && bytes > wire_->waiting_bytes_max())
+  else if (!is_last && !waiting_.empty() && bytes > wire_->waiting_bytes_max())
     refusal = to_caf({errc::limit_reached,
                       "as many bytes as allowed wait for the connection to this member already: "
                           + std::to_string(wire_->waiting_bytes_max())});
@@ -166,7 +173,7 @@ void member_link::transmit(std::uint64_t target, const caf::mailbox_element& wha
     return refuse(what, to_caf(number.error()));
   wire::letter letter{wire::letter_kind::message, target};
   letter.message_id = number->integer_value();
-  letter.is_last = target == actor_wire::gate_number && what.content().match_elements<farewell>();
+  letter.is_notice = letter.is_last = is_farewell(target, what);
   const bool passes_through = *number != what.mid;
   const auto& sender = what.sender;
   node_bytes other_node{};
@@ -186,10 +193,10 @@ void member_link::transmit(std::uint64_t target, const caf::mailbox_element& wha
   if (sent && *sent)
     flush_soon(stream, is_own_unit ? ctx : nullptr);
   // The end of the connection may have failed the request before.
-  const bool is_failed = !sent && passes_through && !wire_->requests().take(*number);
-  if (!sent && passes_through && !is_failed)
-    answered();
-  if (!sent && !is_failed)
+  const auto open = !sent && passes_through ? wire_->requests().take(*number) : std::nullopt;
+  if (open)
+    answered(*open);
+  if (!sent && (open || !passes_through))
     not_sent(target, what, to_caf(sent.error()));
   if (content.capacity() <= kept_bytes_max)
     kept = std::move(content);
@@ -221,11 +228,14 @@ expected<caf::message_id> member_link::note_request(std::uint64_t target,
       && (what.sender->node() == wire_->system().node() || !what.stages.empty());
   if (!is_awaited)
     return what.mid;
-  ++open_;
-  if (const auto number = wire_->requests().add(
-          {what.sender, what.mid, what.stages, shared_from_this(), target, may_be_seen(what)}))
+  const bool holds_up = !is_farewell(target, what);
+  open_ += holds_up ? 1 : 0;
+  if (const auto number =
+          wire_->requests().add({what.sender, what.mid, what.stages, shared_from_this(), target,
+                                 may_be_seen(what), holds_up}))
     return *number;
-  answered();
+  open_ -= holds_up ? 1 : 0;
+  release_parted();
   return tl::unexpected<error>{
       error{errc::limit_reached, std::to_string(open_requests::size_max)
                                      + " requests to other nodes wait for their answers"}};
@@ -275,21 +285,21 @@ void member_link::write_link(std::uint64_t there, const caf::strong_actor_ptr& h
   write(letter);
 }
 
-void member_link::answered() {
-  if (--open_ == 0)
+void member_link::answered(const open_requests::request& which) {
+  if (which.holds_up && --open_ == 0)
     release_parted();
 }
 
 void member_link::abandon(const caf::actor_control_block* asker, std::uint64_t target) {
-  open_ -= wire_->requests().take_all(this, target, asker).size();
-  release_parted();
+  for (const auto& one : wire_->requests().take_all(this, target, asker))
+    answered(one);
 }
 
 void member_link::release_parted() {
-  std::shared_ptr<void> parted; // let go of without the lock
+  std::vector<std::shared_ptr<void>> parted; // let go of without the lock
   const std::lock_guard guard{mutex_};
   if (open_ == 0)
-    parted = std::exchange(parted_, nullptr);
+    parted.swap(parted_);
 }
 
 void member_link::refuse(const caf::mailbox_element& what, const caf::error& why) {
@@ -305,10 +315,10 @@ void member_link::give_back(caf::mailbox_element_ptr what, const caf::strong_act
 
 void member_link::fail(const std::vector<open_requests::request>& which, const caf::error& why) {
   wire_->counters().requests_failed += which.size();
-  for (const auto& one : which)
+  for (const auto& one : which) {
     fail_request(one.asker, one.id, why);
-  open_ -= which.size();
-  release_parted();
+    answered(one);
+  }
 }
 
 // -- the connection -------------------------------------------------------------------------------
@@ -404,10 +414,11 @@ void member_link::part(std::shared_ptr<void> open) {
   auto waiting = std::exchange(waiting_, {});
   guard.unlock();
   wire_->changed();
-  open_ -= wire_->requests().forget_ended(this);
+  for (const auto& one : wire_->requests().take_of_ended(this))
+    answered(one);
   guard.lock();
   if (open_ > 0)
-    parted_ = std::move(open);
+    parted_.push_back(std::move(open));
   guard.unlock();
   release_parted();
   for (auto& one : waiting)
@@ -475,6 +486,11 @@ void member_link::close() {
 bool member_link::is_in_use() const {
   const std::lock_guard guard{mutex_};
   return !streams_.empty() || !waiting_.empty();
+}
+
+bool member_link::has_sent() const {
+  const std::lock_guard guard{mutex_};
+  return has_sent_;
 }
 
 bool member_link::is_connecting() const {

@@ -88,7 +88,7 @@ public:
   void close();
 
   /// An answer has come, or the request has failed.
-  void answered();
+  void answered(const open_requests::request& which);
   /// `asker` waits for no answer of that actor any more.
   void abandon(const caf::actor_control_block* asker, std::uint64_t target);
 
@@ -99,6 +99,8 @@ public:
 
   /// Is there a connection, or do messages wait for one?
   [[nodiscard]] bool is_in_use() const;
+  /// Has an actor ever sent something over it?
+  [[nodiscard]] bool has_sent() const;
   [[nodiscard]] bool is_connecting() const;
   [[nodiscard]] bool is_connected() const;
   [[nodiscard]] bool is_barred() const;
@@ -134,12 +136,14 @@ private:
   const caf::node_id node_;
   mutable std::mutex mutex_;
   state state_ = state::idle;
+  bool has_sent_ = false;
   std::optional<caf::error> barred_;
   std::deque<waiting_message> waiting_;
   std::vector<std::shared_ptr<net::letter_stream>> streams_;
   std::atomic<std::size_t> open_{0};
   std::atomic<std::size_t> handles_{0};
-  std::shared_ptr<void> parted_;
+  /// Both nodes may leave at once.
+  std::vector<std::shared_ptr<void>> parted_;
 };
 
 /// The handle of an actor there.

@@ -63,11 +63,9 @@ std::vector<open_requests::request> open_requests::take_all(const member_link* o
   });
 }
 
-std::size_t open_requests::forget_ended(const member_link* over) {
-  return take_if([&](const request& one) {
-           return one.over.get() == over && has_ended(*one.asker->get());
-         })
-      .size();
+std::vector<open_requests::request> open_requests::take_of_ended(const member_link* over) {
+  return take_if(
+      [&](const request& one) { return one.over.get() == over && has_ended(*one.asker->get()); });
 }
 
 } // namespace caf_gossip

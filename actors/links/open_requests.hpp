@@ -36,6 +36,8 @@ public:
     std::uint64_t target = 0;
     /// Whatever becomes of it there (passed_message.hpp).
     bool may_be_seen = false;
+    /// A node that leaves waits for it. Two farewells would wait for each other.
+    bool holds_up = true;
   };
 
   /// Returns the number of a request; nothing if there is no place.
@@ -46,9 +48,8 @@ public:
   std::vector<request> take_all(const member_link* over,
                                 std::optional<std::uint64_t> target = std::nullopt,
                                 const caf::actor_control_block* asker = nullptr);
-  /// Forgets the requests of actors that do not wait for their answers any more.
-  /// Returns how many.
-  std::size_t forget_ended(const member_link* over);
+  /// Ends the requests of actors that do not wait for their answers any more.
+  std::vector<request> take_of_ended(const member_link* over);
 
 private:
   struct place {

@@ -368,6 +368,13 @@ BOOST_AUTO_TEST_CASE(are_answered_after_a_break_that_only_they_have_noticed) {
   BOOST_TEST(asked.value() == 1);
 }
 
+BOOST_AUTO_TEST_CASE(do_not_wait_for_a_frozen_member_that_they_have_sent_nothing) {
+  world.wires->silent = {nodes[other]->sys().node()};
+  const auto left = client->stop();
+  world.advance(100ms);
+  BOOST_TEST(left.arrived());
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

@@ -227,6 +227,34 @@ BOOST_AUTO_TEST_CASE(delivers_what_is_sent_to_a_further_node_while_it_leaves) {
   BOOST_TEST(left.code() == errc::none);
 }
 
+BOOST_AUTO_TEST_CASE(of_two_nodes_at_once_waits_for_answers_but_not_for_farewells) {
+  const auto asked = nodes[1]->ask<int>(found(1), 1);
+  // The farewell of the first is open when that of the second comes.
+  const auto first = nodes[0]->stop();
+  const auto second = nodes[1]->stop();
+  world.advance(100ms);
+  BOOST_TEST(!first.arrived());
+  caf::anon_send(worker, caf::ok_atom::value);
+  world.advance(400ms);
+  BOOST_TEST(asked.value() == 2);
+  BOOST_TEST(first.arrived());
+  BOOST_TEST(second.arrived());
+}
+
+BOOST_AUTO_TEST_CASE(waits_for_its_messages_to_a_node_that_leaves_too) {
+  const auto whom = found(2);
+  caf::anon_send(whom, 1);
+  const auto asked = nodes[1]->ask<int>(found(1), 1);
+  const auto first = nodes[0]->stop();
+  world.wires->silent = {nodes[2]->sys().node()};
+  caf::anon_send(whom, 2);
+  const auto second = nodes[2]->stop();
+  world.advance(1s);
+  BOOST_TEST(!second.arrived());
+  world.advance(5s);
+  BOOST_TEST(second.arrived());
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
