@@ -128,7 +128,10 @@ BOOST_AUTO_TEST_CASE(lose_nothing_that_they_send_just_before_their_end) {
   std::atomic<int> got = 0;
   const auto one = member(nullptr);
   const auto sink = one->sys().spawn<caf::hidden>(
-      [&got] { return caf::behavior{[&got](const std::string&) { ++got; }}; });
+      [](caf::event_based_actor*, std::atomic<int>* count) {
+        return caf::behavior{[count](const std::string&) { ++*count; }};
+      },
+      &got);
   BOOST_REQUIRE(one->facade().publish("sink", sink));
   const auto front = client(*one, {{"leave-timeout", span(patience)}});
   const auto text = caf::make_message(std::string(std::size_t{8} << 20U, 'x'));
@@ -141,7 +144,10 @@ BOOST_AUTO_TEST_CASE(lose_nothing_that_they_send_just_before_their_end) {
 BOOST_AUTO_TEST_CASE(learn_that_an_answer_is_too_long) {
   const auto one = member(nullptr, {{"actors-message-bytes-max", caf::config_value{1 << 20}}});
   const auto talker = one->sys().spawn<caf::hidden>(
-      [] { return caf::behavior{[](int) { return std::string(std::size_t{1} << 20U, 'x'); }}; });
+      [](caf::event_based_actor*, std::size_t size) {
+        return caf::behavior{[size](int) { return std::string(size, 'x'); }};
+      },
+      std::size_t{1} << 20U);
   BOOST_REQUIRE(one->facade().publish("talker", talker));
   const auto front = client(*one);
   BOOST_TEST(ask(*front, front->facade().await("talker", patience).value()) == errc::limit_reached);
