@@ -164,7 +164,7 @@ struct stage {
   }
 
   void await_hosts(std::size_t count) const {
-    wait_until([&] { return node.find_all("plain")->size() == count; });
+    wait_until([&] { return node.find_all("caf.entities/user")->size() == count; });
   }
 
   std::size_t copies;
