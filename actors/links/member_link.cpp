@@ -376,7 +376,9 @@ void member_link::lost(const net::letter_stream* which) {
   bool is_needed = false;
   for (const auto& handle : wire_->handles_of(node_)) {
     constexpr std::size_t unused = 2; // here and there
-    if (handle->strong_refs == unused && !static_cast<remote_actor*>(handle->get())->is_observed())
+    auto& who = *static_cast<remote_actor*>(handle->get());
+    who.cut_off();
+    if (handle->strong_refs == unused && !who.is_observed())
       wire_->proxies().erase(node_, handle->id());
     else
       is_needed = true;
@@ -558,6 +560,12 @@ bool remote_actor::remove_backlink(caf::abstract_actor* who) {
     link_->link_later(id(), caf::strong_actor_ptr{who->ctrl()}, false);
   }
   return is_gone;
+}
+
+void remote_actor::kill_proxy(caf::execution_unit* ctx, caf::error reason) {
+  if (was_cut_off_ && reason == caf::exit_reason::unknown)
+    reason = caf::exit_reason::remote_link_unreachable;
+  cleanup(std::move(reason), ctx);
 }
 
 bool remote_actor::is_observed() {

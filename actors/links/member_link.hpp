@@ -167,9 +167,9 @@ public:
   /// `who` ends with the remote actor, and the other way round.
   bool add_backlink(caf::abstract_actor* who) override;
   bool remove_backlink(caf::abstract_actor* who) override;
-  void kill_proxy(caf::execution_unit* ctx, caf::error reason) override {
-    cleanup(std::move(reason), ctx);
-  }
+  void kill_proxy(caf::execution_unit* ctx, caf::error reason) override;
+  /// Its connection has broken, and the reason of its end may be lost with that.
+  void cut_off() { was_cut_off_ = true; }
 
   /// Has it monitors or links? These do not hold it.
   [[nodiscard]] bool is_observed();
@@ -186,6 +186,7 @@ private:
   [[nodiscard]] bool is_told_anyway(const caf::mailbox_element& what) const;
 
   const std::shared_ptr<member_link> link_;
+  std::atomic<bool> was_cut_off_{false};
   mutable std::mutex own_mutex_;
   actor_interface interface_;
   std::map<caf::actor_id, caf::weak_actor_ptr> linked_;

@@ -7,7 +7,6 @@
 #include <caf/response_promise.hpp>
 
 #include "actors/directory/actor_directory.hpp"
-#include "actors/ending.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -227,6 +226,8 @@ BOOST_AUTO_TEST_CASE(of_somebody_who_is_no_member_fail_each_time) {
 BOOST_AUTO_TEST_CASE(do_not_end_by_gossip_while_letters_of_their_actor_may_come) {
   const auto whom = found("counter");
   const auto asked = nodes[2]->ask<int>(whom, std::string{"text"});
+  const auto reason = std::make_shared<caf::error>();
+  whom->attach_functor([reason](const caf::error& why) { *reason = why; });
   world.wires->silent = {whom.node()};
   kill(world, at_a);
   world.advance(1s);
@@ -236,7 +237,7 @@ BOOST_AUTO_TEST_CASE(do_not_end_by_gossip_while_letters_of_their_actor_may_come)
   world.wires->cut(nodes[2]->sys().node(), whom.node());
   world.advance(1s);
   BOOST_TEST(asked.arrived());
-  BOOST_TEST(has_ended(*caf::actor_cast<caf::abstract_actor*>(whom)));
+  BOOST_TEST((*reason == caf::exit_reason::remote_link_unreachable));
 }
 
 BOOST_AUTO_TEST_SUITE_END()
