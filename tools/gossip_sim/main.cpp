@@ -1,4 +1,5 @@
 /// Simulates clusters and prints what they did. See docs/simulator.md.
+#include <exception>
 #include <iostream>
 #include <string>
 #include <vector>
@@ -50,7 +51,7 @@ int run(const options& how) {
 
 } // namespace
 
-int main(int argc, char** argv) {
+int main(int argc, char** argv) try {
   auto how = read_options({argv + 1, argv + argc});
   if (!how)
     return refuse(how.error());
@@ -60,4 +61,6 @@ int main(int argc, char** argv) {
   }
   how->program = argv[0];
   return run(*how);
+} catch (const std::exception& why) {
+  return refuse({errc::invalid_state, why.what()});
 }
