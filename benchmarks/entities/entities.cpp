@@ -344,13 +344,12 @@ double time_of_requests(caf::actor_system& sys, asker one, int open) {
   constexpr std::size_t count = 1000;
   one.left = count;
   const auto begun = steady_clock::now();
-  caf::scoped_actor {
-    sys
-    } -> wait_for(sys.spawn([&](caf::event_based_actor* self) {
-      one.self = self;
-      for (int i = 0; i < open; ++i)
-        one.ask();
-    }));
+  const caf::scoped_actor waiter{sys};
+  waiter->wait_for(sys.spawn([&](caf::event_based_actor* self) {
+    one.self = self;
+    for (int i = 0; i < open; ++i)
+      one.ask();
+  }));
   return 1000 * ms_since(begun) / count;
 }
 
