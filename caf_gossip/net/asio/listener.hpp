@@ -13,6 +13,8 @@
 #include <chrono>
 #include <functional>
 
+#include <poll.h>
+
 namespace caf_gossip::net {
 
 /// Its handlers refer to it, so it must outlive the run of its io_context.
@@ -50,8 +52,8 @@ public:
     return acceptor_.local_endpoint(ignored);
   }
 
-  /// Calls `accepted` for every connection. When the system has no more descriptors, calls
-  /// `exhausted` and tries again after a pause.
+  /// Calls `accepted` for every connection. When the system has no descriptor for one that waits,
+  /// calls `exhausted` and tries again after a pause.
   void start(std::function<void(socket)> accepted, std::function<void()> exhausted) {
     accepted_ = std::move(accepted);
     exhausted_ = std::move(exhausted);
@@ -81,9 +83,16 @@ private:
     });
   }
 
+  bool does_anybody_wait() {
+    pollfd waiting{acceptor_.native_handle(), POLLIN, 0};
+    return ::poll(&waiting, 1, 0) > 0;
+  }
+
   void on_failure(const failure_code& failure) {
-    if (failure == boost::asio::error::no_descriptors
-        || failure == boost::system::errc::too_many_files_open_in_system)
+    // Linux looks for a descriptor before it looks for a connection.
+    if ((failure == boost::asio::error::no_descriptors
+         || failure == boost::system::errc::too_many_files_open_in_system)
+        && does_anybody_wait())
       exhausted_();
     pause_.expires_after(pause);
     pause_.async_wait([this](const failure_code& cancelled) {

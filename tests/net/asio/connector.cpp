@@ -3,8 +3,6 @@
 
 #include "caf_gossip/net/asio/connector.hpp"
 
-#include <sys/resource.h>
-
 #include <boost/test/unit_test.hpp>
 
 #include <algorithm>
@@ -18,6 +16,7 @@
 #include <utility>
 
 #include "caf_gossip/net/asio/sockets.hpp"
+#include "tests/support/net/no_descriptors.hpp"
 #include "tests/support/net/raw_socket.hpp"
 
 using namespace caf_gossip;
@@ -67,22 +66,6 @@ private:
   std::deque<boost::asio::steady_timer> timers_;
   net::addresses addresses_;
   const std::chrono::milliseconds limit_;
-};
-
-/// Lets the process open nothing as long as it lives.
-class no_descriptors {
-public:
-  no_descriptors() {
-    ::getrlimit(RLIMIT_NOFILE, &before_);
-    const rlimit none{0, before_.rlim_max};
-    ::setrlimit(RLIMIT_NOFILE, &none);
-  }
-  ~no_descriptors() { ::setrlimit(RLIMIT_NOFILE, &before_); }
-  no_descriptors(const no_descriptors&) = delete;
-  no_descriptors& operator=(const no_descriptors&) = delete;
-
-private:
-  rlimit before_{};
 };
 
 std::size_t open_sockets() {

@@ -7,9 +7,8 @@
 #include <ctime>
 #include <vector>
 
-#include <sys/resource.h>
-
 #include "tests/support/net/attacked_transport.hpp"
+#include "tests/support/net/no_descriptors.hpp"
 
 using namespace caf_gossip;
 using namespace caf_gossip::test;
@@ -140,23 +139,15 @@ BOOST_AUTO_TEST_CASE(unfinished_frames_of_all_connections_are_bounded_together) 
 
 BOOST_AUTO_TEST_CASE(a_lack_of_descriptors_is_survived_without_spinning) {
   attacked_transport node;
-  rlimit usual{};
-  ::getrlimit(RLIMIT_NOFILE, &usual);
-  const auto restrict_to = [&](rlim_t count) {
-    const rlimit tight{count, usual.rlim_max};
-    ::setrlimit(RLIMIT_NOFILE, &tight);
-  };
+  node.check_service(); // Its thread has begun.
   raw_socket probe{SOCK_STREAM};
-  // Descriptors are given out from the lowest free one, so there is none above this one.
-  const int highest = ::dup(0);
-  restrict_to(static_cast<rlim_t>(highest));
-  BOOST_REQUIRE(probe.try_connect(node.at.port));
-  const auto begin = std::clock();
-  BOOST_TEST(!eventually([&] { return !node.got.poll().frames.empty(); }, 300ms));
-  const auto used = static_cast<double>(std::clock() - begin) / CLOCKS_PER_SEC;
-  BOOST_TEST(used < 0.2);
-  restrict_to(usual.rlim_cur);
-  ::close(highest);
+  {
+    const no_descriptors lack;
+    BOOST_REQUIRE(probe.try_connect(node.at.port));
+    const auto begin = std::clock();
+    BOOST_TEST(!eventually([&] { return !node.got.poll().frames.empty(); }, 300ms));
+    BOOST_TEST(static_cast<double>(std::clock() - begin) / CLOCKS_PER_SEC < 0.2);
+  }
   BOOST_REQUIRE(probe.send(good_frame(3)));
   BOOST_REQUIRE(node.got.wait_for_frames(1));
 }
