@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/generic/stream_protocol.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -345,7 +346,15 @@ public:
       : service_{owner.answer_, owner.limits_, owner.is_urgent_} {}
 
   ~implementation() {
-    service_.connections.stop();
+    // The request that is being answered may be the one that ends this program.
+    service_.answers.stop();
+    const auto running = asio::make_work_guard(service_.connections);
+    asio::post(service_.connections, [this] {
+      for (auto& one : listeners_)
+        one.close();
+    });
+    service_.answers.join();
+    asio::post(service_.connections, [this] { service_.connections.stop(); });
     if (thread_.joinable())
       thread_.join();
     if (!file_.empty())

@@ -69,7 +69,8 @@ public:
   /// Requests that are urgent do not wait for others: the first thread calls `answer` for them,
   /// perhaps while the other one does.
   explicit http_server(handler answer, const http_limits& limits = {}, condition is_urgent = {});
-  /// Closes all connections.
+  /// Sends the answer that is being made, without waiting for its client. Then closes all
+  /// connections.
   ~http_server();
 
   http_server(const http_server&) = delete;

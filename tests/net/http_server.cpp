@@ -2,8 +2,10 @@
 #include "caf_gossip/net/http_server.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <filesystem>
 #include <future>
+#include <optional>
 #include <stdexcept>
 #include <string>
 
@@ -17,6 +19,7 @@
 #include "tests/support/net/eventually.hpp"
 #include "tests/support/net/frames.hpp"
 #include "tests/support/net/http_talk.hpp"
+#include "tests/support/net/raw_socket.hpp"
 
 namespace caf_gossip::test {
 
@@ -219,6 +222,24 @@ BOOST_AUTO_TEST_CASE(refuses_a_connection_when_all_others_are_being_answered) {
   connection late{to.port};
   BOOST_TEST(is_closed(late));
   BOOST_TEST(to.server.refused() == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(answers_the_request_during_which_it_ends) {
+  std::promise<void> asked;
+  std::atomic<std::uint16_t> port{0};
+  std::optional<running_server> to;
+  to.emplace([&](const http_request&) {
+    asked.set_value();
+    const bool ends = eventually([&] { return !raw_socket{SOCK_STREAM}.try_connect(port); });
+    return http_response{200, "text/plain", ends ? "farewell" : "it still listens"};
+  });
+  port = to->port;
+  connection client{port};
+  client.send(get + last);
+  asked.get_future().wait();
+  to.reset();
+  const auto answer = client.read_all();
+  BOOST_TEST(answer.ends_with("farewell"), answer);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
