@@ -246,14 +246,14 @@ std::shared_ptr<net::letter_stream> member_link::first_stream() const {
   return streams_.empty() ? nullptr : streams_.front();
 }
 
-void member_link::write(wire::letter what, caf::execution_unit* ctx) {
+void member_link::write(wire::letter what) {
   what.is_notice = true;
   const auto stream = first_stream();
   if (!stream)
     return;
   std::vector<char> nothing;
   if (const auto sent = stream->send(what, nothing); sent && *sent)
-    flush_soon(stream, ctx);
+    stream->flush();
 }
 
 void member_link::write_note(std::span<const std::uint8_t> what) {
@@ -419,7 +419,9 @@ void member_link::part(std::shared_ptr<void> open) {
   for (const auto& one : wire_->requests().take_of_ended(this))
     answered(one);
   guard.lock();
-  if (open_ > 0)
+  if (parted_.size() >= farewells_max)
+    ++wire_->counters().messages_refused;
+  else if (open_ > 0)
     parted_.push_back(std::move(open));
   guard.unlock();
   release_parted();

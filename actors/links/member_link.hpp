@@ -39,6 +39,8 @@ class member_link : public std::enable_shared_from_this<member_link> {
 public:
   /// Handles of actors there that others may bring to this node.
   static constexpr std::size_t handles_max = std::size_t{1} << 18U;
+  /// Calls of `part` that wait. Each of the two nodes needs one.
+  static constexpr std::size_t farewells_max = 16;
 
   member_link(std::shared_ptr<actor_wire> wire, caf::node_id node);
 
@@ -60,7 +62,7 @@ public:
   void link_later(std::uint64_t there, caf::strong_actor_ptr here, bool on);
 
   /// Writes a letter if there is a connection.
-  void write(wire::letter what, caf::execution_unit* ctx = nullptr);
+  void write(wire::letter what);
   /// The same for a note (actors/clients/notes.hpp). It arrives, or the connection ends.
   void write_note(std::span<const std::uint8_t> what);
 

@@ -100,8 +100,13 @@ expected<bool> link::send(wire::letter what, std::vector<char>& content) {
     size = wire::aligned_size(packed.size());
   }
   guard lock{mutex_};
-  if (auto place = take_place(size, what.is_notice); !place)
+  if (auto place = take_place(size, what.is_notice); !place) {
+    lock.unlock();
+    // Then requests fail, and the next connection asks again which actors have ended.
+    if (what.is_notice)
+      close(place.error().text);
     return tl::unexpected{place.error()};
+  }
   const pair between{what.sender, what.target};
   if (is_short && (what.is_last || what.kind == wire::letter_kind::ended)) {
     append_behind_lanes(what, packed);

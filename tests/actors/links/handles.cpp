@@ -181,6 +181,31 @@ BOOST_AUTO_TEST_CASE(that_are_only_monitored_outlive_their_connection) {
   kill(world, watcher);
 }
 
+BOOST_AUTO_TEST_CASE(with_an_open_request_keep_only_so_many_farewells_waiting) {
+  caf::response_promise kept;
+  auto silent = spawn_role(nodes[0]->sys(), [&](caf::event_based_actor* self) {
+    return caf::behavior{[&kept, self](int) { return kept = self->make_response_promise(); }};
+  });
+  BOOST_REQUIRE(facade(0).publish("silent", silent).has_value());
+  world.advance(1s);
+  auto asker = spawn_role(nodes[2]->sys(), [&](caf::event_based_actor* self) {
+    self->request(found("silent"), caf::infinite, 1).then([](int) {});
+    return caf::behavior{[](int) {}};
+  });
+  world.settle();
+  const auto wire = cluster_module::of(nodes[2]->sys())->directory()->wire();
+  const auto open = std::make_shared<int>();
+  for (std::size_t i = 0; i <= member_link::farewells_max; ++i)
+    wire->link_to(nodes[0]->sys().node())->part(open);
+  BOOST_TEST(static_cast<std::size_t>(open.use_count()) == 1 + member_link::farewells_max);
+  BOOST_TEST(wire->counters().messages_refused == 1U);
+  kept.deliver(1);
+  world.settle();
+  BOOST_TEST(open.use_count() == 1);
+  kill(world, asker);
+  kill(world, silent);
+}
+
 BOOST_AUTO_TEST_CASE(take_a_burst_before_there_is_a_connection) {
   const auto whom = found("counter");
   for (int i = 0; i < 5000; ++i)

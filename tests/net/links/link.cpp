@@ -191,10 +191,12 @@ BOOST_AUTO_TEST_CASE(refuses_what_is_beyond_its_bounds) {
   wire::letter notice{wire::letter_kind::ended, 1};
   notice.is_notice = true;
   std::vector<char> nothing;
-  for (int i = 0; i < 100'000; ++i)
-    (void)from->send(notice, nothing);
-  BOOST_TEST(budget->waiting > budget->waiting_bytes_max, "notices have room of their own");
-  BOOST_TEST(budget->waiting <= budget->waiting_bytes_max / 4 * 5);
+  std::size_t most = 0;
+  for (int i = 0; i < 100'000 && from->send(notice, nothing); ++i)
+    most = std::max<std::size_t>(most, budget->waiting);
+  BOOST_TEST(most > budget->waiting_bytes_max, "notices have room of their own");
+  BOOST_TEST(most <= budget->waiting_bytes_max / 4 * 5);
+  BOOST_TEST(caller->wait_for_end() == refused.text, "no notice is lost in silence");
 }
 
 BOOST_AUTO_TEST_CASE(skips_a_letter_that_is_too_long_for_the_other_side) {
