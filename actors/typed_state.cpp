@@ -2,12 +2,11 @@
 
 #include <exception>
 #include <string>
-#include <vector>
 
 #include <caf/actor_system_config.hpp>
 #include <caf/binary_deserializer.hpp>
-#include <caf/binary_serializer.hpp>
 #include <caf/sec.hpp>
+#include <caf/serializer_impl.hpp>
 
 namespace caf_gossip {
 
@@ -20,8 +19,8 @@ constexpr caf::execution_unit* no_actors = nullptr;
 } // namespace
 
 expected<byte_buffer> written_by(const std::function<caf::error(caf::serializer&)>& write) {
-  std::vector<char> bytes;
-  caf::binary_serializer sink{no_actors, bytes};
+  byte_buffer bytes;
+  caf::serializer_impl<byte_buffer> sink{no_actors, bytes};
   const auto why = write(sink);
   if (why && why == caf::sec::no_context)
     return fail(errc::invalid_argument,
@@ -30,7 +29,8 @@ expected<byte_buffer> written_by(const std::function<caf::error(caf::serializer&
   if (why)
     return fail(errc::invalid_argument,
                 "the value cannot be serialized: " + caf::actor_system_config::render(why));
-  return byte_buffer(bytes.begin(), bytes.end());
+  bytes.shrink_to_fit();
+  return bytes;
 }
 
 expected<void> read_by(const std::function<caf::error(caf::deserializer&)>& read,

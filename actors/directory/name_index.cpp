@@ -32,11 +32,10 @@ const std::shared_ptr<const actor_listing>& nobody() {
 
 void listed_actor::send(caf::mailbox_element_ptr what, caf::execution_unit* ctx,
                         caf::actor_control_block* chooser) const {
-  const auto to = handle();
   if (local)
-    to->enqueue(std::move(what), ctx);
-  else
-    static_cast<remote_actor*>(to->get())->enqueue_for(chooser, std::move(what), ctx);
+    return local->enqueue(std::move(what), ctx);
+  const auto to = link->handle_of(id, {}); // Nobody asks it for its interface.
+  static_cast<remote_actor*>(to->get())->enqueue_for(chooser, std::move(what), ctx);
 }
 
 listed_actor_ptr make_listed(std::string name, member_ref member, std::uint64_t id,

@@ -97,8 +97,9 @@ void entity_kind::close() {
   staff_ = {};
   gates_.clear();
   doors_.clear();
-  for (const auto& [key, who] : std::exchange(entities_, {}))
-    caf::anon_send_exit(who, caf::exit_reason::kill);
+  for (const auto& who : std::exchange(entities_, {}))
+    if (who)
+      caf::anon_send_exit(who, caf::exit_reason::kill);
 }
 
 time_point entity_kind::now() const {
@@ -240,17 +241,17 @@ void entity_kind::carry_out(entity_step::refuse& step, caf::execution_unit*) {
 
 void entity_kind::carry_out(entity_step::start& step, caf::execution_unit*) {
   const auto home =
-      std::make_shared<entity_run>(shared_from_this(), step.key, std::move(step.state));
-  if (const auto thrown = thrown_by([&] { entities_[step.key] = type_.make(system_, home); })) {
+      std::make_shared<entity_run>(shared_from_this(), step.key, step.seat, std::move(step.state));
+  entities_.resize(std::max(entities_.size(), std::size_t{step.seat} + 1));
+  if (const auto thrown = thrown_by([&] { entities_[step.seat] = type_.make(system_, home); })) {
     publish(gossip_input_refused{{}, {}, name_, "the state of an entity has thrown: " + *thrown});
     core_->ended(step.key, {}, now());
   }
 }
 
 void entity_kind::carry_out(entity_step::deliver& step, caf::execution_unit* ctx) {
-  if (const auto found = entities_.find(step.what.head.key); found != entities_.end())
-    found->second->enqueue(
-        entity_parcel::to(entity_parcel::addressee::entity, std::move(step.what)), ctx);
+  if (const auto& who = entities_[step.seat])
+    who->enqueue(entity_parcel::to(entity_parcel::addressee::entity, std::move(step.what)), ctx);
   else
     core_->refuse(std::move(step.what),
                   {errc::invalid_state, "the state of the entity has thrown"});
@@ -258,9 +259,8 @@ void entity_kind::carry_out(entity_step::deliver& step, caf::execution_unit* ctx
 
 void entity_kind::carry_out(entity_step::end& step, caf::execution_unit* ctx) {
   const auto priority = step.at_once ? caf::message_priority::high : caf::message_priority::normal;
-  if (const auto found = entities_.find(step.key); found != entities_.end())
-    found->second->enqueue(nullptr, caf::make_message_id(priority),
-                           caf::make_message(entity_ends{}), ctx);
+  if (const auto& who = entities_[step.seat])
+    who->enqueue(nullptr, caf::make_message_id(priority), caf::make_message(entity_ends{}), ctx);
 }
 
 void entity_kind::carry_out(entity_step::answer& step, caf::execution_unit* ctx) {

@@ -9,7 +9,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -69,7 +68,7 @@ public:
   void look(caf::execution_unit* ctx);
 
   /// Both only within `drive`. An entity has ended; states are lost.
-  void forget(const std::string& key) { entities_.erase(key); }
+  void forget(entity_seat seat) { entities_[seat] = nullptr; }
   void tell_lost(std::vector<slot_id> slots, std::string reason);
 
   [[nodiscard]] std::optional<node_id> owner(const std::string& key);
@@ -116,7 +115,8 @@ private:
   std::recursive_mutex mutex_;
   std::unique_ptr<entity_core> core_;
   staff staff_;
-  std::unordered_map<std::string, caf::strong_actor_ptr> entities_;
+  /// By their seats.
+  std::vector<caf::strong_actor_ptr> entities_;
   /// Of the members. Those of one that leaves stay until it is gone.
   std::map<node_id, listed_actor_ptr> gates_;
   std::map<node_id, listed_actor_ptr> doors_;

@@ -94,8 +94,9 @@ void pass_answer_on(caf::mailbox_element_ptr what, caf::execution_unit* ctx) {
                  as_delivered(what->move_content_to_message()), ctx);
 }
 
-entity_run::entity_run(std::shared_ptr<entity_kind> kind, std::string key, std::string state)
-    : kind_(std::move(kind)), key_(std::move(key)), state_(std::move(state)) {}
+entity_run::entity_run(std::shared_ptr<entity_kind> kind, std::string key, entity_seat seat,
+                       std::string state)
+    : kind_(std::move(kind)), key_(std::move(key)), state_(std::move(state)), seat_(seat) {}
 
 expected<void> entity_run::restore(entity_body& who) {
   auto& self = who.as_actor();
@@ -232,7 +233,7 @@ void entity_run::ended(entity_body& who, const caf::error& why) {
       for (auto& one : std::exchange(unread, {}))
         core.refuse(std::move(one), {errc::invalid_state,
                                      "the entity has ended before its first message: " + reason});
-    kind_->forget(key_);
+    kind_->forget(seat_);
     core.ended(key_, std::move(unread), now);
   });
 }

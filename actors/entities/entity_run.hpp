@@ -13,6 +13,7 @@
 #include <caf/message.hpp>
 
 #include "caf_gossip/entities.hpp"
+#include "caf_gossip/entities/outcome.hpp"
 
 namespace caf_gossip {
 
@@ -24,7 +25,8 @@ void pass_answer_on(caf::mailbox_element_ptr what, caf::execution_unit* ctx);
 /// Only the entity calls it, except for `answered`.
 class entity_run final : public entity_home, public std::enable_shared_from_this<entity_run> {
 public:
-  entity_run(std::shared_ptr<entity_kind> kind, std::string key, std::string state);
+  entity_run(std::shared_ptr<entity_kind> kind, std::string key, entity_seat seat,
+             std::string state);
 
   [[nodiscard]] byte_buffer identity() const override { return {key_.begin(), key_.end()}; }
   expected<void> restore(entity_body& who) override;
@@ -45,6 +47,7 @@ private:
   const std::string key_;
   /// What the core knows.
   std::string state_;
+  const entity_seat seat_;
   bool has_read_ = false;
   bool shall_end_ = false;
   /// The core has its last state.

@@ -100,6 +100,10 @@ void exposed_actors::for_each_handle(std::span<char> content, const F& translate
   auto* at = content.data();
   auto left = content.size();
   while (left > own_.size()) {
+    // `memmem` makes a table first, which takes longer than to read a short message.
+    constexpr std::size_t rare_byte = 6; // of the kind of the id, and no letter of ASCII
+    if (std::memchr(at, own_[rare_byte], left) == nullptr)
+      return;
     auto* const found = static_cast<char*>(::memmem(at, left, own_.data(), own_.size()));
     if (found == nullptr)
       return;

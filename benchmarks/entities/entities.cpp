@@ -358,6 +358,7 @@ bool latency(std::size_t copies) {
   stage at{copies};
   at.add(1 + static_cast<int>(copies));
   at.await_hosts(1 + copies);
+  wait_until([&] { return at.node.owner("user", std::size_t{0}).has_value(); });
   std::vector<caf::actor> plain(1000);
   for (std::size_t i = 0; i < plain.size(); ++i)
     plain[i] = at.node.spawn_on(at.node.owner("user", i).value(), "plain", {}).value();

@@ -42,7 +42,7 @@ bool entity_table::pass_on(slot_id slot, entity_letter& what, time_point now) {
       make_room(slot, now);
       return false;
     }
-    const auto made = others_.insert(others_.end(), {key, phase::loading, never});
+    const auto made = others_.insert(others_.end(), {key, phase::loading, take_seat(), never});
     found = entities.emplace(made->key, made).first;
     if (known == states.end() && cfg_.has_store)
       out_.emplace_back(entity_step::load{key});
@@ -52,7 +52,7 @@ bool entity_table::pass_on(slot_id slot, entity_letter& what, time_point now) {
   if (found->second->is != phase::running)
     return false;
   enter(found->second, phase::running, now + cfg_.idle);
-  out_.emplace_back(entity_step::deliver{std::move(what)});
+  out_.emplace_back(entity_step::deliver{std::move(what), found->second->seat});
   return true;
 }
 
@@ -184,6 +184,14 @@ void entity_table::enter(entity_list::iterator which, phase next, time_point dea
   which->deadline = deadline;
 }
 
+entity_seat entity_table::take_seat() {
+  if (free_seats_.empty())
+    return static_cast<entity_seat>(size());
+  const auto result = free_seats_.back();
+  free_seats_.pop_back();
+  return result;
+}
+
 void entity_table::make_room(slot_id slot, time_point now) {
   constexpr std::size_t share = 64; // of all that end at a time, so that a slow one stops nobody
   if (!std::exchange(slots_[slot].is_crowded, true))
@@ -194,7 +202,7 @@ void entity_table::make_room(slot_id slot, time_point now) {
 
 void entity_table::start(entity_list::iterator which, std::string state, time_point now) {
   enter(which, phase::running, now + cfg_.idle);
-  out_.emplace_back(entity_step::start{which->key, std::move(state)});
+  out_.emplace_back(entity_step::start{which->key, std::move(state), which->seat});
 }
 
 /// It gets half of the time of the letters that wait for its successor.
@@ -202,7 +210,7 @@ void entity_table::end(entity_list::iterator which, bool at_once, time_point now
   if (which->is != phase::running && (which->is != phase::ending || !at_once))
     return;
   enter(which, at_once ? phase::hurried : phase::ending, now + cfg_.wait / 2);
-  out_.emplace_back(entity_step::end{which->key, at_once});
+  out_.emplace_back(entity_step::end{which->key, at_once, which->seat});
 }
 
 void entity_table::ended(const std::string& key, std::vector<entity_letter> unread,
@@ -222,6 +230,7 @@ void entity_table::ended(const std::string& key, std::vector<entity_letter> unre
 void entity_table::remove(slot_id slot, const std::string& key, time_point now) {
   const auto gone = slots_[slot].entities.at(key);
   slots_[slot].entities.erase(key);
+  free_seats_.push_back(gone->seat);
   list_of(gone->is).erase(gone);
   forget_if_saved(slot, key);
   while (!crowded_.empty() && size() < cfg_.running_max) {

@@ -55,6 +55,7 @@ private:
   struct entity {
     std::string key;
     phase is = phase::loading;
+    entity_seat seat = 0;
     /// When it is idle, or has taken too long to end.
     time_point deadline{};
   };
@@ -102,6 +103,7 @@ private:
   [[nodiscard]] std::size_t size() const {
     return running_.size() + ending_.size() + others_.size();
   }
+  [[nodiscard]] entity_seat take_seat();
   void make_room(slot_id slot, time_point now);
   void start(entity_list::iterator which, std::string state, time_point now);
   void end(entity_list::iterator which, bool at_once, time_point now);
@@ -119,6 +121,7 @@ private:
   entity_list running_;
   entity_list ending_;
   entity_list others_;
+  std::vector<entity_seat> free_seats_;
   /// Slots with letters that wait until fewer entities run.
   std::deque<slot_id> crowded_;
   unsaved_states unsaved_;

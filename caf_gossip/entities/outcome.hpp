@@ -65,6 +65,10 @@ struct letter_recall {
   std::vector<slot_id> slots;
 };
 
+/// Stands for an entity from its start until it has ended, so that the shell needs no second table
+/// of keys. Seats count from 0, and free ones are given out again.
+using entity_seat = std::uint32_t;
+
 namespace entity_step {
 
 struct tell {
@@ -94,16 +98,19 @@ struct refuse {
 struct start {
   std::string key;
   std::string state;
+  entity_seat seat = 0;
 };
 
 struct deliver {
   entity_letter what;
+  entity_seat seat = 0;
 };
 
 /// The entity shall end when it has done its work, or without that. Call `ended` then.
 struct end {
   std::string key;
   bool at_once = false;
+  entity_seat seat = 0;
 };
 
 /// An answer has waited for copies. If it is not safe, the asker gets an error instead.

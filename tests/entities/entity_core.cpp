@@ -83,14 +83,19 @@ struct cores {
     core(at).recalled(what.what.number, now);
   }
   void carry_out(char, step::refuse& what) { refused.push_back(what.why.code); }
-  void carry_out(char at, step::start& what) { running[at][what.key] = what.state; }
+  void carry_out(char at, step::start& what) {
+    running[at][what.key] = what.state;
+    seats[at][what.seat] = what.key;
+  }
   void carry_out(char at, step::deliver& what) {
     const auto& key = what.what.head.key;
+    BOOST_TEST(seats[at][what.seat] == key);
     const auto& state = running[at].at(key) += static_cast<text&>(*what.what.what).is;
     core(at).changed(key, state, now);
     core(at).answer(key, std::make_unique<text>(state), now);
   }
   void carry_out(char at, step::end& what) {
+    BOOST_TEST(seats[at][what.seat] == what.key);
     if ((!are_slow || what.at_once) && running[at].erase(what.key) > 0)
       core(at).ended(what.key, {}, now);
   }
@@ -118,6 +123,7 @@ struct cores {
   std::function<bool(const slot_message&)> is_lost;
   bool are_slow = false;
   std::map<char, std::map<std::string, std::string>> running;
+  std::map<char, std::map<entity_seat, std::string>> seats;
   std::map<std::string, std::string> store;
   std::vector<std::size_t> batches;
   std::string answer;
@@ -159,6 +165,15 @@ BOOST_AUTO_TEST_CASE(moves_some_slots_at_a_time_and_first_those_that_are_needed)
   BOOST_REQUIRE(slot_of("anna", slot_count) >= placement::moving_max);
   send('a', "anna", "1");
   BOOST_TEST(answer == "1");
+}
+
+BOOST_AUTO_TEST_CASE(gives_the_seats_of_ended_entities_to_new_ones) {
+  cfg.running_max = 3;
+  show("a");
+  for (const auto* key : {"1", "2", "3", "4", "3", "5", "1", "3"})
+    send('a', key, "x");
+  BOOST_TEST(answer == "xxx");
+  BOOST_TEST(seats['a'].rbegin()->first == 2U);
 }
 
 BOOST_AUTO_TEST_CASE(sends_large_states_in_several_messages) {
