@@ -111,6 +111,7 @@ int run_all() {
 
 } // namespace
 
+// NOLINTNEXTLINE(bugprone-exception-escape): an exception ends the example
 int main(int argc, char** argv) {
   node_config cfg;
   if (const auto done = parse(cfg, argc, argv); !done)

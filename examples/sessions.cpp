@@ -65,6 +65,7 @@ int show(caf::actor_system& sys, const caf_gossip::cluster& node, const caf::act
   return wrong == 0 ? 0 : 1;
 }
 
+// NOLINTNEXTLINE(bugprone-exception-escape): an exception ends the example
 int main(int argc, char** argv) {
   caf::actor_system_config cfg;
   cfg.set("scheduler.policy", caf::atom("sharing"));

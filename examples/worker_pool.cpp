@@ -100,6 +100,7 @@ int run_all(config& cfg) {
 
 } // namespace
 
+// NOLINTNEXTLINE(bugprone-exception-escape): an exception ends the example
 int main(int argc, char** argv) {
   config cfg;
   if (const auto done = parse(cfg, argc, argv); !done)

@@ -44,7 +44,7 @@ std::string describe(const T& value) {
   } else if constexpr (std::is_enum_v<T>) {
     return std::to_string(static_cast<std::underlying_type_t<T>>(value));
   } else if constexpr (std::is_same_v<T, std::uint8_t>) {
-    return std::to_string(value); // no character
+    return std::to_string(unsigned{value}); // no character
   } else if constexpr (nullable<T>) {
     if (!value.has_value()) {
       if constexpr (requires { value.error(); })

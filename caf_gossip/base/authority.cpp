@@ -42,8 +42,9 @@ expected<authority> parse_authority(std::string_view text) {
   if (bracketed != (host.find(':') != std::string_view::npos) || !valid_host(host))
     return malformed(text);
   authority result{std::string{host}, 0};
-  const auto* end = digits.data() + digits.size();
-  const auto parsed = std::from_chars(digits.data(), end, result.port);
+  const auto* begin = digits.data();
+  const auto* end = begin + digits.size();
+  const auto parsed = std::from_chars(begin, end, result.port);
   if (digits.empty() || parsed.ec != std::errc{} || parsed.ptr != end)
     return malformed(text);
   return result;

@@ -446,6 +446,7 @@ std::vector<member_ref> placement::holders(slot_id slot) const {
   std::partial_sort(ranked.begin(), ranked.begin() + static_cast<std::ptrdiff_t>(count),
                     ranked.end(), std::greater<>{});
   std::vector<member_ref> result;
+  result.reserve(count);
   for (std::size_t i = 0; i < count; ++i)
     result.push_back(*ranked[i].second);
   return result;

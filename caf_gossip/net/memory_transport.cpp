@@ -239,6 +239,7 @@ void memory_transport::implementation::settle() {
 memory_transport::memory_transport(memory_network& network, transport_config cfg)
     : implementation_(std::make_unique<implementation>(network, std::move(cfg))) {}
 
+// NOLINTNEXTLINE(bugprone-exception-escape): each `std::get` on its way follows a test
 memory_transport::~memory_transport() {
   stop();
 }

@@ -163,6 +163,7 @@ std::vector<service_host> seed_lookup::shared::targets_of(const seed_source& fro
     without.push_back(
         missing(seed, {errc::unknown_authority, "no address is in '" + from.name + "'"}));
   std::vector<service_host> result;
+  result.reserve(read.lines.size());
   for (const auto& line : read.lines)
     result.push_back({0, line});
   return result;

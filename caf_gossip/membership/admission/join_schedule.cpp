@@ -67,7 +67,7 @@ std::optional<authority> join_schedule::next_attempt(std::uint64_t correlation,
                                                      random_source& random, time_point now) {
   if (now < next_ || !active())
     return std::nullopt;
-  const auto seed = seeds_[position_];
+  auto seed = seeds_[position_];
   position_ = (position_ + 1) % seeds_.size();
   next_ = now + retry_min_;
   if (position_ == 0) {

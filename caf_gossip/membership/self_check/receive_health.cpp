@@ -63,6 +63,7 @@ bool receive_health::is_in_doubt() const {
 
 std::vector<node_id> receive_health::open() const {
   std::vector<node_id> result;
+  result.reserve(open_.size());
   for (const auto& [who, misses] : open_)
     result.push_back(who);
   return result;

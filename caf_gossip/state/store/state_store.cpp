@@ -567,6 +567,7 @@ std::uint64_t state_store::incarnation_of(const node_id& id) const {
 
 std::vector<node_id> state_store::members() const {
   std::vector<node_id> result;
+  result.reserve(members_.size());
   for (const auto& [id, one] : members_)
     result.push_back(id);
   return result;
