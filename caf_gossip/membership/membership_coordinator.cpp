@@ -401,16 +401,11 @@ void membership_coordinator::merge_page(const envelope& head, const roster_page&
 }
 
 void membership_coordinator::handle_own_record(const record& own, const node_id& informant) {
+  if (parts_->suspicion.answers(own, informant))
+    return;
   using enum rejoin::reaction;
   switch (parts_->rejoin.reaction_to(own)) {
     case none:
-      break;
-    case agree:
-      node_.members.apply(own, cause{cause_kind::gossip, informant}, informant);
-      break;
-    case refute:
-      parts_->self_check.went_wrong(); // Lifeguard 4.1
-      parts_->rejoin.refute(own, informant);
       break;
     case leave:
       begin_leave();
@@ -586,16 +581,6 @@ expected<void> membership_coordinator::on(const envelope& head, const probe_repo
 expected<void> membership_coordinator::on(const envelope& head, const suspicion_report& what) {
   if (node_.is<life::client>())
     return fail(errc::invalid_state, "a client neither suspects others nor is suspected");
-  if (what.subject == node_.self) {
-    const auto* own = table().find(node_.self.id);
-    if (what.version > own->rec->version)
-      return fail(errc::invalid_argument, "this node has never had the version "
-                                              + std::to_string(what.version) + " of its record");
-    auto claim = with_status(*own->rec, member_status::suspect);
-    claim.version = what.version;
-    handle_own_record(claim, head.sender.id);
-    return {};
-  }
   const auto suspect = parts_->suspicion.handle(head, what);
   if (!suspect)
     return fail(suspect.error().code, suspect.error().text);

@@ -24,25 +24,12 @@ rejoin::reaction rejoin::reaction_to(const record& claim) const {
   // version for ever, so the one with the lower address gives way.
   if (claim.address > node_.self.address)
     return reaction::replaced;
-  const auto& own = *entry->rec;
-  if (compare(claim, own) <= 0)
+  if (compare(claim, *entry->rec) <= 0)
     return reaction::none;
   if (is_final(claim.status))
     return node_.is<life::leaving>() || has_just_come_back() ? reaction::none
                                                              : reaction::declared_dead;
-  if (claim.status == member_status::leaving)
-    return reaction::leave;
-  const bool is_right =
-      claim.version == own.version && claim.status == member_status::up && !in_conflict(claim, own);
-  return is_right ? reaction::agree : reaction::refute;
-}
-
-void rejoin::refute(const record& claim, const node_id& informant) {
-  ++node_.counted.refuted;
-  auto own = *node_.members.table().find(node_.self.id)->rec;
-  own.version = claim.version + 1;
-  own.status = member_status::up;
-  node_.members.apply_own(std::move(own), informant);
+  return claim.status == member_status::leaving ? reaction::leave : reaction::none;
 }
 
 void rejoin::lost_name_to(const authority& other) {

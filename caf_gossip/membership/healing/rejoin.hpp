@@ -1,5 +1,5 @@
-/// What this node does when others contradict it about itself: it refutes a suspicion (SWIM 4.2),
-/// or accepts that it was declared dead and joins again as a new incarnation.
+/// What this node does when others say that its run is over: it accepts that it was declared dead
+/// or replaced, and joins again as a new incarnation.
 #pragma once
 
 #include <cstdint>
@@ -16,12 +16,8 @@ class rejoin final : public protocol {
 public:
   /// What follows from a record of this node that another member sent.
   enum class reaction : std::uint8_t {
-    /// It says nothing new.
+    /// It does not end this run.
     none,
-    /// It is right: this node is up.
-    agree,
-    /// This node is suspected, but alive.
-    refute,
     /// Somebody asked this node to leave.
     leave,
     /// This incarnation was declared dead. It may join again.
@@ -42,9 +38,6 @@ public:
 
   /// Has this member come back so lately that it stays whatever others say?
   [[nodiscard]] bool has_just_come_back() const { return node_.now < rests_until_; }
-
-  /// Raises the version of this node's record above that of the claim.
-  void refute(const record& claim, const node_id& informant);
 
   /// Others have declared this incarnation dead. It joins again at once if it
   /// may and `rejoin-when-declared-dead` is set, as an incarnation greater than `exceed`. Who

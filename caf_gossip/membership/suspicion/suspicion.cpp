@@ -1,5 +1,6 @@
 #include "caf_gossip/membership/suspicion/suspicion.hpp"
 
+#include <string>
 #include <utility>
 
 #include "caf_gossip/base/back_off.hpp"
@@ -126,6 +127,15 @@ void suspicion::report(const member_entry& entry, evidence found) {
 expected<const member_entry*> suspicion::handle(const envelope& head,
                                                 const suspicion_report& what) {
   const auto* entry = node_.members.table().find(what.subject.id);
+  if (entry != nullptr && what.subject == node_.self) {
+    if (what.version > entry->rec->version)
+      return fail(errc::invalid_argument, "this node has never had the version "
+                                              + std::to_string(what.version) + " of its record");
+    auto said = with_status(*entry->rec, member_status::suspect);
+    said.version = what.version;
+    answers(said, head.sender.id);
+    return nullptr;
+  }
   if (entry == nullptr || ref_of(*entry->rec) != what.subject || !is_active(entry->rec->status))
     return fail(errc::unknown_authority, to_string(what.subject) + " is no member here");
   const bool is_refuted = what.version < entry->rec->version;
@@ -133,6 +143,27 @@ expected<const member_entry*> suspicion::handle(const envelope& head,
     return nullptr;
   schedule(*entry);
   return entry;
+}
+
+bool suspicion::answers(const record& said, const node_id& informant) {
+  const auto* entry = node_.members.table().find(node_.self.id);
+  // Of two processes with one name and one incarnation, that with the lower address gives way.
+  if (node_.is<life::client>() || entry == nullptr || !is_active(said.status)
+      || said.incarnation != node_.self.incarnation || said.address > node_.self.address)
+    return false;
+  if (compare(said, *entry->rec) <= 0)
+    return true;
+  auto own = *entry->rec;
+  if (said.version == own.version && said.status == member_status::up && !in_conflict(said, own)) {
+    node_.members.apply(said, cause{cause_kind::gossip, informant}, informant);
+    return true;
+  }
+  health_.went_wrong(); // Lifeguard 4.1
+  ++node_.counted.refuted;
+  own.version = said.version + 1;
+  own.status = member_status::up;
+  node_.members.apply_own(std::move(own), informant);
+  return true;
 }
 
 bool suspicion::holds_back(const shared_record& said, const cause& why) {

@@ -2,7 +2,7 @@
 ///
 /// A member whose probe fails becomes suspect. Its observers send each other what their own probes
 /// have shown. The downing policy turns this evidence into the moment at which the suspect is
-/// declared dead, unless it refutes before.
+/// declared dead, unless it refutes before. This node does so here when it is the suspect.
 ///
 /// Where members sign their records, nobody believes a single one of them: one that has the keys of
 /// the cluster must not be able to declare a healthy member dead, or to take its address. What it
@@ -50,9 +50,14 @@ public:
   void probe_failed(const probe& item);
 
   /// Another member reports that its own probe has failed. Returns the entry of the suspect if this
-  /// node should probe it, too; null if it knew that, or the suspect has refuted. Errors:
-  /// unknown_authority when the suspect is no member here.
+  /// node should probe it, too; null if it knew that, or the suspect has refuted, as this node does
+  /// at once. Errors: unknown_authority when the suspect is no member here, invalid_argument for a
+  /// version that this node has never had.
   expected<const member_entry*> handle(const envelope& head, const suspicion_report& what);
+
+  /// Another member has sent a record of this node. Refutes it by a higher version unless it is old
+  /// or right. Returns false if it is about another process, or about the end of this one.
+  bool answers(const record& said, const node_id& informant);
 
   /// Keeps a record that would end a member, if this node has to probe that member before it can
   /// believe so. Returns false if it can be believed.

@@ -35,14 +35,6 @@ BOOST_AUTO_TEST_CASE(ignores_what_is_older_than_its_own_record) {
   BOOST_TEST(sut.reaction_to(own(dead, 99)) == reaction::none);
 }
 
-// SWIM 4.2
-BOOST_AUTO_TEST_CASE(refutes_a_suspicion_with_a_higher_version) {
-  BOOST_REQUIRE(sut.reaction_to(own(suspect)) == reaction::refute);
-  sut.refute(own(suspect), "a");
-  BOOST_TEST(status("self") == up);
-  BOOST_TEST(node.own_version() == 2U);
-}
-
 BOOST_AUTO_TEST_CASE(accepts_that_this_incarnation_was_declared_dead) {
   BOOST_TEST(sut.reaction_to(own(dead)) == reaction::declared_dead);
 }

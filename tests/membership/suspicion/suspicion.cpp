@@ -443,6 +443,21 @@ BOOST_FIXTURE_TEST_CASE(a_message_of_the_suspect_ends_the_suspicion_here, suspic
   BOOST_TEST(sut.next_deadline() == never);
 }
 
+// SWIM 4.2, Lifeguard 4.1
+BOOST_FIXTURE_TEST_CASE(refutes_a_suspicion_once_with_a_higher_version, suspicion_alone) {
+  for (const auto* informant : {"a", "b"})
+    BOOST_TEST(sut.answers(record_of("self", suspect), informant));
+  BOOST_TEST(status("self") == up);
+  BOOST_TEST(node.own_version() == 2U);
+  BOOST_TEST(health.score() == 1U);
+}
+
+BOOST_FIXTURE_TEST_CASE(refutes_neither_its_death_nor_for_another_process, suspicion_alone) {
+  BOOST_TEST(!sut.answers(record_of("self", dead), "a"));
+  BOOST_TEST(!sut.answers(record_of("self", suspect, 101), "a"));
+  BOOST_TEST(node.own_version() == 1U);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
