@@ -13,7 +13,6 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
-#include <memory>
 #include <optional>
 #include <vector>
 
@@ -35,7 +34,7 @@ public:
             self_check& health);
 
   void clear() override;
-  void settings_changed() override;
+  void settings_changed() override { reassess(); }
   /// Forgets the suspects, because this node was declared dead itself.
   void cancel();
   /// Forgets which members were flapping or removed.
@@ -143,7 +142,6 @@ private:
   const dissemination& updates_;
   const heartbeats& watched_;
   self_check& health_;
-  std::unique_ptr<downing_policy> policy_;
   evidence_table evidence_;
   flap_damping damping_;
   /// By the member that they would end, so there is one for each active member at most.
