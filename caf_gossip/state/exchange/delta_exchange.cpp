@@ -89,7 +89,18 @@ void delta_exchange::send(peer& target, gossip_request what, std::uint64_t up_to
   pending_.emplace(target.token, request{target.ref.id, up_to, asked, has_rest});
   ++node_.counted.requests_sent;
   node_.outcome.requests.push_back(
-      {target.ref, target.token, node_.head_for(target.ref, target.token), std::move(what)});
+      {target.ref, target.token, head_for(target.ref, target.token), std::move(what)});
+}
+
+void delta_exchange::send_broadcast(const member_ref& target, gossip_state entries) {
+  ++node_.counted.broadcasts_sent;
+  node_.outcome.broadcasts.push_back(
+      {target, head_for(target, 0), {node_.self.id, std::move(entries)}});
+}
+
+envelope delta_exchange::head_for(const member_ref& target, std::uint64_t correlation) const {
+  const auto hash = node_.store.wire_hash();
+  return {node_.cfg.cluster_name, node_.self, target.incarnation, correlation, 0, hash};
 }
 
 void delta_exchange::send_round(std::uint32_t count) {

@@ -2,7 +2,7 @@
 ///
 /// Every peer has a watermark: the revision of this node's store up to which it has everything. An
 /// answer or an equal hash moves the watermark. So the entries of a lost request are sent again. A
-/// peer has one pending request at a time.
+/// peer has one pending request at a time. The other protocols send through this one.
 #pragma once
 
 #include <cstddef>
@@ -12,6 +12,7 @@
 #include <set>
 #include <vector>
 
+#include "caf_gossip/base/envelope.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/base/time.hpp"
@@ -74,6 +75,8 @@ public:
   void send_comparison(const node_id& id, gossip_request what);
   /// Asks for a page, and sends what the peer lacks with it. Only for a peer that `is_free`.
   void ask_for_page(const node_id& id, state_position after);
+  /// Sends entries in a datagram, which nobody answers.
+  void send_broadcast(const member_ref& target, gossip_state entries);
   /// Returns what a peer lacks, as the answer to its request.
   gossip_response answer(const node_id& id);
   /// A peer has everything up to this revision, unless an answer gets lost.
@@ -138,6 +141,7 @@ private:
 
   [[nodiscard]] peer* find(const node_id& id);
   [[nodiscard]] state_delta delta_for(const peer& target);
+  [[nodiscard]] envelope head_for(const member_ref& target, std::uint64_t correlation) const;
   bool send_delta(peer& target);
   [[nodiscard]] bool has_heartbeat() const;
   void send(peer& target, gossip_request what, std::uint64_t up_to, question asked);

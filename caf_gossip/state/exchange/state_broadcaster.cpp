@@ -135,9 +135,7 @@ void state_broadcaster::tick() {
     if (updates.members.empty())
       continue;
     has_sent = true;
-    ++node_.counted.broadcasts_sent;
-    node_.outcome.broadcasts.push_back(
-        {peer, node_.head_for(peer), {node_.self.id, std::move(updates)}});
+    exchange_.send_broadcast(peer, std::move(updates));
   }
   schedule_.burst_sent(queue_, has_sent, node_.now);
   if (std::min(own_changes_, queue_.size()) > own_changes_max) // one key may change often

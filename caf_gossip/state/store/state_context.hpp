@@ -54,11 +54,6 @@ struct state_context : plane_context<gossiper_outcome, state_metrics> {
 
   state_store store;
 
-  /// Returns what stands on a message of this node.
-  [[nodiscard]] envelope head_for(const member_ref& target, std::uint64_t correlation = 0) const {
-    return {cfg.cluster_name, self, target.incarnation, correlation, 0, store.wire_hash()};
-  }
-
   /// Deletes what a member has published, and reports it as removed.
   void forget(const node_id& id) {
     for (auto& gone : store.forget(id))
