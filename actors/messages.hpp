@@ -21,6 +21,7 @@
 #include "caf_gossip/membership/membership_coordinator.hpp"
 #include "caf_gossip/messages.hpp"
 #include "caf_gossip/net/transport.hpp"
+#include "caf_gossip/planes/node_core.hpp"
 #include "caf_gossip/state/event.hpp"
 #include "caf_gossip/typed_state.hpp"
 
@@ -39,17 +40,6 @@ struct loop_tick {};
 struct outcome_ready {};
 
 // -- to the membership coordinator --------------------------------------------------------------
-
-struct start_membership {
-  member_ref self;
-  std::vector<authority> seeds;
-  node_mode mode = node_mode::member;
-  /// Those that this node knew when it ran last. Without an incarnation, and perhaps without a
-  /// name.
-  std::vector<member_ref> members{};
-  /// What is known of the seeds that have to be looked up.
-  seed_answers answers{};
-};
 
 /// More is known of the seeds that have to be looked up.
 struct seeds_looked_up {

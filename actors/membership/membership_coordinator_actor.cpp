@@ -109,10 +109,8 @@ membership_coordinator_actor::behavior_type membership_coordinator_actor::make_b
 caf::result<void> membership_coordinator_actor::start(const start_membership& what) {
   // Before the step, because the step may bring the first topology.
   context_.view->start();
-  auto answer = drive([&](membership_coordinator& core, time_point now) {
-    return what.mode == node_mode::client
-               ? core.start_client(what.self, what.seeds, now, what.answers)
-               : core.start_member(what.self, what.seeds, now, what.members, what.answers);
+  auto answer = drive([&](membership_coordinator&, time_point now) {
+    return context_.state->node().enter(what, now);
   });
   if (core_.mode() == node_mode::stopped)
     context_.view->stop();

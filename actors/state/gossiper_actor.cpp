@@ -57,9 +57,11 @@ void gossiper_actor::on_exit() {
   context_.membership = nullptr;
   context_.events = nullptr;
   context_.directory = nullptr;
-  for (auto* waiting : {&joined_start_, &stopping_})
-    if (auto answer = std::exchange(*waiting, std::nullopt))
-      answer->deliver(to_caf({errc::network_error, "the gossiper has terminated"}));
+  const auto why = to_caf({errc::network_error, "the gossiper has terminated"});
+  for (auto& answer : std::exchange(starting_, {}))
+    answer.deliver(why);
+  if (auto answer = std::exchange(stopping_, std::nullopt))
+    answer->deliver(why);
 }
 
 gossiper_actor::behavior_type gossiper_actor::make_behavior() {
@@ -127,8 +129,7 @@ void gossiper_actor::tick() {
   const auto now = clock().now();
   if (context_.state->read([&](const gossiper& core) { return core.is_round_due(now); }))
     write_actor_counts();
-  carry_out(
-      context_.state->step([](node_core& node, time_point at) { node.tick(at, planes::state); }));
+  drive([](node_core& node, time_point at) { node.tick(at, planes::state); });
 }
 
 /// The membership runs on the same thread, so code of the application does not.
@@ -153,8 +154,7 @@ void gossiper_actor::receive() {
 }
 
 void gossiper_actor::feed(net::inbound& what) {
-  carry_out(context_.state->step(
-      [&](node_core& node, time_point now) { net::feed(node, planes::state, what, now); }));
+  drive([&](node_core& node, time_point now) { net::feed(node, planes::state, what, now); });
 }
 
 // -- what comes out of the core -----------------------------------------------------------------
@@ -167,16 +167,11 @@ void gossiper_actor::carry_out(node_outcome what) {
     send(context_.membership, run_round{});
   if (what.is_defeated)
     caf::anon_send(this, stop_gossip{});
-  arm_timer();
+  wake_at(context_.state->next_deadline(), loop_tick{});
   // Late, because the core may answer a failure with events and further requests.
   for (auto& one : refused)
     feed(one);
   take(what.stopping);
-}
-
-void gossiper_actor::arm_timer() {
-  if (!starting_)
-    wake_at(context_.state->next_deadline(), loop_tick{});
 }
 
 // -- start and stop -------------------------------------------------------------------------------
@@ -199,82 +194,68 @@ caf::result<void> gossiper_actor::start() {
   if (auto valid = validate(context_.cfg); !valid)
     return to_caf(valid.error());
   expected<void> begun;
-  drive([&](gossiper& core, time_point now) { begun = core.start(context_.cfg.node_id, now); });
+  drive([&](node_core& node, time_point now) {
+    begun = node.begin_start(context_.cfg.node_id, now);
+  });
   if (!begun)
     return to_caf(begun.error());
-  starting_ = true;
-  auto answer = make_response_promise<void>();
   const authority where{context_.cfg.bind_address, context_.cfg.port};
   request(context_.transport, start_limit, bind_transport{where})
-      .then([this, answer](const authority& bound) { start_membership_at(bound, answer); },
-            [this, answer](caf::error& why) { start_failed(why, answer); });
-  return answer;
+      .then([this](const authority& bound) { start_membership_at(bound); },
+            [this](caf::error& why) { start_failed(why); });
+  return starting_.emplace_back(make_response_promise<void>());
 }
 
 caf::result<void> gossiper_actor::autostart() {
   auto answer = start();
-  is_autostart_ = starting_;
+  is_autostart_ = !starting_.empty();
   return answer;
 }
 
 /// A program that starts its node need not know of the setting `autostart`.
 caf::result<void> gossiper_actor::join_autostart() {
   is_autostart_ = false;
-  if (!starting_)
+  if (starting_.empty())
     return {};
-  joined_start_ = make_response_promise<void>();
-  return *joined_start_;
+  return starting_.emplace_back(make_response_promise<void>());
 }
 
-void gossiper_actor::start_membership_at(const authority& bound, const void_promise& answer) {
-  const auto address = advertised_address(context_.cfg, bound);
-  if (!address)
-    return start_failed(to_caf(address.error()), answer);
-  const member_ref self{context_.cfg.node_id, context_.new_incarnation(), *address};
-  drive([&](gossiper& core, time_point now) { core.set_self(self, now); });
-  start_membership request_start{self,
-                                 {},
-                                 is_client(context_.cfg) ? node_mode::client : node_mode::member,
-                                 context_.known_members};
-  for (const auto& seed : context_.cfg.seeds)
-    if (auto parsed = parse_authority(seed))
-      request_start.seeds.push_back(std::move(*parsed));
+void gossiper_actor::start_membership_at(const authority& bound) {
+  const auto incarnation = context_.new_incarnation();
+  expected<start_membership> how;
+  drive([&](node_core& node, time_point now) { how = node.listen_at(bound, incarnation, now); });
+  if (!how)
+    return start_failed(to_caf(how.error()));
+  how->members = context_.known_members;
   const auto first = context_.seed_finder ? context_.seed_finder
                                           : caf::actor_cast<caf::actor>(context_.membership);
-  request(first, start_limit, std::move(request_start))
-      .then([this, answer]() { started(answer); },
-            [this, answer](caf::error& why) { start_failed(why, answer); });
+  request(first, start_limit, std::move(*how))
+      .then([this]() { started(); }, [this](caf::error& why) { start_failed(why); });
 }
 
-void gossiper_actor::started(void_promise answer) {
-  starting_ = false;
+void gossiper_actor::started() {
+  drive([](node_core& node, time_point) { node.finish_start(true); });
   system().registry().put(caf::atom_from_string(context_.cfg.gossip_actor_name),
                           caf::actor_cast<caf::strong_actor_ptr>(this));
-  arm_timer();
-  fulfil(answer);
-  if (auto joined = std::exchange(joined_start_, std::nullopt))
-    fulfil(*joined);
+  for (auto& answer : std::exchange(starting_, {}))
+    fulfil(answer);
 }
 
-void gossiper_actor::start_failed(const caf::error& why, void_promise answer) {
-  starting_ = false;
-  drive([](gossiper& core, time_point) { core.abandon_start(); });
+void gossiper_actor::start_failed(const caf::error& why) {
+  drive([](node_core& node, time_point) { node.finish_start(false); });
   // A step that did not answer in time may still have been carried out.
   caf::anon_send(context_.membership, shut_down_membership{});
   caf::anon_send(context_.transport, stop_transport{});
   const auto ours = from_caf(why);
   send(context_.events, publish_events{{startup_failed{{}, ours.code, ours.text}}});
-  answer.deliver(why);
   is_autostart_ = false; // the next start is a new one
-  if (auto joined = std::exchange(joined_start_, std::nullopt))
-    joined->deliver(why);
+  for (auto& answer : std::exchange(starting_, {}))
+    answer.deliver(why);
 }
 
 // -- stop ---------------------------------------------------------------------------------------
 
 caf::result<void> gossiper_actor::stop() {
-  if (starting_)
-    return to_caf({errc::invalid_state, "the gossiper is still starting"});
   expected<void> begun;
   auto first =
       context_.state->step([&](node_core& node, time_point now) { begun = node.stop(now); });
@@ -322,8 +303,7 @@ void gossiper_actor::take(stop_step step) {
 }
 
 void gossiper_actor::done(stop_step step) {
-  carry_out(
-      context_.state->step([step](node_core& node, time_point now) { node.done(step, now); }));
+  drive([step](node_core& node, time_point now) { node.done(step, now); });
 }
 
 void gossiper_actor::stopped() {

@@ -1,8 +1,7 @@
 /// The gossiper as an actor: owns the lifecycle of a node and its periodic loop.
 ///
-/// created → running → stopping → stopped → running ... Starting binds the transport, starts the
-/// membership and then the loop. A start that fails halfway undoes what it did. To stop, it has the
-/// steps done that the core names.
+/// created → running → stopping → stopped → running ... The core has the steps of a start and of a
+/// stop. This actor asks the transport and the membership for their parts, and answers the callers.
 ///
 /// The core is shared. This actor lets time pass in it, hands it what the
 /// network brings, and carries out what comes out of it, whoever called it. It sends and receives
@@ -76,9 +75,9 @@ private:
   caf::result<void> start();
   caf::result<void> autostart();
   caf::result<void> join_autostart();
-  void start_membership_at(const authority& bound, const void_promise& answer);
-  void started(void_promise answer);
-  void start_failed(const caf::error& why, void_promise answer);
+  void start_membership_at(const authority& bound);
+  void started();
+  void start_failed(const caf::error& why);
   caf::result<void> stop();
   void take(stop_step step);
   /// Has another actor do a step. The stop goes on if that fails, and reports it in the end.
@@ -96,17 +95,15 @@ private:
   /// Lets `call` call the core and carries out what comes out of it.
   template <class Call>
   void drive(Call&& call) {
-    carry_out(context_.state->drive(std::forward<Call>(call)));
+    carry_out(context_.state->step(std::forward<Call>(call)));
   }
   void carry_out(node_outcome what);
-  void arm_timer();
 
   gossiper_context context_;
-  bool starting_ = false;
   /// The node was started by `autostart`, and no `start_gossip` has come since.
   bool is_autostart_ = false;
-  /// The `start_gossip` that waits for the end of the autostart.
-  std::optional<void_promise> joined_start_;
+  /// Who waits for the start: its caller, and a `start_gossip` that has come during the autostart.
+  std::vector<void_promise> starting_;
   std::optional<void_promise> stopping_;
   caf::error stop_error_;
   /// Frames that had no time yet.

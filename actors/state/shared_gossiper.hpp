@@ -122,12 +122,6 @@ public:
     return result;
   }
 
-  /// The same for a command, `call(core, now)`.
-  template <class Call>
-  node_outcome drive(Call&& call) {
-    return step([&](node_core& node, time_point now) { call(node.informed_state(now), now); });
-  }
-
   // -- for the actors of the node -----------------------------------------------------------------
 
   using turn = std::unique_lock<std::recursive_timed_mutex>;

@@ -17,7 +17,22 @@ node_core::node_core(const config& cfg, std::uint64_t seed, unix_clock clock,
 
 // -- start and stop -------------------------------------------------------------------------------
 
-expected<authority> advertised_address(const config& cfg, const authority& bound) {
+expected<void> node_core::start(const member_ref& self, std::vector<authority> seeds,
+                                time_point now) {
+  if (auto begun = begin_start(self.id, now); !begun)
+    return begun;
+  const auto entered = enter(become(self, std::move(seeds), now), now);
+  finish_start(entered.has_value());
+  return entered.map([&] { membership_.tick(now); });
+}
+
+expected<void> node_core::begin_start(const node_id& id, time_point now) {
+  return informed_state(now).start(id, now).map([this] { is_starting_ = true; });
+}
+
+expected<start_membership> node_core::listen_at(const authority& bound, std::uint64_t incarnation,
+                                                time_point now) {
+  const auto& cfg = membership_.settings();
   auto address = parse_authority(cfg.advertise).value_or(bound);
   if (address.port == 0)
     address.port = bound.port;
@@ -25,20 +40,35 @@ expected<authority> advertised_address(const config& cfg, const authority& bound
     return fail(errc::invalid_config,
                 "bound to " + to_string(bound)
                     + ", which does not say where others reach this node; set gossip.advertise");
-  return address;
+  std::vector<authority> seeds;
+  for (const auto& seed : cfg.seeds)
+    if (auto parsed = parse_authority(seed))
+      seeds.push_back(std::move(*parsed));
+  return become({state_.self().id, incarnation, std::move(address)}, std::move(seeds), now);
 }
 
-expected<void> node_core::start(const member_ref& self, std::vector<authority> seeds,
-                                time_point now) {
-  return membership_.start_member(self, std::move(seeds), now).map([&] {
-    (void)state_.start(self.id, now); // it may run already
-    state_.set_self(self, now);
-    look_at_state();
-    membership_.tick(now);
-  });
+start_membership node_core::become(const member_ref& self, std::vector<authority> seeds,
+                                   time_point now) {
+  informed_state(now).set_self(self, now);
+  return {self, std::move(seeds), state_.is_client() ? node_mode::client : node_mode::member};
+}
+
+expected<void> node_core::enter(const start_membership& how, time_point now) {
+  return how.mode == node_mode::client
+             ? membership_.start_client(how.self, how.seeds, now, how.answers)
+             : membership_.start_member(how.self, how.seeds, now, how.members, how.answers);
+}
+
+void node_core::finish_start(bool has_succeeded) {
+  is_starting_ = false;
+  if (!has_succeeded)
+    state_.abandon_start();
+  look_at_state();
 }
 
 expected<void> node_core::stop(time_point now) {
+  if (is_starting_)
+    return fail(errc::invalid_state, "the gossiper is still starting");
   if (step_ != stop_step::none)
     return fail(errc::already_stopped, "the gossiper is stopping");
   return state_.require_running().map([&] {
@@ -193,8 +223,9 @@ void node_core::tick(time_point now, planes which) {
 
 time_point node_core::next_deadline(planes which) const {
   return std::min(which == planes::state ? never : membership_.next_deadline(),
-                  which == planes::membership ? never
-                                              : std::min(state_.next_deadline(), announced_until_));
+                  which == planes::membership || is_starting_
+                      ? never
+                      : std::min(state_.next_deadline(), announced_until_));
 }
 
 node_outcome node_core::take_outcome(time_point now, planes which) {

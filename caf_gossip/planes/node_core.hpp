@@ -53,8 +53,17 @@ enum class stop_step : std::uint8_t {
   ended,
 };
 
-/// Returns where others reach a node that listens at `bound`. Errors: invalid_config.
-[[nodiscard]] expected<authority> advertised_address(const config& cfg, const authority& bound);
+/// How the membership of a node begins.
+struct start_membership {
+  member_ref self;
+  std::vector<authority> seeds;
+  node_mode mode = node_mode::member;
+  /// Those that this node knew when it ran last. Without an incarnation, and perhaps without a
+  /// name.
+  std::vector<member_ref> members{};
+  /// What is known of the seeds that have to be looked up.
+  seed_answers answers{};
+};
 
 /// The effects of all inputs since the last outcome.
 struct node_outcome {
@@ -90,12 +99,25 @@ public:
   /// was asked. Without this call the numbers follow from the seed.
   void number_requests_by(std::function<std::uint64_t()> draw) { draw_ = std::move(draw); }
 
-  /// Starts both planes. Errors are those of `membership_coordinator::start_member`; nothing has
-  /// changed then.
+  // -- start and stop; all but `enter` use the store --------------------------------------------
+
+  /// Does the steps below at once, for a shell that knows its address and its seeds. Errors: those
+  /// of `begin_start` and `enter`; no plane has started then.
   expected<void> start(const member_ref& self, std::vector<authority> seeds, time_point now);
 
-  /// Begins to stop; the outcomes name the steps. Errors: not_started, already_stopped (also while
-  /// it stops). This call and the next use the store.
+  /// 1. Opens the store, while the shell opens its network. Errors: already_started.
+  expected<void> begin_start(const node_id& id, time_point now);
+  /// 2. Takes address, mode and seeds from the settings. The shell may add to the result what it
+  /// has stored or looked up. Errors: invalid_config.
+  expected<start_membership> listen_at(const authority& bound, std::uint64_t incarnation,
+                                       time_point now);
+  /// 3. Errors: those of `start_member` and `start_client` of the membership.
+  expected<void> enter(const start_membership& how, time_point now);
+  /// 4. Lets the rounds begin, or closes the store because a step after the first has failed.
+  void finish_start(bool has_succeeded);
+
+  /// Begins to stop; the outcomes name the steps. Errors: not_started, invalid_state (while it
+  /// starts), already_stopped (also while it stops).
   expected<void> stop(time_point now);
   /// The shell has done a step, or has failed in it. Without effect unless it is the present one.
   void done(stop_step step, time_point now);
@@ -141,6 +163,7 @@ private:
     member_ref asked;
   };
 
+  start_membership become(const member_ref& self, std::vector<authority> seeds, time_point now);
   [[nodiscard]] bool concerns_state(std::uint64_t correlation, planes which) const;
   void answer(const envelope& head, const gossip_request& what, time_point now);
   void end_request(const envelope& head, expected<const gossip_response*> response, time_point now);
@@ -166,7 +189,8 @@ private:
   std::map<std::uint64_t, open_request> requests_;
   std::vector<outbound_state> answers_;
 
-  // -- while the node stops
+  // -- while the node starts or stops
+  bool is_starting_ = false;
   stop_step step_ = stop_step::none;
   stop_step told_step_ = stop_step::none;
   /// Until when it waits for the answers of peers; `never` when it does not.

@@ -133,6 +133,22 @@ BOOST_AUTO_TEST_CASE(starts_no_plane_when_one_cannot_start) {
   BOOST_TEST((nameless.next_deadline() == never));
 }
 
+BOOST_AUTO_TEST_CASE(starts_in_steps_as_its_settings_say) {
+  cfg.advertise = "outside:3";
+  cfg.seeds = {"h:1"};
+  caf_gossip::node_core late{cfg, 3};
+  BOOST_REQUIRE(late.begin_start("c", now));
+  BOOST_TEST(late.begin_start("c", now).error().code == errc::already_started);
+  const auto how = late.listen_at({"0.0.0.0", 4}, 10, now);
+  BOOST_REQUIRE(how && late.enter(*how, now));
+  BOOST_TEST((late.state().self() == member_ref{"c", 10, {"outside", 3}}));
+  BOOST_TEST((how->seeds.at(0) == first.address));
+  BOOST_TEST(late.stop(now).error().code == errc::invalid_state);
+  BOOST_TEST((late.next_deadline(planes::state) == never));
+  late.finish_start(true);
+  BOOST_TEST((late.next_deadline(planes::state) == now + cfg.gossip_interval));
+}
+
 BOOST_AUTO_TEST_CASE(stops_in_steps_although_no_peer_answers) {
   using enum stop_step;
   BOOST_REQUIRE(a.stop(now));
@@ -161,7 +177,9 @@ BOOST_AUTO_TEST_CASE(stops_a_client_without_a_leave) {
   cfg.mode = "client";
   caf_gossip::node_core client{cfg, 3};
   BOOST_TEST(client.stop(now).error().code == errc::not_started);
-  BOOST_REQUIRE(client.state().start("c", now) && client.stop(now));
+  BOOST_REQUIRE(client.start({"c", 10, {"h", 3}}, {first.address}, now));
+  BOOST_TEST((client.membership().mode() == node_mode::client));
+  BOOST_REQUIRE(client.stop(now));
   BOOST_TEST((after(client, stop_step::hand_over) == stop_step::shut_down));
 }
 

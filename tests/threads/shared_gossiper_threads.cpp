@@ -85,7 +85,8 @@ BOOST_AUTO_TEST_CASE(sixteen_threads_of_mixed_calls_lose_nothing,
                      *description("S2.1.6 S2.4.3 S2.10.1")) {
   constexpr int calls = 1000;
   shared_gossiper sut{quick(), 1, now};
-  (void)sut.drive([](gossiper& core, time_point at) {
+  (void)sut.step([](node_core& node, time_point at) {
+    auto& core = node.state();
     (void)core.start("a", at);
     core.set_self({"a", 1, {"h", 1}}, at);
     core.set_topology({{"a", 1, {"h", 1}}, {"b", 1, {"h", 2}}}, at);
@@ -127,7 +128,7 @@ BOOST_AUTO_TEST_CASE(sixteen_threads_of_mixed_calls_lose_nothing,
 
 BOOST_AUTO_TEST_CASE(waiting_threads_see_the_change_they_wait_for, *description("S2.4.5")) {
   shared_gossiper sut{quick(), 1, now};
-  (void)sut.drive([](gossiper& core, time_point at) { (void)core.start("a", at); });
+  (void)sut.step([](node_core& node, time_point at) { (void)node.state().start("a", at); });
   std::atomic<int> seen{0};
   in_threads(9, [&](int thread) {
     if (thread == 0) {
@@ -147,7 +148,7 @@ BOOST_AUTO_TEST_CASE(waiting_threads_see_the_change_they_wait_for, *description(
 BOOST_AUTO_TEST_CASE(checks_may_come_and_go_while_they_are_evaluated,
                      *description("S2.11.1 S2.11.4")) {
   const auto state = std::make_shared<shared_gossiper>(quick(), 1, now);
-  (void)state->drive([](gossiper& core, time_point at) { (void)core.start("a", at); });
+  (void)state->step([](node_core& node, time_point at) { (void)node.state().start("a", at); });
   consensus_registry sut{state};
   sut.on_change(std::make_shared<wake_up>([] {}));
   std::atomic<bool> ended{false};

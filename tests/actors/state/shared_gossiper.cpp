@@ -26,7 +26,7 @@ struct running_core {
   running_core() {
     sut.on_outcome(outcome_wake_up);
     sut.on_change(change_wake_up);
-    (void)sut.drive([](gossiper& core, time_point at) { (void)core.start("self", at); });
+    (void)sut.step([](node_core& node, time_point at) { (void)node.state().start("self", at); });
     change_wake_up->reset();
     outcomes = 0;
     changes = 0;
@@ -63,7 +63,7 @@ BOOST_FIXTURE_TEST_CASE(wakes_for_outcomes_and_earlier_deadlines, running_core) 
   sut.with([](gossiper& core, time_point at) { core.report("what", "reason", at); });
   sut.with([](gossiper& core, time_point at) { core.report("what", "again", at); });
   BOOST_TEST(outcomes == 1);
-  BOOST_TEST(sut.drive([](gossiper&, time_point) {}).state_events.size() == 2U);
+  BOOST_TEST(sut.step([](node_core&, time_point) {}).state_events.size() == 2U);
   BOOST_TEST(outcomes == 1);
   (void)sut.with([](gossiper& core, time_point at) {
     return core.set_state("brief", {}, at, std::optional{milliseconds{1}});
@@ -98,7 +98,8 @@ BOOST_FIXTURE_TEST_CASE(lets_the_membership_go_on_while_the_store_is_busy, runni
   const member_ref peer{"peer", 1, {"h", 1}};
   BOOST_REQUIRE(sut.node().membership().start_member({"self", 1, {"h", 2}}, {peer.address}, now));
   (void)sut.node().take_outcome(now, planes::membership);
-  (void)sut.drive([&](gossiper& core, time_point at) {
+  (void)sut.step([&](node_core& node, time_point at) {
+    auto& core = node.informed_state(at);
     core.set_topology({peer}, at);
     (void)core.set_state("key", {}, at);
   });
@@ -122,7 +123,7 @@ BOOST_FIXTURE_TEST_CASE(lets_the_membership_go_on_while_the_store_is_busy, runni
       sut.wake();
   });
   BOOST_TEST(outcomes == 1, "the actor has to pass it on");
-  (void)sut.drive([](gossiper&, time_point) {});
+  (void)sut.step([](node_core& node, time_point at) { node.informed_state(at); });
   BOOST_TEST(holders() == 1U);
 }
 

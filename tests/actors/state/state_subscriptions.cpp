@@ -98,7 +98,8 @@ BOOST_FIXTURE_TEST_CASE(bring_each_change_once_while_it_happens, with_subscriber
   auto& core = *nodes[1]->owner().state();
   const auto stream = nodes[1]->owner().event_stream();
   const auto change = [&](const std::string& value, std::uint64_t sequence) {
-    auto events = core.drive([&](gossiper& inner, time_point now) {
+    auto events = core.step([&](node_core& whole, time_point now) {
+      auto& inner = whole.informed_state(now);
       gossip_request what{"a", {}};
       const auto self = facade(0).self();
       auto& member = what.state.members["a"];
