@@ -17,24 +17,7 @@ gossiper_status shared_gossiper::status() const {
 }
 
 void shared_gossiper::followed(std::uint64_t incarnation) {
-  lock guard{mutex_};
-  followed_ = incarnation;
-  leave(guard, false, false);
-}
-
-void shared_gossiper::leave(lock& guard, bool has_changed, bool is_awaited) {
-  ++calls_;
-  is_whole_ = node_.state().is_whole() && node_.state().self().incarnation == followed_;
-  next_deadline_ = node_.next_deadline(planes::state);
-  const bool has_waiters = waiting_ > 0;
-  guard.unlock();
-  if (has_waiters)
-    called_.notify_all();
-  if (is_awaited)
-    wake();
-  if (has_changed)
-    for (const auto& whom : on_change_)
-      whom->request();
+  with([&](gossiper&, time_point) { followed_ = incarnation; });
 }
 
 namespace {

@@ -114,11 +114,10 @@ public:
     if (on_outcome_)
       on_outcome_->reset();
     lock guard{mutex_};
-    const auto before = node_.state().revision();
     const auto now = now_();
     std::forward<Call>(call)(node_, now);
     auto result = node_.take_outcome(now, planes::state);
-    leave(guard, node_.state().revision() != before, false);
+    leave(guard, true);
     return result;
   }
 
@@ -166,25 +165,35 @@ private:
 
   template <class Call>
   auto run(lock& guard, Call&& call) {
-    const auto before = node_.state().revision();
-    const auto deadline = node_.state().next_deadline();
-    const auto finish = [&] {
-      const bool is_awaited =
-          node_.state().has_outcome() || node_.state().next_deadline() < deadline;
-      leave(guard, node_.state().revision() != before, is_awaited);
-    };
     if constexpr (std::is_void_v<std::invoke_result_t<Call, gossiper&, time_point>>) {
       std::forward<Call>(call)(node_.state(), now_());
-      finish();
+      leave(guard, false);
     } else {
       auto result = std::forward<Call>(call)(node_.state(), now_());
-      finish();
+      leave(guard, false);
       return result;
     }
   }
 
-  /// Ends a call: unlocks, then wakes the actors that the call concerns.
-  void leave(lock& guard, bool has_changed, bool is_awaited);
+  /// Ends a call: unlocks, then wakes the actors that the call concerns. After a step the gossiper
+  /// actor looks by itself.
+  void leave(lock& guard, bool is_step) {
+    const auto& core = node_.state();
+    ++calls_;
+    is_whole_ = core.is_whole() && core.self().incarnation == followed_;
+    const auto deadline = node_.next_deadline(planes::state);
+    const bool is_awaited = deadline < next_deadline_.exchange(deadline) || core.has_outcome();
+    const bool has_changed = std::exchange(revision_, core.revision()) != core.revision();
+    const bool has_waiters = waiting_ > 0;
+    guard.unlock();
+    if (has_waiters)
+      called_.notify_all();
+    if (is_awaited && !is_step)
+      wake();
+    if (has_changed)
+      for (const auto& whom : on_change_)
+        whom->request();
+  }
 
   time_source now_;
   unix_clock clock_;
@@ -195,6 +204,8 @@ private:
   node_core node_;
   /// Calls so far. What peers have acknowledged changes without a new revision.
   std::uint64_t calls_ = 0;
+  /// That of the store after the last call.
+  std::uint64_t revision_ = 0;
   /// The run of this node whose state the directory of actors follows.
   std::uint64_t followed_ = 0;
   mutable std::atomic<std::uint64_t> waiting_{0};
