@@ -17,6 +17,7 @@
 #include <caf/send.hpp>
 
 #include "actors/clocks.hpp"
+#include "actors/consensus/consensus_actor.hpp"
 #include "actors/directory/directory_actor.hpp"
 #include "actors/error.hpp"
 #include "actors/links/actor_wire.hpp"
@@ -69,6 +70,28 @@ std::function<std::uint64_t()> incarnations(std::uint64_t last) {
     last = incarnation::of_new_process(static_cast<std::uint64_t>(now.count()), last);
     return last;
   };
+}
+
+/// Has a name, so that the module finds it in the configuration again.
+struct topic_factory {
+  caf::actor_system* system;
+
+  caf::group_module* operator()() const { return new topic_module(*system); }
+};
+
+/// `keys` and `actors` may be null.
+expected<void> reload_all_keys(net::transport& network, net::node_keys* keys, actor_wire* actors) {
+  const auto removed = network.keys_removed();
+  auto done = network.reload_keys();
+  if (done && keys != nullptr)
+    done = keys->reload();
+  if (actors == nullptr)
+    return done;
+  for (const auto& link : actors->links())
+    link->drop_untrusted();
+  if (network.keys_removed() != removed)
+    actors->connect_again();
+  return done;
 }
 
 } // namespace
@@ -154,8 +177,10 @@ cluster_module::cluster_module(caf::actor_system& sys, module_factory made_by)
 
 cluster_module::~cluster_module() {
   if (configuration_ != nullptr)
-    configuration_->group_module_factories.erase(configuration_->group_module_factories.begin()
-                                                 + static_cast<std::ptrdiff_t>(group_module_));
+    std::erase_if(configuration_->group_module_factories, [this](const auto& known) {
+      const auto* ours = known.template target<topic_factory>();
+      return ours != nullptr && ours->system == &system_;
+    });
 }
 
 cluster_module* cluster_module::of(caf::actor_system& sys) {
@@ -179,8 +204,7 @@ void cluster_module::init(caf::actor_system_config& cfg) {
       });
   count_spawns_by_name(cfg, factory_name);
   configuration_ = &cfg;
-  group_module_ = cfg.group_module_factories.size();
-  cfg.group_module_factories.emplace_back([this] { return new topic_module(system_); });
+  cfg.group_module_factories.emplace_back(topic_factory{&system_});
   settings_ = check_nothing_lost(cfg).and_then([&] {
     return read_config(cfg).map_error([&](const error& why) { return with_line(cfg, why); });
   });
@@ -251,13 +275,14 @@ void cluster_module::spawn_actors(const config& cfg) {
                                                         membership_, view_, network_);
     add(finder);
   }
+  std::shared_ptr<actor_wire> wire;
   if (cfg.actors_enabled && factory_.make_letters) {
     const auto self = [view = view_] { return view->summary().self; };
-    wire_ = std::make_shared<actor_wire>(
+    wire = std::make_shared<actor_wire>(
         system_, factory_.make_letters({system_, cfg, network_, self, keys_}),
         cfg.network_bytes_max / 4, cfg.clients_max);
   }
-  directory_ = std::make_shared<actor_directory>(system_, cfg.node_id, state_, wire_);
+  directory_ = std::make_shared<actor_directory>(system_, cfg.node_id, state_, wire);
   directory_actor_ = system_.spawn<class directory_actor, caf::hidden>(
       directory_context{cfg, directory_, state_, stream_, view_,
                         caf::actor_cast<caf::actor>(membership_), node_thread_});
@@ -268,23 +293,14 @@ void cluster_module::spawn_actors(const config& cfg) {
   if (saved_)
     add(system_.spawn<caf::hidden + caf::detached>(state_saver, saved_, view_, stream_, keys_));
   consensus_ = std::make_shared<consensus_registry>(state_);
-  consensus_actor_ = system_.spawn<class consensus_actor, caf::hidden>(state_, consensus_);
-  reload_keys_ = [network = network_, keys = keys_, wire = std::weak_ptr{wire_}] {
-    const auto removed = network->keys_removed();
-    auto done =
-        network->reload_keys().and_then([&] { return keys ? keys->reload() : expected<void>{}; });
-    const auto actors = wire.lock();
-    if (actors)
-      for (const auto& link : actors->links())
-        link->drop_untrusted();
-    if (actors && network->keys_removed() != removed)
-      actors->connect_again();
-    return done;
+  add(caf::actor_cast<caf::actor>(system_.spawn<consensus_actor, caf::hidden>(state_, consensus_)));
+  const std::function reload = [network = network_, keys = keys_, weak = std::weak_ptr{wire}] {
+    return reload_all_keys(*network, keys.get(), weak.lock().get());
   };
   auto risks = risks_of(cfg);
   if (!risks.empty() || !cfg.security_keyring_file.empty() || !cfg.security_certificate_file.empty()
       || !cfg.security_nodes_file.empty())
-    add(system_.spawn<caf::hidden>(security_watch, std::move(risks), reload_keys_, stream_));
+    add(system_.spawn<caf::hidden>(security_watch, std::move(risks), reload, stream_));
 }
 
 void cluster_module::open_admin(const config& cfg) {
@@ -309,7 +325,7 @@ void cluster_module::add_listener(const caf::actor& who) {
 }
 
 expected<void> cluster_module::reload_keys() const {
-  auto done = reload_keys_();
+  auto done = reload_all_keys(*network_, keys_.get(), directory_->wire().get());
   if (!done)
     caf::anon_send(stream_, publish_events{{security_warning{{}, done.error().text}}});
   return done;
@@ -327,16 +343,15 @@ void cluster_module::stop() {
     end(who);
   added_.clear();
   directory_actor_ = nullptr;
-  consensus_actor_ = nullptr;
   gossiper_ = nullptr;
   membership_ = nullptr;
   transport_ = nullptr;
   stream_ = nullptr;
   events_ = nullptr;
-  if (const auto network = std::exchange(network_, nullptr))
-    network->stop();
-  if (const auto wire = std::exchange(wire_, nullptr))
-    wire->stop();
+  if (network_)
+    network_->stop();
+  if (directory_ && directory_->wire())
+    directory_->wire()->stop();
   for (const auto& thread :
        {std::exchange(node_thread_, nullptr), std::exchange(events_thread_, nullptr)})
     if (thread)
@@ -384,7 +399,6 @@ std::vector<caf::strong_actor_ptr> cluster_module::actors() const {
       result.push_back(caf::actor_cast<caf::strong_actor_ptr>(who));
   };
   add(directory_actor_);
-  add(consensus_actor_);
   add(gossiper_);
   add(membership_);
   add(transport_);

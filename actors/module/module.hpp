@@ -15,7 +15,6 @@
 #include <caf/group.hpp>
 
 #include "actors/admin/admin_endpoint.hpp"
-#include "actors/consensus/consensus_actor.hpp"
 #include "actors/consensus/consensus_registry.hpp"
 #include "actors/directory/actor_directory.hpp"
 #include "actors/events/event_stream_actor.hpp"
@@ -104,7 +103,6 @@ public:
   [[nodiscard]] const std::shared_ptr<actor_counter>& counter() const { return counter_; }
   /// Nothing when the configuration could not be read.
   [[nodiscard]] const std::shared_ptr<consensus_registry>& consensus() const { return consensus_; }
-  [[nodiscard]] const consensus_actor_handle& consensus_actor() const { return consensus_actor_; }
   /// Nothing when the configuration could not be read.
   [[nodiscard]] const std::shared_ptr<actor_directory>& directory() const { return directory_; }
   [[nodiscard]] const directory_actor_handle& directory_actor() const { return directory_actor_; }
@@ -135,13 +133,11 @@ private:
 
   caf::actor_system& system_;
   const module_factory factory_;
-  std::shared_ptr<actor_wire> wire_;
   expected<config> settings_;
   /// Nothing without the setting `state-dir`.
   std::shared_ptr<saved_state> saved_;
   /// Nothing when the members do not sign.
   std::shared_ptr<net::node_keys> keys_;
-  std::function<expected<void>()> reload_keys_;
   std::shared_ptr<shared_view> view_;
   std::shared_ptr<actor_counter> counter_;
   std::shared_ptr<shared_gossiper> state_;
@@ -155,7 +151,6 @@ private:
   transport_handle transport_;
   membership_actor_handle membership_;
   gossiper_actor_handle gossiper_;
-  consensus_actor_handle consensus_actor_;
   std::shared_ptr<actor_directory> directory_;
   directory_actor_handle directory_actor_;
   expected<admin_endpoint> admin_;
@@ -163,7 +158,6 @@ private:
   std::vector<caf::strong_actor_ptr> added_;
   /// Where this module has added a group module to the configuration, which may outlive it.
   caf::actor_system_config* configuration_ = nullptr;
-  std::size_t group_module_ = 0;
 };
 
 } // namespace caf_gossip

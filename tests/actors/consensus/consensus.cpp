@@ -1,5 +1,6 @@
 // Consensus checks in whole nodes: when they are evaluated, how they are waited for, and how they
 // end.
+#include <algorithm>
 #include <future>
 #include <optional>
 #include <set>
@@ -269,7 +270,12 @@ BOOST_FIXTURE_TEST_CASE(is_evaluated_once_for_many_changes, checking_node) {
   BOOST_TEST(calls == 0U); // never in the thread of the writer
   world.settle();
   BOOST_TEST(calls == 1U);
-  caf::anon_send(node.owner().consensus_actor(), consensus_due{});
+  const auto all = node.owner().actors();
+  const auto checker = std::find_if(all.begin(), all.end(), [](const auto& who) {
+    return dynamic_cast<caf_gossip::consensus_actor*>(who->get()) != nullptr;
+  });
+  BOOST_REQUIRE((checker != all.end()));
+  caf::anon_send(caf::actor_cast<consensus_actor_handle>(*checker), consensus_due{});
   world.settle();
   BOOST_TEST(calls == 1U); // nothing has changed
 }
