@@ -49,11 +49,6 @@ public:
     return step(now, [](membership_coordinator&) {});
   }
 
-  /// A step with one gossip round in it.
-  expected<void> round(time_point now) {
-    return step(now, [now](membership_coordinator& core) { core.disseminate(now); });
-  }
-
 private:
   expected<void> flush(time_point now);
 

@@ -185,7 +185,8 @@ BOOST_AUTO_TEST_CASE(reports_a_failed_send_after_everything_else_was_done, *desc
   BOOST_TEST(told<member_quarantined>() == 1U, "and the events were published");
   BOOST_TEST(told<gossip_send_failed>() == 1U);
   network.broken = {};
-  BOOST_TEST(sut.round(now + 500ms).has_value(), "the next round goes on");
+  core.disseminate(now + 500ms);
+  BOOST_TEST(sut.step(now + 500ms).has_value(), "the next round goes on");
   BOOST_TEST(network.sent.size() > 2U);
 }
 
