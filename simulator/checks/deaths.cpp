@@ -130,7 +130,7 @@ void death_watch::judge(const file& known, const membership_coordinator& core,
   said.refusals = by_refusal ? said.refusals : 0;
   const suspicion_context given{std::min(known.observers, observers(core)), 0,
                                 event.why.kind == cause_kind::flapping};
-  const auto earliest = policy_.down_at(*known.since, said, given);
+  const auto earliest = policy_.down_at({}, *known.since, said, given);
   if (now < earliest)
     violations.push_back("declared dead " + milliseconds_text(now - *known.since)
                          + " after the suspicion, not " + milliseconds_text(earliest - *known.since)

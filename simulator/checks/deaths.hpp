@@ -69,7 +69,7 @@ private:
   [[nodiscard]] std::size_t observers(const membership_coordinator& core) const;
 
   std::size_t reporters_wanted_ = 0;
-  downing_policy policy_;
+  suspicion_timeout policy_;
   /// After so long a suspicion must have come to an end.
   duration longest_{};
   bool is_undisturbed_ = true;

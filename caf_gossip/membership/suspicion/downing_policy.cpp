@@ -71,8 +71,8 @@ bool is_proven(const evidence_summary& said, const suspicion_context& given) {
   return said.refusals > 0 && said.refusals >= std::min(proof, given.observers);
 }
 
-time_point downing_policy::down_at(time_point since, const evidence_summary& said,
-                                   const suspicion_context& given) const {
+time_point suspicion_timeout::down_at(const record&, time_point since, const evidence_summary& said,
+                                      const suspicion_context& given) const {
   if (is_proven(said, given))
     return since;
   if (said.reporters < quorum && given.confirmers >= quorum)

@@ -9,8 +9,8 @@
 #include <map>
 
 #include "caf_gossip/base/config/config.hpp"
-#include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/membership/members/record.hpp"
 #include "caf_gossip/membership/message.hpp"
 
 namespace caf_gossip {
@@ -89,6 +89,17 @@ struct suspicion_context {
 /// Two independent refusals, or one when there is one observer, prove that a process is gone.
 [[nodiscard]] bool is_proven(const evidence_summary& said, const suspicion_context& given);
 
+class downing_policy {
+public:
+  virtual ~downing_policy() = default;
+
+  /// Returns the moment at which a member that is suspect since `since` is dead; `never` = not as
+  /// things are. `said` is what its observers say. Asked again at every change.
+  [[nodiscard]] virtual time_point down_at(const record& suspect, time_point since,
+                                           const evidence_summary& said,
+                                           const suspicion_context& given) const = 0;
+};
+
 /// A time that shrinks with every independent report (Lifeguard 4.2), and with its evidence.
 ///
 /// * With proof (`is_proven`) the member is dead at once.
@@ -100,17 +111,16 @@ struct suspicion_context {
 ///   K wanted ones; the shortest when there is nobody who could confirm.
 /// * A node without a report leaves the declaration to those that have one. It waits for the
 ///   longest time where fewer than two others could bring one.
-class downing_policy {
+class suspicion_timeout : public downing_policy {
 public:
-  explicit downing_policy(const config& cfg)
+  explicit suspicion_timeout(const config& cfg)
       : longest_(cfg.suspicion_timeout),
         shortest_(std::min<duration>(cfg.suspicion_timeout_min, longest_)),
         confirmations_(cfg.suspicion_confirmations) {}
 
-  /// Returns the moment at which a member that is suspect since `since` is dead; `never` = not as
-  /// things are. `said` is what its observers say. Asked again at every change.
-  [[nodiscard]] time_point down_at(time_point since, const evidence_summary& said,
-                                   const suspicion_context& given) const;
+  [[nodiscard]] time_point down_at(const record& suspect, time_point since,
+                                   const evidence_summary& said,
+                                   const suspicion_context& given) const override;
 
 private:
   duration longest_;

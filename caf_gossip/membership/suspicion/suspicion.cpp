@@ -26,7 +26,17 @@ cause_kind kind_of(evidence found) {
 
 suspicion::suspicion(node_context& node, const dissemination& updates, const heartbeats& watched,
                      self_check& health)
-    : node_(node), updates_(updates), watched_(watched), health_(health), damping_(node.cfg) {}
+    : node_(node),
+      updates_(updates),
+      watched_(watched),
+      health_(health),
+      policy_(std::make_unique<suspicion_timeout>(node.cfg)),
+      damping_(node.cfg) {}
+
+void suspicion::settings_changed() {
+  policy_ = std::make_unique<suspicion_timeout>(node_.cfg);
+  reassess();
+}
 
 void suspicion::clear() {
   cancel();
@@ -190,12 +200,11 @@ void suspicion::reassess() {
 /// Only members declare others dead, and only those that could have heard a refutation.
 void suspicion::schedule(const member_entry& entry) {
   const auto& id = entry.rec->id;
-  const downing_policy policy{node_.cfg};
   deadlines_.erase(id);
   if (id != node_.self.id && entry.status() == member_status::suspect && !node_.is<life::client>()
       && !node_.is_declared_dead())
-    deadlines_.set(id,
-                   policy.down_at(entry.how->since, evidence_about(*entry.rec), context_of(id)));
+    deadlines_.set(id, policy_->down_at(*entry.rec, entry.how->since, evidence_about(*entry.rec),
+                                        context_of(id)));
 }
 
 void suspicion::tick() {

@@ -13,6 +13,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -34,7 +35,7 @@ public:
             self_check& health);
 
   void clear() override;
-  void settings_changed() override { reassess(); }
+  void settings_changed() override;
   /// Forgets the suspects, because this node was declared dead itself.
   void cancel();
   /// Forgets which members were flapping or removed.
@@ -142,6 +143,7 @@ private:
   const dissemination& updates_;
   const heartbeats& watched_;
   self_check& health_;
+  std::unique_ptr<downing_policy> policy_;
   evidence_table evidence_;
   flap_damping damping_;
   /// By the member that they would end, so there is one for each active member at most.

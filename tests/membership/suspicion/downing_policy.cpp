@@ -10,20 +10,20 @@ using enum member_status;
 
 namespace {
 
-caf_gossip::downing_policy policy(std::chrono::milliseconds longest,
-                                  std::chrono::milliseconds shortest, std::uint32_t confirmations) {
+suspicion_timeout policy(std::chrono::milliseconds longest, std::chrono::milliseconds shortest,
+                         std::uint32_t confirmations) {
   config cfg;
   cfg.suspicion_timeout = longest;
   cfg.suspicion_timeout_min = shortest;
   cfg.suspicion_confirmations = confirmations;
-  return caf_gossip::downing_policy{cfg};
+  return suspicion_timeout{cfg};
 }
 
 struct fixture : coordinator_fixture {
-  const caf_gossip::downing_policy sut = policy(8s, 1200ms, 2);
+  const suspicion_timeout sut = policy(8s, 1200ms, 2);
 
   duration wait(const evidence_summary& said, std::size_t observers = 4) const {
-    return sut.down_at(now, said, {observers, 0, false}) - now;
+    return sut.down_at(record{}, now, said, {observers, 0, false}) - now;
   }
 };
 
@@ -59,7 +59,7 @@ BOOST_AUTO_TEST_CASE(the_first_reporter_gives_the_longest_time_and_enough_of_the
 BOOST_AUTO_TEST_CASE(each_further_reporter_takes_less_off_than_the_one_before) {
   const auto patient = policy(9s, 1s, 7);
   const auto at = [&](std::size_t reporters) {
-    return patient.down_at(now, {reporters, 0, false}, {9, 0, false}) - now;
+    return patient.down_at(record{}, now, {reporters, 0, false}, {9, 0, false}) - now;
   };
   // log(1 + 1) / log(7 + 1) is 1/3, log(3 + 1) / log(7 + 1) is 2/3.
   BOOST_TEST(std::chrono::abs(at(2) - (9s - duration{8s} / 3)) < 1us);
@@ -86,12 +86,12 @@ BOOST_AUTO_TEST_CASE(nobody_who_could_confirm_need_be_waited_for) {
   BOOST_TEST(wait({1, 0, false}, 2) == 8s);
   BOOST_TEST(wait({2, 0, false}, 2) == 1200ms); // one other is all there is
   const auto hasty = policy(8s, 1200ms, 0);
-  BOOST_TEST(hasty.down_at(now, {1, 0, false}, {4, 0, false}) == now + 1200ms);
+  BOOST_TEST(hasty.down_at(record{}, now, {1, 0, false}, {4, 0, false}) == now + 1200ms);
 }
 
 BOOST_AUTO_TEST_CASE(one_who_is_alone_is_not_believed_while_two_others_could_confirm_it) {
   const auto at = [&](const evidence_summary& said, std::size_t confirmers) {
-    return sut.down_at(now, said, {4, confirmers, false});
+    return sut.down_at(record{}, now, said, {4, confirmers, false});
   };
   BOOST_TEST(at({1, 0, false}, 2) == never);
   BOOST_TEST(at({1, 1, false}, 3) == never);
@@ -103,7 +103,7 @@ BOOST_AUTO_TEST_CASE(one_who_is_alone_is_not_believed_while_two_others_could_con
 
 BOOST_AUTO_TEST_CASE(a_flapping_member_has_had_its_time_when_three_report_it) { // RFC 2439 4.2
   const auto wait = [&](const evidence_summary& said, std::size_t observers = 4) {
-    return sut.down_at(now, said, {observers, 0, true}) - now;
+    return sut.down_at(record{}, now, said, {observers, 0, true}) - now;
   };
   BOOST_TEST(wait({3, 0, false}) == 0s);
   BOOST_TEST(wait({2, 0, false}) > 0s);
@@ -115,7 +115,7 @@ BOOST_AUTO_TEST_CASE(a_flapping_member_has_had_its_time_when_three_report_it) { 
 BOOST_AUTO_TEST_CASE(the_shortest_time_is_never_more_than_the_longest) {
   const auto crossed = policy(1s, 5s, 2);
   for (std::size_t reporters = 0; reporters < 5; ++reporters)
-    BOOST_TEST(crossed.down_at(now, {reporters, 0, false}, {4, 0, false}) == now + 1s);
+    BOOST_TEST(crossed.down_at(record{}, now, {reporters, 0, false}, {4, 0, false}) == now + 1s);
 }
 
 BOOST_AUTO_TEST_CASE(a_suspect_is_dead_exactly_when_its_time_is_up) { // S3.2.4
