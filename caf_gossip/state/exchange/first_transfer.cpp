@@ -71,6 +71,11 @@ void first_transfer::clear() {
   missing_at_ = never;
 }
 
+void first_transfer::round_sent() {
+  if (next_ < node_.now + pause_ && !std::exchange(is_postponed_, true))
+    next_ = node_.now + pause_;
+}
+
 void first_transfer::begin() {
   stop();
   begun_ = next_ = node_.now;
@@ -106,6 +111,7 @@ void first_transfer::tick() {
     report_missing();
   if (node_.now < next_)
     return;
+  is_postponed_ = false;
   next_ = node_.now + pause_; // if all are busy
   bool is_everybody_over = true;
   std::vector<node_id> candidates;

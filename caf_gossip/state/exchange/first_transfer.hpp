@@ -46,8 +46,9 @@ public:
   void restart() override;
   void clear() override;
 
-  /// Requests have gone to as many members as a round may ask.
-  void round_sent() { next_ = std::max(next_, node_.now + pause_); }
+  /// Requests have gone to as many members as a round may ask. That postpones the next question,
+  /// but only once: a node that is late has a round in each of its ticks.
+  void round_sent();
 
   // -- time and answers -------------------------------------------------------------------------
 
@@ -100,6 +101,7 @@ private:
   node_id source_;
   bool is_founder_ = false;
   bool is_whole_ = false;
+  bool is_postponed_ = false;
   duration pause_{};
   time_point next_ = never;
   /// Since when questions are being asked; `never` = none are, or will be.

@@ -113,6 +113,17 @@ BOOST_AUTO_TEST_CASE(goes_on_asking_between_rounds_however_often_it_was_rejected
   BOOST_TEST(questions >= 20);
 }
 
+BOOST_AUTO_TEST_CASE(goes_on_asking_when_it_is_so_late_that_each_tick_has_a_round) {
+  one_newcomer a;
+  a.answer({errc::unknown_authority, {}, {}, {}});
+  for (int i = 0; i < 10; ++i) {
+    a.now += a.cfg.gossip_interval;
+    a.sut.tick(a.now);
+    a.answer(a.with("k", 1, state_page{{}, true, 1}));
+  }
+  BOOST_TEST(a.sut.is_whole());
+}
+
 BOOST_AUTO_TEST_CASE(needs_one_message_for_each_member_at_least, *description("S2.8.6")) {
   cluster_without_rounds nodes{6, 0, 1};
   for (int i = 0; i < 50; ++i) // one after the other, so that no two lie together by their age
