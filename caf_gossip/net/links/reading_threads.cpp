@@ -78,7 +78,9 @@ void reading_threads::watch(std::size_t me, std::unique_lock<std::mutex>& lock) 
   for (int quiet = 0; !is_over_ && leader_ != me;) {
     if (quiet >= quiet_looks_max) {
       is_asleep_ = true;
-      changed_.wait(lock, [&] { return !is_asleep_ || is_over_; });
+      // A task that has begun since the last look has found nobody to wake.
+      changed_.wait(lock, [&] { return !is_asleep_ || is_over_ || current_ != 0; });
+      is_asleep_ = false;
       quiet = 0;
     }
     std::uint64_t task = current_;
