@@ -42,7 +42,7 @@ struct temporary_file {
 
 /// An address where nobody listens.
 std::string closed_address() {
-  return to_string(raw_socket{raw_socket::listening()}.bound());
+  return to_string(raw_socket::reserved_address());
 }
 
 /// Two nodes come together when the second asks at `seeds`.

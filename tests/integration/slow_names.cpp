@@ -62,7 +62,7 @@ BOOST_AUTO_TEST_CASE(a_node_joins_through_a_seed_with_a_slow_name) {
 
 BOOST_AUTO_TEST_CASE(a_newcomer_with_a_slow_name_is_admitted) {
   const auto seed = start("a", {});
-  const auto port = raw_socket::listening().bound().port; // free again
+  const auto port = raw_socket::reserved_address().port;
   const auto newcomer =
       start("b", {{"seeds", list({seed->address()})},
                   {"port", caf::config_value{port}},

@@ -228,9 +228,7 @@ BOOST_AUTO_TEST_CASE(leaves_a_peer_alone_after_a_failed_attempt) {
   cfg.backoff_min = 300ms;
   cfg.backoff_max = 300ms;
   node a{cfg};
-  auto gone = raw_socket::listening();
-  const auto where = gone.bound();
-  gone.close();
+  const auto where = raw_socket::reserved_address();
   a.send(where);
   BOOST_REQUIRE(a.got.wait_for_failures(1));
   BOOST_TEST(a.got.failures[0].reason.text.find("refused") != std::string::npos);
@@ -330,9 +328,7 @@ BOOST_AUTO_TEST_CASE(refuses_to_send_while_failures_pile_up_unpolled) {
   net::transport_config cfg;
   cfg.inbound_frames_max = 5;
   node a{cfg};
-  auto gone = raw_socket::listening();
-  const auto where = gone.bound();
-  gone.close();
+  const auto where = raw_socket::reserved_address();
   int accepted = 0;
   for (int i = 0; i < 50; ++i) {
     accepted += a.transport.send(to(where, frame_from(a.at))) ? 1 : 0;

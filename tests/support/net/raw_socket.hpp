@@ -47,6 +47,17 @@ public:
     return result;
   }
 
+  /// Returns an address at which nobody listens. A node may be started there, but the kernel
+  /// chooses this port for no other stream socket while this process lives.
+  static authority reserved_address() {
+    static std::vector<raw_socket> reserved;
+    auto& holder = reserved.emplace_back(SOCK_STREAM | SOCK_CLOEXEC);
+    const int on = 1;
+    ::setsockopt(holder.fd_, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+    holder.bind(0);
+    return holder.bound();
+  }
+
   static raw_socket datagram(std::uint16_t port = 0) {
     raw_socket result{SOCK_DGRAM};
     result.bind(port);

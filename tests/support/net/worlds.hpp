@@ -72,10 +72,7 @@ public:
 
   authority silent() { return black_hole_.bound(); }
 
-  authority unbound() {
-    auto gone = raw_socket::listening();
-    return gone.bound();
-  }
+  authority unbound() { return raw_socket::reserved_address(); }
 
   authority unreachable(const authority&) { return full_.bound(); }
 
