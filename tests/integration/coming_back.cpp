@@ -2,6 +2,7 @@
 #include <csignal>
 
 #include "tests/integration/nodes.hpp"
+#include "tests/support/net/eventually.hpp"
 
 using namespace caf_gossip::test;
 
@@ -93,8 +94,10 @@ BOOST_AUTO_TEST_CASE(a_quarantined_node_is_refused_with_the_reason) {
   const auto& first = crashed.cluster[0];
   for (const auto& said : first.said(is("topology")))
     BOOST_TEST(said.at("members").dump().find("n99") == std::string::npos, said.dump());
-  BOOST_TEST(
-      (!first.said(is("refused")).empty() || !crashed.cluster[1].said(is("refused")).empty()));
+  // The seed may print its line later than the one that it has refused.
+  BOOST_TEST(eventually([&] {
+    return !first.said(is("refused")).empty() || !crashed.cluster[1].said(is("refused")).empty();
+  }));
 }
 
 // The name belongs to the process that was started last. The other one is told, and takes the name

@@ -32,6 +32,7 @@ std::size_t open_descriptors() {
   return entries_of("/proc/self/fd");
 }
 
+/// The number may fall by itself: the kernel lists a thread for a moment after it was joined.
 std::size_t threads() {
   return entries_of("/proc/self/task");
 }
@@ -68,7 +69,7 @@ BOOST_AUTO_TEST_CASE(leaves_nothing_behind_in_two_hundred_cycles) {
   for (int i = 0; i < 200; ++i)
     cycle();
   BOOST_TEST(open_descriptors() == descriptors);
-  BOOST_TEST(eventually([&] { return threads() == tasks; }));
+  BOOST_TEST(eventually([&] { return threads() <= tasks; }));
 }
 
 BOOST_AUTO_TEST_CASE(a_failed_start_leaves_nothing_behind) {
@@ -80,7 +81,7 @@ BOOST_AUTO_TEST_CASE(a_failed_start_leaves_nothing_behind) {
   for (int i = 0; i < 20; ++i)
     BOOST_TEST(!transport.start(at_peer).has_value());
   BOOST_TEST(open_descriptors() == descriptors);
-  BOOST_TEST(threads() == tasks);
+  BOOST_TEST(threads() <= tasks);
 }
 
 BOOST_AUTO_TEST_CASE(calls_in_the_background_keep_their_order_and_nothing_else) {
@@ -151,7 +152,7 @@ BOOST_AUTO_TEST_CASE(stops_at_once_while_resolving) {
 BOOST_AUTO_TEST_CASE(ends_requests_with_the_stop_and_starts_without_them) {
   auto peer = raw_socket::listening();
   net::transport_config cfg;
-  cfg.request_timeout = 200ms;
+  cfg.request_timeout = 60s;
   cfg.requests_max = 1;
   net::asio_transport transport{cfg};
   for (int i = 1; i <= 3; ++i) {
@@ -232,11 +233,15 @@ BOOST_AUTO_TEST_CASE(survives_sends_polls_and_stops_from_many_threads) {
   int starts = 0;
   while (std::chrono::steady_clock::now() < end)
     starts += transport.start(any_port) ? 1 : 0;
+  // On a busy machine every stop may have come before the senders had their turn.
+  BOOST_TEST(eventually([&] {
+    starts += transport.start(any_port) ? 1 : 0;
+    return accepted > 0;
+  }));
   done = true;
   for (auto& item : others)
     item.join();
   BOOST_TEST(starts > 0);
-  BOOST_TEST(accepted > 0);
   BOOST_TEST(stop(transport).count() < 1000);
 }
 

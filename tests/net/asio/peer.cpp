@@ -136,20 +136,31 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(no_more_are_under_way_than_allowed, World, worlds)
   BOOST_TEST(self.node->stats().connections_open == 0U);
 }
 
-BOOST_AUTO_TEST_CASE_TEMPLATE(every_outcome_makes_room_for_the_next, World, worlds) {
+// Each prober has one short limit at most, so that no other outcome can come first.
+BOOST_AUTO_TEST_CASE_TEMPLATE(every_failure_makes_room_for_the_next, World, worlds) {
   auto cfg = patient();
-  cfg.request_timeout = 200ms;
-  cfg.probe_timeout = 100ms;
+  cfg.probes_max = 1;
+  auto short_request = cfg;
+  short_request.request_timeout = 200ms;
+  auto short_probe = cfg;
+  short_probe.probe_timeout = 100ms;
+  prober<World> refused{cfg};
+  prober<World> ignored{short_request};
+  prober<World> cut_off{short_probe};
+  const auto unbound = refused.world.unbound();
+  const auto silent = ignored.world.silent();
+  const auto unreachable = cut_off.world.unreachable(cut_off.at);
+  for (int i = 0; i < 2; ++i) {
+    BOOST_TEST(refused.failure_of_probe(unbound).reason.code == errc::connection_refused);
+    BOOST_TEST(ignored.failure_of_probe(silent).reason.code == errc::timeout);
+    BOOST_TEST(cut_off.failure_of_probe(unreachable).reason.code == errc::unreachable);
+  }
+}
+
+BOOST_AUTO_TEST_CASE_TEMPLATE(an_answer_makes_room_for_the_next, World, worlds) {
+  auto cfg = patient();
   cfg.probes_max = 1;
   prober<World> self{cfg};
-  const auto unbound = self.world.unbound();
-  const auto silent = self.world.silent();
-  const auto unreachable = self.world.unreachable(self.at);
-  for (int i = 0; i < 2; ++i) {
-    BOOST_TEST(self.failure_of_probe(unbound).reason.code == errc::connection_refused);
-    BOOST_TEST(self.failure_of_probe(silent).reason.code == errc::timeout);
-    BOOST_TEST(self.failure_of_probe(unreachable).reason.code == errc::unreachable);
-  }
   const auto peer = self.world.make();
   const auto at_peer = peer->start(any_port).value();
   for (std::size_t i = 1; i <= 3; ++i) {

@@ -102,24 +102,22 @@ std::vector<net::inbound> items_of(World& world, net::transport& from, net::inbo
 template <class World>
 struct two_nodes {
   World world;
-  std::unique_ptr<net::transport> here = world.make(quick());
-  std::unique_ptr<net::transport> there = world.make(quick());
+  std::unique_ptr<net::transport> here;
+  std::unique_ptr<net::transport> there = world.make();
   authority at_here;
   authority at_there;
 
   /// Without `has_readers`, only the membership reads.
-  explicit two_nodes(bool has_readers = true) {
+  explicit two_nodes(bool has_readers = true,
+                     std::chrono::milliseconds request_timeout = patience) {
+    net::transport_config cfg;
+    cfg.request_timeout = request_timeout;
+    here = world.make(cfg);
     if (has_readers)
       for (const auto whose : {net::inbox::state, net::inbox::requests})
         here->on_arrival(whose, [] {});
     at_here = here->start(any_port).value();
     at_there = there->start(any_port).value();
-  }
-
-  static net::transport_config quick() {
-    net::transport_config result;
-    result.request_timeout = std::chrono::milliseconds{200};
-    return result;
   }
 
   /// Sends a request that is answered at an inbox.
@@ -343,6 +341,8 @@ BOOST_AUTO_TEST_CASE(failures_that_nobody_polls_stop_the_state_first) {
 
 BOOST_AUTO_TEST_CASE(the_membership_overtakes_state_that_waits_for_a_peer) {
   net::transport_config cfg;
+  // Either of them ends a connection that nobody reads while the queue is filled.
+  cfg.connect_timeout = cfg.frame_timeout = patience;
   cfg.outbound_frames_per_peer_max = 32;
   cfg.outbound_bytes_per_peer_max = more_than_the_kernel_takes;
   net::asio_transport sut{cfg};
@@ -427,7 +427,7 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(an_answer_arrives_where_its_request_says, World, w
 }
 
 BOOST_AUTO_TEST_CASE_TEMPLATE(a_failed_request_arrives_there_too, World, worlds) {
-  two_nodes<World> nodes;
+  two_nodes<World> nodes{true, std::chrono::milliseconds{200}};
   nodes.ask(nodes.world.silent(), 7, net::inbox::state);
   const auto failures = items_of(nodes.world, *nodes.here, net::inbox::state, 1);
   const auto& failed = std::get<net::delivery_failed>(failures.at(0));
