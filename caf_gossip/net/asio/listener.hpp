@@ -13,7 +13,7 @@
 #include <chrono>
 #include <functional>
 
-#include <poll.h>
+#include "caf_gossip/net/asio/sockets.hpp"
 
 namespace caf_gossip::net {
 
@@ -83,16 +83,11 @@ private:
     });
   }
 
-  bool does_anybody_wait() {
-    pollfd waiting{acceptor_.native_handle(), POLLIN, 0};
-    return ::poll(&waiting, 1, 0) > 0;
-  }
-
   void on_failure(const failure_code& failure) {
     // Linux looks for a descriptor before it looks for a connection.
     if ((failure == boost::asio::error::no_descriptors
          || failure == boost::system::errc::too_many_files_open_in_system)
-        && does_anybody_wait())
+        && does_anybody_wait(acceptor_.native_handle()))
       exhausted_();
     pause_.expires_after(pause);
     pause_.async_wait([this](const failure_code& cancelled) {

@@ -4,6 +4,7 @@
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <string>
@@ -49,6 +50,11 @@ void end_when_host_is_lost(int socket) {
   (void)(set(IPPROTO_TCP, TCP_KEEPIDLE, silence_until_asked)
          && set(IPPROTO_TCP, TCP_KEEPINTVL, pause) && set(IPPROTO_TCP, TCP_KEEPCNT, questions)
          && set(SOL_SOCKET, SO_KEEPALIVE, 1));
+}
+
+bool does_anybody_wait(int socket) {
+  pollfd waiting{socket, POLLIN, 0};
+  return ::poll(&waiting, 1, 0) > 0;
 }
 
 expected<std::uint16_t> open_everywhere(const authority& where, const addresses& all,

@@ -34,6 +34,9 @@ inline constexpr int silence_until_asked = 60;
 /// takes more than two hours. Other sockets stay as they are.
 void end_when_host_is_lost(int socket);
 
+/// Has a listening socket a connection to accept?
+[[nodiscard]] bool does_anybody_wait(int socket);
+
 /// Opens something at an address and a port, and closes all of it again.
 struct port_opener {
   /// Port 0 = any that is free; it gets the one that was taken.
