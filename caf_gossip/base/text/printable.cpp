@@ -51,10 +51,6 @@ std::string_view beginning_of(std::string_view text, std::size_t bytes_max) {
   return text.substr(0, size);
 }
 
-bool is_control(char c) {
-  return static_cast<unsigned char>(c) < 0x20 || c == 0x7f;
-}
-
 std::string without_controls(std::string_view text) {
   std::string result;
   while (!text.empty()) {

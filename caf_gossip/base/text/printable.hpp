@@ -26,7 +26,9 @@ std::optional<char32_t> take_character(std::string_view& text);
 inline constexpr std::size_t repeated_bytes_max = 200;
 
 /// Tells whether a byte is an ASCII control character.
-[[nodiscard]] bool is_control(char c);
+[[nodiscard]] constexpr bool is_control(char c) {
+  return static_cast<unsigned char>(c) < 0x20 || c == 0x7f;
+}
 
 /// Returns the text with '?' for each control character of Unicode. Terminals obey those above
 /// ASCII, too: U+009B begins a command.
