@@ -182,6 +182,7 @@ std::vector<finding> wrong_clocks(const membership_snapshot& now) {
            + (seconds < 0 ? "behind " : "ahead of ") + than;
   };
   std::vector<std::chrono::milliseconds> differences;
+  differences.reserve(now.clocks_off.size());
   for (const auto& [id, ahead] : now.clocks_off)
     differences.push_back(ahead);
   std::sort(differences.begin(), differences.end());

@@ -66,6 +66,7 @@ void member_monitors::member_gone(const member_ref& who, const cause& why) {
 std::vector<member_ref> member_monitors::members() const {
   const std::lock_guard guard{mutex_};
   std::vector<member_ref> result;
+  result.reserve(members_.size());
   for (const auto& [id, who] : members_)
     result.push_back(who);
   return result;

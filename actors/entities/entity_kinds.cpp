@@ -213,8 +213,8 @@ expected<caf::strong_actor_ptr> entity_kinds::add(caf::actor_system& sys, const 
   const auto keeper = type.make && how.store ? storekeeper::in(sys) : caf::actor{};
   const auto what = std::make_shared<entity_kind>(sys, name, std::move(type), how);
   caf::actor_config cfg;
-  const auto door = caf::make_actor<entity_door, caf::strong_actor_ptr>(
-      sys.next_actor_id(), sys.node(), &sys, cfg, what);
+  auto door = caf::make_actor<entity_door, caf::strong_actor_ptr>(sys.next_actor_id(), sys.node(),
+                                                                  &sys, cfg, what);
   const auto manager = sys.spawn<entity_manager, caf::hidden + caf::lazy_init>(what, door);
   what->open({door, manager, keeper});
   what->look(nullptr); // So `owner` knows the hosts at once.
@@ -235,6 +235,7 @@ std::shared_ptr<entity_kind> entity_kinds::find(const std::string& name) const {
 std::vector<entity_kinds::entry> entity_kinds::all() const {
   std::vector<entry> result;
   const std::lock_guard guard{mutex_};
+  result.reserve(all_.size());
   for (const auto& [name, one] : all_)
     result.push_back(one);
   return result;

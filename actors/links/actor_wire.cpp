@@ -212,6 +212,7 @@ std::shared_ptr<net::letter_reader> actor_wire::come(const net::caller& guest,
 std::vector<std::shared_ptr<member_link>> actor_wire::links() const {
   std::vector<std::shared_ptr<member_link>> result;
   const std::lock_guard guard{mutex_};
+  result.reserve(links_.size());
   for (const auto& [node, link] : links_)
     result.push_back(link);
   return result;

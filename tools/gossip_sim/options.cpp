@@ -39,8 +39,9 @@ constexpr std::size_t sizes_max = 16;
 /// Returns 0 for what is no size.
 std::uint32_t size_of(std::string_view word) {
   std::uint32_t result = 0;
-  const auto* end = word.data() + word.size();
-  const auto read = std::from_chars(word.data(), end, result);
+  const auto* begin = word.data();
+  const auto* end = begin + word.size();
+  const auto read = std::from_chars(begin, end, result);
   const bool whole = read.ec == std::errc{} && read.ptr == end;
   return whole && result >= nodes_min && result <= nodes_max ? result : 0;
 }

@@ -265,7 +265,7 @@ void leave(const node& at) {
     while (at.get("/v1/node")["mode"] != "stopped")
       std::this_thread::sleep_for(50ms);
   } catch (const std::runtime_error&) {
-    // A process that has nothing else to do, such as gossipd, has ended.
+    return; // A process that has nothing else to do, such as gossipd, has ended.
   }
 }
 

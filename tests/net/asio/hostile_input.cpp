@@ -158,8 +158,11 @@ BOOST_AUTO_TEST_CASE(a_frame_that_trickles_in_is_closed_after_the_frame_timeout)
   auto client = node.connect();
   const auto data = encoded(large_frame_from(stranger, 100'000));
   std::size_t sent = 0;
-  BOOST_TEST(eventually(
-      [&] { return sent == data.size() || !client.send(std::span{data}.subspan(sent++, 1)); }));
+  BOOST_TEST(eventually([&] {
+    if (sent == data.size())
+      return true;
+    return !client.send(std::span{data}.subspan(sent++, 1));
+  }));
   BOOST_TEST(sent < data.size());
   BOOST_TEST(eventually([&] { return node.transport.stats().connections_timed_out == 1; }));
   node.check_service();

@@ -67,8 +67,9 @@ expected<expectation> read_expectation(const std::string& text) {
   const std::string_view all{text};
   expectation result{std::string{trimmed(all.substr(0, at))}, text[at] == '<', 0};
   const auto number = trimmed(all.substr(at + 2));
-  const auto* end = number.data() + number.size();
-  const auto read = std::from_chars(number.data(), end, result.bound);
+  const auto* begin = number.data();
+  const auto* end = begin + number.size();
+  const auto read = std::from_chars(begin, end, result.bound);
   if (result.name.empty() || read.ec != std::errc{} || read.ptr != end)
     return refusal();
   return result;
