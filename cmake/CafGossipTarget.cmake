@@ -101,7 +101,10 @@ function(caf_gossip_layer name)
                         SOVERSION "${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}")
   set(map "${PROJECT_SOURCE_DIR}/cmake/exported_symbols.map")
   if(BUILD_SHARED_LIBS)
-    target_link_options(caf_gossip_${name} PRIVATE "LINKER:--version-script=${map}")
+    # A library has its own copy of Asio's state, so it must call its own copies of our inline functions,
+    # and not those of a program.
+    target_link_options(caf_gossip_${name} PRIVATE "LINKER:--version-script=${map}"
+                                                   "LINKER:-Bsymbolic-functions")
     set_target_properties(caf_gossip_${name} PROPERTIES LINK_DEPENDS "${map}")
   endif()
   target_include_directories(

@@ -98,10 +98,7 @@ BOOST_AUTO_TEST_CASE(tries_all_addresses_of_a_name) {
     BOOST_TEST(host.outcome(peer.bound().port) == "connected", all);
   }
   caller host{"127.0.0.2 127.0.0.1 127.0.0.3"};
-  auto gone = raw_socket::listening();
-  const auto port = gone.bound().port;
-  gone.close();
-  BOOST_TEST(host.outcome(port) == "connection_refused");
+  BOOST_TEST(host.outcome(raw_socket::reserved_address().port) == "connection_refused");
 }
 
 // The peer may listen at the address that is silent. Each address gets its share of the time.
