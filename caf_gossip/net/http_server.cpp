@@ -346,6 +346,9 @@ public:
       : service_{owner.answer_, owner.limits_, owner.is_urgent_} {}
 
   ~implementation() {
+    // While it listens, no other process takes the name.
+    if (!file_.empty())
+      ::unlink(file_.c_str());
     // The request that is being answered may be the one that ends this program.
     service_.answers.stop();
     const auto running = asio::make_work_guard(service_.connections);
@@ -357,8 +360,6 @@ public:
     asio::post(service_.connections, [this] { service_.connections.stop(); });
     if (thread_.joinable())
       thread_.join();
-    if (!file_.empty())
-      ::unlink(file_.c_str());
   }
 
   implementation(const implementation&) = delete;

@@ -69,7 +69,7 @@ public:
   /// Requests that are urgent do not wait for others: the first thread calls `answer` for them,
   /// perhaps while the other one does.
   explicit http_server(handler answer, const http_limits& limits = {}, condition is_urgent = {});
-  /// Sends the answer that is being made, without waiting for its client. Then closes all
+  /// Sends the answer that is being made, as far as its socket takes it at once. Then closes all
   /// connections.
   ~http_server();
 
