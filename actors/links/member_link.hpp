@@ -39,7 +39,7 @@ class member_link : public std::enable_shared_from_this<member_link> {
 public:
   /// Handles of actors there that others may bring to this node.
   static constexpr std::size_t handles_max = std::size_t{1} << 18U;
-  /// Calls of `part` that wait. Each of the two nodes needs one.
+  /// Calls of `part` that wait. Each of the two nodes needs one; more are let go at once.
   static constexpr std::size_t farewells_max = 16;
 
   member_link(std::shared_ptr<actor_wire> wire, caf::node_id node);

@@ -23,7 +23,7 @@ public:
   /// Adds a letter whose content is `content`, and may take that from the caller. Letters from one
   /// sender to one target keep their order; long ones let others overtake, but not the end of their
   /// sender. Returns whether somebody has to call `flush` soon. Errors: limit_reached naming the
-  /// bound; send_failed after the end.
+  /// bound, which for a notice also ends the stream; send_failed after the end.
   virtual expected<bool> send(wire::letter what, std::vector<char>& content) = 0;
   virtual void flush() = 0;
   virtual void close(const std::string& why) = 0;

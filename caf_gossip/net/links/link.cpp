@@ -149,7 +149,12 @@ expected<void> link::take_place(std::size_t bytes, bool is_notice) {
   };
   if (is_over(waiting_, budget_->waiting_bytes_max))
     return too_many(budget_->waiting_bytes_max, "the actors of this member");
-  if (is_over(budget_->waiting, budget_->all_waiting_bytes_max))
+  // Members that do not read must not end the connections to others.
+  if (!is_over(budget_->waiting, budget_->all_waiting_bytes_max))
+    reserve_used_ = 0;
+  else if (is_notice && reserve_used_ + bytes <= notice_reserve_bytes)
+    reserve_used_ += bytes;
+  else
     return too_many(budget_->all_waiting_bytes_max, "the actors of all members");
   waiting_ += bytes;
   budget_->waiting += bytes;

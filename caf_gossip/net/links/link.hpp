@@ -45,6 +45,9 @@ struct link_budget {
 
 class link final : public letter_stream, public std::enable_shared_from_this<link> {
 public:
+  /// For notices, while all links together are at their bound.
+  static constexpr std::size_t notice_reserve_bytes = std::size_t{1} << 20U;
+
   /// Longer contents travel in pieces. Sealed ones are shorter, so that one is opened while the
   /// next is sealed.
   static constexpr std::size_t sealed_piece_bytes = std::size_t{64} << 10U;
@@ -200,6 +203,7 @@ private:
   bool is_turn_of_lanes_ = false;
   record now_;
   std::size_t waiting_ = 0;
+  std::size_t reserve_used_ = 0;
   bool is_quiet_;
   bool is_writing_ = false;
   bool is_full_ = false;

@@ -199,6 +199,20 @@ BOOST_AUTO_TEST_CASE(refuses_what_is_beyond_its_bounds) {
   BOOST_TEST(caller->wait_for_end() == refused.text, "no notice is lost in silence");
 }
 
+BOOST_AUTO_TEST_CASE(has_room_for_notices_while_other_links_hold_all_bytes) {
+  const auto of_others = 2 * budget->all_waiting_bytes_max + budget->message_bytes_max;
+  budget->waiting = of_others;
+  connect({}, true); // nobody reads
+  wire::letter notice{wire::letter_kind::ended, 1};
+  notice.is_notice = true;
+  std::vector<char> nothing;
+  std::size_t most = 0;
+  for (int i = 0; i < 1'000'000 && from->send(notice, nothing); ++i)
+    most = std::max(most, budget->waiting - of_others);
+  BOOST_TEST(most > net::link::notice_reserve_bytes / 2);
+  BOOST_TEST(most < net::link::notice_reserve_bytes + 100);
+}
+
 BOOST_AUTO_TEST_CASE(skips_a_letter_that_is_too_long_for_the_other_side) {
   const auto small = std::make_shared<net::link_budget>();
   small->message_bytes_max = 100'000;
