@@ -2,26 +2,19 @@
 
 #include <exception>
 #include <string>
+#include <vector>
 
 #include <caf/actor_system_config.hpp>
-#include <caf/binary_deserializer.hpp>
 #include <caf/sec.hpp>
-#include <caf/serializer_impl.hpp>
+
+#include "actors/links/content.hpp"
 
 namespace caf_gossip {
 
-namespace {
-
-/// CAF writes and reads the handles of actors, and whole messages, with the help of an execution
-/// unit only. Without one it refuses them, here and at each other node.
-constexpr caf::execution_unit* no_actors = nullptr;
-
-} // namespace
-
 expected<byte_buffer> written_by(const std::function<caf::error(caf::serializer&)>& write) {
-  byte_buffer bytes;
-  caf::serializer_impl<byte_buffer> sink{no_actors, bytes};
-  const auto why = write(sink);
+  std::vector<char> bytes;
+  bytes.reserve(256); // Most values are short.
+  const auto why = save_value(write, bytes);
   if (why && why == caf::sec::no_context)
     return fail(errc::invalid_argument,
                 "the value holds the handle of an actor, which other nodes cannot read; publish "
@@ -29,8 +22,7 @@ expected<byte_buffer> written_by(const std::function<caf::error(caf::serializer&
   if (why)
     return fail(errc::invalid_argument,
                 "the value cannot be serialized: " + caf::actor_system_config::render(why));
-  bytes.shrink_to_fit();
-  return bytes;
+  return byte_buffer(bytes.begin(), bytes.end());
 }
 
 expected<void> read_by(const std::function<caf::error(caf::deserializer&)>& read,
@@ -40,13 +32,13 @@ expected<void> read_by(const std::function<caf::error(caf::deserializer&)>& read
                 "a value of " + std::to_string(bytes.size()) + " bytes is of another type: " + why);
   };
   try {
-    caf::binary_deserializer source{no_actors, bytes};
-    if (auto why = read(source))
-      return refuse(caf::actor_system_config::render(why));
-    if (source.remaining() > 0)
-      return refuse(std::to_string(source.remaining()) + " bytes are left over");
+    const auto left = load_value(read, {reinterpret_cast<const char*>(bytes.data()), bytes.size()});
+    if (!left)
+      return refuse(caf::actor_system_config::render(left.error()));
+    if (*left > 0)
+      return refuse(std::to_string(*left) + " bytes are left over");
     return {};
-  } catch (const std::exception& what) { // a length that no memory has room for
+  } catch (const std::exception& what) {
     return refuse(what.what());
   }
 }

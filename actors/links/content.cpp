@@ -1,16 +1,25 @@
 #include "actors/links/content.hpp"
 
+#include <algorithm>
+#include <array>
 #include <bit>
-#include <cmath>
 #include <cstdint>
+#include <cstring>
 #include <string>
 #include <string_view>
 #include <type_traits>
+#include <unordered_map>
 #include <utility>
 
+#include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
 #include <caf/binary_deserializer.hpp>
 #include <caf/binary_serializer.hpp>
+#include <caf/detail/dynamic_message_data.hpp>
+#include <caf/execution_unit.hpp>
+#include <caf/make_counted.hpp>
 #include <caf/sec.hpp>
+#include <caf/type_nr.hpp>
 
 #include "caf_gossip/base/text/thrown.hpp"
 
@@ -46,105 +55,242 @@ private:
   caf::error apply_impl(std::u32string& what) override { return pass_on(what); }
 };
 
-/// CAF's serializer never ends when a number is infinite. This one writes the bytes that CAF reads
-/// as infinite.
-class wary_writer final : public for_each_value<caf::serializer, wary_writer> {
+/// A number travels as its bits, the highest first. A length has seven bits in each byte, the
+/// lowest first, and the eighth bit says that more follow.
+template <class T>
+concept plain_number = std::is_arithmetic_v<T> && !std::is_same_v<T, long double>;
+
+template <plain_number T>
+using number_bytes = std::array<char, sizeof(T)>;
+
+template <std::size_t Size>
+std::array<char, Size> in_other_order(std::array<char, Size> bytes) {
+  if constexpr (std::endian::native == std::endian::little)
+    std::reverse(bytes.begin(), bytes.end());
+  return bytes;
+}
+
+class content_writer final : public for_each_value<caf::serializer, content_writer> {
 public:
-  wary_writer(caf::execution_unit& unit, std::vector<char>& to)
-      : for_each_value(&unit), sink_(&unit, to) {}
+  content_writer(caf::execution_unit* unit, std::vector<char>& to) : for_each_value(unit), to_(to) {
+    to_.clear();
+  }
 
   caf::error begin_object(std::uint16_t& number, std::string& name) override {
-    return sink_.begin_object(number, name);
+    put(number);
+    if (number == 0)
+      put(name);
+    return {};
   }
   caf::error end_object() override { return {}; }
-  caf::error begin_sequence(std::size_t& size) override { return sink_.begin_sequence(size); }
+  caf::error begin_sequence(std::size_t& size) override {
+    put_length(size);
+    return {};
+  }
   caf::error end_sequence() override { return {}; }
   caf::error apply_raw(std::size_t size, void* from) override {
-    return sink_.apply_raw(size, from);
+    to_.insert(to_.end(), static_cast<char*>(from), static_cast<char*>(from) + size);
+    return {};
   }
 
 private:
-  friend class for_each_value<caf::serializer, wary_writer>;
+  friend class for_each_value<caf::serializer, content_writer>;
 
   template <class T>
   caf::error pass_on(T& what) {
-    if constexpr (std::is_same_v<T, float> || std::is_same_v<T, double>)
-      if (std::isinf(what)) {
-        auto bits =
-            std::bit_cast<std::conditional_t<sizeof(T) == 4, std::uint32_t, std::uint64_t>>(what);
-        return sink_.apply(bits);
-      }
-    return sink_.apply(what);
+    if constexpr (plain_number<T> || std::is_same_v<T, std::string>) {
+      put(what);
+      return {};
+    } else {
+      return caf::binary_serializer{context(), to_}.apply(what);
+    }
   }
 
-  caf::binary_serializer sink_;
+  /// CAF would not read -0.0 as zero.
+  template <plain_number T>
+  void put(T what) {
+    for (const char one : in_other_order(std::bit_cast<number_bytes<T>>(what == 0 ? T{} : what)))
+      to_.push_back(one);
+  }
+
+  void put(const std::string& what) {
+    put_length(what.size());
+    to_.insert(to_.end(), what.data(), what.data() + what.size());
+  }
+
+  void put_length(std::size_t size) {
+    for (; size > 0x7fU; size >>= 7U)
+      to_.push_back(static_cast<char>((size & 0x7fU) | 0x80U));
+    to_.push_back(static_cast<char>(size));
+  }
+
+  std::vector<char>& to_;
 };
 
-/// CAF's deserializer believes what it reads: a length takes memory before there are bytes for it,
-/// lists in lists use up the stack, and an error inside of an inner message is forgotten. This one
-/// looks at each of them first, and remembers.
-class wary_reader final : public for_each_value<caf::deserializer, wary_reader> {
+/// Does this list of types name one that steers CAF itself?
+bool steers_caf(std::string_view names) {
+  for (auto at = names.find('@'); at != std::string_view::npos; at = names.find('@', at + 1))
+    if (const auto rest = names.substr(at);
+        rest.starts_with("@group") || rest.starts_with("@open_stream_msg")
+        || rest.starts_with("@upstream_msg") || rest.starts_with("@downstream_msg"))
+      return true;
+  return false;
+}
+
+/// Returns nothing for a type that is unknown or steers CAF. CAF would compare the name with all
+/// of its own, one after the other.
+caf::type_erased_value_ptr value_of_type(const caf::actor_system& sys, std::string_view name) {
+  static const auto built_in = [] {
+    std::unordered_map<std::string_view, std::uint16_t> result;
+    for (std::uint16_t number = 1; number < caf::type_nrs; ++number)
+      if (const auto* each = caf::numbered_type_names[number - 1]; !steers_caf(each))
+        result.emplace(each, number);
+    return result;
+  }();
+  if (const auto found = built_in.find(name); found != built_in.end())
+    return sys.types().make_value(found->second);
+  const auto& others = sys.config().value_factories_by_name;
+  const auto found = others.find(std::string{name});
+  return found == others.end() || steers_caf(name) ? nullptr : found->second();
+}
+
+class content_reader final : public for_each_value<caf::deserializer, content_reader> {
 public:
-  static constexpr int depth_max = 64;
+  /// For values inside of values: about a thousand levels. CAF does not tell the end of every list
+  /// and message, so they cannot be counted.
+  static constexpr std::uintptr_t stack_bytes_max = std::uintptr_t{512} << 10U;
+  /// Of all lists together. A byte of `std::vector<bool>` counts nine times, and empty types have
+  /// no bytes.
+  static constexpr std::size_t elements_per_byte = 9;
+  static constexpr std::size_t elements_without_bytes = std::size_t{1} << 16U;
 
-  wary_reader(caf::execution_unit& unit, caf::span<const caf::byte> from)
-      : for_each_value(&unit), source_(&unit, from) {}
+  content_reader(caf::execution_unit* unit, std::span<const char> from)
+      : for_each_value(unit),
+        rest_(from.data(), from.size()),
+        elements_left_(elements_per_byte * from.size() + elements_without_bytes) {}
 
-  /// Was everything read, without an error?
-  [[nodiscard]] bool has_read_all() const { return !has_failed_ && source_.remaining() == 0; }
+  [[nodiscard]] std::size_t remaining() const { return rest_.size(); }
+  /// Also if CAF has forgotten the error.
+  [[nodiscard]] bool has_failed() const { return has_failed_; }
+
+  /// Does what `caf::message::load` does, with fewer copies and allocations.
+  caf::expected<caf::message> message() {
+    std::uint16_t number = 0;
+    std::string_view names;
+    if (!take(number) || (number == 0 && !take(names)))
+      return caf::sec::end_of_stream;
+    if (names == "@<>")
+      return caf::message{};
+    if (!names.starts_with("@<>+"))
+      return caf::sec::unknown_type;
+    caf::detail::dynamic_message_data::elements values;
+    values.reserve(4);
+    for (std::size_t at = names.find('+'); at < names.size();) {
+      const auto end = std::min(names.find('+', ++at), names.size());
+      const auto name = names.substr(at, end - at);
+      if (!values.emplace_back(value_of_type(context()->system(), name)))
+        return caf::make_error(caf::sec::unknown_type, std::string{name});
+      if (auto failed = values.back()->load(*this))
+        return failed;
+      at = end;
+    }
+    return caf::message{caf::detail::message_data::cow_ptr{
+        caf::make_counted<caf::detail::dynamic_message_data>(std::move(values))}};
+  }
 
   caf::error begin_object(std::uint16_t& number, std::string& name) override {
-    if (auto failed = note(source_.begin_object(number, name)))
-      return failed;
-    // CAF does not tell the end of an empty message.
-    if (std::string_view{name} == "@<>")
-      return {};
-    for (auto at = name.find('@'); at != std::string::npos; at = name.find('@', at + 1))
-      if (const auto rest = std::string_view{name}.substr(at);
-          rest.starts_with("@group") || rest.starts_with("@open_stream_msg")
-          || rest.starts_with("@upstream_msg") || rest.starts_with("@downstream_msg"))
-        return note(caf::sec::unknown_type);
-    return enter();
+    if (!take(number) || (number == 0 && !take(name)))
+      return fail(caf::sec::end_of_stream);
+    return steers_caf(name) ? fail(caf::sec::unknown_type) : check_depth();
   }
-  caf::error end_object() override { return leave(); }
+  caf::error end_object() override { return {}; }
 
   caf::error begin_sequence(std::size_t& size) override {
-    if (auto failed = note(source_.begin_sequence(size)))
-      return failed;
-    return size > source_.remaining() ? note(caf::sec::end_of_stream) : enter();
+    if (!take_length(size) || size > elements_left_)
+      return fail(caf::sec::end_of_stream);
+    elements_left_ -= size;
+    return check_depth();
   }
-  caf::error end_sequence() override { return leave(); }
+  caf::error end_sequence() override { return {}; }
 
   caf::error apply_raw(std::size_t size, void* to) override {
-    return note(source_.apply_raw(size, to));
+    return take_raw(size, to) ? caf::error{} : fail(caf::sec::end_of_stream);
   }
 
 private:
-  friend class for_each_value<caf::deserializer, wary_reader>;
+  friend class for_each_value<caf::deserializer, content_reader>;
 
   template <class T>
   caf::error pass_on(T& to) {
-    return note(source_.apply(to));
+    if constexpr (plain_number<T> || std::is_same_v<T, std::string>) {
+      return take(to) ? caf::error{} : fail(caf::sec::end_of_stream);
+    } else {
+      caf::binary_deserializer source{context(), rest_.data(), rest_.size()};
+      if (source.apply(to))
+        return fail(caf::sec::end_of_stream);
+      rest_.remove_prefix(rest_.size() - source.remaining());
+      return {};
+    }
   }
 
-  caf::error note(caf::error what) {
-    has_failed_ = has_failed_ || static_cast<bool>(what);
-    return what;
+  bool take_raw(std::size_t size, void* to) {
+    if (size > rest_.size())
+      return false;
+    std::copy_n(rest_.data(), size, static_cast<char*>(to));
+    rest_.remove_prefix(size);
+    return true;
   }
 
-  caf::error enter() {
-    if (has_failed_ || ++depth_ > depth_max)
-      return note(caf::sec::invalid_argument);
-    return {};
+  template <plain_number T>
+  bool take(T& to) {
+    number_bytes<T> bytes{};
+    if (!take_raw(bytes.size(), bytes.data()))
+      return false;
+    to = std::bit_cast<T>(in_other_order(bytes));
+    return true;
   }
 
-  caf::error leave() {
-    --depth_;
-    return {};
+  template <class Text>
+  requires std::is_assignable_v<Text&, std::string_view>
+  bool take(Text& to) {
+    std::size_t size = 0;
+    if (!take_length(size) || size > rest_.size())
+      return false;
+    to = rest_.substr(0, size);
+    rest_.remove_prefix(size);
+    return true;
   }
 
-  caf::binary_deserializer source_;
-  int depth_ = 0;
+  bool take_length(std::size_t& to) {
+    to = 0;
+    std::uint8_t next = 0;
+    for (unsigned shift = 0; shift < 32 && take(next); shift += 7) {
+      to |= std::size_t{next & 0x7fU} << shift;
+      if (next <= 0x7fU)
+        return true;
+    }
+    return false;
+  }
+
+  static std::uintptr_t stack_position() {
+    return reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
+  }
+
+  caf::error check_depth() {
+    const auto here = stack_position();
+    return std::max(here, bottom_) - std::min(here, bottom_) > stack_bytes_max
+               ? fail(caf::sec::invalid_argument)
+               : caf::error{};
+  }
+
+  caf::error fail(caf::sec why) {
+    has_failed_ = true;
+    return why;
+  }
+
+  std::string_view rest_;
+  std::size_t elements_left_;
+  const std::uintptr_t bottom_ = stack_position();
   bool has_failed_ = false;
 };
 
@@ -152,23 +298,32 @@ private:
 
 caf::error save_content(caf::execution_unit& unit, const caf::type_erased_tuple& what,
                         std::vector<char>& to) {
-  to.clear();
-  wary_writer sink{unit, to};
+  content_writer sink{&unit, to};
   return caf::message::save(sink, what);
 }
 
 caf::expected<caf::message> load_content(caf::execution_unit& unit, std::span<const char> from) {
-  wary_reader source{unit, caf::as_bytes(caf::make_span(from.data(), from.size()))};
-  caf::message result;
-  caf::error failed;
+  content_reader source{&unit, from};
+  caf::expected<caf::message> result{caf::message{}};
   // Some types of CAF throw when they are not what they say.
-  if (thrown_by([&] { failed = result.load(source); }))
-    return caf::sec::invalid_argument;
-  if (failed)
-    return failed;
-  if (!source.has_read_all())
+  if (thrown_by([&] { result = source.message(); })
+      || (result && (source.has_failed() || source.remaining() > 0)))
     return caf::sec::invalid_argument;
   return result;
+}
+
+caf::error save_value(const std::function<caf::error(caf::serializer&)>& write,
+                      std::vector<char>& to) {
+  content_writer sink{nullptr, to};
+  return write(sink);
+}
+
+caf::expected<std::size_t> load_value(const std::function<caf::error(caf::deserializer&)>& read,
+                                      std::span<const char> from) {
+  content_reader source{nullptr, from};
+  if (auto failed = read(source))
+    return failed;
+  return source.remaining();
 }
 
 } // namespace caf_gossip

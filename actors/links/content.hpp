@@ -1,6 +1,12 @@
-/// Messages of CAF as bytes and back.
+/// Messages and values as bytes and back, in the format of CAF's binary serializer.
+///
+/// CAF's own classes cannot be used: they never end with an infinite number, and believe what they
+/// read. A length takes memory before there are bytes for it, lists in lists use up the stack, and
+/// an error inside of an inner message is forgotten.
 #pragma once
 
+#include <cstddef>
+#include <functional>
 #include <span>
 #include <vector>
 
@@ -19,5 +25,13 @@ namespace caf_gossip {
 /// deep, or hold what steers CAF itself (groups and its streams).
 [[nodiscard]] caf::expected<caf::message> load_content(caf::execution_unit& unit,
                                                        std::span<const char> from);
+
+/// The same for a value, which can hold neither handles nor messages (`no_context`).
+[[nodiscard]] caf::error save_value(const std::function<caf::error(caf::serializer&)>& write,
+                                    std::vector<char>& to);
+
+/// Returns how many bytes are left over.
+[[nodiscard]] caf::expected<std::size_t>
+load_value(const std::function<caf::error(caf::deserializer&)>& read, std::span<const char> from);
 
 } // namespace caf_gossip

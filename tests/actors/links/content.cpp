@@ -1,7 +1,9 @@
 // Messages between nodes as bytes, and bytes that lie.
 #include "actors/links/content.hpp"
 
+#include <cmath>
 #include <limits>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -9,9 +11,12 @@
 
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
+#include <caf/binary_serializer.hpp>
 #include <caf/config_value.hpp>
 #include <caf/scoped_execution_unit.hpp>
 #include <caf/sec.hpp>
+
+#include "caf_gossip/typed_state.hpp"
 
 /// Takes no bytes on the wire.
 struct weightless {};
@@ -31,15 +36,37 @@ namespace caf_gossip::test {
 
 namespace {
 
+using table = std::vector<std::vector<bool>>;
+
 struct content_fixture {
   caf::actor_system_config cfg;
   caf::actor_system sys{(cfg.set("scheduler.policy", caf::atom("testing")),
-                         cfg.add_message_type<std::vector<weightless>>("weightless"), cfg)};
+                         cfg.add_message_type<std::vector<weightless>>("weightless"),
+                         cfg.add_message_type<table>("table"), cfg)};
   caf::scoped_execution_unit unit{&sys};
 
   caf::error load(const std::vector<char>& from) {
     const auto result = load_content(unit, from);
     return result ? caf::error{} : result.error();
+  }
+
+  caf::message there_and_back(const caf::message& what) {
+    std::vector<char> bytes;
+    BOOST_REQUIRE(!save_content(unit, what, bytes));
+    const auto again = load_content(unit, bytes);
+    BOOST_REQUIRE(static_cast<bool>(again));
+    return *again;
+  }
+
+  /// The bytes of a `config_value` that has a number in so many lists.
+  static byte_buffer nested_lists(int levels) {
+    const auto number = to_bytes(caf::config_value{1}).value();
+    const auto list = to_bytes(caf::config_value{std::vector{caf::config_value{1}}}).value();
+    byte_buffer result;
+    for (int i = 0; i < levels; ++i)
+      result.insert(result.end(), list.begin(), list.end() - std::ssize(number));
+    result.insert(result.end(), number.begin(), number.end());
+    return result;
   }
 
   /// Content of one value with this type; its length is said to be 4 GiB.
@@ -57,29 +84,43 @@ struct content_fixture {
 
 BOOST_FIXTURE_TEST_SUITE(content, content_fixture)
 
-BOOST_AUTO_TEST_CASE(comes_back_as_it_was) {
-  for (const auto& one : {caf::make_message(), caf::make_message(std::string{"a"}, 7, 2.5),
-                          caf::make_message(std::vector<char>(100'000, 'x')),
-                          caf::make_message(caf::make_message(1), caf::error{caf::sec::none})}) {
+BOOST_AUTO_TEST_CASE(has_the_bytes_of_cafs_serializer_and_comes_back_as_it_was) {
+  using std::int8_t, std::int16_t, std::int64_t, std::uint8_t, std::uint16_t, std::uint64_t;
+  const std::map<std::string, std::string> words{{"a", ""}, {"", std::string(300, 'b')}};
+  for (const auto& one :
+       {caf::make_message(), caf::make_message(std::string{"a"}, 7, 2.5, true, caf::atom("ok")),
+        caf::make_message(int8_t{-2}, int16_t{-300}, -70'000, int64_t{-5'000'000'000}),
+        caf::make_message(uint8_t{200}, uint16_t{60'000}, 4'000'000'000U, ~uint64_t{1}),
+        caf::make_message(0.0, -0.1, 1e300, 1e-300, -3.25F, 1e-30F, 1.5L),
+        caf::make_message(std::u16string{u"ab"}, std::u32string{U"cd"}, words),
+        caf::make_message(std::vector<char>(100'000, 'x'), std::vector<weightless>(1000)),
+        caf::make_message(table(200, std::vector<bool>(1000, true))),
+        caf::make_message(caf::make_message(1), caf::make_message(), caf::error{caf::sec::none})}) {
     std::vector<char> bytes;
     BOOST_REQUIRE(!save_content(unit, one, bytes));
-    const auto again = load_content(unit, bytes);
-    BOOST_REQUIRE(static_cast<bool>(again));
-    BOOST_TEST(caf::to_string(*again) == caf::to_string(one));
+    std::vector<char> of_caf;
+    caf::binary_serializer sink{&unit, of_caf};
+    BOOST_REQUIRE(!one.save(sink));
+    BOOST_TEST((bytes == of_caf));
+    const auto again = there_and_back(one);
+    BOOST_TEST(again.type_token() == one.type_token());
+    BOOST_TEST(caf::to_string(again) == caf::to_string(one));
+    BOOST_REQUIRE(!save_content(unit, again, bytes));
+    BOOST_TEST((bytes == of_caf));
   }
 }
 
-// CAF's own serializer would never end.
-BOOST_AUTO_TEST_CASE(may_have_infinite_numbers) {
-  constexpr auto most = std::numeric_limits<double>::infinity();
-  const auto one = caf::make_message(most, -most, std::numeric_limits<float>::infinity());
-  std::vector<char> bytes;
-  BOOST_REQUIRE(!save_content(unit, one, bytes));
-  const auto again = load_content(unit, bytes);
-  BOOST_REQUIRE(static_cast<bool>(again));
-  BOOST_TEST(again->get_as<double>(0) == most);
-  BOOST_TEST(again->get_as<double>(1) == -most);
-  BOOST_TEST(again->get_as<float>(2) == std::numeric_limits<float>::infinity());
+// CAF's own serializer would never end, or write another number.
+BOOST_AUTO_TEST_CASE(may_have_every_number_and_so_may_values) {
+  using limits = std::numeric_limits<double>;
+  for (const auto one : {limits::infinity(), -limits::infinity(), limits::denorm_min()}) {
+    BOOST_TEST(there_and_back(caf::make_message(one)).get_as<double>(0) == one);
+    BOOST_TEST(from_bytes<double>(to_bytes(one).value()).value() == one);
+  }
+  constexpr auto most = std::numeric_limits<float>::infinity();
+  BOOST_TEST(there_and_back(caf::make_message(most)).get_as<float>(0) == most);
+  BOOST_TEST(std::isnan(there_and_back(caf::make_message(limits::quiet_NaN())).get_as<double>(0)));
+  BOOST_TEST((to_bytes(-0.0) == to_bytes(0.0)), "equal identities have equal bytes");
 }
 
 BOOST_AUTO_TEST_CASE(of_a_type_without_a_name_cannot_be_sent) {
@@ -91,16 +132,30 @@ BOOST_AUTO_TEST_CASE(of_a_type_without_a_name_cannot_be_sent) {
 BOOST_AUTO_TEST_CASE(that_claims_to_be_long_takes_no_memory) {
   for (const auto* type : {"@charbuf", "@str", "weightless", "@config_value"})
     BOOST_TEST(static_cast<bool>(load(endless(type))), type);
+  std::size_t taken = 1;
+  const auto read = [&](caf::deserializer& source) {
+    byte_buffer bytes;
+    auto failed = source(bytes);
+    taken = bytes.capacity();
+    return failed;
+  };
+  BOOST_TEST(!read_by(read, {0xff, 0xff, 0xff, 0x0f, 0}).has_value());
+  BOOST_TEST(taken == 0U);
 }
 
 // CAF's own deserializer runs out of stack.
 BOOST_AUTO_TEST_CASE(that_nests_deep_is_refused) {
-  caf::config_value lists{1};
-  for (int i = 0; i < 100; ++i)
-    lists = caf::config_value{std::vector<caf::config_value>{std::move(lists)}};
-  std::vector<char> bytes;
-  BOOST_REQUIRE(!save_content(unit, caf::make_message(lists), bytes));
-  BOOST_TEST(static_cast<bool>(load(bytes)));
+  const auto load_lists = [&](int levels) {
+    const std::string names{"@<>+@config_value"};
+    std::vector<char> bytes{0, 0, static_cast<char>(names.size())};
+    const auto lists = nested_lists(levels);
+    bytes.insert(bytes.end(), names.begin(), names.end());
+    bytes.insert(bytes.end(), lists.begin(), lists.end());
+    return load(bytes);
+  };
+  BOOST_TEST(!load_lists(64));
+  BOOST_TEST((load_lists(100'000) == caf::sec::invalid_argument));
+  BOOST_TEST(!from_bytes<caf::config_value>(nested_lists(100'000)).has_value());
   const std::string inner{"@<>+@message"};
   std::vector<char> messages;
   for (int i = 0; i < 100'000; ++i) {
