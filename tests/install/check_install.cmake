@@ -3,6 +3,7 @@
 # but the installed package.
 #
 # The variables come from CMakeLists.txt beside this file.
+cmake_minimum_required(VERSION 3.25)
 
 function(run)
   execute_process(COMMAND ${ARGV} RESULT_VARIABLE code OUTPUT_VARIABLE text ERROR_VARIABLE text)
@@ -54,6 +55,18 @@ if(CHECK_HEADERS)
     check_header("${root}" "${header}")
   endforeach()
   message(STATUS "${count} installed headers compile alone")
+endif()
+if(CHECK_HEADERS AND "caf_gossip/cluster.hpp" IN_LIST headers)
+  set(source "${CMAKE_CURRENT_LIST_DIR}/unused_results.cpp")
+  run("${CXX}" -std=c++20 -fsyntax-only "-I${root}" "${source}")
+  file(READ "${source}" calls)
+  string(REGEX MATCHALL "// warns" calls "${calls}")
+  string(REGEX MATCHALL "-Wunused-result" warnings "${output}")
+  list(LENGTH calls wanted)
+  list(LENGTH warnings given)
+  if(NOT given EQUAL wanted)
+    message(FATAL_ERROR "${given} of ${wanted} unused results give a warning:\n${output}")
+  endif()
 endif()
 
 run("${CMAKE_COMMAND}" -S "${CONSUMER}" -B "${WORK_DIR}/build" -G "${GENERATOR}"
