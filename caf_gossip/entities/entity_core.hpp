@@ -77,7 +77,7 @@ public:
   void loaded(const std::string& key, expected<std::string> state, time_point now);
   void saved(bool is_done, time_point now);
 
-  // -- time, effects and observers ----------------------------------------------------------------
+  // -- time, effects and questions ----------------------------------------------------------------
 
   void tick(time_point now);
   [[nodiscard]] time_point next_deadline() const;

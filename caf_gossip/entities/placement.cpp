@@ -633,7 +633,7 @@ void placement::on(member& from, const slot_echo& what) {
   has_news_ = true;
 }
 
-// -- observers ------------------------------------------------------------------------------------
+// -- questions ------------------------------------------------------------------------------------
 
 bool placement::is_empty() const {
   if ((in_.claimed | in_.owned | in_.ending).any())

@@ -69,7 +69,7 @@ public:
   [[nodiscard]] std::vector<slot_id> proceed(time_point now);
   [[nodiscard]] time_point next_deadline() const { return next_echo_; }
 
-  // -- observers ----------------------------------------------------------------------------------
+  // -- questions ----------------------------------------------------------------------------------
 
   /// Returns who should run the slot; nullptr if nobody can.
   [[nodiscard]] const member_ref* owner(slot_id slot) const;
