@@ -334,9 +334,7 @@ void actor_directory::set_actor(const node_id& id, other_member& of, const std::
                                 const published_actor& what) {
   if (what.has_ended) {
     remove_actor(of, key, actor_down_cause::ended);
-    if (!of.link->is_connected()) // A stream tells of it behind its last messages.
-      of.link->ended(what.id, what.end());
-    return;
+    return of.link->said_to_have_ended(what.id, what.end());
   }
   // The member may have said that it leaves before its names have come.
   if (of.listed.contains(key) || (of.link->is_parting() && !is_kept_while_leaving(what.name)))

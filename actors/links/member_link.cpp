@@ -101,8 +101,8 @@ void member_link::send(const remote_actor& to, caf::mailbox_element_ptr what,
     guard.unlock();
     bytes = size_of(*what);
     guard.lock();
-    bytes += waiting_.empty() ? 0 : waiting_.back().bytes;
   }
+  const auto begin = waiting_.empty() ? 0 : waiting_.back().end;
   const bool is_parting = state_ == state::parting;
   const bool is_connected = state_ == state::connected || is_parting;
   const bool is_gone =
@@ -113,12 +113,13 @@ void member_link::send(const remote_actor& to, caf::mailbox_element_ptr what,
     refusal = *barred_;
   else if (!is_gone && has_ended(to))
     refusal = caf::sec::request_receiver_down;
-  else if (!is_last && !waiting_.empty() && bytes > wire_->waiting_bytes_max())
+  else if (!is_last && !waiting_.empty()
+           && begin + bytes - waiting_.front().begin > wire_->waiting_bytes_max())
     refusal = to_caf({errc::limit_reached,
                       "as many bytes as allowed wait for the connection to this member already: "
                           + std::to_string(wire_->waiting_bytes_max())});
   if (!refusal && !is_gone && !is_connected) {
-    waiting_.push_back({to.id(), std::move(what), chooser, bytes});
+    waiting_.push_back({to.id(), std::move(what), chooser, begin, begin + bytes});
     return connect(guard);
   }
   // Whoever learns of it may send something over this link.
@@ -334,25 +335,42 @@ void member_link::connected(std::shared_ptr<net::letter_stream> stream) {
     return;
   ++wire_->counters().opened;
   state_ = state::connecting;
-  // Before later messages, which wait meanwhile.
-  while (state_ == state::connecting && !waiting_.empty()) {
-    auto all = std::exchange(waiting_, {});
-    guard.unlock();
-    caf::scoped_execution_unit unit{&wire_->system()}; // so that they are written together
-    for (auto& one : all)
-      transmit(one.target, *one.what, &unit);
-    guard.lock();
-  }
-  if (state_ != state::connecting)
-    return;
-  state_ = state::connected;
+  const auto first = streams_.front();
   guard.unlock();
-  wire_->changed();
+  send_waiting(first);
   for (const auto& handle : wire_->handles_of(node_)) {
     write(wire::letter{wire::letter_kind::watch, handle->id()});
     for (const auto& who : static_cast<remote_actor*>(handle->get())->linked())
       write_link(handle->id(), who, true);
   }
+}
+
+/// Later messages wait meanwhile, and may come as fast as these leave.
+void member_link::send_waiting(const std::shared_ptr<net::letter_stream>& over) {
+  std::unique_lock guard{mutex_};
+  const auto is_due = [&] {
+    return state_ == state::connecting && !streams_.empty() && streams_.front() == over;
+  };
+  if (is_due() && !waiting_.empty()) {
+    std::vector<waiting_message> some;
+    for (; some.size() < sent_at_once && !waiting_.empty(); waiting_.pop_front())
+      some.push_back(std::move(waiting_.front()));
+    guard.unlock();
+    caf::scoped_execution_unit unit{&wire_->system()}; // so that they are written together
+    for (const auto& one : std::exchange(some, {}))
+      transmit(one.target, *one.what, &unit);
+    guard.lock();
+  }
+  if (!is_due())
+    return;
+  const bool is_done = waiting_.empty();
+  if (is_done)
+    state_ = state::connected;
+  guard.unlock();
+  if (is_done)
+    wire_->changed();
+  else
+    over->later([self = shared_from_this(), over] { self->send_waiting(over); });
 }
 
 void member_link::lost(const net::letter_stream* which) {
@@ -378,7 +396,9 @@ void member_link::lost(const net::letter_stream* which) {
     constexpr std::size_t unused = 2; // here and there
     auto& who = *static_cast<remote_actor*>(handle->get());
     who.cut_off();
-    if (handle->strong_refs == unused && !who.is_observed())
+    if (const auto reason = who.said_end())
+      ended(handle->id(), *reason);
+    else if (handle->strong_refs == unused && !who.is_observed())
       wire_->proxies().erase(node_, handle->id());
     else
       is_needed = true;
@@ -441,6 +461,13 @@ void member_link::ended(std::uint64_t who, const caf::error& reason) {
     return;
   end_handle(handle, reason); // not under the lock of CAF's registry
   wire_->proxies().erase(node_, who);
+}
+
+void member_link::said_to_have_ended(std::uint64_t who, const caf::error& reason) {
+  if (const auto handle = wire_->proxies().get(node_, who))
+    static_cast<remote_actor*>(handle->get())->said_end(reason);
+  if (!is_connected())
+    ended(who, reason);
 }
 
 void member_link::withdrawn(std::uint64_t who) {
@@ -568,6 +595,16 @@ void remote_actor::kill_proxy(caf::execution_unit* ctx, caf::error reason) {
   if (was_cut_off_ && reason == caf::exit_reason::unknown)
     reason = caf::exit_reason::remote_link_unreachable;
   cleanup(std::move(reason), ctx);
+}
+
+void remote_actor::said_end(caf::error reason) {
+  const std::lock_guard guard{own_mutex_};
+  said_end_ = std::move(reason);
+}
+
+std::optional<caf::error> remote_actor::said_end() const {
+  const std::lock_guard guard{own_mutex_};
+  return said_end_;
 }
 
 bool remote_actor::is_observed() {

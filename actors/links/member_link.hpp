@@ -41,6 +41,8 @@ public:
   static constexpr std::size_t handles_max = std::size_t{1} << 18U;
   /// Calls of `part` that wait. Each of the two nodes needs one; more are let go at once.
   static constexpr std::size_t farewells_max = 16;
+  /// So many messages that have waited for the connection leave before streams are read again.
+  static constexpr std::size_t sent_at_once = 1024;
 
   member_link(std::shared_ptr<actor_wire> wire, caf::node_id node);
 
@@ -82,6 +84,9 @@ public:
   void part(std::shared_ptr<void> open);
   /// An actor has ended.
   void ended(std::uint64_t who, const caf::error& reason);
+  /// The state says so. A stream tells of it behind the last messages of the actor, so this counts
+  /// when there is none.
+  void said_to_have_ended(std::uint64_t who, const caf::error& reason);
   /// Others shall be chosen instead of an actor. Gives back what waits for it.
   void withdrawn(std::uint64_t who);
   /// No message can ever get there; all fail with this error.
@@ -117,8 +122,9 @@ private:
     std::uint64_t target = 0;
     caf::mailbox_element_ptr what;
     caf::strong_actor_ptr chooser;
-    /// Together with those before it.
-    std::size_t bytes = 0;
+    /// Where its bytes begin and end among those of all that have waited.
+    std::size_t begin = 0;
+    std::size_t end = 0;
   };
 
   void write_link(std::uint64_t there, const caf::strong_actor_ptr& here, bool on);
@@ -129,6 +135,7 @@ private:
   void transmit(std::uint64_t target, const caf::mailbox_element& what, caf::execution_unit* ctx);
   expected<caf::message_id> note_request(std::uint64_t target, const caf::mailbox_element& what);
   void connect(std::unique_lock<std::mutex>& guard);
+  void send_waiting(const std::shared_ptr<net::letter_stream>& over);
   void refuse(const caf::mailbox_element& what, const caf::error& why);
   void give_back(caf::mailbox_element_ptr what, const caf::strong_actor_ptr& chooser);
   void fail(const std::vector<open_requests::request>& which, const caf::error& why);
@@ -172,6 +179,9 @@ public:
   void kill_proxy(caf::execution_unit* ctx, caf::error reason) override;
   /// Its connection has broken, and the reason of its end may be lost with that.
   void cut_off() { was_cut_off_ = true; }
+  /// The reason of its end that the state has named; nothing if it has named none.
+  void said_end(caf::error reason);
+  [[nodiscard]] std::optional<caf::error> said_end() const;
 
   /// Has it monitors or links? These do not hold it.
   [[nodiscard]] bool is_observed();
@@ -191,6 +201,7 @@ private:
   std::atomic<bool> was_cut_off_{false};
   mutable std::mutex own_mutex_;
   actor_interface interface_;
+  std::optional<caf::error> said_end_;
   std::map<caf::actor_id, caf::weak_actor_ptr> linked_;
 };
 

@@ -26,6 +26,8 @@ public:
   /// bound, which for a notice also ends the stream; send_failed after the end.
   virtual expected<bool> send(wire::letter what, std::vector<char>& content) = 0;
   virtual void flush() = 0;
+  /// Calls `what` in the thread that reads, after that has done what is due.
+  virtual void later(std::function<void()> what) = 0;
   virtual void close(const std::string& why) = 0;
   /// Does the key still count with which the other end has proven its id?
   [[nodiscard]] virtual bool is_trusted() const { return true; }

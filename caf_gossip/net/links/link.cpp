@@ -116,6 +116,7 @@ expected<bool> link::send(wire::letter what, std::vector<char>& content) {
     const auto [at, is_new] = lanes_.try_emplace(between);
     if (is_new) {
       at->second.number = ++last_lane_;
+      at->second.after_batches = batches_taken_ + batches_.size();
       unstarted_.push_back(at);
     }
     wire::bytes node{what.sender_node.begin(), what.sender_node.end()};
@@ -195,6 +196,10 @@ void link::flush() {
   write(lock);
 }
 
+void link::later(std::function<void()> what) {
+  asio::post(*io_, std::move(what));
+}
+
 /// One thread writes. What others add meanwhile it takes along.
 void link::write(guard& lock) {
   if (is_writing_ || is_full_ || is_quiet_)
@@ -250,7 +255,7 @@ bool link::next_record(guard& lock) {
       size > long_spare_.capacity() && size <= long_spare_max)
     long_spare_ = std::move(now_.content);
   now_ = {};
-  const bool has_long = !lanes_.empty();
+  const bool has_long = start_lanes();
   if (batches_.empty() && !has_long)
     return false;
   if (batches_.empty() || (has_long && is_turn_of_lanes_)) {
@@ -261,6 +266,9 @@ bool link::next_record(guard& lock) {
   is_turn_of_lanes_ = true;
   now_.head = std::move(batches_.front());
   batches_.pop_front();
+  ++batches_taken_;
+  if (batches_.empty())
+    reserve_used_ = 0;
   give_back_place(now_.head.size() - head_bytes);
   lock.unlock();
   finish(now_.head, {}, 0);
@@ -268,12 +276,14 @@ bool link::next_record(guard& lock) {
   return true;
 }
 
-/// The next letter of a lane begins when there is room for it on the other side.
+/// The next letter of a lane begins when there is room for it on the other side. Returns whether
+/// any is under way.
 bool link::start_lanes() {
   while (!unstarted_.empty() && started_.size() < lanes_max) {
     const auto next = unstarted_.front();
     const auto size = next->second.letters.front().content.size();
-    if (!started_.empty() && started_bytes_ + size > budget_->message_bytes_max)
+    if (next->second.after_batches > batches_taken_
+        || (!started_.empty() && started_bytes_ + size > budget_->message_bytes_max))
       break;
     started_bytes_ += size;
     started_.push_back(next);
@@ -283,8 +293,6 @@ bool link::start_lanes() {
 }
 
 void link::next_piece(guard& lock) {
-  if (!start_lanes())
-    return;
   const auto at = started_.front();
   started_.pop_front();
   started_.push_back(at);

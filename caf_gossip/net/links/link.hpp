@@ -70,6 +70,7 @@ public:
 
   expected<bool> send(wire::letter what, std::vector<char>& content) override;
   void flush() override;
+  void later(std::function<void()> what) override;
   void close(const std::string& why) override;
   [[nodiscard]] bool is_trusted() const override { return !trust_ || trust_(); }
 
@@ -92,6 +93,8 @@ private:
 
   struct lane {
     std::uint32_t number = 0;
+    /// It begins when so many batches were taken, which may hold earlier letters of its pair.
+    std::uint64_t after_batches = 0;
     std::deque<waiting_letter> letters;
   };
   using lanes = std::map<pair, lane>;
@@ -190,6 +193,7 @@ private:
   std::mutex mutex_;
   std::unique_ptr<record_cipher> seal_;
   std::deque<wire::bytes> batches_;
+  std::uint64_t batches_taken_ = 0;
   std::vector<wire::bytes> spares_;
   std::vector<char> long_spare_;
   /// The encrypted piece that is being written.

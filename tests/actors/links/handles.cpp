@@ -211,6 +211,7 @@ BOOST_AUTO_TEST_CASE(take_a_burst_before_there_is_a_connection) {
   for (int i = 0; i < 5000; ++i)
     caf::anon_send(whom, i);
   world.settle();
+  BOOST_TEST(world.wires->letters_in_a_row < 1100U, "the thread that reads does other things too");
   BOOST_TEST(counter.numbers.size() == 5000U);
   BOOST_TEST(std::is_sorted(counter.numbers.begin(), counter.numbers.end()));
 }
@@ -259,9 +260,26 @@ BOOST_AUTO_TEST_CASE(do_not_end_by_gossip_while_letters_of_their_actor_may_come)
   BOOST_TEST(!facade(2).find("counter"));
   BOOST_TEST(!asked.arrived());
   world.wires->silent.clear();
+  world.wires->unreachable = {whom.node()};
   world.wires->cut(nodes[2]->sys().node(), whom.node());
   world.advance(1s);
   BOOST_TEST(asked.arrived());
+  BOOST_TEST((*reason == caf::exit_reason::kill), "the gossip counts when no letter can come");
+}
+
+BOOST_AUTO_TEST_CASE(that_miss_the_end_of_their_actor_blame_the_connection) {
+  counting_actor without_name;
+  board.known = without_name.in(*nodes[1]);
+  const auto whom = nodes[2]->ask<caf::actor>(found("board"), caf::get_atom::value).value();
+  BOOST_REQUIRE(nodes[2]->ask<int>(whom, 1).value() == 2);
+  const auto reason = std::make_shared<caf::error>();
+  whom->attach_functor([reason](const caf::error& why) { *reason = why; });
+  world.advance(1s);
+  world.wires->silent = {whom.node()};
+  kill(world, board.known);
+  world.wires->silent.clear();
+  world.wires->cut(nodes[2]->sys().node(), whom.node());
+  world.advance(1s);
   BOOST_TEST((*reason == caf::exit_reason::remote_link_unreachable));
 }
 

@@ -148,6 +148,15 @@ BOOST_AUTO_TEST_CASE(keeps_the_order_of_each_pair_and_lets_short_letters_overtak
   }
 }
 
+BOOST_AUTO_TEST_CASE(lets_no_long_letter_overtake_short_ones_of_its_pair) {
+  constexpr std::uint64_t count = 10'000;
+  connect();
+  for (std::uint64_t i = 1; i <= count; ++i) // Nobody reads yet, so most of them wait.
+    BOOST_REQUIRE(send(*from, 1, 2, i, i == count ? 100'000 : 100).has_value());
+  to->start(reader);
+  BOOST_TEST(std::ranges::is_sorted(reader->wait_for(count), {}, &received::number));
+}
+
 BOOST_AUTO_TEST_CASE(writes_an_end_behind_the_letters_of_its_actor_and_a_last_letter_behind_all) {
   connect();
   BOOST_TEST(send(*from, 1, 10, 0, std::size_t{4} << 20U).has_value());
@@ -211,6 +220,22 @@ BOOST_AUTO_TEST_CASE(has_room_for_notices_while_other_links_hold_all_bytes) {
     most = std::max(most, budget->waiting - of_others);
   BOOST_TEST(most > net::link::notice_reserve_bytes / 2);
   BOOST_TEST(most < net::link::notice_reserve_bytes + 100);
+}
+
+BOOST_AUTO_TEST_CASE(counts_no_notices_against_that_room_that_it_has_written) {
+  constexpr std::size_t mebibyte = std::size_t{1} << 20U;
+  budget->waiting = 2 * budget->all_waiting_bytes_max + budget->message_bytes_max;
+  connect({}, true);
+  BOOST_REQUIRE(send(*from, 2, 3, 1, 40 * mebibyte).has_value()); // It is under way all the time.
+  wire::letter notice{wire::letter_kind::ended, 1};
+  notice.is_notice = true;
+  std::vector<char> nothing;
+  std::vector<char> read(mebibyte);
+  for (int round = 0; round < 30; ++round) {
+    for (int i = 0; i < 3000; ++i)
+      BOOST_REQUIRE(from->send(notice, nothing).has_value());
+    BOOST_REQUIRE(::recv(raw, read.data(), read.size(), MSG_WAITALL) == std::ssize(read));
+  }
 }
 
 BOOST_AUTO_TEST_CASE(skips_a_letter_that_is_too_long_for_the_other_side) {

@@ -1,5 +1,7 @@
 #include "tests/support/actors/virtual_letters.hpp"
 
+#include <algorithm>
+
 #include <caf/resumable.hpp>
 #include <caf/scheduler/abstract_coordinator.hpp>
 
@@ -41,6 +43,7 @@ public:
     if (!other)
       return fail(errc::send_failed, "the connection has ended");
     ++wires_.letters;
+    wires_.letters_in_a_row = std::max(wires_.letters_in_a_row, ++in_a_row_);
     if (wires_.silent.contains(system_.node()))
       return false;
     what.bytes = content.size();
@@ -62,9 +65,12 @@ public:
     later([self = shared_from_this(), why] { self->end(why); });
   }
 
-private:
-  void later(std::function<void()> what) { system_.scheduler().enqueue(new task(std::move(what))); }
+  void later(std::function<void()> what) override {
+    in_a_row_ = 0;
+    system_.scheduler().enqueue(new task(std::move(what)));
+  }
 
+private:
   void take(const std::vector<std::uint64_t>& data) {
     std::span<const std::uint8_t> from{reinterpret_cast<const std::uint8_t*>(data.data()),
                                        data.size() * sizeof(std::uint64_t)};
@@ -87,6 +93,7 @@ private:
   virtual_wires& wires_;
   std::shared_ptr<net::letter_reader> reader_;
   std::weak_ptr<virtual_stream> other_;
+  std::size_t in_a_row_ = 0;
 };
 
 void virtual_wires::cut(const caf::node_id& one, const caf::node_id& other) {

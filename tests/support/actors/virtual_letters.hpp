@@ -29,6 +29,8 @@ struct virtual_wires {
   std::set<caf::node_id> silent;
   /// How many were sent.
   std::size_t letters = 0;
+  /// The most that a stream has taken without a call of `later` in between.
+  std::size_t letters_in_a_row = 0;
 
   /// Ends a connection as if it had broken.
   void cut(const caf::node_id& one, const caf::node_id& other);
