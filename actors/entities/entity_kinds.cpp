@@ -85,7 +85,10 @@ protected:
         },
         [this](caf::tick_atom) { look(); },
         [this](const hand_over&) -> caf::result<void> {
-          leaving_ = node_.self().incarnation;
+          if (const auto run = node_.self().incarnation; std::exchange(leaving_, run) != run)
+            kind_->drive(context(), [&](entity_core& core, time_point now) {
+              core.begin_leave(cluster_module::of(system())->status()->leave_timeout, now);
+            });
           if (handing_over_.empty())
             send(this, caf::flush_atom::value);
           look();

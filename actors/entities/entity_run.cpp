@@ -5,6 +5,7 @@
 
 #include <caf/actor_config.hpp>
 #include <caf/make_actor.hpp>
+#include <caf/message_priority.hpp>
 #include <caf/monitorable_actor.hpp>
 #include <caf/scoped_execution_unit.hpp>
 #include <caf/sec.hpp>
@@ -110,9 +111,9 @@ expected<void> entity_run::restore(entity_body& who) {
   if (!first)
     return fail(errc::invalid_argument,
                 "its last message cannot be read: " + self.system().render(first.error()));
-  // The letters have not reached this queue yet.
-  self.get_normal_queue().push_back(
-      caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, std::move(*first)));
+  // The letters have not reached this queue yet, and may be urgent.
+  self.get_urgent_queue().push_back(caf::make_mailbox_element(
+      nullptr, caf::make_message_id(caf::message_priority::high), {}, std::move(*first)));
   return {};
 }
 

@@ -53,6 +53,8 @@ void entity_core::follow(const entity_view& view, time_point now) {
   if (next == known_)
     return;
   const auto before = std::exchange(known_, std::move(next));
+  if (before.me != known_.me)
+    table_.hurry_at(never);
   if (before.may_run != known_.may_run)
     out_.emplace_back(entity_step::side{known_.may_run});
   if (before.may_run != known_.may_run || before.living != known_.living)

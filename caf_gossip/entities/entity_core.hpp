@@ -45,6 +45,9 @@ public:
 
   /// Call it when the view has changed, and before each `tick`.
   void follow(const entity_view& view, time_point now);
+  /// This node leaves, and loses the slots that it has after `limit`. Few slots move at a time, so
+  /// entities that wait for answers may use only the first half of that.
+  void begin_leave(duration limit, time_point now) { table_.hurry_at(now + limit / 2); }
   /// A member has announced its leave.
   void left(const node_id& who) { side_.left(who); }
   void receive(const member_ref& from, slot_message what, time_point now);

@@ -209,8 +209,16 @@ void entity_table::start(entity_list::iterator which, std::string state, time_po
 void entity_table::end(entity_list::iterator which, bool at_once, time_point now) {
   if (which->is != phase::running && (which->is != phase::ending || !at_once))
     return;
-  enter(which, at_once ? phase::hurried : phase::ending, now + cfg_.wait / 2);
+  constexpr std::chrono::milliseconds moment{20}; // to work off a mailbox
+  enter(which, at_once ? phase::hurried : phase::ending,
+        std::min<time_point>(now + cfg_.wait / 2, std::max<time_point>(hurry_at_, now + moment)));
   out_.emplace_back(entity_step::end{which->key, at_once, which->seat});
+}
+
+void entity_table::hurry_at(time_point when) {
+  hurry_at_ = when;
+  for (auto& one : ending_)
+    one.deadline = std::min(one.deadline, when);
 }
 
 void entity_table::ended(const std::string& key, std::vector<entity_letter> unread,

@@ -43,6 +43,8 @@ public:
   void saved(bool is_done, time_point now);
   /// The placement has news of a slot.
   void follow(slot_id slot, time_point now);
+  /// From then on entities get only a moment to end. `never` takes that back.
+  void hurry_at(time_point when);
 
   void tick(time_point now);
   [[nodiscard]] time_point next_deadline() const;
@@ -127,6 +129,7 @@ private:
   unsaved_states unsaved_;
   counters count_;
   time_point next_expiry_ = never;
+  time_point hurry_at_ = never;
 };
 
 } // namespace caf_gossip

@@ -52,6 +52,8 @@ entity_step::save unsaved_states::take_due(time_point now) {
     saving_.insert(changed_.extract(one));
   }
   due_ = never;
+  if (result.states.empty()) // Others save what has failed.
+    has_failed_ = false;
   return result;
 }
 

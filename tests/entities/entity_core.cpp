@@ -105,9 +105,10 @@ struct cores {
   void carry_out(char at, step::load& what) { core(at).loaded(what.key, store[what.key], now); }
   void carry_out(char at, step::save& what) {
     batches.push_back(what.states.size());
-    for (const auto& [key, state] : what.states)
-      store[key] = state;
-    core(at).saved(true, now);
+    if (does_store_work)
+      for (const auto& [key, state] : what.states)
+        store[key] = state;
+    core(at).saved(does_store_work, now);
   }
   void carry_out(char, step::lost& what) { lost.insert(what.were_forked); }
   void carry_out(char, step::side&) {}
@@ -122,6 +123,7 @@ struct cores {
   std::map<char, entity_core> all;
   std::function<bool(const slot_message&)> is_lost;
   bool are_slow = false;
+  bool does_store_work = true;
   std::map<char, std::map<std::string, std::string>> running;
   std::map<char, std::map<entity_seat, std::string>> seats;
   std::map<std::string, std::string> store;
@@ -341,6 +343,24 @@ BOOST_AUTO_TEST_CASE(saves_in_batches_and_forgets_what_is_saved_and_idle) {
   BOOST_TEST(core('a').census().states == 0U);
   send('a', "7", "2");
   BOOST_TEST(answer == "12");
+}
+
+BOOST_AUTO_TEST_CASE(saves_as_last_host_although_the_store_has_failed_earlier) {
+  cfg.has_store = true;
+  cfg.save_after = 1h;
+  show("ab", "ab", "a");
+  send('a', "anna", "1");
+  does_store_work = false;
+  show("ab", "ab", "b");
+  pass(100ms);
+  does_store_work = true;
+  pass(2s);
+  show("ab", "ab", "a");
+  pass(100ms);
+  send('a', "anna", "2");
+  show("ab", "ab", "");
+  pass(100ms);
+  BOOST_TEST(store["anna"] == "12");
 }
 
 BOOST_AUTO_TEST_CASE(drops_a_load_that_nobody_waits_for) {

@@ -142,6 +142,10 @@ struct majority_fixture : entity_fixture {
   majority_fixture() : entity_fixture("majority") {}
 };
 
+struct oldest_fixture : entity_fixture {
+  oldest_fixture() : entity_fixture("oldest") {}
+};
+
 } // namespace
 
 BOOST_FIXTURE_TEST_SUITE(entities, entity_fixture)
@@ -382,6 +386,73 @@ BOOST_AUTO_TEST_CASE(that_wait_in_vain_end_with_their_state_and_fail_the_request
   BOOST_TEST(asked.text().find("has got the request") != std::string::npos);
   BOOST_TEST(add(0, "anna") == 8);
   kill(world, other);
+}
+
+BOOST_AUTO_TEST_CASE(that_wait_in_vain_keep_their_states_when_their_node_leaves) {
+  constexpr int count = 600; // in more slots than move at a time
+  counting_actor silent;
+  auto other = silent.in(*nodes[0]);
+  BOOST_REQUIRE(facade(0).publish("silent", other).has_value());
+  run_on(0);
+  run_on(1);
+  world.advance(1s);
+  const auto events = nodes[0]->subscribed();
+  for (int i = 0; i < count; ++i) {
+    add(0, name(i), 7);
+    if (facade(0).owner("user", name(i)).value() == "b")
+      caf::anon_send(users[1], name(i), facade(1).find("silent").value());
+  }
+  const auto stopped = nodes[1]->stop();
+  world.advance(10s);
+  BOOST_TEST(stopped.arrived());
+  BOOST_TEST(events.told<entity_states_lost>().empty());
+  int kept = 0;
+  for (int i = 0; i < count; ++i)
+    kept += add(0, name(i)) == 8 ? 1 : 0;
+  BOOST_TEST(kept == count);
+  kill(world, other);
+}
+
+BOOST_AUTO_TEST_CASE(get_the_message_of_their_predecessor_before_urgent_ones) {
+  users[0] = facade(0).entities<std::string>("user", note_for, {.idle = 1s}).value();
+  world.advance(1s);
+  BOOST_TEST(add(0, "anna", 7) == 7);
+  world.advance(2s);
+  caf::anon_send<caf::message_priority::high>(users[0], "anna", 1);
+  BOOST_TEST(add(0, "anna") == 9);
+}
+
+BOOST_AUTO_TEST_CASE(with_two_copies_survive_the_death_of_two_nodes_at_once) {
+  run_on_all({.copies = 2});
+  for (int i = 0; i < 60; ++i)
+    BOOST_TEST(add(0, name(i), 7) == 7);
+  cut_off(1);
+  cut_off(2);
+  world.wires->unreachable = world.wires->silent = {nodes[1]->sys().node(), nodes[2]->sys().node()};
+  world.advance(60s);
+  BOOST_REQUIRE(facade(0).members().size() == 1U);
+  for (int i = 0; i < 60; ++i)
+    BOOST_TEST(add(0, name(i)) == 8);
+}
+
+BOOST_FIXTURE_TEST_CASE(go_on_beside_the_oldest_member_even_in_a_minority, oldest_fixture) {
+  for (int more = 0; more < 2; ++more) {
+    started_nodes::add({{"actors-enabled", caf::config_value{true}},
+                        {"in-partition", caf::config_value{"oldest"}}});
+    world.advance(1s);
+  }
+  users.resize(nodes.size());
+  for (std::size_t node = 0; node < nodes.size(); ++node)
+    run_on(node);
+  world.advance(10s);
+  for (const std::size_t here : {0U, 1U})
+    for (const std::size_t there : {2U, 3U, 4U}) {
+      world.network.cut(nodes[here]->where(), nodes[there]->where());
+      world.network.cut(nodes[there]->where(), nodes[here]->where());
+    }
+  world.advance(60s);
+  BOOST_TEST(add(1, "anna") == 1);
+  BOOST_TEST(not_delivered(failure(3, caf::make_message("anna", 1))));
 }
 
 BOOST_AUTO_TEST_CASE(never_start_empty_because_of_their_store) {
