@@ -5,6 +5,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -127,6 +129,8 @@ private:
     std::uint64_t place = 0;
     time_point since{};
     std::shared_ptr<worker> at;
+    /// It has not got there.
+    std::set<std::shared_ptr<worker>> missed{};
   };
 
   caf::mailbox_element_ptr open_envelope() {
@@ -151,7 +155,7 @@ private:
   void go_on() {
     const auto now = clock().now();
     while (!waiting_.empty()) {
-      const auto chosen = idlest(now);
+      const auto chosen = idlest(waiting_.begin()->second, now);
       if (!chosen)
         break;
       start(std::move(waiting_.extract(waiting_.begin()).mapped()), chosen);
@@ -197,7 +201,12 @@ private:
       at->rests_until = clock().now() + worker_rest;
       scheduled_send(this, at->rests_until, caf::tick_atom::value);
     }
-    if (not_delivered(why) && why == caf::sec::request_receiver_down)
+    const bool has_missed = not_delivered(why);
+    if (has_missed) {
+      done.missed.insert(at);
+      std::erase_if(done.missed, [](const auto& one) { return !one->has_name; });
+    }
+    if (has_missed && (why == caf::sec::request_receiver_down || (is_lost && has_others(done))))
       waiting_.emplace(place, std::move(done));
     else if (is_lost && !done.what->mid.is_request())
       wire_->lost(why);
@@ -235,13 +244,22 @@ private:
 
   // -- workers ------------------------------------------------------------------------------------
 
+  /// Is there a worker that the job has not missed?
+  [[nodiscard]] bool has_others(const job& what) const {
+    return std::any_of(workers_.begin(), workers_.end(), [&](const auto& one) {
+      return one->has_name && !what.missed.contains(one);
+    });
+  }
+
   /// Of those with room the one with the fewest jobs, and of these each in turn.
-  [[nodiscard]] std::shared_ptr<worker> idlest(time_point now) const {
+  [[nodiscard]] std::shared_ptr<worker> idlest(const job& what, time_point now) const {
+    const bool takes_any = !has_others(what);
     const auto rank = [](const worker& one) { return std::pair{one.jobs, one.last_request}; };
     std::shared_ptr<worker> best;
     for (const auto& one : workers_)
       if (one->has_name && one->jobs < how_.at_once && one->rests_until <= now
-          && !has_ended(*one->who->get()) && (!best || rank(*one) < rank(*best)))
+          && (takes_any || !what.missed.contains(one)) && !has_ended(*one->who->get())
+          && (!best || rank(*one) < rank(*best)))
         best = one;
     return best;
   }

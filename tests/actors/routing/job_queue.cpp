@@ -115,6 +115,25 @@ BOOST_AUTO_TEST_CASE(does_not_pour_its_jobs_into_a_worker_that_cannot_be_reached
   BOOST_TEST(fate[2] == "not delivered");
 }
 
+BOOST_AUTO_TEST_CASE(gives_others_what_the_way_to_a_worker_refuses) {
+  hire(1);
+  const auto& healthy = hire(2);
+  const auto wire = nodes[0]->owner().directory()->wire();
+  wire->link_to(system_of(1))->bar(to_caf({errc::wrong_protocol, "too old"}));
+  const auto sut = router(route::idle{});
+  give(sut, {1, 2, 3});
+  for (int i = 0; i < 3; ++i) {
+    world.advance(1s);
+    finish(healthy);
+  }
+  for (const int job : {1, 2, 3})
+    BOOST_TEST(fate[job] == "done");
+  wire->link_to(system_of(2))->bar(to_caf({errc::wrong_protocol, "too old"}));
+  give(sut, {4});
+  world.advance(1s);
+  BOOST_TEST(fate[4] == "not delivered");
+}
+
 BOOST_AUTO_TEST_CASE(loses_no_job_when_a_node_leaves) {
   const auto& leaving = hire(1);
   give(router(route::idle{}), {1, 2});
