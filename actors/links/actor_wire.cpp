@@ -114,23 +114,6 @@ private:
   arrivals unit_;
 };
 
-/// A message that counts while nobody has looked at it.
-class counted_message final : public passed_message {
-public:
-  counted_message(caf::strong_actor_ptr sender, caf::message_id id, caf::message content,
-                  bool may_be_seen, exposed_actors::load waiting, std::size_t bytes)
-      : passed_message(std::move(sender), id, std::move(content), may_be_seen),
-        waiting_(std::move(waiting)),
-        bytes_(bytes) {
-    *waiting_ += bytes_;
-  }
-  ~counted_message() override { *waiting_ -= bytes_; }
-
-private:
-  const exposed_actors::load waiting_;
-  const std::size_t bytes_;
-};
-
 wire::letter letter_of_end(std::uint64_t who, const caf::error& why) {
   wire::letter result{wire::letter_kind::ended, who};
   if (why) {
@@ -362,17 +345,15 @@ void actor_wire::dismiss_clients(const std::function<bool(const net::caller&)>& 
 
 /// Its sender would wait for ever if a note was only dropped.
 void actor_wire::take_note(const wire::letter& what, const std::shared_ptr<member_link>& from) {
-  constexpr std::size_t overhead = 256;
-  if (!what.is_whole() || *note_bytes_ > waiting_bytes_max_) {
+  if (!what.is_whole() || !note_bytes_->has_room(waiting_bytes_max_)) {
     ++counters_.messages_refused;
     return from->lost();
   }
-  *note_bytes_ += what.content.size() + overhead;
-  read_note_(from, note{new std::vector<std::uint8_t>(what.content.begin(), what.content.end()),
-                        [held = note_bytes_](const auto* bytes) {
-                          *held -= bytes->size() + overhead;
-                          delete bytes;
-                        }});
+  using counted_note = std::pair<std::vector<std::uint8_t>, counted_bytes>;
+  const auto held =
+      std::make_shared<counted_note>(std::vector(what.content.begin(), what.content.end()),
+                                     counted_bytes{note_bytes_, what.content.size()});
+  read_note_(from, note{held, &held->first});
 }
 
 // -- letters --------------------------------------------------------------------------------------
@@ -441,8 +422,8 @@ void actor_wire::deliver(const wire::letter& what, const std::shared_ptr<member_
     answer_request(open->asker, open->id, std::move(open->stages), nullptr, std::move(content),
                    &unit);
   } else if (target.waiting) {
-    caf::mailbox_element_ptr counted{new counted_message(std::move(sender), id, std::move(content),
-                                                         is_passed_on, target.waiting, what.bytes)};
+    caf::mailbox_element_ptr counted{new counted_message(
+        std::move(sender), id, std::move(content), is_passed_on, {target.waiting, what.bytes})};
     if (open)
       counted->stages = std::move(open->stages);
     target.who->enqueue(std::move(counted), &unit);
@@ -491,10 +472,10 @@ caf::expected<caf::message> actor_wire::read(const wire::letter& what,
                                             + " bytes is too long for this node"});
   if (!target.who)
     return caf::error{caf::sec::request_receiver_down};
-  if (target.waiting && *target.waiting > waiting_bytes_max_)
-    return to_caf(
-        {errc::limit_reached, "the actor does not keep up: " + std::to_string(*target.waiting)
-                                  + " bytes of messages wait for it"});
+  if (target.waiting && !target.waiting->has_room(waiting_bytes_max_))
+    return to_caf({errc::limit_reached,
+                   "the actor does not keep up: " + std::to_string(target.waiting->bytes())
+                       + " bytes of messages wait for it"});
   // What the letter refers to is memory of its reader.
   const std::span content{const_cast<char*>(reinterpret_cast<const char*>(what.content.data())),
                           what.content.size()};

@@ -21,6 +21,7 @@
 #include <caf/node_id.hpp>
 #include <caf/proxy_registry.hpp>
 
+#include "actors/links/byte_count.hpp"
 #include "actors/links/exposed_actors.hpp"
 #include "actors/links/member_link.hpp"
 #include "actors/links/open_requests.hpp"
@@ -85,7 +86,7 @@ public:
   using connector = std::function<void(const std::shared_ptr<member_link>&)>;
 
   /// Messages for one actor that it has not looked at, and those that wait for one connection, take
-  /// at most `waiting_bytes_max`.
+  /// at most `waiting_bytes_max`; see `byte_count::has_room`.
   actor_wire(caf::actor_system& sys, std::shared_ptr<net::letter_network> network,
              std::size_t waiting_bytes_max, std::size_t clients_max = 0);
 
@@ -128,6 +129,8 @@ public:
 
   [[nodiscard]] caf::actor_system& system() { return system_; }
   [[nodiscard]] std::size_t waiting_bytes_max() const { return waiting_bytes_max_; }
+  /// What waits for the connections to all members.
+  [[nodiscard]] const std::shared_ptr<byte_count>& unsent() const { return unsent_; }
   [[nodiscard]] exposed_actors& exposed() { return *exposed_; }
   [[nodiscard]] open_requests& requests() { return requests_; }
   [[nodiscard]] caf::proxy_registry& proxies() { return proxies_; }
@@ -186,7 +189,8 @@ private:
   connector connect_;
   note_reader read_note_ = [](const auto&, const auto&) {};
   std::function<void()> changed_ = [] {};
-  const exposed_actors::load note_bytes_ = std::make_shared<std::atomic<std::size_t>>(0);
+  const std::shared_ptr<byte_count> note_bytes_ = std::make_shared<byte_count>();
+  const std::shared_ptr<byte_count> unsent_ = std::make_shared<byte_count>();
   mutable std::mutex mutex_;
   std::map<caf::node_id, std::shared_ptr<member_link>> links_;
   /// Each of them has a link.

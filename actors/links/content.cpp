@@ -163,6 +163,8 @@ public:
   /// no bytes.
   static constexpr std::size_t elements_per_byte = 9;
   static constexpr std::size_t elements_without_bytes = std::size_t{1} << 16U;
+  /// Of one list. CAF takes the memory for a list of bytes before it reads them.
+  static constexpr std::size_t elements_beyond_bytes_max = std::size_t{1} << 24U;
 
   content_reader(caf::execution_unit* unit, std::span<const char> from)
       : for_each_value(unit),
@@ -206,7 +208,8 @@ public:
   caf::error end_object() override { return {}; }
 
   caf::error begin_sequence(std::size_t& size) override {
-    if (!take_length(size) || size > elements_left_)
+    if (!take_length(size) || size > elements_left_
+        || size > rest_.size() + elements_beyond_bytes_max)
       return fail(caf::sec::end_of_stream);
     elements_left_ -= size;
     return check_depth();

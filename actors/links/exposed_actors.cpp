@@ -20,9 +20,8 @@ std::uint64_t exposed_actors::give(const caf::strong_actor_ptr& who, std::uint64
     if (!is_new)
       return known->second;
     if (number == 0)
-      known->second = number = secrets_.next() | 2U; // neither 0 nor one that all nodes know
-    by_number_.insert_or_assign(number,
-                                entry{who, std::make_shared<std::atomic<std::size_t>>(0), {}});
+      known->second = number = secrets_.at(who->id()) | 2U; // neither 0 nor one that all nodes know
+    by_number_.insert_or_assign(number, entry{who, std::make_shared<byte_count>(unread_), {}});
   }
   // Called at once if it has ended.
   who->get()->attach_functor([weak = weak_from_this(), id = who->id()](const caf::error& why) {
@@ -76,6 +75,8 @@ void exposed_actors::forget(caf::actor_id who) {
   const auto gone = take(who, number); // released without the lock
   // CAF holds all actors whose handles it has written.
   system_.registry().erase(who);
+  const std::lock_guard guard{mutex_};
+  secrets_ = {}; // If it is given away again, its old handles are no handles of it.
 }
 
 void exposed_actors::forget_all() {

@@ -3,7 +3,6 @@
 /// Others know such an actor by a random number. So nobody can guess one that was not given away.
 #pragma once
 
-#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -17,6 +16,7 @@
 #include <caf/actor_control_block.hpp>
 #include <caf/fwd.hpp>
 
+#include "actors/links/byte_count.hpp"
 #include "actors/links/node_identity.hpp"
 #include "caf_gossip/net/secret_numbers.hpp"
 
@@ -28,7 +28,7 @@ public:
   explicit exposed_actors(caf::actor_system& sys);
 
   /// Bytes of messages that wait in the mailbox of an actor.
-  using load = std::shared_ptr<std::atomic<std::size_t>>;
+  using load = std::shared_ptr<byte_count>;
 
   struct entry {
     caf::strong_actor_ptr who;
@@ -45,7 +45,7 @@ public:
   void on_end(report tell) { tell_ = std::move(tell); }
 
   /// Returns the number of an actor, which is found until it ends. 0 for none. `number` is one that
-  /// all nodes know; 0 = a secret one.
+  /// all nodes know; 0 = a secret one, which stays the same after the end of the actor.
   std::uint64_t give(const caf::strong_actor_ptr& who, std::uint64_t number = 0);
   struct found {
     caf::strong_actor_ptr who;
@@ -77,6 +77,7 @@ private:
   caf::actor_system& system_;
   /// How the node of such a handle is written. It stands behind the number.
   const node_bytes own_;
+  const load unread_ = std::make_shared<byte_count>();
   report tell_;
   mutable std::mutex mutex_;
   net::secret_numbers secrets_;

@@ -67,7 +67,9 @@ void end_handle(const caf::strong_actor_ptr& who, const caf::error& why) {
 } // namespace
 
 member_link::member_link(std::shared_ptr<actor_wire> wire, caf::node_id node)
-    : wire_(std::move(wire)), node_(std::move(node)) {}
+    : wire_(std::move(wire)),
+      node_(std::move(node)),
+      waiting_bytes_(std::make_shared<byte_count>(wire_->unsent())) {}
 
 caf::strong_actor_ptr member_link::handle_of(std::uint64_t who, const actor_interface& interface) {
   bool is_gone = false;
@@ -96,15 +98,16 @@ void member_link::send(const remote_actor& to, caf::mailbox_element_ptr what,
   std::unique_lock guard{mutex_};
   has_sent_ = true;
   const bool is_last = is_farewell(to.id(), *what);
+  const auto has_to_wait = [this] {
+    return state_ == state::idle || state_ == state::connecting || is_catching_up_;
+  };
   std::size_t bytes = 0;
-  if ((state_ == state::idle || state_ == state::connecting) && !barred_ && !has_ended(to)) {
+  if (has_to_wait() && !barred_ && !has_ended(to)) {
     guard.unlock();
     bytes = size_of(*what);
     guard.lock();
   }
-  const auto begin = waiting_.empty() ? 0 : waiting_.back().end;
   const bool is_parting = state_ == state::parting;
-  const bool is_connected = state_ == state::connected || is_parting;
   const bool is_gone =
       state_ == state::closed
       || (is_parting && !is_last && (chooser != nullptr || what->mid.is_request()));
@@ -113,13 +116,13 @@ void member_link::send(const remote_actor& to, caf::mailbox_element_ptr what,
     refusal = *barred_;
   else if (!is_gone && has_ended(to))
     refusal = caf::sec::request_receiver_down;
-  else if (!is_last && !waiting_.empty()
-           && begin + bytes - waiting_.front().begin > wire_->waiting_bytes_max())
+  else if (!is_last && has_to_wait()
+           && !waiting_bytes_->has_room(wire_->waiting_bytes_max(), bytes))
     refusal = to_caf({errc::limit_reached,
                       "as many bytes as allowed wait for the connection to this member already: "
-                          + std::to_string(wire_->waiting_bytes_max())});
-  if (!refusal && !is_gone && !is_connected) {
-    waiting_.push_back({to.id(), std::move(what), chooser, begin, begin + bytes});
+                          + std::to_string(waiting_bytes_->bytes())});
+  if (!refusal && !is_gone && has_to_wait()) {
+    waiting_.push_back({to.id(), std::move(what), chooser, {waiting_bytes_, bytes}});
     return connect(guard);
   }
   // Whoever learns of it may send something over this link.
@@ -154,10 +157,9 @@ caf::error member_link::encode(const caf::mailbox_element& what, std::vector<cha
 }
 
 std::size_t member_link::size_of(const caf::mailbox_element& what) {
-  constexpr std::size_t overhead = 256;
   std::vector<char> content;
   (void)encode(what, content);
-  return content.size() + overhead;
+  return content.size();
 }
 
 void member_link::transmit(std::uint64_t target, const caf::mailbox_element& what,
@@ -248,13 +250,23 @@ std::shared_ptr<net::letter_stream> member_link::first_stream() const {
 }
 
 void member_link::write(wire::letter what) {
-  what.is_notice = true;
-  const auto stream = first_stream();
-  if (!stream)
+  std::unique_lock guard{mutex_};
+  if (is_catching_up_ && what.kind == wire::letter_kind::ended
+      && waiting_bytes_->has_room(2 * wire_->waiting_bytes_max())) {
+    waiting_.push_back(
+        {0, nullptr, nullptr, {waiting_bytes_, 0}, std::make_unique<wire::letter>(what)});
     return;
+  }
+  guard.unlock();
+  if (const auto stream = first_stream())
+    write(*stream, what);
+}
+
+void member_link::write(net::letter_stream& over, wire::letter what) {
+  what.is_notice = true;
   std::vector<char> nothing;
-  if (const auto sent = stream->send(what, nothing); sent && *sent)
-    stream->flush();
+  if (const auto sent = over.send(what, nothing); sent && *sent)
+    over.flush();
 }
 
 void member_link::write_note(std::span<const std::uint8_t> what) {
@@ -287,7 +299,12 @@ void member_link::write_link(std::uint64_t there, const caf::strong_actor_ptr& h
 }
 
 void member_link::answered(const open_requests::request& which) {
-  if (which.holds_up && --open_ == 0)
+  if (which.holds_up)
+    let_go();
+}
+
+void member_link::let_go() {
+  if (--open_ == 0)
     release_parted();
 }
 
@@ -334,10 +351,13 @@ void member_link::connected(std::shared_ptr<net::letter_stream> stream) {
   if (streams_.size() > 1 || state_ == state::parting)
     return;
   ++wire_->counters().opened;
-  state_ = state::connecting;
+  state_ = state::connected;
+  is_catching_up_ = true;
+  ++open_; // The messages that wait may be requests.
   const auto first = streams_.front();
   guard.unlock();
   send_waiting(first);
+  wire_->changed();
   for (const auto& handle : wire_->handles_of(node_)) {
     write(wire::letter{wire::letter_kind::watch, handle->id()});
     for (const auto& who : static_cast<remote_actor*>(handle->get())->linked())
@@ -348,29 +368,34 @@ void member_link::connected(std::shared_ptr<net::letter_stream> stream) {
 /// Later messages wait meanwhile, and may come as fast as these leave.
 void member_link::send_waiting(const std::shared_ptr<net::letter_stream>& over) {
   std::unique_lock guard{mutex_};
-  const auto is_due = [&] {
-    return state_ == state::connecting && !streams_.empty() && streams_.front() == over;
-  };
-  if (is_due() && !waiting_.empty()) {
+  const auto is_due = [&] { return is_catching_up_ && streams_.front() == over; };
+  if (is_due()) {
     std::vector<waiting_message> some;
     for (; some.size() < sent_at_once && !waiting_.empty(); waiting_.pop_front())
       some.push_back(std::move(waiting_.front()));
     guard.unlock();
     caf::scoped_execution_unit unit{&wire_->system()}; // so that they are written together
-    for (const auto& one : std::exchange(some, {}))
-      transmit(one.target, *one.what, &unit);
+    for (const auto& one : std::exchange(some, {})) {
+      if (one.what)
+        transmit(one.target, *one.what, &unit);
+      else
+        write(*over, *one.notice);
+    }
     guard.lock();
   }
-  if (!is_due())
-    return;
-  const bool is_done = waiting_.empty();
-  if (is_done)
-    state_ = state::connected;
+  if (is_due() && waiting_.empty())
+    is_catching_up_ = false;
+  const bool goes_on = is_due();
   guard.unlock();
-  if (is_done)
-    wire_->changed();
-  else
+  if (goes_on)
     over->later([self = shared_from_this(), over] { self->send_waiting(over); });
+  else
+    let_go();
+}
+
+std::deque<member_link::waiting_message> member_link::take_waiting() {
+  std::erase_if(waiting_, [](const auto& one) { return !one.what; });
+  return std::exchange(waiting_, {});
 }
 
 void member_link::lost(const net::letter_stream* which) {
@@ -381,17 +406,23 @@ void member_link::lost(const net::letter_stream* which) {
   if (std::none_of(streams_.begin(), streams_.end(), is_meant))
     return;
   const auto streams = std::exchange(streams_, {});
-  if (state_ != state::parting && state_ != state::closed)
+  is_catching_up_ = false;
+  auto unsent = take_waiting();
+  if (state_ != state::parting && state_ != state::closed) {
     state_ = state::idle;
+    waiting_.swap(unsent); // for the next connection
+  }
+  bool is_needed = !waiting_.empty();
   guard.unlock();
   for (const auto& each : streams)
     each->close("the connection to this member has ended");
+  for (auto& one : unsent)
+    give_back(std::move(one.what), one.chooser);
   if (wire_->is_client(*this))
     return close();
   ++wire_->counters().lost;
   wire_->changed();
   fail(wire_->requests().take_all(this), connection_ended());
-  bool is_needed = false;
   for (const auto& handle : wire_->handles_of(node_)) {
     constexpr std::size_t unused = 2; // here and there
     auto& who = *static_cast<remote_actor*>(handle->get());
@@ -421,7 +452,7 @@ void member_link::not_connected(const caf::error& why) {
   if (state_ != state::connecting || !streams_.empty())
     return;
   state_ = state::idle;
-  const auto all = std::exchange(waiting_, {});
+  const auto all = take_waiting();
   guard.unlock();
   wire_->changed();
   for (const auto& one : all)
@@ -433,7 +464,7 @@ void member_link::part(std::shared_ptr<void> open) {
   if (state_ == state::closed)
     return;
   state_ = state::parting;
-  auto waiting = std::exchange(waiting_, {});
+  auto waiting = is_catching_up_ ? std::deque<waiting_message>{} : take_waiting();
   guard.unlock();
   wire_->changed();
   for (const auto& one : wire_->requests().take_of_ended(this))
@@ -488,7 +519,7 @@ void member_link::withdrawn(std::uint64_t who) {
 void member_link::bar(caf::error why) {
   std::unique_lock guard{mutex_};
   barred_ = std::move(why);
-  const auto all = std::exchange(waiting_, {});
+  const auto all = take_waiting();
   guard.unlock();
   for (const auto& one : all)
     refuse(*one.what, *barred_);
@@ -498,7 +529,8 @@ void member_link::close() {
   std::unique_lock guard{mutex_};
   if (std::exchange(state_, state::closed) == state::closed)
     return;
-  auto waiting = std::exchange(waiting_, {});
+  is_catching_up_ = false;
+  auto waiting = take_waiting();
   const auto streams = std::exchange(streams_, {});
   guard.unlock();
   wire_->exposed().unwatch(node_);
@@ -593,7 +625,7 @@ bool remote_actor::remove_backlink(caf::abstract_actor* who) {
 
 void remote_actor::kill_proxy(caf::execution_unit* ctx, caf::error reason) {
   if (was_cut_off_ && reason == caf::exit_reason::unknown)
-    reason = caf::exit_reason::remote_link_unreachable;
+    reason = said_end().value_or(caf::exit_reason::remote_link_unreachable);
   cleanup(std::move(reason), ctx);
 }
 

@@ -25,6 +25,7 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/node_id.hpp>
 
+#include "actors/links/byte_count.hpp"
 #include "actors/links/open_requests.hpp"
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
@@ -63,7 +64,7 @@ public:
   /// Links a local actor with one there, or no longer. Returns at once.
   void link_later(std::uint64_t there, caf::strong_actor_ptr here, bool on);
 
-  /// Writes a letter if there is a connection.
+  /// Writes a letter if there is a connection. The end of an actor overtakes no message.
   void write(wire::letter what);
   /// The same for a note (actors/clients/notes.hpp). It arrives, or the connection ends.
   void write_note(std::span<const std::uint8_t> what);
@@ -120,13 +121,16 @@ private:
 
   struct waiting_message {
     std::uint64_t target = 0;
+    /// Nothing for a notice.
     caf::mailbox_element_ptr what;
     caf::strong_actor_ptr chooser;
-    /// Where its bytes begin and end among those of all that have waited.
-    std::size_t begin = 0;
-    std::size_t end = 0;
+    counted_bytes size;
+    std::unique_ptr<wire::letter> notice = nullptr;
   };
 
+  /// Returns the messages that wait, and drops the notices. The caller holds the lock.
+  std::deque<waiting_message> take_waiting();
+  static void write(net::letter_stream& over, wire::letter what);
   void write_link(std::uint64_t there, const caf::strong_actor_ptr& here, bool on);
   caf::error encode(const caf::mailbox_element& what, std::vector<char>& to);
   [[nodiscard]] std::size_t size_of(const caf::mailbox_element& what);
@@ -139,6 +143,7 @@ private:
   void refuse(const caf::mailbox_element& what, const caf::error& why);
   void give_back(caf::mailbox_element_ptr what, const caf::strong_actor_ptr& chooser);
   void fail(const std::vector<open_requests::request>& which, const caf::error& why);
+  void let_go();
   void release_parted();
 
   const std::shared_ptr<actor_wire> wire_;
@@ -148,6 +153,9 @@ private:
   bool has_sent_ = false;
   std::optional<caf::error> barred_;
   std::deque<waiting_message> waiting_;
+  const std::shared_ptr<byte_count> waiting_bytes_;
+  /// There is a stream, but what has waited for it has not left yet.
+  bool is_catching_up_ = false;
   std::vector<std::shared_ptr<net::letter_stream>> streams_;
   std::atomic<std::size_t> open_{0};
   std::atomic<std::size_t> handles_{0};

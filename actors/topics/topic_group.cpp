@@ -13,27 +13,12 @@
 
 #include "actors/directory/published_actor.hpp"
 #include "actors/error.hpp"
+#include "actors/links/actor_wire.hpp"
 #include "actors/module/module.hpp"
 
 namespace caf_gossip {
 
 namespace {
-
-/// Hands what comes from other nodes to the subscribers of this one.
-class topic_relay final : public caf::monitorable_actor {
-public:
-  topic_relay(caf::actor_config& cfg, std::shared_ptr<topic_subscribers> to)
-      : caf::monitorable_actor(cfg), to_(std::move(to)) {}
-
-  void enqueue(caf::mailbox_element_ptr what, caf::execution_unit* ctx) override {
-    if (!handle_system_message(*what, ctx, true))
-      to_->send(what->sender, what->move_content_to_message(), ctx);
-  }
-  [[nodiscard]] const char* name() const override { return "caf_gossip.topic_relay"; }
-
-private:
-  const std::shared_ptr<topic_subscribers> to_;
-};
 
 /// Topics and actors of users have names of their own.
 std::string directory_name(const std::string& topic) {
@@ -45,22 +30,48 @@ std::shared_ptr<actor_directory> directory_of(caf::actor_system& sys) {
   return owner == nullptr ? nullptr : owner->directory();
 }
 
+/// Hands what comes from other nodes to the subscribers of this one.
+class topic_relay final : public caf::monitorable_actor {
+public:
+  topic_relay(caf::actor_config& cfg, std::shared_ptr<topic_subscribers> to,
+              std::weak_ptr<actor_wire> wire)
+      : caf::monitorable_actor(cfg), to_(std::move(to)), wire_(std::move(wire)) {}
+
+  void enqueue(caf::mailbox_element_ptr what, caf::execution_unit* ctx) override {
+    if (handle_system_message(*what, ctx, true))
+      return;
+    auto* const counted = dynamic_cast<counted_message*>(what.get());
+    const auto wire = wire_.lock();
+    if (counted == nullptr || !wire)
+      return to_->send(what->sender, what->move_content_to_message(), ctx);
+    for (auto slow = to_->pass_on(*counted, wire->waiting_bytes_max(), ctx); slow > 0; --slow) {
+      ++wire->counters().messages_refused;
+      wire->lost(to_caf({errc::limit_reached, "a subscriber of a topic does not keep up"}));
+    }
+  }
+  [[nodiscard]] const char* name() const override { return "caf_gossip.topic_relay"; }
+
+private:
+  const std::shared_ptr<topic_subscribers> to_;
+  const std::weak_ptr<actor_wire> wire_;
+};
+
 } // namespace
 
 // -- topic_subscribers ----------------------------------------------------------------------------
 
 bool topic_subscribers::add(caf::strong_actor_ptr who) {
   const std::lock_guard guard{mutex_};
-  return all_.insert(std::move(who)).second;
+  return all_.emplace(std::move(who), std::make_shared<byte_count>()).second;
 }
 
 bool topic_subscribers::remove(const caf::actor_control_block* who) {
   const std::lock_guard guard{mutex_};
-  return std::erase_if(all_, [&](const auto& one) { return one.get() == who; }) > 0;
+  return std::erase_if(all_, [&](const auto& one) { return one.first.get() == who; }) > 0;
 }
 
 void topic_subscribers::clear() {
-  std::set<caf::strong_actor_ptr> gone;
+  decltype(all_) gone;
   const std::lock_guard guard{mutex_};
   gone.swap(all_);
 }
@@ -73,8 +84,25 @@ bool topic_subscribers::empty() const {
 void topic_subscribers::send(const caf::strong_actor_ptr& sender, const caf::message& what,
                              caf::execution_unit* ctx) const {
   const std::lock_guard guard{mutex_};
-  for (const auto& one : all_)
-    one->enqueue(sender, caf::make_message_id(), what, ctx);
+  for (const auto& [who, unread] : all_)
+    who->enqueue(sender, caf::make_message_id(), what, ctx);
+}
+
+std::size_t topic_subscribers::pass_on(counted_message& what, std::size_t bytes_max,
+                                       caf::execution_unit* ctx) const {
+  const auto content = what.move_content_to_message();
+  std::size_t left_out = 0;
+  const std::lock_guard guard{mutex_};
+  for (const auto& [who, unread] : all_) {
+    if (unread->has_room(bytes_max))
+      who->enqueue(caf::mailbox_element_ptr{new counted_message(what.sender, caf::make_message_id(),
+                                                                content, what.may_be_seen(),
+                                                                {unread, what.content_bytes()})},
+                   ctx);
+    else
+      ++left_out;
+  }
+  return left_out;
 }
 
 // -- topic_group ----------------------------------------------------------------------------------
@@ -103,7 +131,7 @@ bool topic_group::subscribe(caf::strong_actor_ptr who) {
     return true;
   caf::actor_config cfg;
   relay_ = caf::make_actor<topic_relay, caf::strong_actor_ptr>(
-      system().next_actor_id(), system().node(), &system(), cfg, subscribers_);
+      system().next_actor_id(), system().node(), &system(), cfg, subscribers_, directory->wire());
   // A program that reaches no other nodes has a local group.
   (void)directory->publish(directory_name(identifier()), relay_, {});
   return true;

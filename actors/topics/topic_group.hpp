@@ -6,16 +6,18 @@
 /// connection breaks, or that does not subscribe yet, misses them.
 #pragma once
 
+#include <cstddef>
 #include <map>
 #include <memory>
 #include <mutex>
-#include <set>
 #include <string>
 
 #include <caf/abstract_group.hpp>
 #include <caf/actor_control_block.hpp>
 #include <caf/group.hpp>
 #include <caf/group_module.hpp>
+
+#include "actors/links/byte_count.hpp"
 
 namespace caf_gossip {
 
@@ -33,10 +35,13 @@ public:
 
   void send(const caf::strong_actor_ptr& sender, const caf::message& what,
             caf::execution_unit* ctx) const;
+  /// The same for a message of another node. Leaves out those for whom more than `bytes_max` of
+  /// such wait, and returns how many these are.
+  std::size_t pass_on(counted_message& what, std::size_t bytes_max, caf::execution_unit* ctx) const;
 
 private:
   mutable std::mutex mutex_;
-  std::set<caf::strong_actor_ptr> all_;
+  std::map<caf::strong_actor_ptr, std::shared_ptr<byte_count>> all_;
 };
 
 class topic_group final : public caf::abstract_group {

@@ -1,9 +1,12 @@
 #include "actors/links/actor_wire.hpp"
 
+#include <array>
+
 #include <boost/test/unit_test.hpp>
 #include <caf/scoped_execution_unit.hpp>
 
 #include "actors/ending.hpp"
+#include "actors/links/content.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -19,6 +22,18 @@ struct no_network final : net::letter_network {
 struct wire_fixture : reaching_nodes {
   std::shared_ptr<class actor_wire> sut =
       std::make_shared<class actor_wire>(nodes[0]->sys(), std::make_shared<no_network>(), 1);
+
+  /// Brings a number to an actor, as if another node had sent it.
+  void bring(std::uint64_t target, caf::message_id id, int number) {
+    caf::scoped_execution_unit unit{&nodes[0]->sys()};
+    std::vector<char> content;
+    BOOST_REQUIRE(!save_content(unit, caf::make_message(number), content));
+    wire::letter what{wire::letter_kind::message, target};
+    what.message_id = id.integer_value();
+    what.content = {reinterpret_cast<const std::uint8_t*>(content.data()), content.size()};
+    what.bytes = content.size();
+    sut->receive(what, sut->link_to(caf_node_of("other")), unit);
+  }
 
   wire_fixture() : reaching_nodes(1) {}
   ~wire_fixture() { sut->stop(); }
@@ -56,6 +71,43 @@ BOOST_AUTO_TEST_CASE(takes_no_note_while_too_many_bytes_of_them_wait) {
     BOOST_TEST(sut->counters().messages_refused == round);
     held.clear();
   }
+}
+
+BOOST_AUTO_TEST_CASE(takes_no_message_for_one_of_a_stream_and_no_answer_without_a_request) {
+  counting_actor role;
+  auto one = role.in(*nodes[0]);
+  const auto number = sut->exposed().give(caf::actor_cast<caf::strong_actor_ptr>(one));
+  for (const int category : {2, 3}) {
+    bring(number, caf::message_id{}.with_category(static_cast<std::uint64_t>(category)), category);
+    world.settle();
+  }
+  bring(number, caf::message_id{7}.response_id(), 7);
+  world.settle();
+  BOOST_TEST((role.numbers == std::vector{2, 3}));
+  BOOST_TEST(sut->counters().messages_refused == 1U);
+  kill(world, one);
+}
+
+BOOST_AUTO_TEST_CASE(counts_what_waits_for_all_actors_and_for_all_connections_together) {
+  constexpr std::size_t most = 1 << 20U;
+  std::array<counting_actor, 3> roles;
+  std::vector<caf::actor> all;
+  sut->stop();
+  sut = std::make_shared<class actor_wire>(nodes[0]->sys(), std::make_shared<no_network>(), most);
+  for (auto& role : roles) {
+    const auto who = caf::actor_cast<caf::strong_actor_ptr>(all.emplace_back(role.in(*nodes[0])));
+    const auto far = sut->link_to(caf_node_of(std::to_string(all.size())))->handle_of(9, {});
+    for (int i = 0; i < 5000; ++i) { // No actor runs meanwhile, and no connection comes about.
+      bring(sut->exposed().give(who), {}, i);
+      far->enqueue(nullptr, caf::make_message_id(), caf::make_message(i), nullptr);
+    }
+  }
+  world.settle();
+  BOOST_TEST(roles[1].numbers.size() > 3500U);
+  BOOST_TEST((roles[2].numbers.size() > 10U && roles[2].numbers.size() < 20U));
+  BOOST_TEST((sut->unsent()->bytes() > 2 * most && sut->unsent()->bytes() < 2 * most + most / 100));
+  for (auto& one : all)
+    kill(world, one);
 }
 
 BOOST_AUTO_TEST_CASE(forgets_the_watchers_on_nodes_that_are_gone) {

@@ -1,6 +1,7 @@
 // Messages between nodes as bytes, and bytes that lie.
 #include "actors/links/content.hpp"
 
+#include <algorithm>
 #include <cmath>
 #include <limits>
 #include <map>
@@ -140,6 +141,10 @@ BOOST_AUTO_TEST_CASE(that_claims_to_be_long_takes_no_memory) {
     return failed;
   };
   BOOST_TEST(!read_by(read, {0xff, 0xff, 0xff, 0x0f, 0}).has_value());
+  BOOST_TEST(taken == 0U);
+  byte_buffer long_lie(std::size_t{4} << 20U);
+  std::ranges::copy(byte_buffer{0xff, 0xff, 0xff, 0x0f}, long_lie.begin()); // 32 MiB
+  BOOST_TEST(!read_by(read, long_lie).has_value());
   BOOST_TEST(taken == 0U);
 }
 

@@ -52,8 +52,16 @@ BOOST_AUTO_TEST_CASE(are_found_by_their_numbers_only) {
   BOOST_TEST(!exposed->find(number + 1).who);
   BOOST_TEST(exposed->give(nullptr) == 0U);
   kill(world, one);
+  BOOST_TEST(exposed->give(who) == number, "its last messages keep their order by it");
   BOOST_TEST(!exposed->find(number).who);
   BOOST_TEST(exposed->size() == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(get_a_new_number_when_they_were_forgotten) {
+  const auto who = caf::actor_cast<caf::strong_actor_ptr>(one);
+  const auto number = exposed->give(who);
+  exposed->forget(who->id());
+  BOOST_TEST(exposed->give(who) != number);
 }
 
 BOOST_AUTO_TEST_CASE(travel_as_numbers_inside_of_messages) {

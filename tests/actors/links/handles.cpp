@@ -211,9 +211,65 @@ BOOST_AUTO_TEST_CASE(take_a_burst_before_there_is_a_connection) {
   for (int i = 0; i < 5000; ++i)
     caf::anon_send(whom, i);
   world.settle();
-  BOOST_TEST(world.wires->letters_in_a_row < 1100U, "the thread that reads does other things too");
   BOOST_TEST(counter.numbers.size() == 5000U);
   BOOST_TEST(std::is_sorted(counter.numbers.begin(), counter.numbers.end()));
+}
+
+BOOST_AUTO_TEST_CASE(bring_a_burst_before_the_end_of_its_sender) {
+  std::size_t got = 0;
+  std::size_t before_end = 0;
+  auto listener = spawn_role(nodes[0]->sys(), [&](caf::event_based_actor* self) {
+    self->set_down_handler([&](const caf::down_msg&) { before_end = got; });
+    return caf::behavior{[&got, self](int) {
+      if (++got == 1)
+        self->monitor(self->current_sender());
+    }};
+  });
+  BOOST_REQUIRE(facade(0).publish("listener", listener).has_value());
+  world.advance(1s);
+  world.wires->holds_later = true;
+  auto talker = spawn_role(nodes[2]->sys(), [&](caf::event_based_actor* self) {
+    for (int i = 0; i < 5000; ++i)
+      self->send(found("listener"), i);
+    return caf::behavior{[](int) {}};
+  });
+  world.settle();
+  kill(world, talker);
+  BOOST_TEST(got == member_link::sent_at_once);
+  world.wires->go_on();
+  world.settle();
+  BOOST_TEST(before_end == 5000U);
+  kill(world, listener);
+}
+
+BOOST_AUTO_TEST_CASE(bring_the_rest_of_a_burst_over_the_next_connection) {
+  world.wires->holds_later = true;
+  for (int i = 0; i < 5000; ++i)
+    caf::anon_send(found("counter"), i);
+  world.settle();
+  BOOST_REQUIRE(facade(0).withdraw("counter", at_a).has_value()); // Now nobody holds a handle.
+  world.advance(1s);
+  world.wires->cut(nodes[2]->sys().node(), nodes[0]->sys().node());
+  world.settle();
+  world.wires->go_on();
+  world.advance(1s);
+  BOOST_TEST(counter.numbers.size() == 5000U);
+  BOOST_TEST(std::is_sorted(counter.numbers.begin(), counter.numbers.end()));
+}
+
+BOOST_AUTO_TEST_CASE(bring_the_rest_of_a_burst_to_a_node_that_leaves) {
+  world.wires->holds_later = true;
+  for (int i = 0; i < 5000; ++i)
+    caf::anon_send(found("counter"), i);
+  const auto last = nodes[2]->ask<int>(found("counter"), 5000);
+  const auto stopped = nodes[0]->stop();
+  world.advance(100ms);
+  BOOST_TEST(!stopped.arrived());
+  world.wires->go_on();
+  world.advance(1s);
+  BOOST_TEST(last.value() == 5001);
+  BOOST_TEST(counter.numbers.size() == 5001U);
+  BOOST_TEST(stopped.arrived());
 }
 
 BOOST_AUTO_TEST_CASE(keep_only_so_many_bytes_until_there_is_a_connection) {

@@ -6,6 +6,7 @@
 
 #include <caf/group.hpp>
 #include <caf/group_manager.hpp>
+#include <caf/response_promise.hpp>
 
 #include "tests/actors/started_nodes.hpp"
 
@@ -63,6 +64,37 @@ BOOST_AUTO_TEST_CASE(do_not_reach_those_who_have_left) {
   world.advance(1s);
   publish(2, 2);
   BOOST_TEST(got == std::vector<int>{1});
+}
+
+BOOST_AUTO_TEST_CASE(leave_out_a_subscriber_that_does_not_keep_up) {
+  auto& small = add({{"actors-enabled", caf::config_value{true}},
+                     {"network-bytes-max", caf::config_value{1 << 20}}});
+  std::vector<int> got;
+  auto fast = subscriber(3, got);
+  caf::response_promise held;
+  auto brake = spawn_role(small.sys(), [&](caf::event_based_actor* self) {
+    return caf::behavior{
+        [&held, self](caf::ok_atom) { return held = self->make_response_promise(); },
+        [&held](int one) { held.deliver(one); }};
+  });
+  std::size_t got_late = 0;
+  auto slow = spawn_role(small.sys(), [&](caf::event_based_actor* self) {
+    self->join(orders(3));
+    self->request(brake, caf::infinite, caf::ok_atom::value).await([](int) {});
+    return caf::behavior{[&](int) { ++got_late; }};
+  });
+  world.advance(1s);
+  const recorder events = small.subscribed(start_with::live);
+  for (int i = 0; i < 1100; ++i) // A quarter of the bytes above may wait, and each counts 256 more.
+    publish(0, i);
+  caf::anon_send(brake, 1);
+  world.settle();
+  BOOST_TEST(got.size() == 1100U);
+  BOOST_TEST((got_late > 900U && got_late <= 1024U));
+  BOOST_TEST(small.facade().actor_metrics().messages_refused == got.size() - got_late);
+  BOOST_TEST(events.told<gossip_input_refused>().size() == 1U);
+  for (auto* one : {&fast, &slow, &brake})
+    kill(world, *one);
 }
 
 BOOST_AUTO_TEST_CASE(need_a_name) {

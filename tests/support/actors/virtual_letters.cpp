@@ -1,7 +1,5 @@
 #include "tests/support/actors/virtual_letters.hpp"
 
-#include <algorithm>
-
 #include <caf/resumable.hpp>
 #include <caf/scheduler/abstract_coordinator.hpp>
 
@@ -43,7 +41,6 @@ public:
     if (!other)
       return fail(errc::send_failed, "the connection has ended");
     ++wires_.letters;
-    wires_.letters_in_a_row = std::max(wires_.letters_in_a_row, ++in_a_row_);
     if (wires_.silent.contains(system_.node()))
       return false;
     what.bytes = content.size();
@@ -52,7 +49,7 @@ public:
     // Aligned, as on a socket.
     std::vector<std::uint64_t> data(wire::aligned_size(packed.size()) / sizeof(std::uint64_t));
     std::copy(packed.begin(), packed.end(), reinterpret_cast<std::uint8_t*>(data.data()));
-    other->later([other, data = std::move(data)] { other->take(data); });
+    other->soon([other, data = std::move(data)] { other->take(data); });
     return false;
   }
 
@@ -61,16 +58,20 @@ public:
   void close(const std::string& why) override {
     if (const auto other = std::exchange(other_, {}).lock();
         other && !wires_.silent.contains(system_.node()))
-      other->later([other, why] { other->end(why); });
-    later([self = shared_from_this(), why] { self->end(why); });
+      other->soon([other, why] { other->end(why); });
+    soon([self = shared_from_this(), why] { self->end(why); });
   }
 
   void later(std::function<void()> what) override {
-    in_a_row_ = 0;
-    system_.scheduler().enqueue(new task(std::move(what)));
+    if (wires_.holds_later)
+      wires_.held.push_back(std::move(what));
+    else
+      soon(std::move(what));
   }
 
 private:
+  void soon(std::function<void()> what) { system_.scheduler().enqueue(new task(std::move(what))); }
+
   void take(const std::vector<std::uint64_t>& data) {
     std::span<const std::uint8_t> from{reinterpret_cast<const std::uint8_t*>(data.data()),
                                        data.size() * sizeof(std::uint64_t)};
@@ -93,7 +94,6 @@ private:
   virtual_wires& wires_;
   std::shared_ptr<net::letter_reader> reader_;
   std::weak_ptr<virtual_stream> other_;
-  std::size_t in_a_row_ = 0;
 };
 
 void virtual_wires::cut(const caf::node_id& one, const caf::node_id& other) {

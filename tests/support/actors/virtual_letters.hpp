@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -29,8 +30,15 @@ struct virtual_wires {
   std::set<caf::node_id> silent;
   /// How many were sent.
   std::size_t letters = 0;
-  /// The most that a stream has taken without a call of `later` in between.
-  std::size_t letters_in_a_row = 0;
+  /// What is given to `letter_stream::later` waits for `go_on`.
+  bool holds_later = false;
+  std::vector<std::function<void()>> held;
+
+  void go_on() {
+    holds_later = false;
+    for (const auto& what : std::exchange(held, {}))
+      what();
+  }
 
   /// Ends a connection as if it had broken.
   void cut(const caf::node_id& one, const caf::node_id& other);
