@@ -18,6 +18,7 @@
 #include <caf/scoped_actor.hpp>
 
 #include "caf_gossip/net/asio_transport.hpp"
+#include "caf_gossip/net/keys/sealer.hpp"
 #include "tests/integration/host.hpp"
 #include "tests/support/net/certificates.hpp"
 
@@ -91,19 +92,30 @@ struct pair_in_touch {
   }
 };
 
-/// What a stranger gets for these bytes.
-std::string answer_to(const authority& where, const std::string& bytes) {
+/// Returns the right words for a stream of actors, under the key in a file if there is one.
+wire::bytes call_for_actors(const std::string& keyring = {}) {
+  wire::frame hello;
+  hello.head = {"caf-gossip", {"stranger", 1, {"127.0.0.1", 1}}, 0, 7, 0, 0};
+  hello.body = wire::link_hello{{9}};
+  auto result = wire::encode(hello, 10'000).value();
+  if (keyring.empty())
+    return result;
+  net::sealer with{keyring};
+  BOOST_REQUIRE(with.read_keys().has_value());
+  return with.seal(std::move(result)).value();
+}
+
+/// Does a byte come for these before the connection ends?
+bool is_answered(const authority& where, const wire::bytes& bytes) {
   const int socket = ::socket(AF_INET, SOCK_STREAM, 0);
   sockaddr_in to{};
   to.sin_family = AF_INET;
   to.sin_port = htons(where.port);
   to.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  std::string result;
   BOOST_REQUIRE(::connect(socket, reinterpret_cast<sockaddr*>(&to), sizeof to) == 0);
   (void)::send(socket, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-  char buffer[256];
-  for (ssize_t size = 0; (size = ::recv(socket, buffer, sizeof buffer, 0)) > 0;)
-    result.append(buffer, static_cast<std::size_t>(size));
+  char first = 0;
+  const bool result = ::recv(socket, &first, 1, 0) > 0;
   ::close(socket);
   return result;
 }
@@ -123,12 +135,11 @@ BOOST_AUTO_TEST_CASE(get_no_answer_from_a_node_with_keys) {
   const auto where = both.one.facade().self().address;
   BOOST_TEST(!stranger.middleman().connect("127.0.0.1", where.port));
   BOOST_TEST(!stranger.middleman().remote_actor("127.0.0.1", where.port));
-  // With the right words, but without the key.
-  wire::frame hello;
-  hello.head = {"caf-gossip", {"stranger", 1, {"127.0.0.1", 1}}, 0, 7, 0, 0};
-  hello.body = wire::link_hello{};
-  const auto bytes = wire::encode(hello, 10'000).value();
-  BOOST_TEST(answer_to(where, {bytes.begin(), bytes.end()}).empty());
+  BOOST_TEST(!is_answered(where, call_for_actors()));
+  BOOST_TEST(!is_answered(where, call_for_actors(keys("of others", other_key))));
+  const auto overheard = call_for_actors(ring);
+  BOOST_TEST(is_answered(where, overheard));
+  BOOST_TEST(!is_answered(where, overheard), "a second time");
   BOOST_TEST(both.got == 1);
 }
 
@@ -139,6 +150,7 @@ BOOST_AUTO_TEST_CASE(are_those_whose_key_was_removed) {
   keys("keys", other_key);
   BOOST_REQUIRE(both.one.facade().reload_keys().has_value());
   BOOST_TEST(ask(*both.other, both.counter_of_one) == 0);
+  BOOST_TEST(!is_answered(both.one.facade().self().address, call_for_actors(kept)));
   BOOST_TEST(both.got == 1);
 }
 
@@ -157,7 +169,9 @@ BOOST_AUTO_TEST_CASE(are_those_without_a_certificate) {
   caf::actor_system_config cfg;
   cfg.load<caf::io::middleman>();
   caf::actor_system stranger{cfg};
-  BOOST_TEST(!stranger.middleman().connect("127.0.0.1", both.one.facade().self().address.port));
+  const auto where = both.one.facade().self().address;
+  BOOST_TEST(!stranger.middleman().connect("127.0.0.1", where.port));
+  BOOST_TEST(!is_answered(where, call_for_actors()));
   BOOST_TEST(both.got == 1);
 }
 
