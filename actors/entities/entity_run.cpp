@@ -5,7 +5,6 @@
 
 #include <caf/actor_config.hpp>
 #include <caf/make_actor.hpp>
-#include <caf/message_priority.hpp>
 #include <caf/monitorable_actor.hpp>
 #include <caf/scoped_execution_unit.hpp>
 #include <caf/sec.hpp>
@@ -111,9 +110,10 @@ expected<void> entity_run::restore(entity_body& who) {
   if (!first)
     return fail(errc::invalid_argument,
                 "its last message cannot be read: " + self.system().render(first.error()));
-  // The letters have not reached this queue yet, and may be urgent.
-  self.get_urgent_queue().push_back(caf::make_mailbox_element(
-      nullptr, caf::make_message_id(caf::message_priority::high), {}, std::move(*first)));
+  // The letters have not reached this queue yet.
+  auto element = caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, std::move(*first));
+  first_message_ = element.get();
+  self.get_normal_queue().push_back(std::move(element));
   return {};
 }
 
@@ -121,6 +121,8 @@ expected<void> entity_run::restore(entity_body& who) {
 
 caf::invoke_message_result entity_run::consume(entity_body& who, caf::mailbox_element& what) {
   auto& self = who.as_actor();
+  if (first_message_ != nullptr && what.mid.is_urgent_message() && entity_parcel::is_one(what))
+    return caf::invoke_message_result::skipped;
   if (kind_->waits_for_copies()) {
     const std::lock_guard guard{mutex_};
     is_in_turn_ = true;
@@ -135,6 +137,10 @@ caf::invoke_message_result entity_run::consume(entity_body& who, caf::mailbox_el
       end(self, what);
   } else {
     result = handle(who, what);
+    if (&what == first_message_ && result != caf::invoke_message_result::skipped) {
+      first_message_ = nullptr;
+      self.get_urgent_queue().flush_cache();
+    }
     has_left_ = !self.alive() && !self.fail_state();
     if (has_left_)
       finish_turn(self, std::string{});

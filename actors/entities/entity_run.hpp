@@ -48,6 +48,8 @@ private:
   /// What the core knows.
   std::string state_;
   const entity_seat seat_;
+  /// What its predecessor has said, until it is read. Urgent letters wait for that.
+  const caf::mailbox_element* first_message_ = nullptr;
   bool has_read_ = false;
   bool shall_end_ = false;
   /// The core has its last state.

@@ -422,6 +422,24 @@ BOOST_AUTO_TEST_CASE(get_the_message_of_their_predecessor_before_urgent_ones) {
   BOOST_TEST(add(0, "anna") == 9);
 }
 
+BOOST_AUTO_TEST_CASE(get_the_message_of_their_predecessor_after_what_they_await) {
+  counting_actor role;
+  auto other = role.in(*nodes[0]);
+  BOOST_REQUIRE(facade(0).publish("other", other).has_value());
+  const auto ask_first = +[](caf::stateful_actor<notes>* self, const std::string& key) {
+    self->request(cluster::of(self->system()).find("other").value(), caf::infinite, 1)
+        .await([](int) {});
+    return note_for(self, key);
+  };
+  users[0] = facade(0).entities<std::string>("user", ask_first, {.idle = 1s}).value();
+  world.advance(1s);
+  BOOST_TEST(add(0, "anna", 7) == 7);
+  world.advance(2s);
+  caf::anon_send<caf::message_priority::high>(users[0], "anna", 1);
+  BOOST_TEST(add(0, "anna") == 9);
+  kill(world, other);
+}
+
 BOOST_AUTO_TEST_CASE(with_two_copies_survive_the_death_of_two_nodes_at_once) {
   run_on_all({.copies = 2});
   for (int i = 0; i < 60; ++i)
