@@ -144,7 +144,7 @@ private:
     const auto place = ++last_place_;
     waiting_.emplace(place, job{std::move(what), place, clock().now(), nullptr});
     go_on();
-    if (waiting_.size() > limits_.waiting_max)
+    if (waiting_.size() > limits_.waiting_max && waiting_.contains(place))
       wire_->give_up(
           *waiting_.extract(place).mapped().what,
           to_caf({errc::limit_reached, std::to_string(limits_.waiting_max) + " jobs wait for "
@@ -154,11 +154,12 @@ private:
   /// Does all that is possible now.
   void go_on() {
     const auto now = clock().now();
-    while (!waiting_.empty()) {
-      const auto chosen = idlest(waiting_.begin()->second, now);
-      if (!chosen)
+    for (auto next = waiting_.begin(); next != waiting_.end();) {
+      const auto one = next++;
+      if (const auto chosen = idlest(one->second, now))
+        start(std::move(waiting_.extract(one).mapped()), chosen);
+      else if (one->second.missed.empty()) // Otherwise the next job has more choice.
         break;
-      start(std::move(waiting_.extract(waiting_.begin()).mapped()), chosen);
     }
     if (std::none_of(workers_.begin(), workers_.end(), [](auto& one) { return one->has_name; }))
       expire(now);

@@ -7,6 +7,11 @@
 
 #include "tests/actors/routing/job_nodes.hpp"
 
+/// Has no name, so it cannot travel.
+struct unsendable {};
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(unsendable)
+
 namespace caf_gossip::test {
 
 using jobs = std::vector<int>;
@@ -132,6 +137,18 @@ BOOST_AUTO_TEST_CASE(gives_others_what_the_way_to_a_worker_refuses) {
   give(sut, {4});
   world.advance(1s);
   BOOST_TEST(fate[4] == "not delivered");
+}
+
+BOOST_AUTO_TEST_CASE(lets_others_pass_a_job_that_waits_for_a_busy_worker) {
+  const auto& busy = hire(0);
+  const auto sut = router(route::idle{});
+  give(sut, {1});
+  const auto& far = hire(1);
+  caf::anon_send(sut, unsendable{});
+  give(sut, {2});
+  world.advance(1s);
+  BOOST_TEST(busy.seen == jobs{1});
+  BOOST_TEST(far.seen == jobs{2});
 }
 
 BOOST_AUTO_TEST_CASE(loses_no_job_when_a_node_leaves) {
