@@ -116,7 +116,7 @@ void member_link::send(const remote_actor& to, caf::mailbox_element_ptr what,
     refusal = *barred_;
   else if (!is_gone && has_ended(to))
     refusal = caf::sec::request_receiver_down;
-  else if (!is_last && has_to_wait()
+  else if (!is_gone && !is_last && has_to_wait()
            && !waiting_bytes_->has_room(wire_->waiting_bytes_max(), bytes))
     refusal = to_caf({errc::limit_reached,
                       "as many bytes as allowed wait for the connection to this member already: "
@@ -251,15 +251,20 @@ std::shared_ptr<net::letter_stream> member_link::first_stream() const {
 
 void member_link::write(wire::letter what) {
   std::unique_lock guard{mutex_};
-  if (is_catching_up_ && what.kind == wire::letter_kind::ended
-      && waiting_bytes_->has_room(2 * wire_->waiting_bytes_max())) {
-    waiting_.push_back(
-        {0, nullptr, nullptr, {waiting_bytes_, 0}, std::make_unique<wire::letter>(what)});
+  if (streams_.empty())
     return;
-  }
+  const auto over = streams_.front();
+  if (what.kind == wire::letter_kind::ended && put_off([over, what] { write(*over, what); }))
+    return;
   guard.unlock();
-  if (const auto stream = first_stream())
-    write(*stream, what);
+  write(*over, what);
+}
+
+bool member_link::put_off(std::function<void()> what) {
+  if (!is_catching_up_ || !waiting_bytes_->has_room(2 * wire_->waiting_bytes_max()))
+    return false;
+  waiting_.push_back({0, nullptr, nullptr, {waiting_bytes_, 0}, std::move(what)});
+  return true;
 }
 
 void member_link::write(net::letter_stream& over, wire::letter what) {
@@ -299,12 +304,7 @@ void member_link::write_link(std::uint64_t there, const caf::strong_actor_ptr& h
 }
 
 void member_link::answered(const open_requests::request& which) {
-  if (which.holds_up)
-    let_go();
-}
-
-void member_link::let_go() {
-  if (--open_ == 0)
+  if (which.holds_up && --open_ == 0)
     release_parted();
 }
 
@@ -331,6 +331,18 @@ void member_link::give_back(caf::mailbox_element_ptr what, const caf::strong_act
     refuse(*what, caf::sec::request_receiver_down);
 }
 
+void member_link::refuse(const std::deque<waiting_message>& all, const caf::error& why) {
+  for (const auto& one : all)
+    if (one.what)
+      refuse(*one.what, why);
+}
+
+void member_link::give_back(std::deque<waiting_message> all) {
+  for (auto& one : all)
+    if (one.what)
+      give_back(std::move(one.what), one.chooser);
+}
+
 void member_link::fail(const std::vector<open_requests::request>& which, const caf::error& why) {
   wire_->counters().requests_failed += which.size();
   for (const auto& one : which) {
@@ -353,7 +365,6 @@ void member_link::connected(std::shared_ptr<net::letter_stream> stream) {
   ++wire_->counters().opened;
   state_ = state::connected;
   is_catching_up_ = true;
-  ++open_; // The messages that wait may be requests.
   const auto first = streams_.front();
   guard.unlock();
   send_waiting(first);
@@ -379,7 +390,7 @@ void member_link::send_waiting(const std::shared_ptr<net::letter_stream>& over) 
       if (one.what)
         transmit(one.target, *one.what, &unit);
       else
-        write(*over, *one.notice);
+        one.instead();
     }
     guard.lock();
   }
@@ -389,13 +400,6 @@ void member_link::send_waiting(const std::shared_ptr<net::letter_stream>& over) 
   guard.unlock();
   if (goes_on)
     over->later([self = shared_from_this(), over] { self->send_waiting(over); });
-  else
-    let_go();
-}
-
-std::deque<member_link::waiting_message> member_link::take_waiting() {
-  std::erase_if(waiting_, [](const auto& one) { return !one.what; });
-  return std::exchange(waiting_, {});
 }
 
 void member_link::lost(const net::letter_stream* which) {
@@ -407,7 +411,7 @@ void member_link::lost(const net::letter_stream* which) {
     return;
   const auto streams = std::exchange(streams_, {});
   is_catching_up_ = false;
-  auto unsent = take_waiting();
+  auto unsent = std::exchange(waiting_, {});
   if (state_ != state::parting && state_ != state::closed) {
     state_ = state::idle;
     waiting_.swap(unsent); // for the next connection
@@ -416,8 +420,7 @@ void member_link::lost(const net::letter_stream* which) {
   guard.unlock();
   for (const auto& each : streams)
     each->close("the connection to this member has ended");
-  for (auto& one : unsent)
-    give_back(std::move(one.what), one.chooser);
+  give_back(std::move(unsent));
   if (wire_->is_client(*this))
     return close();
   ++wire_->counters().lost;
@@ -452,11 +455,10 @@ void member_link::not_connected(const caf::error& why) {
   if (state_ != state::connecting || !streams_.empty())
     return;
   state_ = state::idle;
-  const auto all = take_waiting();
+  const auto all = std::exchange(waiting_, {});
   guard.unlock();
   wire_->changed();
-  for (const auto& one : all)
-    refuse(*one.what, why);
+  refuse(all, why);
 }
 
 void member_link::part(std::shared_ptr<void> open) {
@@ -464,20 +466,26 @@ void member_link::part(std::shared_ptr<void> open) {
   if (state_ == state::closed)
     return;
   state_ = state::parting;
-  auto waiting = is_catching_up_ ? std::deque<waiting_message>{} : take_waiting();
+  // What has waited for a stream that is there now may be requests.
+  const bool is_put_off = put_off([this, open] { hold(open); });
+  auto waiting = is_catching_up_ ? std::deque<waiting_message>{} : std::exchange(waiting_, {});
   guard.unlock();
   wire_->changed();
+  if (!is_put_off)
+    hold(std::move(open));
+  give_back(std::move(waiting));
+}
+
+void member_link::hold(std::shared_ptr<void> open) {
   for (const auto& one : wire_->requests().take_of_ended(this))
     answered(one);
-  guard.lock();
+  std::unique_lock guard{mutex_};
   if (parted_.size() >= farewells_max)
     ++wire_->counters().messages_refused;
   else if (open_ > 0)
     parted_.push_back(std::move(open));
   guard.unlock();
   release_parted();
-  for (auto& one : waiting)
-    give_back(std::move(one.what), one.chooser);
 }
 
 /// An actor that has ended normally may have passed the request on.
@@ -502,7 +510,7 @@ void member_link::said_to_have_ended(std::uint64_t who, const caf::error& reason
 }
 
 void member_link::withdrawn(std::uint64_t who) {
-  std::vector<waiting_message> given_back;
+  std::deque<waiting_message> given_back;
   {
     const std::lock_guard guard{mutex_};
     std::erase_if(waiting_, [&](auto& one) {
@@ -512,17 +520,15 @@ void member_link::withdrawn(std::uint64_t who) {
       return is_meant;
     });
   }
-  for (auto& one : given_back)
-    give_back(std::move(one.what), one.chooser);
+  give_back(std::move(given_back));
 }
 
 void member_link::bar(caf::error why) {
   std::unique_lock guard{mutex_};
   barred_ = std::move(why);
-  const auto all = take_waiting();
+  const auto all = std::exchange(waiting_, {});
   guard.unlock();
-  for (const auto& one : all)
-    refuse(*one.what, *barred_);
+  refuse(all, *barred_);
 }
 
 void member_link::close() {
@@ -530,7 +536,7 @@ void member_link::close() {
   if (std::exchange(state_, state::closed) == state::closed)
     return;
   is_catching_up_ = false;
-  auto waiting = take_waiting();
+  auto waiting = std::exchange(waiting_, {});
   const auto streams = std::exchange(streams_, {});
   guard.unlock();
   wire_->exposed().unwatch(node_);
@@ -538,8 +544,7 @@ void member_link::close() {
   wire_->changed();
   for (const auto& each : streams)
     each->close("the member is gone");
-  for (auto& one : waiting)
-    give_back(std::move(one.what), one.chooser);
+  give_back(std::move(waiting));
   fail(wire_->requests().take_all(this), connection_ended());
   for (const auto& handle : wire_->handles_of(node_))
     end_handle(handle, caf::exit_reason::remote_link_unreachable);

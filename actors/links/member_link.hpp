@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -121,15 +122,20 @@ private:
 
   struct waiting_message {
     std::uint64_t target = 0;
-    /// Nothing for a notice.
     caf::mailbox_element_ptr what;
     caf::strong_actor_ptr chooser;
     counted_bytes size;
-    std::unique_ptr<wire::letter> notice = nullptr;
+    /// Stands in place of a message, for something that must not overtake those before it.
+    std::function<void()> instead = nullptr;
   };
 
-  /// Returns the messages that wait, and drops the notices. The caller holds the lock.
-  std::deque<waiting_message> take_waiting();
+  /// Lets `what` wait while this catches up, and returns whether it does. The caller holds the
+  /// lock.
+  bool put_off(std::function<void()> what);
+  /// Keeps `open` until no request is.
+  void hold(std::shared_ptr<void> open);
+  void give_back(std::deque<waiting_message> all);
+  void refuse(const std::deque<waiting_message>& all, const caf::error& why);
   static void write(net::letter_stream& over, wire::letter what);
   void write_link(std::uint64_t there, const caf::strong_actor_ptr& here, bool on);
   caf::error encode(const caf::mailbox_element& what, std::vector<char>& to);
@@ -143,7 +149,6 @@ private:
   void refuse(const caf::mailbox_element& what, const caf::error& why);
   void give_back(caf::mailbox_element_ptr what, const caf::strong_actor_ptr& chooser);
   void fail(const std::vector<open_requests::request>& which, const caf::error& why);
-  void let_go();
   void release_parted();
 
   const std::shared_ptr<actor_wire> wire_;
