@@ -491,7 +491,10 @@ void member_link::hold(std::shared_ptr<void> open) {
 /// An actor that has ended normally may have passed the request on.
 void member_link::ended(std::uint64_t who, const caf::error& reason) {
   const auto handle = wire_->proxies().get(node_, who);
-  if (reason && open_ > 0)
+  // An answer in its name brings a new handle, for which its node knows no reason any more.
+  const bool is_echo = reason == caf::exit_reason::unknown && handle
+                       && !static_cast<remote_actor*>(handle->get())->was_used();
+  if (reason && !is_echo && open_ > 0)
     fail(wire_->requests().take_all(this, who),
          caf::make_error(caf::sec::request_receiver_down,
                          "the actor has ended before it has answered; it may have received the "
@@ -590,7 +593,7 @@ remote_actor::remote_actor(caf::actor_config& cfg, std::shared_ptr<member_link> 
 
 void remote_actor::enqueue(caf::mailbox_element_ptr what, caf::execution_unit* ctx) {
   if (!is_told_anyway(*what))
-    link_->send(*this, std::move(what), ctx);
+    enqueue_for(nullptr, std::move(what), ctx);
 }
 
 bool remote_actor::is_told_anyway(const caf::mailbox_element& what) const {

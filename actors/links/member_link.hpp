@@ -181,6 +181,7 @@ public:
   /// The same for a message that `chooser` has sent here, see `member_link::send`.
   void enqueue_for(caf::actor_control_block* chooser, caf::mailbox_element_ptr what,
                    caf::execution_unit* ctx) {
+    was_used_.store(true, std::memory_order_relaxed);
     link_->send(*this, std::move(what), ctx, chooser);
   }
 
@@ -196,6 +197,7 @@ public:
   void said_end(caf::error reason);
   [[nodiscard]] std::optional<caf::error> said_end() const;
 
+  [[nodiscard]] bool was_used() const { return was_used_; }
   /// Has it monitors or links? These do not hold it.
   [[nodiscard]] bool is_observed();
   /// The actors of this node that are linked to it.
@@ -211,6 +213,7 @@ private:
   [[nodiscard]] bool is_told_anyway(const caf::mailbox_element& what) const;
 
   const std::shared_ptr<member_link> link_;
+  std::atomic<bool> was_used_{false};
   std::atomic<bool> was_cut_off_{false};
   mutable std::mutex own_mutex_;
   actor_interface interface_;

@@ -206,6 +206,29 @@ BOOST_AUTO_TEST_CASE(with_an_open_request_keep_only_so_many_farewells_waiting) {
   kill(world, silent);
 }
 
+BOOST_AUTO_TEST_CASE(bring_all_answers_that_an_actor_has_promised_before_its_normal_end) {
+  std::vector<caf::response_promise> kept;
+  auto brief = spawn_role(nodes[0]->sys(), [&](caf::event_based_actor* self) {
+    return caf::behavior{[&kept, self](int) {
+      auto result = kept.emplace_back(self->make_response_promise());
+      if (kept.size() == 2)
+        self->quit();
+      return result;
+    }};
+  });
+  BOOST_REQUIRE(facade(0).publish("brief", brief).has_value());
+  world.advance(1s);
+  const auto whom = found("brief");
+  const std::vector answers{nodes[2]->ask<int>(whom, 1), nodes[2]->ask<int>(whom, 2)};
+  for (auto& one : kept) {
+    world.advance(1s);
+    one.deliver(7);
+  }
+  world.settle();
+  for (const auto& one : answers)
+    BOOST_TEST(one.code() == errc::none, one.text());
+}
+
 BOOST_AUTO_TEST_CASE(take_a_burst_before_there_is_a_connection) {
   const auto whom = found("counter");
   for (int i = 0; i < 5000; ++i)
