@@ -239,7 +239,7 @@ private:
   bool take_raw(std::size_t size, void* to) {
     if (size > rest_.size())
       return false;
-    std::copy_n(rest_.data(), size, static_cast<char*>(to));
+    std::copy_n(rest_.begin(), size, static_cast<char*>(to));
     rest_.remove_prefix(size);
     return true;
   }
