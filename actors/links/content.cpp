@@ -4,7 +4,6 @@
 #include <array>
 #include <bit>
 #include <cstdint>
-#include <cstring>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -156,8 +155,9 @@ caf::type_erased_value_ptr value_of_type(const caf::actor_system& sys, std::stri
 
 class content_reader final : public for_each_value<caf::deserializer, content_reader> {
 public:
-  /// For values inside of values: about a thousand levels. CAF does not tell the end of every list
-  /// and message, so they cannot be counted.
+  /// Levels of a message, with itself.
+  static constexpr std::size_t depth_max = 64;
+  /// Values of the state may nest deeper: about a thousand levels.
   static constexpr std::uintptr_t stack_bytes_max = std::uintptr_t{512} << 10U;
   /// Of all lists together. A byte of `std::vector<bool>` counts nine times, and empty types have
   /// no bytes.
@@ -203,18 +203,18 @@ public:
   caf::error begin_object(std::uint16_t& number, std::string& name) override {
     if (!take(number) || (number == 0 && !take(name)))
       return fail(caf::sec::end_of_stream);
-    return steers_caf(name) ? fail(caf::sec::unknown_type) : check_depth();
+    return steers_caf(name) ? fail(caf::sec::unknown_type) : enter();
   }
-  caf::error end_object() override { return {}; }
+  caf::error end_object() override { return leave(); }
 
   caf::error begin_sequence(std::size_t& size) override {
     if (!take_length(size) || size > elements_left_
         || size > rest_.size() + elements_beyond_bytes_max)
       return fail(caf::sec::end_of_stream);
     elements_left_ -= size;
-    return check_depth();
+    return enter();
   }
-  caf::error end_sequence() override { return {}; }
+  caf::error end_sequence() override { return leave(); }
 
   caf::error apply_raw(std::size_t size, void* to) override {
     return take_raw(size, to) ? caf::error{} : fail(caf::sec::end_of_stream);
@@ -279,11 +279,25 @@ private:
     return reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
   }
 
-  caf::error check_depth() {
+  caf::error enter() {
     const auto here = stack_position();
-    return std::max(here, bottom_) - std::min(here, bottom_) > stack_bytes_max
-               ? fail(caf::sec::invalid_argument)
-               : caf::error{};
+    const auto used = std::max(here, bottom_) - std::min(here, bottom_);
+    if (used > stack_bytes_max)
+      return fail(caf::sec::invalid_argument);
+    if (context() == nullptr) // a value
+      return {};
+    // CAF does not tell the end of a list of bits or of an empty message, but the stack does.
+    while (depth_ > 0 && levels_[depth_ - 1] >= used)
+      --depth_;
+    if (depth_ == levels_.size())
+      return fail(caf::sec::invalid_argument);
+    levels_[depth_++] = static_cast<std::uint32_t>(used);
+    return {};
+  }
+
+  caf::error leave() {
+    depth_ -= depth_ > 0 ? 1 : 0;
+    return {};
   }
 
   caf::error fail(caf::sec why) {
@@ -294,6 +308,9 @@ private:
   std::string_view rest_;
   std::size_t elements_left_;
   const std::uintptr_t bottom_ = stack_position();
+  /// How much stack was used when each open level inside of the message began.
+  std::array<std::uint32_t, depth_max - 1> levels_{};
+  std::size_t depth_ = 0;
   bool has_failed_ = false;
 };
 

@@ -148,6 +148,13 @@ BOOST_AUTO_TEST_CASE(that_claims_to_be_long_takes_no_memory) {
   BOOST_TEST(taken == 0U);
 }
 
+BOOST_AUTO_TEST_CASE(has_only_so_many_elements_without_bytes_in_all_its_lists) {
+  using rows = std::vector<std::vector<weightless>>;
+  const std::vector<weightless> row(1000);
+  BOOST_TEST(from_bytes<rows>(to_bytes(rows(60, row)).value()).has_value());
+  BOOST_TEST(!from_bytes<rows>(to_bytes(rows(70, row)).value()).has_value());
+}
+
 // CAF's own deserializer runs out of stack.
 BOOST_AUTO_TEST_CASE(that_nests_deep_is_refused) {
   const auto load_lists = [&](int levels) {
@@ -158,8 +165,10 @@ BOOST_AUTO_TEST_CASE(that_nests_deep_is_refused) {
     bytes.insert(bytes.end(), lists.begin(), lists.end());
     return load(bytes);
   };
-  BOOST_TEST(!load_lists(64));
-  BOOST_TEST((load_lists(100'000) == caf::sec::invalid_argument));
+  BOOST_TEST(!load_lists(63));
+  for (const int levels : {64, 100, 100'000})
+    BOOST_TEST((load_lists(levels) == caf::sec::invalid_argument), levels);
+  BOOST_TEST(from_bytes<caf::config_value>(nested_lists(100)).has_value());
   BOOST_TEST(!from_bytes<caf::config_value>(nested_lists(100'000)).has_value());
   const std::string inner{"@<>+@message"};
   std::vector<char> messages;
