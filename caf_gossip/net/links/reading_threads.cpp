@@ -85,10 +85,8 @@ void reading_threads::watch(std::size_t me, std::unique_lock<std::mutex>& lock) 
     }
     std::uint64_t task = current_;
     changed_.wait_for(lock, look_interval, [&] { return is_over_; });
-    if (task != 0 && current_.compare_exchange_strong(task, 0)) {
-      ++takeovers_;
+    if (task != 0 && current_.compare_exchange_strong(task, 0))
       leader_ = me;
-    }
     quiet = tasks_ == seen && current_ == 0 ? quiet + 1 : 0;
     seen = tasks_;
   }

@@ -52,9 +52,6 @@ public:
   /// Called in a handler: does what may take long.
   void do_long(const std::function<void()>& what);
 
-  /// How often the other thread had to go on.
-  [[nodiscard]] std::uint64_t takeovers() const { return takeovers_; }
-
 private:
   void run(std::size_t me);
   void watch(std::size_t me, std::unique_lock<std::mutex>& lock);
@@ -70,7 +67,6 @@ private:
   std::atomic<std::uint64_t> tasks_{0};
   /// The number of the task that the leader has begun; 0 = none.
   std::atomic<std::uint64_t> current_{0};
-  std::atomic<std::uint64_t> takeovers_{0};
 };
 
 } // namespace caf_gossip::net

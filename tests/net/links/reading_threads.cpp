@@ -6,6 +6,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include <future>
+#include <thread>
 
 namespace caf_gossip::test {
 
@@ -14,24 +15,25 @@ BOOST_AUTO_TEST_SUITE(reading_threads)
 BOOST_AUTO_TEST_CASE(go_on_while_one_of_them_waits) {
   boost::asio::io_context io{2};
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{io.get_executor()};
-  std::uint64_t takeovers = 0;
-  {
-    net::reading_threads threads{io};
-    threads.start();
-    for (int i = 0; i < 3; ++i) {
-      std::promise<int> answer;
-      std::promise<int> got;
-      boost::asio::post(io, [&] {
-        // Only another handler can end this one.
-        threads.do_long([&] { got.set_value(answer.get_future().get()); });
-      });
-      boost::asio::post(io, [&] { answer.set_value(7); });
-      BOOST_TEST(got.get_future().get() == 7);
-    }
-    takeovers = threads.takeovers();
-    work.reset();
+  net::reading_threads threads{io};
+  threads.start();
+  std::thread::id leader;
+  for (int i = 0; i < 3; ++i) {
+    std::thread::id waiter;
+    std::promise<std::thread::id> answer;
+    std::promise<std::thread::id> got;
+    boost::asio::post(io, [&] {
+      waiter = std::this_thread::get_id();
+      // Only another handler can end this one.
+      threads.do_long([&] { got.set_value(answer.get_future().get()); });
+    });
+    boost::asio::post(io, [&] { answer.set_value(std::this_thread::get_id()); });
+    const auto answerer = got.get_future().get();
+    BOOST_TEST((answerer != waiter));
+    BOOST_TEST((i == 0 || waiter == leader), "who has taken over goes on reading");
+    leader = answerer;
   }
-  BOOST_TEST(takeovers == 3U);
+  work.reset();
 }
 
 BOOST_AUTO_TEST_CASE(stay_awake_only_while_that_is_mostly_worth_it) {
