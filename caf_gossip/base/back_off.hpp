@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cstdint>
 
 #include "caf_gossip/base/time.hpp"
 
@@ -16,6 +17,14 @@ struct back_off {
   /// Returns the pause that follows `last`; 0 = there was none.
   [[nodiscard]] constexpr duration after(duration last) const {
     return std::max(least, std::min(2 * last, most));
+  }
+
+  /// Returns the pause that comes so many `times` after the least one.
+  [[nodiscard]] constexpr duration doubled(std::uint32_t times) const {
+    auto pause = least;
+    for (; times > 0 && pause < most; --times)
+      pause = after(pause);
+    return pause;
   }
 };
 

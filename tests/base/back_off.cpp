@@ -20,6 +20,14 @@ BOOST_AUTO_TEST_CASE(doubles_from_the_least_pause_to_the_longest) {
   }
 }
 
+BOOST_AUTO_TEST_CASE(names_the_pause_after_any_number_of_doublings) {
+  const caf_gossip::back_off sut{1s, 5s};
+  BOOST_TEST((sut.doubled(0) == 1s));
+  BOOST_TEST((sut.doubled(2) == 4s));
+  BOOST_TEST((sut.doubled(3) == 5s));
+  BOOST_TEST((sut.doubled(4'000'000'000) == 5s));
+}
+
 BOOST_AUTO_TEST_CASE(keeps_the_least_pause_when_the_longest_is_shorter) {
   BOOST_TEST((caf_gossip::back_off{20s, 10s}.after(20s) == 20s));
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "caf_gossip/base/back_off.hpp"
 #include "caf_gossip/base/incarnation.hpp"
 
 namespace caf_gossip {
@@ -67,12 +68,6 @@ void flap_damping::came_back(const node_id& who, time_point now) {
   known.above_cut_off = was_flapping || known.penalty >= cfg_.flap_cut_off;
 }
 
-duration flap_damping::doubled(duration first, std::uint32_t times, duration longest) const {
-  for (; times > 0 && first < longest; --times)
-    first *= 2;
-  return std::min(first, longest);
-}
-
 bool flap_damping::network_has_failed(const node_id& who, std::size_t members, time_point now) {
   while (!recent_.empty() && recent_.front().first + failure_window < now)
     recent_.pop_front();
@@ -98,9 +93,9 @@ time_outside flap_damping::removed(const member_ref& who, bool was_well, std::si
         found->second.removed = 0;
   } else {
     if (known.returns > 0)
-      result.rejoin = doubled(second, known.returns - 1, longest);
+      result.rejoin = back_off{second, longest}.doubled(known.returns - 1);
     if (known.restarts >= free_restarts)
-      result.restart = doubled(first, known.restarts - free_restarts, second);
+      result.restart = back_off{first, second}.doubled(known.restarts - free_restarts);
   }
   known.out_until = now + result.rejoin;
   known.stable_at = known.out_until + std::max<duration>(stable_after, result.rejoin);

@@ -89,7 +89,6 @@ private:
   history& of(const node_id& who, time_point now);
   [[nodiscard]] bool is_over(const history& of, time_point now) const;
   bool network_has_failed(const node_id& who, std::size_t members, time_point now);
-  [[nodiscard]] duration doubled(duration first, std::uint32_t times, duration longest) const;
 
   const config& cfg_;
   std::map<node_id, history> histories_;
