@@ -50,7 +50,7 @@ public:
   std::function<void(const sim_node&, const membership_event&)> on_event;
   std::function<void(const sim_node&, const gossip_update&)> on_update;
 
-  // -- nodes (faults.cpp) -------------------------------------------------------------
+  // -- nodes -------------------------------------------------------------------------------------
 
   /// Adds a node that is not running, and returns its number: they count from 0.
   std::uint32_t add();
@@ -79,8 +79,8 @@ public:
   void slow_down(std::uint32_t number, duration from, duration to);
 
   /// Adds and starts `count` nodes that know each other and each other's state from the beginning,
-  /// past the network, and lets them run until they have converged (start.cpp). Returns
-  /// whether they have within `limit`.
+  /// past the network, and lets them run until they have converged. Returns whether they have
+  /// within `limit`.
   bool start_converged(std::uint32_t count, duration limit = std::chrono::minutes{2});
 
   // -- time -------------------------------------------------------------------------------------
@@ -164,7 +164,7 @@ private:
     }
   };
 
-  // simulator.cpp: the loop
+  // The loop.
   void step();
   void run(const task& what);
   void wake(sim_node& who, time_point at);
@@ -175,7 +175,7 @@ private:
   void take(sim_node& who, stop_step step);
   void arm(sim_node& who);
 
-  // start.cpp: a converged start without the network
+  // A converged start without the network.
   /// Nothing = the members do not sign.
   [[nodiscard]] std::shared_ptr<node_signatures> keys_of(const node_id& who) const;
   void introduce(sim_node& who, const shared_records& roster);
@@ -184,7 +184,7 @@ private:
   void share_state();
   void show_hashes();
 
-  // transport.cpp: how messages travel
+  // How messages travel.
   void send(sim_node& from, sim_message&& what);
   void send_datagram(std::uint64_t slot, host to);
   void send_stream(std::uint64_t slot, host to);
@@ -215,7 +215,7 @@ private:
   void release(std::uint64_t slot);
   void forget_idle_streams();
 
-  // checks.cpp
+  // The checks.
   void observe(sim_node& who, const node_outcome& outcome);
   void observe(sim_node& who, const membership_outcome& outcome);
   void observe(sim_node& who, const state_event& event);
