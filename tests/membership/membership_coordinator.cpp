@@ -188,7 +188,7 @@ BOOST_AUTO_TEST_CASE(metrics_follow_the_topology) { // S3.5.1
   start();
   for (const auto& id : {"a", "b", "c"})
     add(named(id));
-  (void)call([&](auto& sut) { return sut.down(named("a").address, now); });
+  down(named("a"));
   (void)call([&](auto& sut) { return sut.leave(named("b").address, now); });
   (void)join(named("c", 200)); // replaces its predecessor
   const auto metrics = core->metrics().value();
@@ -215,7 +215,7 @@ BOOST_AUTO_TEST_CASE(corrections_have_a_bounded_rate) {
   start();
   const auto a = named("a");
   add(a);
-  (void)call([&](auto& sut) { return sut.down(a.address, now); });
+  down(a);
   forget();
   for (int i = 0; i < 1000; ++i) {
     now += 1ms;

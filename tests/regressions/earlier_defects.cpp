@@ -120,7 +120,7 @@ BOOST_AUTO_TEST_CASE(a_quarantined_member_is_no_member) {
 }
 
 BOOST_AUTO_TEST_CASE(an_expired_quarantine_does_not_block_until_a_poll) {
-  (void)call([&](auto& sut) { return sut.down(a.address, now); });
+  down(a);
   now += cfg.quarantine_ttl;
   BOOST_TEST(join(named("a", a.incarnation + 1)).has_value());
 }

@@ -275,7 +275,7 @@ BOOST_AUTO_TEST_CASE(an_update_is_passed_on_a_bounded_number_of_times) {
 BOOST_AUTO_TEST_CASE(rosters_are_reconciled_in_both_directions) {
   with_confirmed_peer();
   add(b);
-  (void)call([&](auto& sut) { return sut.down(b.address, now); });
+  down(b);
   const auto c = named("c");
   add(c);
   forget();
@@ -300,7 +300,7 @@ BOOST_AUTO_TEST_CASE(who_reconciles_gives_all_that_the_other_lacks_at_once) {
     const auto who = named("p" + std::to_string(i));
     outdated.push_back(record_of(who, up));
     add(who);
-    (void)call([&](auto& sut) { return sut.down(who.address, now); });
+    down(who);
   }
   const auto correlation = differ_from_a();
   BOOST_REQUIRE(sent<sync_request>(a).size() == 1U);

@@ -66,7 +66,7 @@ BOOST_FIXTURE_TEST_CASE(one_of_the_dead_is_tried_again_in_each_interval, probing
   const auto& alive = observers[0];
   for (const auto& peer : peers)
     if (peer != subject && peer != alive)
-      (void)call([&](auto& sut) { return sut.down(peer.address, now); });
+      down(peer);
   const auto pings_to_the_dead = [&] {
     std::size_t count = 0;
     for (const auto& peer : peers)
@@ -87,7 +87,7 @@ BOOST_FIXTURE_TEST_CASE(one_of_the_dead_is_tried_again_in_each_interval, probing
 BOOST_FIXTURE_TEST_CASE(whose_place_is_taken_is_not_tried_again, probing_fixture) {
   cfg.quarantine_ttl = 0ms;
   begin();
-  (void)call([&](auto& sut) { return sut.down(subject.address, now); });
+  down(subject);
   auto successor = named("successor", 200);
   successor.address = subject.address;
   add(successor);

@@ -22,10 +22,6 @@ struct fixture : coordinator_fixture {
     add(b);
     forget();
   }
-
-  void down(const member_ref& who) {
-    (void)call([&](auto& sut) { return sut.down(who.address, now); });
-  }
 };
 
 } // namespace

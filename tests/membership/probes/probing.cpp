@@ -218,7 +218,7 @@ BOOST_AUTO_TEST_CASE(reports_of_strangers_and_of_the_gone_are_refused) {
   BOOST_TEST(report_failed(named("stranger"), subject).error().code == errc::unknown_authority);
   BOOST_TEST(report_failed(observers[0], named(subject.id, 999)).error().code
              == errc::unknown_authority);
-  (void)call([&](auto& sut) { return sut.down(subject.address, now); });
+  down(subject);
   BOOST_TEST(report_failed(observers[0], subject).error().code == errc::unknown_authority);
   BOOST_TEST(core->metrics()->probes == 0U);
 }

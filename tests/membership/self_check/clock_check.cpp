@@ -54,7 +54,7 @@ BOOST_AUTO_TEST_CASE(asks_one_member_after_the_other) {
   BOOST_TEST((off() == std::map<node_id, std::chrono::milliseconds>{{"a", -300s}, {"b", 2h}}));
   answer(a, 0s);
   BOOST_TEST(off().size() == 1U, "it is right again");
-  (void)call([&](auto& sut) { return sut.down(b.address, now); });
+  down(b);
   BOOST_TEST(off().empty());
 }
 

@@ -34,7 +34,7 @@ BOOST_AUTO_TEST_CASE(joins_leaves_and_deaths_are_told_with_all_members) { // S3.
   BOOST_TEST(update.members == (std::vector{a, c, self}));
   BOOST_TEST(update.hash == topology_hash(update.members)); // D17
   BOOST_TEST(told<topology_updated>()[0].stamp.observed_at == clock.at(now));
-  (void)call([&](auto& sut) { return sut.down(a.address, now); });
+  down(a);
   (void)call([&](auto& sut) { return sut.leave(c.address, now); });
   forget();
   pass(100ms);

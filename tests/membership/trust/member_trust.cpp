@@ -226,7 +226,7 @@ BOOST_AUTO_TEST_CASE(a_node_may_leave_before_it_can_prove_anything) {
 
 // Only dead members are asked whether they are back, for instance when the network is whole again.
 BOOST_AUTO_TEST_CASE(nobody_says_of_a_dead_member_that_it_has_left) {
-  (void)call([&](auto& sut) { return sut.down(honest.address, now); });
+  down(honest);
   (void)tell(evil, changed(honest, [](record& what) { what.status = removed; }));
   BOOST_TEST(status(honest) == dead);
 }

@@ -125,6 +125,11 @@ struct coordinator_fixture {
     (void)hear(who);
   }
 
+  /// An operator declares `who` dead.
+  void down(const member_ref& who) {
+    (void)call([&](auto& sut) { return sut.down(who.address, now); });
+  }
+
   /// The last stream that was opened only to reach `who` fails in this way.
   void fail_stream(const member_ref& who, errc how) {
     const auto found =
