@@ -11,17 +11,8 @@ using enum member_status;
 
 namespace {
 
-struct fixture : coordinator_fixture {
-  member_ref a = named("a");
-  member_ref b = named("b");
-
-  fixture() {
-    start();
-    add(a);
-    add(b);
-    pass(200ms);
-    forget();
-  }
+struct fixture : two_peers_fixture {
+  fixture() { start_with_both(200ms); }
 
   /// It still does everything: admits, tells, sends.
   void expect_alive() {

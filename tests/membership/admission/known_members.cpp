@@ -10,10 +10,7 @@ using enum member_status;
 
 namespace {
 
-struct fixture : coordinator_fixture {
-  member_ref a = named("a");
-  member_ref b = named("b");
-
+struct fixture : two_peers_fixture {
   void start_again(std::vector<authority> seeds, const std::vector<member_ref>& members) {
     core = std::make_unique<membership_coordinator>(cfg, 7, clock, nullptr);
     (void)core->start_member(self, std::move(seeds), now, members);

@@ -9,10 +9,7 @@ namespace {
 
 using kind = missing_seed::kind;
 
-struct fixture : coordinator_fixture {
-  member_ref a = named("a");
-  member_ref b = named("b");
-
+struct fixture : two_peers_fixture {
   static missing_seed missing(kind what, const std::string& reason = "reason") {
     return {what, {"name", 1}, errc::network_error, reason};
   }

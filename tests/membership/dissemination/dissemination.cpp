@@ -15,10 +15,7 @@ using enum member_status;
 
 namespace {
 
-struct fixture : coordinator_fixture {
-  member_ref a = named("a");
-  member_ref b = named("b");
-
+struct fixture : two_peers_fixture {
   /// `a` is a peer that has everything.
   void with_confirmed_peer() {
     start();

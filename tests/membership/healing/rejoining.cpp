@@ -12,16 +12,8 @@ using enum member_status;
 
 namespace {
 
-struct fixture : coordinator_fixture {
-  member_ref a = named("a");
-  member_ref b = named("b");
-
-  fixture() {
-    start();
-    add(a);
-    add(b);
-    forget();
-  }
+struct fixture : two_peers_fixture {
+  fixture() { start_with_both(); }
 };
 
 } // namespace

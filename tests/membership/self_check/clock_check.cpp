@@ -11,15 +11,8 @@ namespace caf_gossip::test {
 
 namespace {
 
-struct fixture : coordinator_fixture {
-  member_ref a = named("a");
-  member_ref b = named("b");
-
-  fixture() {
-    start();
-    add(a);
-    add(b);
-  }
+struct fixture : two_peers_fixture {
+  fixture() { start_with_both(); }
 
   bool is_asked(const member_ref& who) const {
     return std::any_of(outbounds.begin(), outbounds.end(), [&](const auto& message) {

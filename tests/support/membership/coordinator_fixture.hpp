@@ -206,20 +206,28 @@ struct coordinator_fixture {
   }
 };
 
-/// A coordinator that watches two members. They are probed after 1 s of silence, suspected when
-/// the probe fails 800 ms later, and dead 3 s after that.
-struct watching_fixture : coordinator_fixture {
+/// A coordinator and two members, which are up after `start_with_both`.
+struct two_peers_fixture : coordinator_fixture {
   member_ref a = named("a");
   member_ref b = named("b");
 
-  watching_fixture() {
-    cfg.detector_timeout = 1s;
-    cfg.suspicion_timeout = 3s;
+  /// Lets `span` pass then, and forgets what was sent and told.
+  void start_with_both(duration span = {}) {
     start();
     add(a);
     add(b);
-    pass(200ms);
+    pass(span);
     forget();
+  }
+};
+
+/// A coordinator that watches two members. They are probed after 1 s of silence, suspected when
+/// the probe fails 800 ms later, and dead 3 s after that.
+struct watching_fixture : two_peers_fixture {
+  watching_fixture() {
+    cfg.detector_timeout = 1s;
+    cfg.suspicion_timeout = 3s;
+    start_with_both(200ms);
   }
 };
 
