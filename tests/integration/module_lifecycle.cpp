@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <functional>
 #include <future>
 #include <memory>
 #include <string>
@@ -33,6 +34,17 @@ std::vector<std::string> ids_of(const std::vector<member_ref>& members) {
   for (const auto& who : members)
     result.push_back(who.id);
   return result;
+}
+
+/// Sixty runs of `cycle` leave no more descriptors and threads than the one before them.
+void check_that_nothing_stays(const std::function<void()>& cycle) {
+  cycle();
+  const auto descriptors_before = count_in(descriptors);
+  const auto threads_before = count_in(threads);
+  for (int i = 0; i < 60; ++i)
+    cycle();
+  BOOST_TEST(falls_to(descriptors, descriptors_before));
+  BOOST_TEST(falls_to(threads, threads_before));
 }
 
 } // namespace
@@ -246,13 +258,7 @@ BOOST_AUTO_TEST_CASE(sixty_starts_and_stops_leave_nothing_behind) {
     BOOST_REQUIRE(one.facade().await_joined(patience).has_value());
     BOOST_REQUIRE(one.facade().stop().has_value());
   };
-  cycle();
-  const auto descriptors_before = count_in(descriptors);
-  const auto threads_before = count_in(threads);
-  for (int i = 0; i < 60; ++i)
-    cycle();
-  BOOST_TEST(falls_to(descriptors, descriptors_before));
-  BOOST_TEST(falls_to(threads, threads_before));
+  check_that_nothing_stays(cycle);
 }
 
 // S2.9.4
@@ -262,13 +268,7 @@ BOOST_AUTO_TEST_CASE(sixty_systems_leave_nothing_behind) {
     host one{settings};
     BOOST_REQUIRE(one.facade().await_joined(patience).has_value());
   };
-  cycle();
-  const auto descriptors_before = count_in(descriptors);
-  const auto threads_before = count_in(threads);
-  for (int i = 0; i < 60; ++i)
-    cycle();
-  BOOST_TEST(falls_to(descriptors, descriptors_before));
-  BOOST_TEST(falls_to(threads, threads_before));
+  check_that_nothing_stays(cycle);
 }
 
 // S2.1.6: whoever wins, every call is answered and the node can be used afterwards.
