@@ -1,5 +1,6 @@
 #include "actors/links/exposed_actors.hpp"
 
+#include <algorithm>
 #include <cstring>
 #include <utility>
 
@@ -113,6 +114,10 @@ void exposed_actors::for_each_handle(std::span<char> content, const F& translate
       std::memcpy(&number, where, sizeof number);
       number = caf::detail::to_network_order(translate(caf::detail::from_network_order(number)));
       std::memcpy(where, &number, sizeof number);
+      // The new bytes must not complete a handle before them, which nobody has translated.
+      const auto* const before = where - std::min(where - content.data(), std::ssize(own_) - 1);
+      if (::memmem(before, static_cast<std::size_t>(found - before), own_.data(), own_.size()))
+        std::memset(where, 0xff, sizeof number);
     }
     at = found + own_.size();
     left = static_cast<std::size_t>(content.data() + content.size() - at);

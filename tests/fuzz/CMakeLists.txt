@@ -6,9 +6,12 @@ list(FILTER sources EXCLUDE REGEX "/(fuzzer|replay)\\.cpp$")
 # The rest of their layer takes long to compile.
 add_library(caf_gossip_fuzz_targets STATIC ${sources}
                                            "${PROJECT_SOURCE_DIR}/actors/links/content.cpp"
+                                           "${PROJECT_SOURCE_DIR}/actors/links/exposed_actors.cpp"
+                                           "${PROJECT_SOURCE_DIR}/actors/links/node_identity.cpp"
                                            "${PROJECT_SOURCE_DIR}/actors/saved_state/saved_node.cpp")
 target_link_libraries(caf_gossip_fuzz_targets PUBLIC caf_gossip_net caf_gossip_simulator CAF::core
                                               PRIVATE nlohmann_json::nlohmann_json)
+target_include_directories(caf_gossip_fuzz_targets PRIVATE "${PROJECT_SOURCE_DIR}/actors/include")
 caf_gossip_options(caf_gossip_fuzz_targets)
 
 if(CAF_GOSSIP_FUZZ)

@@ -1,15 +1,56 @@
 #include <algorithm>
+#include <memory>
 #include <vector>
 
+#include <caf/actor_config.hpp>
+#include <caf/actor_proxy.hpp>
+#include <caf/actor_registry.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
+#include <caf/make_actor.hpp>
+#include <caf/proxy_registry.hpp>
 #include <caf/scoped_execution_unit.hpp>
 
 #include "actors/links/content.hpp"
+#include "actors/links/exposed_actors.hpp"
+#include "actors/links/node_identity.hpp"
 #include "caf_gossip/wire/letter.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace caf_gossip::fuzz {
+
+namespace {
+
+struct silent_actor final : caf::actor_proxy {
+  using caf::actor_proxy::actor_proxy;
+  void enqueue(caf::mailbox_element_ptr, caf::execution_unit*) override {}
+  void kill_proxy(caf::execution_unit*, caf::error) override {}
+};
+
+/// A node with two actors. The sender knows the number of one, and the id of the other.
+struct receiver final : caf::proxy_registry::backend {
+  receiver() {
+    set_node_id(sys, "n244"); // whose last byte is 0, as the first one of each actor's id
+    exposed = std::make_shared<exposed_actors>(sys);
+    exposed->give(make_proxy(sys.node(), 'a'), 0x4141'4141'4141'4141);
+    kept = make_proxy(sys.node(), 'b');
+    sys.registry().put(kept->id(), kept);
+  }
+
+  caf::strong_actor_ptr make_proxy(caf::node_id node, caf::actor_id who) override {
+    caf::actor_config made;
+    return caf::make_actor<silent_actor, caf::strong_actor_ptr>(who, node, &sys, made);
+  }
+  void set_last_hop(caf::node_id*) override {}
+  [[nodiscard]] std::size_t holders() const { return kept->strong_refs + kept->weak_refs; }
+
+  caf::actor_system_config cfg;
+  caf::actor_system sys{cfg.set("scheduler.policy", caf::atom("testing"))};
+  std::shared_ptr<exposed_actors> exposed;
+  caf::strong_actor_ptr kept;
+};
+
+} // namespace
 
 void letters(input data) {
   std::vector<std::uint64_t> aligned(wire::aligned_size(data.size()) / sizeof(std::uint64_t));
@@ -29,12 +70,17 @@ void letters(input data) {
 
 void content(input data) {
   // CAF cannot end a system after `main`.
-  static auto& cfg = *new caf::actor_system_config;
-  static auto& sys = *new caf::actor_system{cfg.set("scheduler.policy", caf::atom("testing"))};
-  caf::scoped_execution_unit unit{&sys};
-  const auto read = load_content(unit, {reinterpret_cast<const char*>(data.data()), data.size()});
+  static auto& node = *new receiver;
+  caf::proxy_registry others{node.sys, node};
+  caf::scoped_execution_unit unit{&node.sys};
+  unit.proxy_registry_ptr(&others);
+  const auto holders = node.holders();
+  std::vector<char> bytes(data.begin(), data.end());
+  node.exposed->read_numbers(bytes);
+  const auto read = load_content(unit, bytes);
   if (!read)
     return;
+  require(node.holders() == holders, "no handle of an actor comes about without its number");
   std::vector<char> again;
   require(!save_content(unit, *read, again), "what was read can be written");
 }

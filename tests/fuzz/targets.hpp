@@ -21,7 +21,7 @@ void stream(input data);
 void sealed_frame(input data);
 /// What the actors of another node send.
 void letters(input data);
-/// The content of such a message, for CAF.
+/// The content of such a message, with its handles of actors.
 void content(input data);
 /// Values of all settings.
 void settings(input data);
