@@ -1,5 +1,7 @@
 #include "actors/links/content.hpp"
 
+#include <pthread.h>
+
 #include <algorithm>
 #include <array>
 #include <bit>
@@ -153,12 +155,31 @@ caf::type_erased_value_ptr value_of_type(const caf::actor_system& sys, std::stri
   return found == others.end() || steers_caf(name) ? nullptr : found->second();
 }
 
+std::uintptr_t stack_position() {
+  return reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
+}
+
+/// Returns the lowest address of this thread's stack, towards which it grows; 0 if that is unknown.
+std::uintptr_t stack_end() {
+  thread_local const auto result = [] {
+    void* lowest = nullptr;
+    if (pthread_attr_t own{}; ::pthread_getattr_np(::pthread_self(), &own) == 0) {
+      std::size_t size = 0;
+      ::pthread_attr_getstack(&own, &lowest, &size);
+      ::pthread_attr_destroy(&own);
+    }
+    return reinterpret_cast<std::uintptr_t>(lowest);
+  }();
+  return result;
+}
+
 class content_reader final : public for_each_value<caf::deserializer, content_reader> {
 public:
   /// Levels of a message, with itself.
   static constexpr std::size_t depth_max = 64;
-  /// Values of the state may nest deeper: about a thousand levels.
-  static constexpr std::uintptr_t stack_bytes_max = std::uintptr_t{512} << 10U;
+  /// Values of the state may nest deeper, as far as this and half of the thread's stack allow. A
+  /// level takes up to 8 KiB with the address sanitizer.
+  static constexpr std::uintptr_t stack_bytes_max = std::uintptr_t{1} << 20U;
   /// Of all lists together. A byte of `std::vector<bool>` counts nine times, and empty types have
   /// no bytes.
   static constexpr std::size_t elements_per_byte = 9;
@@ -275,14 +296,10 @@ private:
     return false;
   }
 
-  static std::uintptr_t stack_position() {
-    return reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
-  }
-
   caf::error enter() {
     const auto here = stack_position();
     const auto used = std::max(here, bottom_) - std::min(here, bottom_);
-    if (used > stack_bytes_max)
+    if (used > std::min(stack_bytes_max, (bottom_ - stack_end()) / 2))
       return fail(caf::sec::invalid_argument);
     if (context() == nullptr) // a value
       return {};

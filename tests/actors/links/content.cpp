@@ -1,6 +1,8 @@
 // Messages between nodes as bytes, and bytes that lie.
 #include "actors/links/content.hpp"
 
+#include <pthread.h>
+
 #include <algorithm>
 #include <cmath>
 #include <limits>
@@ -177,6 +179,26 @@ BOOST_AUTO_TEST_CASE(that_nests_deep_is_refused) {
     messages.insert(messages.end(), inner.begin(), inner.end());
   }
   BOOST_TEST(static_cast<bool>(load(messages)));
+}
+
+BOOST_AUTO_TEST_CASE(that_nests_deep_is_refused_on_a_small_stack) {
+  struct job {
+    byte_buffer bytes = nested_lists(100'000);
+    bool is_refused = false;
+  } deep;
+  const auto read = [](void* what) -> void* {
+    auto& one = *static_cast<job*>(what);
+    one.is_refused = !from_bytes<caf::config_value>(one.bytes).has_value();
+    return nullptr;
+  };
+  pthread_attr_t small{};
+  pthread_t thread{};
+  ::pthread_attr_init(&small);
+  ::pthread_attr_setstacksize(&small, std::size_t{256} << 10U);
+  BOOST_REQUIRE(::pthread_create(&thread, &small, read, &deep) == 0);
+  ::pthread_join(thread, nullptr);
+  ::pthread_attr_destroy(&small);
+  BOOST_TEST(deep.is_refused);
 }
 
 // CAF forgets the error of an inner message.
