@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
@@ -114,6 +115,9 @@ private:
 /// An update leaves in bursts: the first one at once, the repetitions after growing pauses. What is
 /// lost on the way comes with the periodic rounds, which go to fewer peers the longer nothing has
 /// changed. The membership plane and the key/value plane follow the same schedule.
+///
+/// A node whose bursts leave late lacks processor time. In a large cluster it then counts as busy:
+/// it collects for longer what may wait, and leaves out rounds (decision 0045).
 class broadcast_schedule {
 public:
   explicit broadcast_schedule(const config& cfg)
@@ -123,11 +127,12 @@ public:
 
   /// An update was added to the queue. Its burst is due at once, or one batch time after the last
   /// one, so that updates that follow share it. The rounds go to the whole fan-out.
-  void update_added(time_point now) {
+  void update_added(time_point now, bool may_wait = false) {
     rounds_since_update_ = 0;
     bursts_sent_ = 0;
+    const auto batch = may_wait ? batch_at(now) : batch_;
     const auto earliest =
-        last_burst_ == time_point::min() ? now : std::max(now, last_burst_ + batch_);
+        last_burst_ == time_point::min() ? now : std::max(now, last_burst_ + batch);
     if (bursts_ > 0)
       next_burst_ = std::min(next_burst_, earliest);
   }
@@ -142,21 +147,28 @@ public:
   /// A burst that carried none is not repeated. Updates that had no room follow after one batch
   /// time.
   template <class Queue>
-  void burst_sent(const Queue& queue, bool has_sent, time_point now) {
+  void burst_sent(const Queue& queue, bool has_sent, std::size_t peers, time_point now) {
+    if (peers > few && now - late_from > next_burst_ && now - late_max < next_burst_) {
+      const auto busy = 2 * (now - next_burst_) * static_cast<std::int64_t>(peers);
+      busy_until_ = std::max(busy_until_, now + std::min<duration>(busy, busy_max));
+    }
     last_burst_ = now;
     next_burst_ = never;
     if (has_sent && queue.has_untransmitted())
       next_burst_ = now + batch_;
     else if (has_sent && !queue.empty() && ++bursts_sent_ < bursts_)
-      next_burst_ = now + batch_ * (std::int64_t{1} << std::min(bursts_sent_, 20U));
+      next_burst_ = now + batch_at(now) * (std::int64_t{1} << std::min(bursts_sent_, 20U));
   }
 
   /// Begins a periodic round and returns how many of `peers` it goes to: soon after an update to
   /// the whole fan-out, then to one peer. With more than 64 peers it is one peer in sixteen rounds,
   /// so that an idle cluster costs little, however large it is.
-  [[nodiscard]] std::uint32_t begin_round(std::size_t peers) {
+  [[nodiscard]] std::uint32_t begin_round(std::size_t peers, time_point now) {
     constexpr std::size_t many = 64;
     constexpr std::uint32_t pause = 16;
+    constexpr std::uint32_t pause_while_busy = 4;
+    if (busy_until_ > now + busy_max / 4)
+      return ++busy_rounds_ % pause_while_busy == 0 ? 1 : 0;
     const auto round = rounds_since_update_++;
     if (round < full_rounds)
       return fan_out_;
@@ -167,6 +179,7 @@ public:
   void clear() {
     bursts_sent_ = 0;
     next_burst_ = never;
+    busy_until_ = time_point::min();
   }
 
   /// When the next burst is due.
@@ -176,6 +189,19 @@ private:
   /// Rounds after the last update that go to the whole fan-out. In a small cluster this reaches all
   /// members. In a large one the few that missed something show it by their hashes.
   static constexpr std::uint32_t full_rounds = 8;
+  /// The gossip with so many peers is no load for a host.
+  static constexpr std::size_t few = 32;
+  /// Timers of an idle host are more punctual than this.
+  static constexpr std::chrono::milliseconds late_from{5};
+  /// Who is later than this was frozen, or had no right to gossip.
+  static constexpr std::chrono::milliseconds late_max{1000};
+  /// Makes a batch of 200 ms, which is the interval of memberlist's gossip.
+  static constexpr std::chrono::milliseconds busy_max{2000};
+
+  /// A tenth of the time for which this node still counts as busy.
+  [[nodiscard]] duration batch_at(time_point now) const {
+    return busy_until_ > now ? std::max(batch_, (busy_until_ - now) / 10) : batch_;
+  }
 
   std::uint32_t fan_out_;
   duration batch_;
@@ -183,6 +209,8 @@ private:
   std::uint32_t rounds_since_update_ = 0;
   /// Since the last update.
   std::uint32_t bursts_sent_ = 0;
+  std::uint32_t busy_rounds_ = 0;
+  time_point busy_until_ = time_point::min();
   time_point last_burst_ = time_point::min();
   time_point next_burst_ = never;
 };

@@ -23,20 +23,23 @@ void dissemination::clear() {
 // -- updates ------------------------------------------------------------------------------------
 
 void dissemination::changed(const member_change& what) {
+  // That somebody else has come is the only news that may wait, unless it replaces a process.
+  const bool is_coming = !what.was || what.from == member_status::joining;
+  const bool is_well = what.to == member_status::joining || what.to == member_status::up;
   if (what.where)
-    add(*what.where);
+    add(*what.where, what.id != node_.self.id && is_coming && is_well);
 }
 
-void dissemination::add(member_slot about) {
+void dissemination::add(member_slot about, bool may_wait) {
   ++counter_;
   confirmed_ = 0;
   updates_.add(about);
-  schedule_.update_added(node_.now);
+  schedule_.update_added(node_.now, may_wait);
 }
 
 void dissemination::announce_only_self() {
   updates_.clear();
-  add(*node_.members.table().slot_of(node_.self.id));
+  add(*node_.members.table().slot_of(node_.self.id), false);
   for (const auto& witness : sample(witnesses))
     node_.send(witness, ping{}, channel::datagram, node_.new_correlation());
 }
@@ -62,7 +65,7 @@ shared_records dissemination::take_updates(const node_id& target) {
 }
 
 std::optional<node_id> dissemination::round() {
-  const auto targets = sample_behind(schedule_.begin_round(peer_count()));
+  const auto targets = sample_behind(schedule_.begin_round(peer_count(), node_.now));
   for (const auto& target : targets)
     node_.send(target, ping{.updates = take_updates(target.id)}, channel::datagram,
                node_.new_correlation());
@@ -81,7 +84,7 @@ void dissemination::tick() {
     node_.send(target, delta{0, node_.members.table().version(), std::move(records)});
     reached.push_back(std::move(target));
   }
-  schedule_.burst_sent(updates_, !reached.empty(), node_.now);
+  schedule_.burst_sent(updates_, !reached.empty(), peer_count(), node_.now);
   publish(reached);
 }
 

@@ -78,7 +78,7 @@ public:
   }
 
 private:
-  void add(member_slot about);
+  void add(member_slot about, bool may_wait);
   void publish(const std::vector<member_ref>& reached);
   [[nodiscard]] std::optional<member_slot> peer_slot(const node_id& id) const;
   [[nodiscard]] bool is_peer(member_slot where) const;

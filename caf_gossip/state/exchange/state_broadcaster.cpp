@@ -107,8 +107,9 @@ gossip_state entry_broadcasts::take(const state_store& store, const delta_target
 void state_broadcaster::entry_changed(const node_id& owner, const std::string& stored_key) {
   if (stored_key == heartbeat_key)
     return;
-  schedule_.update_added(node_.now);
-  own_changes_ += owner == node_.store.self() ? 1 : 0;
+  const bool is_own = owner == node_.store.self();
+  schedule_.update_added(node_.now, !is_own);
+  own_changes_ += is_own ? 1 : 0;
   if (node_.cfg.dissemination_bursts > 0)
     queue_.add(owner, stored_key);
 }
@@ -137,18 +138,19 @@ void state_broadcaster::tick() {
     has_sent = true;
     exchange_.send_broadcast(peer, std::move(updates));
   }
-  schedule_.burst_sent(queue_, has_sent, node_.now);
+  schedule_.burst_sent(queue_, has_sent, exchange_.size(), node_.now);
   if (std::min(own_changes_, queue_.size()) > own_changes_max) // one key may change often
     send_deltas(node_.cfg.gossip_fan_out);
 }
 
 void state_broadcaster::send_deltas(std::uint32_t count) {
-  own_changes_ = 0;
+  if (count > 0)
+    own_changes_ = 0;
   exchange_.send_round(count);
 }
 
 void state_broadcaster::run_round() {
-  send_deltas(schedule_.begin_round(exchange_.size()));
+  send_deltas(schedule_.begin_round(exchange_.size(), node_.now));
 }
 
 void state_broadcaster::clear() {

@@ -26,6 +26,7 @@ struct fixture {
   config cfg;
   caf_gossip::broadcast_schedule sut{cfg};
   time_point begin{1h};
+  std::size_t peers = 100;
 
   /// Begins anew with bursts that are `batch` apart.
   void use(milliseconds batch, std::uint32_t bursts) {
@@ -41,7 +42,7 @@ struct fixture {
       const auto now = sut.next_deadline();
       BOOST_TEST(sut.is_burst_due(now));
       result.push_back(std::chrono::duration_cast<milliseconds>(now - begin));
-      sut.burst_sent(queue, true, now);
+      sut.burst_sent(queue, true, peers, now);
     }
     return result;
   }
@@ -68,15 +69,15 @@ BOOST_AUTO_TEST_CASE(sends_the_first_update_at_once) {
 
 BOOST_AUTO_TEST_CASE(collects_the_updates_that_follow) {
   sut.update_added(begin);
-  sut.burst_sent(nothing, true, begin);
+  sut.burst_sent(nothing, true, peers, begin);
   BOOST_TEST(sut.next_deadline() == never);
   sut.update_added(begin + 1ms);
   sut.update_added(begin + 4ms);
   BOOST_TEST(sut.next_deadline() == begin + 5ms, "a batch after the last burst");
-  sut.burst_sent(nothing, true, begin + 7ms);
+  sut.burst_sent(nothing, true, peers, begin + 7ms);
   sut.update_added(begin + 8ms);
   BOOST_TEST(sut.next_deadline() == begin + 12ms, "from when it was sent, not when it was due");
-  sut.burst_sent(nothing, true, begin + 12ms);
+  sut.burst_sent(nothing, true, peers, begin + 12ms);
   sut.update_added(begin + 20ms);
   BOOST_TEST(sut.next_deadline() == begin + 20ms, "after a pause at once");
 }
@@ -93,7 +94,7 @@ BOOST_AUTO_TEST_CASE(does_not_repeat_a_burst_that_is_finished_or_carried_nothing
   sut.update_added(begin);
   BOOST_TEST(bursts(nothing) == times{0ms});
   sut.update_added(begin);
-  sut.burst_sent(unsent, false, begin);
+  sut.burst_sent(unsent, false, peers, begin);
   BOOST_TEST(sut.next_deadline() == never);
 }
 
@@ -101,15 +102,15 @@ BOOST_AUTO_TEST_CASE(sends_again_after_one_batch_while_an_update_is_unsent) {
   sut.update_added(begin);
   for (int i = 0; i < 20; ++i) {
     BOOST_TEST(sut.next_deadline() == begin + i * 5ms);
-    sut.burst_sent(unsent, true, sut.next_deadline());
+    sut.burst_sent(unsent, true, peers, sut.next_deadline());
   }
   BOOST_TEST(bursts(unfinished) == (times{100ms, 110ms, 130ms, 170ms}), "and then repeats");
 }
 
 BOOST_AUTO_TEST_CASE(begins_to_repeat_anew_with_another_update) {
   sut.update_added(begin);
-  sut.burst_sent(unfinished, true, begin);
-  sut.burst_sent(unfinished, true, begin + 10ms);
+  sut.burst_sent(unfinished, true, peers, begin);
+  sut.burst_sent(unfinished, true, peers, begin + 10ms);
   BOOST_TEST(sut.next_deadline() == begin + 30ms);
   sut.update_added(begin + 12ms);
   BOOST_TEST(bursts(unfinished) == (times{15ms, 25ms, 45ms, 85ms}));
@@ -130,7 +131,7 @@ BOOST_AUTO_TEST_CASE(has_as_many_bursts_as_it_is_told) {
 BOOST_AUTO_TEST_CASE(is_not_due_again_at_the_same_moment) {
   for (const auto& queue : {nothing, unfinished, unsent}) {
     sut.update_added(begin);
-    sut.burst_sent(queue, true, begin);
+    sut.burst_sent(queue, true, peers, begin);
     BOOST_TEST(!sut.is_burst_due(begin));
     sut.update_added(begin);
     BOOST_TEST(!sut.is_burst_due(begin));
@@ -139,15 +140,54 @@ BOOST_AUTO_TEST_CASE(is_not_due_again_at_the_same_moment) {
 }
 
 BOOST_AUTO_TEST_CASE(runs_smaller_rounds_after_some_without_updates) {
-  const auto rounds = [this](std::size_t peers) {
+  const auto rounds = [this](std::size_t among) {
     std::vector<std::uint32_t> result;
     for (int i = 0; i < 10; ++i)
-      result.push_back(sut.begin_round(peers));
+      result.push_back(sut.begin_round(among, begin));
     return result;
   };
   BOOST_TEST(rounds(10) == (std::vector<std::uint32_t>{3, 3, 3, 3, 3, 3, 3, 3, 1, 1}));
   sut.update_added(begin);
   BOOST_TEST(rounds(65) == (std::vector<std::uint32_t>{3, 3, 3, 3, 3, 3, 3, 3, 0, 0}));
+}
+
+BOOST_AUTO_TEST_CASE(collects_what_may_wait_for_longer_after_a_late_burst) {
+  const auto batch_after = [this](duration late, std::size_t among, bool may_wait) {
+    use(5ms, 4);
+    sut.update_added(begin - late);
+    sut.burst_sent(nothing, true, among, begin);
+    sut.update_added(begin, may_wait);
+    return sut.next_deadline() - begin;
+  };
+  BOOST_TEST(batch_after(5ms, 1000, true) == 5ms);
+  BOOST_TEST(batch_after(6ms, 100, true) == 120ms);
+  BOOST_TEST(batch_after(10ms, 33, true) == 66ms);
+  BOOST_TEST(batch_after(999ms, 32, true) == 5ms);
+  BOOST_TEST(batch_after(1s, 100, true) == 5ms);
+  BOOST_TEST(batch_after(999ms, 10'000, true) == 200ms);
+  BOOST_TEST(batch_after(999ms, 10'000, false) == 5ms);
+  sut.burst_sent(nothing, true, peers, begin + 5ms);
+  sut.update_added(begin + 2s, true);
+  sut.burst_sent(nothing, true, peers, begin + 2s);
+  sut.update_added(begin + 2s, true);
+  BOOST_TEST(sut.next_deadline() == begin + 2005ms, "until it has been punctual for a while");
+}
+
+BOOST_AUTO_TEST_CASE(lets_nothing_wait_behind_full_datagrams_after_a_late_burst) {
+  sut.update_added(begin - 100ms);
+  sut.burst_sent(unsent, true, peers, begin);
+  BOOST_TEST(sut.next_deadline() == begin + 5ms);
+}
+
+BOOST_AUTO_TEST_CASE(leaves_out_three_of_four_rounds_while_bursts_are_late) {
+  std::vector<std::uint32_t> rounds;
+  for (int i = 0; i < 12; ++i) {
+    const auto now = begin + i * 500ms;
+    sut.update_added(now - 20ms);
+    sut.burst_sent(nothing, true, peers, i < 8 ? now : now - 20ms);
+    rounds.push_back(sut.begin_round(peers, now));
+  }
+  BOOST_TEST(rounds == (std::vector<std::uint32_t>{0, 0, 0, 1, 0, 0, 0, 1, 0, 0, 3, 3}));
 }
 
 BOOST_AUTO_TEST_CASE(sends_an_update_more_often_in_a_larger_cluster) {

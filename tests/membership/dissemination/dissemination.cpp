@@ -108,6 +108,26 @@ BOOST_AUTO_TEST_CASE(a_change_diffuses_until_every_peer_has_shown_it) { // S2.3.
   BOOST_TEST(told<seen_changed>().size() == 2U);
 }
 
+BOOST_FIXTURE_TEST_CASE(a_busy_node_lets_only_news_of_newcomers_wait, updates_fixture) {
+  const auto wait_of = [this](const record& what) {
+    node.now = updates.next_deadline() + 100ms;
+    updates.tick();
+    node.members.apply(what, cause{}, {});
+    return updates.next_deadline() - node.now;
+  };
+  for (int i = 0; i < 33; ++i)
+    add("m" + std::to_string(i));
+  for (int i = 0; i < 10; ++i)
+    (void)tell("m0"); // so that one datagram takes what is new
+  BOOST_TEST(wait_of(record_of("b", joining)) == 200ms);
+  BOOST_TEST(wait_of(record_of("b", up, 100, 2)) == 200ms);
+  BOOST_TEST(wait_of(record_of("b", suspect, 100, 2)) == 5ms);
+  BOOST_TEST(wait_of(record_of("b", up, 100, 3)) == 5ms);
+  BOOST_TEST(wait_of(record_of("b", dead, 100, 3)) == 5ms);
+  BOOST_TEST(wait_of(record_of("m1", joining, 101)) == 5ms);
+  BOOST_TEST(wait_of(record_of("self", up, 100, 2)) == 5ms);
+}
+
 BOOST_AUTO_TEST_CASE(a_conflicting_delta_starts_a_reconciliation) { // S2.3.5, S2.3.4
   with_confirmed_peer();
   add(b);

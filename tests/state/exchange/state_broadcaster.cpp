@@ -99,6 +99,20 @@ BOOST_AUTO_TEST_CASE(runs_rounds_to_the_whole_fan_out_again_after_new_incarnatio
   BOOST_TEST(round() == 2U);
 }
 
+BOOST_AUTO_TEST_CASE(lets_only_entries_of_others_wait_while_it_is_busy) {
+  for (int i = 0; i < 31; ++i)
+    exchange.changed({peer_change::added, node("m" + std::to_string(i))});
+  set("k");
+  sut.entry_changed("a", "k");
+  now += 100ms;
+  sut.tick();
+  sut.entry_changed("b", "k");
+  BOOST_TEST(sut.next_deadline() == now + 200ms);
+  sut.entry_changed("a", "k");
+  BOOST_TEST(sut.next_deadline() == now + 5ms);
+  BOOST_TEST(round() == 0U);
+}
+
 BOOST_FIXTURE_TEST_SUITE(entry_broadcasts, queue_of_a)
 
 BOOST_AUTO_TEST_CASE(carry_the_present_value) {
