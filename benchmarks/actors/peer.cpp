@@ -5,6 +5,7 @@
 ///     publish NAME    publishes an actor that answers numbers with its process id
 ///     watch NAME      tells when such an actor comes and goes
 ///     hold NAME       monitors it, links to it, and waits for an answer that never comes
+///     call NAME       asks it once, and tells the error
 ///     ask NAME MS [PAUSE]
 ///                     asks it for so long, with a pause of so many ms after each answer
 #include <unistd.h>
@@ -22,6 +23,7 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/scoped_actor.hpp>
 
+#include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/cluster.hpp"
 
 using namespace caf_gossip;
@@ -71,6 +73,16 @@ caf::behavior holder(caf::event_based_actor* self, const caf::actor& whom) {
   self->request(whom, caf::infinite, std::string{"wait"})
       .then([](int) {}, [](const caf::error&) { say("fired", "request"); });
   return {[](int) {}};
+}
+
+void call(caf::actor_system& sys, const std::string& name) {
+  const auto whom = cluster::of(sys).find(name);
+  if (!whom)
+    return say("called", whom.error().text);
+  const caf::scoped_actor self{sys, true};
+  self->request(*whom, caf::infinite, 1)
+      .receive([](int pid) { say("called", "answered", pid); },
+               [](const caf::error& why) { say("called", from_caf(why).text); });
 }
 
 /// Prints how many requests were answered, how many failed, and the longest time that one took.
@@ -139,6 +151,8 @@ int main(int argc, char** argv) {
         kept.push_back(sys.spawn<caf::hidden>(linked, *whom));
       }
       say("holds", name);
+    } else if (command == "call") {
+      call(sys, name);
     } else if (command == "ask") {
       asking.emplace_back([&sys, name, span, pause] {
         ask(sys, name, std::chrono::milliseconds{span}, std::chrono::milliseconds{pause});
