@@ -102,6 +102,10 @@ void entity_kind::close() {
       caf::anon_send_exit(who, caf::exit_reason::kill);
 }
 
+actor_wire& entity_kind::wire() const {
+  return *module_.directory()->wire();
+}
+
 time_point entity_kind::now() const {
   return system_.clock().now();
 }
@@ -119,7 +123,7 @@ void entity_kind::take(caf::mailbox_element_ptr what, caf::execution_unit* ctx) 
   else if (const auto key = type_.key_of(content))
     letter.head = {{key->begin(), key->end()}, 0, 0, 0, may_be_seen(*what)};
   else
-    return module_.directory()->wire()->give_up(*what, to_caf(key.error()));
+    return wire().give_up(*what, to_caf(key.error()));
   if (is_letter && entity_parcel::is_one(*what)) // It could not be sent.
     letter = entity_parcel::take_back(std::move(what));
   else
@@ -235,8 +239,8 @@ void entity_kind::carry_out(entity_step::recall& step, caf::execution_unit* ctx)
 }
 
 void entity_kind::carry_out(entity_step::refuse& step, caf::execution_unit*) {
-  module_.directory()->wire()->give_up(*for_door(std::move(step.what)),
-                                       to_caf({step.why.code, name_ + ": " + step.why.text}));
+  wire().give_up(*for_door(std::move(step.what)),
+                 to_caf({step.why.code, name_ + ": " + step.why.text}));
 }
 
 void entity_kind::carry_out(entity_step::start& step, caf::execution_unit*) {

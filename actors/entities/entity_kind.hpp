@@ -23,6 +23,7 @@
 
 namespace caf_gossip {
 
+class actor_wire;
 class cluster_module;
 
 /// Returns what a node knows of the members, and of who runs this kind.
@@ -74,6 +75,7 @@ public:
   [[nodiscard]] std::optional<node_id> owner(const std::string& key);
   /// The manager is reminded to call it a moment after something has happened.
   [[nodiscard]] entity_census census();
+  [[nodiscard]] actor_wire& wire() const;
   [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] const entity_kind_type& type() const { return type_; }
   [[nodiscard]] bool is_portable() const { return type_.is_portable; }

@@ -6,14 +6,13 @@
 #include <caf/actor_config.hpp>
 #include <caf/make_actor.hpp>
 #include <caf/monitorable_actor.hpp>
-#include <caf/scoped_execution_unit.hpp>
 #include <caf/sec.hpp>
 #include <caf/send.hpp>
 
 #include "actors/entities/entity_kind.hpp"
 #include "actors/entities/entity_parcel.hpp"
 #include "actors/error.hpp"
-#include "actors/links/content.hpp"
+#include "actors/links/actor_wire.hpp"
 #include "actors/passed_message.hpp"
 #include "actors/type_ids.hpp"
 
@@ -56,12 +55,12 @@ expected<std::string> state_of(caf::scheduled_actor& self) {
 }
 
 /// The answer of an entity to `entity_ends` stands for its state.
-expected<std::string> state_in(caf::actor_system& sys, const caf::message& last_words) {
-  caf::scoped_execution_unit unit{&sys};
+expected<std::string> state_in(actor_wire& wire, const caf::message& last_words) {
   std::vector<char> bytes;
   if (!last_words.empty())
-    if (const auto why = save_content(unit, last_words, bytes))
-      return fail(errc::invalid_argument, "its last message cannot be written: " + sys.render(why));
+    if (const auto why = wire.encode(last_words, bytes))
+      return fail(errc::invalid_argument,
+                  "its last message cannot be written: " + wire.system().render(why));
   return std::string(bytes.begin(), bytes.end());
 }
 
@@ -105,8 +104,7 @@ expected<void> entity_run::restore(entity_body& who) {
   if (kind_->is_portable())
     return read_by([&](caf::deserializer& source) { return self.load_state(source, 0); },
                    {state_.begin(), state_.end()});
-  caf::scoped_execution_unit unit{&self.system()};
-  auto first = load_content(unit, state_);
+  auto first = kind_->wire().decode(state_);
   if (!first)
     return fail(errc::invalid_argument,
                 "its last message cannot be read: " + self.system().render(first.error()));
@@ -220,7 +218,7 @@ void entity_run::end(caf::scheduled_actor& self, caf::mailbox_element& order) {
   if (!self.alive() && !self.fail_state())
     finish_turn(self, std::string{});
   else if (kind_->is_portable() || has_read_) // Otherwise it may not have got its first message.
-    finish_turn(self, kind_->is_portable() ? state_of(self) : state_in(self.system(), last_words));
+    finish_turn(self, kind_->is_portable() ? state_of(self) : state_in(kind_->wire(), last_words));
   self.quit();
 }
 

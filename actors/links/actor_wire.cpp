@@ -13,6 +13,7 @@
 #include <caf/make_actor.hpp>
 #include <caf/resumable.hpp>
 #include <caf/scheduler/abstract_coordinator.hpp>
+#include <caf/scoped_execution_unit.hpp>
 #include <caf/sec.hpp>
 
 #include "actors/actor_thread.hpp"
@@ -92,9 +93,7 @@ void run_some(caf::actor_system& sys, std::vector<caf::resumable*> jobs) {
 class link_reader final : public net::letter_reader {
 public:
   link_reader(std::shared_ptr<actor_wire> wire, std::shared_ptr<member_link> link)
-      : wire_(std::move(wire)), link_(std::move(link)), unit_(wire_->system()) {
-    unit_.proxy_registry_ptr(&wire_->proxies());
-  }
+      : wire_(std::move(wire)), link_(std::move(link)), unit_(wire_->system()) {}
 
   void on_letter(const wire::letter& what) override { wire_->receive(what, link_, unit_); }
   std::function<void()> on_turn_done() override {
@@ -260,6 +259,8 @@ void actor_wire::connect(const std::shared_ptr<member_link>& link) const {
 }
 
 caf::strong_actor_ptr actor_wire::make_proxy(caf::node_id node, caf::actor_id who) {
+  if (!node && who == 0) // an empty handle
+    return nullptr;
   const bool is_remote = node && node != system_.node() && who != 0;
   const auto link = is_remote ? link_to(node) : nullptr;
   if (!link || !link->has_room_for_handle()) {
@@ -405,7 +406,7 @@ void actor_wire::deliver(const wire::letter& what, const std::shared_ptr<member_
   }
   auto& [id, sender, target, open] = *to;
   const bool is_passed_on = !what.sender_node.empty();
-  auto message = read(what, target, unit);
+  auto message = read(what, target);
   if (!message && !id.is_response()) {
     ++counters_.messages_refused;
     if (!id.is_request())
@@ -465,8 +466,7 @@ std::optional<actor_wire::delivery> actor_wire::address(const wire::letter& what
 }
 
 caf::expected<caf::message> actor_wire::read(const wire::letter& what,
-                                             const exposed_actors::found& target,
-                                             caf::execution_unit& unit) {
+                                             const exposed_actors::found& target) {
   if (!what.is_whole())
     return to_caf({errc::limit_reached, "a message of " + std::to_string(what.bytes)
                                             + " bytes is too long for this node"});
@@ -476,11 +476,18 @@ caf::expected<caf::message> actor_wire::read(const wire::letter& what,
     return to_caf({errc::limit_reached,
                    "the actor does not keep up: " + std::to_string(target.waiting->bytes())
                        + " bytes of messages wait for it"});
-  // What the letter refers to is memory of its reader.
-  const std::span content{const_cast<char*>(reinterpret_cast<const char*>(what.content.data())),
-                          what.content.size()};
-  exposed_->read_numbers(content);
-  auto result = load_content(unit, content);
+  return decode({reinterpret_cast<const char*>(what.content.data()), what.content.size()});
+}
+
+caf::error actor_wire::encode(const caf::type_erased_tuple& what, std::vector<char>& to) {
+  caf::scoped_execution_unit unit{&system_};
+  return save_content(unit, *exposed_, what, to);
+}
+
+caf::expected<caf::message> actor_wire::decode(std::span<const char> from) {
+  caf::scoped_execution_unit unit{&system_};
+  unit.proxy_registry_ptr(&proxies_);
+  auto result = load_content(unit, *exposed_, from);
   if (forget_refused_handles() && result)
     return to_caf({errc::limit_reached, "the message brings more handles than this node can hold"});
   return result;

@@ -12,6 +12,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -143,6 +144,10 @@ public:
   void give_up(const caf::mailbox_element& what, const caf::error& why);
   void connect(const std::shared_ptr<member_link>& link) const;
 
+  /// Writes a content for other nodes, and reads theirs (content.hpp).
+  caf::error encode(const caf::type_erased_tuple& what, std::vector<char>& to);
+  caf::expected<caf::message> decode(std::span<const char> from);
+
   /// Does what a letter says.
   void receive(const wire::letter& what, const std::shared_ptr<member_link>& from,
                caf::execution_unit& unit);
@@ -172,8 +177,7 @@ private:
                caf::execution_unit& unit);
   /// Returns nothing if the message answers nothing.
   std::optional<delivery> address(const wire::letter& what, const caf::node_id& from);
-  caf::expected<caf::message> read(const wire::letter& what, const exposed_actors::found& target,
-                                   caf::execution_unit& unit);
+  caf::expected<caf::message> read(const wire::letter& what, const exposed_actors::found& target);
   void watch(std::uint64_t whom, const std::shared_ptr<member_link>& from);
   void change_link(const wire::letter& what, const caf::node_id& from);
 

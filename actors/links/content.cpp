@@ -11,7 +11,9 @@
 #include <type_traits>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
+#include <caf/actor_registry.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 #include <caf/binary_deserializer.hpp>
@@ -22,6 +24,7 @@
 #include <caf/sec.hpp>
 #include <caf/type_nr.hpp>
 
+#include "actors/links/exposed_actors.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 
 namespace caf_gossip {
@@ -71,10 +74,41 @@ std::array<char, Size> in_other_order(std::array<char, Size> bytes) {
   return bytes;
 }
 
+/// CAF writes a handle as the id of the actor and then that of its node, and tells nobody. So a
+/// number is taken for an actor if the id of this node follows it in the same value of a message.
+bool begins_with_node(std::string_view bytes, const exposed_actors& own) {
+  const auto& node = own.node();
+  return bytes.starts_with({reinterpret_cast<const char*>(node.data()), node.size()});
+}
+
 class content_writer final : public for_each_value<caf::serializer, content_writer> {
 public:
   content_writer(caf::execution_unit* unit, std::vector<char>& to) : for_each_value(unit), to_(to) {
     to_.clear();
+  }
+
+  /// Does what `caf::message::save` does, and gives handles their numbers.
+  caf::error message(const caf::type_erased_tuple& what, exposed_actors& own) {
+    const auto& types = context()->system().types();
+    std::string names{"@<>"};
+    for (std::size_t at = 0; at < what.size(); ++at) {
+      const auto type = what.type(at);
+      const auto& name = types.portable_name(type);
+      if (name == types.default_type_name())
+        return caf::make_error(caf::sec::unknown_type, type.second ? type.second->name() : "");
+      names.append(1, '+').append(name);
+    }
+    put(std::uint16_t{0});
+    put(names);
+    for (std::size_t at = 0; at < what.size(); ++at) {
+      last_ = {};
+      if (auto failed = what.save(at, *this))
+        return failed;
+    }
+    for (const auto& [id, end] : before_nodes_)
+      if (begins_with_node({to_.data() + end, to_.size() - end}, own))
+        std::ranges::copy(bytes_for(own.number_for(id)), to_.data() + end - sizeof id);
+    return {};
   }
 
   caf::error begin_object(std::uint16_t& number, std::string& name) override {
@@ -97,6 +131,20 @@ public:
 private:
   friend class for_each_value<caf::serializer, content_writer>;
 
+  struct written_number {
+    std::uint64_t what = 0;
+    std::size_t end = 0;
+  };
+
+  caf::error pass_on(std::uint64_t& what) {
+    constexpr auto kind_of_node = static_cast<std::uint64_t>(caf::node_id::default_data::class_id);
+    if (what == kind_of_node && last_.end == to_.size())
+      before_nodes_.push_back(last_);
+    put(what);
+    last_ = {what, to_.size()};
+    return {};
+  }
+
   template <class T>
   caf::error pass_on(T& what) {
     if constexpr (plain_number<T> || std::is_same_v<T, std::string>) {
@@ -109,8 +157,13 @@ private:
 
   /// CAF would not read -0.0 as zero.
   template <plain_number T>
+  static number_bytes<T> bytes_for(T what) {
+    return in_other_order(std::bit_cast<number_bytes<T>>(what == 0 ? T{} : what));
+  }
+
+  template <plain_number T>
   void put(T what) {
-    for (const char one : in_other_order(std::bit_cast<number_bytes<T>>(what == 0 ? T{} : what)))
+    for (const char one : bytes_for(what))
       to_.push_back(one);
   }
 
@@ -126,6 +179,8 @@ private:
   }
 
   std::vector<char>& to_;
+  written_number last_;
+  std::vector<written_number> before_nodes_;
 };
 
 /// Does this list of types name one that steers CAF itself?
@@ -187,8 +242,10 @@ public:
   /// Of one list. CAF takes the memory for a list of bytes before it reads them.
   static constexpr std::size_t elements_beyond_bytes_max = std::size_t{1} << 24U;
 
-  content_reader(caf::execution_unit* unit, std::span<const char> from)
+  /// Both are null for a value.
+  content_reader(caf::execution_unit* unit, exposed_actors* own, std::span<const char> from)
       : for_each_value(unit),
+        own_(own),
         rest_(from.data(), from.size()),
         elements_left_(elements_per_byte * from.size() + elements_without_bytes) {}
 
@@ -215,8 +272,15 @@ public:
         return caf::make_error(caf::sec::unknown_type, std::string{name});
       if (auto failed = values.back()->load(*this))
         return failed;
+      if (!unknown_.empty() && last_unknown_ == rest_.data()) // The node is the next value.
+        unknown_.pop_back();
+      last_unknown_ = nullptr;
       at = end;
     }
+    // Once more, because CAF may have learned such an id while this was read.
+    for (const auto& [id, was_actor] : unknown_)
+      if (was_actor || is_actor(id))
+        return caf::make_error(caf::sec::invalid_argument, "it names an actor without its number");
     return caf::message{caf::detail::message_data::cow_ptr{
         caf::make_counted<caf::detail::dynamic_message_data>(std::move(values))}};
   }
@@ -244,6 +308,20 @@ public:
 private:
   friend class for_each_value<caf::deserializer, content_reader>;
 
+  caf::error pass_on(std::uint64_t& to) {
+    if (!take(to))
+      return fail(caf::sec::end_of_stream);
+    if (own_ == nullptr || !begins_with_node(rest_, *own_))
+      return {};
+    if (const auto id = own_->id_for(to)) {
+      to = *id;
+    } else {
+      unknown_.emplace_back(to, is_actor(to));
+      last_unknown_ = rest_.data();
+    }
+    return {};
+  }
+
   template <class T>
   caf::error pass_on(T& to) {
     if constexpr (plain_number<T> || std::is_same_v<T, std::string>) {
@@ -255,6 +333,10 @@ private:
       rest_.remove_prefix(rest_.size() - source.remaining());
       return {};
     }
+  }
+
+  [[nodiscard]] bool is_actor(caf::actor_id who) {
+    return context()->system().registry().get(who) != nullptr;
   }
 
   bool take_raw(std::size_t size, void* to) {
@@ -322,6 +404,11 @@ private:
     return why;
   }
 
+  exposed_actors* const own_;
+  /// Numbers before the id of this node that it has not given away, and whether CAF had an actor
+  /// with that id. Where the last one ends.
+  std::vector<std::pair<std::uint64_t, bool>> unknown_;
+  const char* last_unknown_ = nullptr;
   std::string_view rest_;
   std::size_t elements_left_;
   const std::uintptr_t bottom_ = stack_position();
@@ -333,14 +420,14 @@ private:
 
 } // namespace
 
-caf::error save_content(caf::execution_unit& unit, const caf::type_erased_tuple& what,
-                        std::vector<char>& to) {
-  content_writer sink{&unit, to};
-  return caf::message::save(sink, what);
+caf::error save_content(caf::execution_unit& unit, exposed_actors& own,
+                        const caf::type_erased_tuple& what, std::vector<char>& to) {
+  return content_writer{&unit, to}.message(what, own);
 }
 
-caf::expected<caf::message> load_content(caf::execution_unit& unit, std::span<const char> from) {
-  content_reader source{&unit, from};
+caf::expected<caf::message> load_content(caf::execution_unit& unit, exposed_actors& own,
+                                         std::span<const char> from) {
+  content_reader source{&unit, &own, from};
   caf::expected<caf::message> result{caf::message{}};
   // Some types of CAF throw when they are not what they say.
   if (thrown_by([&] { result = source.message(); })
@@ -357,7 +444,7 @@ caf::error save_value(const std::function<caf::error(caf::serializer&)>& write,
 
 caf::expected<std::size_t> load_value(const std::function<caf::error(caf::deserializer&)>& read,
                                       std::span<const char> from) {
-  content_reader source{nullptr, from};
+  content_reader source{nullptr, nullptr, from};
   if (auto failed = read(source))
     return failed;
   return source.remaining();

@@ -17,14 +17,18 @@
 
 namespace caf_gossip {
 
-/// Replaces `to`. Errors: CAF's own, such as `unknown_type` for a type without a name.
-[[nodiscard]] caf::error save_content(caf::execution_unit& unit, const caf::type_erased_tuple& what,
-                                      std::vector<char>& to);
+class exposed_actors;
 
-/// Reads bytes that may lie. Errors: `unknown_type`; others if the bytes are no message, nest too
-/// deep, or hold what steers CAF itself (groups and its streams).
-[[nodiscard]] caf::expected<caf::message> load_content(caf::execution_unit& unit,
-                                                       std::span<const char> from);
+/// Replaces `to`. Handles of this node's actors get their numbers, which gives those away. Errors:
+/// CAF's own, such as `unknown_type` for a type without a name.
+[[nodiscard]] caf::error save_content(caf::execution_unit& unit, exposed_actors& own,
+                                      const caf::type_erased_tuple& what, std::vector<char>& to);
+
+/// Reads bytes that may lie. An unknown number becomes an empty handle. Errors: `unknown_type`;
+/// others if the bytes are no message, nest too deep, name an actor of this node by its id, or hold
+/// what steers CAF itself (groups and its streams).
+[[nodiscard]] caf::expected<caf::message>
+load_content(caf::execution_unit& unit, exposed_actors& own, std::span<const char> from);
 
 /// The same for a value, which can hold neither handles nor messages (`no_context`).
 [[nodiscard]] caf::error save_value(const std::function<caf::error(caf::serializer&)>& write,

@@ -1,12 +1,9 @@
 #include "actors/links/exposed_actors.hpp"
 
-#include <algorithm>
-#include <cstring>
 #include <utility>
 
 #include <caf/actor_registry.hpp>
 #include <caf/actor_system.hpp>
-#include <caf/detail/network_order.hpp>
 
 namespace caf_gossip {
 
@@ -21,7 +18,7 @@ std::uint64_t exposed_actors::give(const caf::strong_actor_ptr& who, std::uint64
     if (!is_new)
       return known->second;
     if (number == 0)
-      known->second = number = secrets_.at(who->id()) | 2U; // neither 0 nor one that all nodes know
+      known->second = number = secrets_.at(who->id()) | secret_bit;
     by_number_.insert_or_assign(number, entry{who, std::make_shared<byte_count>(unread_), {}});
   }
   // Called at once if it has ended.
@@ -97,47 +94,17 @@ std::size_t exposed_actors::size() const {
 
 // -- handles in messages --------------------------------------------------------------------------
 
-template <class F>
-void exposed_actors::for_each_handle(std::span<char> content, const F& translate) {
-  auto* at = content.data();
-  auto left = content.size();
-  while (left > own_.size()) {
-    // `memmem` makes a table first, which takes longer than to read a short message.
-    constexpr std::size_t rare_byte = 6; // of the kind of the id, and no letter of ASCII
-    if (std::memchr(at, own_[rare_byte], left) == nullptr)
-      return;
-    auto* const found = static_cast<char*>(::memmem(at, left, own_.data(), own_.size()));
-    if (found == nullptr)
-      return;
-    std::uint64_t number = 0;
-    if (auto* const where = found - sizeof number; where >= content.data()) {
-      std::memcpy(&number, where, sizeof number);
-      number = caf::detail::to_network_order(translate(caf::detail::from_network_order(number)));
-      std::memcpy(where, &number, sizeof number);
-      // The new bytes must not complete a handle before them, which nobody has translated.
-      const auto* const before = where - std::min(where - content.data(), std::ssize(own_) - 1);
-      if (::memmem(before, static_cast<std::size_t>(found - before), own_.data(), own_.size()))
-        std::memset(where, 0xff, sizeof number);
-    }
-    at = found + own_.size();
-    left = static_cast<std::size_t>(content.data() + content.size() - at);
-  }
+std::uint64_t exposed_actors::number_for(caf::actor_id who) {
+  const auto known = system_.registry().get<caf::strong_actor_ptr>(who);
+  return known ? give(known) : who;
 }
 
-void exposed_actors::write_numbers(std::span<char> content) {
-  for_each_handle(content, [this](caf::actor_id id) {
-    return give(system_.registry().get<caf::strong_actor_ptr>(id));
-  });
-}
-
-void exposed_actors::read_numbers(std::span<char> content) {
-  for_each_handle(content, [this](std::uint64_t number) -> caf::actor_id {
-    const auto who = find(number).who;
-    if (!who)
-      return 0;
-    system_.registry().put(who->id(), who);
-    return who->id();
-  });
+std::optional<caf::actor_id> exposed_actors::id_for(std::uint64_t number) {
+  const auto who = (number & secret_bit) == 0 ? nullptr : find(number).who;
+  if (!who)
+    return std::nullopt;
+  system_.registry().put(who->id(), who);
+  return who->id();
 }
 
 } // namespace caf_gossip

@@ -8,8 +8,8 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
-#include <span>
 #include <unordered_map>
 #include <utility>
 
@@ -61,21 +61,23 @@ public:
   void forget(caf::actor_id who);
   void forget_all();
 
-  /// In content that CAF has written, handles of actors of this node get their numbers, and back.
-  /// An unknown number becomes no actor.
-  void write_numbers(std::span<char> content);
-  void read_numbers(std::span<char> content);
+  /// Gives away an actor whose handle CAF has written. Any other id stays as it is.
+  [[nodiscard]] std::uint64_t number_for(caf::actor_id who);
+  /// Returns the id under which CAF now finds the actor with this secret number, if there is one.
+  [[nodiscard]] std::optional<caf::actor_id> id_for(std::uint64_t number);
+  /// How the node of such a handle is written. It stands behind the number.
+  [[nodiscard]] const node_bytes& node() const { return own_; }
 
   [[nodiscard]] std::size_t size() const;
 
 private:
+  /// Neither 0 nor a number that all nodes know has it.
+  static constexpr std::uint64_t secret_bit = 2;
+
   void ended(caf::actor_id who, const caf::error& why);
   entry take(caf::actor_id who, std::uint64_t& number);
-  template <class F>
-  void for_each_handle(std::span<char> content, const F& translate);
 
   caf::actor_system& system_;
-  /// How the node of such a handle is written. It stands behind the number.
   const node_bytes own_;
   const load unread_ = std::make_shared<byte_count>();
   report tell_;

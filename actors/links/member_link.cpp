@@ -16,7 +16,6 @@
 #include "actors/ending.hpp"
 #include "actors/error.hpp"
 #include "actors/links/actor_wire.hpp"
-#include "actors/links/content.hpp"
 #include "actors/messages.hpp"
 #include "actors/passed_message.hpp"
 
@@ -148,17 +147,9 @@ void member_link::connect(std::unique_lock<std::mutex>& guard) {
   wire_->connect(shared_from_this());
 }
 
-caf::error member_link::encode(const caf::mailbox_element& what, std::vector<char>& to) {
-  caf::scoped_execution_unit unit{&wire_->system()};
-  auto failed = save_content(unit, what.content(), to);
-  if (!failed)
-    wire_->exposed().write_numbers(to);
-  return failed;
-}
-
 std::size_t member_link::size_of(const caf::mailbox_element& what) {
   std::vector<char> content;
-  (void)encode(what, content);
+  (void)wire_->encode(what.content(), content);
   return content.size();
 }
 
@@ -169,7 +160,7 @@ void member_link::transmit(std::uint64_t target, const caf::mailbox_element& wha
   // Memory is kept for the next message. Saving a value may send another one.
   thread_local std::vector<char> kept;
   auto content = std::exchange(kept, {});
-  if (const auto failed = encode(what, content))
+  if (const auto failed = wire_->encode(what.content(), content))
     return not_sent(target, what, failed);
   const auto number = note_request(target, what);
   if (!number)
@@ -214,7 +205,7 @@ void member_link::not_sent(std::uint64_t target, const caf::mailbox_element& wha
   auto cause = from_caf(why);
   cause.text = "the actor has answered, but that cannot be sent: " + cause.text;
   std::vector<char> content;
-  (void)encode(*caf::make_mailbox_element(nullptr, what.mid, {}, to_caf(cause)), content);
+  (void)wire_->encode(caf::make_message(to_caf(cause)), content);
   wire::letter letter{wire::letter_kind::message, target};
   letter.message_id = what.mid.integer_value();
   letter.is_notice = true;

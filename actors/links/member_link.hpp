@@ -138,7 +138,6 @@ private:
   void refuse(const std::deque<waiting_message>& all, const caf::error& why);
   static void write(net::letter_stream& over, wire::letter what);
   void write_link(std::uint64_t there, const caf::strong_actor_ptr& here, bool on);
-  caf::error encode(const caf::mailbox_element& what, std::vector<char>& to);
   [[nodiscard]] std::size_t size_of(const caf::mailbox_element& what);
   /// Tells whoever waits for an answer.
   void not_sent(std::uint64_t target, const caf::mailbox_element& what, const caf::error& why);

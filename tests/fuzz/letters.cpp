@@ -30,9 +30,9 @@ struct silent_actor final : caf::actor_proxy {
 /// A node with two actors. The sender knows the number of one, and the id of the other.
 struct receiver final : caf::proxy_registry::backend {
   receiver() {
-    set_node_id(sys, "n244"); // whose last byte is 0, as the first one of each actor's id
+    set_node_id(sys, "n244"); // as in the corpus
     exposed = std::make_shared<exposed_actors>(sys);
-    exposed->give(make_proxy(sys.node(), 'a'), 0x4141'4141'4141'4141);
+    exposed->give(make_proxy(sys.node(), 'a'), 0x4242'4242'4242'4242);
     kept = make_proxy(sys.node(), 'b');
     sys.registry().put(kept->id(), kept);
   }
@@ -75,14 +75,13 @@ void content(input data) {
   caf::scoped_execution_unit unit{&node.sys};
   unit.proxy_registry_ptr(&others);
   const auto holders = node.holders();
-  std::vector<char> bytes(data.begin(), data.end());
-  node.exposed->read_numbers(bytes);
-  const auto read = load_content(unit, bytes);
+  const auto read =
+      load_content(unit, *node.exposed, {reinterpret_cast<const char*>(data.data()), data.size()});
   if (!read)
     return;
   require(node.holders() == holders, "no handle of an actor comes about without its number");
   std::vector<char> again;
-  require(!save_content(unit, *read, again), "what was read can be written");
+  require(!save_content(unit, *node.exposed, *read, again), "what was read can be written");
 }
 
 } // namespace caf_gossip::fuzz

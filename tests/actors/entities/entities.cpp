@@ -296,6 +296,29 @@ BOOST_AUTO_TEST_CASE(without_inspect_hand_over_a_message_of_their_own) {
   }
 }
 
+BOOST_AUTO_TEST_CASE(may_hand_over_handles_of_actors) {
+  struct contact {
+    caf::actor whom;
+  };
+  counting_actor role;
+  auto helper = role.in(*nodes[0]);
+  const auto make = [](caf::stateful_actor<contact>* self, const std::string&) {
+    return caf::behavior{[self](const caf::actor& whom) { self->state.whom = whom; },
+                         [self](int what) { return self->delegate(self->state.whom, what); },
+                         [self](entity_ends) { return self->state.whom; }};
+  };
+  for (std::size_t node = 0; node < 3; ++node) {
+    users[node] = facade(node).entities<std::string>("user", make).value();
+    world.advance(1s);
+    for (int i = 0; i < 20; ++i) {
+      if (node == 0)
+        caf::anon_send(users[0], name(i), helper);
+      BOOST_TEST(add(node, name(i), i) == i + 1);
+    }
+  }
+  kill(world, helper);
+}
+
 BOOST_AUTO_TEST_CASE(refuse_options_and_messages_that_cannot_work) {
   const auto code = [](const auto& result) { return result ? errc::none : result.error().code; };
   auto node = facade(0);
@@ -528,6 +551,30 @@ BOOST_FIXTURE_TEST_CASE(stop_with_singletons_on_the_smaller_side_and_come_back, 
     BOOST_TEST(add(2, name(i)) == 3);
   world.advance(1s);
   expect_sides(true);
+}
+
+BOOST_FIXTURE_TEST_CASE(of_the_smaller_side_leave_the_store_to_the_others, majority_fixture) {
+  const auto store = std::make_shared<memory_store>();
+  run_on_all({.store = store});
+  for (int i = 0; i < 60; ++i)
+    BOOST_TEST(add(2, name(i)) == 1);
+  world.advance(2s);
+  store->is_broken = true; // so that node 2 has states which it would like to save
+  for (int i = 0; i < 60; ++i)
+    if (facade(2).owner("user", name(i)).value() == facade(2).self().id)
+      BOOST_TEST(add(2, name(i), 100) == 101);
+  cut_off(2);
+  world.advance(30s);
+  store->is_broken = false;
+  for (int i = 0; i < 60; ++i)
+    BOOST_TEST(add(0, name(i)) == 2);
+  world.advance(5s);
+  const auto saved = store->states;
+  reconnect(2);
+  world.advance(60s);
+  BOOST_TEST((store->states == saved));
+  for (int i = 0; i < 60; ++i)
+    BOOST_TEST(add(2, name(i)) == 3);
 }
 
 BOOST_AUTO_TEST_CASE(of_one_kind_may_need_the_majority_alone) {

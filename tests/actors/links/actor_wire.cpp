@@ -6,7 +6,6 @@
 #include <caf/scoped_execution_unit.hpp>
 
 #include "actors/ending.hpp"
-#include "actors/links/content.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -27,7 +26,7 @@ struct wire_fixture : reaching_nodes {
   void bring(std::uint64_t target, caf::message_id id, int number) {
     caf::scoped_execution_unit unit{&nodes[0]->sys()};
     std::vector<char> content;
-    BOOST_REQUIRE(!save_content(unit, caf::make_message(number), content));
+    BOOST_REQUIRE(!sut->encode(caf::make_message(number), content));
     wire::letter what{wire::letter_kind::message, target};
     what.message_id = id.integer_value();
     what.content = {reinterpret_cast<const std::uint8_t*>(content.data()), content.size()};

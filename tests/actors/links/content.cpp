@@ -19,6 +19,7 @@
 #include <caf/scoped_execution_unit.hpp>
 #include <caf/sec.hpp>
 
+#include "actors/links/exposed_actors.hpp"
 #include "caf_gossip/typed_state.hpp"
 
 /// Takes no bytes on the wire.
@@ -47,16 +48,17 @@ struct content_fixture {
                          cfg.add_message_type<std::vector<weightless>>("weightless"),
                          cfg.add_message_type<table>("table"), cfg)};
   caf::scoped_execution_unit unit{&sys};
+  caf_gossip::exposed_actors own{sys};
 
   caf::error load(const std::vector<char>& from) {
-    const auto result = load_content(unit, from);
+    const auto result = load_content(unit, own, from);
     return result ? caf::error{} : result.error();
   }
 
   caf::message there_and_back(const caf::message& what) {
     std::vector<char> bytes;
-    BOOST_REQUIRE(!save_content(unit, what, bytes));
-    const auto again = load_content(unit, bytes);
+    BOOST_REQUIRE(!save_content(unit, own, what, bytes));
+    const auto again = load_content(unit, own, bytes);
     BOOST_REQUIRE(static_cast<bool>(again));
     return *again;
   }
@@ -100,7 +102,7 @@ BOOST_AUTO_TEST_CASE(has_the_bytes_of_cafs_serializer_and_comes_back_as_it_was) 
         caf::make_message(table(200, std::vector<bool>(1000, true))),
         caf::make_message(caf::make_message(1), caf::make_message(), caf::error{caf::sec::none})}) {
     std::vector<char> bytes;
-    BOOST_REQUIRE(!save_content(unit, one, bytes));
+    BOOST_REQUIRE(!save_content(unit, own, one, bytes));
     std::vector<char> of_caf;
     caf::binary_serializer sink{&unit, of_caf};
     BOOST_REQUIRE(!one.save(sink));
@@ -108,7 +110,7 @@ BOOST_AUTO_TEST_CASE(has_the_bytes_of_cafs_serializer_and_comes_back_as_it_was) 
     const auto again = there_and_back(one);
     BOOST_TEST(again.type_token() == one.type_token());
     BOOST_TEST(caf::to_string(again) == caf::to_string(one));
-    BOOST_REQUIRE(!save_content(unit, again, bytes));
+    BOOST_REQUIRE(!save_content(unit, own, again, bytes));
     BOOST_TEST((bytes == of_caf));
   }
 }
@@ -128,7 +130,8 @@ BOOST_AUTO_TEST_CASE(may_have_every_number_and_so_may_values) {
 
 BOOST_AUTO_TEST_CASE(of_a_type_without_a_name_cannot_be_sent) {
   std::vector<char> bytes;
-  BOOST_TEST((save_content(unit, caf::make_message(nameless{}), bytes) == caf::sec::unknown_type));
+  BOOST_TEST(
+      (save_content(unit, own, caf::make_message(nameless{}), bytes) == caf::sec::unknown_type));
 }
 
 // CAF's own deserializer takes 4 GiB for 20 bytes.
@@ -205,7 +208,7 @@ BOOST_AUTO_TEST_CASE(that_nests_deep_is_refused_on_a_small_stack) {
 BOOST_AUTO_TEST_CASE(that_is_broken_inside_or_too_long_is_refused) {
   std::vector<char> bytes;
   BOOST_REQUIRE(
-      !save_content(unit, caf::make_message(caf::make_message(std::string{"text"})), bytes));
+      !save_content(unit, own, caf::make_message(caf::make_message(std::string{"text"})), bytes));
   for (std::size_t size = 0; size < bytes.size(); ++size)
     BOOST_TEST(static_cast<bool>(load({bytes.begin(), bytes.begin() + static_cast<long>(size)})));
   bytes.push_back(0);

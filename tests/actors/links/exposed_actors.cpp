@@ -3,6 +3,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include <caf/binary_serializer.hpp>
 #include <caf/scoped_execution_unit.hpp>
 
 #include "actors/links/content.hpp"
@@ -30,12 +31,19 @@ struct exposed_fixture : reaching_nodes {
   std::vector<char> written(const caf::message& what) {
     caf::scoped_execution_unit unit{&nodes[0]->sys()};
     std::vector<char> result;
-    BOOST_REQUIRE(!save_content(unit, what, result));
+    BOOST_REQUIRE(!save_content(unit, *exposed, what, result));
     return result;
   }
-  std::string read(const std::vector<char>& from) {
+  std::vector<char> written_by_caf(const caf::message& what) {
     caf::scoped_execution_unit unit{&nodes[0]->sys()};
-    return caf::to_string(load_content(unit, from).value());
+    std::vector<char> result;
+    caf::binary_serializer sink{&unit, result};
+    BOOST_REQUIRE(!what.save(sink));
+    return result;
+  }
+  caf::expected<caf::message> read(const std::vector<char>& from) {
+    caf::scoped_execution_unit unit{&nodes[0]->sys()};
+    return load_content(unit, *exposed, from);
   }
 };
 
@@ -66,20 +74,27 @@ BOOST_AUTO_TEST_CASE(get_a_new_number_when_they_were_forgotten) {
 
 BOOST_AUTO_TEST_CASE(travel_as_numbers_inside_of_messages) {
   const auto message = caf::make_message(one, 7, one, std::string{"text"});
-  auto content = written(message);
-  const auto before = content;
-  exposed->write_numbers(content);
-  BOOST_TEST(content != before);
-  exposed->read_numbers(content);
-  BOOST_TEST(content == before);
-  BOOST_TEST(read(content) == caf::to_string(message));
+  const auto content = written(message);
+  BOOST_TEST(content != written_by_caf(message));
+  BOOST_TEST(caf::to_string(read(content).value()) == caf::to_string(message));
 }
 
 // Whoever writes the id of an actor into a message gets nothing by that.
 BOOST_AUTO_TEST_CASE(cannot_be_guessed_inside_of_messages) {
-  auto content = written(caf::make_message(one));
-  exposed->read_numbers(content);
-  BOOST_TEST(read(content).find(std::to_string(one->id())) == std::string::npos);
+  BOOST_TEST((read(written_by_caf(caf::make_message(one))).error() == caf::sec::invalid_argument));
+}
+
+BOOST_AUTO_TEST_CASE(leave_other_values_beside_the_id_of_their_node_alone) {
+  const auto node = one->node();
+  const auto with_handle = written(caf::make_message(one));
+  const auto message =
+      caf::make_message(node, one->id(), node, std::uint64_t{1}, node, caf::get_atom::value, node,
+                        std::string(with_handle.begin(), with_handle.end()));
+  auto gate = role.in(*nodes[0]);
+  exposed->give(caf::actor_cast<caf::strong_actor_ptr>(gate), 1);
+  BOOST_TEST(written(message) == written_by_caf(message));
+  BOOST_TEST(written_by_caf(read(written(message)).value()) == written_by_caf(message));
+  kill(world, gate);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

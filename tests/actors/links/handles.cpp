@@ -59,6 +59,20 @@ BOOST_AUTO_TEST_CASE(of_a_third_node_lead_there_directly) {
   BOOST_TEST(world.wires->connected.contains({nodes[2]->sys().node(), nodes[0]->sys().node()}));
 }
 
+BOOST_AUTO_TEST_CASE(may_be_empty_or_of_an_actor_that_has_ended) {
+  const auto whom = found("board");
+  caf::anon_send(whom, caf::actor{});
+  world.settle();
+  BOOST_TEST(!board.known);
+  auto mine = counter.in(*nodes[2]);
+  const auto ended = mine;
+  kill(world, mine);
+  caf::anon_send(whom, ended);
+  world.settle();
+  BOOST_REQUIRE(static_cast<bool>(board.known));
+  BOOST_TEST(nodes[1]->ask<int>(board.known, 1).code() != errc::none);
+}
+
 BOOST_AUTO_TEST_CASE(of_senders_bring_messages_back) {
   int got = 0;
   const auto whom = found("board");
