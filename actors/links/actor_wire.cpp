@@ -113,6 +113,13 @@ private:
   arrivals unit_;
 };
 
+/// Of the reason why an actor has ended. Every node may send so much.
+constexpr std::size_t context_bytes_max = 1024;
+
+std::span<const char> content_of(const wire::letter& what) {
+  return {reinterpret_cast<const char*>(what.content.data()), what.content.size()};
+}
+
 wire::letter letter_of_end(std::uint64_t who, const caf::error& why) {
   wire::letter result{wire::letter_kind::ended, who};
   if (why) {
@@ -148,8 +155,12 @@ void actor_wire::start(connector connect,
     const auto self = weak.lock();
     if (!self)
       return;
+    std::vector<char> context;
+    if (why && !why.context().empty()
+        && (self->encode(why.context(), context) || context.size() > context_bytes_max))
+      context.clear();
     if (const auto link = self->find_link(whom))
-      link->write(letter_of_end(who, why));
+      link->write(letter_of_end(who, why), std::move(context));
   });
   // `stop` ends the threads that call these.
   const auto check = [this, may_come = std::move(may_come)](const net::caller& guest) {
@@ -367,14 +378,19 @@ void actor_wire::receive(const wire::letter& what, const std::shared_ptr<member_
     case wire::letter_kind::watch:
       return watch(what.target, from);
     case wire::letter_kind::ended:
-      return from->ended(
-          what.target, what.reason == 0
-                           ? caf::error{}
-                           : caf::error{what.reason, static_cast<caf::atom_value>(what.category)});
+      return from->ended(what.target, reason_in(what));
     case wire::letter_kind::link:
     case wire::letter_kind::unlink:
       return change_link(what, from->node());
   }
+}
+
+caf::error actor_wire::reason_in(const wire::letter& end) {
+  if (end.reason == 0)
+    return {};
+  auto context = end.content.empty() ? caf::message{} : decode(content_of(end));
+  return {end.reason, static_cast<caf::atom_value>(end.category),
+          context ? std::move(*context) : caf::message{}};
 }
 
 void actor_wire::watch(std::uint64_t whom, const std::shared_ptr<member_link>& from) {
@@ -476,7 +492,7 @@ caf::expected<caf::message> actor_wire::read(const wire::letter& what,
     return to_caf({errc::limit_reached,
                    "the actor does not keep up: " + std::to_string(target.waiting->bytes())
                        + " bytes of messages wait for it"});
-  return decode({reinterpret_cast<const char*>(what.content.data()), what.content.size()});
+  return decode(content_of(what));
 }
 
 caf::error actor_wire::encode(const caf::type_erased_tuple& what, std::vector<char>& to) {

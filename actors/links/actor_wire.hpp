@@ -178,6 +178,7 @@ private:
   /// Returns nothing if the message answers nothing.
   std::optional<delivery> address(const wire::letter& what, const caf::node_id& from);
   caf::expected<caf::message> read(const wire::letter& what, const exposed_actors::found& target);
+  caf::error reason_in(const wire::letter& end);
   void watch(std::uint64_t whom, const std::shared_ptr<member_link>& from);
   void change_link(const wire::letter& what, const caf::node_id& from);
 

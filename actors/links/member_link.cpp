@@ -240,15 +240,16 @@ std::shared_ptr<net::letter_stream> member_link::first_stream() const {
   return streams_.empty() ? nullptr : streams_.front();
 }
 
-void member_link::write(wire::letter what) {
+void member_link::write(wire::letter what, std::vector<char> content) {
   std::unique_lock guard{mutex_};
   if (streams_.empty())
     return;
   const auto over = streams_.front();
-  if (what.kind == wire::letter_kind::ended && put_off([over, what] { write(*over, what); }))
+  if (what.kind == wire::letter_kind::ended
+      && put_off([over, what, content] { write(*over, what, content); }))
     return;
   guard.unlock();
-  write(*over, what);
+  write(*over, what, std::move(content));
 }
 
 bool member_link::put_off(std::function<void()> what) {
@@ -258,10 +259,9 @@ bool member_link::put_off(std::function<void()> what) {
   return true;
 }
 
-void member_link::write(net::letter_stream& over, wire::letter what) {
+void member_link::write(net::letter_stream& over, wire::letter what, std::vector<char> content) {
   what.is_notice = true;
-  std::vector<char> nothing;
-  if (const auto sent = over.send(what, nothing); sent && *sent)
+  if (const auto sent = over.send(what, content); sent && *sent)
     over.flush();
 }
 

@@ -66,7 +66,7 @@ public:
   void link_later(std::uint64_t there, caf::strong_actor_ptr here, bool on);
 
   /// Writes a letter if there is a connection. The end of an actor overtakes no message.
-  void write(wire::letter what);
+  void write(wire::letter what, std::vector<char> content = {});
   /// The same for a note (actors/clients/notes.hpp). It arrives, or the connection ends.
   void write_note(std::span<const std::uint8_t> what);
 
@@ -136,7 +136,7 @@ private:
   void hold(std::shared_ptr<void> open);
   void give_back(std::deque<waiting_message> all);
   void refuse(const std::deque<waiting_message>& all, const caf::error& why);
-  static void write(net::letter_stream& over, wire::letter what);
+  static void write(net::letter_stream& over, wire::letter what, std::vector<char> content);
   void write_link(std::uint64_t there, const caf::strong_actor_ptr& here, bool on);
   [[nodiscard]] std::size_t size_of(const caf::mailbox_element& what);
   /// Tells whoever waits for an answer.

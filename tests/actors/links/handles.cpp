@@ -128,6 +128,22 @@ BOOST_AUTO_TEST_CASE(bring_the_end_of_their_actor_to_monitors_and_links) {
   kill(world, watcher);
 }
 
+BOOST_AUTO_TEST_CASE(bring_the_text_of_a_reason_unless_it_is_long) {
+  for (const auto& text : {std::string(1000, 'x'), std::string(1024, 'x')}) {
+    auto mortal = counter.in(*nodes[0]);
+    BOOST_REQUIRE(facade(0).publish("mortal", mortal).has_value());
+    world.advance(1s);
+    caf::error told;
+    found("mortal")->attach_functor([&told](const caf::error& why) { told = why; });
+    world.settle();
+    caf::anon_send(mortal, caf::exit_msg{{}, caf::make_error(caf::sec::runtime_error, text)});
+    world.advance(1s);
+    BOOST_REQUIRE((told == caf::sec::runtime_error));
+    BOOST_TEST(caf::to_string(told.context())
+               == caf::to_string(text.size() < 1024 ? caf::make_message(text) : caf::message{}));
+  }
+}
+
 BOOST_AUTO_TEST_CASE(let_a_remote_actor_end_with_the_one_that_it_is_linked_to) {
   bool has_ended = false;
   at_b->attach_functor([&has_ended](const caf::error&) { has_ended = true; });
