@@ -1,7 +1,5 @@
 #include "actors/links/content.hpp"
 
-#include <pthread.h>
-
 #include <algorithm>
 #include <array>
 #include <bit>
@@ -26,6 +24,7 @@
 
 #include "actors/links/exposed_actors.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/net/stack_end.hpp"
 
 namespace caf_gossip {
 
@@ -214,20 +213,6 @@ std::uintptr_t stack_position() {
   return reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
 }
 
-/// Returns the lowest address of this thread's stack, towards which it grows; 0 if that is unknown.
-std::uintptr_t stack_end() {
-  thread_local const auto result = [] {
-    void* lowest = nullptr;
-    if (pthread_attr_t own{}; ::pthread_getattr_np(::pthread_self(), &own) == 0) {
-      std::size_t size = 0;
-      ::pthread_attr_getstack(&own, &lowest, &size);
-      ::pthread_attr_destroy(&own);
-    }
-    return reinterpret_cast<std::uintptr_t>(lowest);
-  }();
-  return result;
-}
-
 class content_reader final : public for_each_value<caf::deserializer, content_reader> {
 public:
   /// Levels of a message, with itself.
@@ -381,7 +366,7 @@ private:
   caf::error enter() {
     const auto here = stack_position();
     const auto used = std::max(here, bottom_) - std::min(here, bottom_);
-    if (used > std::min(stack_bytes_max, (bottom_ - stack_end()) / 2))
+    if (used > std::min(stack_bytes_max, (bottom_ - net::stack_end()) / 2))
       return fail(caf::sec::invalid_argument);
     if (context() == nullptr) // a value
       return {};
