@@ -199,8 +199,7 @@ void member_link::transmit(std::uint64_t target, const caf::mailbox_element& wha
 void member_link::not_sent(std::uint64_t target, const caf::mailbox_element& what,
                            const caf::error& why) {
   refuse(what, why);
-  const auto stream = first_stream();
-  if (!what.mid.is_response() || !stream)
+  if (!what.mid.is_response())
     return;
   auto cause = from_caf(why);
   cause.text = "the actor has answered, but that cannot be sent: " + cause.text;
@@ -208,9 +207,7 @@ void member_link::not_sent(std::uint64_t target, const caf::mailbox_element& wha
   (void)wire_->encode(caf::make_message(to_caf(cause)), content);
   wire::letter letter{wire::letter_kind::message, target};
   letter.message_id = what.mid.integer_value();
-  letter.is_notice = true;
-  if (stream->send(letter, content))
-    stream->flush();
+  write(letter, std::move(content));
 }
 
 /// Returns the number that the message travels with. Only the answers to requests of this node, and
