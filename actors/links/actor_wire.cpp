@@ -388,7 +388,8 @@ void actor_wire::receive(const wire::letter& what, const std::shared_ptr<member_
 caf::error actor_wire::reason_in(const wire::letter& end) {
   if (end.reason == 0)
     return {};
-  auto context = end.content.empty() ? caf::message{} : decode(content_of(end));
+  const bool has_context = !end.content.empty() && end.content.size() <= context_bytes_max;
+  auto context = has_context ? decode(content_of(end)) : caf::message{};
   return {end.reason, static_cast<caf::atom_value>(end.category),
           context ? std::move(*context) : caf::message{}};
 }

@@ -57,6 +57,26 @@ BOOST_AUTO_TEST_CASE(holds_so_many_handles_of_one_member_and_forgets_the_others)
   BOOST_TEST(!has_ended(*link->handle_of(member_link::handles_max + 1, {})->get()));
 }
 
+BOOST_AUTO_TEST_CASE(takes_no_long_context_for_the_end_of_an_actor) {
+  const auto link = sut->link_to(caf_node_of("other"));
+  for (const std::size_t bytes : {1024U, 1025U}) {
+    constexpr std::size_t around_text = 13;
+    std::vector<char> context;
+    BOOST_REQUIRE(!sut->encode(caf::make_message(std::string(bytes - around_text, 'x')), context));
+    BOOST_REQUIRE(context.size() == bytes);
+    caf::error told;
+    link->handle_of(bytes, {})->get()->attach_functor([&](const caf::error& why) { told = why; });
+    wire::letter end{wire::letter_kind::ended, bytes};
+    end.reason = 1;
+    end.content = {reinterpret_cast<const std::uint8_t*>(context.data()), bytes};
+    end.bytes = bytes;
+    caf::scoped_execution_unit unit{&nodes[0]->sys()};
+    sut->receive(end, link, unit);
+    BOOST_REQUIRE(static_cast<bool>(told));
+    BOOST_TEST(told.context().empty() == (bytes > 1024));
+  }
+}
+
 BOOST_AUTO_TEST_CASE(takes_no_note_while_too_many_bytes_of_them_wait) {
   using wire_type = caf_gossip::actor_wire;
   std::vector<wire_type::note> held;
