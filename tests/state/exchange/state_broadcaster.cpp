@@ -113,6 +113,23 @@ BOOST_AUTO_TEST_CASE(lets_only_entries_of_others_wait_while_it_is_busy) {
   BOOST_TEST(round() == 0U);
 }
 
+BOOST_AUTO_TEST_CASE(counts_its_changes_across_a_round_that_is_left_out) {
+  for (int i = 0; i < 31; ++i)
+    exchange.changed({peer_change::added, node("m" + std::to_string(i))});
+  const auto requests_after_writes = [this](const std::string& prefix) {
+    for (int i = 0; i < 200; ++i) {
+      set(prefix + std::to_string(i));
+      sut.entry_changed("a", prefix + std::to_string(i));
+    }
+    now += 100ms;
+    sut.tick();
+    return requests().size();
+  };
+  BOOST_TEST(requests_after_writes("k") == 0U);
+  BOOST_TEST(round() == 0U);
+  BOOST_TEST(requests_after_writes("l") == 3U);
+}
+
 BOOST_FIXTURE_TEST_SUITE(entry_broadcasts, queue_of_a)
 
 BOOST_AUTO_TEST_CASE(carry_the_present_value) {
