@@ -31,10 +31,11 @@ bool entity_table::pass_on(slot_id slot, entity_letter& what, time_point now) {
   if (found == entities.end()) {
     const auto& states = places_.content(slot).states;
     const auto known = states.find(key);
-    if (known == states.end() && count_.states >= cfg_.states_max) {
+    const bool is_new = known == states.end();
+    if (const auto kept = count_.states + count_.new_entities; is_new && kept >= cfg_.states_max) {
       refuse(std::move(what),
              {errc::limit_reached, "the owner takes no new entity, since it keeps "
-                                       + std::to_string(count_.states) + " states; states_max is "
+                                       + std::to_string(kept) + " states; states_max is "
                                        + std::to_string(cfg_.states_max)});
       return true;
     }
@@ -42,12 +43,14 @@ bool entity_table::pass_on(slot_id slot, entity_letter& what, time_point now) {
       make_room(slot, now);
       return false;
     }
-    const auto made = others_.insert(others_.end(), {key, phase::loading, take_seat(), never});
+    const auto made =
+        others_.insert(others_.end(), {key, phase::loading, is_new, take_seat(), never});
+    count_.new_entities += is_new ? 1 : 0;
     found = entities.emplace(made->key, made).first;
-    if (known == states.end() && cfg_.has_store)
+    if (is_new && cfg_.has_store)
       out_.emplace_back(entity_step::load{key});
     else
-      start(made, known == states.end() ? std::string{} : known->second.bytes, now);
+      start(made, is_new ? std::string{} : known->second.bytes, now);
   }
   if (found->second->is != phase::running)
     return false;
@@ -89,6 +92,8 @@ time_point entity_table::begin_to_wait(time_point now) {
 
 void entity_table::changed(const std::string& key, std::string state, time_point now) {
   const auto slot = slot_of(key, cfg_.slots);
+  if (const auto who = slots_[slot].entities.find(key); who != slots_[slot].entities.end())
+    count_.new_entities -= std::exchange(who->second->is_new, false) ? 1 : 0;
   // An empty state hides that of the store, until this is removed.
   if (state.empty() && !cfg_.has_store)
     return set_state(slot, key, std::nullopt);
@@ -238,6 +243,7 @@ void entity_table::ended(const std::string& key, std::vector<entity_letter> unre
 void entity_table::remove(slot_id slot, const std::string& key, time_point now) {
   const auto gone = slots_[slot].entities.at(key);
   slots_[slot].entities.erase(key);
+  count_.new_entities -= gone->is_new ? 1 : 0;
   free_seats_.push_back(gone->seat);
   list_of(gone->is).erase(gone);
   forget_if_saved(slot, key);

@@ -57,6 +57,8 @@ private:
   struct entity {
     std::string key;
     phase is = phase::loading;
+    /// It began without a state in memory, and has told none since.
+    bool is_new = false;
     entity_seat seat = 0;
     /// When it is idle, or has taken too long to end.
     time_point deadline{};
@@ -89,6 +91,7 @@ private:
 
   struct counters {
     std::size_t states = 0;
+    std::size_t new_entities = 0;
     std::size_t waiting = 0;
     std::uint64_t refused = 0;
   };
