@@ -49,6 +49,9 @@ struct admin_context {
   /// Empty = none is needed.
   const std::string token;
   const std::shared_ptr<shared_gossiper> state;
+  const std::shared_ptr<actor_counter> counter;
+  /// It holds this context.
+  const net::http_server* server = nullptr;
   const std::shared_ptr<event_log> events =
       std::make_shared<event_log>(event_log::first_of_run(time_of_day()));
   const std::shared_ptr<event_durations> durations = std::make_shared<event_durations>();
@@ -470,7 +473,8 @@ http_response description(admin_context&, const admin_request&) {
 }
 
 http_response metrics(admin_context& at, const admin_request&) {
-  return {200, "text/plain; version=0.0.4", metrics_text(at.node) + at.durations->text()};
+  const process_counters more{at.counter->uncounted(), at.server->refused()};
+  return {200, "text/plain; version=0.0.4", metrics_text(at.node, more) + at.durations->text()};
 }
 
 http_response live(admin_context&, const admin_request&) {
@@ -664,16 +668,18 @@ std::span<const admin_route> admin_routes() {
 }
 
 expected<admin_endpoint> open_admin_endpoint(caf::actor_system& sys, const config& cfg,
-                                             std::shared_ptr<shared_gossiper> state) {
+                                             std::shared_ptr<shared_gossiper> state,
+                                             std::shared_ptr<actor_counter> counter) {
   const auto token =
       cfg.admin_token_file.empty() ? std::string{} : read_token(cfg.admin_token_file);
   if (!token)
     return tl::unexpected{token.error()};
   const auto at = std::make_shared<admin_context>(
-      admin_context{cluster::of(sys), cfg, *token, std::move(state)});
+      admin_context{cluster::of(sys), cfg, *token, std::move(state), std::move(counter)});
   auto server = std::make_unique<net::http_server>(
       [at](const net::http_request& what) { return answer_if_allowed(*at, what); },
       net::http_limits{}, is_health_check);
+  at->server = server.get();
   auto bound = server->start(cfg.admin_address);
   if (!bound)
     return fail(bound.error().code, "gossip.admin-address: " + bound.error().text);

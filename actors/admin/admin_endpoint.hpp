@@ -9,6 +9,7 @@
 #include <caf/actor.hpp>
 #include <caf/event_based_actor.hpp>
 
+#include "actors/state/actor_counter.hpp"
 #include "actors/state/shared_gossiper.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/net/http_server.hpp"
@@ -49,6 +50,7 @@ struct admin_endpoint {
 /// Errors: invalid_config, network_error.
 [[nodiscard]] expected<admin_endpoint> open_admin_endpoint(caf::actor_system& sys,
                                                            const config& cfg,
-                                                           std::shared_ptr<shared_gossiper> state);
+                                                           std::shared_ptr<shared_gossiper> state,
+                                                           std::shared_ptr<actor_counter> counter);
 
 } // namespace caf_gossip

@@ -26,9 +26,9 @@ CAF_GOSSIP_FIELDS(transport_stats, frames_sent, bytes_sent, frames_received, byt
 namespace {
 
 /// What may fall as well as rise.
-constexpr std::string_view gauges[] = {"members",   "quarantined",     "tombstones", "local_health",
-                                       "entries",   "bytes",           "blocked",    "waiting",
-                                       "in_flight", "connections_open"};
+constexpr std::string_view gauges[] = {
+    "members", "quarantined", "tombstones", "local_health",     "entries", "bytes",
+    "blocked", "waiting",     "in_flight",  "connections_open", "names",   "clients"};
 
 /// An inspector that writes each field as a metric with its name.
 class metric_writer {
@@ -115,7 +115,7 @@ void append_members(std::string& to, const membership_snapshot& now, bool is_rea
 
 } // namespace
 
-std::string metrics_text(const cluster& node) {
+std::string metrics_text(const cluster& node, const process_counters& more) {
   std::string result;
   append_members(result, *node.snapshot(), node.is_ready());
   if (const auto membership = node.metrics())
@@ -123,6 +123,10 @@ std::string metrics_text(const cluster& node) {
   append(result, "state", node.state_metrics());
   if (const auto network = node.network())
     append(result, "network", *network);
+  append(result, "actors", node.actor_metrics());
+  metric_writer{result, "actors"}.write("uncounted", more.actors_uncounted);
+  metric_writer{result, "state"}.write("undecodable", node.undecodable());
+  metric_writer{result, "admin"}.write("refused", more.admin_refused);
   return result;
 }
 

@@ -14,7 +14,13 @@
 
 namespace caf_gossip {
 
-[[nodiscard]] std::string metrics_text(const cluster& node);
+/// What is counted beside the node.
+struct process_counters {
+  std::uint64_t actors_uncounted = 0;
+  std::uint64_t admin_refused = 0;
+};
+
+[[nodiscard]] std::string metrics_text(const cluster& node, const process_counters& more);
 
 /// A histogram as Prometheus reads it.
 class duration_histogram {

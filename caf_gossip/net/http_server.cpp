@@ -114,9 +114,9 @@ struct http_service {
   const http_server::handler& answer;
   const http_limits& limits;
   const http_server::condition& is_urgent;
+  std::atomic<std::uint64_t>& refused;
   /// Responses that go on.
   std::size_t streams = 0;
-  std::atomic<std::uint64_t> refused{0};
   asio::io_context connections{1};
   /// Requests that wait here hold connections, so it ends first.
   asio::thread_pool answers{1};
@@ -342,8 +342,8 @@ private:
 
 class http_server::implementation {
 public:
-  explicit implementation(const http_server& owner)
-      : service_{owner.answer_, owner.limits_, owner.is_urgent_} {}
+  explicit implementation(http_server& owner)
+      : service_{owner.answer_, owner.limits_, owner.is_urgent_, owner.refused_} {}
 
   ~implementation() {
     // While it listens, no other process takes the name.
@@ -374,8 +374,6 @@ public:
     }
     return bound;
   }
-
-  [[nodiscard]] std::uint64_t refused() const { return service_.refused; }
 
 private:
   using protocol = asio::generic::stream_protocol;
@@ -475,10 +473,6 @@ expected<std::string> http_server::start(const std::string& where) {
   } catch (const std::exception& failure) {
     return fail(errc::network_error, "cannot listen at " + where + ": " + failure.what());
   }
-}
-
-std::uint64_t http_server::refused() const {
-  return implementation_ ? implementation_->refused() : 0;
 }
 
 } // namespace caf_gossip::net

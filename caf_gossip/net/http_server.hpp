@@ -1,6 +1,7 @@
 /// A small HTTP/1.1 server for the operators of a node. Everything in it has a bound.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -81,7 +82,7 @@ public:
   expected<std::string> start(const std::string& where);
 
   /// Connections that were closed, and responses that were refused, because there were too many.
-  [[nodiscard]] std::uint64_t refused() const;
+  [[nodiscard]] std::uint64_t refused() const { return refused_; }
 
 private:
   class implementation;
@@ -89,6 +90,7 @@ private:
   const handler answer_;
   const http_limits limits_;
   const condition is_urgent_;
+  std::atomic<std::uint64_t> refused_{0};
   std::unique_ptr<implementation> implementation_;
 };
 

@@ -103,7 +103,10 @@ BOOST_AUTO_TEST_CASE(shows_members_state_settings_and_metrics) {
                                 "\ncaf_gossip_membership_probes_total 0\n";
   for (const auto* line :
        {"\ncaf_gossip_joined 1\n", "\ncaf_gossip_members{status=\"up\"} 1\n", no_probes,
-        "\n# TYPE caf_gossip_state_entries gauge\n", "\ncaf_gossip_network_frames_sent_total "})
+        "\n# TYPE caf_gossip_state_entries gauge\n", "\ncaf_gossip_network_frames_sent_total ",
+        "\ncaf_gossip_actors_messages_failed_total 0\n", "\ncaf_gossip_actors_clients 0\n",
+        "\ncaf_gossip_actors_uncounted_total 0\n", "\ncaf_gossip_state_undecodable_total 0\n",
+        "\ncaf_gossip_admin_refused_total 0\n"})
     BOOST_TEST(metrics.find(line) != std::string::npos, line << metrics);
 }
 
