@@ -34,6 +34,19 @@ private:
   const bool may_be_seen_;
 };
 
+/// Overtakes nothing that this process has sent to the node of its receiver, whoever has sent it.
+class trailing_message final : public passed_message {
+public:
+  [[nodiscard]] static caf::mailbox_element_ptr make(caf::strong_actor_ptr from,
+                                                     caf::message what) {
+    return caf::mailbox_element_ptr{
+        new trailing_message(std::move(from), caf::make_message_id(), std::move(what), false)};
+  }
+
+private:
+  using passed_message::passed_message;
+};
+
 /// Can an actor see this request, even if it goes no further from here?
 [[nodiscard]] inline bool may_be_seen(const caf::mailbox_element& what) {
   if (!what.stages.empty())

@@ -292,6 +292,11 @@ actor_metrics actor_directory::metrics() const {
           wire_->clients().size(), seen.clients_refused};
 }
 
+void actor_directory::report(std::string what, std::string why) {
+  state_->with(
+      [&](gossiper& core, time_point now) { core.report(std::move(what), std::move(why), now); });
+}
+
 // -- what other members publish -------------------------------------------------------------------
 
 std::shared_ptr<member_link> actor_directory::meet(const node_id& who, std::uint64_t incarnation) {

@@ -80,6 +80,8 @@ public:
 
   [[nodiscard]] name_index& index() { return index_; }
   [[nodiscard]] actor_metrics metrics() const;
+  /// Publishes a `gossip_input_refused`.
+  void report(std::string what, std::string why);
 
   /// The program ends: dismisses (ending.hpp) and forgets the actors that it has published, and
   /// those that watch names or members. So it does with all that come later. `except` are the

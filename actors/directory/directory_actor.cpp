@@ -110,13 +110,6 @@ directory_actor::directory_actor(caf::actor_config& cfg, directory_context conte
             return guides;
           const auto found = directory.lock();
           return found ? found->let_in(guest) : fail(errc::already_stopped, "this node is ending");
-        },
-        [this, post](std::string what) {
-          post([this, what = std::move(what)] {
-            context_.state->with([&](gossiper& core, time_point now) {
-              core.report("messages of actors", what, now);
-            });
-          });
         });
 }
 
@@ -142,6 +135,15 @@ void directory_actor::observe_links(const actor_directory::executor& post) {
     post([=, this] { guide_ ? guide_->receive(from, *what) : follower_->receive(from, *what); });
   };
   wire->observe(read, wake);
+  wire->losses().on_first([this, post] { post([this] { report_losses(); }); });
+}
+
+/// The first ones at once, and then once a second.
+void directory_actor::report_losses() {
+  if (auto what = context_.directory->wire()->losses().take()) {
+    context_.directory->report("messages of actors", std::move(*what));
+    delayed_send(this, std::chrono::seconds{1}, directory_call{[this] { report_losses(); }});
+  }
 }
 
 void directory_actor::on_exit() {

@@ -69,6 +69,7 @@ private:
   caf::result<caf::strong_actor_ptr> await(const await_actor& what);
   caf::result<caf::strong_actor_ptr> spawn(const spawn_on_member& what);
   void tick();
+  void report_losses();
 
   directory_context context_;
   caf::strong_actor_ptr gate_;

@@ -156,7 +156,7 @@ void entity_kind::give_back(const letter_recall& which, const caf::strong_actor_
   drive(ctx, [&](entity_core& core, time_point) {
     for (auto& one : core.give_back(which))
       to->enqueue(for_door(std::move(one)), ctx);
-    to->enqueue(nullptr, caf::make_message_id(), caf::make_message(letters_recalled{which.number}),
+    to->enqueue(trailing_message::make(nullptr, caf::make_message(letters_recalled{which.number})),
                 ctx);
   });
 }
@@ -232,8 +232,8 @@ void entity_kind::carry_out(entity_step::post& step, caf::execution_unit* ctx) {
 
 void entity_kind::carry_out(entity_step::recall& step, caf::execution_unit* ctx) {
   if (const auto door = doors_.find(step.from.id); door != doors_.end())
-    door->second->handle()->enqueue(staff_.door, caf::make_message_id(),
-                                    caf::make_message(std::move(step.what)), ctx);
+    door->second->handle()->enqueue(
+        trailing_message::make(staff_.door, caf::make_message(std::move(step.what))), ctx);
   else
     core_->recalled(step.what.number, now());
 }

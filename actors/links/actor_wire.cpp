@@ -20,6 +20,8 @@
 #include "actors/error.hpp"
 #include "actors/links/content.hpp"
 #include "actors/passed_message.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/caf_error.hpp"
 
 namespace caf_gossip {
 
@@ -95,8 +97,15 @@ public:
   link_reader(std::shared_ptr<actor_wire> wire, std::shared_ptr<member_link> link)
       : wire_(std::move(wire)), link_(std::move(link)), unit_(wire_->system()) {}
 
-  void on_letter(const wire::letter& what) override { wire_->receive(what, link_, unit_); }
+  void on_letter(const wire::letter& what) override {
+    if (auto why = wire_->receive(what, link_, unit_)) {
+      ++lost_;
+      why_lost_ = std::move(why);
+    }
+  }
   std::function<void()> on_turn_done() override {
+    if (lost_ > 0)
+      link_->write_losses(std::exchange(lost_, 0), why_lost_);
     if (!unit_.has_any())
       return {};
     return [&sys = wire_->system(), jobs = unit_.take()] { run_some(sys, jobs); };
@@ -111,6 +120,9 @@ private:
   const std::shared_ptr<member_link> link_;
   const net::letter_stream* stream_ = nullptr;
   arrivals unit_;
+  /// Messages of this turn.
+  std::uint64_t lost_ = 0;
+  caf::error why_lost_;
 };
 
 /// Of the reason why an actor has ended. Every node may send so much.
@@ -146,10 +158,8 @@ void actor_wire::observe(note_reader read, std::function<void()> changed) {
 }
 
 void actor_wire::start(connector connect,
-                       std::function<expected<void>(const net::caller&)> may_come,
-                       lost_messages::report tell) {
+                       std::function<expected<void>(const net::caller&)> may_come) {
   connect_ = std::move(connect);
-  lost_.tell(std::move(tell));
   exposed_->on_end([weak = weak_from_this()](const caf::node_id& whom, std::uint64_t who,
                                              const caf::error& why) {
     const auto self = weak.lock();
@@ -301,7 +311,7 @@ bool actor_wire::forget_refused_handles() {
 void actor_wire::give_up(const caf::mailbox_element& what, const caf::error& why) {
   ++counters_.messages_failed;
   if (!what.mid.is_request())
-    lost(why);
+    lost_.add(from_caf(why).text);
   turn_back(what, why);
 }
 
@@ -370,19 +380,40 @@ void actor_wire::take_note(const wire::letter& what, const std::shared_ptr<membe
 
 // -- letters --------------------------------------------------------------------------------------
 
-void actor_wire::receive(const wire::letter& what, const std::shared_ptr<member_link>& from,
-                         caf::execution_unit& unit) {
+void actor_wire::take_losses(const wire::letter& what) {
+  const auto said =
+      what.content.size() <= context_bytes_max ? decode(content_of(what)) : caf::message{};
+  if (!said || !said->match_elements<std::uint64_t, std::string>()) {
+    ++counters_.messages_refused;
+    return;
+  }
+  counters_.messages_failed += said->get_as<std::uint64_t>(0);
+  lost_.add("the node of the receiver says: " + printable(said->get_as<std::string>(1)),
+            said->get_as<std::uint64_t>(0));
+}
+
+caf::error actor_wire::receive(const wire::letter& what, const std::shared_ptr<member_link>& from,
+                               caf::execution_unit& unit) {
   switch (what.kind) {
     case wire::letter_kind::message:
-      return what.target == note_number ? take_note(what, from) : deliver(what, from, unit);
+      if (what.target == note_number)
+        take_note(what, from);
+      else if (what.target == losses_number)
+        take_losses(what);
+      else
+        return deliver(what, from, unit);
+      break;
     case wire::letter_kind::watch:
-      return watch(what.target, from);
+      watch(what.target, from);
+      break;
     case wire::letter_kind::ended:
-      return from->ended(what.target, reason_in(what));
+      from->ended(what.target, reason_in(what));
+      break;
     case wire::letter_kind::link:
     case wire::letter_kind::unlink:
-      return change_link(what, from->node());
+      change_link(what, from->node());
   }
+  return {};
 }
 
 caf::error actor_wire::reason_in(const wire::letter& end) {
@@ -413,23 +444,29 @@ void actor_wire::change_link(const wire::letter& what, const caf::node_id& from)
         caf::default_attachable::observe_token{linked, caf::default_attachable::link});
 }
 
-void actor_wire::deliver(const wire::letter& what, const std::shared_ptr<member_link>& from,
-                         caf::execution_unit& unit) {
+caf::error actor_wire::deliver(const wire::letter& what, const std::shared_ptr<member_link>& from,
+                               caf::execution_unit& unit) {
   auto to = address(what, from->node());
   (void)forget_refused_handles();
   if (!to) {
     ++counters_.messages_refused;
-    return;
+    return {};
   }
-  auto& [id, sender, target, open] = *to;
+  auto& [id, sender, target, open, without_handle] = *to;
   const bool is_passed_on = !what.sender_node.empty();
-  auto message = read(what, target);
-  if (!message && !id.is_response()) {
+  auto message = read(what, *to);
+  if (!message)
     ++counters_.messages_refused;
-    if (!id.is_request())
-      lost(message.error());
-    return fail_request(sender, id,
-                        is_passed_on ? message.error() : as_not_delivered(message.error()), &unit);
+  if (!message && id.is_async()) {
+    lost_.add(from_caf(message.error()).text);
+    return message.error();
+  }
+  if (!message && id.is_request()) {
+    const auto why = is_passed_on ? message.error() : as_not_delivered(message.error());
+    if (const auto back = without_handle ? find_link(without_handle) : nullptr)
+      back->write_failure(what.sender, id.response_id(), why);
+    fail_request(sender, id, why, &unit);
+    return {};
   }
   // Whoever waits has to learn that the answer was no good.
   auto content = message ? std::move(*message) : caf::make_message(message.error());
@@ -449,19 +486,23 @@ void actor_wire::deliver(const wire::letter& what, const std::shared_ptr<member_
     target.who->enqueue(caf::make_mailbox_element(std::move(sender), id, {}, std::move(content)),
                         &unit);
   }
+  return {};
 }
 
 std::optional<actor_wire::delivery> actor_wire::address(const wire::letter& what,
                                                         const caf::node_id& from) {
-  delivery result{caf::message_id{what.message_id}, nullptr, {}, std::nullopt};
+  delivery result{caf::message_id{what.message_id}, nullptr, {}, std::nullopt, {}};
   // The others would make CAF take the content for that of a stream.
   result.id = result.id.with_category(result.id.category() & 1U);
   const auto node = what.sender_node.empty() ? from : node_from(what.sender_node);
   const bool is_ours = node == system_.node();
   if (is_ours)
     result.sender = exposed_->find(what.sender).who;
-  else if (node && what.sender != 0)
+  else if (node && what.sender != 0) {
     result.sender = proxies_.get_or_put(node, what.sender);
+    if (!result.sender && !result.id.is_response())
+      result.without_handle = node;
+  }
   // An answer, or a request that has come back to this node.
   if (result.id.is_response() || (is_ours && result.id.is_request())) {
     result.open = requests_.take(result.id);
@@ -482,8 +523,8 @@ std::optional<actor_wire::delivery> actor_wire::address(const wire::letter& what
   return result;
 }
 
-caf::expected<caf::message> actor_wire::read(const wire::letter& what,
-                                             const exposed_actors::found& target) {
+caf::expected<caf::message> actor_wire::read(const wire::letter& what, const delivery& to) {
+  const auto& target = to.target;
   if (!what.is_whole())
     return to_caf({errc::limit_reached, "a message of " + std::to_string(what.bytes)
                                             + " bytes is too long for this node"});
@@ -493,6 +534,9 @@ caf::expected<caf::message> actor_wire::read(const wire::letter& what,
     return to_caf({errc::limit_reached,
                    "the actor does not keep up: " + std::to_string(target.waiting->bytes())
                        + " bytes of messages wait for it"});
+  if (to.without_handle)
+    return to_caf({errc::limit_reached, "this node has " + std::to_string(member_link::handles_max)
+                                            + " handles of actors of the sender's node already"});
   return decode(content_of(what));
 }
 

@@ -26,8 +26,6 @@
 #include "actors/links/exposed_actors.hpp"
 #include "actors/links/member_link.hpp"
 #include "actors/links/open_requests.hpp"
-#include "caf_gossip/base/time.hpp"
-#include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
 
 namespace caf_gossip {
@@ -43,35 +41,40 @@ struct link_counters {
   std::atomic<std::uint64_t> clients_refused{0};
 };
 
-/// Tells of messages without an answer that nobody got: of the first at once, and then once a
-/// second how many they were. Thread-safe.
+/// Adds up the messages without an answer that nobody got, until they are told. Thread-safe.
 class lost_messages {
 public:
-  using report = std::function<void(std::string)>;
+  /// Before the first message. After a call of `wake`, somebody has to call `take` until that
+  /// returns nothing.
+  void on_first(std::function<void()> wake) { wake_ = std::move(wake); }
 
-  /// Before the first message.
-  void tell(report how) { tell_ = std::move(how); }
+  void add(std::string why, std::uint64_t count = 1) {
+    std::unique_lock guard{mutex_};
+    untold_ += count;
+    last_why_ = std::move(why);
+    const bool is_first = !std::exchange(is_watched_, true);
+    guard.unlock();
+    if (is_first)
+      wake_();
+  }
 
-  void add(const std::string& why, time_point now) {
-    std::uint64_t count = 0;
-    {
-      const std::lock_guard guard{mutex_};
-      ++untold_;
-      if (now < next_)
-        return;
-      next_ = now + std::chrono::seconds{1};
-      count = std::exchange(untold_, 0);
-    }
-    if (tell_)
-      tell_((count == 1 ? "a message was" : std::to_string(count) + " messages were")
-            + " lost: " + why);
+  /// Says how many were lost since the last call, and why the last one was.
+  [[nodiscard]] std::optional<std::string> take() {
+    const std::lock_guard guard{mutex_};
+    const auto count = std::exchange(untold_, 0);
+    is_watched_ = count > 0;
+    if (count == 0)
+      return std::nullopt;
+    return (count == 1 ? "a message was" : std::to_string(count) + " messages were")
+           + " lost: " + last_why_;
   }
 
 private:
-  report tell_;
+  std::function<void()> wake_ = [] {};
   std::mutex mutex_;
   std::uint64_t untold_ = 0;
-  time_point next_{};
+  std::string last_why_;
+  bool is_watched_ = false;
 };
 
 /// Thread-safe.
@@ -82,6 +85,8 @@ public:
   static constexpr std::uint64_t gate_number = 1;
   /// Messages for this number, which no actor gets, are notes (actors/clients/notes.hpp).
   static constexpr std::uint64_t note_number = 4;
+  /// Those for this one say how many messages of this node another one has lost, and why.
+  static constexpr std::uint64_t losses_number = 5;
 
   /// Begins to connect a link, later.
   using connector = std::function<void(const std::shared_ptr<member_link>&)>;
@@ -99,9 +104,8 @@ public:
   /// thread calls them.
   void observe(note_reader read, std::function<void()> changed);
 
-  /// Lets others call. `may_come` says why they may not. `tell` learns of lost messages.
-  void start(connector connect, std::function<expected<void>(const net::caller&)> may_come,
-             lost_messages::report tell);
+  /// Lets others call. `may_come` says why they may not.
+  void start(connector connect, std::function<expected<void>(const net::caller&)> may_come);
   /// Ends all connections, which come back if somebody needs them.
   void connect_again();
   /// Ends all connections, handles and threads.
@@ -138,8 +142,7 @@ public:
   /// Returns the handles of all actors of a node that somebody here may hold.
   [[nodiscard]] std::vector<caf::strong_actor_ptr> handles_of(const caf::node_id& node) const;
   [[nodiscard]] link_counters& counters() { return counters_; }
-  /// Nobody gets this message, and nobody waits for its answer.
-  void lost(const caf::error& why) { lost_.add(from_caf(why).text, system_.clock().now()); }
+  [[nodiscard]] lost_messages& losses() { return lost_; }
   /// A message goes no further: counts it, and tells whoever has to know.
   void give_up(const caf::mailbox_element& what, const caf::error& why);
   void connect(const std::shared_ptr<member_link>& link) const;
@@ -148,9 +151,9 @@ public:
   caf::error encode(const caf::type_erased_tuple& what, std::vector<char>& to);
   caf::expected<caf::message> decode(std::span<const char> from);
 
-  /// Does what a letter says.
-  void receive(const wire::letter& what, const std::shared_ptr<member_link>& from,
-               caf::execution_unit& unit);
+  /// Does what a letter says. Returns the reason if it is a message without an answer that is lost.
+  caf::error receive(const wire::letter& what, const std::shared_ptr<member_link>& from,
+                     caf::execution_unit& unit);
 
 private:
   // Called with the lock of CAF's registry.
@@ -163,6 +166,7 @@ private:
   std::shared_ptr<net::letter_reader> come(const net::caller& guest,
                                            std::shared_ptr<net::letter_stream> stream);
   void take_note(const wire::letter& what, const std::shared_ptr<member_link>& from);
+  void take_losses(const wire::letter& what);
 
   /// Who gets a message, and from whom.
   struct delivery {
@@ -171,13 +175,15 @@ private:
     exposed_actors::found target;
     /// The request of this node that the message belongs to.
     std::optional<open_requests::request> open;
+    /// The node of the sender, if there is no room for one more handle of it.
+    caf::node_id without_handle;
   };
 
-  void deliver(const wire::letter& what, const std::shared_ptr<member_link>& from,
-               caf::execution_unit& unit);
+  caf::error deliver(const wire::letter& what, const std::shared_ptr<member_link>& from,
+                     caf::execution_unit& unit);
   /// Returns nothing if the message answers nothing.
   std::optional<delivery> address(const wire::letter& what, const caf::node_id& from);
-  caf::expected<caf::message> read(const wire::letter& what, const exposed_actors::found& target);
+  caf::expected<caf::message> read(const wire::letter& what, const delivery& to);
   caf::error reason_in(const wire::letter& end);
   void watch(std::uint64_t whom, const std::shared_ptr<member_link>& from);
   void change_link(const wire::letter& what, const caf::node_id& from);

@@ -1,6 +1,7 @@
 #include "actors/links/member_link.hpp"
 
 #include <algorithm>
+#include <typeinfo>
 #include <utility>
 
 #include <caf/actor_config.hpp>
@@ -167,7 +168,8 @@ void member_link::transmit(std::uint64_t target, const caf::mailbox_element& wha
     return refuse(what, to_caf(number.error()));
   wire::letter letter{wire::letter_kind::message, target};
   letter.message_id = number->integer_value();
-  letter.is_notice = letter.is_last = is_farewell(target, what);
+  letter.is_notice = is_farewell(target, what);
+  letter.is_last = letter.is_notice || typeid(what) == typeid(trailing_message);
   const bool passes_through = *number != what.mid;
   const auto& sender = what.sender;
   node_bytes other_node{};
@@ -203,11 +205,26 @@ void member_link::not_sent(std::uint64_t target, const caf::mailbox_element& wha
     return;
   auto cause = from_caf(why);
   cause.text = "the actor has answered, but that cannot be sent: " + cause.text;
+  write_failure(target, what.mid, to_caf(cause));
+}
+
+void member_link::write_failure(std::uint64_t asker, caf::message_id answer,
+                                const caf::error& why) {
   std::vector<char> content;
-  (void)wire_->encode(caf::make_message(to_caf(cause)), content);
-  wire::letter letter{wire::letter_kind::message, target};
-  letter.message_id = what.mid.integer_value();
+  (void)wire_->encode(caf::make_message(why), content);
+  wire::letter letter{wire::letter_kind::message, asker};
+  letter.message_id = answer.integer_value();
   write(letter, std::move(content));
+}
+
+/// Nobody waits for it, so a stream that is full goes on without it.
+void member_link::write_losses(std::uint64_t count, const caf::error& why) {
+  std::vector<char> content;
+  (void)wire_->encode(caf::make_message(count, from_caf(why).text), content);
+  if (const auto stream = first_stream())
+    if (stream->send(wire::letter{wire::letter_kind::message, actor_wire::losses_number}, content)
+            .value_or(false))
+      stream->flush();
 }
 
 /// Returns the number that the message travels with. Only the answers to requests of this node, and
@@ -220,10 +237,20 @@ expected<caf::message_id> member_link::note_request(std::uint64_t target,
   if (!is_awaited)
     return what.mid;
   const bool holds_up = !is_farewell(target, what);
+  const auto now = wire_->system().clock().now();
+  const auto add = [&] {
+    return wire_->requests().add({what.sender, what.mid, what.stages, shared_from_this(), target,
+                                  may_be_seen(what), holds_up, now});
+  };
   open_ += holds_up ? 1 : 0;
-  if (const auto number =
-          wire_->requests().add({what.sender, what.mid, what.stages, shared_from_this(), target,
-                                 may_be_seen(what), holds_up}))
+  auto number = add();
+  if (!number) {
+    fail(wire_->requests().take_stale(now),
+         to_caf({errc::limit_reached, "there was no answer for a minute, and newer requests need "
+                                      "the place; the actor may have received the request"}));
+    number = add();
+  }
+  if (number)
     return *number;
   open_ -= holds_up ? 1 : 0;
   release_parted();
@@ -335,7 +362,7 @@ void member_link::fail(const std::vector<open_requests::request>& which, const c
   wire_->counters().requests_failed += which.size();
   for (const auto& one : which) {
     fail_request(one.asker, one.id, why);
-    answered(one);
+    one.over->answered(one);
   }
 }
 

@@ -69,6 +69,10 @@ public:
   void write(wire::letter what, std::vector<char> content = {});
   /// The same for a note (actors/clients/notes.hpp). It arrives, or the connection ends.
   void write_note(std::span<const std::uint8_t> what);
+  /// Fails a request of an actor there.
+  void write_failure(std::uint64_t asker, caf::message_id answer, const caf::error& why);
+  /// Tells the member that so many of its messages without an answer have reached nobody here.
+  void write_losses(std::uint64_t count, const caf::error& why);
 
   // -- what becomes of the connection -------------------------------------------------------------
 

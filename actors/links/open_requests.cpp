@@ -1,5 +1,6 @@
 #include "actors/links/open_requests.hpp"
 
+#include <chrono>
 #include <utility>
 
 #include "actors/ending.hpp"
@@ -66,6 +67,16 @@ std::vector<open_requests::request> open_requests::take_all(const member_link* o
 std::vector<open_requests::request> open_requests::take_of_ended(const member_link* over) {
   return take_if(
       [&](const request& one) { return one.over.get() == over && has_ended(*one.asker->get()); });
+}
+
+std::vector<open_requests::request> open_requests::take_stale(time_point now) {
+  {
+    const std::lock_guard guard{mutex_};
+    if (now < next_sweep_)
+      return {};
+    next_sweep_ = now + std::chrono::seconds{1};
+  }
+  return take_if([&](const request& one) { return one.sent_at + std::chrono::minutes{1} <= now; });
 }
 
 } // namespace caf_gossip

@@ -16,6 +16,7 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/message_id.hpp>
 
+#include "caf_gossip/base/time.hpp"
 #include "caf_gossip/net/secret_numbers.hpp"
 
 namespace caf_gossip {
@@ -38,6 +39,7 @@ public:
     bool may_be_seen = false;
     /// A node that leaves waits for it. Two farewells would wait for each other.
     bool holds_up = true;
+    time_point sent_at{};
   };
 
   /// Returns the number of a request; nothing if there is no place.
@@ -50,6 +52,9 @@ public:
                                 const caf::actor_control_block* asker = nullptr);
   /// Ends the requests of actors that do not wait for their answers any more.
   std::vector<request> take_of_ended(const member_link* over);
+  /// Ends those that have waited for a minute: CAF does not tell when a request has timed out. That
+  /// looks at all places, so it does nothing for a second afterwards.
+  std::vector<request> take_stale(time_point now);
 
 private:
   struct place {
@@ -64,6 +69,7 @@ private:
   net::secret_numbers numbers_;
   std::vector<place> places_;
   std::vector<std::uint32_t> free_;
+  time_point next_sweep_{};
 };
 
 } // namespace caf_gossip

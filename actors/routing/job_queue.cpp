@@ -210,7 +210,7 @@ private:
     if (has_missed && (why == caf::sec::request_receiver_down || (is_lost && has_others(done))))
       waiting_.emplace(place, std::move(done));
     else if (is_lost && !done.what->mid.is_request())
-      wire_->lost(why);
+      wire_->losses().add(from_caf(why).text);
     else
       pass_answer(*done.what, answer.sender, std::move(content));
     go_on();
@@ -297,7 +297,7 @@ private:
         link->abandon(ctrl(), who.id());
       ++wire_->counters().requests_failed;
       if (!one.what->mid.is_request())
-        wire_->lost(why);
+        wire_->losses().add(from_caf(why).text);
       fail_request(one.what->sender, one.what->mid, why, context());
       return true;
     });

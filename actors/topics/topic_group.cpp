@@ -46,7 +46,7 @@ public:
       return to_->send(what->sender, what->move_content_to_message(), ctx);
     for (auto slow = to_->pass_on(*counted, wire->waiting_bytes_max(), ctx); slow > 0; --slow) {
       ++wire->counters().messages_refused;
-      wire->lost(to_caf({errc::limit_reached, "a subscriber of a topic does not keep up"}));
+      wire->losses().add("a subscriber of a topic does not keep up");
     }
   }
   [[nodiscard]] const char* name() const override { return "caf_gossip.topic_relay"; }
@@ -133,7 +133,14 @@ bool topic_group::subscribe(caf::strong_actor_ptr who) {
   relay_ = caf::make_actor<topic_relay, caf::strong_actor_ptr>(
       system().next_actor_id(), system().node(), &system(), cfg, subscribers_, directory->wire());
   // A program that reaches no other nodes has a local group.
-  (void)directory->publish(directory_name(identifier()), relay_, {});
+  if (const auto done = directory->publish(directory_name(identifier()), relay_, {});
+      !done && done.error().code == errc::limit_reached) {
+    relay_ = nullptr;
+    directory->report(
+        "topic " + identifier(),
+        "messages of other nodes do not come, until one more actor joins and there is room: "
+            + done.error().text);
+  }
   return true;
 }
 
@@ -165,6 +172,13 @@ caf::expected<caf::group> topic_module::get(const std::string& topic) {
   if (auto valid = check_actor_name(directory_name(topic)); !valid)
     return to_caf(valid.error());
   const std::lock_guard guard{mutex_};
+  if (topics_.size() >= sweep_at_) {
+    std::erase_if(topics_, [](const auto& one) {
+      return one.second.get()->unique()
+             && !static_cast<topic_group*>(one.second.get())->has_subscribers();
+    });
+    sweep_at_ = 2 * topics_.size() + 1;
+  }
   auto& group = topics_[topic];
   if (!group)
     group = caf::group{caf::make_counted<topic_group>(*this, topic, system().node())};

@@ -54,6 +54,7 @@ public:
   void unsubscribe(const caf::actor_control_block* who) override;
   caf::error save(caf::serializer& sink) const override;
   void stop() override;
+  [[nodiscard]] bool has_subscribers() const { return !subscribers_->empty(); }
 
 private:
   const std::shared_ptr<topic_subscribers> subscribers_ = std::make_shared<topic_subscribers>();
@@ -69,10 +70,16 @@ public:
   caf::expected<caf::group> get(const std::string& topic) override;
   caf::error load(caf::deserializer& source, caf::group& storage) override;
   void stop() override;
+  [[nodiscard]] std::size_t size() const {
+    const std::lock_guard guard{mutex_};
+    return topics_.size();
+  }
 
 private:
-  std::mutex mutex_;
+  mutable std::mutex mutex_;
   std::map<std::string, caf::group> topics_;
+  /// With so many it forgets those that nobody holds or has joined.
+  std::size_t sweep_at_ = 0;
 };
 
 } // namespace caf_gossip

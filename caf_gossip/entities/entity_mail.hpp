@@ -2,8 +2,8 @@
 ///
 /// Nobody passes a letter on. It waits where it has arrived until its entity runs there. When
 /// another member should run the slot, this process recalls what still waits at the last one, and
-/// sends nothing for that slot until it has the answer. So no letter overtakes another one, none is
-/// sent twice, and the end of a connection tells which requests will get no answer.
+/// sends nothing for that slot until it has the answer. So no letter overtakes one of its sender,
+/// none is sent twice, and the end of a connection tells which requests will get no answer.
 #pragma once
 
 #include <cstddef>

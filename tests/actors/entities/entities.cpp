@@ -30,6 +30,7 @@ typename Inspector::result_type inspect(Inspector& f, tally& x) {
 caf::behavior count_for(caf::stateful_actor<tally>* self, const std::string&) {
   return {
       [self](int more) { return self->state.total += more; },
+      [self](int more, const std::string&) { return self->state.total += more; },
       [self](caf::delete_atom) { self->quit(); },
       [self](caf::put_atom) { caf::anon_send(self, 5); },
       [self](caf::forward_atom, const caf::actor& to) { return self->delegate(to, 1); },
@@ -608,6 +609,48 @@ BOOST_AUTO_TEST_CASE(may_delegate_through_routers_also_to_entities) {
                                           facade(0).router("worker", how).value());
     BOOST_TEST(asked.value() == ++total);
   }
+}
+
+BOOST_AUTO_TEST_CASE(get_long_messages_in_their_order_while_they_move) {
+  run_on(1);
+  users[0] = facade(0).entities<std::string>("user").value();
+  world.advance(1s);
+  BOOST_TEST(add(0, "anna") == 1);
+  world.wires->holds_long = true;
+  std::map<std::string, std::vector<int>> totals;
+  auto asker = spawn_role(nodes[0]->sys(), [&](caf::event_based_actor* self) {
+    return caf::behavior{[&, self](const std::string& text) {
+      for (int i = 0; i < 10; ++i)
+        self->request(users[0], caf::infinite, name(i), text.empty() ? 1 : 10, text)
+            .then([&, i](int total) { totals[name(i)].push_back(total); },
+                  [](const caf::error&) {});
+    }};
+  });
+  caf::anon_send(asker, std::string(100'000, 'x'));
+  run_on(2);
+  world.advance(1s);
+  caf::anon_send(asker, std::string{});
+  world.settle();
+  world.wires->go_on();
+  world.advance(1s);
+  std::set<node_id> hosts;
+  for (int i = 0; i < 10; ++i) {
+    BOOST_TEST((totals[name(i)] == std::vector{10, 11}), name(i));
+    hosts.insert(facade(0).owner("user", name(i)).value());
+  }
+  BOOST_TEST(hosts.size() == 2U);
+  kill(world, asker);
+}
+
+BOOST_AUTO_TEST_CASE(count_against_states_max_while_they_run) {
+  run_on(0, {.states_max = 2});
+  world.advance(1s);
+  BOOST_TEST(add(0, "anna") + add(0, "bert") == 2);
+  BOOST_TEST(nodes[0]->ask<int>(users[0], std::string{"carl"}, 1).code() == errc::limit_reached);
+  caf::anon_send(users[0], std::string{"bert"}, caf::delete_atom::value);
+  world.settle();
+  BOOST_TEST(add(0, "carl") == 1);
+  BOOST_TEST(add(0, "anna") == 2);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

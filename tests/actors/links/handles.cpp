@@ -182,10 +182,20 @@ BOOST_AUTO_TEST_CASE(of_an_actor_that_does_not_keep_up_refuse_messages) {
     waiting.push_back(nodes[1]->ask<int>(whom, text));
   BOOST_TEST(nodes[1]->ask<int>(whom, text).code() == errc::limit_reached);
   const recorder events = small.subscribed(start_with::live);
-  for (int i = 0; i < 9; ++i)
+  const recorder at_sender = nodes[1]->subscribed(start_with::live);
+  for (int i = 0; i < 9; ++i) {
     caf::anon_send(whom, text);
-  world.settle();
+    world.settle();
+  }
   BOOST_TEST(events.told<gossip_input_refused>().size() == 1U);
+  BOOST_TEST(facade(1).actor_metrics().messages_failed == 9U);
+  world.advance(3s);
+  for (const auto* each : {&events, &at_sender}) {
+    const auto told = each->told<gossip_input_refused>();
+    BOOST_REQUIRE(told.size() == 2U);
+    BOOST_TEST(told[1].reason.starts_with("8 messages were lost"), told[1].reason);
+    BOOST_TEST(told[1].reason.find("does not keep up") != std::string::npos, told[1].reason);
+  }
   caf::anon_send(never, 1);
   world.settle();
   for (const auto& one : waiting)
@@ -193,6 +203,29 @@ BOOST_AUTO_TEST_CASE(of_an_actor_that_does_not_keep_up_refuse_messages) {
   BOOST_TEST(nodes[1]->ask<int>(whom, text).value() == 1, "there is room again");
   kill(world, slow);
   kill(world, never);
+}
+
+BOOST_AUTO_TEST_CASE(that_have_no_room_at_the_receiver_fail_the_request_of_their_actor) {
+  const auto link = nodes[0]->owner().directory()->link_to(facade(1).self().id);
+  for (std::size_t i = 0; i < member_link::handles_max; ++i)
+    link->add_handle();
+  BOOST_TEST(nodes[1]->ask<int>(board.known, 1).code() == errc::limit_reached);
+  BOOST_TEST(counter.numbers.empty());
+  BOOST_TEST(facade(0).actor_metrics().messages_refused == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(give_the_places_of_old_requests_to_new_ones) {
+  const auto directory = nodes[1]->owner().directory();
+  const auto link = directory->link_to(facade(0).self().id);
+  const auto now = nodes[1]->sys().clock().now();
+  while (directory->wire()->requests().add({nullptr, {}, {}, link, 0, false, false, now})) {
+  }
+  world.advance(59s);
+  BOOST_TEST(nodes[1]->ask<int>(board.known, 1).code() == errc::limit_reached);
+  BOOST_TEST(facade(1).actor_metrics().messages_failed == 1U);
+  world.advance(1s);
+  BOOST_TEST(nodes[1]->ask<int>(board.known, 1).code() == errc::none);
+  BOOST_TEST(facade(1).actor_metrics().requests_failed == caf_gossip::open_requests::size_max);
 }
 
 BOOST_AUTO_TEST_CASE(that_are_only_monitored_outlive_their_connection) {

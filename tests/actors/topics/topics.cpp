@@ -8,6 +8,7 @@
 #include <caf/group_manager.hpp>
 #include <caf/response_promise.hpp>
 
+#include "actors/topics/topic_group.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -95,6 +96,42 @@ BOOST_AUTO_TEST_CASE(leave_out_a_subscriber_that_does_not_keep_up) {
   BOOST_TEST(events.told<gossip_input_refused>().size() == 1U);
   for (auto* one : {&fast, &slow, &brake})
     kill(world, *one);
+}
+
+BOOST_AUTO_TEST_CASE(say_when_the_state_has_no_room_for_them_and_try_again) {
+  auto& small =
+      add({{"actors-enabled", caf::config_value{true}}, {"state-keys-max", caf::config_value{16}}});
+  for (int i = 0; small.facade().set_state(std::to_string(i), byte_buffer{}); ++i) {
+  }
+  const recorder events = small.subscribed(start_with::live);
+  std::vector<int> got;
+  auto first = subscriber(3, got);
+  world.settle();
+  BOOST_REQUIRE(events.told<gossip_input_refused>().size() == 1U);
+  BOOST_TEST(events.told<gossip_input_refused>()[0].what == "topic orders");
+  BOOST_REQUIRE(small.facade().remove_state("0").has_value());
+  world.advance(30s); // until its tombstone is forgotten
+  auto second = subscriber(3, got);
+  world.advance(1s);
+  publish(0, 7);
+  BOOST_TEST((got == std::vector{7, 7}));
+  kill(world, first);
+  kill(world, second);
+}
+
+BOOST_AUTO_TEST_CASE(are_forgotten_when_nobody_holds_them_or_has_joined) {
+  auto& groups = nodes[0]->sys().groups();
+  const auto held = groups.get("cluster", "held").value();
+  std::vector<int> got;
+  auto one = subscriber(0, got);
+  world.settle();
+  for (int i = 0; i < 1000; ++i)
+    BOOST_REQUIRE(static_cast<bool>(groups.get("cluster", std::to_string(i))));
+  BOOST_TEST(static_cast<topic_module&>(held.get()->module()).size() < 10U);
+  BOOST_TEST((groups.get("cluster", "held").value().get() == held.get()));
+  publish(0, 7);
+  BOOST_TEST(got == std::vector{7});
+  kill(world, one);
 }
 
 BOOST_AUTO_TEST_CASE(need_a_name) {

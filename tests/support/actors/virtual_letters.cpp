@@ -49,7 +49,16 @@ public:
     // Aligned, as on a socket.
     std::vector<std::uint64_t> data(wire::aligned_size(packed.size()) / sizeof(std::uint64_t));
     std::copy(packed.begin(), packed.end(), reinterpret_cast<std::uint8_t*>(data.data()));
-    other->soon([other, data = std::move(data)] { other->take(data); });
+    const auto bring = [other, data = std::move(data)] { other->soon([=] { other->take(data); }); };
+    const std::pair between{what.sender, what.target};
+    if (!wires_.holds_long)
+      lanes_.clear();
+    else if (content.size() > std::size_t{64} << 10U)
+      lanes_.insert(between);
+    if (lanes_.contains(between) || (what.is_last && !lanes_.empty()))
+      wires_.held.emplace_back(bring);
+    else
+      bring();
     return false;
   }
 
@@ -94,6 +103,8 @@ private:
   virtual_wires& wires_;
   std::shared_ptr<net::letter_reader> reader_;
   std::weak_ptr<virtual_stream> other_;
+  /// Senders and targets of the long letters that are held.
+  std::set<std::pair<std::uint64_t, std::uint64_t>> lanes_;
 };
 
 void virtual_wires::cut(const caf::node_id& one, const caf::node_id& other) {

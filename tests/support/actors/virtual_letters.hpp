@@ -32,10 +32,12 @@ struct virtual_wires {
   std::size_t letters = 0;
   /// What is given to `letter_stream::later` waits for `go_on`.
   bool holds_later = false;
+  /// So do long letters, and those that may not overtake them on a socket.
+  bool holds_long = false;
   std::vector<std::function<void()>> held;
 
   void go_on() {
-    holds_later = false;
+    holds_later = holds_long = false;
     for (const auto& what : std::exchange(held, {}))
       what();
   }
