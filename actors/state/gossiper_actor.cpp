@@ -143,14 +143,19 @@ void gossiper_actor::write_actor_counts() {
   system().spawn<caf::hidden>(write, context_.counter, context_.state);
 }
 
+/// Frames stay in the inbox while earlier ones wait here, because only that is bounded.
 void gossiper_actor::receive() {
-  for (auto& item : context_.network->poll(net::inbox::state))
-    arrived_.push_back(std::move(item));
-  for (const auto end = clock().now() + turn; !arrived_.empty(); arrived_.pop_front()) {
-    if (clock().now() > end)
-      return caf::anon_send(this, frames_arrived{});
+  const bool is_behind = !arrived_.empty();
+  if (is_behind && !current_sender())
+    return; // Its own reminder follows.
+  if (!is_behind)
+    for (auto& item : context_.network->poll(net::inbox::state))
+      arrived_.push_back(std::move(item));
+  for (const auto end = clock().now() + turn; !arrived_.empty() && clock().now() <= end;
+       arrived_.pop_front())
     feed(arrived_.front());
-  }
+  if (is_behind || !arrived_.empty())
+    send(this, frames_arrived{});
 }
 
 void gossiper_actor::feed(net::inbound& what) {
@@ -165,8 +170,6 @@ void gossiper_actor::carry_out(node_outcome what) {
     send(context_.events, publish_events{to_cluster_events(std::move(what.state_events))});
   if (what.wakes_other_plane)
     send(context_.membership, run_round{});
-  if (what.is_defeated)
-    caf::anon_send(this, stop_gossip{});
   wake_at(context_.state->next_deadline(), loop_tick{});
   // Late, because the core may answer a failure with events and further requests.
   for (auto& one : refused)
@@ -263,10 +266,8 @@ caf::result<void> gossiper_actor::stop() {
     carry_out(std::move(first));
     return to_caf(begun.error());
   }
-  is_autostart_ = false;
   auto answer = make_response_promise<void>();
   stopping_ = answer;
-  stop_error_ = {};
   carry_out(std::move(first));
   return answer;
 }
@@ -284,6 +285,7 @@ void gossiper_actor::have_done(stop_step step, const Handle& by, milliseconds li
 
 void gossiper_actor::take(stop_step step) {
   const auto limit = context_.cfg.leave_timeout;
+  is_autostart_ = is_autostart_ && step == stop_step::none;
   switch (step) {
     case stop_step::none:
     case stop_step::announce:
@@ -308,14 +310,15 @@ void gossiper_actor::done(stop_step step) {
 
 void gossiper_actor::stopped() {
   unregister();
-  auto answer = std::exchange(stopping_, std::nullopt);
-  if (!stop_error_) {
+  auto answer = std::exchange(stopping_, std::nullopt); // none if the core has begun to stop
+  if (const auto why = std::exchange(stop_error_, {})) {
+    const auto ours = from_caf(why);
+    send(context_.events, publish_events{{shutdown_failed{{}, ours.code, ours.text}}});
+    if (answer)
+      answer->deliver(to_caf(ours));
+  } else if (answer) {
     fulfil(*answer);
-    return;
   }
-  const auto ours = from_caf(stop_error_);
-  send(context_.events, publish_events{{shutdown_failed{{}, ours.code, ours.text}}});
-  answer->deliver(to_caf(ours));
 }
 
 /// The registry neither overwrites an entry nor forgets it when its actor ends.

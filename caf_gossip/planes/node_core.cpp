@@ -252,6 +252,8 @@ node_outcome node_core::take_outcome(time_point now, planes which) {
 }
 
 void node_core::take_state_outcome(node_outcome& result, time_point now) {
+  if (news_.take_defeat())
+    (void)stop(now);
   auto taken = state_.take_outcome();
   auto& all = result.state_outbounds = std::exchange(answers_, {});
   for (auto& [target, token, head, what] : taken.requests) {
@@ -264,7 +266,6 @@ void node_core::take_state_outcome(node_outcome& result, time_point now) {
     all.push_back({std::move(target.address), std::move(target.id), std::move(head),
                    std::move(what), channel::datagram, false});
   result.state_events = std::move(taken.events);
-  result.is_defeated = news_.take_defeat();
   result.wakes_other_plane = taken.rounds > 0;
   // When nobody owes an answer any more, the peers know that this node leaves.
   if (state_.is_idle() || now >= announced_until_)

@@ -70,9 +70,8 @@ struct node_outcome {
   membership_outcome membership;
   std::vector<outbound_state> state_outbounds;
   std::vector<state_event> state_events;
-  /// Another process has taken the name of this node, which has to stop for that.
-  bool is_defeated = false;
-  /// The step that has begun; each is told once.
+  /// The step that has begun; each is told once. With `stop-when-replaced` the first one may come
+  /// without a call of `stop`.
   stop_step stopping = stop_step::none;
   /// The plane that was left out wants `tick` at once.
   bool wakes_other_plane = false;

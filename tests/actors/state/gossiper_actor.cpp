@@ -34,10 +34,13 @@ public:
       return tl::unexpected{*refuse};
     const bool is_answer = what.message.head.correlation != 0;
     (what.expects_reply ? asked : is_answer ? sent : broadcasts).push_back(std::move(what));
+    if (is_answer && after_answer)
+      after_answer();
     return {};
   }
 
   std::vector<net::inbound> poll(net::inbox whose) override {
+    polled += whose == net::inbox::state ? arrived_.size() : 0;
     return whose == net::inbox::state ? std::exchange(arrived_, {}) : std::vector<net::inbound>{};
   }
 
@@ -55,6 +58,8 @@ public:
 
   /// The error of every `send`.
   std::optional<error> refuse;
+  std::function<void()> after_answer;
+  std::size_t polled = 0;
 
 private:
   std::vector<net::inbound> arrived_;
@@ -720,6 +725,24 @@ BOOST_FIXTURE_TEST_CASE(answers_a_request_at_the_address_of_its_sender, with_two
   BOOST_REQUIRE(response_in(sent).state.has_value());
   BOOST_TEST(response_in(sent).state->members.count("alone") == 1U);
   BOOST_TEST(told<gossip_update>().size() == 1U);
+}
+
+BOOST_FIXTURE_TEST_CASE(leaves_frames_in_the_inbox_while_it_is_behind, with_two_peers) {
+  std::uint64_t brought = 0;
+  const auto bring = [&] {
+    for (int i = 0; i < 2 && brought < 20; ++i)
+      network->bring(frame_of(peer(1), state_payload{request_of(peer(1), "news", "n")}, ++brought));
+  };
+  network->after_answer = [&] { // Each takes a whole turn, and two more come meanwhile.
+    node.scheduler().clock().current_time += 6ms;
+    if (network->sent.size() == 2)
+      BOOST_TEST(network->polled == 2U);
+    bring();
+  };
+  bring();
+  world.settle();
+  BOOST_TEST(network->sent.size() == 20U);
+  network->after_answer = nullptr;
 }
 
 BOOST_FIXTURE_TEST_CASE(passes_updates_on_at_once, with_two_peers, *description("S2.4.2")) {
