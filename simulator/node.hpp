@@ -28,6 +28,11 @@ enum class process_state : std::uint8_t {
   host_lost,
 };
 
+struct sent_request {
+  authority target;
+  planes by = planes::membership;
+};
+
 struct sim_node {
   std::uint32_t number = 0;
   process_state process = process_state::dead;
@@ -61,7 +66,7 @@ struct sim_node {
   time_point armed = never;
   time_point armed_for = never;
   /// Where the requests went that wait for their answers, by correlation id.
-  std::unordered_map<std::uint64_t, authority> requests;
+  std::unordered_map<std::uint64_t, sent_request> requests;
   /// Peers to which it keeps a stream open.
   std::set<authority> watched;
 

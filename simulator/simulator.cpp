@@ -76,6 +76,10 @@ bool is_answer(const sim_message& what) {
   return what.head.correlation != 0 && !what.expects_reply;
 }
 
+planes plane_of(const sim_message& what) {
+  return std::holds_alternative<state_payload>(what.body) ? planes::state : planes::membership;
+}
+
 constexpr std::size_t violations_max = 20;
 
 bool is_own_finding(const cause& why) {
@@ -192,11 +196,14 @@ void simulator::wake(sim_node& who, time_point at) {
     return;
   who.armed = who.armed_for = never;
   const auto now = who.local(now_);
-  if (who.deadline > now)
-    return arm(who);
+  if (who.deadline > now) { // An input has come first.
+    arm(who);
+    return on_tick(who);
+  }
   trace_ = mix(trace_, static_cast<std::uint64_t>(now_.time_since_epoch().count()) ^ who.number);
-  who.core->tick(now);
-  settle(who);
+  for (const auto which : {planes::state, planes::membership})
+    if (who.is_alive() && who.core->next_deadline(which) <= now)
+      turn(who, which);
   on_tick(who);
   who.wakes_at_once = who.last_wake == now_ ? who.wakes_at_once + 1 : 0;
   who.last_wake = now_;
@@ -206,18 +213,36 @@ void simulator::wake(sim_node& who, time_point at) {
 
 // -- effects --------------------------------------------------------------------------------------
 
-void simulator::settle(sim_node& who) {
-  if (!who.is_alive())
-    return;
-  auto outcome = who.core->take_outcome(who.local(now_));
+void simulator::turn(sim_node& who, planes which) {
+  if (who.is_alive() && (who.state != nullptr || which == planes::membership)) {
+    who.core->tick(who.local(now_), which);
+    settle(who, which);
+  }
+}
+
+void simulator::after_input(sim_node& who, planes whose) {
+  if (whose != planes::state)
+    turn(who, planes::membership);
+  if (whose == planes::both)
+    turn(who, planes::state);
+  else if (whose == planes::state)
+    settle(who, whose);
+}
+
+void simulator::settle(sim_node& who, planes which) {
+  auto outcome = who.core->take_outcome(who.local(now_), which);
   observe(who, outcome);
-  on_outcome(who, outcome);
+  on_outcome(who, outcome, which);
   if (outcome.membership.watched)
     who.watched = std::move(*outcome.membership.watched);
   outcome.send_by([&](auto out) { send(who, to_sim_message(std::move(out))); });
   who.deadline = who.core->next_deadline();
   check_cores(who);
   arm(who);
+  if (!outcome.membership.replies.empty())
+    who.core->done(stop_step::leave, who.local(now_));
+  if (outcome.wakes_other_plane || !outcome.membership.replies.empty())
+    turn(who, which == planes::state ? planes::membership : planes::state);
   take(who, outcome.stopping);
 }
 
@@ -325,13 +350,11 @@ void simulator::start(std::uint32_t number, const std::vector<std::uint32_t>& se
   contacts.reserve(seeds.size());
   for (const auto seed : seeds)
     contacts.push_back(nodes_[seed].self.address);
-  if (with_state) {
+  if (with_state)
     (void)who.core->start(who.self, std::move(contacts), now);
-  } else {
+  else
     (void)who.membership->start_member(who.self, std::move(contacts), now);
-    who.core->tick(now);
-  }
-  settle(who);
+  after_input(who, planes::both);
 }
 
 expected<void> simulator::stop(std::uint32_t number) {
@@ -479,13 +502,20 @@ void simulator::introduce(sim_node& who, const shared_records& roster) {
   call(who.number, [&](sim_node& node, time_point) { receive(node, message); });
 }
 
-/// Requests of the gossiper fail at once, so that nothing waits; of a join the correlation is kept.
+/// Requests of the gossiper end at once, so that nothing waits; of a join the correlation is kept.
+/// Who asks for the state of the cluster has it, because `share_state` follows.
 void simulator::swallow(sim_node& from, const sim_message& what) {
   if (!what.expects_reply || !std::holds_alternative<state_payload>(what.body))
     return;
   from.requests.erase(what.head.correlation);
-  from.core->delivery_failed(what.head.correlation, what.target, {errc::timeout, "not sent"},
-                             from.local(now_));
+  const auto now = from.local(now_);
+  if (!std::get<gossip_request>(std::get<state_payload>(what.body)).page_after)
+    return from.core->delivery_failed(what.head.correlation, what.target,
+                                      {errc::timeout, "not sent"}, now, planes::state);
+  gossip_response last;
+  last.page = state_page{{}, true, 0};
+  from.core->receive({cfg.cluster_name, at_address(what.target)->self, 0, what.head.correlation},
+                     last, now, planes::state);
 }
 
 /// Their own records may have become others than expected.
@@ -576,7 +606,7 @@ void simulator::send(sim_node& from, sim_message&& what) {
   what.run = from.run;
   what.number = ++messages_sent_;
   if (what.expects_reply)
-    from.requests[what.head.correlation] = what.target;
+    from.requests[what.head.correlation] = {what.target, plane_of(what)};
   if (is_mute_)
     return swallow(from, what);
   what.bytes = static_cast<std::uint32_t>(sizer(what));
@@ -780,7 +810,7 @@ void simulator::fail_now(sim_node& who, std::uint64_t slot) {
     return;
   if (message.expects_reply && !who.requests.contains(message.head.correlation))
     return;
-  fail_request(who, message.head.correlation, message.target,
+  fail_request(who, message.head.correlation, {message.target, plane_of(message)},
                {message.failure, text_of(message.failure)});
 }
 
@@ -788,17 +818,16 @@ void simulator::expire(sim_node& who, std::uint64_t correlation) {
   const auto found = who.requests.find(correlation);
   if (found == who.requests.end() || !who.is_alive())
     return;
-  const auto target = found->second;
-  fail_request(who, correlation, target, {errc::timeout, text_of(errc::timeout)});
+  fail_request(who, correlation, found->second, {errc::timeout, text_of(errc::timeout)});
 }
 
-void simulator::fail_request(sim_node& who, std::uint64_t correlation, const authority& target,
+void simulator::fail_request(sim_node& who, std::uint64_t correlation, sent_request sent,
                              const error& why) {
   who.requests.erase(correlation);
   if (why.code == errc::connection_refused)
-    who.deaths->refused(*who.membership, target);
-  who.core->delivery_failed(correlation, target, why, who.local(now_));
-  settle(who);
+    who.deaths->refused(*who.membership, sent.target);
+  who.core->delivery_failed(correlation, sent.target, why, who.local(now_), sent.by);
+  after_input(who, sent.by);
 }
 
 // -- receiving ------------------------------------------------------------------------------------
@@ -820,8 +849,9 @@ void simulator::receive(sim_node& who, sim_message& what) {
   if (auto* payload = std::get_if<membership_payload>(&what.body))
     receive(who, {std::move(what.head), std::move(*payload)});
   else
-    who.core->receive(what.head, std::get<state_payload>(what.body), who.local(now_));
-  settle(who);
+    who.core->receive(what.head, std::get<state_payload>(what.body), who.local(now_),
+                      planes::state);
+  after_input(who, plane_of(what));
   handling_ = asked_by_stream_ = 0;
 }
 
@@ -829,7 +859,7 @@ void simulator::receive(sim_node& who, const membership_message& what) {
   const received_message watched{*who.membership, what};
   if (who.thorough && watched.brings_roster())
     who.thorough->gets_roster();
-  if (!who.core->receive(what, who.local(now_)))
+  if (!who.core->receive(what, who.local(now_), planes::membership))
     return;
   std::vector<std::string> found;
   watched.accepted(*who.membership, *who.deaths, found);

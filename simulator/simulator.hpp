@@ -101,10 +101,10 @@ public:
     auto& target = nodes_[number];
     if constexpr (std::is_void_v<decltype(invoke(target, now_))>) {
       invoke(target, target.local(now_));
-      settle(target);
+      after_input(target, planes::both);
     } else {
       auto result = invoke(target, target.local(now_));
-      settle(target);
+      after_input(target, planes::both);
       return result;
     }
   }
@@ -145,7 +145,7 @@ protected:
   // -- for simulations with checks and faults of their own --------------------------------------
 
   /// Sees each outcome before it is carried out.
-  virtual void on_outcome(const sim_node& /*who*/, const node_outcome& /*what*/) {}
+  virtual void on_outcome(const sim_node& /*who*/, const node_outcome& /*what*/, planes /*of*/) {}
   /// A tick of the node was carried out.
   virtual void on_tick(const sim_node& /*who*/) {}
   /// False = the message is lost, and nobody is told.
@@ -170,8 +170,10 @@ private:
   void wake(sim_node& who, time_point at);
   void resume(sim_node& who);
   [[nodiscard]] bool defer(sim_node& who, const task& what);
-  /// What one input of the node has brought about.
-  void settle(sim_node& who);
+  /// These three call one plane at a time, as the two actors of a node do.
+  void after_input(sim_node& who, planes whose);
+  void turn(sim_node& who, planes which);
+  void settle(sim_node& who, planes which);
   void take(sim_node& who, stop_step step);
   void arm(sim_node& who);
 
@@ -208,8 +210,7 @@ private:
   void handle(sim_node& who, std::uint64_t slot);
   void receive(sim_node& who, sim_message& what);
   void receive(sim_node& who, const membership_message& what);
-  void fail_request(sim_node& who, std::uint64_t correlation, const authority& target,
-                    const error& why);
+  void fail_request(sim_node& who, std::uint64_t correlation, sent_request sent, const error& why);
   [[nodiscard]] sim_node* at_address(const authority& where);
   std::uint64_t keep(sim_message&& what);
   void release(std::uint64_t slot);

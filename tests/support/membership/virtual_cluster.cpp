@@ -33,7 +33,7 @@ virtual_member& virtual_cluster::start_as(int number, const node_id& id, std::ui
   return fresh;
 }
 
-void virtual_cluster::on_outcome(const sim_node& who, const node_outcome& what) {
+void virtual_cluster::on_outcome(const sim_node& who, const node_outcome& what, planes) {
   auto& from = notes_on(who);
   const auto& outcome = what.membership;
   if (from.core->mode() != node_mode::stopped)

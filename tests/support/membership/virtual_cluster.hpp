@@ -69,7 +69,7 @@ public:
   std::function<void(const membership_outbound&)> on_send;
 
 private:
-  void on_outcome(const sim_node& who, const node_outcome& what) override;
+  void on_outcome(const sim_node& who, const node_outcome& what, planes of) override;
   void on_tick(const sim_node& who) override;
 
   std::string lines_;

@@ -212,7 +212,9 @@ void state_cluster::report(const node& who, const std::string& what) {
   simulator::report(process_of(who.number), what);
 }
 
-void state_cluster::on_outcome(const sim_node& who, const node_outcome& what) {
+void state_cluster::on_outcome(const sim_node& who, const node_outcome& what, planes of) {
+  if (of != planes::state)
+    return;
   auto& from = notes_on(who);
   std::vector<std::string> found;
   if (thorough)

@@ -111,7 +111,7 @@ public:
   std::function<void(const node& from, const state_outbound& what)> on_request;
 
 private:
-  void on_outcome(const sim_node& who, const node_outcome& what) override;
+  void on_outcome(const sim_node& who, const node_outcome& what, planes of) override;
   void on_tick(const sim_node& who) override;
   bool lets_pass(const sim_message& what) override;
 
