@@ -1,4 +1,4 @@
-// One node of plain memberlist, which prints whom it sees and whom it has lost. `run` builds it.
+// One node of plain memberlist, which prints whom it sees and whom it has lost. memberlist.py builds it.
 package main
 
 import (
