@@ -34,17 +34,21 @@ expected<void> ask(caf::actor_system& sys, const Handle& whom, std::chrono::mill
   return result;
 }
 
-template <class Answer, class Handle, class Message>
-expected<Answer> query(caf::actor_system& sys, const Handle& whom, Message what) {
+/// These two are for the membership, if the module is `loaded`.
+template <class Answer, class Message>
+expected<Answer> query(const expected<void>& loaded, caf::actor_system& sys,
+                       const cluster_module* owner, Message what) {
   Answer result;
   const auto take = [&](Answer& answer) { result = std::move(answer); };
-  return ask(sys, whom, command_limit, std::move(what), take).map([&] { return result; });
+  return loaded
+      .and_then([&] { return ask(sys, owner->membership(), command_limit, std::move(what), take); })
+      .map([&] { return result; });
 }
 
-template <class Handle, class Message>
-expected<void> command(caf::actor_system& sys, const Handle& whom, std::chrono::milliseconds limit,
-                       Message what) {
-  return ask(sys, whom, limit, std::move(what), [] {});
+template <class Message>
+expected<void> command(const expected<void>& loaded, caf::actor_system& sys,
+                       const cluster_module* owner, Message what) {
+  return loaded ? ask(sys, owner->membership(), command_limit, std::move(what), [] {}) : loaded;
 }
 
 bool is_confirmed(const membership_snapshot& now) {
@@ -61,39 +65,32 @@ cluster cluster::of(caf::actor_system& sys) {
 
 expected<void> cluster::start(std::chrono::milliseconds limit) {
   return require_module().and_then([&] {
-    return command(system(), owner()->gossiper(), limit, start_gossip{})
+    return ask(system(), owner()->gossiper(), limit, start_gossip{}, [] {})
         .map_error([this](const error& why) { return with_line(system().config(), why); });
   });
 }
 
 expected<void> cluster::stop(std::chrono::milliseconds limit) {
   return require_module().and_then(
-      [&] { return command(system(), owner()->gossiper(), limit, stop_gossip{}); });
+      [&] { return ask(system(), owner()->gossiper(), limit, stop_gossip{}, [] {}); });
 }
 
 expected<void> cluster::down(const authority& who) {
-  return require_module().and_then(
-      [&] { return command(system(), owner()->membership(), command_limit, down_member{who}); });
+  return command(require_module(), system(), owner(), down_member{who});
 }
 
 expected<void> cluster::join(const authority& who) {
-  return require_module().and_then(
-      [&] { return command(system(), owner()->membership(), command_limit, join_through{who}); });
+  return command(require_module(), system(), owner(), join_through{who});
 }
 
 expected<void> cluster::quarantine(const authority& who, std::string reason,
                                    std::chrono::milliseconds ttl) {
-  return require_module().and_then([&] {
-    return command(system(), owner()->membership(), command_limit,
-                   quarantine_member{who, std::move(reason), ttl});
-  });
+  return command(require_module(), system(), owner(),
+                 quarantine_member{who, std::move(reason), ttl});
 }
 
 expected<void> cluster::clear_quarantine(const authority& who) {
-  return require_module().and_then([&] {
-    return command(system(), owner()->membership(), command_limit,
-                   caf_gossip::clear_quarantine{who});
-  });
+  return command(require_module(), system(), owner(), caf_gossip::clear_quarantine{who});
 }
 
 expected<void> cluster::reload_keys() {
@@ -101,10 +98,8 @@ expected<void> cluster::reload_keys() {
 }
 
 expected<void> cluster::change_setting(std::string name, std::string value) {
-  return require_module().and_then([&] {
-    return command(system(), owner()->membership(), command_limit,
-                   caf_gossip::change_setting{std::move(name), std::move(value)});
-  });
+  return command(require_module(), system(), owner(),
+                 caf_gossip::change_setting{std::move(name), std::move(value)});
 }
 
 // -- waiting --------------------------------------------------------------------------------------
@@ -228,20 +223,15 @@ gossip_phase cluster::phase() const {
 }
 
 expected<std::vector<quarantine_view>> cluster::quarantined() const {
-  return require_module().and_then([&] {
-    return query<std::vector<quarantine_view>>(system(), owner()->membership(), get_quarantine{});
-  });
+  return query<std::vector<quarantine_view>>(require_module(), system(), owner(), get_quarantine{});
 }
 
 expected<setting_values> cluster::settings() const {
-  return require_module().and_then(
-      [&] { return query<setting_values>(system(), owner()->membership(), get_settings{}); });
+  return query<setting_values>(require_module(), system(), owner(), get_settings{});
 }
 
 expected<membership_metrics> cluster::metrics() const {
-  return require_module().and_then([&] {
-    return query<membership_metrics>(system(), owner()->membership(), get_membership_metrics{});
-  });
+  return query<membership_metrics>(require_module(), system(), owner(), get_membership_metrics{});
 }
 
 expected<gossiper_status> cluster::status() const {

@@ -5,6 +5,7 @@
 #include <caf/actor_cast.hpp>
 #include <caf/send.hpp>
 
+#include "actors/notify.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 
 namespace caf_gossip {
@@ -14,15 +15,11 @@ consensus_actor::consensus_actor(caf::actor_config& cfg, std::shared_ptr<shared_
     : consensus_actor_handle::base(cfg),
       state_(std::move(state)),
       registry_(std::move(registry)),
-      wake_up_(std::make_shared<wake_up>(
-          [weak = caf::weak_actor_ptr{ctrl()}] {
-            if (const auto self = weak.lock())
-              caf::anon_send(caf::actor_cast<consensus_actor_handle>(self), consensus_due{});
-          },
-          [weak = std::weak_ptr{registry_}] {
-            const auto checks = weak.lock();
-            return checks && checks->has_any();
-          })) {
+      wake_up_(std::make_shared<wake_up>(notify<consensus_actor_handle, consensus_due>(ctrl()),
+                                         [weak = std::weak_ptr{registry_}] {
+                                           const auto checks = weak.lock();
+                                           return checks && checks->has_any();
+                                         })) {
   state_->on_change(wake_up_);
   registry_->on_change(wake_up_);
 }

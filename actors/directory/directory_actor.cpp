@@ -14,6 +14,7 @@
 
 #include "actors/entities/entity_kinds.hpp"
 #include "actors/error.hpp"
+#include "actors/notify.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/base/time.hpp"
@@ -27,6 +28,10 @@ namespace {
 /// next message tries again.
 constexpr std::chrono::seconds connect_limit{5};
 constexpr std::chrono::milliseconds retry_pause{50};
+
+actor_directory::executor poster(caf::actor_control_block* self) {
+  return notify<directory_actor_handle, directory_call>(self);
+}
 
 /// The next call would get the same answer.
 bool is_refusal_of_client(errc code) {
@@ -91,11 +96,7 @@ caf::behavior gate(caf::event_based_actor* self, const std::weak_ptr<actor_direc
 directory_actor::directory_actor(caf::actor_config& cfg, directory_context context)
     : in_turn(cfg, context.thread, context.state), context_(std::move(context)) {
   set_default_handler(caf::drop);
-  const auto post = [weak = caf::weak_actor_ptr{ctrl()}](std::function<void()> call) {
-    if (const auto self = weak.lock())
-      caf::anon_send(caf::actor_cast<directory_actor_handle>(self),
-                     directory_call{std::move(call)});
-  };
+  const auto post = poster(ctrl());
   context_.directory->run_in(post);
   if (context_.directory->wire())
     observe_links(post);
@@ -316,13 +317,11 @@ caf::result<caf::strong_actor_ptr> directory_actor::await(const await_actor& wha
       answer.deliver(to_caf({errc::timeout, "no actor was published as " + in_quotes(what.name)
                                                 + " within " + rough(what.limit)}));
   };
-  const auto me = caf::weak_actor_ptr{ctrl()};
   // Whoever publishes the actor calls this.
-  directory.await(what.name, clamp_limit(what.limit), [=](bool is_listed) {
-    if (const auto self = me.lock())
-      caf::anon_send(caf::actor_cast<directory_actor_handle>(self),
-                     directory_call{[deliver, is_listed]() mutable { deliver(is_listed); }});
-  });
+  directory.await(what.name, clamp_limit(what.limit),
+                  [deliver, post = poster(ctrl())](bool is_listed) {
+                    post([deliver, is_listed]() mutable { deliver(is_listed); });
+                  });
   return answer;
 }
 
@@ -372,10 +371,7 @@ constexpr std::chrono::milliseconds singleton_limit{500};
 } // namespace
 
 std::shared_ptr<void> directory_actor::until_released(std::function<void()> then) {
-  return {nullptr, [me = caf::weak_actor_ptr{ctrl()}, then = std::move(then)](void*) {
-            if (const auto self = me.lock())
-              caf::anon_send(caf::actor_cast<directory_actor_handle>(self), directory_call{then});
-          }};
+  return {nullptr, [post = poster(ctrl()), then = std::move(then)](void*) { post(then); }};
 }
 
 std::shared_ptr<void> directory_actor::until_released(std::function<void()> then,

@@ -5,6 +5,7 @@
 #include "actors/clocks.hpp"
 #include "actors/error.hpp"
 #include "actors/module/options.hpp"
+#include "actors/notify.hpp"
 #include "actors/transport/transport_actor.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/membership/node/member_registry.hpp"
@@ -19,7 +20,8 @@ membership_coordinator_actor::membership_coordinator_actor(caf::actor_config& cf
       core_(context_.state->node().membership()),
       driver_(context_.state->node(), *context_.network) {
   driver_.on_outcome = [this](node_outcome what) { carry_out(std::move(what)); };
-  read_inbox<membership_actor_handle>(*context_.network, net::inbox::membership, ctrl());
+  context_.network->on_arrival(net::inbox::membership,
+                               notify<membership_actor_handle, frames_arrived>(ctrl()));
 }
 
 void membership_coordinator_actor::on_exit() {

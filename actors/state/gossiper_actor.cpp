@@ -8,6 +8,7 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/send.hpp>
 
+#include "actors/notify.hpp"
 #include "caf_gossip/net/driver.hpp"
 #include "caf_gossip/net/secret_numbers.hpp"
 
@@ -41,13 +42,12 @@ store_reader::behavior_type read_store(store_reader::pointer,
 
 gossiper_actor::gossiper_actor(caf::actor_config& cfg, gossiper_context context)
     : in_turn(cfg, context.thread, context.state), context_(std::move(context)) {
-  context_.state->on_outcome(std::make_shared<wake_up>([weak = caf::weak_actor_ptr{ctrl()}] {
-    if (const auto self = weak.lock())
-      caf::anon_send(caf::actor_cast<gossiper_actor_handle>(self), outcome_ready{});
-  }));
+  context_.state->on_outcome(
+      std::make_shared<wake_up>(notify<gossiper_actor_handle, outcome_ready>(ctrl())));
   context_.state->node().number_requests_by(
       [secret = net::secret_numbers{}]() mutable { return secret.next(); });
-  read_inbox<gossiper_actor_handle>(*context_.network, net::inbox::state, ctrl());
+  context_.network->on_arrival(net::inbox::state,
+                               notify<gossiper_actor_handle, frames_arrived>(ctrl()));
 }
 
 void gossiper_actor::on_exit() {

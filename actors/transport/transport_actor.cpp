@@ -2,21 +2,9 @@
 
 #include <utility>
 
+#include "actors/notify.hpp"
+
 namespace caf_gossip {
-
-namespace {
-
-/// Returns a function that sends a message to an actor, if the actor is still alive.
-template <class Message>
-auto notify(caf::actor_control_block* whom) {
-  return [weak = caf::weak_actor_ptr{whom}](auto&&... content) {
-    if (const auto self = weak.lock())
-      caf::anon_send(caf::actor_cast<transport_handle>(self),
-                     Message{std::forward<decltype(content)>(content)...});
-  };
-}
-
-} // namespace
 
 transport_actor::transport_actor(caf::actor_config& cfg, std::shared_ptr<net::transport> network,
                                  std::shared_ptr<actor_thread> thread)
@@ -45,7 +33,7 @@ transport_actor::behavior_type transport_actor::make_behavior() {
 caf::result<authority> transport_actor::start(const authority& where) {
   auto promise = make_response_promise<authority>();
   starting_.push_back(promise);
-  network_->start_in_background(where, notify<transport_started>(ctrl()));
+  network_->start_in_background(where, notify<transport_handle, transport_started>(ctrl()));
   return promise;
 }
 
@@ -61,7 +49,7 @@ void transport_actor::started(const expected<authority>& bound) {
 caf::result<void> transport_actor::stop(std::chrono::milliseconds flush_for) {
   auto promise = make_response_promise<void>();
   stopping_.push_back(promise);
-  network_->stop_in_background(flush_for, notify<transport_stopped>(ctrl()));
+  network_->stop_in_background(flush_for, notify<transport_handle, transport_stopped>(ctrl()));
   return promise;
 }
 

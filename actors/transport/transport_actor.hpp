@@ -1,14 +1,13 @@
-/// Opens and closes the transport for the gossiper, and lets actors read it.
+/// Opens and closes the transport for the gossiper.
 ///
 /// It is not on the way of the data. The actors of the two cores send through the `net::transport`,
-/// which is thread-safe, and read their own inboxes.
+/// which is thread-safe, and poll their own inboxes at `frames_arrived`, so that frames are never
+/// copied into messages.
 #pragma once
 
 #include <deque>
 #include <memory>
 
-#include <caf/actor_cast.hpp>
-#include <caf/send.hpp>
 #include <caf/typed_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
@@ -19,16 +18,6 @@
 #include "caf_gossip/net/transport.hpp"
 
 namespace caf_gossip {
-
-/// Sends `frames_arrived` to the actor `reader` whenever the inbox stops being empty. The actor
-/// then polls the inbox itself, so that frames are never copied into messages.
-template <class Handle>
-void read_inbox(net::transport& network, net::inbox whose, caf::actor_control_block* reader) {
-  network.on_arrival(whose, [weak = caf::weak_actor_ptr{reader}] {
-    if (const auto self = weak.lock())
-      caf::anon_send(caf::actor_cast<Handle>(self), frames_arrived{});
-  });
-}
 
 using transport_handle =
     caf::typed_actor<caf::replies_to<bind_transport>::with<authority>,

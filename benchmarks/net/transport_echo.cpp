@@ -8,6 +8,7 @@
 #include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
 
+#include "actors/notify.hpp"
 #include "actors/transport/transport_actor.hpp"
 #include "benchmarks/net/asking_actor.hpp"
 #include "caf_gossip/net/asio_transport.hpp"
@@ -85,8 +86,9 @@ using answering_handle = caf::typed_actor<caf::reacts_to<frames_arrived>>;
 
 /// Reads the requests from its inbox, as the actors of a node do.
 answering_handle::behavior_type answering_reader(answering_handle::pointer self, const side* here) {
-  read_inbox<answering_handle>(*here->transport(), net::inbox::membership,
-                               caf::actor_cast<caf::strong_actor_ptr>(self).get());
+  here->transport()->on_arrival(
+      net::inbox::membership,
+      notify<answering_handle, frames_arrived>(caf::actor_cast<caf::strong_actor_ptr>(self).get()));
   return {[here](const frames_arrived&) {
     for (auto& item : here->transport()->poll())
       if (auto* question = std::get_if<wire::frame>(&item); question != nullptr)
@@ -103,8 +105,9 @@ using frame_asker = caf::typed_actor<caf::replies_to<request_frame>::with<respon
 frame_asker::behavior_type ask_for_others(frame_asker::pointer self, const side* here) {
   using promise = caf::typed_response_promise<response_frame>;
   const auto open = std::make_shared<std::map<std::uint64_t, promise>>();
-  read_inbox<frame_asker>(*here->transport(), net::inbox::requests,
-                          caf::actor_cast<caf::strong_actor_ptr>(self).get());
+  here->transport()->on_arrival(
+      net::inbox::requests,
+      notify<frame_asker, frames_arrived>(caf::actor_cast<caf::strong_actor_ptr>(self).get()));
   return {[=](request_frame& what) -> caf::result<response_frame> {
             const auto correlation = open->empty() ? 1 : open->rbegin()->first + 1;
             what.what.message.head.correlation = correlation;

@@ -94,8 +94,11 @@ struct within_bounds {
   bool operator()(const wire::reject& what) const {
     return (*this)(what.reason) && what.text.size() <= 1024;
   }
-  bool operator()(const membership_payload& what) const { return std::visit(*this, what); }
-  bool operator()(const state_payload& what) const { return std::visit(*this, what); }
+  /// No message converts to it, so the compiler misses one that has no overload.
+  template <class... Messages>
+  bool operator()(const std::variant<Messages...>& what) const {
+    return std::visit(*this, what);
+  }
   bool operator()(const wire::frame& what) const {
     const auto& head = what.head;
     const bool known = (*this)(head.sender);
