@@ -101,8 +101,11 @@ public:
   /// Has this node sent a join request that was not answered yet?
   [[nodiscard]] bool is_asking() const { return schedule_.has_open(); }
   /// May a member that this node has asked change its incarnation? One may for each request, so
-  /// that nobody keeps this node out by changing it without end.
-  [[nodiscard]] bool take_turn_to_renumber() { return std::exchange(may_be_renumbered_, false); }
+  /// that nobody keeps this node out by changing it without end. None may while a cluster
+  /// learns of this node, because it would ignore the new incarnation.
+  [[nodiscard]] bool take_turn_to_renumber() {
+    return std::exchange(may_be_renumbered_, false) && confirmed_by_ == never;
+  }
   [[nodiscard]] bool is_open(std::uint64_t correlation) const {
     return schedule_.is_open(correlation);
   }

@@ -95,6 +95,17 @@ BOOST_FIXTURE_TEST_CASE(a_made_up_incarnation_drives_up_nobody, member_that_admi
   BOOST_TEST(newest_told_to(late) == 10 * minute);
 }
 
+// After a partition, members that come back ask each other too.
+BOOST_FIXTURE_TEST_CASE(a_newcomer_keeps_the_incarnation_that_was_just_admitted, newcomer) {
+  BOOST_REQUIRE(receive(seed, join_response{{}, {{record_of(seed, up)}, {}}}, request()));
+  const auto other = named("b", 20 * minute);
+  BOOST_REQUIRE(core->join_through(other.address, now));
+  tick();
+  BOOST_REQUIRE(sent<join_request>(other).size() == 1U);
+  (void)receive(other, roster_request::for_no_record(20 * minute), 9);
+  BOOST_TEST(core->self().incarnation == self.incarnation);
+}
+
 BOOST_FIXTURE_TEST_CASE(a_newcomer_takes_a_higher_incarnation, newcomer) {
   const auto asked = request();
   const auto own = ask(10 * minute);
