@@ -252,7 +252,7 @@ node_outcome node_core::take_outcome(time_point now, planes which) {
 }
 
 void node_core::take_state_outcome(node_outcome& result, time_point now) {
-  if (news_.take_defeat())
+  if (!is_starting_ && news_.take_defeat())
     (void)stop(now);
   auto taken = state_.take_outcome();
   auto& all = result.state_outbounds = std::exchange(answers_, {});

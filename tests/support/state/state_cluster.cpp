@@ -169,8 +169,6 @@ void state_cluster::on_tick(const sim_node& who) {
     report(each, "wants to be ticked again at once");
   if (std::exchange(each.rounds, each.core->ticks()) == each.core->ticks())
     return;
-  if (each.requests > cfg.gossip_fan_out)
-    report(each, "sent " + std::to_string(each.requests) + " requests in one round");
   confirm_alive(each);
   send_frames(each);
 }
@@ -224,6 +222,9 @@ void state_cluster::on_outcome(const sim_node& who, const node_outcome& what, pl
   from.requests = 0;
   for (const auto& out : what.state_outbounds)
     note_sent(from, out);
+  if (std::exchange(from.checked_rounds, from.core->ticks()) != from.core->ticks()
+      && from.requests > cfg.gossip_fan_out)
+    report(from, "sent " + std::to_string(from.requests) + " requests in one round");
 }
 
 void state_cluster::note_sent(node& from, const outbound_state& what) {

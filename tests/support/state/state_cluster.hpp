@@ -26,7 +26,8 @@ struct state_node {
   /// The members that it knows, and the time at which the last change on its way arrives.
   std::vector<member_ref> topology;
   time_point announced_until{};
-  /// Its rounds until the last tick, and the requests in its last outcome.
+  /// Its rounds until the last outcome and the last tick, and the requests in its last outcome.
+  std::uint64_t checked_rounds = 0;
   std::uint64_t rounds = 0;
   std::uint64_t requests = 0;
   int number = 0;
