@@ -219,7 +219,8 @@ void actor_directory::node_started(const member_ref& self) {
       all.emplace(key, one.what);
   }
   for (const auto& [key, what] : all)
-    (void)write(key, what);
+    if (const auto written = write(key, what); !written)
+      report("actor " + what.name, "other nodes do not find it: " + written.error().text);
   for (const auto& one : parked)
     if (const auto who = one.who.lock(); who && !has_ended(*who->get()))
       (void)publish(one.name, who, one.interface);
@@ -403,7 +404,11 @@ std::shared_ptr<member_link> actor_directory::link_to(const node_id& who) const 
 expected<void> actor_directory::let_in(const net::caller& guest) {
   if (auto member = require_member("be called"); !member)
     return member;
-  if (guest.is_client && monitors_.find(guest.who.id))
+  const auto known = monitors_.find(guest.who.id);
+  if (!guest.is_client && known && known->incarnation < guest.who.incarnation)
+    return fail(errc::stale_incarnation,
+                "this node still takes an earlier run of the caller for the member");
+  if (guest.is_client && known)
     return fail(errc::authority_conflict, "a member has the gossip.node-id of this client");
   if (is_leaving_)
     return fail(errc::already_stopped, "this node leaves its cluster");

@@ -238,6 +238,8 @@ void directory_actor::follow(const member_status_changed& what) {
       guide_->tell_death(who.id);
     return;
   }
+  // Before `let_in` lets it call.
+  context_.directory->member_gone(who.id, who.incarnation - 1);
   monitors.member_came(who);
   if (const auto link = follower_ ? context_.directory->meet(who.id, who.incarnation) : nullptr)
     follower_->add(who.id, link);
@@ -289,6 +291,11 @@ void directory_actor::retry(const std::shared_ptr<member_link>& link, time_point
   else if (why.code != errc::not_authentic && clock().now() < give_up_at)
     return delayed_send(this, retry_pause,
                         directory_call{[=, this] { connect(link, give_up_at); }});
+  if (whom && !is_refused && why.code != errc::not_authentic) // Monitors need a connection.
+    delayed_send(this, connect_limit, directory_call{[link] {
+                   if (link->is_observed())
+                     link->use();
+                 }});
   if (whom)
     return link->not_connected(
         to_caf({why.code, "the member at " + to_string(whom->address)

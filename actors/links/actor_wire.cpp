@@ -27,21 +27,43 @@ namespace caf_gossip {
 
 namespace {
 
-/// Collects actors that have got messages, until everything that has arrived is in their mailboxes.
-class arrivals final : public caf::execution_unit {
+/// Actors that have got messages. They run in the reading thread for a moment, and then in those of
+/// CAF. Most answers take less time than to wake another thread.
+class woken_actors final : public net::letter_work {
 public:
-  explicit arrivals(caf::actor_system& sys) : caf::execution_unit(&sys) {}
-  ~arrivals() override {
-    for (auto* job : take())
-      system().scheduler().enqueue(job);
+  explicit woken_actors(caf::actor_system& sys) : system_(sys) {}
+  ~woken_actors() override { give_away(); }
+
+  void add(caf::resumable* job) {
+    const std::lock_guard guard{mutex_};
+    if (is_given_away_)
+      system_.scheduler().enqueue(job);
+    else
+      jobs_.push_back(job);
   }
 
-  void exec_later(caf::resumable* job) override { jobs_.push_back(job); }
-  [[nodiscard]] bool has_any() const { return !jobs_.empty(); }
-  [[nodiscard]] std::vector<caf::resumable*> take() { return std::exchange(jobs_, {}); }
+  void run() override;
+
+  void give_away() override {
+    const std::lock_guard guard{mutex_};
+    is_given_away_ = true;
+    while (begun_ < jobs_.size())
+      system_.scheduler().enqueue(jobs_[begun_++]);
+  }
 
 private:
+  /// Returns the next one, and how many wait behind it.
+  std::pair<caf::resumable*, std::size_t> take() {
+    const std::lock_guard guard{mutex_};
+    auto* const job = begun_ < jobs_.size() ? jobs_[begun_++] : nullptr;
+    return {job, jobs_.size() - begun_};
+  }
+
+  caf::actor_system& system_;
+  std::mutex mutex_;
   std::vector<caf::resumable*> jobs_;
+  std::size_t begun_ = 0;
+  bool is_given_away_ = false;
 };
 
 /// What actors run with in a reading thread. An actor remembers it after its turn, and CAF uses it
@@ -52,50 +74,67 @@ public:
 
   void exec_later(caf::resumable* job) override {
     if (std::this_thread::get_id() == thread_ && next_ != nullptr)
-      next_->exec_later(job);
+      next_->add(job);
     else
       system().scheduler().enqueue(job);
   }
 
   /// `next` gets those that the actor wakes, and the actor if it has more to do.
-  static void run(caf::resumable* job, arrivals& next) {
+  static void run(caf::actor_system& sys, caf::resumable* job, woken_actors& next) {
     thread_local std::map<caf::actor_system*, reader_unit> units; // Tests have several systems.
-    auto& own = units.try_emplace(&next.system(), &next.system()).first->second;
+    auto& own = units.try_emplace(&sys, &sys).first->second;
     own.next_ = &next;
     if (run_for_a_while(*job, own))
-      next.exec_later(job);
+      next.add(job);
     own.next_ = nullptr;
   }
 
 private:
   const std::thread::id thread_ = std::this_thread::get_id();
-  arrivals* next_ = nullptr;
+  woken_actors* next_ = nullptr;
 };
 
-/// Lets actors run in this thread for a moment, and then in those of CAF. Most answers take less
-/// time than to wake another thread.
-void run_some(caf::actor_system& sys, std::vector<caf::resumable*> jobs) {
+void woken_actors::run() {
   constexpr std::chrono::microseconds moment{500};
-  constexpr std::chrono::microseconds behind_others{100};    // They could run side by side.
-  const bool is_allowed = sys.scheduler().num_workers() > 1; // With one, actors run one by one.
+  constexpr std::chrono::microseconds behind_others{100}; // They could run side by side.
+  if (system_.scheduler().num_workers() <= 1)             // Then actors run one by one.
+    return give_away();
   const auto end = std::chrono::steady_clock::now() + moment;
-  arrivals next{sys};
-  while (!jobs.empty()) {
-    const auto last_start = std::min(end, std::chrono::steady_clock::now() + behind_others);
-    for (auto* job : jobs) {
-      if (!is_allowed || std::chrono::steady_clock::now() >= last_start)
-        sys.scheduler().enqueue(job);
-      else
-        reader_unit::run(job, next);
+  auto last_start = end;
+  std::size_t peers = 0; // that were woken together with the last one, and still wait
+  for (auto next = take(); next.first != nullptr; next = take()) {
+    const auto now = std::chrono::steady_clock::now();
+    if (peers-- == 0) {
+      peers = next.second;
+      last_start = std::min(end, now + behind_others);
     }
-    jobs = next.take();
+    if (now < last_start)
+      reader_unit::run(system_, next.first, *this);
+    else
+      system_.scheduler().enqueue(next.first);
   }
 }
+
+/// Collects actors that have got messages, until everything that has arrived is in their mailboxes.
+class arrivals final : public caf::execution_unit {
+public:
+  using caf::execution_unit::execution_unit;
+
+  void exec_later(caf::resumable* job) override {
+    if (!woken_)
+      woken_ = std::make_unique<woken_actors>(system());
+    woken_->add(job);
+  }
+  [[nodiscard]] std::unique_ptr<woken_actors> take() { return std::move(woken_); }
+
+private:
+  std::unique_ptr<woken_actors> woken_;
+};
 
 class link_reader final : public net::letter_reader {
 public:
   link_reader(std::shared_ptr<actor_wire> wire, std::shared_ptr<member_link> link)
-      : wire_(std::move(wire)), link_(std::move(link)), unit_(wire_->system()) {}
+      : wire_(std::move(wire)), link_(std::move(link)), unit_(&wire_->system()) {}
 
   void on_letter(const wire::letter& what) override {
     if (auto why = wire_->receive(what, link_, unit_)) {
@@ -103,12 +142,10 @@ public:
       why_lost_ = std::move(why);
     }
   }
-  std::function<void()> on_turn_done() override {
+  std::unique_ptr<net::letter_work> on_turn_done() override {
     if (lost_ > 0)
       link_->write_losses(std::exchange(lost_, 0), why_lost_);
-    if (!unit_.has_any())
-      return {};
-    return [&sys = wire_->system(), jobs = unit_.take()] { run_some(sys, jobs); };
+    return unit_.take();
   }
   void on_end(const std::string&) override { link_->lost(stream_); }
 
@@ -132,13 +169,17 @@ std::span<const char> content_of(const wire::letter& what) {
   return {reinterpret_cast<const char*>(what.content.data()), what.content.size()};
 }
 
-wire::letter letter_of_end(std::uint64_t who, const caf::error& why) {
-  wire::letter result{wire::letter_kind::ended, who};
+void write_end(actor_wire& own, member_link& to, std::uint64_t who, const caf::error& why) {
+  wire::letter end{wire::letter_kind::ended, who};
+  std::vector<char> context;
   if (why) {
-    result.reason = why.code();
-    result.category = static_cast<std::uint64_t>(why.category());
+    end.reason = why.code();
+    end.category = static_cast<std::uint64_t>(why.category());
+    if (!why.context().empty()
+        && (own.encode(why.context(), context) || context.size() > context_bytes_max))
+      context.clear();
   }
-  return result;
+  to.write(end, std::move(context));
 }
 
 } // namespace
@@ -163,14 +204,8 @@ void actor_wire::start(connector connect,
   exposed_->on_end([weak = weak_from_this()](const caf::node_id& whom, std::uint64_t who,
                                              const caf::error& why) {
     const auto self = weak.lock();
-    if (!self)
-      return;
-    std::vector<char> context;
-    if (why && !why.context().empty()
-        && (self->encode(why.context(), context) || context.size() > context_bytes_max))
-      context.clear();
-    if (const auto link = self->find_link(whom))
-      link->write(letter_of_end(who, why), std::move(context));
+    if (const auto link = self ? self->find_link(whom) : nullptr)
+      write_end(*self, *link, who, why);
   });
   // `stop` ends the threads that call these.
   const auto check = [this, may_come = std::move(may_come)](const net::caller& guest) {
@@ -285,6 +320,8 @@ caf::strong_actor_ptr actor_wire::make_proxy(caf::node_id node, caf::actor_id wh
   const bool is_remote = node && node != system_.node() && who != 0;
   const auto link = is_remote ? link_to(node) : nullptr;
   if (!link || !link->has_room_for_handle()) {
+    if (link)
+      link->use(); // which shows whose actors have ended
     const std::lock_guard guard{mutex_};
     refused_.emplace_back(std::move(node), who);
     return nullptr;
@@ -426,9 +463,8 @@ caf::error actor_wire::reason_in(const wire::letter& end) {
 }
 
 void actor_wire::watch(std::uint64_t whom, const std::shared_ptr<member_link>& from) {
-  if (exposed_->watch(whom, from->node()))
-    return;
-  from->write(letter_of_end(whom, caf::exit_reason::unknown));
+  if (!exposed_->watch(whom, from->node()))
+    write_end(*this, *from, whom, exposed_->reason_of(whom));
 }
 
 void actor_wire::change_link(const wire::letter& what, const caf::node_id& from) {
@@ -457,7 +493,7 @@ caf::error actor_wire::deliver(const wire::letter& what, const std::shared_ptr<m
   auto message = read(what, *to);
   if (!message)
     ++counters_.messages_refused;
-  if (!message && id.is_async()) {
+  if (!message && !id.is_request() && !id.is_response()) {
     lost_.add(from_caf(message.error()).text);
     return message.error();
   }

@@ -24,6 +24,7 @@
 
 #include "actors/links/exposed_actors.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/net/stack_end.hpp"
 
 namespace caf_gossip {
@@ -407,7 +408,10 @@ private:
 
 caf::error save_content(caf::execution_unit& unit, exposed_actors& own,
                         const caf::type_erased_tuple& what, std::vector<char>& to) {
-  return content_writer{&unit, to}.message(what, own);
+  caf::error result;
+  if (const auto thrown = thrown_by([&] { result = content_writer{&unit, to}.message(what, own); }))
+    return to_caf({errc::invalid_argument, "a value has thrown while it was written: " + *thrown});
+  return result;
 }
 
 caf::expected<caf::message> load_content(caf::execution_unit& unit, exposed_actors& own,

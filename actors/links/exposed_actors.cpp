@@ -4,6 +4,8 @@
 
 #include <caf/actor_registry.hpp>
 #include <caf/actor_system.hpp>
+#include <caf/exit_reason.hpp>
+#include <caf/monitorable_actor.hpp>
 
 namespace caf_gossip {
 
@@ -29,6 +31,36 @@ std::uint64_t exposed_actors::give(const caf::strong_actor_ptr& who, std::uint64
   return number;
 }
 
+std::uint64_t exposed_actors::give_linked(const caf::strong_actor_ptr& who) {
+  const auto number = give(who);
+  std::unique_lock guard{mutex_};
+  if (const auto known = by_number_.find(number); known != by_number_.end()) {
+    known->second.is_linked = true;
+    return number;
+  }
+  guard.unlock();
+  const auto why = static_cast<caf::monitorable_actor*>(who->get())->fail_state();
+  guard.lock();
+  keep_reason(number, why);
+  return number;
+}
+
+/// A context may hold handles, and so keep actors alive.
+void exposed_actors::keep_reason(std::uint64_t number, const caf::error& why) {
+  if (reasons_.emplace(number, why ? caf::error{why.code(), why.category()} : why).second)
+    ended_.push_back(number);
+  if (ended_.size() > reasons_max) {
+    reasons_.erase(ended_.front());
+    ended_.pop_front();
+  }
+}
+
+caf::error exposed_actors::reason_of(std::uint64_t number) const {
+  const std::lock_guard guard{mutex_};
+  const auto known = reasons_.find(number);
+  return known == reasons_.end() ? caf::exit_reason::unknown : known->second;
+}
+
 exposed_actors::found exposed_actors::find(std::uint64_t number) const {
   const std::lock_guard guard{mutex_};
   const auto known = by_number_.find(number);
@@ -49,12 +81,16 @@ void exposed_actors::unwatch(const caf::node_id& by) {
     one.watchers.erase(by);
 }
 
-exposed_actors::entry exposed_actors::take(caf::actor_id who, std::uint64_t& number) {
+exposed_actors::entry exposed_actors::take(caf::actor_id who, std::uint64_t& number,
+                                           const caf::error* why) {
   {
     const std::lock_guard guard{mutex_};
     if (const auto known = numbers_.extract(who)) {
       number = known.mapped();
-      return std::move(by_number_.extract(number).mapped());
+      auto gone = std::move(by_number_.extract(number).mapped());
+      if (why != nullptr && gone.is_linked)
+        keep_reason(number, *why);
+      return gone;
     }
   }
   return {};
@@ -62,7 +98,7 @@ exposed_actors::entry exposed_actors::take(caf::actor_id who, std::uint64_t& num
 
 void exposed_actors::ended(caf::actor_id who, const caf::error& why) {
   std::uint64_t number = 0;
-  const auto gone = take(who, number);
+  const auto gone = take(who, number, &why);
   system_.registry().erase(who);
   for (const auto& node : gone.watchers)
     tell_(node, number, why);

@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -35,6 +36,7 @@ public:
     load waiting;
     /// Nodes that want to know when it ends.
     std::set<caf::node_id> watchers;
+    bool is_linked = false;
   };
 
   /// Tells a node that an actor has ended.
@@ -47,6 +49,13 @@ public:
   /// Returns the number of an actor, which is found until it ends. 0 for none. `number` is one that
   /// all nodes know; 0 = a secret one, which stays the same after the end of the actor.
   std::uint64_t give(const caf::strong_actor_ptr& who, std::uint64_t number = 0);
+  /// The same for one that is linked to an actor of another node, which may ask for its end only
+  /// afterwards.
+  std::uint64_t give_linked(const caf::strong_actor_ptr& who);
+  /// Returns why such an actor has ended; `unknown` for others, and after `reasons_max` more.
+  [[nodiscard]] caf::error reason_of(std::uint64_t number) const;
+  static constexpr std::size_t reasons_max = 65'536;
+
   struct found {
     caf::strong_actor_ptr who;
     load waiting;
@@ -75,7 +84,9 @@ private:
   static constexpr std::uint64_t secret_bit = 2;
 
   void ended(caf::actor_id who, const caf::error& why);
-  entry take(caf::actor_id who, std::uint64_t& number);
+  entry take(caf::actor_id who, std::uint64_t& number, const caf::error* why = nullptr);
+  /// The caller holds the lock.
+  void keep_reason(std::uint64_t number, const caf::error& why);
 
   caf::actor_system& system_;
   const node_bytes own_;
@@ -85,6 +96,9 @@ private:
   net::secret_numbers secrets_;
   std::unordered_map<std::uint64_t, entry> by_number_;
   std::unordered_map<caf::actor_id, std::uint64_t> numbers_;
+  std::unordered_map<std::uint64_t, caf::error> reasons_;
+  /// The oldest first.
+  std::deque<std::uint64_t> ended_;
 };
 
 } // namespace caf_gossip

@@ -108,9 +108,10 @@ void member_link::send(const remote_actor& to, caf::mailbox_element_ptr what,
     guard.lock();
   }
   const bool is_parting = state_ == state::parting;
+  const bool goes_home = is_parting && what->sender && what->sender->node() == node_;
   const bool is_gone =
       state_ == state::closed
-      || (is_parting && !is_last && (chooser != nullptr || what->mid.is_request()));
+      || (is_parting && !is_last && (chooser != nullptr || (what->mid.is_request() && !goes_home)));
   caf::error refusal;
   if (barred_)
     refusal = *barred_;
@@ -128,7 +129,7 @@ void member_link::send(const remote_actor& to, caf::mailbox_element_ptr what,
   // Whoever learns of it may send something over this link.
   guard.unlock();
   if (refusal)
-    refuse(*what, refusal);
+    not_sent(to.id(), *what, refusal);
   else if (is_gone)
     give_back(std::move(what), chooser);
   else
@@ -304,18 +305,39 @@ void member_link::write_note(std::span<const std::uint8_t> what) {
 
 /// The caller has locked both actors.
 void member_link::link_later(std::uint64_t there, caf::strong_actor_ptr here, bool on) {
-  const auto later = [=, link = shared_from_this()](caf::event_based_actor*,
-                                                    const caf::strong_actor_ptr& who) {
-    link->use(); // which links all when there is a connection
-    link->write_link(there, who, on);
+  std::unique_lock guard{mutex_};
+  links_.asked.push_back({there, std::move(here), on});
+  guard.unlock();
+  const auto later = [](caf::event_based_actor*, const std::shared_ptr<member_link>& link) {
+    link->use();
+    link->write_links();
   };
-  wire_->system().spawn<caf::hidden>(later, std::move(here));
+  wire_->system().spawn<caf::hidden>(later, shared_from_this());
 }
 
-void member_link::write_link(std::uint64_t there, const caf::strong_actor_ptr& here, bool on) {
-  wire::letter letter{on ? wire::letter_kind::link : wire::letter_kind::unlink, there};
-  letter.sender = wire_->exposed().give(here);
-  write(letter);
+void member_link::write_links(const std::vector<caf::strong_actor_ptr>& again) {
+  std::vector<link_changes::change> all; // let go of without the locks
+  const std::lock_guard order{links_.writing};
+  std::unique_lock guard{mutex_};
+  all.swap(links_.asked);
+  const bool has_stream = !streams_.empty();
+  guard.unlock();
+  for (const auto& handle : again)
+    for (auto& who : static_cast<remote_actor*>(handle->get())->linked())
+      all.push_back({handle->id(), std::move(who), true});
+  for (const auto& [there, here, on] : all) {
+    if (has_stream || links_.unsent.size() < handles_max)
+      links_.unsent[{there, wire_->exposed().give_linked(here)}] = on;
+    else
+      ++wire_->counters().messages_failed;
+  }
+  if (!has_stream)
+    return;
+  for (const auto& [between, on] : std::exchange(links_.unsent, {})) {
+    wire::letter letter{on ? wire::letter_kind::link : wire::letter_kind::unlink, between.first};
+    letter.sender = between.second;
+    write(letter);
+  }
 }
 
 void member_link::answered(const open_requests::request& which) {
@@ -384,11 +406,10 @@ void member_link::connected(std::shared_ptr<net::letter_stream> stream) {
   guard.unlock();
   send_waiting(first);
   wire_->changed();
-  for (const auto& handle : wire_->handles_of(node_)) {
+  const auto handles = wire_->handles_of(node_);
+  for (const auto& handle : handles)
     write(wire::letter{wire::letter_kind::watch, handle->id()});
-    for (const auto& who : static_cast<remote_actor*>(handle->get())->linked())
-      write_link(handle->id(), who, true);
-  }
+  write_links(handles);
 }
 
 /// Later messages wait meanwhile, and may come as fast as these leave.
@@ -574,6 +595,12 @@ bool member_link::is_in_use() const {
   return !streams_.empty() || !waiting_.empty();
 }
 
+bool member_link::is_observed() const {
+  return std::ranges::any_of(wire_->handles_of(node_), [](const auto& handle) {
+    return static_cast<remote_actor*>(handle->get())->is_observed();
+  });
+}
+
 bool member_link::has_sent() const {
   const std::lock_guard guard{mutex_};
   return has_sent_;
@@ -601,6 +628,13 @@ bool member_link::is_connected() const {
 
 // -- handles --------------------------------------------------------------------------------------
 
+/// Handles that a third node has brought go only when a connection tells of their ends.
+void member_link::add_handle() {
+  constexpr std::size_t without_connection = 1024;
+  if (++handles_ % without_connection == 0)
+    use();
+}
+
 remote_actor::remote_actor(caf::actor_config& cfg, std::shared_ptr<member_link> link)
     : caf::actor_proxy(cfg), link_(std::move(link)) {
   link_->add_handle();
@@ -611,12 +645,13 @@ void remote_actor::enqueue(caf::mailbox_element_ptr what, caf::execution_unit* c
     enqueue_for(nullptr, std::move(what), ctx);
 }
 
-bool remote_actor::is_told_anyway(const caf::mailbox_element& what) const {
-  if (!what.sender || !what.content().match_elements<caf::exit_msg>()
-      || !has_ended(*what.sender->get()))
+bool remote_actor::is_told_anyway(const caf::mailbox_element& what) {
+  if (!what.content().match_elements<caf::exit_msg>()
+      || (what.sender && !has_ended(*what.sender->get())))
     return false;
+  const auto& source = what.content().get_as<caf::exit_msg>(0).source;
   const std::lock_guard guard{own_mutex_};
-  return linked_.contains(what.sender->id());
+  return source && linked_.erase(source.id()) > 0 && what.sender;
 }
 
 void remote_actor::attach(caf::attachable_ptr what) {

@@ -106,12 +106,14 @@ public:
   void abandon(const caf::actor_control_block* asker, std::uint64_t target);
 
   /// Each handle counts itself.
-  void add_handle() { ++handles_; }
+  void add_handle();
   void remove_handle() { --handles_; }
   [[nodiscard]] bool has_room_for_handle() const { return handles_ < handles_max; }
 
   /// Is there a connection, or do messages wait for one?
   [[nodiscard]] bool is_in_use() const;
+  /// Has any handle monitors or links?
+  [[nodiscard]] bool is_observed() const;
   /// Has an actor ever sent something over it?
   [[nodiscard]] bool has_sent() const;
   [[nodiscard]] bool is_connecting() const;
@@ -133,6 +135,21 @@ private:
     std::function<void()> instead = nullptr;
   };
 
+  /// Links and their ends on the way to the other node.
+  struct link_changes {
+    struct change {
+      std::uint64_t there = 0;
+      caf::strong_actor_ptr here;
+      bool on = false;
+    };
+    /// For a moment, under the lock of the link.
+    std::vector<change> asked;
+    /// Keeps their order, and guards what follows.
+    std::mutex writing;
+    /// Until there is a connection, by the numbers there and here. At most `handles_max`.
+    std::map<std::pair<std::uint64_t, std::uint64_t>, bool> unsent;
+  };
+
   /// Lets `what` wait while this catches up, and returns whether it does. The caller holds the
   /// lock.
   bool put_off(std::function<void()> what);
@@ -141,7 +158,8 @@ private:
   void give_back(std::deque<waiting_message> all);
   void refuse(const std::deque<waiting_message>& all, const caf::error& why);
   static void write(net::letter_stream& over, wire::letter what, std::vector<char> content);
-  void write_link(std::uint64_t there, const caf::strong_actor_ptr& here, bool on);
+  /// `again` are handles whose links an earlier connection may have lost.
+  void write_links(const std::vector<caf::strong_actor_ptr>& again = {});
   [[nodiscard]] std::size_t size_of(const caf::mailbox_element& what);
   /// Tells whoever waits for an answer.
   void not_sent(std::uint64_t target, const caf::mailbox_element& what, const caf::error& why);
@@ -169,6 +187,7 @@ private:
   std::atomic<std::size_t> handles_{0};
   /// Both nodes may leave at once.
   std::vector<std::shared_ptr<void>> parted_;
+  link_changes links_;
 };
 
 /// The handle of an actor there.
@@ -212,8 +231,8 @@ public:
   [[nodiscard]] const char* name() const override { return "caf_gossip.remote_actor"; }
 
 private:
-  /// The other node learns by itself that a linked actor has ended.
-  [[nodiscard]] bool is_told_anyway(const caf::mailbox_element& what) const;
+  /// The other node learns by itself that a linked actor has ended, which is forgotten here.
+  [[nodiscard]] bool is_told_anyway(const caf::mailbox_element& what);
 
   const std::shared_ptr<member_link> link_;
   std::atomic<bool> was_used_{false};

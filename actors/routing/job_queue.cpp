@@ -220,8 +220,9 @@ private:
   void pass_answer(caf::mailbox_element& to, const caf::strong_actor_ptr& from, caf::message what) {
     if (may_be_seen(to))
       what = as_delivered(std::move(what));
+    caf::mailbox_element::forwarding_stack skipped; // Their end may fail the request, too.
     if (!from && what.match_elements<caf::error>())
-      to.stages.clear(); // No actor has answered.
+      skipped.swap(to.stages); // No actor has answered.
     answer_request(to.sender, to.mid, std::move(to.stages), from, std::move(what), context());
   }
 

@@ -135,7 +135,7 @@ bool topic_group::subscribe(caf::strong_actor_ptr who) {
   // A program that reaches no other nodes has a local group.
   if (const auto done = directory->publish(directory_name(identifier()), relay_, {});
       !done && done.error().code == errc::limit_reached) {
-    relay_ = nullptr;
+    end_relay();
     directory->report(
         "topic " + identifier(),
         "messages of other nodes do not come, until one more actor joins and there is room: "
@@ -148,9 +148,12 @@ void topic_group::unsubscribe(const caf::actor_control_block* who) {
   if (!subscribers_->remove(who))
     return;
   const std::lock_guard guard{mutex_};
-  if (!subscribers_->empty())
-    return;
-  // Its end removes it from the directory.
+  if (subscribers_->empty())
+    end_relay();
+}
+
+/// That removes it from the directory.
+void topic_group::end_relay() {
   if (const auto relay = std::exchange(relay_, nullptr))
     static_cast<topic_relay*>(relay->get())->cleanup(caf::exit_reason::normal, nullptr);
 }

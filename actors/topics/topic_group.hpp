@@ -57,6 +57,8 @@ public:
   [[nodiscard]] bool has_subscribers() const { return !subscribers_->empty(); }
 
 private:
+  void end_relay();
+
   const std::shared_ptr<topic_subscribers> subscribers_ = std::make_shared<topic_subscribers>();
   std::mutex mutex_;
   /// The actor that others send to, while there are subscribers.

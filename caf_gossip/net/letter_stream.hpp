@@ -33,6 +33,16 @@ public:
   [[nodiscard]] virtual bool is_trusted() const { return true; }
 };
 
+/// What follows from letters, and may take long.
+class letter_work {
+public:
+  virtual ~letter_work() = default;
+
+  virtual void run() = 0;
+  /// Lets other threads do all that has not begun. Called instead of `run`, or beside it.
+  virtual void give_away() = 0;
+};
+
 /// Gets what comes on a stream, on one thread at a time.
 class letter_reader {
 public:
@@ -40,9 +50,9 @@ public:
 
   /// Lives during the call. If the content is not whole, it was too long for this node.
   virtual void on_letter(const wire::letter& what) = 0;
-  /// Everything that had arrived was passed on. Returns what follows from it; empty = nothing. That
-  /// may take long, and another thread may bring letters meanwhile.
-  virtual std::function<void()> on_turn_done() = 0;
+  /// Everything that had arrived was passed on. Returns what follows from it; empty = nothing.
+  /// Another thread may bring letters while that runs.
+  virtual std::unique_ptr<letter_work> on_turn_done() = 0;
   /// Nothing comes after that.
   virtual void on_end(const std::string& why) = 0;
 };

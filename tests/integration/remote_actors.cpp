@@ -96,6 +96,24 @@ BOOST_AUTO_TEST_CASE(are_found_and_answer) {
   BOOST_TEST(cluster[1].facade().find("adder").error().code == errc::wrong_interface);
 }
 
+BOOST_AUTO_TEST_CASE(that_block_hold_up_no_actor_that_they_have_woken) {
+  reaching_hosts cluster{2};
+  const auto waits = [](adder::pointer self, std::chrono::seconds limit) -> adder::behavior_type {
+    return {[self, limit](int number) {
+      const auto done = std::make_shared<std::promise<void>>();
+      auto seen = done->get_future();
+      self->spawn<caf::hidden>(
+          [](caf::event_based_actor*, const decltype(done)& it) { it->set_value(); }, done);
+      return seen.wait_for(limit) == std::future_status::ready ? number : 0;
+    }};
+  };
+  const auto one = cluster[0].sys().spawn<caf::hidden>(waits, patience / 2);
+  BOOST_REQUIRE(cluster[0].facade().publish("waits", one).has_value());
+  const auto found = cluster[1].facade().await<adder>("waits", patience).value();
+  for (int i = 1; i <= 3; ++i)
+    BOOST_TEST(ask(cluster[1], found, i).value() == i);
+}
+
 BOOST_AUTO_TEST_CASE(are_known_as_soon_as_a_node_has_joined) {
   constexpr std::size_t keys = 3000;
   reaching_hosts cluster{2};

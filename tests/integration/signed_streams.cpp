@@ -18,7 +18,7 @@ namespace {
 
 struct end_watch final : net::letter_reader {
   void on_letter(const wire::letter&) override {}
-  std::function<void()> on_turn_done() override { return {}; }
+  std::unique_ptr<net::letter_work> on_turn_done() override { return {}; }
   void on_end(const std::string&) override { has_ended = true; }
 
   std::atomic<bool> has_ended = false;

@@ -410,9 +410,9 @@ void link::on_readable() {
   const auto rest = reader_->on_turn_done();
   read();
   if (rest && threads_ != nullptr)
-    threads_->do_long(rest);
+    threads_->do_long(*rest);
   else if (rest)
-    rest();
+    rest->run();
 }
 
 std::optional<std::size_t> link::take_records(std::span<std::uint8_t> from) {

@@ -40,18 +40,23 @@ void reading_threads::start() {
     threads_[i] = std::thread{[this, i] { run(i); }};
 }
 
-void reading_threads::do_long(const std::function<void()>& what) {
+void reading_threads::do_long(letter_work& what) {
+  if (is_alone_)
+    return what.give_away();
   auto task = ++tasks_;
+  work_ = &what;
   current_ = task;
   if (is_asleep_) {
     const std::lock_guard lock{mutex_};
     is_asleep_ = false;
     changed_.notify_all();
   }
-  what();
+  what.run();
   // If the other thread takes over, it leads when it lets go of the lock.
-  if (!current_.compare_exchange_strong(task, 0))
+  if (!current_.compare_exchange_strong(task, 0)) {
     const std::lock_guard lock{mutex_};
+    is_alone_ = false;
+  }
 }
 
 void reading_threads::run(std::size_t me) {
@@ -85,8 +90,11 @@ void reading_threads::watch(std::size_t me, std::unique_lock<std::mutex>& lock) 
     }
     std::uint64_t task = current_;
     changed_.wait_for(lock, look_interval, [&] { return is_over_; });
-    if (task != 0 && current_.compare_exchange_strong(task, 0))
+    if (task != 0 && current_.compare_exchange_strong(task, 0)) {
+      work_->give_away();
+      is_alone_ = true;
       leader_ = me;
+    }
     quiet = tasks_ == seen && current_ == 0 ? quiet + 1 : 0;
     seen = tasks_;
   }

@@ -3,7 +3,8 @@
 /// The thread that has read a message lets its receiver run at once, because to wake another thread
 /// would take longer than most answers. But such an actor may compute, or wait for an answer that
 /// this thread would have to read. So a second thread looks every millisecond while there is
-/// traffic, and takes over then.
+/// traffic, and takes over then. It gives away what waits behind that actor, and all further work
+/// until the first thread is back.
 #pragma once
 
 #include <utility>
@@ -16,9 +17,10 @@
 #include <condition_variable>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <mutex>
 #include <thread>
+
+#include "caf_gossip/net/letter_stream.hpp"
 
 namespace caf_gossip::net {
 
@@ -50,7 +52,7 @@ public:
   void start();
 
   /// Called in a handler: does what may take long.
-  void do_long(const std::function<void()>& what);
+  void do_long(letter_work& what);
 
 private:
   void run(std::size_t me);
@@ -67,6 +69,9 @@ private:
   std::atomic<std::uint64_t> tasks_{0};
   /// The number of the task that the leader has begun; 0 = none.
   std::atomic<std::uint64_t> current_{0};
+  letter_work* work_ = nullptr;
+  /// The other thread is still in a task, so nobody could take over.
+  std::atomic<bool> is_alone_{false};
 };
 
 } // namespace caf_gossip::net

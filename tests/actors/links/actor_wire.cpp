@@ -3,6 +3,7 @@
 #include <array>
 
 #include <boost/test/unit_test.hpp>
+#include <caf/scoped_actor.hpp>
 #include <caf/scoped_execution_unit.hpp>
 
 #include "actors/ending.hpp"
@@ -104,6 +105,8 @@ BOOST_AUTO_TEST_CASE(takes_no_message_for_one_of_a_stream_and_no_answer_without_
   world.settle();
   BOOST_TEST((role.numbers == std::vector{2, 3}));
   BOOST_TEST(sut->counters().messages_refused == 1U);
+  bring(number + 4, caf::message_id{caf::message_id::answered_flag_mask}, 8);
+  BOOST_TEST(sut->counters().messages_refused == 2U);
   kill(world, one);
 }
 
@@ -140,6 +143,17 @@ BOOST_AUTO_TEST_CASE(forgets_the_watchers_on_nodes_that_are_gone) {
   sut->link_to(caf_node_of("goes"))->close();
   kill(world, one);
   BOOST_TEST((told == std::vector{caf_node_of("stays")}));
+}
+
+BOOST_AUTO_TEST_CASE(keeps_the_reasons_of_so_many_linked_actors) {
+  std::vector<std::uint64_t> numbers;
+  auto& sys = nodes[0]->sys();
+  for (std::size_t i = 0; i <= caf_gossip::exposed_actors::reasons_max; ++i) {
+    const caf::scoped_actor one{sys, true};
+    numbers.push_back(sut->exposed().give_linked(caf::actor_cast<caf::strong_actor_ptr>(one)));
+  }
+  BOOST_TEST((sut->exposed().reason_of(numbers[0]) == caf::exit_reason::unknown));
+  BOOST_TEST((sut->exposed().reason_of(numbers[1]) != caf::exit_reason::unknown));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

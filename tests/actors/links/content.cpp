@@ -7,6 +7,7 @@
 #include <cmath>
 #include <limits>
 #include <map>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
@@ -16,10 +17,12 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/binary_serializer.hpp>
 #include <caf/config_value.hpp>
+#include <caf/make_type_erased_tuple_view.hpp>
 #include <caf/scoped_execution_unit.hpp>
 #include <caf/sec.hpp>
 
 #include "actors/links/exposed_actors.hpp"
+#include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/typed_state.hpp"
 
 /// Takes no bytes on the wire.
@@ -36,6 +39,13 @@ typename Inspector::result_type inspect(Inspector& f, nameless& x) {
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(nameless)
 
+struct touchy {};
+
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector&, touchy&) {
+  throw std::runtime_error{"not now"};
+}
+
 namespace caf_gossip::test {
 
 namespace {
@@ -46,7 +56,8 @@ struct content_fixture {
   caf::actor_system_config cfg;
   caf::actor_system sys{(cfg.set("scheduler.policy", caf::atom("testing")),
                          cfg.add_message_type<std::vector<weightless>>("weightless"),
-                         cfg.add_message_type<table>("table"), cfg)};
+                         cfg.add_message_type<table>("table"),
+                         cfg.add_message_type<touchy>("touchy"), cfg)};
   caf::scoped_execution_unit unit{&sys};
   caf_gossip::exposed_actors own{sys};
 
@@ -218,6 +229,13 @@ BOOST_AUTO_TEST_CASE(that_is_broken_inside_or_too_long_is_refused) {
 BOOST_AUTO_TEST_CASE(that_steers_caf_itself_is_refused) {
   for (const auto* type : {"@group", "@open_stream_msg", "@upstream_msg", "@downstream_msg"})
     BOOST_TEST((load(endless(type)) == caf::sec::unknown_type), type);
+}
+
+BOOST_AUTO_TEST_CASE(that_throws_while_it_is_written_is_an_error) {
+  touchy value;
+  std::vector<char> bytes;
+  const auto why = save_content(unit, own, caf::make_type_erased_tuple_view(value), bytes);
+  BOOST_TEST(from_caf(why).text.ends_with("not now"));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -7,6 +7,7 @@
 #include <caf/response_promise.hpp>
 
 #include "actors/directory/actor_directory.hpp"
+#include "actors/ending.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -156,6 +157,69 @@ BOOST_AUTO_TEST_CASE(let_a_remote_actor_end_with_the_one_that_it_is_linked_to) {
   BOOST_TEST(!has_ended);
   kill(world, linked);
   BOOST_TEST(has_ended);
+}
+
+BOOST_AUTO_TEST_CASE(bring_the_true_reason_of_an_actor_that_links_and_ends_at_once) {
+  const auto whom = found("board");
+  for (const auto reason : {caf::exit_reason::normal, caf::exit_reason::user_shutdown}) {
+    spawn_role(nodes[2]->sys(), [&](caf::event_based_actor* self) {
+      self->link_to(whom);
+      self->quit(reason == caf::exit_reason::normal ? caf::error{} : caf::error{reason});
+    });
+    world.advance(1s);
+    BOOST_TEST(has_ended(*at_b.operator->()) == (reason != caf::exit_reason::normal));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(end_a_link_also_while_there_is_no_connection) {
+  const auto whom = found("board");
+  auto linked = spawn_role(nodes[2]->sys(), [&](caf::event_based_actor* self) {
+    self->link_to(whom);
+    return caf::behavior{[self, whom](int) { self->unlink_from(whom); }};
+  });
+  world.settle();
+  world.wires->unreachable = {nodes[1]->sys().node(), nodes[2]->sys().node()};
+  world.wires->cut(nodes[1]->sys().node(), nodes[2]->sys().node());
+  world.settle();
+  caf::anon_send(linked, 1);
+  world.settle();
+  world.wires->unreachable.clear();
+  world.advance(1s);
+  kill(world, linked);
+  BOOST_TEST(!has_ended(*at_b.operator->()));
+}
+
+BOOST_AUTO_TEST_CASE(that_are_monitored_connect_again_after_a_long_break) {
+  counting_actor role;
+  auto nameless = role.in(*nodes[1]);
+  board.known = nameless;
+  const auto whom = nodes[2]->ask<caf::actor>(found("board"), caf::get_atom::value).value();
+  const auto is_down = std::make_shared<bool>(false);
+  whom->attach_functor([is_down] { *is_down = true; });
+  world.wires->unreachable = {nodes[1]->sys().node(), nodes[2]->sys().node()};
+  world.wires->cut(nodes[1]->sys().node(), nodes[2]->sys().node());
+  world.advance(7s);
+  world.wires->unreachable.clear();
+  kill(world, nameless);
+  world.advance(10s);
+  BOOST_TEST(*is_down);
+}
+
+BOOST_AUTO_TEST_CASE(of_ended_actors_do_not_pile_up_without_a_connection) {
+  const auto directory = nodes[2]->owner().directory();
+  const auto link = directory->link_to(facade(0).self().id);
+  for (std::uint64_t who = 100; who < 2100; ++who) // as if a third node had brought them
+    (void)link->handle_of(who, {});
+  world.advance(1s);
+  BOOST_TEST(directory->wire()->proxies().count_proxies(link->node()) < 10U);
+}
+
+BOOST_AUTO_TEST_CASE(of_a_successor_wait_until_its_predecessor_is_gone) {
+  auto caller = facade(1).self();
+  BOOST_TEST(nodes[0]->owner().directory()->let_in({caller}).has_value());
+  ++caller.incarnation;
+  const auto refused = nodes[0]->owner().directory()->let_in({caller});
+  BOOST_TEST((!refused && refused.error().code == errc::stale_incarnation));
 }
 
 BOOST_AUTO_TEST_CASE(of_an_actor_that_does_not_keep_up_refuse_messages) {

@@ -105,8 +105,11 @@ BOOST_AUTO_TEST_CASE(say_when_the_state_has_no_room_for_them_and_try_again) {
   }
   const recorder events = small.subscribed(start_with::live);
   std::vector<int> got;
+  const auto& exposed = small.owner().directory()->wire()->exposed();
+  const auto before = exposed.size();
   auto first = subscriber(3, got);
   world.settle();
+  BOOST_TEST(exposed.size() == before);
   BOOST_REQUIRE(events.told<gossip_input_refused>().size() == 1U);
   BOOST_TEST(events.told<gossip_input_refused>()[0].what == "topic orders");
   BOOST_REQUIRE(small.facade().remove_state("0").has_value());
@@ -117,6 +120,22 @@ BOOST_AUTO_TEST_CASE(say_when_the_state_has_no_room_for_them_and_try_again) {
   BOOST_TEST((got == std::vector{7, 7}));
   kill(world, first);
   kill(world, second);
+}
+
+BOOST_AUTO_TEST_CASE(say_at_the_start_when_the_state_has_no_room_for_them) {
+  auto& small = world.add("small", {{"actors-enabled", caf::config_value{true}},
+                                    {"state-keys-max", caf::config_value{16}}});
+  const recorder events = small.subscribed(start_with::live);
+  auto one = spawn_role(small.sys(), [](caf::event_based_actor* self) {
+    for (int i = 0; i < 20; ++i)
+      self->join(self->system().groups().get("cluster", std::to_string(i)).value());
+    return caf::behavior{[](int) {}};
+  });
+  world.settle();
+  BOOST_REQUIRE(small.start().code() == errc::none);
+  world.advance(1s);
+  BOOST_TEST(!events.told<gossip_input_refused>().empty());
+  kill(world, one);
 }
 
 BOOST_AUTO_TEST_CASE(are_forgotten_when_nobody_holds_them_or_has_joined) {

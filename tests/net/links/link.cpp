@@ -35,7 +35,7 @@ public:
     all_.push_back({what.sender, what.target, what.message_id, what.bytes, what.is_whole()});
     changed_.notify_all();
   }
-  std::function<void()> on_turn_done() override { return {}; }
+  std::unique_ptr<net::letter_work> on_turn_done() override { return {}; }
   void on_end(const std::string& why) override {
     const std::lock_guard guard{mutex_};
     end_ = why;

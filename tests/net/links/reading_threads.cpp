@@ -5,10 +5,27 @@
 #include <boost/asio/post.hpp>
 #include <boost/test/unit_test.hpp>
 
+#include <atomic>
+#include <functional>
 #include <future>
 #include <thread>
+#include <utility>
 
 namespace caf_gossip::test {
+
+namespace {
+
+struct played_work final : net::letter_work {
+  explicit played_work(std::function<void()> what) : does(std::move(what)) {}
+
+  void run() override { does(); }
+  void give_away() override { is_given_away = true; }
+
+  std::function<void()> does;
+  std::atomic<bool> is_given_away{false};
+};
+
+} // namespace
 
 BOOST_AUTO_TEST_SUITE(reading_threads)
 
@@ -21,14 +38,23 @@ BOOST_AUTO_TEST_CASE(go_on_while_one_of_them_waits) {
   for (int i = 0; i < 3; ++i) {
     std::thread::id waiter;
     std::promise<std::thread::id> answer;
-    std::promise<std::thread::id> got;
+    std::thread::id answerer;
+    std::promise<void> is_back;
+    // Only another handler can end this one.
+    played_work first{[&] { answerer = answer.get_future().get(); }};
+    played_work second{[] {}};
     boost::asio::post(io, [&] {
       waiter = std::this_thread::get_id();
-      // Only another handler can end this one.
-      threads.do_long([&] { got.set_value(answer.get_future().get()); });
+      threads.do_long(first);
+      is_back.set_value();
     });
-    boost::asio::post(io, [&] { answer.set_value(std::this_thread::get_id()); });
-    const auto answerer = got.get_future().get();
+    boost::asio::post(io, [&] {
+      threads.do_long(second);
+      answer.set_value(std::this_thread::get_id());
+    });
+    is_back.get_future().get();
+    BOOST_TEST(first.is_given_away.load());
+    BOOST_TEST(second.is_given_away.load(), "the only thread that is left runs no work");
     BOOST_TEST((answerer != waiter));
     BOOST_TEST((i == 0 || waiter == leader), "who has taken over goes on reading");
     leader = answerer;

@@ -90,7 +90,7 @@ private:
     const auto reader = reader_;
     reader->on_letter(*letter);
     if (const auto rest = reader->on_turn_done())
-      rest();
+      rest->run();
   }
 
   void end(const std::string& why) {
