@@ -59,7 +59,10 @@ public:
   void leave(host number) {
     std::erase(staying_, number);
     publish(number, false);
-    later(number, 30ms, [this](part& self) { leave_if_empty(self); });
+    later(number, 30ms, [this](part& self) {
+      self.core->await_letters(world_.now());
+      leave_if_empty(self);
+    });
   }
 
   void kill(host number) {
@@ -413,7 +416,10 @@ private:
   void carry_out(part& self, const entity_step::recall& step) {
     const std::pair way{self.number, world_.number_of(step.from.id)};
     transmit(way.first, way.second, [=, this, which = step.what](part& other) {
-      for (const auto& one : other.core->give_back(which))
+      const auto letters = other.core->give_back(which);
+      if (!letters)
+        return;
+      for (const auto& one : *letters)
         transmit(way.second, way.first,
                  [=, this, head = one.head, id = id_in(*one.what)](part& origin) {
                    if (open_[way].erase(id) > 0)

@@ -114,8 +114,8 @@ time_point entity_kind::now() const {
 
 void entity_kind::take(caf::mailbox_element_ptr what, caf::execution_unit* ctx) {
   const auto& content = what->content();
-  if (content.size() < 2 && take_notice(*what, ctx))
-    return;
+  if (content.size() == 1 && content.match_element<caf::exit_msg>(0))
+    return; // The door ends with nobody.
   const bool is_letter = content.size() > 1 && content.match_element<letter_head>(0);
   entity_letter letter;
   if (is_letter)
@@ -138,26 +138,20 @@ void entity_kind::take(caf::mailbox_element_ptr what, caf::execution_unit* ctx) 
     turn_back(*for_door(std::move(letter)), to_caf({errc::already_stopped, "this program ends"}));
 }
 
-bool entity_kind::take_notice(const caf::mailbox_element& what, caf::execution_unit* ctx) {
-  const auto& content = what.content();
-  if (content.match_elements<letter_recall>() && what.sender)
-    give_back(content.get_as<letter_recall>(0), what.sender, ctx);
-  else if (content.match_elements<letters_recalled>())
-    drive(ctx, [&](entity_core& core, time_point at) {
-      core.recalled(content.get_as<letters_recalled>(0).number, at);
-    });
-  else
-    return content.match_elements<caf::exit_msg>(); // The door ends with nobody.
-  return true;
-}
-
 void entity_kind::give_back(const letter_recall& which, const caf::strong_actor_ptr& to,
                             caf::execution_unit* ctx) {
+  const auto link = to ? wire().find_link(to->node()) : nullptr;
   drive(ctx, [&](entity_core& core, time_point) {
-    for (auto& one : core.give_back(which))
+    auto letters = link ? core.give_back(which) : std::nullopt;
+    if (!letters)
+      return;
+    for (auto& one : *letters)
       to->enqueue(for_door(std::move(one)), ctx);
-    to->enqueue(trailing_message::make(nullptr, caf::make_message(letters_recalled{which.number})),
-                ctx);
+    link->handle_of(actor_wire::gate_number, {})
+        ->enqueue(
+            trailing_message::make(nullptr, caf::make_message(placement_head{name_, {}},
+                                                              letters_recalled{which.number})),
+            ctx);
   });
 }
 
@@ -230,10 +224,13 @@ void entity_kind::carry_out(entity_step::post& step, caf::execution_unit* ctx) {
     core_->receive(std::move(step.what), now());
 }
 
+/// To the gate, because the letters that wait may have filled the door.
 void entity_kind::carry_out(entity_step::recall& step, caf::execution_unit* ctx) {
-  if (const auto door = doors_.find(step.from.id); door != doors_.end())
-    door->second->handle()->enqueue(
-        trailing_message::make(staff_.door, caf::make_message(std::move(step.what))), ctx);
+  if (const auto gate = gates_.find(step.from.id); gate != gates_.end())
+    gate->second->handle()->enqueue(
+        trailing_message::make(staff_.door,
+                               caf::make_message(placement_head{name_, {}}, std::move(step.what))),
+        ctx);
   else
     core_->recalled(step.what.number, now());
 }

@@ -65,6 +65,9 @@ public:
 
   /// What has come to the door.
   void take(caf::mailbox_element_ptr what, caf::execution_unit* ctx);
+  /// The door `to` of another process recalls its letters.
+  void give_back(const letter_recall& which, const caf::strong_actor_ptr& to,
+                 caf::execution_unit* ctx);
   /// Members have come or gone, or time has passed.
   void look(caf::execution_unit* ctx);
 
@@ -86,10 +89,6 @@ public:
 private:
   [[nodiscard]] time_point now() const;
   void settle(std::unique_lock<std::recursive_mutex>& guard, caf::execution_unit* ctx);
-  /// Returns false if it is not for the door itself.
-  bool take_notice(const caf::mailbox_element& what, caf::execution_unit* ctx);
-  void give_back(const letter_recall& which, const caf::strong_actor_ptr& to,
-                 caf::execution_unit* ctx);
   void publish(cluster_event what) const;
   void remind(time_point when, caf::atom_value what) const;
   void in_store(caf::message_priority priority, std::function<void()> call) const;

@@ -85,10 +85,13 @@ protected:
         },
         [this](caf::tick_atom) { look(); },
         [this](const hand_over&) -> caf::result<void> {
-          if (const auto run = node_.self().incarnation; std::exchange(leaving_, run) != run)
-            kind_->drive(context(), [&](entity_core& core, time_point now) {
+          const auto run = node_.self().incarnation;
+          const bool is_first = std::exchange(leaving_, run) != run;
+          kind_->drive(context(), [&](entity_core& core, time_point now) {
+            if (is_first)
               core.begin_leave(cluster_module::of(system())->status()->leave_timeout, now);
-            });
+            core.await_letters(now);
+          });
           if (handing_over_.empty())
             send(this, caf::flush_atom::value);
           look();
@@ -256,7 +259,21 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate,
     if (const auto found = directory.lock(); found && cluster_module::of(gate->system()) != nullptr)
       take_from_member(gate, *found, head, std::move(what));
   };
-  return {[take](const placement_head& head, slot_change& what) { take(head, std::move(what)); },
+  const auto kind_of = [directory](const placement_head& head) {
+    const auto found = directory.lock();
+    return found ? found->entities().find(head.kind) : nullptr;
+  };
+  return {[=](const placement_head& head, const letter_recall& which) {
+            if (const auto kind = kind_of(head))
+              kind->give_back(which, gate->current_sender(), gate->context());
+          },
+          [=](const placement_head& head, letters_recalled which) {
+            if (const auto kind = kind_of(head))
+              kind->drive(gate->context(), [&](entity_core& core, time_point now) {
+                core.recalled(which.number, now);
+              });
+          },
+          [take](const placement_head& head, slot_change& what) { take(head, std::move(what)); },
           [take](const placement_head& head, slots_copied& what) { take(head, std::move(what)); },
           [take](const placement_head& head, slot_claim& what) { take(head, std::move(what)); },
           [take](const placement_head& head, slot_grant& what) { take(head, std::move(what)); },

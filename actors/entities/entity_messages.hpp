@@ -18,7 +18,7 @@
 
 namespace caf_gossip {
 
-/// Stands before what the placements of two members send each other, through their gates.
+/// Stands before what two processes send each other through their gates. Recalls need no `from`.
 struct placement_head {
   std::string kind;
   member_ref from;

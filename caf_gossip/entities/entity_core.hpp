@@ -58,10 +58,16 @@ public:
   void send(std::string key, std::unique_ptr<parcel> what, time_point now);
   /// The letter of another process, or an own one that comes back.
   void receive(entity_letter what, time_point now);
-  /// Returns what goes back to the origin, before the number of the recall does.
-  [[nodiscard]] std::vector<entity_letter> give_back(const letter_recall& which) {
+  /// Returns what goes back to the origin, before the number of the recall does; nothing if that
+  /// has to ask again.
+  [[nodiscard]] std::optional<std::vector<entity_letter>> give_back(const letter_recall& which) {
+    if (which.slots.empty() && table_.keeps(which))
+      return std::nullopt;
     return table_.give_back(which);
   }
+  /// This process is not empty before its letters so far have reached their entities: only it can
+  /// recall them.
+  void await_letters(time_point now) { mail_.await_letters(now); }
   void recalled(std::uint64_t number, time_point now);
   /// The shell cannot deliver a letter.
   void refuse(entity_letter what, error why) { table_.refuse(std::move(what), std::move(why)); }

@@ -11,6 +11,7 @@ namespace {
 
 /// A recall gets lost with its connection.
 constexpr std::chrono::milliseconds recall_again_after{50};
+constexpr std::chrono::milliseconds ask_after{5}; // more letters may follow
 
 time_point deadline_of(const entity_letter& what) {
   return time_point{duration{what.head.deadline}};
@@ -33,6 +34,10 @@ bool entity_mail::post(entity_letter& what, time_point now) {
   if (!used_[slot]) {
     used_.set(slot);
     destinations_[*owner].slots.set(slot);
+  }
+  if (what.head.number <= awaited_ && *owner != me_) {
+    destinations_[*owner].question = ++last_number_;
+    next_recall_ = std::min(next_recall_, now + ask_after);
   }
   if (*owner == me_)
     here_.receive(std::move(what), now);
@@ -91,28 +96,51 @@ void entity_mail::follow(const std::optional<member_ref>& me, const std::set<mem
   post_waiting(now);
 }
 
+void entity_mail::await_letters(time_point now) {
+  awaited_ = last_number_;
+  for (auto& [who, where] : destinations_)
+    if (who != me_ && where.slots.any())
+      where.question = ++last_number_;
+  send_recalls(now);
+}
+
+bool entity_mail::is_empty() const {
+  return waiting_.empty() && recalled_.none()
+         && std::ranges::none_of(destinations_,
+                                 [](const auto& one) { return one.second.question > 0; });
+}
+
 letter_recall entity_mail::recall_from(const destination& where) const {
   return {origin_, where.recall, slots_in(where.slots & recalled_)};
 }
 
 void entity_mail::send_recalls(time_point now) {
   next_recall_ = recalled_.any() ? now + recall_again_after : never;
-  for (const auto& [who, where] : destinations_)
-    if (where.recall > 0)
+  for (const auto& [who, where] : destinations_) {
+    if (where.recall > 0) {
       out_.emplace_back(entity_step::recall{who, recall_from(where)});
+    } else if (where.question > 0) {
+      out_.emplace_back(entity_step::recall{who, {origin_, where.question, {}}});
+      next_recall_ = now + recall_again_after;
+    }
+  }
 }
 
 void entity_mail::recalled(std::uint64_t number, time_point now) {
-  for (auto& [who, where] : destinations_)
+  for (auto& [who, where] : destinations_) {
+    if (where.question == number)
+      where.question = 0;
     if (where.recall == number) {
       finish_recall(where);
       return post_waiting(now);
     }
+  }
 }
 
 void entity_mail::finish_recall(destination& where) {
   const auto others = ~(where.slots & recalled_);
-  where = {where.slots & others, 0};
+  where.slots &= others;
+  where = {where.slots, 0, where.slots.any() ? where.question : 0};
   used_ &= others;
   recalled_ &= others;
 }

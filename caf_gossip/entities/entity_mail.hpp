@@ -34,6 +34,7 @@ public:
   [[nodiscard]] bool is_own(const letter_head& head) const { return head.origin == origin_; }
   /// One of its own letters was recalled, or could not be sent.
   void came_back(entity_letter what, time_point now);
+  void await_letters(time_point now);
   /// The answer to a recall.
   void recalled(std::uint64_t number, time_point now);
 
@@ -43,7 +44,7 @@ public:
   void tick(time_point now);
   [[nodiscard]] time_point next_deadline() const;
   [[nodiscard]] std::size_t waiting() const { return waiting_.size(); }
-  [[nodiscard]] bool is_empty() const { return waiting_.empty() && recalled_.none(); }
+  [[nodiscard]] bool is_empty() const;
 
 private:
   /// A member that letters have gone to.
@@ -51,6 +52,8 @@ private:
     slot_set slots;
     /// The number of the open recall.
     std::uint64_t recall = 0;
+    /// That of an open one without slots.
+    std::uint64_t question = 0;
   };
 
   /// Returns false if the letter has to wait.
@@ -75,6 +78,8 @@ private:
   std::map<std::uint64_t, entity_letter> waiting_;
   /// Of letters and recalls.
   std::uint64_t last_number_ = 0;
+  /// Letters up to this number are awaited.
+  std::uint64_t awaited_ = 0;
   time_point next_recall_ = never;
 };
 

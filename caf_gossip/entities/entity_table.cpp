@@ -64,6 +64,14 @@ void entity_table::pass_on_waiting(slot_id slot, time_point now) {
       [&](waiting_letter& one) { return pass_on(slot, one.what, now); });
 }
 
+bool entity_table::keeps(const letter_recall& before) const {
+  const auto is_meant = [&](const waiting_letter& one) {
+    return one.what.head.origin == before.origin && one.what.head.number < before.number;
+  };
+  return std::ranges::any_of(
+      slots_, [&](const slot_data& one) { return std::ranges::any_of(one.letters, is_meant); });
+}
+
 std::vector<entity_letter> entity_table::give_back(const letter_recall& which) {
   std::vector<entity_letter> result;
   for (const auto slot : which.slots)
@@ -165,7 +173,7 @@ void entity_table::loaded(const std::string& key, expected<std::string> state, t
 }
 
 void entity_table::saved(bool is_done, time_point now) {
-  for (const auto& [slot, keys] : unsaved_.saved(is_done, now))
+  for (const auto& [slot, keys] : unsaved_.saved(is_done, !others_.empty(), now))
     for (const auto& key : keys)
       forget_if_saved(slot, key);
   for (std::size_t slot = 0; slot < slots_.size(); ++slot)

@@ -33,6 +33,8 @@ public:
   /// A letter waits here until its entity runs here, or its origin recalls it.
   void receive(entity_letter what, time_point now);
   [[nodiscard]] std::vector<entity_letter> give_back(const letter_recall& which);
+  /// Does a letter of that origin with a lower number wait here?
+  [[nodiscard]] bool keeps(const letter_recall& before) const;
   void refuse(entity_letter what, error why);
 
   void changed(const std::string& key, std::string state, time_point now);

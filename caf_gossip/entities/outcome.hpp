@@ -58,7 +58,7 @@ struct entity_letter {
 };
 
 /// A process wants those of its letters back that still wait for these slots. The number comes back
-/// behind them.
+/// behind them. Without slots it wants none, and the number only when no earlier letter waits.
 struct letter_recall {
   std::uint64_t origin = 0;
   std::uint64_t number = 0;

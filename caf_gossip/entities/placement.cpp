@@ -288,6 +288,10 @@ void placement::answer(member& to) {
     const auto known = slots_[one.slot].newest;
     if (one.won_by > 0 ? !confirm(to, one) : !let_go(to, one.slot))
       return false;
+    if (one.won_by == 0 && !grant.slots.empty() && is_large(one.slot)) {
+      tell(to, std::exchange(grant, {}));
+      bytes = 0;
+    }
     grant.slots.push_back({one.slot, one.claim, known, remains_.contains(one.slot)});
     if (one.won_by == 0)
       bytes += hand_out(to, one, grant);
@@ -299,6 +303,11 @@ void placement::answer(member& to) {
   });
   if (!grant.slots.empty())
     tell(to, std::move(grant));
+}
+
+/// It travels alone, because its message may be refused.
+bool placement::is_large(slot_id slot) const {
+  return bytes_of_states(content(slot).states) >= batch_bytes;
 }
 
 bool placement::let_go(const member& to, slot_id slot) {
@@ -495,7 +504,7 @@ void placement::send_copies(member& to) {
   slot_contents batch;
   std::size_t bytes = 0;
   const auto add = [&](slot_id slot) {
-    if (bytes >= batch_bytes)
+    if (bytes >= batch_bytes || (batch.number > 0 && is_large(slot)))
       return;
     if (batch.number == 0)
       batch.number = ++last_number_;

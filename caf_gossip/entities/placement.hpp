@@ -208,6 +208,7 @@ private:
   void answer(member& to);
   /// Both return whether this member agrees now: to a claimant, and to an owner.
   bool let_go(const member& to, slot_id slot);
+  [[nodiscard]] bool is_large(slot_id slot) const;
   bool confirm(const member& to, const claimed_slot& what);
   /// Adds what this member has of a slot. Returns about how many bytes that is.
   std::size_t hand_out(const member& to, const claimed_slot& what, slot_grant& grant);

@@ -28,8 +28,10 @@ bool unsaved_states::let_go(slot_id slot, time_point now) {
     changed_.erase(slot);
   if (!changed_.contains(slot))
     return true;
-  if (!has_failed_)
-    due_ = std::min(due_, now);
+  if (!has_failed_) {
+    awaited_.insert(slot);
+    awaited_since_ = now;
+  }
   return false;
 }
 
@@ -37,19 +39,22 @@ entity_step::save unsaved_states::take_due(time_point now) {
   entity_step::save result;
   if (now < next_deadline())
     return result;
+  begun_ = now;
+  if (std::exchange(awaited_since_, never) != never) {
+    for (const auto slot : std::exchange(awaited_, {}))
+      if (const auto one = changed_.find(slot);
+          one != changed_.end() && result.states.size() < batch_states)
+        take(one, result);
+    return result;
+  }
   auto next = changed_.lower_bound(next_slot_);
   for (auto left = changed_.size(); left > 0; --left) {
     if (next == changed_.end())
       next = changed_.begin();
-    const auto slot = next_slot_ = next->first;
+    next_slot_ = next->first;
     if (result.states.size() >= batch_states)
       return result;
-    const auto one = next++;
-    if (places_.is_forfeit(slot))
-      continue;
-    for (const auto& key : one->second)
-      result.states.emplace(key, places_.content(slot).states.at(key).bytes);
-    saving_.insert(changed_.extract(one));
+    take(next++, result);
   }
   due_ = never;
   if (result.states.empty()) // Others save what has failed.
@@ -57,15 +62,26 @@ entity_step::save unsaved_states::take_due(time_point now) {
   return result;
 }
 
-unsaved_states::keys unsaved_states::saved(bool is_done, time_point now) {
+void unsaved_states::take(keys::iterator which, entity_step::save& to) {
+  if (places_.is_forfeit(which->first))
+    return;
+  for (const auto& key : which->second)
+    to.states.emplace(key, places_.content(which->first).states.at(key).bytes);
+  saving_.insert(changed_.extract(which));
+}
+
+unsaved_states::keys unsaved_states::saved(bool is_done, bool do_loads_wait, time_point now) {
   constexpr std::chrono::seconds retry_after{1};
   auto batch = std::exchange(saving_, {});
   has_failed_ = !is_done;
+  rests_until_ = do_loads_wait ? now + (now - begun_) : now;
   if (is_done)
     return batch;
   for (auto& [slot, all] : batch)
     changed_[slot].merge(all);
   due_ = now + retry_after;
+  awaited_.clear();
+  awaited_since_ = never;
   return {};
 }
 

@@ -2,6 +2,7 @@
 /// after the other.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <map>
 #include <set>
@@ -29,13 +30,18 @@ public:
   /// The entities of a slot have ended. Returns false while this member has to save their states.
   [[nodiscard]] bool let_go(slot_id slot, time_point now);
 
-  [[nodiscard]] time_point next_deadline() const { return saving_.empty() ? due_ : never; }
+  [[nodiscard]] time_point next_deadline() const {
+    return !saving_.empty() ? never : std::min(awaited_since_, std::max(due_, rests_until_));
+  }
   /// Returns the next batch, which may be empty.
   [[nodiscard]] entity_step::save take_due(time_point now);
-  /// The store has answered. Returns what it has now.
-  [[nodiscard]] keys saved(bool is_done, time_point now);
+  /// The store has answered. Returns what it has now. Loads that wait get as much time as it has
+  /// taken.
+  [[nodiscard]] keys saved(bool is_done, bool do_loads_wait, time_point now);
 
 private:
+  void take(keys::iterator which, entity_step::save& to);
+
   const entity_config& cfg_;
   const placement& places_;
   keys changed_;
@@ -44,6 +50,11 @@ private:
   slot_id next_slot_ = 0;
   bool has_failed_ = false;
   time_point due_ = never;
+  time_point begun_{};
+  time_point rests_until_{};
+  /// Slots that move as soon as they are saved. They have batches of their own.
+  std::set<slot_id> awaited_;
+  time_point awaited_since_ = never;
 };
 
 } // namespace caf_gossip

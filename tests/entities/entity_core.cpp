@@ -1,6 +1,7 @@
 // Single rules and bounds; whole clusters are in simulation/entity_moves.
 #include "caf_gossip/entities/entity_core.hpp"
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <memory>
@@ -78,7 +79,10 @@ struct cores {
   }
   void carry_out(char, step::post& what) { core(what.to.id[0]).receive(std::move(what.what), now); }
   void carry_out(char at, step::recall& what) {
-    for (auto& one : core(what.from.id[0]).give_back(what.what))
+    auto letters = core(what.from.id[0]).give_back(what.what);
+    if (!letters)
+      return;
+    for (auto& one : *letters)
       core(at).receive(std::move(one), now);
     core(at).recalled(what.what.number, now);
   }
@@ -231,7 +235,7 @@ BOOST_AUTO_TEST_CASE(ignores_slots_that_do_not_exist) {
            slot_grant{{{none, 1, {}, true}}, {states}, {{none, {}}}}, slot_contents{1, {states}},
            slot_change{none, {}, "anna", "x"}, slots_copied{1, {{none, {}}}}})
     core('a').receive(lettered('b'), what, now);
-  BOOST_TEST(core('a').give_back({1, 1, {none}}).empty());
+  BOOST_TEST(core('a').give_back({1, 1, {none}})->empty());
   send('a', "anna", "1");
   BOOST_TEST(answer == "1");
 }
@@ -343,6 +347,69 @@ BOOST_AUTO_TEST_CASE(saves_in_batches_and_forgets_what_is_saved_and_idle) {
   BOOST_TEST(core('a').census().states == 0U);
   send('a', "7", "2");
   BOOST_TEST(answer == "12");
+}
+
+BOOST_AUTO_TEST_CASE(saves_slots_that_move_without_the_others) {
+  cfg.has_store = true;
+  cfg.save_after = 1h;
+  show("ab", "ab", "a");
+  for (int i = 0; i < 100; ++i)
+    send('a', std::to_string(i), "1");
+  show("ab", "ab", "ab");
+  pass(100ms);
+  BOOST_TEST(core('b').census().slots > 0U);
+  BOOST_TEST(!store.empty());
+  for (const auto& [key, state] : store)
+    BOOST_TEST((state.empty() || core('a').owner(key)->id == "b"), key);
+}
+
+BOOST_AUTO_TEST_CASE(leaves_a_slow_store_time_for_loads) {
+  cfg.has_store = true;
+  show("a");
+  send('a', "anna", "1");
+  auto& sut = core('a');
+  const auto saves = [&](duration later) {
+    sut.tick(now += later);
+    return std::ranges::any_of(sut.take_outcome(), [](const auto& one) {
+      return std::holds_alternative<step::save>(one);
+    });
+  };
+  BOOST_REQUIRE(saves(1s));
+  sut.changed("anna", "12", now);
+  sut.send("bert", std::make_unique<text>("1"), now);
+  sut.saved(true, now += 2s);
+  BOOST_TEST(!saves(1999ms));
+  BOOST_TEST(saves(1ms));
+}
+
+BOOST_AUTO_TEST_CASE(is_not_empty_while_its_letters_wait_at_a_former_owner) {
+  show("abc", "abc", "b");
+  show("bc", "abc", "c");
+  send('a', "anna", "1");
+  core('a').await_letters(now);
+  pass(200ms);
+  BOOST_TEST(!core('a').is_empty());
+  show("a", "abc", "c");
+  pass(100ms);
+  BOOST_TEST(answer == "1");
+  BOOST_TEST(core('a').is_empty());
+}
+
+BOOST_AUTO_TEST_CASE(moves_other_slots_while_a_large_one_is_refused) {
+  show("ab", "ab", "a");
+  std::string key = "x";
+  while (slot_of(key, cfg.slots) != cfg.slots - 1)
+    key += 'x';
+  send('a', key, std::string(placement::batch_bytes, 'x'));
+  is_lost = [](const slot_message& what) {
+    const auto* grant = std::get_if<slot_grant>(&what);
+    return grant != nullptr && std::ranges::any_of(grant->contents, [](const auto& one) {
+             return !one.states.empty();
+           });
+  };
+  show("ab", "ab", "b");
+  pass(1s);
+  BOOST_TEST(core('b').census().slots == cfg.slots - 1);
 }
 
 BOOST_AUTO_TEST_CASE(saves_as_last_host_although_the_store_has_failed_earlier) {

@@ -653,6 +653,39 @@ BOOST_AUTO_TEST_CASE(count_against_states_max_while_they_run) {
   BOOST_TEST(add(0, "anna") == 2);
 }
 
+BOOST_AUTO_TEST_CASE(move_while_their_host_takes_no_more_messages) {
+  auto& small = started_nodes::add({{"actors-enabled", caf::config_value{true}},
+                                    {"network-bytes-max", caf::config_value{1 << 20}}});
+  const auto stuck = [](caf::stateful_actor<tally>* self, const std::string&) -> caf::behavior {
+    return {[self](const caf::actor& other) {
+              self->request(other, caf::infinite, "?").await([](int) {});
+            },
+            [](int, const std::string&) {}};
+  };
+  const auto door = small.facade().entities<std::string>("user", stuck, {.wait = 60s}).value();
+  users[0] = facade(0).entities<std::string>("user").value();
+  world.advance(1s);
+  counting_actor silent;
+  auto other = silent.in(small);
+  caf::anon_send(door, name(0), other);
+  for (int i = 0; i < 60; ++i)
+    caf::anon_send(users[0], name(i), 0, std::string{});
+  for (int i = 0; i < 4; ++i) // A quarter of the bytes above may wait.
+    caf::anon_send(users[0], name(0), 0, std::string(100'000, 'x'));
+  world.settle();
+  BOOST_REQUIRE(small.facade().actor_metrics().messages_refused == 1U);
+  run_on(1);
+  world.advance(1s);
+  std::size_t moved = 0;
+  for (int i = 1; i < 60; ++i)
+    if (facade(0).owner("user", name(i)) == facade(1).self().id) {
+      ++moved;
+      BOOST_TEST(add(0, name(i)) == 1);
+    }
+  BOOST_TEST(moved > 0U);
+  kill(world, other);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
