@@ -401,6 +401,7 @@ BOOST_AUTO_TEST_CASE(moves_other_slots_while_a_large_one_is_refused) {
   while (slot_of(key, cfg.slots) != cfg.slots - 1)
     key += 'x';
   send('a', key, std::string(placement::batch_bytes, 'x'));
+  pass(cfg.idle); // All slots can go at the same moment.
   is_lost = [](const slot_message& what) {
     const auto* grant = std::get_if<slot_grant>(&what);
     return grant != nullptr && std::ranges::any_of(grant->contents, [](const auto& one) {
