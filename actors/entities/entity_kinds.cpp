@@ -90,7 +90,8 @@ protected:
           kind_->drive(context(), [&](entity_core& core, time_point now) {
             if (is_first)
               core.begin_leave(cluster_module::of(system())->status()->leave_timeout, now);
-            core.await_letters(now);
+            else // The farewell must not wait for that.
+              core.await_letters(now);
           });
           if (handing_over_.empty())
             send(this, caf::flush_atom::value);

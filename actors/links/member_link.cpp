@@ -4,6 +4,7 @@
 #include <typeinfo>
 #include <utility>
 
+#include <caf/actor_cast.hpp>
 #include <caf/actor_config.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
@@ -646,12 +647,14 @@ void remote_actor::enqueue(caf::mailbox_element_ptr what, caf::execution_unit* c
 }
 
 bool remote_actor::is_told_anyway(const caf::mailbox_element& what) {
-  if (!what.content().match_elements<caf::exit_msg>()
-      || (what.sender && !has_ended(*what.sender->get())))
+  if (!what.content().match_elements<caf::exit_msg>())
     return false;
   const auto& source = what.content().get_as<caf::exit_msg>(0).source;
+  if (const auto who = caf::actor_cast<caf::strong_actor_ptr>(source);
+      !source || (who && !has_ended(*who->get())))
+    return false;
   const std::lock_guard guard{own_mutex_};
-  return source && linked_.erase(source.id()) > 0 && what.sender;
+  return linked_.erase(source.id()) > 0 && what.sender;
 }
 
 void remote_actor::attach(caf::attachable_ptr what) {

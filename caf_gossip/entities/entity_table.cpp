@@ -73,7 +73,14 @@ bool entity_table::keeps(const letter_recall& before) const {
 }
 
 std::vector<entity_letter> entity_table::give_back(const letter_recall& which) {
+  constexpr std::size_t origins_max = 4096;
+  if (last_recalls_.size() >= origins_max)
+    last_recalls_.clear();
   std::vector<entity_letter> result;
+  // Letters that were sent after the first answer may have overtaken a repeated recall.
+  if (!which.slots.empty()
+      && std::exchange(last_recalls_[which.origin], which.number) == which.number)
+    return result;
   for (const auto slot : which.slots)
     if (slot < slots_.size())
       count_.waiting -= slots_[slot].letters.remove_if([&](waiting_letter& one) {
@@ -173,7 +180,8 @@ void entity_table::loaded(const std::string& key, expected<std::string> state, t
 }
 
 void entity_table::saved(bool is_done, time_point now) {
-  for (const auto& [slot, keys] : unsaved_.saved(is_done, !others_.empty(), now))
+  const bool do_loads_wait = std::ranges::count(others_, phase::loading, &entity::is) > 0;
+  for (const auto& [slot, keys] : unsaved_.saved(is_done, do_loads_wait, now))
     for (const auto& key : keys)
       forget_if_saved(slot, key);
   for (std::size_t slot = 0; slot < slots_.size(); ++slot)

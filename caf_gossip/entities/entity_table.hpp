@@ -131,6 +131,8 @@ private:
   std::vector<entity_seat> free_seats_;
   /// Slots with letters that wait until fewer entities run.
   std::deque<slot_id> crowded_;
+  /// The numbers of the last recalls, by their origins.
+  std::unordered_map<std::uint64_t, std::uint64_t> last_recalls_;
   unsaved_states unsaved_;
   counters count_;
   time_point next_expiry_ = never;

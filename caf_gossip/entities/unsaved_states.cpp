@@ -74,7 +74,7 @@ unsaved_states::keys unsaved_states::saved(bool is_done, bool do_loads_wait, tim
   constexpr std::chrono::seconds retry_after{1};
   auto batch = std::exchange(saving_, {});
   has_failed_ = !is_done;
-  rests_until_ = do_loads_wait ? now + (now - begun_) : now;
+  rests_until_ = is_done && do_loads_wait ? now + (now - begun_) : now;
   if (is_done)
     return batch;
   for (auto& [slot, all] : batch)

@@ -395,6 +395,15 @@ BOOST_AUTO_TEST_CASE(is_not_empty_while_its_letters_wait_at_a_former_owner) {
   BOOST_TEST(core('a').is_empty());
 }
 
+BOOST_AUTO_TEST_CASE(gives_nothing_back_for_a_recall_that_is_repeated) {
+  show("ab", "ab", "b");
+  const letter_recall first{7, 5, {slot_of("anna", cfg.slots)}};
+  BOOST_TEST(core('a').give_back(first)->empty());
+  core('a').receive({{"anna", first.origin, 6}, std::make_unique<text>("1")}, now);
+  BOOST_TEST(core('a').give_back(first)->empty());
+  BOOST_TEST(core('a').give_back({first.origin, 7, first.slots})->size() == 1U);
+}
+
 BOOST_AUTO_TEST_CASE(moves_other_slots_while_a_large_one_is_refused) {
   show("ab", "ab", "a");
   std::string key = "x";
