@@ -108,13 +108,15 @@ expected<void> actor_directory::publish(const std::string& name, const caf::stro
   std::string key;
   {
     const std::lock_guard guard{mutex_};
-    if (!names_of_.emplace(who->id(), name).second)
+    const auto [known, is_new] = names_of_.try_emplace({who->id(), name});
+    if (!is_new)
       return {};
-    key = std::to_string(++last_key_);
+    key = known->second = take_key();
   }
   if (auto written = write(key, what); !written) {
     const std::lock_guard guard{mutex_};
     names_of_.erase({who->id(), name});
+    free_keys_.push_back(key);
     return written;
   }
   listed_actor_ptr listed;
@@ -124,13 +126,24 @@ expected<void> actor_directory::publish(const std::string& name, const caf::stro
     own_.emplace(key, publication{std::move(what), listed});
   }
   index_.add(listed);
-  tell_end(who, key);
+  tell_end(who);
   // The end of the program may have come in between, and must not find the actor held.
   if (auto open = require_open(who); !open) {
     release(key);
     return open;
   }
   return {};
+}
+
+/// A key takes a place in the state for half a minute after its actor. So actors that come and go
+/// quickly use the same ones again.
+std::string actor_directory::take_key() {
+  constexpr std::size_t resting = 64;
+  if (free_keys_.size() <= resting)
+    return std::to_string(++last_key_);
+  auto result = std::move(free_keys_.front());
+  free_keys_.pop_front();
+  return result;
 }
 
 expected<void> actor_directory::require_open(const caf::strong_actor_ptr& who) const {
@@ -156,15 +169,22 @@ expected<void> actor_directory::withdraw(std::string_view name, const caf::stron
   if (auto enabled = require_enabled(); !enabled)
     return enabled;
   std::unique_lock guard{mutex_};
-  const auto found = std::find_if(own_.begin(), own_.end(), [&](const auto& item) {
-    return item.second.what.name == name && item.second.listed->local == who;
+  const auto was_parked = std::erase_if(parked_, [&](const parked_actor& one) {
+    return one.name == name && one.who.get() == who.get();
   });
-  if (found == own_.end())
+  const auto known = who ? names_of_.find({who->id(), std::string{name}}) : names_of_.end();
+  const auto found = known == names_of_.end() ? own_.end() : own_.find(known->second);
+  if (found == own_.end() || found->second.listed->local != who) {
+    if (was_parked > 0)
+      return {};
     return fail(errc::actor_not_found,
                 "this node has not published that actor as " + in_quotes(name));
+  }
   const auto gone = own_.extract(found);
-  names_of_.erase({who->id(), gone.mapped().what.name});
-  withdrawn_.insert_or_assign(who->id(), std::pair{gone.key(), gone.mapped().what});
+  names_of_.erase(known);
+  if (const auto before = withdrawn_.extract(who->id()))
+    free_keys_.push_back(before.mapped().first);
+  withdrawn_.emplace(who->id(), std::pair{gone.key(), gone.mapped().what});
   guard.unlock();
   index_.remove(gone.mapped().listed, actor_down_cause::withdrawn);
   state_->with([&](gossiper& core, time_point now) {
@@ -173,39 +193,46 @@ expected<void> actor_directory::withdraw(std::string_view name, const caf::stron
   return {};
 }
 
-void actor_directory::tell_end(const caf::strong_actor_ptr& of, const std::string& key) {
+void actor_directory::tell_end(const caf::strong_actor_ptr& of) {
   const auto id = of->id();
-  of->get()->attach_functor([weak = weak_from_this(), key, id](const caf::error& reason) {
+  if (const std::lock_guard guard{mutex_}; !followed_.insert(id).second)
+    return;
+  of->get()->attach_functor([weak = weak_from_this(), id](const caf::error& reason) {
     if (const auto self = weak.lock())
-      self->post_([=] { self->own_actor_ended(key, id, reason); });
+      self->post_([=] { self->own_actor_ended(id, reason); });
   });
 }
 
-/// Others learn of the end and its reason before the entry is removed.
-void actor_directory::own_actor_ended(const std::string& key, caf::actor_id id,
-                                      const caf::error& reason) {
+/// Others learn of the end and its reason before the entries are removed.
+void actor_directory::own_actor_ended(caf::actor_id id, const caf::error& reason) {
   constexpr std::chrono::seconds told_for{10};
+  std::map<std::string, publication> gone;
   std::unique_lock guard{mutex_};
+  followed_.erase(id);
   hosted_.erase(id);
-  const auto named = own_.extract(key);
-  if (named)
-    names_of_.erase({id, named.mapped().what.name});
-  const auto nameless = withdrawn_.extract(id);
-  if (!named && !nameless)
-    return;
-  guard.unlock();
-  if (named)
-    index_.remove(named.mapped().listed, actor_down_cause::ended);
-  auto [last_key, what] = named ? std::pair{key, named.mapped().what} : nameless.mapped();
-  what.has_ended = true;
-  if (reason) {
-    what.reason = reason.code();
-    what.category = reason.category();
+  for (auto name = names_of_.lower_bound({id, {}});
+       name != names_of_.end() && name->first.first == id;) {
+    const bool was_listed = gone.insert(own_.extract(name->second)).inserted;
+    name = was_listed ? names_of_.erase(name) : std::next(name); // else `publish` is at work
   }
-  if (const auto bytes = to_bytes(what))
-    state_->with([&, entry = map_entry_key(actors_key, last_key)](gossiper& core, time_point now) {
-      (void)core.set_entry(entry, *bytes, now, told_for);
-    });
+  if (auto nameless = withdrawn_.extract(id))
+    gone.emplace(nameless.mapped().first, publication{std::move(nameless.mapped().second), {}});
+  guard.unlock();
+  for (auto& [key, one] : gone) {
+    if (one.listed)
+      index_.remove(one.listed, actor_down_cause::ended);
+    one.what.has_ended = true;
+    if (reason) {
+      one.what.reason = reason.code();
+      one.what.category = reason.category();
+    }
+    if (const auto bytes = to_bytes(one.what))
+      state_->with([&, entry = map_entry_key(actors_key, key)](gossiper& core, time_point now) {
+        (void)core.set_entry(entry, *bytes, now, told_for);
+      });
+    const std::lock_guard again{mutex_};
+    free_keys_.push_back(key);
+  }
 }
 
 void actor_directory::node_started(const member_ref& self) {
@@ -342,6 +369,10 @@ void actor_directory::set_actor(const node_id& id, other_member& of, const std::
     remove_actor(of, key, actor_down_cause::ended);
     return of.link->said_to_have_ended(what.id, what.end());
   }
+  if (const auto known = of.listed.find(key);
+      known != of.listed.end()
+      && (known->second->id != what.id || known->second->name != what.name))
+    remove_actor(of, key, actor_down_cause::withdrawn); // The key was used again meanwhile.
   // The member may have said that it leaves before its names have come.
   if (of.listed.contains(key) || (of.link->is_parting() && !is_kept_while_leaving(what.name)))
     return;
@@ -386,7 +417,7 @@ void actor_directory::node_stopped() {
 
 std::uint64_t actor_directory::host(const caf::strong_actor_ptr& who) {
   who->get()->unregister_from_system();
-  tell_end(who, {});
+  tell_end(who);
   {
     const std::lock_guard guard{mutex_};
     hosted_.emplace(who->id(), caf::weak_actor_ptr{who.get()});
@@ -508,7 +539,9 @@ void actor_directory::let_go() {
       keys.push_back(key);
     }
     for (const auto& [id, one] : withdrawn_)
-      nameless.push_back(id);
+      if (const auto name = names_of_.lower_bound({id, {}});
+          name == names_of_.end() || name->first.first != id)
+        nameless.push_back(id);
   }
   for (const auto& key : keys)
     release(key);

@@ -9,6 +9,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -161,8 +162,10 @@ private:
   /// Forgets an actor of this node without a word to other nodes.
   void release(const std::string& key);
   /// Calls `own_actor_ended` when the actor has ended.
-  void tell_end(const caf::strong_actor_ptr& of, const std::string& key);
-  void own_actor_ended(const std::string& key, caf::actor_id id, const caf::error& reason);
+  void tell_end(const caf::strong_actor_ptr& of);
+  void own_actor_ended(caf::actor_id id, const caf::error& reason);
+  /// The caller holds the lock.
+  [[nodiscard]] std::string take_key();
   void set_actor(const node_id& id, other_member& of, const std::string& key,
                  const published_actor& what);
   void remove_actor(other_member& of, const std::string& key, actor_down_cause why);
@@ -183,8 +186,12 @@ private:
   member_ref self_;
   /// By their keys in the state.
   std::map<std::string, publication> own_;
-  /// The actors among them with their names.
-  std::set<std::pair<caf::actor_id, std::string>> names_of_;
+  /// The actors among them with their names, and the keys of these.
+  std::map<std::pair<caf::actor_id, std::string>, std::string> names_of_;
+  /// Those that `tell_end` follows.
+  std::set<caf::actor_id> followed_;
+  /// Keys that stand for no actor any more, the oldest first.
+  std::deque<std::string> free_keys_;
   std::uint64_t last_key_ = 0;
   /// What `let_go` has forgotten.
   std::vector<parked_actor> parked_;

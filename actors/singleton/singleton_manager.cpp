@@ -48,8 +48,6 @@ void singleton_manager::on_exit() {
 
 caf::behavior singleton_manager::make_behavior() {
   node_.subscribe<member_status_changed>(this);
-  (void)node_.watch(manager_name(name_), this);
-  (void)node_.watch(name_, this);
   delayed_send(this, look_interval, caf::tick_atom::value);
   return {
       [this](const actor_up& what) { rule_.came(part_of(what.name), what.member, clock().now()); },
@@ -81,13 +79,15 @@ caf::result<void> singleton_manager::end() {
 
 /// A node that has only just joined does not know yet who else offers the actor.
 void singleton_manager::offer() {
-  if (!is_offering_ && node_.is_joined())
+  if (!is_offering_ && node_.watch(manager_name(name_), this) && node_.watch(name_, this)
+      && node_.is_joined())
     is_offering_ = node_.publish(manager_name(name_), caf::actor{this}).has_value();
 }
 
 void singleton_manager::look() {
   offer();
   const auto now = node_.snapshot();
+  rule_.joined_as(node_.is_joined() ? now->self.incarnation : 0, clock().now());
   const bool was_on_right_side = rule_.is_on_right_side();
   const bool may_run = rule_.may_run(*now, clock().now());
   if (rule_.is_on_right_side() != was_on_right_side)
@@ -96,6 +96,8 @@ void singleton_manager::look() {
     caf::anon_send_exit(running_, caf::exit_reason::user_shutdown);
   else if (!running_ && may_run && rule_.should_start(now->self.id, clock().now()))
     run();
+  else if (running_ && !is_published_) // The state may have room now.
+    is_published_ = node_.publish(name_, running_).has_value();
 }
 
 void singleton_manager::run() {
@@ -104,7 +106,14 @@ void singleton_manager::run() {
   if (!running_)
     return rule_.failed(clock().now());
   monitor(running_);
-  (void)node_.publish(name_, running_);
+  const auto published = node_.publish(name_, running_);
+  is_published_ = published.has_value();
+  if (!published && published.error().code == errc::limit_reached)
+    send(stream_, publish_events{{gossip_input_refused{{},
+                                                       {},
+                                                       "actor " + name_,
+                                                       "nobody finds it until there is room: "
+                                                           + published.error().text}}});
 }
 
 } // namespace caf_gossip

@@ -45,6 +45,7 @@ private:
   const singleton_factory make_;
   singleton_rule rule_;
   bool is_offering_ = false;
+  bool is_published_ = false;
   caf::actor running_;
   /// Who waits until the actor has ended.
   std::optional<void_promise> handed_over_;

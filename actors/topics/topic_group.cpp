@@ -60,14 +60,14 @@ private:
 
 // -- topic_subscribers ----------------------------------------------------------------------------
 
-bool topic_subscribers::add(caf::strong_actor_ptr who) {
+bool topic_subscribers::add(const caf::strong_actor_ptr& who) {
   const std::lock_guard guard{mutex_};
-  return all_.emplace(std::move(who), std::make_shared<byte_count>()).second;
+  return all_.try_emplace(who.get(), who, std::make_shared<byte_count>()).second;
 }
 
 bool topic_subscribers::remove(const caf::actor_control_block* who) {
   const std::lock_guard guard{mutex_};
-  return std::erase_if(all_, [&](const auto& one) { return one.first.get() == who; }) > 0;
+  return all_.erase(who) > 0;
 }
 
 void topic_subscribers::clear() {
@@ -84,8 +84,8 @@ bool topic_subscribers::empty() const {
 void topic_subscribers::send(const caf::strong_actor_ptr& sender, const caf::message& what,
                              caf::execution_unit* ctx) const {
   const std::lock_guard guard{mutex_};
-  for (const auto& [who, unread] : all_)
-    who->enqueue(sender, caf::make_message_id(), what, ctx);
+  for (const auto& [address, one] : all_)
+    one.first->enqueue(sender, caf::make_message_id(), what, ctx);
 }
 
 std::size_t topic_subscribers::pass_on(counted_message& what, std::size_t bytes_max,
@@ -93,7 +93,8 @@ std::size_t topic_subscribers::pass_on(counted_message& what, std::size_t bytes_
   const auto content = what.move_content_to_message();
   std::size_t left_out = 0;
   const std::lock_guard guard{mutex_};
-  for (const auto& [who, unread] : all_) {
+  for (const auto& [address, one] : all_) {
+    const auto& [who, unread] = one;
     if (unread->has_room(bytes_max))
       who->enqueue(caf::mailbox_element_ptr{new counted_message(what.sender, caf::make_message_id(),
                                                                 content, what.may_be_seen(),
@@ -123,7 +124,7 @@ void topic_group::enqueue(caf::strong_actor_ptr sender, caf::message_id, caf::me
 }
 
 bool topic_group::subscribe(caf::strong_actor_ptr who) {
-  if (!subscribers_->add(std::move(who)))
+  if (!subscribers_->add(who))
     return false;
   const std::lock_guard guard{mutex_};
   const auto directory = directory_of(system());

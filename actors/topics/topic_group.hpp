@@ -11,6 +11,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <utility>
 
 #include <caf/abstract_group.hpp>
 #include <caf/actor_control_block.hpp>
@@ -28,7 +29,7 @@ inline constexpr const char* topic_module_name = "cluster";
 class topic_subscribers {
 public:
   /// Both return whether that changed something.
-  bool add(caf::strong_actor_ptr who);
+  bool add(const caf::strong_actor_ptr& who);
   bool remove(const caf::actor_control_block* who);
   void clear();
   [[nodiscard]] bool empty() const;
@@ -41,7 +42,9 @@ public:
 
 private:
   mutable std::mutex mutex_;
-  std::map<caf::strong_actor_ptr, std::shared_ptr<byte_count>> all_;
+  std::map<const caf::actor_control_block*,
+           std::pair<caf::strong_actor_ptr, std::shared_ptr<byte_count>>>
+      all_;
 };
 
 class topic_group final : public caf::abstract_group {

@@ -24,6 +24,11 @@ void singleton_rule::went(singleton_part what, const node_id& who, bool is_lost,
     changed_at_ = now;
 }
 
+void singleton_rule::joined_as(std::uint64_t incarnation, time_point now) {
+  if (std::exchange(joined_as_, incarnation) != incarnation)
+    changed_at_ = now;
+}
+
 bool singleton_rule::may_run(const membership_snapshot& now, time_point at) {
   is_on_right_side_ = side_.may_go_on(now, at);
   const bool is_member = std::any_of(now.members.begin(), now.members.end(), [&](const auto& one) {
@@ -45,7 +50,7 @@ bool singleton_rule::may_run(const membership_snapshot& now, time_point at) {
 bool singleton_rule::should_start(const node_id& self, time_point now) const {
   const bool runs_elsewhere =
       std::any_of(running_.begin(), running_.end(), [&](const auto& id) { return id != self; });
-  return !runs_elsewhere && now >= changed_at_ + settle_;
+  return !runs_elsewhere && joined_as_ != 0U && now >= changed_at_ + settle_;
 }
 
 } // namespace caf_gossip

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "caf_gossip/base/member_ref.hpp"
@@ -26,6 +27,8 @@ public:
   void went(singleton_part what, const node_id& who, bool is_lost, time_point now);
   /// The actor of this node has ended, or could not be started.
   void failed(time_point now) { changed_at_ = now; }
+  /// This node has the names of all members as this incarnation; 0 = not yet.
+  void joined_as(std::uint64_t incarnation, time_point now);
   /// This incarnation of the node leaves, and does not run the actor any more.
   void leave(std::uint64_t incarnation) { leaving_ = incarnation; }
   /// Another member has announced its leave.
@@ -46,6 +49,7 @@ private:
   partition_rule side_;
   bool is_on_right_side_ = true;
   std::uint64_t leaving_ = 0;
+  std::optional<std::uint64_t> joined_as_;
   time_point changed_at_{};
 };
 

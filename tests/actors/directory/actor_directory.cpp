@@ -265,6 +265,52 @@ BOOST_AUTO_TEST_CASE(keeps_what_was_published_before_the_node_started) {
   BOOST_TEST(facade(1).find("early").has_value());
 }
 
+BOOST_AUTO_TEST_CASE(uses_the_keys_of_ended_actors_again) {
+  const auto before = facade(0).state_metrics().entries;
+  counting_actor role;
+  caf::actor last;
+  for (int i = 0; i < 500; ++i) {
+    if (last)
+      kill(world, last);
+    last = role.in(*nodes[0]);
+    BOOST_REQUIRE(facade(0).publish("short", last).has_value());
+    if (i == 499 - 65) { // The others see this actor, and next the last one under its key.
+      world.advance(1s);
+      cut_off(0);
+    }
+  }
+  BOOST_TEST(facade(0).state_metrics().entries < before + 100);
+  reconnect(0);
+  world.advance(15s);
+  BOOST_REQUIRE(facade(1).find_all("short").value().size() == 1U);
+  BOOST_TEST(nodes[1]->ask<int>(facade(1).find("short").value(), 1).value() == 2);
+  kill(world, last);
+}
+
+BOOST_AUTO_TEST_CASE(keeps_the_other_name_of_an_actor_through_stop_and_start) {
+  counting_actor role;
+  auto one = role.in(*nodes[1]);
+  BOOST_REQUIRE((facade(1).publish("old", one) && facade(1).publish("new", one)
+                 && facade(1).withdraw("old", one)));
+  BOOST_REQUIRE(nodes[1]->stop().code() == errc::none);
+  BOOST_REQUIRE(nodes[1]->start().code() == errc::none);
+  world.advance(5s);
+  BOOST_TEST(nodes[0]->ask<int>(facade(0).find("new").value(), 1).code() == errc::none);
+  kill(world, one);
+}
+
+BOOST_AUTO_TEST_CASE(withdraws_while_the_node_does_not_run) {
+  auto one = nodes[1]->sys().spawn(
+      [](caf::event_based_actor*, int) { return caf::behavior{[](int) {}}; }, 0);
+  BOOST_REQUIRE(facade(1).publish("gone", one).has_value());
+  BOOST_REQUIRE(nodes[1]->stop().code() == errc::none);
+  BOOST_TEST(facade(1).withdraw("gone", one).has_value());
+  BOOST_REQUIRE(nodes[1]->start().code() == errc::none);
+  world.advance(5s);
+  BOOST_TEST(!facade(1).find("gone"));
+  kill(world, one);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

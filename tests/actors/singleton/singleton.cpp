@@ -143,6 +143,31 @@ BOOST_AUTO_TEST_CASE(is_started_again_when_its_factory_throws) {
 }
 
 // A node that was stopped and started is younger than the others, and has to know it.
+BOOST_AUTO_TEST_CASE(does_not_start_on_a_node_that_is_still_joining_again) {
+  offer();
+  BOOST_REQUIRE(nodes[2]->stop().code() == errc::none);
+  world.advance(5s);
+  cut_off(2);
+  BOOST_REQUIRE(nodes[2]->start().code() == errc::none);
+  world.advance(1s);
+  reconnect(2);
+  world.advance(10s);
+  BOOST_TEST(facade(2).is_joined());
+  BOOST_TEST(seen->most == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(gets_its_name_as_soon_as_the_state_has_room) {
+  proxies.push_back(facade(0).singleton("leader", starts_on(0), {.settle = 1s}).value());
+  world.advance(200ms);
+  for (int i = 0; facade(0).set_state(std::to_string(i), byte_buffer{}); ++i) {
+  }
+  world.advance(2s);
+  BOOST_TEST((seen->most == 1U && !facade(0).find("leader")));
+  BOOST_REQUIRE(facade(0).remove_state("0").has_value());
+  world.advance(40s); // until its tombstone is forgotten
+  BOOST_TEST(facade(0).find("leader").has_value());
+}
+
 BOOST_AUTO_TEST_CASE(runs_once_after_its_node_was_restarted_and_cut_off) {
   offer();
   BOOST_TEST(nodes[0]->stop().code() == errc::none);
