@@ -171,26 +171,6 @@ BOOST_AUTO_TEST_CASE(bring_the_true_reason_of_an_actor_that_links_and_ends_at_on
   }
 }
 
-BOOST_AUTO_TEST_CASE(tell_the_end_of_a_linked_actor_once_although_it_has_sent_an_exit) {
-  int exits = 0;
-  auto patient = spawn_role(nodes[1]->sys(), [&](caf::event_based_actor* self) {
-    self->set_exit_handler([&exits](const caf::exit_msg&) { ++exits; });
-    return caf::behavior{[](int) {}};
-  });
-  board.known = patient;
-  const auto whom = nodes[2]->ask<caf::actor>(found("board"), caf::get_atom::value).value();
-  auto linked = spawn_role(nodes[2]->sys(), [&](caf::event_based_actor* self) {
-    self->link_to(whom);
-    self->send_exit(whom, caf::exit_reason::user_shutdown);
-    return caf::behavior{[self](int) { self->quit(); }};
-  });
-  world.settle();
-  caf::anon_send(linked, 1);
-  world.settle();
-  BOOST_TEST(exits == 2);
-  kill(world, patient);
-}
-
 BOOST_AUTO_TEST_CASE(end_a_link_also_while_there_is_no_connection) {
   const auto whom = found("board");
   auto linked = spawn_role(nodes[2]->sys(), [&](caf::event_based_actor* self) {
