@@ -24,7 +24,6 @@
 
 #include "actors/links/exposed_actors.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
-#include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/net/stack_end.hpp"
 
 namespace caf_gossip {
@@ -410,7 +409,8 @@ caf::error save_content(caf::execution_unit& unit, exposed_actors& own,
                         const caf::type_erased_tuple& what, std::vector<char>& to) {
   caf::error result;
   if (const auto thrown = thrown_by([&] { result = content_writer{&unit, to}.message(what, own); }))
-    return to_caf({errc::invalid_argument, "a value has thrown while it was written: " + *thrown});
+    return caf::make_error(caf::sec::invalid_argument,
+                           "a value has thrown while it was written: " + *thrown);
   return result;
 }
 

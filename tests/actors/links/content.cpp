@@ -235,7 +235,7 @@ BOOST_AUTO_TEST_CASE(that_throws_while_it_is_written_is_an_error) {
   touchy value;
   std::vector<char> bytes;
   const auto why = save_content(unit, own, caf::make_type_erased_tuple_view(value), bytes);
-  BOOST_TEST(from_caf(why).text.ends_with("not now"));
+  BOOST_TEST(from_caf(why).text.find("not now") != std::string::npos);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
