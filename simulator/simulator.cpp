@@ -818,10 +818,11 @@ void simulator::expire(sim_node& who, std::uint64_t correlation) {
   const auto found = who.requests.find(correlation);
   if (found == who.requests.end() || !who.is_alive())
     return;
-  fail_request(who, correlation, found->second, {errc::timeout, text_of(errc::timeout)});
+  const auto sent = found->second;
+  fail_request(who, correlation, sent, {errc::timeout, text_of(errc::timeout)});
 }
 
-void simulator::fail_request(sim_node& who, std::uint64_t correlation, sent_request sent,
+void simulator::fail_request(sim_node& who, std::uint64_t correlation, const sent_request& sent,
                              const error& why) {
   who.requests.erase(correlation);
   if (why.code == errc::connection_refused)

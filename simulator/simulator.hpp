@@ -210,7 +210,8 @@ private:
   void handle(sim_node& who, std::uint64_t slot);
   void receive(sim_node& who, sim_message& what);
   void receive(sim_node& who, const membership_message& what);
-  void fail_request(sim_node& who, std::uint64_t correlation, sent_request sent, const error& why);
+  void fail_request(sim_node& who, std::uint64_t correlation, const sent_request& sent,
+                    const error& why);
   [[nodiscard]] sim_node* at_address(const authority& where);
   std::uint64_t keep(sim_message&& what);
   void release(std::uint64_t slot);
