@@ -92,7 +92,8 @@ public:
   // -- for the directory actor: a node leaves -----------------------------------------------------
 
   /// Another node wants to use actors of this one. Errors: already_stopped when this node leaves,
-  /// authority_conflict for a client with the id of a member, invalid_state on a client.
+  /// authority_conflict for a client with the id of a member, invalid_state on a client,
+  /// stale_incarnation while an earlier run of the caller counts as the member.
   expected<void> let_in(const net::caller& guest);
   /// Lets nobody in any more. Returns the links to all who may use actors of this member: those
   /// that are connected, whoever has called, or soon will be. If there are any, the names are
