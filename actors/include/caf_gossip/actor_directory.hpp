@@ -75,7 +75,7 @@ struct node_down {
 
 /// What became of messages to other nodes, since this system started.
 struct actor_metrics {
-  /// Names that somebody has published.
+  /// Names that somebody has published (a gauge).
   std::uint64_t names = 0;
   /// Connections to other nodes that were opened, and lost while their member was up.
   std::uint64_t connections_opened = 0;
@@ -86,8 +86,9 @@ struct actor_metrics {
   std::uint64_t requests_failed = 0;
   /// Messages of other nodes that no actor here has got. Requests get an error.
   std::uint64_t messages_refused = 0;
-  /// Clients that are connected to this member now, and how often one was refused.
+  /// Clients that are connected to this member now (a gauge).
   std::uint64_t clients = 0;
+  /// How often a client was refused.
   std::uint64_t clients_refused = 0;
 
   friend bool operator==(const actor_metrics&, const actor_metrics&) = default;
