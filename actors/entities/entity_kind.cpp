@@ -156,7 +156,9 @@ void entity_kind::give_back(const letter_recall& which, const caf::strong_actor_
 }
 
 void entity_kind::look(caf::execution_unit* ctx) {
-  const auto view = view_for_entities(system_, name_);
+  auto view = view_for_entities(system_, name_);
+  if (is_stopped())
+    view.hosts = cluster::of(system_).entities_of(name_).value_or(view.hosts);
   std::set<node_id> members;
   for (const auto& one : view.roster->members)
     members.insert(one.rec.id);
@@ -173,6 +175,11 @@ void entity_kind::look(caf::execution_unit* ctx) {
     core.follow(view, at);
     core.tick(at);
   });
+}
+
+bool entity_kind::is_stopped() {
+  const std::lock_guard guard{mutex_};
+  return core_ && core_->is_stopped();
 }
 
 std::optional<node_id> entity_kind::owner(const std::string& key) {

@@ -88,6 +88,7 @@ public:
 
 private:
   [[nodiscard]] time_point now() const;
+  [[nodiscard]] bool is_stopped();
   void settle(std::unique_lock<std::recursive_mutex>& guard, caf::execution_unit* ctx);
   void publish(cluster_event what) const;
   void remind(time_point when, caf::atom_value what) const;

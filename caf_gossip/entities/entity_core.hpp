@@ -29,6 +29,8 @@ struct entity_view {
   std::vector<placement_member> reached;
   /// It has heard of all that were there before it.
   bool is_joined = false;
+  /// What the hosts say of themselves. Only a core that `is_stopped` reads it.
+  std::vector<entity_census> hosts{};
 
   /// Returns those of `reached` that live, and have not announced their leave.
   [[nodiscard]] std::vector<placement_member> living() const;
@@ -96,6 +98,8 @@ public:
   [[nodiscard]] const member_ref* owner(const std::string& key) const {
     return places_.owner(slot_of(key, cfg_.slots));
   }
+  /// Is this node on a side of a partition that may not go on?
+  [[nodiscard]] bool is_stopped() const { return !known_.may_run; }
   /// Nothing is lost if this process ends now, as far as it can help it.
   [[nodiscard]] bool is_empty() const;
   [[nodiscard]] entity_census census() const;

@@ -73,8 +73,7 @@ bool entity_table::keeps(const letter_recall& before) const {
 }
 
 std::vector<entity_letter> entity_table::give_back(const letter_recall& which) {
-  constexpr std::size_t origins_max = 4096;
-  if (last_recalls_.size() >= origins_max)
+  if (last_recalls_.size() >= origins_max && !last_recalls_.contains(which.origin))
     last_recalls_.clear();
   std::vector<entity_letter> result;
   // Letters that were sent after the first answer may have overtaken a repeated recall.

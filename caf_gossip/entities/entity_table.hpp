@@ -26,6 +26,9 @@ namespace caf_gossip {
 /// `entity_core` explains the inputs.
 class entity_table {
 public:
+  /// The last recall of so many processes is remembered. One more lets all be forgotten.
+  static constexpr std::size_t origins_max = 4096;
+
   /// All three must live longer.
   entity_table(const entity_config& cfg, placement& places, entity_outcome& out)
       : cfg_(cfg), places_(places), out_(out), slots_(cfg.slots), unsaved_(cfg, places) {}

@@ -1,6 +1,7 @@
 #include "caf_gossip/membership/partition_rule.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace caf_gossip {
@@ -17,11 +18,14 @@ std::string_view why_stopped(partition_policy policy) {
              : "this node does not reach the majority of the members";
 }
 
-bool partition_rule::may_go_on(const membership_snapshot& roster, time_point now) {
+bool partition_rule::may_go_on(const membership_snapshot& roster, time_point now,
+                               bool do_others_go_on) {
   if (policy_ == partition_policy::everybody)
     return true;
-  if (now >= same_since_ + agreed_after && is_right_side())
+  if (now >= calm_since_ + agreed_after && (is_right_side() || (is_vouched_ && do_others_go_on)))
     agreed_ = members_;
+  else if (!is_right_side() && !(is_vouched_ && do_others_go_on))
+    calm_since_ = now;
   std::map<node_id, std::uint64_t> members;
   for (const auto& one : roster.members) {
     if (is_active(one.rec.status))
@@ -29,27 +33,35 @@ bool partition_rule::may_go_on(const membership_snapshot& roster, time_point now
     else if (one.rec.status == member_status::leaving)
       left(one.rec.id);
   }
-  if (members != members_) {
-    members_ = std::move(members);
-    same_since_ = now;
-  }
-  // Whoever is taken in again by strangers has missed how the cluster went on.
+  if (std::ranges::any_of(members_, [&](const auto& one) { return !members.contains(one.first); }))
+    calm_since_ = now;
+  members_ = std::move(members);
+  for (const auto& [id, incarnation] : members_) // A new run is not as old as the last one.
+    if (const auto known = agreed_.find(id); known != agreed_.end())
+      known->second = incarnation;
+  // Whoever is taken in again by strangers, or by members that go on, has missed who has gone.
   const bool is_back =
       roster.joined
       && std::exchange(joined_as_, roster.self.incarnation) != roster.self.incarnation;
+  was_away_ = (was_away_ || is_back) && !is_right_side();
+  is_vouched_ = was_away_ && do_others_go_on;
   if (roster.mode == node_mode::stopped || (is_back && 2 * here() <= members_.size()))
     agreed_.clear();
   if (!is_right_side())
     return false;
   // Whoever joins this side belongs to the cluster at once.
-  for (const auto& [id, incarnation] : members_)
-    agreed_.insert_or_assign(id, incarnation);
+  agreed_.insert(members_.begin(), members_.end());
   return !roster.is_isolated;
 }
 
+/// A leave stops no side. As few lost members as possible are forgotten for that, so that a side
+/// which has not noticed all its losses yet stops with the next one.
 void partition_rule::left(const node_id& who) {
+  const bool went_on = is_right_side();
   agreed_.erase(who);
   members_.erase(who);
+  for (auto one = agreed_.begin(); went_on && !is_right_side();)
+    one = members_.contains(one->first) ? std::next(one) : agreed_.erase(one);
 }
 
 std::size_t partition_rule::here() const {

@@ -41,8 +41,9 @@ public:
 
   explicit partition_rule(partition_policy policy) : policy_(policy) {}
 
-  /// Call it whenever the members have changed.
-  bool may_go_on(const membership_snapshot& roster, time_point now);
+  /// Call it whenever the members have changed. `do_others_go_on`: another member
+  /// runs what this rule is about; call it often then.
+  bool may_go_on(const membership_snapshot& roster, time_point now, bool do_others_go_on = false);
   /// A member has announced its leave.
   void left(const node_id& who);
   [[nodiscard]] partition_policy policy() const { return policy_; }
@@ -56,8 +57,13 @@ private:
   /// With their incarnations.
   std::map<node_id, std::uint64_t> agreed_;
   std::map<node_id, std::uint64_t> members_;
-  time_point same_since_{};
+  /// Since then no member was lost, and this node or others beside it have gone on.
+  time_point calm_since_{};
   std::uint64_t joined_as_ = 0;
+  /// It has joined again, and has not gone on since.
+  bool was_away_ = false;
+  /// Moreover others went on at the last look.
+  bool is_vouched_ = false;
 };
 
 } // namespace caf_gossip

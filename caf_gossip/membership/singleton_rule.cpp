@@ -30,7 +30,7 @@ void singleton_rule::joined_as(std::uint64_t incarnation, time_point now) {
 }
 
 bool singleton_rule::may_run(const membership_snapshot& now, time_point at) {
-  is_on_right_side_ = side_.may_go_on(now, at);
+  is_on_right_side_ = side_.may_go_on(now, at, runs_elsewhere(now.self.id));
   const bool is_member = std::any_of(now.members.begin(), now.members.end(), [&](const auto& one) {
     return one.rec.id == now.self.id && is_active(one.rec.status);
   });
@@ -48,9 +48,11 @@ bool singleton_rule::may_run(const membership_snapshot& now, time_point at) {
 }
 
 bool singleton_rule::should_start(const node_id& self, time_point now) const {
-  const bool runs_elsewhere =
-      std::any_of(running_.begin(), running_.end(), [&](const auto& id) { return id != self; });
-  return !runs_elsewhere && joined_as_ != 0U && now >= changed_at_ + settle_;
+  return !runs_elsewhere(self) && joined_as_ != 0U && now >= changed_at_ + settle_;
+}
+
+bool singleton_rule::runs_elsewhere(const node_id& self) const {
+  return std::any_of(running_.begin(), running_.end(), [&](const auto& id) { return id != self; });
 }
 
 } // namespace caf_gossip

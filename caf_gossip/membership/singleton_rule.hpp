@@ -42,6 +42,8 @@ public:
   [[nodiscard]] bool is_on_right_side() const { return is_on_right_side_; }
 
 private:
+  [[nodiscard]] bool runs_elsewhere(const node_id& self) const;
+
   const duration settle_;
   /// This node included.
   std::map<node_id, member_ref> offering_;

@@ -404,6 +404,18 @@ BOOST_AUTO_TEST_CASE(gives_nothing_back_for_a_recall_that_is_repeated) {
   BOOST_TEST(core('a').give_back({first.origin, 7, first.slots})->size() == 1U);
 }
 
+BOOST_AUTO_TEST_CASE(remembers_the_recalls_of_so_many_origins) {
+  show("ab", "ab", "b");
+  const letter_recall first{7, 5, {slot_of("anna", cfg.slots)}};
+  (void)core('a').give_back(first);
+  core('a').receive({{"anna", first.origin, 6}, std::make_unique<text>("1")}, now);
+  for (std::uint64_t other = 1; other < entity_table::origins_max; ++other)
+    (void)core('a').give_back({first.origin + other, 1, first.slots});
+  BOOST_TEST(core('a').give_back(first)->empty());
+  (void)core('a').give_back({1, 1, first.slots});
+  BOOST_TEST(core('a').give_back(first)->size() == 1U);
+}
+
 BOOST_AUTO_TEST_CASE(moves_other_slots_while_a_large_one_is_refused) {
   show("ab", "ab", "a");
   std::string key = "x";

@@ -3,6 +3,7 @@
 #include <array>
 #include <chrono>
 #include <string>
+#include <tuple>
 
 #include <boost/test/unit_test.hpp>
 
@@ -83,6 +84,53 @@ BOOST_AUTO_TEST_CASE(lets_a_node_go_on_that_strangers_have_taken_in_again) {
   auto back = seen_roster("axy");
   ++back.self.incarnation;
   BOOST_TEST(sut.may_go_on(back, time_point{std::chrono::hours{1}}));
+}
+
+BOOST_AUTO_TEST_CASE(lets_a_node_go_on_that_has_come_back_to_members_that_go_on) {
+  for (const auto policy : {majority, oldest}) {
+    watching sut{policy, "abcde"};
+    auto roster = seen_roster("ab");
+    const auto goes_on = [&](int second, bool does_b) {
+      return sut.may_go_on(roster, time_point{std::chrono::seconds{second}}, does_b);
+    };
+    for (const int second : {20, 40, 60})
+      BOOST_TEST(!goes_on(second, true), "it was not away, so it knows as much as b");
+    ++roster.self.incarnation;
+    for (const int second : {80, 100})
+      BOOST_TEST(!goes_on(second, false), "b has stopped, too");
+    for (const int second : {120, 129})
+      BOOST_TEST(!goes_on(second, true), "b may not have noticed all its losses yet");
+    BOOST_TEST(goes_on(130, true));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(does_not_take_a_new_run_for_the_oldest) {
+  watching sut{oldest, "abcde"};
+  auto again = seen_roster("ae");
+  again.members.back().rec.incarnation = 100;
+  BOOST_TEST(!sut.may_go_on(again, time_point{std::chrono::hours{1}}));
+}
+
+BOOST_AUTO_TEST_CASE(stops_no_side_because_of_a_leave) {
+  for (const auto& [policy, stays, leaves] :
+       {std::tuple{majority, "c", "b"}, std::tuple{oldest, "a", "b"}}) {
+    watching sut{policy, "abc"};
+    BOOST_TEST(sut.sees(std::string{stays} + leaves, 20));
+    sut.left(leaves);
+    BOOST_TEST(sut.sees(stays, 21));
+  }
+  watching early{majority, "abcde"};
+  BOOST_TEST(early.sees("cde", 20));
+  early.left("e");
+  BOOST_TEST(early.sees("cd", 20));
+  BOOST_TEST(!early.sees("d", 21), "the partition was between abc and de");
+}
+
+BOOST_AUTO_TEST_CASE(forgets_a_death_although_members_come) {
+  watching sut{majority, "abc"};
+  BOOST_TEST(sut.sees("bc", 20));
+  BOOST_TEST(sut.sees("bcx", 28));
+  BOOST_TEST(sut.sees("bc", 31));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

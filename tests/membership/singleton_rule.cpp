@@ -69,6 +69,19 @@ BOOST_AUTO_TEST_CASE(runs_nothing_without_the_majority_if_it_needs_that) {
   BOOST_TEST(!sut.may_run(isolated, at(22)));
 }
 
+BOOST_AUTO_TEST_CASE(takes_the_side_that_runs_the_actor_for_the_cluster_after_its_return) {
+  offered sut{true};
+  (void)sut.may_run(seen_roster("abcde"), at(0));
+  auto back = seen_roster("ab");
+  ++back.self.incarnation;
+  (void)sut.may_run(back, at(60));
+  BOOST_TEST(!sut.is_on_right_side());
+  sut.came(runs, lettered('b'), at(60));
+  for (const int now : {60, 70})
+    (void)sut.may_run(back, at(now));
+  BOOST_TEST(sut.is_on_right_side());
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

@@ -143,8 +143,19 @@ struct majority_fixture : entity_fixture {
   majority_fixture() : entity_fixture("majority") {}
 };
 
+/// Five hosts.
 struct oldest_fixture : entity_fixture {
-  oldest_fixture() : entity_fixture("oldest") {}
+  oldest_fixture() : entity_fixture("oldest") {
+    for (int more = 0; more < 2; ++more) {
+      started_nodes::add({{"actors-enabled", caf::config_value{true}},
+                          {"in-partition", caf::config_value{"oldest"}}});
+      world.advance(1s);
+    }
+    users.resize(nodes.size());
+    for (std::size_t node = 0; node < nodes.size(); ++node)
+      run_on(node);
+    world.advance(10s);
+  }
 };
 
 } // namespace
@@ -478,15 +489,6 @@ BOOST_AUTO_TEST_CASE(with_two_copies_survive_the_death_of_two_nodes_at_once) {
 }
 
 BOOST_FIXTURE_TEST_CASE(go_on_beside_the_oldest_member_even_in_a_minority, oldest_fixture) {
-  for (int more = 0; more < 2; ++more) {
-    started_nodes::add({{"actors-enabled", caf::config_value{true}},
-                        {"in-partition", caf::config_value{"oldest"}}});
-    world.advance(1s);
-  }
-  users.resize(nodes.size());
-  for (std::size_t node = 0; node < nodes.size(); ++node)
-    run_on(node);
-  world.advance(10s);
   for (const std::size_t here : {0U, 1U})
     for (const std::size_t there : {2U, 3U, 4U}) {
       world.network.cut(nodes[here]->where(), nodes[there]->where());
@@ -495,6 +497,38 @@ BOOST_FIXTURE_TEST_CASE(go_on_beside_the_oldest_member_even_in_a_minority, oldes
   world.advance(60s);
   BOOST_TEST(add(1, "anna") == 1);
   BOOST_TEST(not_delivered(failure(3, caf::make_message("anna", 1))));
+}
+
+BOOST_FIXTURE_TEST_CASE(come_back_on_a_node_that_has_missed_how_others_left, oldest_fixture) {
+  cut_off(3);
+  world.advance(20s);
+  for (const std::size_t node : {0U, 1U}) {
+    const auto left = nodes[node]->stop();
+    world.advance(2s);
+    BOOST_TEST(left.code() == errc::none);
+  }
+  reconnect(3);
+  world.advance(30s);
+  for (int i = 0; i < 20; ++i)
+    BOOST_TEST(add(3, name(i)) == 1);
+}
+
+BOOST_AUTO_TEST_CASE(get_the_messages_of_a_node_before_that_has_left) {
+  counting_actor silent;
+  auto other = silent.in(*nodes[0]);
+  run_on(0, {.wait = 4s, .running_max = 1});
+  users[2] = facade(2).entities<std::string>("user").value();
+  world.advance(1s);
+  caf::anon_send(users[0], std::string{"anna"}, other); // It holds the only place for 2 s.
+  caf::anon_send(users[2], std::string{"bert"}, 1);
+  world.settle();
+  const auto left = nodes[2]->stop();
+  world.advance(1500ms);
+  BOOST_TEST(!left.arrived(), "only that node could recall the message");
+  world.advance(1s);
+  BOOST_TEST(left.arrived());
+  BOOST_TEST(add(0, "bert") == 2);
+  kill(world, other);
 }
 
 BOOST_AUTO_TEST_CASE(never_start_empty_because_of_their_store) {
