@@ -21,6 +21,7 @@
 #include "caf_gossip/membership/membership_coordinator.hpp"
 #include "caf_gossip/messages.hpp"
 #include "caf_gossip/net/transport.hpp"
+#include "caf_gossip/planes/follower.hpp"
 #include "caf_gossip/planes/node_core.hpp"
 #include "caf_gossip/state/event.hpp"
 #include "caf_gossip/typed_state.hpp"
@@ -44,12 +45,6 @@ struct outcome_ready {};
 /// More is known of the seeds that have to be looked up.
 struct seeds_looked_up {
   seed_answers answers;
-};
-
-/// As `membership_coordinator::follow`.
-struct follow_guide {
-  node_id guide;
-  std::vector<record> members;
 };
 
 /// A member does not let this client connect.

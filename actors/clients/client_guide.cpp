@@ -43,32 +43,14 @@ void client_guide::look() {
   *told_ = waiting_.empty() ? 0 : hash_of_store(*state_);
   if (waiting_.empty())
     return;
-  const auto now = view_->summary();
-  const bool knows_cluster = now.joined && !now.is_isolated && state_->is_whole();
-  std::erase_if(waiting_, [&](const auto& one) {
-    const auto& [link, question] = one;
-    if (knows_cluster && question.roster == now.version && question.position.hash == *told_)
-      return false;
-    auto news = knows_cluster ? answer_to(question) : client_news{};
-    news.number = question.number;
-    link->write_note(to_bytes(news).value());
-    return true;
+  std::erase_if(waiting_, [this](const auto& one) {
+    const auto news = state_->read(
+        [&](const gossiper& core) { return answer_client(one.second, *view_->snapshot(), core); });
+    if (news)
+      one.first->write_note(to_bytes(*news).value());
+    return news.has_value();
   });
   wake_->request(); // if the state has changed meanwhile
-}
-
-/// The members are read last, so that the owners of all entries are among them.
-client_news client_guide::answer_to(const client_question& what) const {
-  client_news result;
-  result.page = state_->read([&](const gossiper& core) {
-    return core.mirror().page_after(what.position.watermark, what.state_hash);
-  });
-  const auto now = view_->snapshot();
-  result.roster = now->version;
-  if (what.roster != now->version)
-    for (const auto& one : now->members)
-      result.members.push_back(one.rec);
-  return result;
 }
 
 void client_guide::tell_death(const node_id& who) const {

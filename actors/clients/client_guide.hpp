@@ -30,8 +30,6 @@ public:
   void tell_death(const node_id& who) const;
 
 private:
-  [[nodiscard]] client_news answer_to(const client_question& what) const;
-
   std::shared_ptr<actor_wire> wire_;
   std::shared_ptr<const shared_view> view_;
   std::shared_ptr<shared_gossiper> state_;

@@ -293,7 +293,7 @@ void directory_actor::retry(const std::shared_ptr<member_link>& link, time_point
                         directory_call{[=, this] { connect(link, give_up_at); }});
   if (whom && !is_refused && why.code != errc::not_authentic) // Monitors need a connection.
     delayed_send(this, connect_limit, directory_call{[link] {
-                   if (link->is_observed())
+                   if (link->is_monitored())
                      link->use();
                  }});
   if (whom)

@@ -11,7 +11,7 @@
 
 #include "actors/actor_thread.hpp"
 #include "actors/clients/client_guide.hpp"
-#include "actors/clients/follower.hpp"
+#include "actors/clients/client_links.hpp"
 #include "actors/directory/actor_directory.hpp"
 #include "actors/events/event_stream_actor.hpp"
 #include "actors/membership/shared_view.hpp"
@@ -75,7 +75,7 @@ private:
   caf::strong_actor_ptr gate_;
   /// A node that reaches the actors of others has one of the two.
   std::optional<client_guide> guide_;
-  std::optional<follower> follower_;
+  std::optional<client_links> follower_;
   /// This node, while it runs.
   std::optional<member_ref> self_;
 };

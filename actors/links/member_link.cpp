@@ -469,7 +469,7 @@ void member_link::lost(const net::letter_stream* which) {
     who.cut_off();
     if (const auto reason = who.said_end())
       ended(handle->id(), *reason);
-    else if (handle->strong_refs == unused && !who.is_observed())
+    else if (handle->strong_refs == unused && !who.is_monitored())
       wire_->proxies().erase(node_, handle->id());
     else
       is_needed = true;
@@ -596,9 +596,9 @@ bool member_link::is_in_use() const {
   return !streams_.empty() || !waiting_.empty();
 }
 
-bool member_link::is_observed() const {
+bool member_link::is_monitored() const {
   return std::ranges::any_of(wire_->handles_of(node_), [](const auto& handle) {
-    return static_cast<remote_actor*>(handle->get())->is_observed();
+    return static_cast<remote_actor*>(handle->get())->is_monitored();
   });
 }
 
@@ -700,7 +700,7 @@ std::optional<caf::error> remote_actor::said_end() const {
   return said_end_;
 }
 
-bool remote_actor::is_observed() {
+bool remote_actor::is_monitored() {
   return exclusive_critical_section([this] { return attachables_head_ != nullptr; });
 }
 

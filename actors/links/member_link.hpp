@@ -113,7 +113,7 @@ public:
   /// Is there a connection, or do messages wait for one?
   [[nodiscard]] bool is_in_use() const;
   /// Has any handle monitors or links?
-  [[nodiscard]] bool is_observed() const;
+  [[nodiscard]] bool is_monitored() const;
   /// Has an actor ever sent something over it?
   [[nodiscard]] bool has_sent() const;
   [[nodiscard]] bool is_connecting() const;
@@ -221,7 +221,7 @@ public:
 
   [[nodiscard]] bool was_used() const { return was_used_; }
   /// Has it monitors or links? These do not hold it.
-  [[nodiscard]] bool is_observed();
+  [[nodiscard]] bool is_monitored();
   /// The actors of this node that are linked to it.
   [[nodiscard]] std::vector<caf::strong_actor_ptr> linked() const;
 

@@ -54,6 +54,10 @@ bool following::take(const shared_record& said) {
     return false;
   const auto* known = node_.members.table().find(said->id);
   if (known != nullptr && compare(*said, *known->rec) <= 0) {
+    // A member need not refute what only a former guide has suspected.
+    if (is_active(said->status) && said->incarnation == known->rec->incarnation
+        && node_.members.mark_heard(said->id, said->status != member_status::suspect, why()))
+      return true;
     const bool lives_after_all = is_final(known->rec->status) && is_active(said->status)
                                  && node_.now >= known->how->since + guide_lag_max;
     if (!lives_after_all)

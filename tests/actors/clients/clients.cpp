@@ -6,6 +6,8 @@
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
+#include <caf/group.hpp>
+#include <caf/group_manager.hpp>
 
 #include "actors/clients/notes.hpp"
 #include "actors/ending.hpp"
@@ -167,6 +169,22 @@ BOOST_AUTO_TEST_CASE(are_told_what_only_members_can_do) {
   BOOST_TEST(is_explained(front().publish("mine", spawn_role(client->sys(), slow_echo))));
   BOOST_TEST(is_explained(front().singleton("one", {})));
   BOOST_TEST(is_explained(front().entities<std::string>("user", count_visits)));
+}
+
+BOOST_AUTO_TEST_CASE(send_to_the_subscribers_of_a_topic) {
+  const auto orders = [](virtual_node& on) {
+    return on.sys().groups().get("cluster", "orders").value();
+  };
+  std::vector<int> got;
+  auto subscriber = spawn_role(nodes[1]->sys(), [&](caf::event_based_actor* self) {
+    self->join(orders(*nodes[1]));
+    return caf::behavior{[&got](int number) { got.push_back(number); }};
+  });
+  world.advance(1s);
+  caf::anon_send(orders(*client), 7);
+  world.settle();
+  BOOST_TEST(got == std::vector{7});
+  kill(world, subscriber);
 }
 
 BOOST_AUTO_TEST_CASE(need_seeds_and_actors) {

@@ -23,11 +23,11 @@ struct wire_fixture : reaching_nodes {
   std::shared_ptr<class actor_wire> sut =
       std::make_shared<class actor_wire>(nodes[0]->sys(), std::make_shared<no_network>(), 1);
 
-  /// Brings a number to an actor, as if another node had sent it.
-  void bring(std::uint64_t target, caf::message_id id, int number) {
+  /// Brings values to an actor, as if another node had sent it.
+  void bring(std::uint64_t target, caf::message_id id, auto... values) {
     caf::scoped_execution_unit unit{&nodes[0]->sys()};
     std::vector<char> content;
-    BOOST_REQUIRE(!sut->encode(caf::make_message(number), content));
+    BOOST_REQUIRE(!sut->encode(caf::make_message(values...), content));
     wire::letter what{wire::letter_kind::message, target};
     what.message_id = id.integer_value();
     what.content = {reinterpret_cast<const std::uint8_t*>(content.data()), content.size()};
@@ -56,6 +56,26 @@ BOOST_AUTO_TEST_CASE(holds_so_many_handles_of_one_member_and_forgets_the_others)
   sut->proxies().erase(other, 1);
   held.erase(held.begin());
   BOOST_TEST(!has_ended(*link->handle_of(member_link::handles_max + 1, {})->get()));
+}
+
+BOOST_AUTO_TEST_CASE(keeps_so_many_changes_of_links_until_there_is_a_connection) {
+  counting_actor role;
+  auto one = role.in(*nodes[0]);
+  const auto link = sut->link_to(caf_node_of("other"));
+  for (std::uint64_t there = 0; there <= member_link::handles_max; ++there) {
+    link->link_later(there, caf::actor_cast<caf::strong_actor_ptr>(one), false);
+    if (there % 1024 == 0)
+      world.settle();
+  }
+  BOOST_TEST(sut->counters().messages_failed == 1U);
+  kill(world, one);
+}
+
+BOOST_AUTO_TEST_CASE(counts_the_losses_of_a_notice_and_refuses_a_broken_one) {
+  bring(caf_gossip::actor_wire::losses_number, {}, 3);
+  BOOST_TEST(sut->counters().messages_refused == 1U);
+  bring(caf_gossip::actor_wire::losses_number, {}, std::uint64_t{3}, std::string{"no room"});
+  BOOST_TEST(sut->counters().messages_failed == 3U);
 }
 
 BOOST_AUTO_TEST_CASE(takes_no_long_context_for_the_end_of_an_actor) {

@@ -77,6 +77,22 @@ BOOST_AUTO_TEST_CASE(takes_a_death_back_unless_the_guide_may_only_be_late) {
   BOOST_TEST(status(c) == member_status::up);
 }
 
+BOOST_AUTO_TEST_CASE(suspects_only_whom_its_present_guide_suspects) {
+  const auto shown = [this] { return core->table().find(c.id)->status(); };
+  const std::vector doubting{record_of(a, member_status::up), record_of(c, member_status::suspect)};
+  BOOST_REQUIRE(core->follow("a", doubting, now));
+  BOOST_TEST(shown() == member_status::suspect);
+  lists("c", {a, c});
+  BOOST_TEST(shown() == member_status::up);
+  BOOST_REQUIRE(core->follow("a", doubting, now));
+  BOOST_TEST(shown() == member_status::suspect);
+}
+
+BOOST_AUTO_TEST_CASE(can_neither_join_nor_declare_a_member_dead) {
+  BOOST_TEST(core->join_through(b.address, now).error().code == errc::invalid_state);
+  BOOST_TEST(core->down(b.address, now).error().code == errc::invalid_state);
+}
+
 BOOST_AUTO_TEST_CASE(leaves_out_itself_and_what_is_no_record) {
   lists("a", {a, b, c, self, member_ref{}});
   BOOST_TEST(core->snapshot().members.size() == 3U);
