@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "caf_gossip/entities/entity_core.hpp"
+#include "simulator/connections.hpp"
 
 namespace caf_gossip::test {
 
@@ -26,7 +27,19 @@ public:
   static constexpr std::size_t entity_count = 24;
 
   entity_world(simulator& nodes, const entity_config& cfg, partition_policy policy)
-      : world_(nodes), cfg_(cfg), policy_(policy) {
+      : world_(nodes), wires_(nodes), cfg_(cfg), policy_(policy) {
+    wires_.on_called = [this](host number) { settle(parts_.at(number)); };
+    wires_.on_end = [this](host one, host other) {
+      for (const auto& way : {std::pair{one, other}, std::pair{other, one}})
+        for (const auto id : std::exchange(open_[way], {}))
+          finish(id, result::unknown);
+    };
+    world_.on_hand_over = [this](const sim_node& who) { hand_over(who.number); };
+    world_.on_end = [this](const sim_node& who) {
+      parts_.erase(who.number);
+      for (const auto& [other, one] : parts_)
+        break_connection(other, who.number);
+    };
     world_.on_event = [this](const sim_node& who, const membership_event& what) {
       if (parts_.contains(who.number))
         notice(parts_.at(who.number), what);
@@ -34,7 +47,10 @@ public:
     for (const auto number : world_.living())
       start(number);
   }
-  ~entity_world() { world_.on_event = nullptr; }
+  ~entity_world() {
+    world_.on_event = nullptr;
+    world_.on_hand_over = world_.on_end = nullptr;
+  }
 
   // -- what happens to the cluster ----------------------------------------------------------------
 
@@ -55,22 +71,15 @@ public:
     start(number);
   }
 
-  /// Gives everything away, and leaves when that is done.
   void leave(host number) {
     std::erase(staying_, number);
-    publish(number, false);
-    later(number, 30ms, [this](part& self) {
-      self.core->await_letters(world_.now());
-      leave_if_empty(self);
-    });
+    if (const auto begun = world_.stop(number); !begun)
+      report("node " + std::to_string(number) + " cannot stop: " + begun.error().text);
   }
 
   void kill(host number) {
-    world_.kill(number);
     std::erase(staying_, number);
-    parts_.erase(number);
-    for (const auto& [other, one] : parts_)
-      break_connection(other, number);
+    world_.kill(number);
   }
 
   void pause(host number, duration span) {
@@ -78,15 +87,7 @@ public:
     parts_.at(number).calm_since = world_.node(number).paused_until;
   }
 
-  void break_connection(host one, host other) {
-    if (one == other)
-      return;
-    for (const auto& way : {std::pair{one, other}, std::pair{other, one}}) {
-      on_the_way_.erase(way);
-      for (const auto id : std::exchange(open_[way], {}))
-        finish(id, result::unknown);
-    }
-  }
+  void break_connection(host one, host other) { wires_.end(one, other); }
 
   [[nodiscard]] host any() { return staying_[world_.random().below(staying_.size())]; }
   [[nodiscard]] std::size_t staying() const { return staying_.size(); }
@@ -203,6 +204,14 @@ private:
       });
   }
 
+  void hand_over(host number) {
+    publish(number, false);
+    later(number, 30ms, [this](part& self) {
+      self.core->await_letters(world_.now());
+      leave_if_empty(self);
+    });
+  }
+
   void leave_if_empty(part& self) {
     const auto number = self.number;
     const bool is_awaited = std::any_of(open_.begin(), open_.end(), [&](const auto& way) {
@@ -210,9 +219,7 @@ private:
     });
     if (is_awaited || !self.core->is_empty())
       return later(number, 5ms, [this](part& again) { leave_if_empty(again); });
-    (void)world_.call(
-        number, [](sim_node& who, time_point now) { return who.membership->leave_cluster(now); });
-    world_.at(world_.now() + 200ms, [=, this] { kill(number); });
+    world_.handed_over(number);
   }
 
   void notice(part& self, const membership_event& what) {
@@ -237,6 +244,10 @@ private:
       const auto said = self.hosts.find(one.rec.id);
       view.reached.push_back(
           {{one.rec.id, one.rec.incarnation, {}}, said != self.hosts.end() && said->second});
+      const auto other = parts_.find(world_.number_of(one.rec.id));
+      if (self.core->is_stopped() && other != parts_.end()
+          && wires_.reaches(self.number, other->first))
+        view.hosts.emplace_back(other->second.core->census()).member = one.rec.id;
     }
     self.name = {view.roster->self.id, view.roster->self.incarnation, {}};
     const auto before = std::exchange(self.knows, {});
@@ -252,36 +263,12 @@ private:
     self.core->follow(view, world_.now());
   }
 
-  /// Calls a node then, or when its pause ends, unless it is gone.
   void later(host number, duration after, action call) {
-    world_.at(world_.now() + after, [=, this, call = std::move(call)] {
-      const auto found = parts_.find(number);
-      if (found == parts_.end())
-        return;
-      if (const auto& node = world_.node(number); node.process == process_state::paused)
-        return later(number, node.paused_until - world_.now() + 1us, call);
-      call(found->second);
-      settle(found->second);
-    });
+    wires_.later(number, after, [=, this, call = std::move(call)] { call(parts_.at(number)); });
   }
 
-  /// Everything between two nodes stays in order. A connection that is cut ends.
   void transmit(host from, host to, action call) {
-    const auto& network = world_.network;
-    if (!parts_.contains(to) || network.is_cut(from, to, world_.now())
-        || network.is_cut(to, from, world_.now()))
-      return break_connection(from, to);
-    on_the_way_[{from, to}].push_back(std::move(call));
-    const auto latency = network.latency(world_.random());
-    later(to, latency + network.retransmission(from, to, 1, world_.random()),
-          [=, this](part& self) {
-            auto& all = on_the_way_[{from, to}];
-            if (all.empty())
-              return;
-            const auto next = std::move(all.front());
-            all.pop_front();
-            next(self);
-          });
+    wires_.transmit(from, to, [=, this, call = std::move(call)] { call(parts_.at(to)); });
   }
 
   void settle(part& self) {
@@ -484,12 +471,12 @@ private:
   static void carry_out(part&, const entity_step::side&) {}
 
   simulator& world_;
+  connections wires_;
   const entity_config cfg_;
   const partition_policy policy_;
   std::map<host, part> parts_;
   /// Nodes that neither leave nor have gone.
   std::vector<host> staying_;
-  std::map<std::pair<host, host>, std::deque<action>> on_the_way_;
   /// The requests that one node has sent to another.
   std::map<std::pair<host, host>, std::set<std::size_t>> open_;
   std::vector<request> requests_{1};
@@ -584,6 +571,29 @@ void break_network(simulator& nodes, entity_world& all) {
   all.run(20s, 20ms);
 }
 
+/// The others stay more than they have lost, so at the heal they keep their incarnations.
+void change_without_one(simulator& nodes, entity_world& all) {
+  const auto away = all.any();
+  nodes.network.set_group(away, 1);
+  all.run(20s, 50ms);
+  std::size_t lost = 1;
+  for (auto left = 1 + nodes.random().below(5); left > 0; --left) {
+    const auto who = all.any();
+    const auto others = all.staying() - 1;
+    if (who == away || others <= lost + 1) {
+      all.join();
+    } else if (others > lost + 2 && nodes.random().below(2) == 0) {
+      all.kill(who);
+      ++lost;
+    } else {
+      all.leave(who);
+    }
+    all.run(11s, 50ms);
+  }
+  nodes.network.heal();
+  all.run(20s, 50ms);
+}
+
 } // namespace
 
 entity_totals run_entities(simulator& nodes, entity_schedule which) {
@@ -597,15 +607,18 @@ entity_totals run_entities(simulator& nodes, entity_schedule which) {
   cfg.save_after = 50ms;
   cfg.idle = random.below(2) == 0 ? 30ms : 2min;
   cfg.running_max = random.below(3) == 0 ? 4 : entity_world::entity_count;
-  nodes.with_state = false;
-  const bool has_started = nodes.start_converged(splits ? 5 : 4);
-  entity_world all{nodes, cfg,
-                   which == majority ? partition_policy::majority : partition_policy::everybody};
+  const bool has_started = nodes.start_converged(splits || which == absence ? 5 : 4);
+  auto policy = which == majority ? partition_policy::majority : partition_policy::everybody;
+  if (which == absence)
+    policy = random.below(2) == 0 ? partition_policy::majority : partition_policy::oldest;
+  entity_world all{nodes, cfg, policy};
   if (!has_started)
     all.report("the cluster does not start");
   all.run(200ms);
   if (splits)
     break_network(nodes, all);
+  else if (which == absence)
+    change_without_one(nodes, all);
   else if (which == deaths)
     kill_at_random(nodes, all);
   else if (which == single_deaths)

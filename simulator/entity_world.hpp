@@ -23,9 +23,11 @@ enum class entity_schedule : std::uint8_t {
   partitions,
   /// The same with a copy, and only the majority goes on.
   majority,
+  /// One member is cut off while others come, leave and die. The majority goes on, or the oldest.
+  absence,
 };
 
-inline constexpr std::uint8_t entity_schedule_count = 5;
+inline constexpr std::uint8_t entity_schedule_count = 6;
 
 struct entity_totals {
   std::uint64_t answered = 0;

@@ -39,6 +39,7 @@ struct sim_node {
   /// Counts the starts; what belongs to an earlier run is dropped.
   std::uint32_t run = 0;
   member_ref self;
+  bool is_client = false;
   std::unique_ptr<node_core> core;
   /// The planes of `core`; null if they do not run.
   membership_coordinator* membership = nullptr;
@@ -84,6 +85,7 @@ struct sim_node {
   [[nodiscard]] bool is_alive() const {
     return process == process_state::running || process == process_state::paused;
   }
+  [[nodiscard]] bool is_member() const { return is_alive() && !is_client; }
   [[nodiscard]] bool is_slow() const { return slow_max > duration{}; }
   [[nodiscard]] time_point local(time_point now) const { return now + steady_offset; }
   [[nodiscard]] time_point global(time_point local) const {

@@ -239,6 +239,8 @@ void simulator::settle(sim_node& who, planes which) {
   who.deadline = who.core->next_deadline();
   check_cores(who);
   arm(who);
+  if (on_turn)
+    on_turn(who);
   if (!outcome.membership.replies.empty())
     who.core->done(stop_step::leave, who.local(now_));
   if (outcome.wakes_other_plane || !outcome.membership.replies.empty())
@@ -324,7 +326,8 @@ void simulator::launch(std::uint32_t number, const node_id& id, std::uint64_t in
   who.requests.clear();
   who.watched.clear();
   who.sequences.clear();
-  who.thorough = thorough ? std::make_unique<invariants>() : nullptr;
+  who.is_client = is_client(cfg);
+  who.thorough = thorough && !who.is_client ? std::make_unique<invariants>() : nullptr;
   who.updates = thorough ? std::make_unique<sent_updates>(cfg.dissemination_retransmit) : nullptr;
   who.deaths = std::make_unique<death_watch>(cfg);
   who.self.id = id;
@@ -361,9 +364,13 @@ expected<void> simulator::stop(std::uint32_t number) {
   return call(number, [](sim_node& who, time_point now) { return who.core->stop(now); });
 }
 
+void simulator::handed_over(std::uint32_t number) {
+  call(number, [](sim_node& who, time_point now) { who.core->done(stop_step::hand_over, now); });
+}
+
 void simulator::take(sim_node& who, stop_step step) {
   if (step == stop_step::hand_over) {
-    call(who.number, [step](sim_node& same, time_point now) { same.core->done(step, now); });
+    on_hand_over ? on_hand_over(who) : handed_over(who.number);
   } else if (step == stop_step::leave) {
     call(who.number,
          [](sim_node& same, time_point now) { (void)same.membership->leave_cluster(now); });
@@ -376,6 +383,8 @@ void simulator::kill(std::uint32_t number) {
   auto& who = nodes_[number];
   if (who.is_alive())
     end_streams(who.self.address);
+  if (who.membership && on_end)
+    on_end(who);
   who.process = process_state::dead;
   who.slow_min = who.slow_max = {};
   if (who.membership)
@@ -900,13 +909,16 @@ void simulator::observe(sim_node& who, const node_outcome& outcome) {
 void simulator::observe(sim_node& who, const membership_outcome& outcome) {
   counted_.events += outcome.events.size();
   for (const auto& event : outcome.events) {
-    if (const auto* changed = std::get_if<member_status_changed>(&event))
+    // A client takes deaths from its guide, and may take them back.
+    if (const auto* changed = std::get_if<member_status_changed>(&event); changed && !who.is_client)
       follow(who, *changed);
     else if (const auto* updated = std::get_if<topology_updated>(&event))
       follow(who, updated->update);
     if (on_event)
       on_event(who, event);
   }
+  if (who.is_client)
+    return;
   std::vector<std::string> found;
   // Whether a loss hits a node shows in nothing else.
   if (who.is_slow() || network.loss > 0.0 || !network.is_whole())
@@ -974,7 +986,7 @@ void simulator::observe(sim_node& who, const state_event& event) {
     return;
   if (on_update)
     on_update(who, *update);
-  if (!thorough)
+  if (!who.thorough)
     return;
   auto& newest = who.sequences[{update->member_id, update->key + update->map_key.value_or("")}];
   if (update->removed && newest == 0)
@@ -1042,7 +1054,7 @@ void simulator::end_run(std::uint32_t number, std::uint64_t incarnation) {
   const auto& id = nodes_[number].self.id;
   ended_runs::nodes holders;
   for (const auto& each : nodes_) {
-    const auto* entry = each.membership ? each.membership->table().find(id) : nullptr;
+    const auto* entry = each.is_member() ? each.membership->table().find(id) : nullptr;
     if (entry != nullptr && is_active(entry->rec->status) && entry->rec->incarnation == incarnation)
       holders.insert(each.number);
   }
@@ -1054,7 +1066,7 @@ void simulator::end_run(std::uint32_t number, std::uint64_t incarnation) {
 std::vector<std::uint32_t> simulator::living() const {
   std::vector<std::uint32_t> result;
   for (const auto& each : nodes_)
-    if (each.is_alive())
+    if (each.is_member())
       result.push_back(each.number);
   return result;
 }
@@ -1064,7 +1076,7 @@ bool simulator::members_converged() const {
   const sim_node* first = nullptr;
   std::size_t count = 0;
   for (const auto& each : nodes_) {
-    if (!each.is_alive())
+    if (!each.is_member())
       continue;
     ++count;
     first = first == nullptr ? &each : first;
@@ -1075,8 +1087,8 @@ bool simulator::members_converged() const {
   if (first == nullptr || first->membership->table().active_count() != count)
     return first == nullptr;
   return std::all_of(nodes_.begin(), nodes_.end(), [&](const sim_node& each) {
-    const auto* entry = each.is_alive() ? first->membership->table().find(each.self.id) : nullptr;
-    return !each.is_alive()
+    const auto* entry = each.is_member() ? first->membership->table().find(each.self.id) : nullptr;
+    return !each.is_member()
            || (entry != nullptr && entry->status() == member_status::up
                && entry->rec->incarnation == each.membership->self().incarnation);
   });

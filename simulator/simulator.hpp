@@ -49,6 +49,12 @@ public:
   /// Called with every event of every node.
   std::function<void(const sim_node&, const membership_event&)> on_event;
   std::function<void(const sim_node&, const gossip_update&)> on_update;
+  /// Called after each turn of a plane, and when a process has ended.
+  std::function<void(const sim_node&)> on_turn;
+  std::function<void(const sim_node&)> on_end;
+  /// The application of a node that stops. It calls `handed_over`; without one that is done at
+  /// once.
+  std::function<void(const sim_node&)> on_hand_over;
 
   // -- nodes -------------------------------------------------------------------------------------
 
@@ -67,6 +73,7 @@ public:
   void set_clock(std::uint32_t number, duration offset) { nodes_[number].unix_offset = offset; }
   /// Stops a node with state on purpose, by the steps of a real one. Its process ends then.
   expected<void> stop(std::uint32_t number);
+  void handed_over(std::uint32_t number);
   /// The process ends without a goodbye; its host goes on and refuses connections.
   void kill(std::uint32_t number);
   /// The host and everything on it stop answering.
@@ -118,6 +125,7 @@ public:
 
   [[nodiscard]] const sim_node& node(std::uint32_t number) const { return nodes_[number]; }
   [[nodiscard]] std::uint32_t size() const { return static_cast<std::uint32_t>(nodes_.size()); }
+  /// Returns the members; a client is none.
   [[nodiscard]] std::vector<std::uint32_t> living() const;
   /// All living nodes see exactly the living ones in their present incarnations, none of them
   /// suspect, and hold the same state.

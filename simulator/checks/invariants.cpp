@@ -47,7 +47,7 @@ bool is_about_member(const membership_event& event) {
 void invariants::check(const membership_coordinator& core, const membership_outcome& outcome,
                        time_point now, std::vector<std::string>& violations) {
   if (core.self().incarnation > incarnation_)
-    begin_anew();
+    begin_anew(core);
   incarnation_ = core.self().incarnation;
   for (const auto& event : outcome.events) {
     const auto at = std::visit([](const auto& item) { return item.stamp.observed_at; }, event);
@@ -76,8 +76,13 @@ void invariants::check(const membership_coordinator& core, const membership_outc
 }
 
 /// Who returns as a new incarnation takes the word of the others for who is dead.
-void invariants::begin_anew() {
-  std::erase_if(statuses_, [](const auto& item) { return is_final(item.second); });
+void invariants::begin_anew(const membership_coordinator& core) {
+  // A node that only takes another number while it joins keeps its tombstones.
+  std::erase_if(statuses_, [&](const auto& item) {
+    const auto* kept = core.table().find(item.first.first);
+    return is_final(item.second)
+           && (kept == nullptr || kept->rec->incarnation != item.first.second);
+  });
   std::erase_if(records_, [](const auto& item) { return is_final(item.second.rec->status); });
   broadcasts_.clear(); // Tombstones that were forgotten are updates again when they come.
 }
@@ -116,8 +121,8 @@ void invariants::follow(const member_status_changed& event, std::vector<std::str
     violations.push_back("wrong from in: " + text);
   if (event.from == event.to)
     violations.push_back("no change in: " + text);
-  const bool hearsay =
-      event.why.kind == cause_kind::gossip || event.why.kind == cause_kind::replaced;
+  const bool hearsay = event.why.kind == cause_kind::gossip || event.why.kind == cause_kind::roster
+                       || event.why.kind == cause_kind::replaced;
   const auto from = event.from.value_or(member_status::joining);
   if (!is_reachable(from, event.to) || (event.from && !hearsay && !is_transition(from, event.to)))
     violations.push_back("no transition: " + text);

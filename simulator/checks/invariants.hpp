@@ -47,7 +47,7 @@ private:
     bool is_checked = false;
   };
 
-  void begin_anew();
+  void begin_anew(const membership_coordinator& core);
   void follow(const member_status_changed& event, std::vector<std::string>& violations);
   void follow(const topology_updated& event, std::vector<std::string>& violations);
   void check_records(const membership_coordinator& core, std::vector<std::string>& violations);

@@ -45,6 +45,10 @@ BOOST_AUTO_TEST_CASE(members_freeze_and_links_break) {
   BOOST_TEST(losses_in(entity_schedule::majority) < losses_in(entity_schedule::partitions));
 }
 
+BOOST_AUTO_TEST_CASE(a_member_that_was_cut_off_goes_on_whoever_has_gone_meanwhile) {
+  (void)losses_in(entity_schedule::absence);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

@@ -1,6 +1,8 @@
 /// Everything at once for a while, then calm: all agree again, and no invariant was ever broken.
+#include <optional>
 #include <string>
 
+#include "simulator/client_world.hpp"
 #include "tools/gossip_sim/scenarios/scenarios.hpp"
 
 namespace caf_gossip::tools {
@@ -14,11 +16,17 @@ constexpr std::chrono::minutes convergence_limit{3};
 /// One random fault. Faults of the network stay until the end, pauses and slowness pass.
 class troublemaker {
 public:
-  troublemaker(test::simulator& world, std::uint32_t nodes) : world_(world), nodes_(nodes) {}
+  troublemaker(test::simulator& world, std::uint32_t nodes) : world_(world), nodes_(nodes) {
+    if (!world_.with_state)
+      return;
+    clients_.emplace(world_);
+    for (int i = 0; i < 2; ++i)
+      clients_->add(world_.living());
+  }
 
   void strike() {
     const auto victim = any();
-    switch (world_.random().below(12)) {
+    switch (world_.random().below(14)) {
       case 0:
         return world_.kill(victim);
       case 1:
@@ -45,6 +53,10 @@ public:
         return divide();
       case 10:
         return world_.network.heal();
+      case 11:
+        return stop(victim);
+      case 12:
+        return disturb_client(victim);
       default:
         return write(victim);
     }
@@ -58,6 +70,13 @@ public:
       if (!world_.node(number).is_alive())
         restart(number, false);
     }
+  }
+
+  /// Returns why the nodes do not agree yet; empty when they do.
+  [[nodiscard]] std::string divergence() const {
+    if (!world_.converged())
+      return "members differ: " + world_.divergence().substr(0, 500);
+    return clients_ ? clients_->divergence() : "";
   }
 
 private:
@@ -90,6 +109,24 @@ private:
     world_.at(world_.now() + between(200ms, 2s, world_), [this] { world_.network.heal(); });
   }
 
+  void stop(std::uint32_t number) {
+    if (world_.node(number).process == test::process_state::running && world_.with_state)
+      (void)world_.stop(number);
+  }
+
+  void disturb_client(std::uint32_t member) {
+    if (!clients_)
+      return;
+    const auto client = nodes_ + static_cast<std::uint32_t>(world_.random().below(2));
+    const auto how = world_.random().below(3);
+    if (how == 0)
+      world_.pause(client, between(100ms, 30s, world_));
+    else if (how == 1)
+      world_.network.cut(client, member);
+    else
+      clients_->break_connection(client, member);
+  }
+
   void write(std::uint32_t number) {
     if (world_.node(number).process == test::process_state::running && world_.with_state)
       (void)world_.set(number, "key", std::to_string(world_.random().below(1000)));
@@ -97,6 +134,7 @@ private:
 
   test::simulator& world_;
   std::uint32_t nodes_;
+  std::optional<test::client_world> clients_;
 };
 
 } // namespace
@@ -122,9 +160,8 @@ void run_chaos(test::simulator& world, const options& how, outcome& result) {
   // The longest pause, and the slowness that was still to end.
   world.run_for(30s);
   const auto calm = world.now();
-  if (!world.run_until([&] { return world.converged(); }, convergence_limit, 100ms))
-    result.violations.push_back("no agreement after the calm: "
-                                + world.divergence().substr(0, 500));
+  if (!world.run_until([&] { return trouble.divergence().empty(); }, convergence_limit, 100ms))
+    result.violations.push_back("no agreement after the calm: " + trouble.divergence());
   result.add("agreement after the calm", milliseconds_of(world.now() - calm), "ms (beyond 30 s)");
   result.add("events", static_cast<double>(world.counted().events), "");
   add_deaths(world, result);
