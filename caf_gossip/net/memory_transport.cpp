@@ -191,7 +191,7 @@ void memory_transport::implementation::receive(const wire::frame& what, std::siz
                                                const authority& from, channel via) {
   const auto found = accounting->classify(what, cfg.cluster_name, nullptr);
   if (found.is_delivered()) {
-    accounting->deliver(what, bytes, found.whose);
+    accounting->deliver(what, bytes, found);
     settle();
   } else if (found.what == reception::action::refuse && via != channel::datagram
              && rejects.allow(network.now())) {

@@ -328,6 +328,27 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(drops_the_newest_and_counts_when_nobody_polls, Wor
   BOOST_TEST(got.poll().dropped.size() == 1U);
 }
 
+BOOST_AUTO_TEST_CASE_TEMPLATE(fails_a_request_whose_answer_has_no_room, World, worlds) {
+  World world;
+  net::transport_config cfg;
+  cfg.inbound_frames_max = 10;
+  const auto a = world.make(cfg);
+  const auto b = world.make();
+  const auto at_a = a->start(any_port).value();
+  const auto at_b = b->start(any_port).value();
+  BOOST_REQUIRE(a->send({at_b, frame_from(at_a, ping{}, 77), channel::stream, true}));
+  BOOST_REQUIRE(collector{*b}.wait_for_frames(1));
+  for (std::uint64_t i = 1; i <= 10; ++i)
+    BOOST_REQUIRE(b->send(to(at_a, frame_from(at_b, heartbeat{i, {}}))));
+  BOOST_REQUIRE(world.until([&] { return a->stats().frames_received == 10; }));
+  BOOST_REQUIRE(b->send(to(at_a, frame_from(at_b, ping_ack{}, 77))));
+  BOOST_REQUIRE(world.until([&] { return a->stats().inbound_dropped == 1; }));
+  collector got{*a};
+  BOOST_REQUIRE(got.poll().failures.size() == 1U);
+  BOOST_TEST(got.failures[0].correlation == 77U);
+  BOOST_TEST(got.failures[0].reason.code == errc::limit_reached);
+}
+
 // A poll empties the queue, so there is one call for each poll that finds something.
 BOOST_AUTO_TEST_CASE_TEMPLATE(wakes_when_the_queue_stops_being_empty, World, worlds) {
   World world;

@@ -233,7 +233,7 @@ void engine::receive(std::span<const std::uint8_t> data, stream_connection* from
                   from);
   const auto correlation = decoded->head.correlation;
   const auto bytes = std::max(data.size(), wire::memory_of(*decoded));
-  accounting_.deliver(std::move(*decoded), bytes, found.whose);
+  accounting_.deliver(std::move(*decoded), bytes, found);
   if (is_link && found.what == reception::action::deliver_answer)
     give_to_actors(*from, correlation);
 }

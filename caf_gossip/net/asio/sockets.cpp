@@ -52,6 +52,11 @@ void end_when_host_is_lost(int socket) {
          && set(SOL_SOCKET, SO_KEEPALIVE, 1));
 }
 
+void end_when_stuck(int socket, std::chrono::milliseconds patience) {
+  const auto value = static_cast<int>(patience.count());
+  (void)::setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &value, sizeof value);
+}
+
 bool does_anybody_wait(int socket) {
   pollfd waiting{socket, POLLIN, 0};
   return ::poll(&waiting, 1, 0) > 0;

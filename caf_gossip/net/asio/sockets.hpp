@@ -4,6 +4,7 @@
 
 #include <boost/system/error_code.hpp>
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 
@@ -33,6 +34,10 @@ inline constexpr int silence_until_asked = 60;
 /// Lets the kernel end a TCP connection 90 s after the last sign of the other host. Without this it
 /// takes more than two hours. Other sockets stay as they are.
 void end_when_host_is_lost(int socket);
+
+/// Lets the kernel end a TCP connection when the other side has taken nothing of what was sent for
+/// so long.
+void end_when_stuck(int socket, std::chrono::milliseconds patience);
 
 /// Has a listening socket a connection to accept?
 [[nodiscard]] bool does_anybody_wait(int socket);

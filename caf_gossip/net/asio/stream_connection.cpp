@@ -62,9 +62,7 @@ void stream_connection::start() {
   socket_.set_option(asio::ip::tcp::no_delay{true}, ignored);
   // After an interruption the kernel would go on to wait for as long as that has taken. It gives up
   // before, and the next frame opens a new connection.
-  const auto patience = static_cast<int>(cfg_.connect_timeout.count());
-  (void)::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_USER_TIMEOUT, &patience,
-                     sizeof patience);
+  end_when_stuck(socket_.native_handle(), cfg_.connect_timeout);
   end_when_host_is_lost(socket_.native_handle());
   read();
   watch();

@@ -63,6 +63,8 @@ link::link(std::shared_ptr<asio::io_context> io, int socket, const std::optional
       threads_(threads),
       trust_(std::move(trust)),
       is_quiet_(!has_called) {
+  // Letters are never repeated, so they outlast what a member can outlast without being dead.
+  end_when_stuck(socket, std::chrono::seconds{10});
   if (keys) {
     seal_ = std::make_unique<record_cipher>(keys->sending, true);
     open_ = std::make_unique<record_cipher>(keys->receiving, false);

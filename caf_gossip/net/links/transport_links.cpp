@@ -263,8 +263,8 @@ void transport_links::begin(const link_opened& what) {
   if (!found)
     return;
   auto& with = found.mapped();
-  if (!with.trust) // A full inbox has dropped the answer.
-    return with.done(fail(errc::send_failed, "its answer was lost"));
+  if (!with.trust) // The answer was no hello.
+    return with.done(fail(errc::send_failed, "its answer was not understood"));
   const auto keys = how_.is_encrypted ? std::optional{with.keys} : std::nullopt;
   const auto made = std::make_shared<link>(io_, what.socket->take(), keys, !what.is_accepted,
                                            budget_, threads_.get(), std::move(with.trust));

@@ -30,9 +30,16 @@ bool inbound_queue::add(arrival& item, part& to) {
   if (std::holds_alternative<delivery_failed>(item.what)) {
     ++failures_;
     ++to.failures;
-  } else if (std::holds_alternative<wire::frame>(item.what)) {
-    if (!has_room_for(item))
+  } else if (const auto* frame = std::get_if<wire::frame>(&item.what)) {
+    if (!has_room_for(item)) {
+      arrival instead{
+          delivery_failed{frame->head.sender.address,
+                          frame->head.correlation,
+                          {errc::limit_reached, "this node had no room for the answer"}}};
+      if (item.is_answer)
+        add(instead, to);
       return false;
+    }
     to.frames.add(item.bytes);
   }
   to.items.push_back(std::move(item.what));
@@ -47,10 +54,8 @@ std::size_t inbound_queue::push(std::vector<arrival>& batch) {
     for (auto& item : batch) {
       const auto index = index_for(item.whose);
       const bool was_empty = parts_[index].items.empty();
-      if (add(item, parts_[index]))
-        has_woken[index] = has_woken[index] || was_empty;
-      else
-        ++dropped;
+      dropped += add(item, parts_[index]) ? 0 : 1;
+      has_woken[index] = has_woken[index] || (was_empty && !parts_[index].items.empty());
     }
     // The membership has to learn of a loss even when only others get frames.
     has_woken[0] = has_woken[0] || (dropped > 0 && dropped_ == 0 && parts_[0].items.empty());

@@ -20,6 +20,8 @@ struct arrival {
   /// Size of a frame on the wire.
   std::size_t bytes = 0;
   inbox whose = inbox::membership;
+  /// The frame has ended a request, which fails if the frame has no room.
+  bool is_answer = false;
 };
 
 /// One queue per inbox, with common bounds. What belongs to an inbox that nobody reads goes to the
@@ -63,7 +65,7 @@ private:
 
   [[nodiscard]] std::size_t index_for(inbox whose) const;
   [[nodiscard]] bool has_room_for(const arrival& item) const;
-  /// Returns whether the item was taken.
+  /// Returns whether the item was taken as it is.
   bool add(arrival& item, part& to);
 
   const std::size_t frames_max_;

@@ -72,9 +72,10 @@ std::optional<inbox> queue_accounting::answered_by(const envelope& what,
   return found || stream_to == nullptr ? found : requests_.answer(what.correlation, *stream_to);
 }
 
-void queue_accounting::deliver(wire::frame what, std::size_t bytes, inbox whose) {
+void queue_accounting::deliver(wire::frame what, std::size_t bytes, const reception& how) {
   ++counters_[&transport_stats::frames_received];
-  batch_.push_back({std::move(what), bytes, whose});
+  batch_.push_back(
+      {std::move(what), bytes, how.whose, how.what == reception::action::deliver_answer});
 }
 
 void queue_accounting::expire(time_point now) {

@@ -70,7 +70,7 @@ public:
                      const authority* stream_to);
 
   /// Collects a frame of so many bytes for an inbox.
-  void deliver(wire::frame what, std::size_t bytes, inbox whose);
+  void deliver(wire::frame what, std::size_t bytes, const reception& how);
 
   /// A stream belongs to the actors from now on.
   void released(link_opened what) { batch_.push_back({std::move(what), 0, inbox::links}); }

@@ -1,6 +1,8 @@
 // Letters over a socket: their order, their bounds, and streams that lie.
 #include "caf_gossip/net/links/link.hpp"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -280,6 +282,17 @@ BOOST_AUTO_TEST_CASE(believes_nobody_without_its_keys) {
   (void)send(*from, 1, 2, 1, 10);
   BOOST_TEST(reader->wait_for_end() == "it cannot be followed");
   BOOST_TEST(reader->wait_for(0).empty());
+}
+
+BOOST_AUTO_TEST_CASE(waits_longer_for_a_frozen_member_than_a_stream_of_frames) {
+  const int socket = ::socket(AF_INET, SOCK_STREAM, 0);
+  const auto sut =
+      std::make_shared<net::link>(std::make_shared<boost::asio::io_context>(), socket, std::nullopt,
+                                  true, std::make_shared<net::link_budget>());
+  int milliseconds = 0;
+  socklen_t size = sizeof milliseconds;
+  BOOST_REQUIRE(::getsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &milliseconds, &size) == 0);
+  BOOST_TEST(milliseconds == 10'000);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
