@@ -199,6 +199,7 @@ BOOST_AUTO_TEST_CASE(tells_what_was_removed_before_it_came_back) {
   a.receive(node("b"), {{"kept", entry("v", 1)}, {"removed", entry("w", 2)}});
   a.sut.set_self(node("a", 2), a.now);
   a.receive(node("b"), {{"kept", entry("v", 1)}});
+  a.settle(1);
   (void)a.run_for(9s);
   a.events.clear();
   (void)a.run_for(2s);

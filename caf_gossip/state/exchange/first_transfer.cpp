@@ -107,6 +107,8 @@ bool first_transfer::is_over(const asked_member& who) const {
 }
 
 void first_transfer::tick() {
+  if (node_.now >= missing_at_ && is_running()) // The rest may be on its way.
+    missing_at_ = node_.now + node_.cfg.gossip_interval;
   if (node_.now >= missing_at_)
     report_missing();
   if (node_.now < next_)

@@ -227,11 +227,31 @@ state_store::merge_result state_store::accept(member& owner, const std::string& 
   const bool is_known = at != owner.entries.end() && at->first == key;
   if (!is_known && what.removed && what.sequence_number <= owner.collected)
     return merge_result::stale;
-  if (!fits(owner, replaced_by(owner, at, key, what.sequence_number), key, what.value)
-      || !is_signed(owner, key, what))
+  const auto replaced = replaced_by(owner, at, key, what.sequence_number);
+  const bool has_room = fits(owner, replaced, key, what.value).has_value();
+  if ((!has_room && owner.keys - replaced.keys < limits_.keys) || !is_signed(owner, key, what))
     return merge_result::refused;
+  if (!has_room) // The owner had room, so it has forgotten a tombstone before this node.
+    return forget_tombstone_before(owner, what.sequence_number)
+               ? accept(owner, key, what, source, now, kept)
+               : merge_result::refused;
   kept = &apply(owner, at, key, what, source, now);
   return merge_result::accepted;
+}
+
+/// Returns whether the member has such a tombstone.
+bool state_store::forget_tombstone_before(member& owner, std::uint64_t sequence) {
+  auto oldest = owner.entries.end();
+  for (auto one = owner.entries.begin(); one != owner.entries.end(); ++one)
+    if (one->second.kv.removed && one->second.kv.sequence_number < sequence) {
+      oldest = one;
+      sequence = one->second.kv.sequence_number;
+    }
+  if (oldest == owner.entries.end())
+    return false;
+  owner.collected = std::max(owner.collected, sequence);
+  erase(oldest);
+  return true;
 }
 
 std::optional<gossip_update> state_store::drop(const node_id& id, const std::string& stored_key) {

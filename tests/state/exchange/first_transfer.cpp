@@ -210,6 +210,23 @@ BOOST_AUTO_TEST_CASE(begins_again_with_a_new_incarnation) {
   BOOST_TEST(nodes.has_of(1) == 700U);
 }
 
+BOOST_AUTO_TEST_CASE(calls_nothing_removed_while_it_may_still_come) {
+  config patient;
+  patient.heartbeat_expiration.reset();
+  one_gossiper one{patient, false};
+  one.join({node("b")});
+  one.receive(node("b"), {{"x", entry("v", 1)}});
+  one.sut.set_self(node("a", 2), one.now);
+  one.join({node("b")});
+  (void)one.take();
+  one.events.clear();
+  one.now += 11s;
+  one.sut.tick(one.now);
+  (void)one.take();
+  BOOST_TEST(!one.sut.is_whole());
+  BOOST_TEST(only<gossip_update>(one.events).empty());
+}
+
 BOOST_AUTO_TEST_CASE(tells_when_it_is_over) {
   one_newcomer one;
   BOOST_TEST(!one.sut.is_whole());

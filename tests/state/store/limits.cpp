@@ -72,6 +72,17 @@ BOOST_AUTO_TEST_CASE(bound_the_keys_of_a_member) {
   BOOST_TEST(refused() == 1U);
 }
 
+BOOST_AUTO_TEST_CASE(refuse_no_key_because_of_a_tombstone_that_its_owner_has_forgotten) {
+  auto gone = entry("", 4);
+  gone.removed = true;
+  receive(node("b"), {{"1", gone}, {"2", entry("", 2)}, {"3", entry("", 3)}});
+  receive(node("b"), {{"4", entry("", 5)}});
+  BOOST_TEST(sut.get_state("b", "4").has_value());
+  BOOST_TEST(refused() == 0U);
+  receive(node("b"), {{"5", entry("", 6)}});
+  BOOST_TEST(refused() == 1U);
+}
+
 BOOST_AUTO_TEST_CASE(do_not_hold_for_reserved_keys, *description("D10")) {
   for (const auto* key : {"1", "2", "3"})
     BOOST_REQUIRE(sut.set_state(key, {}, now));
