@@ -46,12 +46,12 @@ expected<std::shared_ptr<saved_state>> saved_state::open(const config& cfg, unix
   if (!folder)
     return fail(folder.error().code, "gossip.state-dir: " + folder.error().text);
   std::shared_ptr<saved_state> result{new saved_state{std::move(*folder)}};
-  result->recall(cfg, now);
+  result->recall(cfg, now, machine);
   result->check_machine(cfg, machine);
   return result;
 }
 
-void saved_state::recall(const config& cfg, unix_time now) {
+void saved_state::recall(const config& cfg, unix_time now, const std::string& machine) {
   last_.cluster_name = cfg.cluster_name;
   last_.id = cfg.node_id;
   const auto text = folder_.read(file_name);
@@ -82,6 +82,13 @@ void saved_state::recall(const config& cfg, unix_time now) {
   folder_.set_aside(file_name);
   problem_ = "this node starts without its saved state: '" + (folder_.path() / file_name).string()
              + "' is of no use, because " + why;
+  const bool is_copy = read && !machine.empty() && !read->machine.empty()
+                       && read->machine != machine && !cfg.node_id.empty()
+                       && read->id != cfg.node_id;
+  if (is_copy) {
+    folder_.set_aside(key_file_name);
+    problem_ += " on another machine, whose key this node does not use";
+  }
 }
 
 /// Hosts that are made from one image have one folder, and would be one node. Where a list says who
@@ -94,7 +101,7 @@ void saved_state::check_machine(const config& cfg, const std::string& machine) {
     return;
   const auto found =
       "'" + folder_.path().string() + "' is of the node '" + last_.id + "' on another machine";
-  if (cfg.security_trust == trust_names.back()) {
+  if (cfg.security_trust == "listed") {
     problem_ = found + ". If it was copied, empty it here: two nodes cannot have one name";
     return;
   }
@@ -107,7 +114,10 @@ void saved_state::check_machine(const config& cfg, const std::string& machine) {
 }
 
 expected<void> saved_state::save(saved_node what) {
-  if (is_left_alone_ || (is_saved_ && what == last_))
+  if (is_left_alone_)
+    return fail(errc::invalid_state,
+                "'" + (folder_.path() / file_name).string() + "' could not be read at the start");
+  if (is_saved_ && what == last_)
     return {};
   return folder_.write(file_name, to_text(what)).map([&] {
     last_ = std::move(what);
@@ -132,10 +142,10 @@ expected<net::node_keys::secret> read_or_make(const state_folder& folder) {
 
 } // namespace
 
-expected<std::shared_ptr<net::node_keys>> open_node_keys(const config& cfg,
-                                                         const saved_state& saved, unix_time now) {
+expected<std::shared_ptr<net::node_keys>> open_node_keys(const config& cfg, saved_state& saved,
+                                                         unix_time now) {
   const auto& folder = saved.folder();
-  if (cfg.security_trust == trust_names.front())
+  if (cfg.security_trust == "keys")
     return nullptr;
   const auto own = read_or_make(folder);
   if (!own)
@@ -150,14 +160,14 @@ expected<std::shared_ptr<net::node_keys>> open_node_keys(const config& cfg,
   for (const auto& [who, key] : saved.last().keys)
     if (key.gone_since == 0 || key.gone_since + kept_for > time)
       keys->recall(who, key.digits);
-  return keys->reload().map([&] {
-    // Only people read this file, so a node starts without it. The warnings about its saved state
-    // say what is wrong with the disk.
-    const auto line = keys->own_line() + "\n";
-    if (folder.read(public_name).value_or("") != line)
-      (void)folder.write(public_name, line);
-    return keys;
-  });
+  // The line for the list comes before the list, and has to be that of the next start too. A node
+  // starts without both: the warnings about its saved state say what is wrong with the disk.
+  if (auto named = saved.last(); std::exchange(named.id, cfg.node_id).empty())
+    (void)saved.save(std::move(named));
+  const auto line = keys->own_line() + "\n";
+  if (folder.read(public_name).value_or("") != line)
+    (void)folder.write(public_name, line);
+  return keys->reload().map([&] { return keys; });
 }
 
 std::map<node_id, saved_key> keys_with_times(const std::map<node_id, std::string>& digits,

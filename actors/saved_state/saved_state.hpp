@@ -47,7 +47,7 @@ public:
 private:
   explicit saved_state(state_folder folder) : folder_(std::move(folder)) {}
 
-  void recall(const config& cfg, unix_time now);
+  void recall(const config& cfg, unix_time now, const std::string& machine);
   void check_machine(const config& cfg, const std::string& machine);
 
   state_folder folder_;
@@ -71,7 +71,7 @@ keys_with_times(const std::map<node_id, std::string>& digits,
 /// gone for longer than `tombstone-ttl`. Errors: invalid_config or invalid_state, when a file
 /// cannot be read or written.
 [[nodiscard]] expected<std::shared_ptr<net::node_keys>>
-open_node_keys(const config& cfg, const saved_state& saved, unix_time now);
+open_node_keys(const config& cfg, saved_state& saved, unix_time now);
 
 /// Looks every second whether there is something new to save. What cannot be saved is a
 /// security_warning, repeated every minute. Blocks while it writes, so it needs a thread of its

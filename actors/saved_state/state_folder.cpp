@@ -96,7 +96,14 @@ expected<void> state_folder::write(std::string_view name, std::string_view text)
 
 void state_folder::set_aside(std::string_view name) const {
   std::error_code ignored;
-  fs::rename(path_ / name, path_ / std::string{name}.append(".unusable"), ignored);
+  if (!fs::exists(path_ / name, ignored))
+    return;
+  const auto aside = (path_ / name).string() + ".unusable";
+  int number = 1;
+  while (number < set_aside_max && fs::exists(aside + "." + std::to_string(number), ignored))
+    ++number;
+  fs::rename(aside, aside + "." + std::to_string(number), ignored);
+  fs::rename(path_ / name, aside, ignored);
 }
 
 } // namespace caf_gossip

@@ -15,6 +15,8 @@ inline constexpr std::string_view key_file_name = "identity.key";
 
 class state_folder {
 public:
+  static constexpr int set_aside_max = 100;
+
   /// Makes the folder if there is none, for its owner only, and keeps it for this object. Errors:
   /// invalid_state if another one has it; invalid_config if it cannot be used, with the reason.
   static expected<state_folder> open(const std::filesystem::path& where);
@@ -26,7 +28,8 @@ public:
   /// invalid_state; the old text stands then.
   expected<void> write(std::string_view name, std::string_view text) const;
 
-  /// Gives a file that is of no use the ending ".unusable", so that nothing is lost.
+  /// Gives a file that is of no use the ending ".unusable", so that nothing is lost. Earlier ones
+  /// get numbers; the last number is used again.
   void set_aside(std::string_view name) const;
 
   [[nodiscard]] const std::filesystem::path& path() const { return path_; }

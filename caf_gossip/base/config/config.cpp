@@ -33,7 +33,7 @@ expected<void> check_relations(const config& cfg) {
     return refuse("heartbeat-expiration", show(cfg.heartbeat_expiration),
                   "times longer than gossip.interval = " + show(cfg.gossip_interval)
                       + ", or disabled");
-  if (cfg.security_trust != trust_names.front() && cfg.state_dir.empty())
+  if (cfg.security_trust != "keys" && cfg.state_dir.empty())
     return refuse(
         "security-trust", show(cfg.security_trust),
         "keys, and the others together with gossip.state-dir, where the node keeps its key");

@@ -106,6 +106,44 @@ BOOST_AUTO_TEST_CASE(that_was_moved_keeps_a_name_that_was_given) {
   BOOST_TEST(open("second")->problem() == "");
 }
 
+BOOST_AUTO_TEST_CASE(that_was_copied_for_a_node_of_another_name_gives_no_key) {
+  auto first = known;
+  first.machine = "first";
+  for (const auto* machine : {"first", "second"}) {
+    cfg.node_id = "a";
+    BOOST_TEST(open("first")->save(first).has_value());
+    std::ofstream{path / "identity.key"} << "secret";
+    cfg.node_id = "b";
+    BOOST_TEST(open(machine)->problem() != "");
+    BOOST_TEST(fs::exists(path / "identity.key") == (machine == first.machine));
+  }
+  BOOST_TEST(read("identity.key.unusable") == "secret");
+}
+
+BOOST_AUTO_TEST_CASE(has_the_name_for_the_list_before_the_node_is_on_it) {
+  cfg.security_trust = "listed";
+  cfg.security_nodes_file = (path / "nodes").string();
+  auto first = open();
+  auto named = cfg;
+  named.node_id = "by-chance";
+  BOOST_TEST(!open_node_keys(named, *first, now).has_value(), "there is no list yet");
+  BOOST_TEST(read("identity.pub").ends_with(" by-chance\n"));
+  first.reset();
+  BOOST_TEST(open()->last().id == "by-chance");
+}
+
+BOOST_AUTO_TEST_CASE(keeps_what_was_set_aside_before_within_a_bound) {
+  (void)open();
+  constexpr int bound = state_folder::set_aside_max;
+  for (int i = 1; i <= bound + 2; ++i) {
+    write("torn " + std::to_string(i));
+    (void)open();
+  }
+  BOOST_TEST(read("node.json.unusable") == "torn " + std::to_string(bound + 2));
+  BOOST_TEST(read("node.json.unusable.1") == "torn 1");
+  BOOST_TEST(!fs::exists(path / ("node.json.unusable." + std::to_string(bound + 1))));
+}
+
 BOOST_AUTO_TEST_CASE(is_for_its_owner_only) {
   BOOST_TEST(open()->save(known).has_value());
   const auto others = fs::perms::group_all | fs::perms::others_all;
@@ -159,7 +197,7 @@ BOOST_AUTO_TEST_CASE(that_cannot_be_read_stays_as_it_is) {
   fs::create_directory(path / "node.json");
   const auto sut = open();
   BOOST_TEST(sut->problem().find("node.json' cannot be read") != std::string::npos, sut->problem());
-  BOOST_TEST(sut->save(known).has_value());
+  BOOST_TEST(!sut->save(known).has_value(), "so the warning comes again");
   BOOST_TEST(fs::is_directory(path / "node.json"));
 }
 
