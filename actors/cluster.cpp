@@ -197,12 +197,11 @@ std::optional<hindrance> cluster::why_not_ready() const {
   if (auto loaded = require_module(); !loaded)
     return hindrance{loaded.error().text, "correct the configuration"};
   const auto now = snapshot();
-  const auto state = shared()->status();
-  const bool is_stopping =
-      owner()->directory()->is_leaving() || state.state == gossiper_state::stopping;
-  return caf_gossip::why_not_ready({*now, is_stopping, state.is_whole,
-                                    owner()->view()->last_refusal(), state.entries,
-                                    state.entries_expected});
+  const auto& state = *shared();
+  const bool is_stopping = owner()->directory()->is_leaving() || state.is_stopping();
+  return caf_gossip::why_not_ready({*now, is_stopping, state.is_whole(),
+                                    owner()->view()->last_refusal(), state.entries(),
+                                    state.entries_expected()});
 }
 
 std::vector<member_ref> cluster::members(std::string_view role) const {

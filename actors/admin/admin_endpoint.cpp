@@ -53,7 +53,7 @@ struct admin_context {
   /// It holds this context.
   const net::http_server* server = nullptr;
   const std::shared_ptr<event_log> events =
-      std::make_shared<event_log>(event_log::first_of_run(time_of_day()));
+      std::make_shared<event_log>(event_log::first_of_run(time_of_day()), cfg.tombstone_ttl);
   const std::shared_ptr<event_durations> durations = std::make_shared<event_durations>();
   /// When `doctor` was asked last.
   net::transport_stats last_counted = {};
@@ -193,10 +193,6 @@ http_response no_member(const std::string& id) {
   return problem(404, "there is no member '" + id + "'");
 }
 
-std::vector<member_status_changed> lost(const admin_context& at) {
-  return lost_members(*at.events, *at.node.snapshot(), deaths_since(at.cfg));
-}
-
 /// Copies the entries, so that the gossiper does not wait until they are written.
 std::vector<gossip_update> read(const admin_context& at, const std::string& key, bool is_prefix) {
   return at.state->copy([&](const gossiper& core) { return core.read_updates(key, is_prefix); });
@@ -212,7 +208,7 @@ http_response members(admin_context& at, const admin_request& what) {
   for (const auto& member : now->members)
     result.push_back(describe(member));
   if (query_value(what.request.target, "dead") == "true")
-    for (const auto& death : lost(at))
+    for (const auto& death : at.events->lost(*now, time_of_day()))
       result.push_back(describe(death.member, death.to, death.stamp.observed_at, death.why));
   return json_answer(result);
 }
@@ -415,18 +411,14 @@ http_response down(admin_context& at, const admin_request& what) {
   for (const auto& member : now->members)
     if (member.rec.id == what.name)
       return done(at.node.down(member.rec.address));
-  for (auto& death : lost(at))
-    if (death.member.id == what.name) {
-      death.from = std::exchange(death.to, member_status::removed);
-      death.stamp.observed_at = time_of_day();
-      const json line{{"event", "given_up"},
-                      {"member", what.name},
-                      {"text", what.name + " is gone for good: an operator has said so"},
-                      {"at", death.stamp.observed_at.time_since_epoch().count()}};
-      at.events->add({"given_up", what.name, lines::to_text(line), death});
-      return done({});
-    }
-  return no_member(what.name);
+  if (!at.events->give_up(what.name, time_of_day()))
+    return no_member(what.name);
+  const json line{{"event", "given_up"},
+                  {"member", what.name},
+                  {"text", what.name + " is gone for good: an operator has said so"},
+                  {"at", time_of_day().time_since_epoch().count()}};
+  at.events->add({"given_up", what.name, lines::to_text(line)});
+  return done({});
 }
 
 /// Does not wait for the end, because others want answers meanwhile.

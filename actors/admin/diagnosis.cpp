@@ -5,7 +5,6 @@
 #include <cstdlib>
 #include <map>
 #include <numeric>
-#include <set>
 #include <utility>
 
 #include "actors/clocks.hpp"
@@ -198,36 +197,6 @@ std::vector<finding> wrong_clocks(const membership_snapshot& now) {
   return result;
 }
 
-std::vector<member_status_changed> lost_members(const event_log& events,
-                                                const membership_snapshot& now, unix_time since) {
-  std::vector<member_status_changed> lost;
-  std::set<node_id> here; // Whoever was a member before is no new one.
-  for (const auto& change : events.all<member_status_changed>()) {
-    const auto& id = change.member.id;
-    if (change.to != member_status::up && !is_final(change.to))
-      continue;
-    const bool was_lost =
-        std::erase_if(lost, [&](const auto& one) { return one.member.id == id; }) > 0;
-    if (change.to == member_status::dead)
-      lost.push_back(change);
-    else if (change.to == member_status::up && here.insert(id).second && !was_lost
-             && change.from.value_or(member_status::joining) == member_status::joining
-             && !lost.empty())
-      lost.erase(lost.begin()); // It has taken the place of the first one.
-  }
-  std::erase_if(lost, [&](const auto& one) {
-    return one.stamp.observed_at < since
-           || std::any_of(now.members.begin(), now.members.end(), [&](const auto& member) {
-                return member.rec.id == one.member.id || member.rec.address == one.member.address;
-              });
-  });
-  return lost;
-}
-
-unix_time deaths_since(const config& cfg) {
-  return time_of_day() - cfg.tombstone_ttl;
-}
-
 std::vector<finding> diagnose(const cluster& node, const config& cfg, const event_log& events,
                               net::transport_stats& before) {
   findings result;
@@ -237,7 +206,7 @@ std::vector<finding> diagnose(const cluster& node, const config& cfg, const even
   for (const auto& some : {told_by_events(*now, events), wrong_clocks(*now)})
     result.insert(result.end(), some.begin(), some.end());
   check_seeds(*now, cfg, result);
-  check_deaths(node, lost_members(events, *now, deaths_since(cfg)), result);
+  check_deaths(node, events.lost(*now, time_of_day()), result);
   check_exclusions(node, result);
   if (const auto counted = node.network())
     check_network(*counted, std::exchange(before, *counted), result);

@@ -108,6 +108,11 @@ public:
   /// directory of actors know them?
   [[nodiscard]] bool is_whole() const { return is_whole_; }
 
+  /// What readiness needs besides. They take no lock, so health checks wait for no copy.
+  [[nodiscard]] bool is_stopping() const { return is_stopping_; }
+  [[nodiscard]] std::uint64_t entries() const { return entries_; }
+  [[nodiscard]] std::uint64_t entries_expected() const { return entries_expected_; }
+
   /// For the gossiper actor alone: calls `call(node, now)` and takes the outcome of its plane.
   template <class Call>
   node_outcome step(Call&& call) {
@@ -181,6 +186,9 @@ private:
     const auto& core = node_.state();
     ++calls_;
     is_whole_ = core.is_whole() && core.self().incarnation == followed_;
+    is_stopping_.store(core.state() == gossiper_state::stopping, std::memory_order_release);
+    entries_.store(core.entries(), std::memory_order_release);
+    entries_expected_.store(core.entries_expected(), std::memory_order_release);
     const auto deadline = node_.next_deadline(planes::state);
     const bool is_awaited = deadline < next_deadline_.exchange(deadline) || core.has_outcome();
     const bool has_changed = std::exchange(revision_, core.revision()) != core.revision();
@@ -210,6 +218,9 @@ private:
   std::uint64_t followed_ = 0;
   mutable std::atomic<std::uint64_t> waiting_{0};
   std::atomic<bool> is_whole_{false};
+  std::atomic<bool> is_stopping_{false};
+  std::atomic<std::uint64_t> entries_{0};
+  std::atomic<std::uint64_t> entries_expected_{0};
   std::atomic<time_point> next_deadline_{never};
   std::shared_ptr<wake_up> on_outcome_;
   std::vector<std::shared_ptr<wake_up>> on_change_;

@@ -7,8 +7,9 @@ import { on_login } from "./requests.js";
 import { refresh_state } from "./state.js";
 import { refresh_traffic } from "./traffic.js";
 
-// Returns a function that runs `what` now, and otherwise after each pause. Runs never overlap.
-function every(milliseconds, what) {
+// Returns a function that runs `what` now, and otherwise after each pause. Runs never overlap,
+// and a slow one makes the pause `ease` times as long as itself.
+function every(milliseconds, what, ease = 0) {
   let timer = null;
   let is_running = false;
   let is_wanted = false;
@@ -17,12 +18,14 @@ function every(milliseconds, what) {
     if (is_running) return;
     is_running = true;
     clearTimeout(timer);
+    const begun = performance.now();
     while (is_wanted) {
       is_wanted = false;
       await what().catch(console.warn);
     }
     is_running = false;
-    timer = setTimeout(run, document.hidden ? 10 * milliseconds : milliseconds);
+    const pause = Math.max(milliseconds, Math.min(ease * (performance.now() - begun), 60000));
+    timer = setTimeout(run, document.hidden ? 10 * pause : pause);
   };
   run();
   return run;
@@ -40,7 +43,7 @@ async function refresh_cluster() {
 }
 
 const listen = on_news(() => document.hidden || refreshes[0]());
-const refreshes = [every(2000, refresh_cluster), every(2000, refresh_traffic), every(3000, refresh_state)];
+const refreshes = [every(2000, refresh_cluster), every(2000, refresh_traffic), every(3000, refresh_state, 10)];
 const refresh = () => refreshes.forEach((run) => run());
 on_login(refresh);
 document.addEventListener("visibilitychange", () => document.hidden || refresh());

@@ -4,7 +4,6 @@
 #include <chrono>
 #include <fstream>
 #include <iterator>
-#include <optional>
 #include <regex>
 #include <string>
 
@@ -38,33 +37,6 @@ std::string text_of(const std::string& file) {
   std::ifstream in{std::string{CAF_GOSSIP_SOURCE_DIR "/"} + file};
   return {std::istreambuf_iterator<char>{in}, {}};
 }
-
-/// Two of three members have died.
-struct deaths {
-  event_log events;
-  membership_snapshot now;
-  unix_time time{std::chrono::seconds{1}};
-
-  void tell(const node_id& member, std::optional<member_status> from, member_status to) {
-    time += std::chrono::milliseconds{1};
-    events.add(
-        {"", member, "", member_status_changed{{0, time}, {member, 1, {member, 1}}, from, to, {}}});
-  }
-
-  std::string lost(unix_time since = {}) const {
-    std::string result;
-    for (const auto& one : lost_members(events, now, since))
-      result += one.member.id;
-    return result;
-  }
-
-  deaths() {
-    for (const auto* one : {"a", "b", "c"})
-      tell(one, joining, up);
-    tell("b", suspect, dead);
-    tell("c", suspect, dead);
-  }
-};
 
 } // namespace
 
@@ -123,27 +95,13 @@ BOOST_AUTO_TEST_CASE(names_the_clocks_that_are_off) {
              == texts{"the clock of this host is 300 s behind those of most members"});
 }
 
-BOOST_FIXTURE_TEST_CASE(tells_of_the_dead_until_they_are_back_or_given_up, deaths) {
-  BOOST_TEST(lost() == "bc");
-  tell("c", joining, up);
-  BOOST_TEST(lost() == "b");
-  tell("b", dead, removed);
-  BOOST_TEST(lost() == "");
-}
-
-BOOST_FIXTURE_TEST_CASE(takes_those_who_come_later_for_a_replacement, deaths) {
-  tell("a", joining, up); // It was there before.
-  tell("e", suspect, up); // So was this one, before the first of these events.
-  BOOST_TEST(lost() == "bc");
-  tell("d", {}, up);
-  BOOST_TEST(lost() == "c");
-  now.members.push_back({{"f", {"c", 1}, 1, 1, member_status::up, {}}, {}, {}});
-  BOOST_TEST(lost() == "", "another node has the address");
-}
-
-BOOST_FIXTURE_TEST_CASE(forgets_the_dead_after_a_time, deaths) {
-  BOOST_TEST(lost(time) == "c");
-  BOOST_TEST(lost(time + std::chrono::milliseconds{1}) == "");
+BOOST_AUTO_TEST_CASE(knows_of_a_death_whose_event_is_forgotten) {
+  event_log events;
+  events.add({"", "b", "", member_status_changed{{}, {"b", 1, {"b", 1}}, suspect, dead, {}}});
+  for (std::size_t i = 0; i < event_log::events_max; ++i)
+    events.add({"security_warning", "", ""});
+  BOOST_TEST(events.about("b").empty());
+  BOOST_TEST(events.lost({}, {}).size() == 1U);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -1,4 +1,5 @@
 // The facade's calls for state: typed values, waiting, and being called from everywhere.
+#include "actors/module/module.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -26,6 +27,11 @@ struct one_node : started_nodes {
 } // namespace
 
 BOOST_AUTO_TEST_SUITE(state_facade)
+
+BOOST_FIXTURE_TEST_CASE(tells_whether_it_is_ready_while_the_state_is_copied, one_node) {
+  const auto& state = *cluster_module::of(nodes[0]->sys())->state();
+  BOOST_TEST(state.copy([&](const gossiper&) { return !facade(0).why_not_ready(); }));
+}
 
 BOOST_FIXTURE_TEST_CASE(brings_typed_values_over, two_nodes) {
   const load_report report{7, {"kitchen", "hall"}};

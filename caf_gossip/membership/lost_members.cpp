@@ -1,0 +1,54 @@
+#include "caf_gossip/membership/lost_members.hpp"
+
+#include <algorithm>
+
+namespace caf_gossip {
+
+void lost_members::learn(const member_status_changed& what) {
+  if (what.to != member_status::up && !is_final(what.to))
+    return;
+  const bool was_lost = give_up(what.member.id, what.stamp.observed_at);
+  if (what.to == member_status::dead)
+    deaths_.push_back(what);
+  if (deaths_.size() > remembered_max)
+    deaths_.pop_front();
+  if (what.to != member_status::up)
+    return;
+  const auto replaced = std::erase_if(
+      deaths_, [&](const auto& one) { return one.member.address == what.member.address; });
+  const bool has_come = what.from.value_or(member_status::joining) == member_status::joining;
+  if (meet(what.member.id) && has_come && !was_lost && replaced == 0 && !deaths_.empty())
+    deaths_.pop_front(); // It has taken the place of the first one.
+}
+
+bool lost_members::give_up(const node_id& who, unix_time at) {
+  while (!deaths_.empty() && deaths_.front().stamp.observed_at < at - told_for_)
+    deaths_.pop_front();
+  return std::erase_if(deaths_, [&](const auto& one) { return one.member.id == who; }) > 0;
+}
+
+bool lost_members::meet(const node_id& who) {
+  if (!known_.insert(who).second)
+    return false;
+  known_in_order_.push_back(who);
+  if (known_.size() > remembered_max) {
+    known_.erase(known_in_order_.front());
+    known_in_order_.pop_front();
+  }
+  return true;
+}
+
+std::vector<member_status_changed> lost_members::all(const membership_snapshot& now,
+                                                     unix_time at) const {
+  std::vector<member_status_changed> result;
+  for (const auto& one : deaths_) {
+    const auto has_its_place = [&](const member_view& member) {
+      return member.rec.id == one.member.id || member.rec.address == one.member.address;
+    };
+    if (one.stamp.observed_at >= at - told_for_ && std::ranges::none_of(now.members, has_its_place))
+      result.push_back(one);
+  }
+  return result;
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,44 @@
+/// Which members have died, and nobody has replaced them yet?
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <deque>
+#include <set>
+#include <vector>
+
+#include "caf_gossip/base/member_ref.hpp"
+#include "caf_gossip/base/time.hpp"
+#include "caf_gossip/membership/event.hpp"
+#include "caf_gossip/membership/snapshot.hpp"
+
+namespace caf_gossip {
+
+/// A death is over when the member is back or removed, when another one has its address, when a
+/// new member has come since, or when it is older than `told_for`.
+class lost_members {
+public:
+  /// Of deaths, and of the names of those that have been members. The oldest ones make room.
+  static constexpr std::size_t remembered_max = 16'384;
+
+  explicit lost_members(std::chrono::milliseconds told_for) : told_for_(told_for) {}
+
+  void learn(const member_status_changed& what);
+  /// An operator says that the member is gone for good. Returns whether it was lost.
+  bool give_up(const node_id& who, unix_time at);
+
+  /// Returns the deaths, the oldest first. `now` may be ahead of the events.
+  [[nodiscard]] std::vector<member_status_changed> all(const membership_snapshot& now,
+                                                       unix_time at) const;
+
+private:
+  /// Returns whether it has never been a member.
+  bool meet(const node_id& who);
+
+  const std::chrono::milliseconds told_for_;
+  std::deque<member_status_changed> deaths_;
+  std::set<node_id> known_;
+  std::deque<node_id> known_in_order_;
+};
+
+} // namespace caf_gossip
