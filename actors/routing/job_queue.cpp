@@ -121,6 +121,8 @@ private:
     /// The number of the last request to it; 0 = none.
     std::uint64_t last_request = 0;
     time_point rests_until{};
+    /// To jobs that were given up.
+    bool owes_answers = false;
   };
 
   struct job {
@@ -131,6 +133,7 @@ private:
     std::shared_ptr<worker> at;
     /// It has not got there.
     std::set<std::shared_ptr<worker>> missed{};
+    time_point started{};
   };
 
   caf::mailbox_element_ptr open_envelope() {
@@ -154,6 +157,7 @@ private:
   /// Does all that is possible now.
   void go_on() {
     const auto now = clock().now();
+    give_up_overdue(now);
     for (auto next = waiting_.begin(); next != waiting_.end();) {
       const auto one = next++;
       if (const auto chosen = idlest(one->second, now))
@@ -163,6 +167,8 @@ private:
     }
     if (std::none_of(workers_.begin(), workers_.end(), [](auto& one) { return one->has_name; }))
       expire(now);
+    if (!running_.empty() && how_.limit.count() > 0)
+      wake_at(running_.begin()->second.started + clamp_limit(how_.limit), now);
     std::erase_if(workers_, [this](const auto& one) {
       const bool is_done = !one->has_name && one->jobs == 0;
       if (is_done)
@@ -179,6 +185,7 @@ private:
     at->last_request = ++last_request_;
     ++at->jobs;
     what.at = at;
+    what.started = clock().now();
     const auto request = caf::message_id{last_request_}.with_category(what.what->mid.category());
     at->who->enqueue(ctrl(), request, what.what->copy_content_to_message(), context());
     running_.emplace(last_request_, std::move(what));
@@ -191,7 +198,7 @@ private:
     auto& done = found.mapped();
     const auto place = done.place;
     const auto at = std::exchange(done.at, nullptr);
-    --at->jobs;
+    free_room(*at);
     auto content = answer.move_content_to_message();
     if (at->who->node() == node())
       content = as_delivered(std::move(content));
@@ -231,17 +238,43 @@ private:
     for (; !waiting_.empty(); waiting_.erase(waiting_.begin())) {
       const auto& first = waiting_.begin()->second;
       const auto deadline = std::max(first.since, last_loss_) + clamp_limit(limits_.wait);
-      if (deadline > now) {
-        if (alarm_ <= now || deadline < alarm_) {
-          alarm_ = deadline;
-          scheduled_send(this, alarm_, caf::tick_atom::value);
-        }
-        return;
-      }
+      if (deadline > now)
+        return wake_at(deadline, now);
       wire_->give_up(*first.what,
                      to_caf({errc::actor_not_found, "no actor was published as " + in_quotes(name_)
                                                         + " within " + rough(limits_.wait)}));
     }
+  }
+
+  void give_up_overdue(time_point now) {
+    while (!running_.empty() && how_.limit.count() > 0
+           && running_.begin()->second.started + clamp_limit(how_.limit) <= now)
+      give_up(running_.extract(running_.begin()).mapped(),
+              to_caf({errc::timeout, "the worker has not answered within " + rough(how_.limit)
+                                         + "; it may have received the job"}));
+  }
+
+  void give_up(const job& one, const caf::error& why) {
+    one.at->owes_answers = true;
+    free_room(*one.at);
+    ++wire_->counters().requests_failed;
+    if (!one.what->mid.is_request())
+      wire_->losses().add(from_caf(why).text);
+    fail_request(one.what->sender, one.what->mid, why, context());
+  }
+
+  /// A node that leaves would wait for answers that nobody needs any more.
+  void free_room(worker& at) {
+    if (--at.jobs == 0 && std::exchange(at.owes_answers, false))
+      if (const auto link = wire_->find_link(at.who->node()))
+        link->abandon(ctrl(), at.who->id());
+  }
+
+  void wake_at(time_point when, time_point now) {
+    if (alarm_ > now && when >= alarm_)
+      return;
+    alarm_ = when;
+    scheduled_send(this, alarm_, caf::tick_atom::value);
   }
 
   // -- workers ------------------------------------------------------------------------------------
@@ -293,13 +326,7 @@ private:
       const job& one = item.second;
       if (one.at->who->address() != who || !has_ended(*one.at->who->get()))
         return false;
-      --one.at->jobs;
-      if (const auto link = wire_->find_link(who.node()))
-        link->abandon(ctrl(), who.id());
-      ++wire_->counters().requests_failed;
-      if (!one.what->mid.is_request())
-        wire_->losses().add(from_caf(why).text);
-      fail_request(one.what->sender, one.what->mid, why, context());
+      give_up(one, why);
       return true;
     });
     go_on();
@@ -353,6 +380,8 @@ expected<caf::actor> make_job_queue(caf::actor_system& sys,
                                     const routing_limits& limits) {
   if (how.at_once == 0)
     return fail(errc::invalid_argument, "route::idle has at_once = 0; allowed are 1 and more");
+  if (how.limit.count() < 0)
+    return fail(errc::invalid_argument, "route::idle has a negative limit; allowed are 0 and more");
   const auto queue = sys.spawn<job_queue, caf::hidden>(directory->wire(), name, how, limits);
   return directory->watch(name, caf::actor_cast<caf::strong_actor_ptr>(queue)).map([&] {
     caf::actor_config cfg;

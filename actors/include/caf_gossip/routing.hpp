@@ -46,6 +46,9 @@ struct broadcast {};
 struct idle {
   /// Messages that one actor has at a time, at least 1.
   std::size_t at_once = 1;
+  /// A message that has taken room for so long fails, and its actor may still work on it. 0 =
+  /// never.
+  std::chrono::milliseconds limit{0};
 };
 
 [[nodiscard]] inline std::uint64_t hash_key(std::string_view key) {

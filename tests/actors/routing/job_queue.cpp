@@ -44,6 +44,37 @@ BOOST_AUTO_TEST_CASE(gives_each_as_many_as_it_may_have) {
   BOOST_TEST(facade(0).router("worker", route::idle{0}).error().code == errc::invalid_argument);
 }
 
+BOOST_AUTO_TEST_CASE(frees_the_room_of_a_job_after_its_limit) {
+  const auto& one = hire(1);
+  give(router(route::idle{.limit = 2s}), {1, 2});
+  world.advance(1900ms);
+  BOOST_TEST(one.seen == jobs{1});
+  world.advance(200ms);
+  BOOST_TEST(fate[1] == "unknown");
+  BOOST_TEST(code[1] == errc::timeout);
+  BOOST_TEST(one.seen == (jobs{1, 2}));
+  finish(one);
+  BOOST_TEST(fate[2] == "open", "that was the late answer to the first one");
+  finish(one);
+  BOOST_TEST(fate[2] == "done");
+  BOOST_TEST(!facade(0).router("worker", route::idle{.limit = -1s}).has_value());
+}
+
+BOOST_AUTO_TEST_CASE(holds_no_node_up_with_a_job_beyond_its_limit) {
+  auto& one = hire(1);
+  const auto sut = router(route::idle{.at_once = 2, .limit = 2s});
+  ask(sut, 1);
+  world.advance(1s);
+  ask(sut, 2);
+  world.advance(1500ms);
+  std::swap(one.open.at(0), one.open.at(1));
+  finish(one);
+  BOOST_TEST(fate[2] == "done");
+  const auto left = nodes[1]->stop();
+  world.advance(500ms);
+  BOOST_TEST(left.arrived());
+}
+
 BOOST_AUTO_TEST_CASE(refuses_and_counts_jobs_beyond_its_bound) {
   const auto& one = hire(1);
   const auto sut = router(route::idle{}, {.waiting_max = 2});
