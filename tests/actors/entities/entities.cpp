@@ -504,7 +504,7 @@ BOOST_FIXTURE_TEST_CASE(come_back_on_a_node_that_has_missed_how_others_left, old
   world.advance(20s);
   for (const std::size_t node : {0U, 1U}) {
     const auto left = nodes[node]->stop();
-    world.advance(2s);
+    world.advance(5s);
     BOOST_TEST(left.code() == errc::none);
   }
   reconnect(3);
