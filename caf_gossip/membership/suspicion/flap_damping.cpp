@@ -23,7 +23,7 @@ constexpr double least_penalty = 0.1;
 /// stable.
 constexpr std::chrono::minutes stable_after{1};
 
-/// Two members, or one in ten, that are removed within this time are too many for a coincidence.
+/// Two members, and at least one in ten, that are removed within this time are no coincidence.
 constexpr std::chrono::seconds failure_window{5};
 constexpr std::size_t failure_least = 2;
 constexpr std::size_t failure_share = 10;
