@@ -32,12 +32,12 @@ bool inbound_queue::add(arrival& item, part& to) {
     ++to.failures;
   } else if (const auto* frame = std::get_if<wire::frame>(&item.what)) {
     if (!has_room_for(item)) {
-      arrival instead{
-          delivery_failed{frame->head.sender.address,
-                          frame->head.correlation,
-                          {errc::limit_reached, "this node had no room for the answer"}}};
-      if (item.is_answer)
+      if (item.is_answer) {
+        const auto& from = frame->head.sender.address;
+        const error why{errc::limit_reached, "no room for the answer of " + to_string(from)};
+        arrival instead{delivery_failed{from, frame->head.correlation, why}};
         add(instead, to);
+      }
       return false;
     }
     to.frames.add(item.bytes);

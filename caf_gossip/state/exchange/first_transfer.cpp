@@ -107,8 +107,6 @@ bool first_transfer::is_over(const asked_member& who) const {
 }
 
 void first_transfer::tick() {
-  if (node_.now >= missing_at_ && is_running()) // The rest may be on its way.
-    missing_at_ = node_.now + node_.cfg.gossip_interval;
   if (node_.now >= missing_at_)
     report_missing();
   if (node_.now < next_)
@@ -193,13 +191,15 @@ void first_transfer::failed(const node_id& whom) {
 // -- what the incarnation before had received -----------------------------------------------------
 
 void first_transfer::report_missing() {
-  missing_at_ = never;
-  for (auto& [key, what] : std::exchange(had_, {}))
-    if (!is_there_again(what)) {
-      what.revision = node_.store.revision();
-      ++what.sequence_number; // the owner has written at least that
-      node_.emit(std::move(what));
-    }
+  std::erase_if(had_, [this](const auto& one) { return is_there_again(one.second); });
+  missing_at_ = is_running() ? node_.now + time_to_come_again : never;
+  if (is_running()) // The rest may be on its way.
+    return;
+  for (auto& [key, what] : std::exchange(had_, {})) {
+    what.revision = node_.store.revision();
+    ++what.sequence_number; // the owner has written at least that
+    node_.emit(std::move(what));
+  }
 }
 
 /// A tombstone was told when it came, and a map under the same key is another value of that key.

@@ -40,8 +40,9 @@ public:
   /// The peers are those of the whole cluster now.
   void members_known();
   void changed(const peer_change& what) override;
-  /// The incarnation before had received this, as `state_store::forget` has returned it. After 10 s
-  /// the part of it that has not come again is reported as removed.
+  /// The incarnation before had received this, as `state_store::forget` has returned it. After 10
+  /// s, and not while the transfer runs, the part of it that has not come again is reported as
+  /// removed.
   void await_again(std::vector<gossip_update> had);
   void restart() override;
   void clear() override;

@@ -227,31 +227,11 @@ state_store::merge_result state_store::accept(member& owner, const std::string& 
   const bool is_known = at != owner.entries.end() && at->first == key;
   if (!is_known && what.removed && what.sequence_number <= owner.collected)
     return merge_result::stale;
-  const auto replaced = replaced_by(owner, at, key, what.sequence_number);
-  const bool has_room = fits(owner, replaced, key, what.value).has_value();
-  if ((!has_room && owner.keys - replaced.keys < limits_.keys) || !is_signed(owner, key, what))
+  if (!fits(owner, replaced_by(owner, at, key, what.sequence_number), key, what.value)
+      || !is_signed(owner, key, what))
     return merge_result::refused;
-  if (!has_room) // The owner had room, so it has forgotten a tombstone before this node.
-    return forget_tombstone_before(owner, what.sequence_number)
-               ? accept(owner, key, what, source, now, kept)
-               : merge_result::refused;
   kept = &apply(owner, at, key, what, source, now);
   return merge_result::accepted;
-}
-
-/// Returns whether the member has such a tombstone.
-bool state_store::forget_tombstone_before(member& owner, std::uint64_t sequence) {
-  auto oldest = owner.entries.end();
-  for (auto one = owner.entries.begin(); one != owner.entries.end(); ++one)
-    if (one->second.kv.removed && one->second.kv.sequence_number < sequence) {
-      oldest = one;
-      sequence = one->second.kv.sequence_number;
-    }
-  if (oldest == owner.entries.end())
-    return false;
-  owner.collected = std::max(owner.collected, sequence);
-  erase(oldest);
-  return true;
 }
 
 std::optional<gossip_update> state_store::drop(const node_id& id, const std::string& stored_key) {
@@ -317,14 +297,16 @@ expected<void> state_store::fits(const member& owner, const footprint& replaced,
     return fail(errc::limit_reached, std::string{what} + std::to_string(max));
   };
   const auto added = entry_bytes(key, value);
-  if (owner.keys - replaced.keys + 1 > limits_.keys)
+  const bool is_own = &owner == self_;
+  // The owner may have forgotten tombstones that this node still keeps, and have used their room.
+  const auto spare = is_own ? 0 : std::min(owner.entries.size() - owner.live, limits_.keys);
+  if (owner.keys - replaced.keys + 1 > limits_.keys + spare)
     return full("keys of one member, removed ones that are still remembered included, reach "
                 "gossip.state-keys-max = ",
                 limits_.keys);
   if (owner.bytes - replaced.bytes + added > limits_.member_bytes)
     return full("one member's state would exceed gossip.state-member-bytes-max = ",
                 limits_.member_bytes);
-  const bool is_own = &owner == self_;
   const auto own = is_own ? owner.bytes - replaced.bytes + added : self_->bytes;
   const auto others = all_.bytes - self_->bytes + (is_own ? 0 : added - replaced.bytes);
   if ((!is_own || own > limits_.own_bytes())

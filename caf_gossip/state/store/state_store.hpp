@@ -354,7 +354,6 @@ private:
   void sign_own(std::string_view key, gossip_key_value& what) const;
   [[nodiscard]] bool is_signed(const member& owner, std::string_view key,
                                const gossip_key_value& what) const;
-  bool forget_tombstone_before(member& owner, std::uint64_t sequence);
   void drop_map(member& owner, entry_map::iterator plain);
   entry_map::iterator erase(entry_map::iterator which);
   void account(const item& what, bool added);

@@ -83,6 +83,16 @@ BOOST_AUTO_TEST_CASE(refuse_no_key_because_of_a_tombstone_that_its_owner_has_for
   BOOST_TEST(refused() == 1U);
 }
 
+BOOST_AUTO_TEST_CASE(bound_the_tombstones_of_another_member) {
+  for (std::uint64_t number = 1; number <= 7; ++number) {
+    BOOST_TEST(refused() == 0U);
+    auto gone = entry("", number);
+    gone.removed = true;
+    receive(node("b"), {{std::to_string(number), gone}});
+  }
+  BOOST_TEST(refused() == 1U);
+}
+
 BOOST_AUTO_TEST_CASE(do_not_hold_for_reserved_keys, *description("D10")) {
   for (const auto* key : {"1", "2", "3"})
     BOOST_REQUIRE(sut.set_state(key, {}, now));
