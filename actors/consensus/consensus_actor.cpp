@@ -39,7 +39,7 @@ void consensus_actor::look() {
   std::uint64_t revision = 0;
   bool is_stopped = false;
   state_->read([&](const gossiper& core) {
-    revision = core.revision();
+    revision = core.is_whole() ? core.revision() : 0;
     is_stopped = core.state() == gossiper_state::stopped;
   });
   if (has_new || seen_ != revision) {
@@ -62,7 +62,10 @@ bool consensus_actor::take_over() {
 
 void consensus_actor::evaluate() {
   const auto read = [this](const std::vector<std::string>& keys) {
-    return state_->read([&](const gossiper& core) { return core.values_of_active(keys); });
+    return state_->read([&](const gossiper& core) {
+      // Who does not know the others yet would agree with itself.
+      return core.is_whole() ? core.values_of_active(keys) : std::vector<member_values>{};
+    });
   };
   for (auto& change : checks_.evaluate(read))
     enter(std::move(change));

@@ -61,7 +61,7 @@ public:
   /// Wakes the actor that carries out the outcomes, and that lets time pass when a deadline has
   /// come closer.
   void on_outcome(std::shared_ptr<wake_up> whom) { on_outcome_ = std::move(whom); }
-  /// Adds an actor to wake when the revision has changed.
+  /// Adds an actor to wake when the revision has changed, or whether the state is whole.
   void on_change(std::shared_ptr<wake_up> whom) { on_change_.push_back(std::move(whom)); }
 
   // -- calls of the core --------------------------------------------------------------------------
@@ -191,7 +191,8 @@ private:
     entries_expected_.store(core.entries_expected(), std::memory_order_release);
     const auto deadline = node_.next_deadline(planes::state);
     const bool is_awaited = deadline < next_deadline_.exchange(deadline) || core.has_outcome();
-    const bool has_changed = std::exchange(revision_, core.revision()) != core.revision();
+    const std::pair stand{core.revision(), core.is_whole()};
+    const bool has_changed = std::exchange(stand_, stand) != stand;
     const bool has_waiters = waiting_ > 0;
     guard.unlock();
     if (has_waiters)
@@ -212,8 +213,8 @@ private:
   node_core node_;
   /// Calls so far. What peers have acknowledged changes without a new revision.
   std::uint64_t calls_ = 0;
-  /// That of the store after the last call.
-  std::uint64_t revision_ = 0;
+  /// The revision of the store after the last call, and whether it was whole.
+  std::pair<std::uint64_t, bool> stand_;
   /// The run of this node whose state the directory of actors follows.
   std::uint64_t followed_ = 0;
   mutable std::atomic<std::uint64_t> waiting_{0};

@@ -258,6 +258,22 @@ BOOST_FIXTURE_TEST_CASE(follows_the_active_members, checking_nodes,
   BOOST_TEST(take() == told{7});
 }
 
+BOOST_FIXTURE_TEST_CASE(is_not_reached_by_a_node_that_has_not_joined, checking_node) {
+  auto& late = world.add("b", {deterministic_actors::through_first()});
+  BOOST_REQUIRE(late.start().code() == errc::none);
+  BOOST_REQUIRE(late.facade().set_state("key", {5}).has_value());
+  told seen;
+  const auto check = late.facade().register_consensus_check(
+      "key", first_byte,
+      consensus_callback<std::uint64_t>{[&](const number& now) { seen.push_back(now); }});
+  world.advance(1s);
+  BOOST_TEST(seen.empty());
+  BOOST_REQUIRE(node.start().code() == errc::none);
+  set(5);
+  world.advance(20s);
+  BOOST_TEST((seen == told{5}));
+}
+
 BOOST_FIXTURE_TEST_CASE(is_evaluated_once_for_many_changes, checking_node) {
   std::size_t calls = 0;
   (void)node.start();
