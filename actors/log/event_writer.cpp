@@ -9,6 +9,7 @@
 #include <caf/actor_clock.hpp>
 #include <nlohmann/json.hpp>
 
+#include "actors/clocks.hpp"
 #include "actors/lines/event_lines.hpp"
 #include "actors/lines/readable_value.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -62,34 +63,40 @@ std::string to_line(nlohmann::json what) {
 
 } // namespace
 
-bool line_quota::allow(const std::string& kind, time_point now, std::uint32_t& left_out) {
+std::uint32_t line_quota::refuse(const std::string& kind, time_point now) {
   auto& one = kinds_[kind];
-  const bool result = one.limit.allow(now);
-  left_out = result ? std::exchange(one.left_out, 0) : 0;
-  one.left_out += result ? 0 : 1;
-  return result;
+  return one.limit.allow(now) ? 0 : ++one.left_out;
 }
 
-caf::behavior event_writer(caf::event_based_actor* self, std::shared_ptr<line_output> to,
-                           bool as_json) {
-  auto quota = std::make_shared<line_quota>();
-  return lines::each_event(
-      [=, to = std::move(to)](const cluster_event&, const nlohmann::json& what) {
-        if (!as_json && !what.contains("text"))
-          return;
-        std::uint32_t left_out = 0;
-        const bool is_allowed = quota->allow(what["event"], self->clock().now(), left_out);
-        if (left_out > 0) {
-          const nlohmann::json more{
-              {"event", what["event"]},
-              {"at", what["at"]},
-              {"left_out", left_out},
-              {"text", std::to_string(left_out) + " more events of this kind were left out"}};
-          to->write(as_json ? to_line(more) : to_sentence(more));
-        }
-        if (is_allowed)
-          to->write(as_json ? to_line(what) : to_sentence(what));
-      });
+std::uint32_t line_quota::take_left_out(const std::string& kind) {
+  return std::exchange(kinds_[kind].left_out, 0);
+}
+
+caf::behavior event_writer(caf::event_based_actor* self, const std::shared_ptr<line_output>& to) {
+  const auto quota = std::make_shared<line_quota>();
+  const auto write = [to](const nlohmann::json& what) {
+    to->write(to->is_json() ? to_line(what) : to_sentence(what));
+  };
+  const auto tell_left_out = [=](const std::string& kind) {
+    if (const auto count = quota->take_left_out(kind); count > 0)
+      write({{"event", kind},
+             {"at", time_of_day().time_since_epoch().count()},
+             {"left_out", count},
+             {"text", std::to_string(count) + " more events of this kind were left out"}});
+  };
+  const auto take = [=](const cluster_event&, const nlohmann::json& what) {
+    if (!to->is_json() && !what.contains("text"))
+      return;
+    const auto kind = what["event"].get<std::string>();
+    const auto left_out = quota->refuse(kind, self->clock().now());
+    if (left_out == 1) // No later one may come.
+      self->delayed_send(self, line_quota::span, kind);
+    if (left_out > 0)
+      return;
+    tell_left_out(kind);
+    write(what);
+  };
+  return caf::message_handler{tell_left_out}.or_else(lines::each_event(take));
 }
 
 } // namespace caf_gossip

@@ -21,9 +21,10 @@ public:
   static constexpr std::uint32_t lines_max = 100;
   static constexpr std::chrono::seconds span{10};
 
-  /// Tells whether one more line of this kind may be written. `left_out` becomes the number of
-  /// those that were not, when a new span begins.
-  bool allow(const std::string& kind, time_point now, std::uint32_t& left_out);
+  /// Returns 0 if one more line of this kind may be written, and else how many were left out.
+  std::uint32_t refuse(const std::string& kind, time_point now);
+  /// Returns how many were left out, and counts from 0 again.
+  std::uint32_t take_left_out(const std::string& kind);
 
 private:
   struct kind_of_line {
@@ -36,7 +37,6 @@ private:
 
 /// Writes each event as a sentence for people, or as JSON. Those that people need not see are left
 /// out of the sentences.
-caf::behavior event_writer(caf::event_based_actor* self, std::shared_ptr<line_output> to,
-                           bool as_json);
+caf::behavior event_writer(caf::event_based_actor* self, const std::shared_ptr<line_output>& to);
 
 } // namespace caf_gossip

@@ -23,20 +23,23 @@ int open_file(const std::string& path) {
 
 } // namespace
 
-expected<line_output> line_output::open(const std::string& where) {
+expected<line_output> line_output::open(const std::string& where, bool is_json) {
   if (::strcasecmp(where.c_str(), "stdout") == 0)
-    return line_output{STDOUT_FILENO, {}};
+    return line_output{STDOUT_FILENO, {}, is_json};
   if (::strcasecmp(where.c_str(), "stderr") == 0)
-    return line_output{STDERR_FILENO, {}};
+    return line_output{STDERR_FILENO, {}, is_json};
   const int file = open_file(where);
   if (file < 0)
     return fail(errc::invalid_config,
                 "gossip.log-file: '" + where + "' cannot be opened: " + std::strerror(errno));
-  return line_output{file, where};
+  return line_output{file, where, is_json};
 }
 
 line_output::line_output(line_output&& other) noexcept
-    : file_(std::exchange(other.file_, -1)), path_(std::move(other.path_)), lost_(other.lost_) {}
+    : file_(std::exchange(other.file_, -1)),
+      path_(std::move(other.path_)),
+      is_json_(other.is_json_),
+      lost_(other.lost_) {}
 
 line_output::~line_output() {
   if (!path_.empty() && file_ >= 0)
@@ -68,7 +71,9 @@ bool line_output::put(std::string line) const {
 
 bool line_output::write(std::string line) {
   follow_path();
-  if (lost_ > 0 && put("caf_gossip: " + std::to_string(lost_) + " lines of this log were lost"))
+  const auto text = std::to_string(lost_) + " lines of this log were lost";
+  if (lost_ > 0
+      && put(is_json_ ? R"({"event":"lines_lost","text":")" + text + "\"}" : "caf_gossip: " + text))
     lost_ = 0;
   const bool is_written = lost_ == 0 && put(std::move(line));
   lost_ += is_written ? 0 : 1;

@@ -16,7 +16,7 @@ public:
 
   /// `where` is "stdout", "stderr" or a file, which grows. When the file was renamed or removed, as
   /// by logrotate, the next line goes into a new one. Errors: invalid_config with the reason.
-  static expected<line_output> open(const std::string& where);
+  static expected<line_output> open(const std::string& where, bool is_json = false);
 
   line_output(line_output&& other) noexcept;
   line_output& operator=(line_output&&) = delete;
@@ -26,17 +26,20 @@ public:
   /// gone or the disk is full. The next line that gets through says how many were.
   bool write(std::string line);
 
+  [[nodiscard]] bool is_json() const { return is_json_; }
   /// Lines that were lost since the last one that was written.
   [[nodiscard]] std::uint64_t lost() const { return lost_; }
 
 private:
-  line_output(int file, std::string path) : file_(file), path_(std::move(path)) {}
+  line_output(int file, std::string path, bool is_json)
+      : file_(file), path_(std::move(path)), is_json_(is_json) {}
   void follow_path();
   [[nodiscard]] bool put(std::string line) const;
 
   int file_ = -1;
   /// Empty = the file belongs to the process.
   std::string path_;
+  bool is_json_ = false;
   std::uint64_t lost_ = 0;
 };
 

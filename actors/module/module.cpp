@@ -311,11 +311,11 @@ void cluster_module::open_admin(const config& cfg) {
 }
 
 void cluster_module::open_log(const config& cfg) {
-  auto opened = line_output::open(cfg.log_file);
+  auto opened = line_output::open(cfg.log_file, cfg.log_format == "json");
   if (!opened)
     return report(opened.error());
-  add_listener(system_.spawn<caf::hidden>(
-      event_writer, std::make_shared<line_output>(std::move(*opened)), cfg.log_format == "json"));
+  add_listener(
+      system_.spawn<caf::hidden>(event_writer, std::make_shared<line_output>(std::move(*opened))));
 }
 
 void cluster_module::add_listener(const caf::actor& who) {
@@ -380,7 +380,12 @@ void cluster_module::leave() {
   // A node that never started answers at once.
   // The answers that others wait for have the same time as the leave.
   const auto limit = settings_->gossip_request_timeout + 2 * settings_->leave_timeout + stop_grace;
-  self->request(gossiper_, limit, stop_gossip{}).receive([]() {}, [](const caf::error&) {});
+  const auto await_stop = [&](const caf::error& why) {
+    if (from_caf(why).code == errc::already_stopped) // Somebody else has begun it.
+      (void)state_->wait_until([this] { return state_->status().state == gossiper_state::stopped; },
+                               limit);
+  };
+  self->request(gossiper_, limit, stop_gossip{}).receive([]() {}, await_stop);
 }
 
 void cluster_module::add(caf::actor who) {

@@ -97,6 +97,21 @@ BOOST_AUTO_TEST_CASE(gives_each_event_to_its_hook) {
       eventually([&] { return read_file(file).find("\"event\":\"alive\"") != std::string::npos; }));
 }
 
+BOOST_AUTO_TEST_CASE(lets_its_hook_finish_before_it_ends) {
+  const auto file = folder.file("hook");
+  node_process service{
+      CAF_GOSSIP_SERVICE_PROGRAM,
+      as_json()
+          + words{"--gossipd.hook=tee -a " + file
+                  + " | grep -q '\"event\":\"stopped\"' || exit 0; sleep 0.2; echo finished >>"
+                  + file}};
+  BOOST_TEST(
+      eventually([&] { return read_file(file).find("\"event\":\"alive\"") != std::string::npos; }));
+  service.signal(SIGTERM);
+  BOOST_TEST(service.wait_for_exit(process_patience).value_or(-1) == 0);
+  BOOST_TEST(read_file(file).ends_with("finished\n"), service.errors());
+}
+
 // Or else its port would stay taken for as long as the hook runs.
 BOOST_AUTO_TEST_CASE(keeps_its_sockets_from_its_hook) {
   const auto file = folder.file("descriptors");

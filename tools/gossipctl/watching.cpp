@@ -117,10 +117,12 @@ void show_events(const node& at, bool goes_on) {
 
 void watch_state(const node& at, const std::string& key) {
   for (json last; std::cout.good(); std::this_thread::sleep_for(200ms)) {
-    json now = json::array();
-    for (auto& one : at.get("/v1/state"))
-      if (one["key"] == key)
-        now.push_back(std::move(one));
+    const auto answer = at.connect().ask("GET", "/v1/state/" + encode_url(key));
+    auto now = json::array();
+    if (constexpr unsigned nobody_has_it = 404; answer.status != nobody_has_it) {
+      at.require(answer);
+      now = json::parse(answer.body);
+    }
     if (now == last)
       continue;
     std::cout << (at.as_json ? now.dump() + "\n"
@@ -215,6 +217,7 @@ namespace {
 
 /// A node that does not answer is called twice.
 constexpr auto longest_join = 20s;
+constexpr auto longest_failure = 6s;
 
 /// Returns the failures to join through an address that the node has told so far.
 std::set<json> refusals(const node& at, const std::string& where) {
@@ -242,18 +245,19 @@ void join(const node& at, const std::string& where) {
   auto addresses = addresses_of(where);
   addresses.push_back(where);
   const auto deadline = std::chrono::steady_clock::now() + longest_join;
+  const auto would_have_failed = std::chrono::steady_clock::now() + longest_failure;
   for (; std::chrono::steady_clock::now() < deadline; std::this_thread::sleep_for(100ms)) {
     const auto found = members(at, "address");
     if (std::any_of(addresses.begin(), addresses.end(),
                     [&](const auto& one) { return found.contains(one); }))
       return;
-    // It may have told the others another address than this one.
-    const auto now = members(at, "id");
-    if (!std::includes(old_members.begin(), old_members.end(), now.begin(), now.end()))
-      return;
     for (const auto& one : refusals(at, where))
       if (!old_refusals.contains(one))
         throw std::runtime_error{text_of(one["text"])};
+    // It may have told the others another address than this one. But anybody may have come.
+    if (std::chrono::steady_clock::now() >= would_have_failed
+        && !std::ranges::includes(old_members, members(at, "id")))
+      return;
   }
   throw std::runtime_error{"after " + std::to_string(longest_join.count()) + " s " + where
                            + " is no member; `gossipctl events` tells what has happened"};
@@ -264,7 +268,7 @@ void leave(const node& at) {
   try {
     while (at.get("/v1/node")["mode"] != "stopped")
       std::this_thread::sleep_for(50ms);
-  } catch (const std::runtime_error&) {
+  } catch (const no_answer&) {
     return; // A process that has nothing else to do, such as gossipd, has ended.
   }
 }

@@ -91,14 +91,17 @@ hooks::hooks(std::string command, std::chrono::milliseconds limit,
       worker_([this] { work(); }) {}
 
 hooks::~hooks() {
-  {
-    const std::lock_guard guard{mutex_};
-    ends_ = true;
-  }
+  std::unique_lock lock{mutex_};
+  done_.wait_for(lock, last_chance, [this] { return waiting_.empty() && !is_running_; });
+  const auto missed = left_out_ + waiting_.size() + (is_running_ ? 1 : 0);
+  ends_ = true;
+  lock.unlock();
   (void)::eventfd_write(end_, 1);
   added_.notify_one();
   worker_.join();
   ::close(end_);
+  if (missed > 0)
+    complain_("the hook has not finished " + std::to_string(missed) + " events before the end");
 }
 
 void hooks::add(std::string event) {
@@ -131,11 +134,14 @@ void hooks::work() {
     const auto next = std::move(waiting_.front());
     waiting_.pop_front();
     const auto left_out = std::exchange(left_out_, 0);
+    is_running_ = true;
     lock.unlock();
     if (left_out > 0)
       complain_("the hook is too slow and did not get " + std::to_string(left_out) + " events");
     run(next);
     lock.lock();
+    is_running_ = false;
+    done_.notify_one();
   }
 }
 

@@ -19,12 +19,13 @@ public:
   /// Events that wait for the command; further ones are left out.
   static constexpr std::size_t waiting_max = 256;
   static constexpr std::size_t event_bytes_max = std::size_t{1} << 20U;
+  static constexpr std::chrono::seconds last_chance{2};
 
   /// `command` is for /bin/sh. A run that takes longer than `limit` is killed with all that it has
   /// started. `complain` gets a sentence for each run that has failed.
   hooks(std::string command, std::chrono::milliseconds limit,
         std::function<void(const std::string&)> complain);
-  /// Ends the run that is under way.
+  /// Waits `last_chance` for the runs that are left, and then ends them.
   ~hooks();
 
   hooks(const hooks&) = delete;
@@ -44,8 +45,10 @@ private:
   const std::function<void(const std::string&)> complain_;
   std::mutex mutex_;
   std::condition_variable added_;
+  std::condition_variable done_;
   std::deque<std::string> waiting_;
   std::uint64_t left_out_ = 0;
+  bool is_running_ = false;
   bool ends_ = false;
   /// A descriptor that is ready when this object ends.
   int end_ = -1;

@@ -32,7 +32,19 @@ public:
   /// Returns what the log says of an event.
   template <class Event>
   nlohmann::json line_of(const Event& what) {
+    tell(what);
+    return next_line();
+  }
+
+  template <class Event>
+  void tell(const Event& what) {
     caf::anon_send(writer_, what);
+    scheduler().run();
+  }
+
+  /// Lets all timers fire first.
+  nlohmann::json next_line() {
+    scheduler().trigger_timeouts();
     scheduler().run();
     std::string line;
     std::getline(log_, line);
@@ -54,8 +66,8 @@ private:
   caf::actor_system_config cfg_;
   caf::actor_system sys_{under_test(cfg_)};
   caf::actor writer_ = sys_.spawn<caf::hidden>(
-      caf_gossip::event_writer, std::make_shared<line_output>(line_output::open(path_).value()),
-      true);
+      caf_gossip::event_writer,
+      std::make_shared<line_output>(line_output::open(path_, true).value()));
   std::ifstream log_{path_};
 };
 
@@ -80,6 +92,15 @@ BOOST_AUTO_TEST_CASE(leaves_out_the_longest_list) {
   const auto line = line_of(what);
   BOOST_TEST(line["joined"].dump() == "[\"newcomer\"]");
   BOOST_TEST(!line.contains("members"));
+}
+
+BOOST_AUTO_TEST_CASE(tells_what_it_has_left_out_although_nothing_follows) {
+  const member_quarantined what{{}, "b", {"host", 1}, "x"};
+  for (std::uint32_t i = 0; i < line_quota::lines_max; ++i)
+    (void)line_of(what);
+  tell(what);
+  tell(what);
+  BOOST_TEST(next_line()["left_out"] == 2);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -65,6 +65,18 @@ BOOST_AUTO_TEST_CASE(does_not_wait_for_a_slow_reader_and_says_what_was_lost) {
   BOOST_TEST(reader.read_all() == "caf_gossip: 2 lines of this log were lost\nagain\n");
 }
 
+BOOST_AUTO_TEST_CASE(says_in_json_what_was_lost_of_json) {
+  const pipe_reader reader;
+  auto sut = caf_gossip::line_output::open(reader.path(), true).value();
+  while (sut.write("{}")) {
+  }
+  (void)reader.read_all();
+  BOOST_TEST(sut.write("{}"));
+  BOOST_TEST(reader.read_all()
+             == R"({"event":"lines_lost","text":"1 lines of this log were lost"})"
+                "\n{}\n");
+}
+
 BOOST_AUTO_TEST_CASE(survives_a_reader_that_is_gone) {
   pipe_reader reader;
   auto sut = caf_gossip::line_output::open(reader.path()).value();
@@ -121,13 +133,12 @@ BOOST_AUTO_TEST_CASE(says_why_a_file_cannot_be_opened) {
 BOOST_AUTO_TEST_CASE(one_kind_of_line_does_not_hide_the_others) {
   caf_gossip::line_quota quota;
   const time_point now{std::chrono::hours{1}};
-  std::uint32_t left_out = 0;
   for (std::uint32_t i = 0; i < line_quota::lines_max; ++i)
-    BOOST_REQUIRE(quota.allow("send_failed", now, left_out));
-  BOOST_TEST(!quota.allow("send_failed", now, left_out));
-  BOOST_TEST(quota.allow("dead", now, left_out));
-  BOOST_TEST(quota.allow("send_failed", now + line_quota::span, left_out));
-  BOOST_TEST(left_out == 1U);
+    BOOST_REQUIRE(quota.refuse("send_failed", now) == 0U);
+  BOOST_TEST(quota.refuse("send_failed", now) == 1U);
+  BOOST_TEST(quota.refuse("dead", now) == 0U);
+  BOOST_TEST(quota.refuse("send_failed", now + line_quota::span) == 0U);
+  BOOST_TEST(quota.take_left_out("send_failed") == 1U);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
