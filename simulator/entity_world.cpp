@@ -249,7 +249,13 @@ private:
           && wires_.reaches(self.number, other->first))
         view.hosts.emplace_back(other->second.core->census()).member = one.rec.id;
     }
-    self.name = {view.roster->self.id, view.roster->self.incarnation, {}};
+    const auto was =
+        std::exchange(self.name, {view.roster->self.id, view.roster->self.incarnation, {}});
+    // A side that begins anew before it has heard of the other one is still a side.
+    for (const auto& [number, other] : parts_)
+      if (was != self.name && !self.knows.contains(other.name)
+          && strangers_.contains(std::minmax(was, other.name)))
+        strangers_.insert(std::minmax(self.name, other.name));
     const auto before = std::exchange(self.knows, {});
     for (const auto& one : view.living())
       self.knows.insert(one.who);
@@ -571,23 +577,18 @@ void break_network(simulator& nodes, entity_world& all) {
   all.run(20s, 20ms);
 }
 
-/// The others stay more than they have lost, so at the heal they keep their incarnations.
 void change_without_one(simulator& nodes, entity_world& all) {
   const auto away = all.any();
   nodes.network.set_group(away, 1);
   all.run(20s, 50ms);
-  std::size_t lost = 1;
   for (auto left = 1 + nodes.random().below(5); left > 0; --left) {
     const auto who = all.any();
-    const auto others = all.staying() - 1;
-    if (who == away || others <= lost + 1) {
+    if (who == away || all.staying() < 4)
       all.join();
-    } else if (others > lost + 2 && nodes.random().below(2) == 0) {
+    else if (all.staying() > 4 && nodes.random().below(2) == 0)
       all.kill(who);
-      ++lost;
-    } else {
+    else
       all.leave(who);
-    }
     all.run(11s, 50ms);
   }
   nodes.network.heal();

@@ -49,7 +49,7 @@ CAF_GOSSIP_FIELDS(letter_head, key, origin, number, deadline, may_be_seen)
 CAF_GOSSIP_FIELDS(letter_recall, origin, number, slots)
 CAF_GOSSIP_FIELDS(letters_recalled, number)
 CAF_GOSSIP_FIELDS(entity_census, kind, member, running, states, slots, coming, going, waiting,
-                  refused, problem)
+                  refused, problem, has_run)
 
 /// Each letter has a head, and CAF makes several virtual calls for each number. So this hands over
 /// the same bytes at once.

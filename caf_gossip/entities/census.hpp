@@ -27,6 +27,8 @@ struct entity_census {
   std::uint64_t refused = 0;
   /// Why it runs none; empty if all is well.
   std::string problem;
+  /// It has run slots since a partition has last stopped it. A newcomer has not.
+  bool has_run = false;
 
   friend bool operator==(const entity_census&, const entity_census&) = default;
 };

@@ -43,11 +43,11 @@ void entity_core::follow(const entity_view& view, time_point now) {
     std::erase_if(next.living, is_self);
   if (std::any_of(next.living.begin(), next.living.end(), is_self))
     next.me = self;
-  const bool do_others_go_on = std::ranges::any_of(view.hosts, [&](const entity_census& one) {
-    return one.member != self.id && one.slots > 0 && one.problem.empty();
-  });
+  const bool do_others_go_on = std::ranges::any_of(
+      view.hosts, [&](const entity_census& one) { return one.member != self.id && one.has_run; });
   if (next.me || roster.mode == node_mode::stopped)
     next.may_run = side_.may_go_on(roster, now, do_others_go_on);
+  has_run_ = next.may_run && (has_run_ || places_.runs_any());
   next_look_ = never;
   if (roster.mode == node_mode::member && !next.me)
     next_look_ = now + look_while_joining;
@@ -156,6 +156,7 @@ entity_census entity_core::census() const {
   result.waiting = mail_.waiting();
   places_.add_to(result);
   table_.add_to(result);
+  result.has_run = known_.may_run && (has_run_ || places_.runs_any());
   if (!known_.may_run)
     result.problem = stopped().text;
   return result;

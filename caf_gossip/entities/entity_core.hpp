@@ -125,6 +125,8 @@ private:
   entity_mail mail_;
   partition_rule side_;
   standing known_;
+  /// As in the census, at the last `follow`.
+  bool has_run_ = false;
   time_point next_look_ = never;
 };
 

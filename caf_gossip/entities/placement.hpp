@@ -73,6 +73,7 @@ public:
 
   /// Returns who should run the slot; nullptr if nobody can.
   [[nodiscard]] const member_ref* owner(slot_id slot) const;
+  [[nodiscard]] bool runs_any() const { return in_.running.any(); }
   [[nodiscard]] bool has_hosts() const { return !view_.hosts.empty(); }
   [[nodiscard]] bool runs(slot_id slot) const { return in_.running[slot]; }
   [[nodiscard]] bool is_ending(slot_id slot) const { return in_.ending[slot]; }

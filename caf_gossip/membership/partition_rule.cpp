@@ -35,16 +35,17 @@ bool partition_rule::may_go_on(const membership_snapshot& roster, time_point now
   }
   if (std::ranges::any_of(members_, [&](const auto& one) { return !members.contains(one.first); }))
     calm_since_ = now;
+  const bool has_grown = !std::ranges::includes(members_, members);
   members_ = std::move(members);
   for (const auto& [id, incarnation] : members_) // A new run is not as old as the last one.
     if (const auto known = agreed_.find(id); known != agreed_.end())
       known->second = incarnation;
-  // Whoever is taken in again by strangers, or by members that go on, has missed who has gone.
+  // Whoever is taken in again by strangers, or meets members that go on, has missed who has gone.
   const bool is_back =
       roster.joined
       && std::exchange(joined_as_, roster.self.incarnation) != roster.self.incarnation;
-  was_away_ = (was_away_ || is_back) && !is_right_side();
-  is_vouched_ = was_away_ && do_others_go_on;
+  has_merged_ = (has_merged_ || is_back || has_grown) && !is_right_side();
+  is_vouched_ = has_merged_ && do_others_go_on;
   if (roster.mode == node_mode::stopped || (is_back && 2 * here() <= members_.size()))
     agreed_.clear();
   if (!is_right_side())

@@ -60,8 +60,8 @@ private:
   /// Since then no member was lost, and this node or others beside it have gone on.
   time_point calm_since_{};
   std::uint64_t joined_as_ = 0;
-  /// It has joined again, and has not gone on since.
-  bool was_away_ = false;
+  /// It has joined again, or others have come, and it has not gone on since.
+  bool has_merged_ = false;
   /// Moreover others went on at the last look.
   bool is_vouched_ = false;
 };

@@ -104,6 +104,14 @@ BOOST_AUTO_TEST_CASE(lets_a_node_go_on_that_has_come_back_to_members_that_go_on)
   }
 }
 
+BOOST_AUTO_TEST_CASE(lets_a_node_go_on_to_which_members_have_come_that_go_on) {
+  watching sut{majority, "abcde"};
+  BOOST_TEST(!sut.sees("a", 20));
+  for (const int second : {40, 50})
+    BOOST_TEST(sut.may_go_on(seen_roster("ax"), time_point{std::chrono::seconds{second}}, true)
+               == (second == 50));
+}
+
 BOOST_AUTO_TEST_CASE(does_not_take_a_new_run_for_the_oldest) {
   watching sut{oldest, "abcde"};
   auto again = seen_roster("ae");
