@@ -142,9 +142,9 @@ BOOST_AUTO_TEST_CASE(all_that_has_to_do_with_the_cluster_ends_when_main_returns)
 BOOST_AUTO_TEST_CASE(a_leave_that_has_begun_is_finished_when_main_returns) {
   host one{{}, true};
   auto node = one.facade();
-  const auto slow_to_end = [](caf::event_based_actor* self) -> caf::behavior {
+  const auto slow_to_end = [](caf::event_based_actor* self, int pause_ms) -> caf::behavior {
     self->set_exit_handler([=](const caf::exit_msg&) {
-      self->delayed_send(self, std::chrono::milliseconds{300}, caf::close_atom::value);
+      self->delayed_send(self, std::chrono::milliseconds{pause_ms}, caf::close_atom::value);
     });
     return {[=](caf::close_atom) { self->quit(); }};
   };
@@ -152,7 +152,7 @@ BOOST_AUTO_TEST_CASE(a_leave_that_has_begun_is_finished_when_main_returns) {
     const leave_on_return leaving{one.sys()};
     BOOST_REQUIRE(node.start().has_value());
     BOOST_REQUIRE(
-        node.singleton("slow", [=](caf::actor_system& sys) { return sys.spawn(slow_to_end); })
+        node.singleton("slow", [=](caf::actor_system& sys) { return sys.spawn(slow_to_end, 300); })
             .has_value());
     BOOST_REQUIRE(node.await("slow", patience).has_value());
     caf::anon_send(node.gossiper(), stop_gossip{});
