@@ -71,10 +71,11 @@ bool line_output::put(std::string line) const {
 
 bool line_output::write(std::string line) {
   follow_path();
-  const auto text = std::to_string(lost_) + " lines of this log were lost";
-  if (lost_ > 0
-      && put(is_json_ ? R"({"event":"lines_lost","text":")" + text + "\"}" : "caf_gossip: " + text))
-    lost_ = 0;
+  if (lost_ > 0) {
+    const auto text = std::to_string(lost_) + " lines of this log were lost";
+    if (put(is_json_ ? R"({"event":"lines_lost","text":")" + text + "\"}" : "caf_gossip: " + text))
+      lost_ = 0;
+  }
   const bool is_written = lost_ == 0 && put(std::move(line));
   lost_ += is_written ? 0 : 1;
   return is_written;
