@@ -220,8 +220,8 @@ BOOST_AUTO_TEST_CASE(has_room_for_notices_while_other_links_hold_all_bytes) {
   std::size_t most = 0;
   for (int i = 0; i < 1'000'000 && from->send(notice, nothing); ++i)
     most = std::max(most, budget->waiting - of_others);
-  BOOST_TEST(most > net::link::notice_reserve_bytes / 2);
-  BOOST_TEST(most < net::link::notice_reserve_bytes + 100);
+  BOOST_TEST(most > net::letter_queue::notice_reserve_bytes / 2);
+  BOOST_TEST(most < net::letter_queue::notice_reserve_bytes + 100);
 }
 
 BOOST_AUTO_TEST_CASE(counts_no_notices_against_that_room_that_it_has_written) {

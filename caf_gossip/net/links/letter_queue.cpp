@@ -1,0 +1,217 @@
+#include "caf_gossip/net/links/letter_queue.hpp"
+
+#include <algorithm>
+#include <string>
+
+namespace caf_gossip::net {
+
+namespace {
+
+constexpr std::size_t short_bytes_max = link_record::sealed_piece_bytes;
+/// A batch is closed when it has so many bytes.
+constexpr std::size_t batch_bytes = std::size_t{128} << 10U;
+/// Batches whose memory is kept for later ones.
+constexpr std::size_t spares_max = 8;
+/// What a letter takes besides its content.
+constexpr std::size_t envelope_bytes = 96;
+
+} // namespace
+
+letter_queue::letter_queue(std::shared_ptr<link_budget> budget, std::size_t piece_bytes,
+                           bool greets)
+    : budget_(std::move(budget)), piece_bytes_(piece_bytes) {
+  if (greets)
+    batches_.emplace_back(link_record::head_bytes);
+}
+
+// -- what comes in --------------------------------------------------------------------------------
+
+expected<std::span<const std::uint8_t>> letter_queue::pack(wire::letter& what,
+                                                           const std::vector<char>& content) const {
+  what.bytes = content.size();
+  if (content.size() > budget_->message_bytes_max)
+    return fail(errc::limit_reached, "a message has " + std::to_string(content.size())
+                                         + " bytes; allowed are "
+                                         + std::to_string(budget_->message_bytes_max));
+  if (content.size() > short_bytes_max)
+    return {};
+  what.content = bytes_in(content);
+  return wire::pack(what);
+}
+
+expected<void> letter_queue::add(wire::letter what, std::span<const std::uint8_t> packed,
+                                 std::vector<char>& content) {
+  const bool is_short = !packed.empty();
+  const auto size = is_short ? wire::aligned_size(packed.size()) : content.size() + envelope_bytes;
+  if (auto place = take_place(size, what.is_notice); !place)
+    return place;
+  const pair between{what.sender, what.target};
+  if (is_short && (what.is_last || what.kind == wire::letter_kind::ended)) {
+    append_behind_lanes(what, packed);
+  } else if (is_short && (lanes_.empty() || !lanes_.contains(between))) {
+    append(packed);
+  } else {
+    const auto [at, is_new] = lanes_.try_emplace(between);
+    if (is_new) {
+      at->second.number = ++last_lane_;
+      at->second.after_batches = batches_taken_ + batches_.size();
+      unstarted_.push_back(at);
+    }
+    wire::bytes node{what.sender_node.begin(), what.sender_node.end()};
+    what.content = {};
+    at->second.letters.push_back(
+        {what, std::move(node), std::exchange(content, std::move(long_spare_)), size});
+    content.clear();
+  }
+  return {};
+}
+
+expected<void> letter_queue::take_place(std::size_t bytes, bool is_notice) {
+  const auto too_many = [](std::size_t most, const char* where) {
+    return fail(errc::limit_reached, "as many bytes as allowed wait for " + std::string{where}
+                                         + " already: " + std::to_string(most));
+  };
+  // One long letter may be beyond the bounds by itself.
+  const auto is_over = [&](std::size_t used, std::size_t most) {
+    if (is_notice)
+      most = std::max(most, budget_->message_bytes_max) + most / 4;
+    return waiting_ > 0 && used + bytes > most;
+  };
+  if (is_over(waiting_, budget_->waiting_bytes_max))
+    return too_many(budget_->waiting_bytes_max, "the actors of this member");
+  // Members that do not read must not end the connections to others.
+  if (!is_over(budget_->waiting, budget_->all_waiting_bytes_max))
+    reserve_used_ = 0;
+  else if (is_notice && reserve_used_ + bytes <= notice_reserve_bytes)
+    reserve_used_ += bytes;
+  else
+    return too_many(budget_->all_waiting_bytes_max, "the actors of all members");
+  waiting_ += bytes;
+  budget_->waiting += bytes;
+  return {};
+}
+
+void letter_queue::give_back_place(std::size_t bytes) {
+  waiting_ -= bytes;
+  budget_->waiting -= bytes;
+}
+
+void letter_queue::append(std::span<const std::uint8_t> letter) {
+  if (batches_.empty() || batches_.back().size() + letter.size() > batch_bytes) {
+    auto& added = batches_.emplace_back();
+    if (!spares_.empty()) {
+      added = std::move(spares_.back());
+      spares_.pop_back();
+    }
+    added.resize(link_record::head_bytes);
+  }
+  auto& batch = batches_.back();
+  batch.insert(batch.end(), letter.begin(), letter.end());
+  batch.resize(link_record::head_bytes
+               + wire::aligned_size(batch.size() - link_record::head_bytes));
+}
+
+/// The end of an actor follows all that it has sent.
+void letter_queue::append_behind_lanes(const wire::letter& what,
+                                       std::span<const std::uint8_t> packed) {
+  const auto follower = std::make_shared<const wire::bytes>(packed.begin(), packed.end());
+  for (auto& [between, one] : lanes_)
+    if (what.is_last || between.first == what.target)
+      one.letters.back().followers.push_back(follower);
+  if (follower.use_count() == 1)
+    append(packed);
+}
+
+// -- what goes out --------------------------------------------------------------------------------
+
+bool letter_queue::next(link_record& written) {
+  reuse(written);
+  const bool has_long = start_lanes();
+  if (batches_.empty() && !has_long)
+    return false;
+  if (batches_.empty() || (has_long && is_turn_of_lanes_)) {
+    is_turn_of_lanes_ = false;
+    next_piece(written);
+    return true;
+  }
+  is_turn_of_lanes_ = true;
+  written.front = std::move(batches_.front());
+  batches_.pop_front();
+  ++batches_taken_;
+  if (batches_.empty())
+    reserve_used_ = 0;
+  give_back_place(written.front.size() - link_record::head_bytes);
+  return true;
+}
+
+void letter_queue::reuse(link_record& written) {
+  if (written.front.capacity() > 0 && written.piece.empty() && spares_.size() < spares_max)
+    spares_.push_back(std::move(written.front));
+  if (const auto size = written.content.capacity();
+      size > long_spare_.capacity() && size <= link_record::spare_bytes_max)
+    long_spare_ = std::move(written.content);
+  written = {};
+}
+
+/// The next letter of a lane begins when there is room for it on the other side. Returns whether
+/// any is under way.
+bool letter_queue::start_lanes() {
+  while (!unstarted_.empty() && started_.size() < link_record::lanes_max) {
+    const auto next = unstarted_.front();
+    const auto size = next->second.letters.front().content.size();
+    if (next->second.after_batches > batches_taken_
+        || (!started_.empty() && started_bytes_ + size > budget_->message_bytes_max))
+      break;
+    started_bytes_ += size;
+    started_.push_back(next);
+    unstarted_.pop_front();
+  }
+  return !started_.empty();
+}
+
+void letter_queue::next_piece(link_record& result) {
+  const auto at = started_.front();
+  started_.pop_front();
+  started_.push_back(at);
+  auto& first = at->second.letters.front();
+  result.front.resize(link_record::head_bytes);
+  if (!first.is_announced) {
+    first.is_announced = true;
+    first.what.sender_node = first.sender_node;
+    first.what.lane = at->second.number;
+    const bool is_short = first.content.size() <= short_bytes_max;
+    if (is_short)
+      first.what.content = bytes_in(first.content);
+    const auto packed = wire::pack(first.what);
+    result.front.insert(result.front.end(), packed.begin(), packed.end());
+    result.front.resize(link_record::head_bytes + wire::aligned_size(packed.size()));
+    if (is_short)
+      end_letter(at, first.content.size());
+    return;
+  }
+  const auto all = std::span<const char>{first.content};
+  result.lane = at->second.number;
+  result.piece = all.subspan(first.written, std::min(piece_bytes_, all.size() - first.written));
+  first.written += result.piece.size();
+  if (first.written < all.size())
+    return;
+  result.content = std::move(first.content); // It has to live until it is written.
+  end_letter(at, all.size());
+}
+
+void letter_queue::end_letter(lanes::iterator of, std::size_t bytes) {
+  auto& letters = of->second.letters;
+  started_bytes_ -= bytes;
+  give_back_place(letters.front().place);
+  for (const auto& follower : letters.front().followers)
+    if (follower.use_count() == 1)
+      append(*follower);
+  letters.pop_front();
+  std::erase(started_, of);
+  if (letters.empty())
+    lanes_.erase(of);
+  else
+    unstarted_.push_back(of);
+}
+
+} // namespace caf_gossip::net

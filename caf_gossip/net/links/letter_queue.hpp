@@ -1,0 +1,112 @@
+/// The letters that wait for one stream: how many may wait, and in which order they are written.
+///
+/// Short letters go in batches. A long one has a lane, in which the later letters of its pair wait
+/// behind it, and its pieces take turns with the batches.
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/net/letter_stream.hpp"
+#include "caf_gossip/net/links/records.hpp"
+
+namespace caf_gossip::net {
+
+/// What all streams of a node have in common: their bounds, and what waits.
+struct link_budget {
+  link_budget() = default;
+  explicit link_budget(const letter_config& cfg)
+      : message_bytes_max(cfg.message_bytes_max),
+        waiting_bytes_max(cfg.waiting_bytes_max),
+        all_waiting_bytes_max(cfg.all_waiting_bytes_max) {}
+
+  std::size_t message_bytes_max = letter_config{}.message_bytes_max;
+  std::size_t waiting_bytes_max = letter_config{}.waiting_bytes_max;
+  std::size_t all_waiting_bytes_max = letter_config{}.all_waiting_bytes_max;
+  std::atomic<std::size_t> waiting{0};
+};
+
+class letter_queue {
+public:
+  /// For notices, while all links together are at their bound.
+  static constexpr std::size_t notice_reserve_bytes = std::size_t{1} << 20U;
+
+  /// With `greets` the first record is one without letters.
+  letter_queue(std::shared_ptr<link_budget> budget, std::size_t piece_bytes, bool greets);
+  ~letter_queue() { budget_->waiting -= waiting_; }
+  letter_queue(const letter_queue&) = delete;
+  letter_queue& operator=(const letter_queue&) = delete;
+
+  /// The first half of `add`, which needs no lock. Returns the bytes of a short letter, until this
+  /// thread packs another one, and none of a long one. Errors: limit_reached.
+  [[nodiscard]] expected<std::span<const std::uint8_t>>
+  pack(wire::letter& what, const std::vector<char>& content) const;
+  /// May take `content`. Errors: limit_reached.
+  expected<void> add(wire::letter what, std::span<const std::uint8_t> packed,
+                     std::vector<char>& content);
+  /// Replaces a record that is written by the next one. Its piece stays valid until the next call.
+  /// Returns false, and leaves an empty record, if no letter waits.
+  [[nodiscard]] bool next(link_record& written);
+
+  [[nodiscard]] std::size_t bytes() const { return waiting_; }
+
+private:
+  /// Sender and target.
+  using pair = std::pair<std::uint64_t, std::uint64_t>;
+
+  /// A letter that has to wait for its pieces, or for those of the one before it.
+  struct waiting_letter {
+    wire::letter what;
+    wire::bytes sender_node;
+    std::vector<char> content;
+    /// Of the bytes that may wait.
+    std::size_t place = 0;
+    std::size_t written = 0;
+    bool is_announced = false;
+    /// Each is written when no letter refers to it any more.
+    std::vector<std::shared_ptr<const wire::bytes>> followers{};
+  };
+
+  struct lane {
+    std::uint32_t number = 0;
+    /// It begins when so many batches were taken, which may hold earlier letters of its pair.
+    std::uint64_t after_batches = 0;
+    std::deque<waiting_letter> letters;
+  };
+  using lanes = std::map<pair, lane>;
+
+  expected<void> take_place(std::size_t bytes, bool is_notice);
+  void give_back_place(std::size_t bytes);
+  void append(std::span<const std::uint8_t> letter);
+  void append_behind_lanes(const wire::letter& what, std::span<const std::uint8_t> packed);
+  void reuse(link_record& written);
+  bool start_lanes();
+  void next_piece(link_record& result);
+  void end_letter(lanes::iterator of, std::size_t bytes);
+
+  const std::shared_ptr<link_budget> budget_;
+  const std::size_t piece_bytes_;
+  std::size_t waiting_ = 0;
+  std::size_t reserve_used_ = 0;
+  std::deque<wire::bytes> batches_;
+  std::uint64_t batches_taken_ = 0;
+  std::vector<wire::bytes> spares_;
+  std::vector<char> long_spare_;
+  lanes lanes_;
+  std::uint32_t last_lane_ = 0;
+  /// Those with a letter under way, and the others.
+  std::deque<lanes::iterator> started_;
+  std::deque<lanes::iterator> unstarted_;
+  std::size_t started_bytes_ = 0;
+  bool is_turn_of_lanes_ = false;
+};
+
+} // namespace caf_gossip::net

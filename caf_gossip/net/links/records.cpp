@@ -1,0 +1,221 @@
+#include "caf_gossip/net/links/records.hpp"
+
+#include <sys/socket.h>
+#include <sys/uio.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstring>
+
+namespace caf_gossip::net {
+
+namespace {
+
+/// In front of each record: how many bytes follow, without the tag, and the lane of a piece; 0 =
+/// letters.
+struct record_head {
+  std::uint32_t bytes = 0;
+  std::uint32_t lane = 0;
+};
+constexpr std::size_t head_bytes = sizeof(record_head);
+static_assert(head_bytes == link_record::head_bytes);
+
+constexpr std::size_t record_bytes_max = link_record::piece_bytes;
+constexpr std::size_t read_bytes = std::size_t{512} << 10U;
+constexpr int reads_in_a_row = 4;
+
+} // namespace
+
+// -- writing --------------------------------------------------------------------------------------
+
+record_writer::record_writer(int socket, const std::optional<link_keys>& keys) : socket_(socket) {
+  if (keys)
+    cipher_.emplace(keys->sending, true);
+}
+
+void record_writer::begin() {
+  written_ = 0;
+  auto& front = now_.front;
+  const auto letters = front.size() - head_bytes;
+  const record_head head{static_cast<std::uint32_t>(letters + now_.piece.size()), now_.lane};
+  std::memcpy(front.data(), &head, head_bytes);
+  if (!cipher_)
+    return;
+  if (now_.piece.empty()) {
+    front.resize(head_bytes + letters + record_cipher::tag_bytes);
+    const std::span all{front};
+    cipher_->seal(all.first(head_bytes), all.subspan(head_bytes, letters), all.subspan(head_bytes));
+  } else {
+    const auto size = now_.piece.size() + record_cipher::tag_bytes;
+    sealed_.reserve(link_record::sealed_piece_bytes + record_cipher::tag_bytes);
+    cipher_->seal(front, bytes_in(now_.piece), {sealed_.data(), size});
+    now_.piece = {reinterpret_cast<const char*>(sealed_.data()), size};
+  }
+}
+
+int record_writer::write() {
+  const auto in_front = std::min(written_, now_.front.size());
+  const auto in_piece = written_ - in_front;
+  std::array<iovec, 2> parts{
+      iovec{now_.front.data() + in_front, now_.front.size() - in_front},
+      iovec{const_cast<char*>(now_.piece.data()) + in_piece, now_.piece.size() - in_piece}};
+  msghdr what{};
+  what.msg_iov = parts.data();
+  what.msg_iovlen = parts.size();
+  const auto sent = ::sendmsg(socket_, &what, MSG_DONTWAIT | MSG_NOSIGNAL);
+  if (sent < 0)
+    return errno;
+  written_ += static_cast<std::size_t>(sent);
+  return 0;
+}
+
+// -- reading --------------------------------------------------------------------------------------
+
+record_reader::record_reader(int socket, const std::optional<link_keys>& keys,
+                             std::size_t message_bytes_max)
+    : socket_(socket), message_bytes_max_(message_bytes_max) {
+  if (keys)
+    cipher_.emplace(keys->receiving, false);
+}
+
+expected<void> record_reader::read(letter_reader& to) {
+  to_ = &to;
+  // Streams that have nothing to read need no buffers.
+  thread_local std::vector<std::uint64_t> shared(read_bytes / sizeof(std::uint64_t));
+  const std::span buffer{reinterpret_cast<std::uint8_t*>(shared.data()), read_bytes};
+  std::copy(rest_.begin(), rest_.end(), buffer.begin());
+  auto have = rest_.size();
+  for (int i = 0; i < reads_in_a_row; ++i) {
+    const bool is_piece = begun_.missing > 0;
+    const auto room = is_piece ? begun_.missing : buffer.size() - have;
+    auto* const place = is_piece ? partial_[begun_.lane].end() : buffer.data() + have;
+    const auto size = ::recv(socket_, place, room, MSG_DONTWAIT);
+    if (size < 0 && (errno == EAGAIN || errno == EINTR))
+      break;
+    if (size <= 0)
+      return fail(errc::network_error,
+                  size == 0 ? "closed by the other side" : std::strerror(errno));
+    if (is_piece) {
+      begun_.missing -= static_cast<std::size_t>(size);
+      (void)advance(begun_.lane, static_cast<std::size_t>(size));
+      continue;
+    }
+    have += static_cast<std::size_t>(size);
+    const auto used = take_records(buffer.first(have));
+    if (!used)
+      return fail(errc::network_error, "it cannot be followed");
+    have -= *used;
+    std::memmove(buffer.data(), buffer.data() + *used, have);
+    if (static_cast<std::size_t>(size) < room)
+      break;
+  }
+  rest_.assign(buffer.begin(), buffer.begin() + static_cast<std::ptrdiff_t>(have));
+  return {};
+}
+
+std::optional<std::size_t> record_reader::take_records(std::span<std::uint8_t> from) {
+  const auto tag_bytes = cipher_ ? record_cipher::tag_bytes : 0;
+  std::size_t used = 0;
+  while (from.size() - used >= head_bytes) {
+    const auto rest = from.subspan(used);
+    record_head head;
+    std::memcpy(&head, rest.data(), head_bytes);
+    if (head.bytes > record_bytes_max)
+      return std::nullopt;
+    const auto size = head_bytes + head.bytes + tag_bytes;
+    if (rest.size() < size && (head.lane == 0 || cipher_))
+      break;
+    const bool is_sound =
+        head.lane == 0 ? take_batch(rest.first(size))
+                       : take_piece(head.lane, head.bytes, rest.first(std::min(size, rest.size())));
+    if (!is_sound)
+      return std::nullopt;
+    used += std::min(size, rest.size());
+    has_read_ = true;
+  }
+  return used;
+}
+
+bool record_reader::open(std::span<const std::uint8_t> record, std::uint8_t* to) {
+  const auto tag_at = record.size() - record_cipher::tag_bytes;
+  return cipher_->open(record.first(head_bytes), record.subspan(head_bytes, tag_at - head_bytes),
+                       to, record.subspan(tag_at));
+}
+
+bool record_reader::take_batch(std::span<std::uint8_t> record) {
+  record_head head;
+  std::memcpy(&head, record.data(), head_bytes);
+  const auto content = record.subspan(head_bytes, head.bytes);
+  if (cipher_ && !open(record, content.data()))
+    return false;
+  // Letters are aligned. The place of the head is free, so there is room to shift them.
+  const auto shift = reinterpret_cast<std::uintptr_t>(content.data()) % sizeof(std::uint64_t);
+  std::memmove(content.data() - shift, content.data(), content.size());
+  return take_letters({content.data() - shift, content.size()});
+}
+
+bool record_reader::take_letters(std::span<const std::uint8_t> from) {
+  while (!from.empty()) {
+    const auto next = wire::take_letter(from);
+    if (!next)
+      return false;
+    if (next->is_whole())
+      to_->on_letter(*next);
+    else if (!begin_partial(*next))
+      return false;
+  }
+  return true;
+}
+
+bool record_reader::begin_partial(const wire::letter& what) {
+  if (partial_.size() >= link_record::lanes_max || partial_.contains(what.lane))
+    return false;
+  auto& added = partial_[what.lane];
+  added.what = what;
+  added.sender_node.assign(what.sender_node.begin(), what.sender_node.end());
+  added.missing = what.bytes;
+  added.content = std::move(partial_spare_);
+  added.is_skipped = partial_bytes_ + what.bytes > message_bytes_max_;
+  added.content.reserve(added.is_skipped ? record_bytes_max : what.bytes);
+  if (!added.is_skipped)
+    partial_bytes_ += what.bytes;
+  return true;
+}
+
+/// Without keys the end of a piece may still be on its way. It is read to its place then.
+bool record_reader::take_piece(std::uint32_t lane, std::size_t bytes,
+                               std::span<const std::uint8_t> record) {
+  const auto at = partial_.find(lane);
+  if (at == partial_.end() || bytes == 0 || bytes > at->second.missing)
+    return false;
+  auto* const to = at->second.end();
+  if (cipher_)
+    return open(record, to) && advance(lane, bytes);
+  const auto begun = record.subspan(head_bytes);
+  std::copy(begun.begin(), begun.end(), to);
+  begun_ = {lane, bytes - begun.size()};
+  return begun.empty() || advance(lane, begun.size());
+}
+
+bool record_reader::advance(std::uint32_t lane, std::size_t bytes) {
+  const auto at = partial_.find(lane);
+  at->second.missing -= bytes;
+  if (at->second.missing > 0)
+    return true;
+  auto whole = std::move(at->second);
+  partial_.erase(at);
+  auto letter = whole.what;
+  letter.sender_node = whole.sender_node;
+  if (!whole.is_skipped) {
+    letter.content = {whole.content.data(), letter.bytes};
+    partial_bytes_ -= letter.bytes;
+  }
+  to_->on_letter(letter);
+  if (const auto size = whole.content.size();
+      size > partial_spare_.size() && size <= link_record::spare_bytes_max)
+    partial_spare_ = std::move(whole.content);
+  return true;
+}
+
+} // namespace caf_gossip::net
