@@ -328,13 +328,10 @@ void actor_directory::report(std::string what, std::string why) {
 // -- what other members publish -------------------------------------------------------------------
 
 std::shared_ptr<member_link> actor_directory::meet(const node_id& who, std::uint64_t incarnation) {
-  if (const auto known = others_.find(who);
-      known != others_.end() && known->second.incarnation < incarnation)
-    member_gone(who, incarnation);
-  auto& of = others_[who];
-  if (incarnation < of.incarnation)
+  if (!heed(who, monitors_.ask([&](auto& runs) { return runs.judge(who, incarnation); })))
     return nullptr;
-  of.incarnation = incarnation;
+  monitors_.ask([&](auto& runs) { runs.reach(who, incarnation); });
+  auto& of = others_[who];
   if (!of.link) {
     wire_->dismiss_clients([&](const net::caller& one) { return one.who.id == who; });
     of.link = wire_->link_to(caf_node_of(who));
@@ -359,12 +356,13 @@ void actor_directory::entry_changed(const gossip_update& what) {
     if (!actor)
       remove_actor(of, *what.map_key, actor_down_cause::withdrawn);
     else
-      set_actor(what.member_id, of, *what.map_key, *actor);
+      set_actor(what, of, *actor);
   }
 }
 
-void actor_directory::set_actor(const node_id& id, other_member& of, const std::string& key,
+void actor_directory::set_actor(const gossip_update& told, other_member& of,
                                 const published_actor& what) {
+  const auto key = told.map_key.value_or("");
   if (what.has_ended) {
     remove_actor(of, key, actor_down_cause::ended);
     return of.link->said_to_have_ended(what.id, what.end());
@@ -376,8 +374,8 @@ void actor_directory::set_actor(const node_id& id, other_member& of, const std::
   // The member may have said that it leaves before its names have come.
   if (of.listed.contains(key) || (of.link->is_parting() && !is_kept_while_leaving(what.name)))
     return;
-  const auto known = monitors_.find(id);
-  const member_ref member{id, of.incarnation, known ? known->address : authority{}};
+  const auto known = monitors_.ask([&](auto& runs) { return runs.member(told.member_id); });
+  const member_ref member{told.member_id, told.incarnation, known ? known->address : authority{}};
   const auto listed = make_listed(what.name, member, what.id, what.interface, nullptr, of.link);
   of.listed.emplace(key, listed);
   index_.add(listed);
@@ -390,11 +388,23 @@ void actor_directory::remove_actor(other_member& of, const std::string& key, act
   }
 }
 
-void actor_directory::member_gone(const node_id& who, std::uint64_t incarnation) {
-  const auto known = others_.find(who);
-  if (known == others_.end() || known->second.incarnation > incarnation)
-    return;
-  const auto gone = others_.extract(known);
+bool actor_directory::follow(const member_status_changed& what) {
+  const auto& who = what.member;
+  if (!heed(who.id, monitors_.ask([&](auto& runs) { return runs.judge(who, what.to); })))
+    return false;
+  monitors_.follow(what);
+  return true;
+}
+
+bool actor_directory::heed(const node_id& who, member_runs::verdict what) {
+  if (what.ends_reached)
+    forget(who);
+  return what.counts;
+}
+
+void actor_directory::forget(const node_id& who) {
+  monitors_.ask([&](auto& runs) { runs.give_up(who); });
+  const auto gone = others_.extract(who);
   const auto& of = gone.mapped();
   for (const auto& [key, listed] : of.listed)
     index_.remove(listed, actor_down_cause::member_gone);
@@ -404,7 +414,7 @@ void actor_directory::member_gone(const node_id& who, std::uint64_t incarnation)
 void actor_directory::give_up(member_link& link) {
   for (const auto& [id, other] : others_)
     if (other.link.get() == &link)
-      return member_gone(id, other.incarnation);
+      return forget(id);
   link.close();
 }
 
@@ -412,7 +422,7 @@ void actor_directory::node_stopped() {
   if (wire_)
     wire_->dismiss_clients([](const net::caller&) { return true; });
   while (!others_.empty())
-    member_gone(others_.begin()->first, others_.begin()->second.incarnation);
+    forget(others_.begin()->first);
 }
 
 std::uint64_t actor_directory::host(const caf::strong_actor_ptr& who) {
@@ -435,12 +445,10 @@ std::shared_ptr<member_link> actor_directory::link_to(const node_id& who) const 
 expected<void> actor_directory::let_in(const net::caller& guest) {
   if (auto member = require_member("be called"); !member)
     return member;
-  const auto known = monitors_.find(guest.who.id);
-  if (!guest.is_client && known && known->incarnation < guest.who.incarnation)
-    return fail(errc::stale_incarnation,
-                "this node still takes an earlier run of the caller for the member");
-  if (guest.is_client && known)
-    return fail(errc::authority_conflict, "a member has the gossip.node-id of this client");
+  if (auto allowed =
+          monitors_.ask([&](auto& runs) { return runs.may_call(guest.who, guest.is_client); });
+      !allowed)
+    return allowed;
   if (is_leaving_)
     return fail(errc::already_stopped, "this node leaves its cluster");
   return {};

@@ -48,6 +48,8 @@ public:
   [[nodiscard]] expected<void> require_enabled() const;
   /// Errors: invalid_state on a client, which cannot do `what`.
   [[nodiscard]] expected<void> require_member(std::string_view what) const;
+  /// Errors: already_stopped, after it has dismissed `who`, when the program ends.
+  expected<void> require_open(const caf::strong_actor_ptr& who) const;
 
   /// Publishes an actor of this system under a name of 1 to 255 printable bytes, until it ends.
   /// Others learn of it while this node runs. Errors: disabled, invalid_argument, limit_reached,
@@ -123,8 +125,8 @@ public:
   std::shared_ptr<member_link> meet(const node_id& who, std::uint64_t incarnation);
   /// Another member has changed what it publishes.
   void entry_changed(const gossip_update& what);
-  /// This incarnation of a member is gone, and so are those before.
-  void member_gone(const node_id& who, std::uint64_t incarnation);
+  /// Returns false if this is about a run that has been replaced.
+  bool follow(const member_status_changed& what);
   /// No member is behind this link.
   void give_up(member_link& link);
   /// Lets others reach an actor that this node has spawned for one of them. The actor system does
@@ -151,14 +153,11 @@ private:
   };
 
   struct other_member {
-    std::uint64_t incarnation = 0;
     std::shared_ptr<member_link> link;
     /// By their keys in the state.
     std::map<std::string, listed_actor_ptr> listed;
   };
 
-  /// Errors: already_stopped, after it has dismissed `who`, when the program ends.
-  expected<void> require_open(const caf::strong_actor_ptr& who) const;
   expected<void> write(const std::string& key, const published_actor& what);
   /// Forgets an actor of this node without a word to other nodes.
   void release(const std::string& key);
@@ -167,8 +166,10 @@ private:
   void own_actor_ended(caf::actor_id id, const caf::error& reason);
   /// The caller holds the lock.
   [[nodiscard]] std::string take_key();
-  void set_actor(const node_id& id, other_member& of, const std::string& key,
-                 const published_actor& what);
+  /// Does what the verdict says, and returns whether what was told counts.
+  bool heed(const node_id& who, member_runs::verdict what);
+  void forget(const node_id& who);
+  void set_actor(const gossip_update& told, other_member& of, const published_actor& what);
   void remove_actor(other_member& of, const std::string& key, actor_down_cause why);
 
   caf::actor_system& system_;

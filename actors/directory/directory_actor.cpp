@@ -226,21 +226,15 @@ void directory_actor::started() {
 
 void directory_actor::follow(const member_status_changed& what) {
   const auto& who = what.member;
-  auto& monitors = context_.directory->monitors();
+  if (!context_.directory->follow(what))
+    return;
   if (is_final(what.to)) {
-    if (monitors.has_successor(who))
-      return;
-    context_.directory->member_gone(who.id, who.incarnation);
-    monitors.member_gone(who, what.why);
     if (follower_)
       follower_->remove(who.id);
     if (guide_ && self_)
       guide_->tell_death(who.id);
     return;
   }
-  // Before `let_in` lets it call.
-  context_.directory->member_gone(who.id, who.incarnation - 1);
-  monitors.member_came(who);
   if (const auto link = follower_ ? context_.directory->meet(who.id, who.incarnation) : nullptr)
     follower_->add(who.id, link);
   if (self_ && who.id == self_->id && who.incarnation > self_->incarnation)
@@ -250,7 +244,7 @@ void directory_actor::follow(const member_status_changed& what) {
 void directory_actor::stopped() {
   self_.reset();
   context_.directory->finish_leave();
-  for (const auto& who : context_.directory->monitors().members())
+  for (const auto& who : context_.directory->monitors().ask(&member_runs::members))
     follow({{}, who, member_status::up, member_status::removed, {}, false});
   context_.directory->node_stopped();
   context_.directory->let_go();
@@ -270,7 +264,7 @@ void directory_actor::connect(const std::shared_ptr<member_link>& link, time_poi
 }
 
 std::optional<member_ref> directory_actor::member_at(const caf::node_id& node) const {
-  for (auto& one : context_.directory->monitors().members())
+  for (auto& one : context_.directory->monitors().ask(&member_runs::members))
     if (caf_node_of(one.id) == node)
       return std::move(one);
   return std::nullopt;

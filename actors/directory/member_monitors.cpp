@@ -35,7 +35,7 @@ expected<void> member_monitors::monitor(const node_id& member, const caf::strong
   if (auto allowed = check(who); !allowed)
     return allowed;
   const std::lock_guard guard{mutex_};
-  if (!members_.contains(member)) {
+  if (!runs_.member(member)) {
     tell(who, {{member, 0, {}}, {}});
     return {};
   }
@@ -43,39 +43,15 @@ expected<void> member_monitors::monitor(const node_id& member, const caf::strong
   return {};
 }
 
-void member_monitors::member_came(const member_ref& who) {
+void member_monitors::follow(const member_status_changed& what) {
   const std::lock_guard guard{mutex_};
-  members_.insert_or_assign(who.id, who);
-}
-
-bool member_monitors::has_successor(const member_ref& who) const {
-  const std::lock_guard guard{mutex_};
-  const auto known = members_.find(who.id);
-  return known != members_.end() && known->second.incarnation > who.incarnation;
-}
-
-void member_monitors::member_gone(const member_ref& who, const cause& why) {
-  const std::lock_guard guard{mutex_};
-  members_.erase(who.id);
-  const auto [first, last] = monitors_.equal_range(who.id);
+  runs_.follow(what.member, what.to);
+  if (runs_.member(what.member.id))
+    return;
+  const auto [first, last] = monitors_.equal_range(what.member.id);
   for (auto i = first; i != last; ++i)
-    tell(i->second, {who, why});
+    tell(i->second, {what.member, what.why});
   monitors_.erase(first, last);
-}
-
-std::vector<member_ref> member_monitors::members() const {
-  const std::lock_guard guard{mutex_};
-  std::vector<member_ref> result;
-  result.reserve(members_.size());
-  for (const auto& [id, who] : members_)
-    result.push_back(who);
-  return result;
-}
-
-std::optional<member_ref> member_monitors::find(const node_id& who) const {
-  const std::lock_guard guard{mutex_};
-  const auto known = members_.find(who);
-  return known == members_.end() ? std::nullopt : std::optional{known->second};
 }
 
 std::vector<caf::strong_actor_ptr> member_monitors::release() {

@@ -2,16 +2,17 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <mutex>
-#include <optional>
 #include <vector>
 
 #include <caf/actor_control_block.hpp>
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
-#include "caf_gossip/membership/members/cause.hpp"
+#include "caf_gossip/membership/event.hpp"
+#include "caf_gossip/planes/member_runs.hpp"
 
 namespace caf_gossip {
 
@@ -28,20 +29,21 @@ public:
   /// Errors: as above.
   expected<void> monitor(const node_id& member, const caf::strong_actor_ptr& who);
 
-  void member_came(const member_ref& who);
-  /// Tells whether a later incarnation of the member is there.
-  [[nodiscard]] bool has_successor(const member_ref& who) const;
-  void member_gone(const member_ref& who, const cause& why);
-
-  [[nodiscard]] std::vector<member_ref> members() const;
-  [[nodiscard]] std::optional<member_ref> find(const node_id& who) const;
+  /// Tells those who monitor a member that is gone.
+  void follow(const member_status_changed& what);
+  /// Calls a function of the runs, under the lock.
+  template <class Call>
+  auto ask(Call what) {
+    const std::lock_guard guard{mutex_};
+    return std::invoke(what, runs_);
+  }
 
   /// Forgets all who monitor members, and returns them.
   std::vector<caf::strong_actor_ptr> release();
 
 private:
-  mutable std::mutex mutex_;
-  std::map<node_id, member_ref> members_;
+  std::mutex mutex_;
+  member_runs runs_;
   std::multimap<node_id, caf::strong_actor_ptr> monitors_;
 };
 
