@@ -491,7 +491,7 @@ bool simulator::start_converged(std::uint32_t count, duration limit) {
 std::shared_ptr<node_signatures> simulator::keys_of(const node_id& who) const {
   if (signatures)
     return signatures(who);
-  return cfg.security_trust == "pinned" ? std::make_shared<toy_signatures>(who) : nullptr;
+  return trust_of(cfg) == trust_kind::pinned ? std::make_shared<toy_signatures>(who) : nullptr;
 }
 
 /// Answers the join request of a node that nobody has heard.

@@ -101,7 +101,7 @@ void saved_state::check_machine(const config& cfg, const std::string& machine) {
     return;
   const auto found =
       "'" + folder_.path().string() + "' is of the node '" + last_.id + "' on another machine";
-  if (cfg.security_trust == "listed") {
+  if (trust_of(cfg) == trust_kind::listed) {
     problem_ = found + ". If it was copied, empty it here: two nodes cannot have one name";
     return;
   }
@@ -145,14 +145,14 @@ expected<net::node_keys::secret> read_or_make(const state_folder& folder) {
 expected<std::shared_ptr<net::node_keys>> open_node_keys(const config& cfg, saved_state& saved,
                                                          unix_time now) {
   const auto& folder = saved.folder();
-  if (cfg.security_trust == "keys")
+  if (trust_of(cfg) == trust_kind::keys)
     return nullptr;
   const auto own = read_or_make(folder);
   if (!own)
     return tl::unexpected{own.error()};
   // Twice as many as there can be members, so that those of former ones are forgotten rarely.
   const auto keys_max = 2 * (std::size_t{cfg.members_max} + cfg.tombstones_max);
-  const net::node_keys::options how{cfg.security_trust == "signing", cfg.security_nodes_file,
+  const net::node_keys::options how{trust_of(cfg) == trust_kind::signing, cfg.security_nodes_file,
                                     keys_max};
   auto keys = std::make_shared<net::node_keys>(cfg.node_id, cfg.cluster_name, *own, how);
   const auto time = static_cast<std::uint64_t>(now.time_since_epoch().count());

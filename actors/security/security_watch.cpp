@@ -26,7 +26,7 @@ std::vector<std::string> risks_of(const config& cfg) {
     result.push_back("this node listens on " + cfg.bind_address
                      + " without keys: everybody who can reach it can change the cluster; "
                        "gossip.security-keyring-file ends that");
-  if (!cfg.security_nodes_file.empty() && cfg.security_trust != "listed")
+  if (!cfg.security_nodes_file.empty() && trust_of(cfg) != trust_kind::listed)
     result.push_back("nodes that are not in " + cfg.security_nodes_file
                      + " may come too; gossip.security-trust=listed ends that");
   std::error_code failure;

@@ -1,5 +1,7 @@
 #include "caf_gossip/base/config/config.hpp"
 
+#include <algorithm>
+
 #include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 
@@ -33,11 +35,11 @@ expected<void> check_relations(const config& cfg) {
     return refuse("heartbeat-expiration", show(cfg.heartbeat_expiration),
                   "times longer than gossip.interval = " + show(cfg.gossip_interval)
                       + ", or disabled");
-  if (cfg.security_trust != "keys" && cfg.state_dir.empty())
+  if (trust_of(cfg) != trust_kind::keys && cfg.state_dir.empty())
     return refuse(
         "security-trust", show(cfg.security_trust),
         "keys, and the others together with gossip.state-dir, where the node keeps its key");
-  if (cfg.security_trust == "listed" && cfg.security_nodes_file.empty())
+  if (trust_of(cfg) == trust_kind::listed && cfg.security_nodes_file.empty())
     return refuse("security-trust", show(cfg.security_trust),
                   "listed together with gossip.security-nodes-file");
   if (is_client(cfg) && !cfg.actors_enabled)
@@ -59,6 +61,11 @@ expected<void> check_relations(const config& cfg) {
 }
 
 } // namespace
+
+trust_kind trust_of(const config& cfg) {
+  const auto* name = std::find(trust_names.begin(), trust_names.end(), cfg.security_trust);
+  return static_cast<trust_kind>(name - trust_names.begin());
+}
 
 tl::unexpected<error> not_for_clients(std::string_view what) {
   return fail(errc::invalid_state, "this node is a client, and cannot " + std::string{what}

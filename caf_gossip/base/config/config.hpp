@@ -24,6 +24,7 @@ inline constexpr std::array<std::string_view, 4> detector_names{"overdue-heartbe
 /// keys: whoever has the keys of the cluster. signing: the same, but this node signs. pinned: the
 /// node itself, by the first key that came with its id. listed: the same, and only nodes on a list.
 inline constexpr std::array<std::string_view, 4> trust_names{"keys", "signing", "pinned", "listed"};
+enum class trust_kind : std::uint8_t { keys, signing, pinned, listed };
 
 /// The values of the setting `in-partition`; the first is the default.
 inline constexpr std::array<std::string_view, 3> partition_names{"everybody", "majority", "oldest"};
@@ -204,6 +205,9 @@ struct config {
 [[nodiscard]] inline bool is_client(const config& cfg) {
   return cfg.mode == "client";
 }
+
+/// Only for settings that are valid.
+[[nodiscard]] trust_kind trust_of(const config& cfg);
 
 /// Returns the error for what only members can do: invalid_state. `what` follows "cannot".
 [[nodiscard]] tl::unexpected<error> not_for_clients(std::string_view what);
