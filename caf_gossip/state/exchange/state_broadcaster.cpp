@@ -115,7 +115,7 @@ void state_broadcaster::entry_changed(const node_id& owner, const std::string& s
 }
 
 void state_broadcaster::entries_received(const node_id& owner, const gossip_member_state& entries) {
-  const auto limit = transmissions_of(node_.cfg.dissemination_retransmit, exchange_.size() + 1);
+  const auto limit = transmissions();
   for (const auto& [key, entry] : entries) {
     const auto* own = node_.store.find(owner, key);
     if (own != nullptr && own->sequence_number == entry.sequence_number)
@@ -128,7 +128,7 @@ void state_broadcaster::entries_received(const node_id& owner, const gossip_memb
 void state_broadcaster::tick() {
   if (!schedule_.is_burst_due(node_.now))
     return;
-  const auto limit = transmissions_of(node_.cfg.dissemination_retransmit, exchange_.size() + 1);
+  const auto limit = transmissions();
   bool has_sent = false;
   for (const auto& [peer, source, watermark] : exchange_.sample_behind()) {
     auto updates =

@@ -95,6 +95,10 @@ public:
 
 private:
   void send_deltas(std::uint32_t count);
+  /// How often one update is sent at the present size of the cluster.
+  [[nodiscard]] std::uint32_t transmissions() const {
+    return transmissions_of(node_.cfg.dissemination_retransmit, exchange_.size() + 1);
+  }
 
   state_context& node_;
   delta_exchange& exchange_;
