@@ -594,7 +594,7 @@ expected<void> membership_coordinator::on(const envelope& head, const suspicion_
 expected<void> membership_coordinator::on(const envelope& head, const join_request& what) {
   parts_->self_check.reached_by_stranger();
   if (what.is_for(node_.self.id))
-    parts_->joining.asked_by(head.sender.id);
+    parts_->joining.asked_by(head.sender);
   return parts_->admission.handle(head, what);
 }
 
@@ -658,10 +658,14 @@ void membership_coordinator::rejected(std::uint64_t correlation, const authority
 void membership_coordinator::refused_by_seed(std::uint64_t correlation, const authority& seed,
                                              const node_id& by, const refusal& why) {
   parts_->joining.refused(correlation, seed, by, why);
-  // The incarnation was too low: an earlier run of this node had a clock that was ahead.
+  // This incarnation is dead there, or an earlier run of this node had a clock that was ahead.
   const bool is_possible = why.known_incarnation >= node_.self.incarnation
                            && why.known_incarnation < highest_version(node_.clock.at(node_.now));
-  if (is_possible && node_.cfg.rejoin_when_declared_dead && !parts_->rejoin.has_just_come_back())
+  if (!is_possible || !node_.cfg.rejoin_when_declared_dead || parts_->rejoin.has_just_come_back())
+    return;
+  if (parts_->partition_healing.contradicts(by))
+    parts_->joining.ask_again({by, 0, seed}, node_.cfg.reconnect_interval);
+  else
     begin_incarnation(why.known_incarnation, seed);
 }
 

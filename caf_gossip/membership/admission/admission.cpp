@@ -28,8 +28,9 @@ std::string has_no_name(const authority& where) {
 // -- who is refused -----------------------------------------------------------------------------
 
 std::optional<refusal> admission::reason_to_refuse(const record& newcomer) const {
+  // A node that is joining names no time, so the newcomer can tell them apart.
   if (node_.is<life::client>() || node_.is<life::leaving>() || node_.is_declared_dead())
-    return refusal{errc::invalid_state, "this node does not admit members"};
+    return refusal{errc::invalid_state, "this node does not admit members", 0, milliseconds{1}};
   if (!is_valid(newcomer) || is_unspecified(newcomer.address.host)
       || newcomer.incarnation > highest_version(node_.clock.at(node_.now)))
     return refusal{errc::invalid_config, to_string(newcomer) + " is out of bounds"};

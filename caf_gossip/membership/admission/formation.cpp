@@ -24,6 +24,7 @@ void formation::start(const std::vector<authority>& seeds, bool is_first_seed, t
 
 void formation::stop() {
   since_ = never;
+  refused_at_.reset();
   seeds_.clear();
   others_.clear();
 }
@@ -59,6 +60,10 @@ void formation::is_joining(const node_id& other, time_point now) {
     others_.insert_or_assign(other, now);
 }
 
+void formation::refused(time_point now) {
+  refused_at_ = now;
+}
+
 bool formation::is_lowest(const node_id& self, time_point now) const {
   bool hears_somebody = false;
   for (const auto& [id, heard_at] : others_) {
@@ -78,21 +83,25 @@ time_point formation::seeds_until() const {
   return result;
 }
 
+time_point formation::others_until() const {
+  return std::max(since_ + others_wait, refused_at_ ? *refused_at_ + forget_after : time_point{});
+}
+
 bool formation::is_due(const node_id& self, time_point now) const {
   if (since_ == never || now < held_until_)
     return false;
-  if (is_first_seed_)
+  if (is_first())
     return now >= seeds_until();
-  return now >= since_ + others_wait && is_lowest(self, now);
+  return now >= others_until() && is_lowest(self, now);
 }
 
 time_point formation::next_deadline(time_point now) const {
   if (since_ == never)
     return never;
-  if (is_first_seed_)
+  if (is_first())
     return std::max({now, held_until_, seeds_until()});
   // Later on, what others send decides.
-  const auto next = std::max(held_until_, since_ + others_wait);
+  const auto next = std::max(held_until_, others_until());
   return now < next ? next : never;
 }
 

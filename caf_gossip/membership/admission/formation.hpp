@@ -6,10 +6,13 @@
 ///   one second at most.
 /// * Other nodes wait three seconds. Then, of all joining nodes that have heard each other, the one
 ///   with the lowest id forms the cluster. A node that hears nobody never does.
-/// * Both times begin when this node knows who its seeds are (seed_list.hpp).
+/// * A node that a member has refused is one of the other nodes, and waits until no member has done
+///   so for 15 seconds: whoever waits for it must not wait for ever.
+/// * These times begin when this node knows who its seeds are (seed_list.hpp).
 #pragma once
 
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "caf_gossip/base/member_ref.hpp"
@@ -38,20 +41,30 @@ public:
   void no_cluster_at(const authority& seed);
   /// This node is joining as well.
   void is_joining(const node_id& other, time_point now);
+  /// There is a cluster, and this node has to wait for it.
+  void refused(time_point now);
 
+  /// Does this node leave it to that one to form the cluster?
+  [[nodiscard]] bool waits_for(const node_id& other, const node_id& self) const {
+    return !is_first() && other < self && others_.contains(other);
+  }
   /// Must this node form a cluster now?
   [[nodiscard]] bool is_due(const node_id& self, time_point now) const;
   [[nodiscard]] time_point next_deadline(time_point now) const;
 
 private:
+  [[nodiscard]] bool is_first() const { return is_first_seed_ && !refused_at_; }
   [[nodiscard]] bool is_lowest(const node_id& self, time_point now) const;
   /// The end of the longest wait for a seed.
   [[nodiscard]] time_point seeds_until() const;
+  /// From when on the lowest of the joining nodes forms the cluster.
+  [[nodiscard]] time_point others_until() const;
 
   /// When this node began to wait; `never` = it does not wait.
   time_point since_ = never;
   time_point held_until_{};
   bool is_first_seed_ = false;
+  std::optional<time_point> refused_at_;
   /// How long each seed may still answer.
   std::map<authority, time_point> seeds_;
   /// When each other joining node was last heard.

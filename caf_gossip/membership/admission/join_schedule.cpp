@@ -42,16 +42,18 @@ void join_schedule::extend(const std::vector<authority>& seeds, time_point now) 
   next_ = now;
 }
 
-void join_schedule::add(const authority& seed, time_point now) {
+bool join_schedule::add(const authority& seed, time_point now) {
   if (!active()) {
     start({seed}, now);
     rounds_left_ = rounds_max;
     added_ = 1;
-  } else if (added_ < seeds_added_max
-             && std::find(seeds_.begin(), seeds_.end(), seed) == seeds_.end()) {
+  } else if (std::find(seeds_.begin(), seeds_.end(), seed) == seeds_.end()) {
+    if (added_ >= seeds_added_max)
+      return false;
     seeds_.push_back(seed);
     ++added_;
   }
+  return true;
 }
 
 void join_schedule::stop() {

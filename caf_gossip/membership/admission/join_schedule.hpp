@@ -31,8 +31,8 @@ public:
   void extend(const std::vector<authority>& seeds, time_point now);
 
   /// Asks `seed`, too. Of such there are few: without effect when there are 16 already. When nobody
-  /// else is being asked, it gives up after eight rounds.
-  void add(const authority& seed, time_point now);
+  /// else is being asked, it gives up after eight rounds. Returns whether `seed` is asked.
+  bool add(const authority& seed, time_point now);
 
   /// Returns the seed to ask now, if it is time. `correlation` is the number of that request.
   std::optional<authority> next_attempt(std::uint64_t correlation, random_source& random,

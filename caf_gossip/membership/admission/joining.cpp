@@ -108,8 +108,12 @@ void joining::form_cluster() {
 
 void joining::join_through(const authority& who) {
   looked_for_.erase(who);
-  if (!node_.is<life::client>() && !node_.is<life::leaving>() && !node_.is_declared_dead())
-    schedule_.add(who, node_.now);
+  add_contact(who);
+}
+
+bool joining::add_contact(const authority& who) {
+  return !node_.is<life::client>() && !node_.is<life::leaving>() && !node_.is_declared_dead()
+         && schedule_.add(who, node_.now);
 }
 
 expected<void> joining::join_as_ordered(const authority& who) {
@@ -127,8 +131,8 @@ expected<void> joining::join_as_ordered(const authority& who) {
 }
 
 void joining::join_through(const member_ref& member) {
-  join_through(member.address);
-  look_for(member);
+  if (add_contact(member.address))
+    look_for(member);
 }
 
 void joining::look_for(const member_ref& member) {
@@ -222,9 +226,17 @@ void joining::reached_itself(std::uint64_t correlation) {
   formation_.is_itself(*seed, !was_first && seeds_.is_first());
 }
 
-void joining::asked_by(const node_id& joiner) {
-  if (!node_.has_roster && joiner != node_.self.id)
-    formation_.is_joining(joiner, node_.now);
+void joining::asked_by(const member_ref& joiner) {
+  if (node_.has_roster || joiner.id == node_.self.id)
+    return;
+  formation_.is_joining(joiner.id, node_.now);
+  if (formation_.waits_for(joiner.id, node_.self.id)) // It need not be a seed.
+    join_through(joiner);
+}
+
+void joining::ask_again(const member_ref& seed, duration after) {
+  join_through(seed);
+  schedule_.postpone(after, node_.now);
 }
 
 expected<void> joining::awaits(const envelope& head) const {
@@ -254,16 +266,16 @@ void joining::refused(std::uint64_t correlation, const authority& seed, const no
   const bool is_ordered = asked && ordered_.erase(*asked) > 0;
   node_.emit(join_refused{{}, is_ordered ? *asked : seed, why.code, why.text});
   // This node is heard again. If it is kept out because it is unstable, it need not hurry.
-  if (why.retry_after.count() > 0)
+  if (why.retry_after.count() > 0 && why.code != errc::invalid_state)
     schedule_.pause_at_most(node_.cfg.join_retry_max);
   schedule_.postpone(node_.trust.wait_for_one(why.retry_after), node_.now);
   if (why.code == errc::unknown_authority && asked)
     return give_up(*asked);
   if (why.code != errc::invalid_state && why.code != errc::wrong_cluster)
-    return formation_.stop(); // There is a cluster, and this node has to wait for it.
+    return formation_.refused(node_.now);
   if (asked)
     formation_.no_cluster_at(*asked);
-  if (!by.empty() && by != node_.self.id)
+  if (!by.empty() && by != node_.self.id && why.retry_after.count() == 0)
     formation_.is_joining(by, node_.now);
 }
 

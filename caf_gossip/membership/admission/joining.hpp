@@ -68,8 +68,10 @@ public:
 
   /// A join request of this node came back to it, so that a seed is this node itself.
   void reached_itself(std::uint64_t correlation);
-  /// This node was asked by one that is joining as well.
-  void asked_by(const node_id& joiner);
+  /// This node was asked by one that is joining as well, or has formed a cluster meanwhile.
+  void asked_by(const member_ref& joiner);
+  /// Asks a seed once more, after this time.
+  void ask_again(const member_ref& seed, duration after);
 
   /// Is the message an answer to an open join request? Errors: invalid_state.
   [[nodiscard]] expected<void> awaits(const envelope& head) const;
@@ -122,6 +124,7 @@ private:
   };
 
   void take(seed_answers answers);
+  bool add_contact(const authority& who);
   void request_page(const authority& from, const node_id& after);
   void ask(const authority& seed, std::uint64_t correlation);
   void form_cluster();

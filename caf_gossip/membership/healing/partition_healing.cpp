@@ -83,6 +83,16 @@ partition_healing::reaction partition_healing::reaction_to(const envelope& head,
   return is_dead_here && !is_larger_side() ? reaction::give_way : reaction::none;
 }
 
+bool partition_healing::contradicts(const node_id& seed) {
+  const auto* entry = node_.members.table().find(seed);
+  if (!node_.is<life::member>() || entry == nullptr || !is_lost(*entry) || !is_larger_side()
+      || contradicted_ == ref_of(*entry->rec))
+    return false;
+  contradicted_ = ref_of(*entry->rec);
+  ping_dead(*entry);
+  return true;
+}
+
 /// Counts the active members against the lost ones. With as many of both, the side of the first
 /// member on the ring is the larger one.
 bool partition_healing::is_larger_side() const {

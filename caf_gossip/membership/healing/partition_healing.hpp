@@ -43,6 +43,10 @@ public:
   /// run. Only this much is believed of senders that are not members.
   [[nodiscard]] reaction reaction_to(const envelope& head, const record& own) const;
 
+  /// A seed has refused this member as dead. If the seed is dead here, and its side the smaller
+  /// one, tells it so and returns true. But only once: both sides may have grown meanwhile.
+  [[nodiscard]] bool contradicts(const node_id& seed);
+
   [[nodiscard]] time_point next_deadline() const override;
 
 private:
@@ -53,6 +57,7 @@ private:
 
   node_context& node_;
   time_point next_ = never;
+  member_ref contradicted_;
 };
 
 } // namespace caf_gossip

@@ -106,7 +106,7 @@ BOOST_AUTO_TEST_CASE(seeds_of_its_own_are_asked_for_ever_whoever_is_added) {
 
 BOOST_AUTO_TEST_CASE(only_a_few_can_be_added) {
   for (std::uint16_t port = 1; port <= 17; ++port)
-    sut.add({"many", port}, now);
+    BOOST_TEST(sut.add({"many", port}, now) == (port <= 16));
   BOOST_TEST(sut.seeds().size() == 16U);
   sut.stop();
   sut.add(b, now);

@@ -42,6 +42,15 @@ BOOST_AUTO_TEST_CASE(are_asked_by_their_names) {
   BOOST_TEST(sent<join_request>(a)[0].receiver == "a");
 }
 
+BOOST_AUTO_TEST_CASE(are_asked_by_their_names_after_they_have_called) {
+  start_again({}, {a});
+  (void)receive(a, ping{1, {record_of(named("self", 99), dead)}});
+  forget();
+  pass(1s);
+  BOOST_REQUIRE(!sent<join_request>(a).empty());
+  BOOST_TEST(sent<join_request>(a)[0].receiver == "a");
+}
+
 BOOST_AUTO_TEST_CASE(without_a_name_are_asked_like_seeds) {
   start_again({b.address}, {{"", 0, a.address}, {"old", 0, b.address}});
   pass(1s);
