@@ -83,8 +83,9 @@ struct topic_factory {
 expected<void> reload_all_keys(net::transport& network, net::node_keys* keys, actor_wire* actors) {
   const auto removed = network.keys_removed();
   auto done = network.reload_keys();
-  if (done && keys != nullptr)
-    done = keys->reload();
+  // Who is taken off the list must not stay because another file is bad.
+  if (const auto listed = keys == nullptr ? done : keys->reload(); done)
+    done = listed;
   if (actors == nullptr)
     return done;
   for (const auto& link : actors->links())

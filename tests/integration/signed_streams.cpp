@@ -143,7 +143,9 @@ BOOST_AUTO_TEST_CASE(end_when_a_node_is_taken_off_the_list) {
     BOOST_REQUIRE(one->facade().reload_keys());
     BOOST_TEST(one->facade().actor_metrics().connections_lost == 0U);
     write("nodes", first);
-    BOOST_REQUIRE(one->facade().reload_keys());
+    if (!has_called) // The list counts although another file cannot be read.
+      write("keys", "no key");
+    BOOST_REQUIRE(one->facade().reload_keys().has_value() == has_called);
     BOOST_TEST(one->facade().actor_metrics().connections_lost == 1U);
     BOOST_TEST(ask(*one, of_two) == errc::not_authentic);
     BOOST_TEST(ask(*two, of_one) != errc::none);

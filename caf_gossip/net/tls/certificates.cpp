@@ -182,6 +182,15 @@ expected<void> use_authorities(SSL_CTX* context, const std::string& file) {
   });
 }
 
+expected<void> check_dates(SSL_CTX* context, const std::string& file) {
+  const auto* const own = SSL_CTX_get0_certificate(context);
+  if (X509_cmp_current_time(X509_get0_notBefore(own)) > 0)
+    return unusable(file, "has a certificate that is not valid yet by the clock of this host");
+  if (X509_cmp_current_time(X509_get0_notAfter(own)) < 0)
+    return unusable(file, "has a certificate that has expired; other nodes refuse it");
+  return {};
+}
+
 expected<void> read_files(SSL_CTX* context, const certificate_files& from) {
   return use_own(context, from.own).and_then([&] { return use_key(context, from); }).and_then([&] {
     return use_authorities(context, from.authorities);
@@ -204,6 +213,10 @@ expected<void> certificates::read() {
   if (auto loaded = read_files(fresh.get(), from_); !loaded)
     return loaded;
   const std::lock_guard guard{mutex_};
+  // A node may start before its clock is set.
+  if (context_)
+    if (auto valid = check_dates(fresh.get(), from_.own); !valid)
+      return valid;
   context_ = std::move(fresh);
   return {};
 }

@@ -26,8 +26,9 @@ public:
 
   [[nodiscard]] bool are_used() const { return from_.any(); }
 
-  /// Reads the files, at first or again. Errors: invalid_config naming the file; connections go on
-  /// with the certificates of before. Without effect if there are no files.
+  /// Reads the files, at first or again. Errors: invalid_config naming the file, the second time
+  /// also for its dates; connections go on with the certificates of before. Without effect if there
+  /// are no files.
   expected<void> read();
 
   /// From now on a certificate for `name` also counts for `address`.

@@ -184,6 +184,15 @@ BOOST_AUTO_TEST_CASE(a_new_certificate_counts_without_a_restart) {
   BOOST_TEST(reaches(*client));
 }
 
+BOOST_AUTO_TEST_CASE(an_expired_certificate_does_not_replace_a_valid_one) {
+  authority.expire("server");
+  const auto read = server->reload_keys();
+  BOOST_REQUIRE(!read.has_value());
+  BOOST_TEST(read.error().text.find("server.pem' has a certificate that has expired")
+             != std::string::npos);
+  BOOST_TEST(reaches(*make(authority.issue("client"))));
+}
+
 BOOST_AUTO_TEST_CASE(files_that_do_not_fit_are_named) {
   const auto good = authority.issue("node");
   const auto refused = [](const net::certificate_files& files) {

@@ -33,6 +33,12 @@ public:
     return {path(name + ".pem"), path(name + ".key"), path("authority.pem")};
   }
 
+  /// Replaces the certificate of a node by one that ends when it begins.
+  void expire(const std::string& name) const {
+    run("openssl req -new -subj /CN=expired -key '" + path(name + ".key")
+        + "' | openssl x509 -req -days 0 -out '" + path(name + ".pem") + "'" + signed_by(*this));
+  }
+
   [[nodiscard]] std::string path(const std::string& file) const { return folder_ + "/" + file; }
 
 private:
@@ -41,10 +47,14 @@ private:
   }
 
   void make(const std::string& name, const std::string& more) const {
-    const auto command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes"
-                         " -days 365 -subj '/CN="
-                         + name + "' -keyout '" + path(name + ".key") + "' -out '"
-                         + path(name + ".pem") + "'" + more + " 2>'" + path("log") + "'";
+    run("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 365"
+        " -subj '/CN="
+        + name + "' -keyout '" + path(name + ".key") + "' -out '" + path(name + ".pem") + "'"
+        + more);
+  }
+
+  void run(std::string command) const {
+    command += " 2>'" + path("log") + "'";
     if (std::system(command.c_str()) != 0) // NOLINT(concurrency-mt-unsafe)
       throw std::runtime_error{"failed: " + command};
   }
