@@ -369,6 +369,9 @@ void cluster_module::dismiss_users() {
   const auto own = actors();
   if (directory_)
     directory_->dismiss(own);
+  if (const auto topics = system_.groups().get_module(topic_module_name))
+    if (const auto* ours = dynamic_cast<const topic_module*>(&*topics))
+      ours->dismiss_subscribers();
   caf::scoped_actor self{system_, true};
   self->request(stream_, end_limit, dismiss_subscribers{own})
       .receive([]() {}, [](const caf::error&) {});

@@ -12,6 +12,7 @@
 #include <caf/serializer.hpp>
 
 #include "actors/directory/published_actor.hpp"
+#include "actors/ending.hpp"
 #include "actors/error.hpp"
 #include "actors/links/actor_wire.hpp"
 #include "actors/module/module.hpp"
@@ -19,6 +20,8 @@
 namespace caf_gossip {
 
 namespace {
+
+static_assert(topic_prefix.size() + 245 == 255);
 
 /// Topics and actors of users have names of their own.
 std::string directory_name(const std::string& topic) {
@@ -76,6 +79,12 @@ void topic_subscribers::clear() {
   gone.swap(all_);
 }
 
+void topic_subscribers::dismiss() const {
+  const std::lock_guard guard{mutex_};
+  for (const auto& [address, one] : all_)
+    caf_gossip::dismiss(one.first);
+}
+
 bool topic_subscribers::empty() const {
   const std::lock_guard guard{mutex_};
   return all_.empty();
@@ -128,18 +137,20 @@ bool topic_group::subscribe(caf::strong_actor_ptr who) {
     return false;
   const std::lock_guard guard{mutex_};
   const auto directory = directory_of(system());
-  if (relay_ || !directory)
+  if (!directory || !directory->require_open(who) || relay_)
     return true;
   caf::actor_config cfg;
   relay_ = caf::make_actor<topic_relay, caf::strong_actor_ptr>(
       system().next_actor_id(), system().node(), &system(), cfg, subscribers_, directory->wire());
   // A program that reaches no other nodes has a local group.
   if (const auto done = directory->publish(directory_name(identifier()), relay_, {});
-      !done && done.error().code == errc::limit_reached) {
+      !done
+      && (done.error().code == errc::limit_reached
+          || done.error().code == errc::authority_conflict)) {
     end_relay();
     directory->report(
         "topic " + identifier(),
-        "messages of other nodes do not come, until one more actor joins and there is room: "
+        "messages of other nodes do not come, until this is mended and one more actor joins: "
             + done.error().text);
   }
   return true;
@@ -173,13 +184,16 @@ void topic_group::stop() {
 // -- topic_module ---------------------------------------------------------------------------------
 
 caf::expected<caf::group> topic_module::get(const std::string& topic) {
-  if (auto valid = check_actor_name(directory_name(topic)); !valid)
-    return to_caf(valid.error());
+  if (!check_actor_name(directory_name(topic)))
+    return to_caf(
+        {errc::invalid_argument,
+         in_quotes(topic)
+             + " is no name of a topic; allowed are up to 245 bytes without control characters"});
   const std::lock_guard guard{mutex_};
   if (topics_.size() >= sweep_at_) {
     std::erase_if(topics_, [](const auto& one) {
       return one.second.get()->unique()
-             && !static_cast<topic_group*>(one.second.get())->has_subscribers();
+             && static_cast<topic_group*>(one.second.get())->subscribers().empty();
     });
     sweep_at_ = 2 * topics_.size() + 1;
   }
@@ -198,6 +212,12 @@ caf::error topic_module::load(caf::deserializer& source, caf::group& storage) {
     return std::move(found.error());
   storage = std::move(*found);
   return caf::none;
+}
+
+void topic_module::dismiss_subscribers() const {
+  const std::lock_guard guard{mutex_};
+  for (const auto& [topic, group] : topics_)
+    static_cast<topic_group*>(group.get())->subscribers().dismiss();
 }
 
 void topic_module::stop() {

@@ -32,6 +32,7 @@ public:
   bool add(const caf::strong_actor_ptr& who);
   bool remove(const caf::actor_control_block* who);
   void clear();
+  void dismiss() const;
   [[nodiscard]] bool empty() const;
 
   void send(const caf::strong_actor_ptr& sender, const caf::message& what,
@@ -57,7 +58,7 @@ public:
   void unsubscribe(const caf::actor_control_block* who) override;
   caf::error save(caf::serializer& sink) const override;
   void stop() override;
-  [[nodiscard]] bool has_subscribers() const { return !subscribers_->empty(); }
+  [[nodiscard]] const topic_subscribers& subscribers() const { return *subscribers_; }
 
 private:
   void end_relay();
@@ -75,6 +76,8 @@ public:
   caf::expected<caf::group> get(const std::string& topic) override;
   caf::error load(caf::deserializer& source, caf::group& storage) override;
   void stop() override;
+  /// The program ends (ending.hpp).
+  void dismiss_subscribers() const;
   [[nodiscard]] std::size_t size() const {
     const std::lock_guard guard{mutex_};
     return topics_.size();

@@ -126,6 +126,8 @@ BOOST_AUTO_TEST_CASE(all_that_has_to_do_with_the_cluster_ends_when_main_returns)
     sys.spawn(stayer, node);
     sys.spawn(watcher, node);
     sys.spawn(blocking_watcher, node);
+    const auto orders = sys.groups().get("cluster", "orders").value();
+    sys.spawn_in_group(orders, greeter, hello);
     const auto jobs = node.router("greeter", route::idle{}).value();
     for (int i = 0; i < 100; ++i)
       caf::anon_send(jobs, hello);

@@ -122,6 +122,32 @@ BOOST_AUTO_TEST_CASE(say_when_the_state_has_no_room_for_them_and_try_again) {
   kill(world, second);
 }
 
+BOOST_AUTO_TEST_CASE(say_when_another_process_has_the_name_of_their_node_and_try_again) {
+  const recorder events = nodes[1]->subscribed(start_with::live);
+  const auto exclude = [this](const std::string& why) {
+    nodes[1]->owner().state()->with([&](gossiper& core, time_point) { core.exclude(why); });
+  };
+  std::vector<int> got;
+  exclude("another process has its name");
+  auto first = subscriber(1, got);
+  world.settle();
+  BOOST_TEST(events.told<gossip_input_refused>().size() == 1U);
+  exclude("");
+  auto second = subscriber(1, got);
+  world.advance(1s);
+  publish(0, 7);
+  BOOST_TEST((got == std::vector{7, 7}));
+  kill(world, first);
+  kill(world, second);
+}
+
+BOOST_AUTO_TEST_CASE(have_names_of_up_to_245_bytes) {
+  auto& groups = nodes[0]->sys().groups();
+  BOOST_TEST(groups.get("cluster", std::string(245, 'x')).engaged());
+  BOOST_TEST(from_caf(groups.get("cluster", std::string(246, 'x')).error()).text.find("up to 245")
+             != std::string::npos);
+}
+
 BOOST_AUTO_TEST_CASE(say_at_the_start_when_the_state_has_no_room_for_them) {
   auto& small = world.add("small", {{"actors-enabled", caf::config_value{true}},
                                     {"state-keys-max", caf::config_value{16}}});
