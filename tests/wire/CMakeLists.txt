@@ -3,14 +3,37 @@
 
 find_package(FlatBuffers 2.0 CONFIG REQUIRED)
 
+set(schemas "${PROJECT_SOURCE_DIR}/schemas")
 set(newer_bodies "${CMAKE_CURRENT_BINARY_DIR}/newer")
+
+# caf_gossip_append_field(<table> <field>): adds a field to the text in `newer`, with the next id.
+function(caf_gossip_append_field table field)
+  if(NOT newer MATCHES "(\ntable ${table} {[^}]*\\(id: ([0-9]+)[^}]*)}")
+    message(FATAL_ERROR "frame.fbs has no table ${table} with ids")
+  endif()
+  math(EXPR id "${CMAKE_MATCH_2} + 1")
+  string(REPLACE "${CMAKE_MATCH_1}" "${CMAKE_MATCH_1}  ${field} (id: ${id});\n" newer "${newer}")
+  set(newer "${newer}" PARENT_SCOPE)
+endfunction()
+
+# What a next minor version might look like: frame.fbs with everything that may be appended.
+set(newer_schema "${newer_bodies}/newer_frame.fbs")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${schemas}/frame.fbs")
+file(READ "${schemas}/frame.fbs" newer)
+caf_gossip_append_field(record_list "positions:[coordinate]")
+caf_gossip_append_field(delta note:string)
+caf_gossip_append_field(delta urgency:ubyte)
+caf_gossip_append_field(frame trace:string)
+string(REGEX REPLACE "(\nunion any_payload {[^}]*)}" "\\1, imagined }" newer "${newer}")
+string(APPEND newer "table coordinate { label:string; heights:[double]; }\n"
+                    "table imagined { nonce:ulong; }\n")
+file(CONFIGURE OUTPUT "${newer_schema}" CONTENT "@newer@" @ONLY)
 add_custom_command(
   OUTPUT "${newer_bodies}/newer_delta.bin" "${newer_bodies}/newer_payload.bin"
-  COMMAND flatbuffers::flatc --binary -o "${newer_bodies}"
-          "${CMAKE_CURRENT_SOURCE_DIR}/newer_frame.fbs"
+  COMMAND flatbuffers::flatc --binary -o "${newer_bodies}" "${newer_schema}"
           "${CMAKE_CURRENT_SOURCE_DIR}/newer_delta.json"
           "${CMAKE_CURRENT_SOURCE_DIR}/newer_payload.json"
-  DEPENDS newer_frame.fbs newer_delta.json newer_payload.json VERBATIM)
+  DEPENDS "${newer_schema}" newer_delta.json newer_payload.json VERBATIM)
 add_custom_target(wire_newer_bodies DEPENDS "${newer_bodies}/newer_delta.bin"
                                             "${newer_bodies}/newer_payload.bin")
 add_dependencies(test_wire wire_newer_bodies)
@@ -26,8 +49,7 @@ function(caf_gossip_conforms older newer)
   set_tests_properties("${name}" PROPERTIES LABELS unit)
 endfunction()
 
-set(schemas "${PROJECT_SOURCE_DIR}/schemas")
-caf_gossip_conforms("${schemas}/frame.fbs" "${CMAKE_CURRENT_SOURCE_DIR}/newer_frame.fbs")
+caf_gossip_conforms("${schemas}/frame.fbs" "${newer_schema}")
 file(GLOB released CONFIGURE_DEPENDS "${schemas}/released/*.fbs")
 foreach(schema IN LISTS released)
   caf_gossip_conforms("${schema}" "${schemas}/frame.fbs")

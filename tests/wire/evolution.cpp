@@ -1,5 +1,5 @@
-/// Frames of versions to come. Their bodies are written by flatc, from newer_frame.fbs and the
-/// .json files beside it.
+/// Frames of versions to come. Their bodies are written by flatc, from the schema that
+/// CMakeLists.txt makes and the .json files beside it.
 #include <algorithm>
 #include <fstream>
 #include <iterator>
