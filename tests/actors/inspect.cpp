@@ -12,6 +12,9 @@ namespace caf_gossip::test {
 
 namespace {
 
+// New ids belong at the end of the block.
+static_assert(caf::type_id<entity_states_lost>::value - caf::type_id<authority>::value == 118);
+
 const member_ref someone{"someone", 4711, {"host", 80}};
 const event_stamp stamp{7, unix_time{milliseconds{1234567}}};
 const record full{"someone", {"host", 80},           4711,

@@ -221,6 +221,32 @@ BOOST_AUTO_TEST_CASE(list_every_field_of_config_once) {
   BOOST_TEST((std::set<std::string>(all.begin(), all.end()).size()) == all.size());
 }
 
+BOOST_AUTO_TEST_CASE(keep_the_names_that_were_released) {
+  std::istringstream released{
+      "node-id cluster-name bind-address port advertise seeds roles autostart state-dir "
+      "security-keyring-file security-certificate-file security-certificate-key-file "
+      "security-authorities-file security-insecure security-trust security-nodes-file "
+      "network-bytes-max admin-address admin-token-file log-file log-format interval "
+      "request-timeout fan-out max-send heartbeat-expiration actor-name enabled "
+      "state-value-bytes-max state-keys-max state-member-bytes-max state-bytes-max "
+      "state-message-bytes-max dissemination-batch dissemination-bursts "
+      "dissemination-retransmit reconciliation-delay heartbeat-interval heartbeat-observers "
+      "detector-poll-interval detector detector-timeout phi-threshold phi-min-deviation "
+      "phi-acceptable-pause phi-first-estimate phi-window probe-interval probe-timeout "
+      "probe-helpers suspicion-timeout suspicion-timeout-min suspicion-confirmations "
+      "isolation-timeout flap-cut-off flap-half-life actors-enabled actors-bind-address "
+      "actors-port actors-advertise topology-emit-interval quarantine-ttl quarantine-ttl-max "
+      "quarantine-max tombstone-ttl tombstones-max members-max join-retry-min join-retry-max "
+      "leave-timeout leaving-timeout reconnect-interval rejoin-when-declared-dead "
+      "stop-when-replaced metrics-enabled "};
+  const auto all = names();
+  std::set<std::string> known{all.begin(), all.end()};
+  for (const auto& [before, now] : renamed_settings)
+    known.emplace(before);
+  for (std::string name; released >> name;)
+    BOOST_TEST(known.contains(name), name + " belongs into renamed_settings");
+}
+
 BOOST_AUTO_TEST_CASE(have_names_in_kebab_case_and_a_meaning) {
   const config cfg;
   for_each_setting(cfg, [](const setting& what, const auto&) {
