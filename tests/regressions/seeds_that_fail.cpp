@@ -36,6 +36,20 @@ BOOST_AUTO_TEST_CASE(the_second_seed_joins_the_node_that_it_has_waited_for) {
   BOOST_TEST(become_one(nodes, 10s), nodes.divergence());
 }
 
+BOOST_AUTO_TEST_CASE(the_second_seed_forgets_the_nodes_that_have_come_and_gone) {
+  auto nodes = with_nodes(3);
+  nodes.start(1, {2, 1});
+  for (int i = 0; i < 20; ++i) {
+    nodes.start(0, {2, 1});
+    nodes.run_for(1s);
+    nodes.kill(0);
+    nodes.move(0);
+    nodes.run_for(7s);
+  }
+  nodes.start(0, {2, 1});
+  BOOST_TEST(become_one(nodes, 10s), nodes.divergence());
+}
+
 BOOST_AUTO_TEST_CASE(a_refusal_is_forgotten_when_its_cluster_is_gone) {
   auto nodes = with_nodes(2);
   nodes.cfg.members_max = 1;

@@ -24,7 +24,7 @@ void formation::start(const std::vector<authority>& seeds, bool is_first_seed, t
 
 void formation::stop() {
   since_ = never;
-  refused_at_.reset();
+  refused_until_.reset();
   seeds_.clear();
   others_.clear();
 }
@@ -60,8 +60,8 @@ void formation::is_joining(const node_id& other, time_point now) {
     others_.insert_or_assign(other, now);
 }
 
-void formation::refused(time_point now) {
-  refused_at_ = now;
+void formation::refused(duration pause_max, time_point now) {
+  refused_until_ = now + std::max<duration>(forget_after, 3 * pause_max);
 }
 
 bool formation::is_lowest(const node_id& self, time_point now) const {
@@ -84,7 +84,7 @@ time_point formation::seeds_until() const {
 }
 
 time_point formation::others_until() const {
-  return std::max(since_ + others_wait, refused_at_ ? *refused_at_ + forget_after : time_point{});
+  return std::max(since_ + others_wait, refused_until_.value_or(time_point{}));
 }
 
 bool formation::is_due(const node_id& self, time_point now) const {

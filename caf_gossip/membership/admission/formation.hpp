@@ -7,7 +7,8 @@
 /// * Other nodes wait three seconds. Then, of all joining nodes that have heard each other, the one
 ///   with the lowest id forms the cluster. A node that hears nobody never does.
 /// * A node that a member has refused is one of the other nodes, and waits until no member has done
-///   so for 15 seconds: whoever waits for it must not wait for ever.
+///   so for 15 seconds and three of its longest pauses: whoever waits for it must not wait for
+///   ever.
 /// * These times begin when this node knows who its seeds are (seed_list.hpp).
 #pragma once
 
@@ -41,8 +42,8 @@ public:
   void no_cluster_at(const authority& seed);
   /// This node is joining as well.
   void is_joining(const node_id& other, time_point now);
-  /// There is a cluster, and this node has to wait for it.
-  void refused(time_point now);
+  /// There is a cluster, and this node has to wait for it. It asks again within about `pause_max`.
+  void refused(duration pause_max, time_point now);
 
   /// Does this node leave it to that one to form the cluster?
   [[nodiscard]] bool waits_for(const node_id& other, const node_id& self) const {
@@ -53,7 +54,7 @@ public:
   [[nodiscard]] time_point next_deadline(time_point now) const;
 
 private:
-  [[nodiscard]] bool is_first() const { return is_first_seed_ && !refused_at_; }
+  [[nodiscard]] bool is_first() const { return is_first_seed_ && !refused_until_; }
   [[nodiscard]] bool is_lowest(const node_id& self, time_point now) const;
   /// The end of the longest wait for a seed.
   [[nodiscard]] time_point seeds_until() const;
@@ -64,7 +65,7 @@ private:
   time_point since_ = never;
   time_point held_until_{};
   bool is_first_seed_ = false;
-  std::optional<time_point> refused_at_;
+  std::optional<time_point> refused_until_;
   /// How long each seed may still answer.
   std::map<authority, time_point> seeds_;
   /// When each other joining node was last heard.

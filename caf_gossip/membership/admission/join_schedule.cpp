@@ -46,12 +46,12 @@ bool join_schedule::add(const authority& seed, time_point now) {
   if (!active()) {
     start({seed}, now);
     rounds_left_ = rounds_max;
-    added_ = 1;
+    added_ = {seed};
   } else if (std::find(seeds_.begin(), seeds_.end(), seed) == seeds_.end()) {
-    if (added_ >= seeds_added_max)
+    if (added_.size() >= seeds_added_max)
       return false;
     seeds_.push_back(seed);
-    ++added_;
+    added_.insert(seed);
   }
   return true;
 }
@@ -59,7 +59,7 @@ bool join_schedule::add(const authority& seed, time_point now) {
 void join_schedule::stop() {
   seeds_.clear();
   position_ = 0;
-  added_ = 0;
+  added_.clear();
   rounds_left_.reset();
   next_ = never;
   open_.clear();
@@ -103,6 +103,7 @@ void join_schedule::remove(const authority& seed) {
   if (found == seeds_.end())
     return;
   const auto at = static_cast<std::size_t>(found - seeds_.begin());
+  added_.erase(seed);
   seeds_.erase(found);
   position_ -= at < position_ ? 1 : 0;
   if (seeds_.empty())

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "caf_gossip/base/authority.hpp"
@@ -70,8 +71,8 @@ private:
   duration retry_max_;
   std::vector<authority> seeds_;
   std::size_t position_ = 0;
-  /// How many `add` has added.
-  std::size_t added_ = 0;
+  /// Those that `add` has added.
+  std::set<authority> added_;
   duration pause_{};
   duration pause_max_ = retry_max_;
   /// Before it gives up; nothing = never.

@@ -82,6 +82,7 @@ void joining::clear() {
 void joining::stop() {
   schedule_.stop();
   ordered_.clear();
+  waited_for_.clear();
   formation_.stop();
 }
 
@@ -108,6 +109,7 @@ void joining::form_cluster() {
 
 void joining::join_through(const authority& who) {
   looked_for_.erase(who);
+  waited_for_.erase(who);
   add_contact(who);
 }
 
@@ -230,8 +232,13 @@ void joining::asked_by(const member_ref& joiner) {
   if (node_.has_roster || joiner.id == node_.self.id)
     return;
   formation_.is_joining(joiner.id, node_.now);
-  if (formation_.waits_for(joiner.id, node_.self.id)) // It need not be a seed.
-    join_through(joiner);
+  const auto& asked = schedule_.seeds();
+  if (formation_.waits_for(joiner.id, node_.self.id)
+      && std::find(asked.begin(), asked.end(), joiner.address) == asked.end()
+      && add_contact(joiner.address)) {
+    look_for(joiner);
+    waited_for_.insert(joiner.address);
+  }
 }
 
 void joining::ask_again(const member_ref& seed, duration after) {
@@ -272,7 +279,7 @@ void joining::refused(std::uint64_t correlation, const authority& seed, const no
   if (why.code == errc::unknown_authority && asked)
     return give_up(*asked);
   if (why.code != errc::invalid_state && why.code != errc::wrong_cluster)
-    return formation_.refused(node_.now);
+    return formation_.refused(node_.cfg.join_retry_max, node_.now);
   if (asked)
     formation_.no_cluster_at(*asked);
   if (!by.empty() && by != node_.self.id && why.retry_after.count() == 0)
@@ -301,6 +308,10 @@ void joining::failed(std::uint64_t correlation, const std::string& why) {
   if (const auto seed = schedule_.ended(correlation, node_.now)) {
     formation_.no_cluster_at(*seed);
     tell_if_ordered(*seed, why);
+    if (waited_for_.erase(*seed) > 0 && !seeds_.contains(*seed)) { // If it lives, it asks again.
+      schedule_.remove(*seed);
+      looked_for_.erase(*seed);
+    }
   }
   if (fetch_.request == 0 || correlation != fetch_.request)
     return;

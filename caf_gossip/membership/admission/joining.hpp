@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -145,6 +146,8 @@ private:
   std::map<authority, node_id> looked_for_;
   /// How often nobody has answered where an operator has sent this node.
   std::map<authority, int> ordered_;
+  /// Those that are asked only because this node waits for them to form the cluster.
+  std::set<authority> waited_for_;
   /// When a seed that is no member is asked again.
   time_point next_missing_ = never;
   bool has_formed_ = false;

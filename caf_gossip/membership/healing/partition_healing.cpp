@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <optional>
+#include <utility>
 
 namespace caf_gossip {
 
@@ -85,8 +86,9 @@ partition_healing::reaction partition_healing::reaction_to(const envelope& head,
 
 bool partition_healing::contradicts(const node_id& seed) {
   const auto* entry = node_.members.table().find(seed);
-  if (!node_.is<life::member>() || entry == nullptr || !is_lost(*entry) || !is_larger_side()
-      || contradicted_ == ref_of(*entry->rec))
+  if (!node_.is<life::member>() || entry == nullptr || !is_lost(*entry) || !is_larger_side())
+    return false;
+  if (std::exchange(contradicted_, {}) == ref_of(*entry->rec))
     return false;
   contradicted_ = ref_of(*entry->rec);
   ping_dead(*entry);

@@ -65,6 +65,18 @@ BOOST_AUTO_TEST_CASE(of_nodes_that_wait_for_each_other_the_lowest_one_begins) {
   BOOST_TEST(is_due(), "c is gone");
 }
 
+BOOST_AUTO_TEST_CASE(a_refusal_counts_until_the_next_ones_would_have_come) {
+  sut.start({a}, true, now);
+  sut.refused(1min, now);
+  now += 179s;
+  sut.is_joining("x", now);
+  BOOST_TEST(!is_due());
+  now = sut.next_deadline(now);
+  BOOST_TEST(is_due());
+  now += 16s;
+  BOOST_TEST(!is_due(), "nobody waits for this node any more");
+}
+
 BOOST_AUTO_TEST_CASE(a_node_that_hears_nobody_waits_for_its_seeds) {
   sut.start({a}, false, now);
   sut.no_cluster_at(a);
