@@ -31,6 +31,7 @@ enum class process_state : std::uint8_t {
 struct sent_request {
   authority target;
   planes by = planes::membership;
+  bool has_own_stream = false;
 };
 
 struct sim_node {

@@ -615,7 +615,8 @@ void simulator::send(sim_node& from, sim_message&& what) {
   what.run = from.run;
   what.number = ++messages_sent_;
   if (what.expects_reply)
-    from.requests[what.head.correlation] = {what.target, plane_of(what)};
+    from.requests[what.head.correlation] = {what.target, plane_of(what),
+                                            what.via == channel::new_stream};
   if (is_mute_)
     return swallow(from, what);
   what.bytes = static_cast<std::uint32_t>(sizer(what));
@@ -695,6 +696,10 @@ void simulator::send_stream(std::uint64_t slot, host to) {
     arrival += network.latency(random_);
   }
   arrival += network.retransmission(what.from, to, what.bytes / segment_bytes + 1, random_);
+  // What hangs in the old stream does not hold up the answer on a new one.
+  if (const auto asked = nodes_[to].requests.find(what.head.correlation);
+      is_answer(what) && asked != nodes_[to].requests.end() && asked->second.has_own_stream)
+    return arrive_by_stream(slot, to, arrival);
   way.last_use = now_;
   way.last_arrival = std::max(way.last_arrival, arrival);
   arrive_by_stream(slot, to, way.last_arrival);

@@ -115,6 +115,27 @@ BOOST_AUTO_TEST_CASE(a_stream_gets_through_when_the_cut_ends_in_time) {
   BOOST_TEST(!run.probe(channel::stream, false).has_value());
 }
 
+BOOST_AUTO_TEST_CASE(an_answer_on_a_new_stream_does_not_wait_for_an_old_one_that_hangs) {
+  world run;
+  const auto send = [&](std::uint32_t from, std::uint32_t to, channel via, std::uint64_t number) {
+    membership_outbound out;
+    out.target = run.node(to).self.address;
+    out.head = {run.cfg.cluster_name, run.node(from).self, 0, number, 0, 0};
+    out.payload = roster_request{};
+    out.via = via;
+    out.expects_reply = true;
+    run.send_for(from, std::move(out));
+  };
+  run.network.cut(probed, prober);
+  send(probed, prober, channel::stream, 4711);
+  run.run_for(10ms);
+  run.network.heal();
+  send(prober, probed, channel::new_stream, 4712);
+  run.run_for(10ms);
+  BOOST_TEST(run.node(probed).requests.contains(4711));
+  BOOST_TEST(!run.node(prober).requests.contains(4712));
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
