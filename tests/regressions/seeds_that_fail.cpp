@@ -103,7 +103,7 @@ BOOST_AUTO_TEST_CASE(the_larger_side_stays_when_the_seed_is_on_the_other) {
   BOOST_TEST(renumbered == 0);
 }
 
-BOOST_AUTO_TEST_CASE(sides_that_have_both_grown_find_each_other_by_the_seed) {
+BOOST_AUTO_TEST_CASE(sides_that_have_both_grown_find_each_other) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     auto nodes = with_nodes(6, seed);
     nodes.with_state = false;

@@ -82,6 +82,22 @@ BOOST_AUTO_TEST_CASE(are_looked_for_as_long_as_they_do_not_answer) {
   BOOST_TEST(!sent<join_request>(a).empty());
 }
 
+BOOST_AUTO_TEST_CASE(that_are_dead_and_fewer_renumber_this_node_at_their_second_refusal) {
+  start_again({self.address, a.address}, {});
+  pass(2s);
+  add(a);
+  add(b);
+  down(a);
+  const refusal as_dead{errc::invalid_transition, "no", self.incarnation, 0ms};
+  for (const bool is_first : {true, false}) {
+    forget();
+    pass(7s);
+    BOOST_REQUIRE(request_to(a) != 0U);
+    (void)receive(a, join_response{as_dead, {}}, request_to(a));
+    BOOST_TEST((core->self() == self) == is_first);
+  }
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
