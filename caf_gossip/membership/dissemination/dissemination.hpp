@@ -67,6 +67,9 @@ public:
   /// Peers that have everything.
   [[nodiscard]] std::size_t confirmed_count() const { return confirmed_; }
   [[nodiscard]] gossip_phase phase(bool is_reconciling) const;
+  /// Updates that are still to be sent, and those about forgotten members that were not dropped
+  /// yet.
+  [[nodiscard]] std::size_t update_count() const { return updates_.size(); }
   /// How often one update is sent at the present size of the cluster.
   [[nodiscard]] std::uint32_t transmissions() const {
     return transmissions_of(node_.cfg.dissemination_retransmit, peer_count() + 1);

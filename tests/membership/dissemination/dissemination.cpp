@@ -286,9 +286,7 @@ BOOST_AUTO_TEST_CASE(an_update_is_passed_on_a_bounded_number_of_times) {
   const auto updates = updates_to(a);
   const auto times = std::count(updates.begin(), updates.end(), record_of(b, joining));
   BOOST_TEST((times >= 1 && times <= static_cast<std::ptrdiff_t>(limit)));
-  forget();
-  round();
-  BOOST_TEST(updates_to(a).empty());
+  BOOST_TEST(core->updates().update_count() == 0U);
 }
 
 BOOST_AUTO_TEST_CASE(rosters_are_reconciled_in_both_directions) {
@@ -434,7 +432,7 @@ BOOST_FIXTURE_TEST_CASE(updates_heard_from_others_are_told_less_often, updates_f
   for (auto times = updates.transmissions(); times > 1; --times)
     updates.received_again(slot);
   BOOST_TEST(tell("x") == ids{"a"});
-  BOOST_TEST(tell("x").empty());
+  BOOST_TEST(updates.update_count() == 0U);
 }
 
 BOOST_FIXTURE_TEST_CASE(updates_fill_one_message_and_the_others_come_next, updates_fixture) {
@@ -466,6 +464,7 @@ BOOST_FIXTURE_TEST_CASE(updates_of_one_origin_do_not_crowd_out_others, updates_f
   for (std::uint64_t version = 1; version <= 50; ++version)
     node.members.apply(record_of("noisy", up, 100, version), cause{}, {});
   add("quiet");
+  BOOST_TEST(updates.update_count() == 2U);
   BOOST_TEST(tell("x") == (ids{"noisy", "quiet"}));
 }
 
@@ -477,7 +476,7 @@ BOOST_FIXTURE_TEST_CASE(updates_about_somebody_forgotten_go_away, updates_fixtur
   BOOST_TEST(tell("x") == ids{"a"});
   for (auto times = updates.transmissions(); times > 1; --times)
     (void)tell("x");
-  BOOST_TEST(tell("x").empty());
+  BOOST_TEST(updates.update_count() == 0U);
 }
 
 BOOST_FIXTURE_TEST_CASE(updates_about_a_slot_that_is_used_again_tell_of_who_is_there,
