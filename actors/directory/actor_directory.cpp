@@ -330,9 +330,9 @@ void actor_directory::report(std::string what, std::string why) {
 std::shared_ptr<member_link> actor_directory::meet(const node_id& who, std::uint64_t incarnation) {
   if (!heed(who, monitors_.ask([&](auto& runs) { return runs.judge(who, incarnation); })))
     return nullptr;
-  monitors_.ask([&](auto& runs) { runs.reach(who, incarnation); });
   auto& of = others_[who];
   if (!of.link) {
+    monitors_.ask([&](auto& runs) { runs.reach(who, incarnation); });
     wire_->dismiss_clients([&](const net::caller& one) { return one.who.id == who; });
     of.link = wire_->link_to(caf_node_of(who));
     of.link->drop_untrusted(); // Somebody else may have called while the id was free.
@@ -362,7 +362,7 @@ void actor_directory::entry_changed(const gossip_update& what) {
 
 void actor_directory::set_actor(const gossip_update& told, other_member& of,
                                 const published_actor& what) {
-  const auto key = told.map_key.value_or("");
+  const auto& key = *told.map_key;
   if (what.has_ended) {
     remove_actor(of, key, actor_down_cause::ended);
     return of.link->said_to_have_ended(what.id, what.end());
