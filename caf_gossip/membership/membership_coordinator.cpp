@@ -661,11 +661,8 @@ void membership_coordinator::refused_by_seed(std::uint64_t correlation, const au
   // This incarnation is dead there, or an earlier run of this node had a clock that was ahead.
   const bool is_possible = why.known_incarnation >= node_.self.incarnation
                            && why.known_incarnation < highest_version(node_.clock.at(node_.now));
-  if (!is_possible || !node_.cfg.rejoin_when_declared_dead || parts_->rejoin.has_just_come_back())
-    return;
-  if (parts_->partition_healing.contradicts(by))
-    parts_->joining.ask_again({by, 0, seed}, node_.cfg.reconnect_interval);
-  else
+  if (is_possible && node_.cfg.rejoin_when_declared_dead && !parts_->rejoin.has_just_come_back()
+      && !parts_->partition_healing.contradicts(by))
     begin_incarnation(why.known_incarnation, seed);
 }
 

@@ -22,7 +22,18 @@ simulator with_nodes(std::uint32_t count, std::uint64_t seed = 1) {
 }
 
 bool become_one(simulator& nodes, duration limit) {
-  return nodes.run_until([&] { return nodes.converged(); }, limit);
+  const bool result = nodes.run_until([&] { return nodes.converged(); }, limit);
+  for (const auto& violation : nodes.violations())
+    BOOST_ERROR(violation);
+  return result;
+}
+
+/// The first nodes become members without state. Node 0 is their seed.
+void start_members(simulator& nodes, std::uint32_t count) {
+  nodes.with_state = false;
+  for (std::uint32_t number = 0; number < count; ++number)
+    nodes.start(number, {0});
+  BOOST_REQUIRE(become_one(nodes, 5s));
 }
 
 } // namespace
@@ -82,10 +93,7 @@ BOOST_AUTO_TEST_CASE(the_larger_side_stays_when_the_seed_is_on_the_other) {
   int renumbered = 0;
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     auto nodes = with_nodes(5, seed);
-    nodes.with_state = false;
-    for (std::uint32_t number = 0; number < 5; ++number)
-      nodes.start(number, {0});
-    BOOST_REQUIRE(become_one(nodes, 5s));
+    start_members(nodes, 5);
     const auto larger_side = [&] {
       std::vector<member_ref> result;
       for (const std::uint32_t number : {2U, 3U, 4U})
@@ -106,10 +114,7 @@ BOOST_AUTO_TEST_CASE(the_larger_side_stays_when_the_seed_is_on_the_other) {
 BOOST_AUTO_TEST_CASE(sides_that_have_both_grown_find_each_other) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     auto nodes = with_nodes(6, seed);
-    nodes.with_state = false;
-    for (std::uint32_t number = 0; number < 4; ++number)
-      nodes.start(number, {0});
-    BOOST_REQUIRE(become_one(nodes, 5s));
+    start_members(nodes, 4);
     for (const std::uint32_t number : {0U, 1U, 4U})
       nodes.network.set_group(number, 1);
     nodes.run_for(1min);

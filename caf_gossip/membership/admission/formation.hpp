@@ -7,8 +7,7 @@
 /// * Other nodes wait three seconds. Then, of all joining nodes that have heard each other, the one
 ///   with the lowest id forms the cluster. A node that hears nobody never does.
 /// * A node that a member has refused is one of the other nodes, and waits until no member has done
-///   so for 15 seconds and three of its longest pauses: whoever waits for it must not wait for
-///   ever.
+///   so for three of its longest pauses, and for 15 seconds at least.
 /// * These times begin when this node knows who its seeds are (seed_list.hpp).
 #pragma once
 

@@ -123,7 +123,7 @@ expected<void> joining::join_as_ordered(const authority& who) {
     return fail(errc::invalid_state, "this node leaves its cluster");
   if (node_.is_declared_dead())
     return fail(errc::invalid_state, "this node was declared dead, and has not come back yet");
-  if (ordered_.size() >= ordered_max && !ordered_.contains(who))
+  if ((ordered_.size() >= ordered_max && !ordered_.contains(who)) || !add_contact(who))
     return fail(errc::limit_reached, "this node asks " + std::to_string(ordered_max)
                                          + " other nodes already; wait for their answers");
   join_through(who);
@@ -239,11 +239,6 @@ void joining::asked_by(const member_ref& joiner) {
     look_for(joiner);
     waited_for_.insert(joiner.address);
   }
-}
-
-void joining::ask_again(const member_ref& seed, duration after) {
-  join_through(seed);
-  schedule_.postpone(after, node_.now);
 }
 
 expected<void> joining::awaits(const envelope& head) const {

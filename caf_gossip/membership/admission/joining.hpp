@@ -71,8 +71,6 @@ public:
   void reached_itself(std::uint64_t correlation);
   /// This node was asked by one that is joining as well, or has formed a cluster meanwhile.
   void asked_by(const member_ref& joiner);
-  /// Asks a seed once more, after this time.
-  void ask_again(const member_ref& seed, duration after);
 
   /// Is the message an answer to an open join request? Errors: invalid_state.
   [[nodiscard]] expected<void> awaits(const envelope& head) const;

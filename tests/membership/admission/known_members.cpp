@@ -82,6 +82,15 @@ BOOST_AUTO_TEST_CASE(are_looked_for_as_long_as_they_do_not_answer) {
   BOOST_TEST(!sent<join_request>(a).empty());
 }
 
+BOOST_AUTO_TEST_CASE(that_take_all_places_let_the_order_to_join_fail) {
+  start_again({a.address}, {});
+  for (char name = 'A'; name < 'A' + 16; ++name)
+    (void)receive(named({name}), ping{1, {record_of(self, dead)}});
+  const auto ordered = core->join_through(b.address, now);
+  BOOST_REQUIRE(!ordered.has_value());
+  BOOST_TEST(ordered.error().code == errc::limit_reached);
+}
+
 BOOST_AUTO_TEST_CASE(that_are_dead_and_fewer_renumber_this_node_at_their_second_refusal) {
   start_again({self.address, a.address}, {});
   pass(2s);
@@ -93,7 +102,9 @@ BOOST_AUTO_TEST_CASE(that_are_dead_and_fewer_renumber_this_node_at_their_second_
     forget();
     pass(7s);
     BOOST_REQUIRE(request_to(a) != 0U);
+    const auto pings = sent<ping>(a).size();
     (void)receive(a, join_response{as_dead, {}}, request_to(a));
+    BOOST_TEST(sent<ping>(a).size() == pings + (is_first ? 1 : 0));
     BOOST_TEST((core->self() == self) == is_first);
   }
 }
