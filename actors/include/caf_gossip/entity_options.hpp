@@ -16,34 +16,11 @@
 
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entity_store.hpp"
 #include "caf_gossip/fields.hpp"
 #include "caf_gossip/typed_state.hpp"
 
 namespace caf_gossip {
-
-/// Keeps states beyond the end of the cluster. All members that run a kind must reach the same
-/// data. Each kind calls it from a thread of its own, which may block. Keys and states are bytes.
-class entity_store {
-public:
-  virtual ~entity_store() = default;
-
-  /// Returns an empty state if there is none.
-  virtual expected<std::string> load(const std::string& kind, const std::string& key) = 0;
-  virtual expected<void> save(const std::string& kind, const std::string& key,
-                              const std::string& state) = 0;
-  /// It is no error if there is none.
-  virtual expected<void> remove(const std::string& kind, const std::string& key) = 0;
-
-  /// Saves many by their keys, and removes those that are empty. After an error all come again.
-  /// Override it to use one transaction.
-  virtual expected<void> save_all(const std::string& kind,
-                                  const std::map<std::string, std::string>& states) {
-    for (const auto& [key, state] : states)
-      if (auto done = state.empty() ? remove(kind, key) : save(kind, key, state); !done)
-        return done;
-    return {};
-  }
-};
 
 struct entity_options {
   /// An entity without messages ends after this time. Its state stays, and the next message brings

@@ -1,0 +1,62 @@
+/// The values that a `conditional_store` reads and writes.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+namespace caf_gossip {
+
+/// Identifies one write, like an ETag. The library chooses tags at random and never uses a tag for
+/// two different states. A store only compares tags for equality, and must keep all 64 bits.
+using write_tag = std::uint64_t;
+
+/// The tag of a key that has never been written.
+inline constexpr write_tag no_row = 0;
+
+/// The tag of a row that was written without a condition. Only `sqlite_store` has such rows.
+inline constexpr write_tag unfenced_row = 1;
+
+/// The row of one entity. An empty state with a tag other than `no_row` is a tombstone.
+struct stored_state {
+  std::string state;
+  write_tag tag = no_row;
+
+  friend bool operator==(const stored_state&, const stored_state&) = default;
+};
+
+/// A compare-and-set on the row of one entity.
+struct store_write {
+  /// The entity id as bytes. It may be empty, long, and contain any byte.
+  std::string key;
+  /// An empty state deletes the entity: the row stays as a tombstone with the new tag.
+  std::string state;
+  /// The write applies only if the row has this tag.
+  write_tag expected_tag = no_row;
+  /// The row's tag after the write. Never `no_row` or `unfenced_row`.
+  write_tag tag = no_row;
+  /// The shard of the key, below 4096. A store may ignore it.
+  std::uint16_t shard = 0;
+
+  friend bool operator==(const store_write&, const store_write&) = default;
+};
+
+enum class write_status : std::uint8_t {
+  /// The row durably has the write's tag, through this call or an earlier attempt.
+  done,
+  /// The row has neither the expected tag nor the write's tag. Nothing was written.
+  conflict,
+  /// The store does not accept this key or state, and a retry would fail too. Nothing was written.
+  refused,
+  /// The write may have been committed, may be committed later, or never. It is safe to retry.
+  unknown,
+};
+
+struct write_result {
+  write_status status = write_status::unknown;
+  /// The cause of `refused` and `unknown`, for logs and error messages.
+  std::string reason{};
+
+  friend bool operator==(const write_result&, const write_result&) = default;
+};
+
+} // namespace caf_gossip
