@@ -105,6 +105,8 @@ expected<void> actor_directory::publish(const std::string& name, const caf::stro
   if (auto open = require_open(who); !open)
     return open;
   published_actor what{name, wire_->exposed().give(who), interface};
+  if (name == gate_name)
+    what.reason = remoting_revision;
   std::string key;
   {
     const std::lock_guard guard{mutex_};
@@ -222,10 +224,8 @@ void actor_directory::own_actor_ended(caf::actor_id id, const caf::error& reason
     if (one.listed)
       index_.remove(one.listed, actor_down_cause::ended);
     one.what.has_ended = true;
-    if (reason) {
-      one.what.reason = reason.code();
-      one.what.category = reason.category();
-    }
+    one.what.reason = reason ? reason.code() : 0;
+    one.what.category = reason ? reason.category() : caf::atom_value{};
     if (const auto bytes = to_bytes(one.what))
       state_->with([&, entry = map_entry_key(actors_key, key)](gossiper& core, time_point now) {
         (void)core.set_entry(entry, *bytes, now, told_for);
@@ -376,7 +376,8 @@ void actor_directory::set_actor(const gossip_update& told, other_member& of,
     return;
   const auto known = monitors_.ask([&](auto& runs) { return runs.member(told.member_id); });
   const member_ref member{told.member_id, told.incarnation, known ? known->address : authority{}};
-  const auto listed = make_listed(what.name, member, what.id, what.interface, nullptr, of.link);
+  const auto listed =
+      make_listed(what.name, member, what.id, what.interface, nullptr, of.link, what.revision());
   of.listed.emplace(key, listed);
   index_.add(listed);
 }

@@ -36,6 +36,8 @@ struct listed_actor {
   std::shared_ptr<member_link> link;
   /// The same on all nodes.
   std::uint64_t hash = 0;
+  /// Only for the `caf.gate` of another node: its `remoting_revision`.
+  std::uint8_t revision = 0;
 
   [[nodiscard]] caf::strong_actor_ptr handle() const {
     return local ? local : link->handle_of(id, interface);
@@ -51,7 +53,8 @@ using listed_actor_ptr = std::shared_ptr<const listed_actor>;
 /// An actor of this node has no link, one of another has no local handle.
 [[nodiscard]] listed_actor_ptr make_listed(std::string name, member_ref member, std::uint64_t id,
                                            actor_interface interface, caf::strong_actor_ptr local,
-                                           std::shared_ptr<member_link> link);
+                                           std::shared_ptr<member_link> link,
+                                           std::uint8_t revision = 0);
 
 using actor_listing = std::vector<listed_actor_ptr>;
 

@@ -13,6 +13,9 @@
 
 namespace caf_gossip {
 
+/// Which messages between actors a node understands. Nodes of 7245f65 have revision 0.
+inline constexpr std::uint8_t remoting_revision = 1;
+
 /// One actor under one name.
 struct published_actor {
   std::string name;
@@ -23,6 +26,10 @@ struct published_actor {
   bool has_ended = false;
   std::uint8_t reason = 0;
   caf::atom_value category{};
+
+  /// The entry of a running `caf.gate` has no exit reason, and carries its node's revision there.
+  /// So a peer never sees a node's actors before it knows which messages the node understands.
+  [[nodiscard]] std::uint8_t revision() const { return has_ended ? 0 : reason; }
 
   /// Nothing for an actor that ended normally.
   [[nodiscard]] caf::error end() const {

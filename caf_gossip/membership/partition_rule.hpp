@@ -14,6 +14,7 @@
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/membership/event.hpp"
 #include "caf_gossip/membership/snapshot.hpp"
 
 namespace caf_gossip {
@@ -46,6 +47,11 @@ public:
   bool may_go_on(const membership_snapshot& roster, time_point now, bool do_others_go_on = false);
   /// A member has announced its leave.
   void left(const node_id& who);
+  /// Call it with each change of a member's status.
+  void observe(const member_status_changed& change) {
+    if (change.to == member_status::leaving)
+      left(change.member.id);
+  }
   [[nodiscard]] partition_policy policy() const { return policy_; }
 
 private:
