@@ -1,118 +1,250 @@
-/// States of entities in a file of SQLite, which the nodes of one host share. Only programs that
-/// include this header need SQLite: they link `SQLite::SQLite3`, or `-lsqlite3`.
+/// A conditional store in an SQLite file, which the nodes of one host share. Only programs that
+/// include this header need SQLite: they link `SQLite::SQLite3`, or `-lsqlite3`. Docs: stores.md.
 #pragma once
 
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
 #include <initializer_list>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
+#include <random>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <sqlite3.h>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entity_options.hpp"
+#include "caf_gossip/sqlite/connection.hpp"
+#include "caf_gossip/sqlite/entity_rows.hpp"
+#include "caf_gossip/sqlite/schema.hpp"
 
 namespace caf_gossip {
 
-/// Thread-safe. All errors are `invalid_state`, with the file and what SQLite says.
-class sqlite_store final : public entity_store {
+/// Thread-safe. Each call is one transaction, which takes `mutex_` and then the file's lock. Both
+/// are free between calls. All errors are `invalid_state`, with the file and SQLite's message.
+class sqlite_store final : public conditional_store {
 public:
-  /// Opens the file, or makes it. It may have other tables besides `caf_gossip_entities`.
+  /// Opens, creates or migrates the file. It may also contain the application's tables.
   [[nodiscard]] static expected<std::shared_ptr<entity_store>> open(const std::string& path) {
-    const std::shared_ptr<sqlite_store> result{new sqlite_store(path)};
-    return result->connect().map([&] { return std::shared_ptr<entity_store>{result}; });
+    // SQLite would use a temporary file.
+    if (path.empty())
+      return fail(errc::invalid_state, "the store needs the path of a file");
+    const std::shared_ptr<sqlite_store> store{new sqlite_store(path)};
+    return store->connect().map([&] { return std::shared_ptr<entity_store>{store}; });
   }
 
-  ~sqlite_store() override {
-    for (const auto& [text, statement] : statements_)
-      sqlite3_finalize(statement);
-    sqlite3_close(file_);
+  [[nodiscard]] std::string identity() const override { return identity_; }
+
+  [[nodiscard]] std::string description() const override { return "SQLite file " + path_; }
+
+  expected<std::vector<stored_state>> load_rows(const std::string& type,
+                                                std::span<const std::string> keys) override {
+    std::vector<stored_state> rows;
+    return read_each(type, keys, true, [&](stored_state&& row) { rows.push_back(std::move(row)); })
+        .map([&] { return std::move(rows); });
   }
 
-  expected<std::string> load(const std::string& kind, const std::string& key) override {
-    return ask("SELECT state FROM caf_gossip_entities WHERE kind = CAST(? AS TEXT) AND key = ?",
-               {kind, key});
+  expected<std::vector<write_tag>> load_tags(const std::string& type,
+                                             std::span<const std::string> keys) override {
+    std::vector<write_tag> tags;
+    return read_each(type, keys, false, [&](const stored_state& row) { tags.push_back(row.tag); })
+        .map([&] { return std::move(tags); });
   }
 
-  expected<void> save(const std::string& kind, const std::string& key,
+  std::vector<write_result> write_rows(const std::string& type,
+                                       std::span<const store_write> writes) override {
+    std::vector<write_result> results(writes.size());
+    expected<void> committed;
+    // A trigger can roll back the whole transaction. Each repetition has one write less.
+    for (bool repeat = !writes.empty(); repeat;) {
+      repeat = false;
+      committed = transact(begin_write, [&]() -> sqlite_impl::result<void> {
+        for (std::size_t i = 0; i < writes.size(); ++i) {
+          if (results[i].status == write_status::refused)
+            continue;
+          if (auto done = write_or_refuse(type, writes[i], results[i]); !done) {
+            repeat = results[i].status == write_status::refused;
+            return done;
+          }
+        }
+        return {};
+      });
+    }
+    for (auto& result : results)
+      if (!committed && result.status != write_status::refused)
+        result = {write_status::unknown, committed.error().text};
+    return results;
+  }
+
+  expected<std::optional<fencing_token>> acquire_lease(const std::string& name,
+                                                       const std::string& holder,
+                                                       std::chrono::milliseconds term) override {
+    std::optional<fencing_token> token;
+    const auto acquire = [&] {
+      const std::int64_t now_us = std::chrono::duration_cast<std::chrono::microseconds>(
+                                      std::chrono::system_clock::now().time_since_epoch())
+                                      .count();
+      return database_
+          .query("INSERT INTO caf_gossip_leases VALUES (?1, ?2, 1, ?3 + ?4 * 1000) ON CONFLICT "
+                 "(name) DO UPDATE SET token = token + (expires_us <= ?3), holder = ?2, expires_us "
+                 "= excluded.expires_us WHERE holder = ?2 OR expires_us <= ?3 RETURNING token",
+                 {name, holder, now_us, std::int64_t{term.count()}})
+          .map([&](const sqlite_impl::row& granted) {
+            if (!granted.empty())
+              token = static_cast<fencing_token>(granted[0].integer);
+          });
+    };
+    return transact(begin_write, acquire).map([&] { return token; });
+  }
+
+  expected<void> release_lease(const std::string& name, const std::string& holder) override {
+    return transact(begin_write, [&] {
+      return database_.execute(
+          "UPDATE caf_gossip_leases SET expires_us = 0 WHERE name = ?1 AND holder = ?2",
+          {name, holder});
+    });
+  }
+
+  /// Deletes the tags and tombstones of these shards. Their states stay.
+  expected<void> unfence(const std::string& type, std::span<const std::uint16_t> shards) override {
+    return transact(begin_write, [&]() -> sqlite_impl::result<void> {
+      for (const auto shard : shards)
+        if (auto done = rows_of(type).unfence(shard); !done)
+          return done;
+      return {};
+    });
+  }
+
+  /// A fenced key gets a new tag. Any other key stays unfenced, so older nodes can still write it.
+  expected<void> save(const std::string& type, const std::string& key,
                       const std::string& state) override {
-    return run("REPLACE INTO caf_gossip_entities VALUES (CAST(? AS TEXT), ?, ?)",
-               {kind, key, state});
+    return transact(begin_write, [&] { return overwrite(type, key, state); });
   }
 
-  expected<void> remove(const std::string& kind, const std::string& key) override {
-    return run("DELETE FROM caf_gossip_entities WHERE kind = CAST(? AS TEXT) AND key = ?",
-               {kind, key});
-  }
-
-  expected<void> save_all(const std::string& kind,
+  /// Like `save` for each state, in one transaction.
+  expected<void> save_all(const std::string& type,
                           const std::map<std::string, std::string>& states) override {
-    const std::lock_guard guard{mutex_};
-    auto done = run("BEGIN IMMEDIATE")
-                    .and_then([&] { return entity_store::save_all(kind, states); })
-                    .and_then([&] { return run("COMMIT"); });
-    if (!done)
-      (void)run("ROLLBACK");
-    return done;
+    return transact(begin_write, [&]() -> sqlite_impl::result<void> {
+      for (const auto& [key, state] : states)
+        if (auto done = overwrite(type, key, state); !done)
+          return done;
+      return {};
+    });
   }
 
 private:
-  using values = std::initializer_list<std::string_view>;
+  static constexpr const char* begin_read = "BEGIN";
+  static constexpr const char* begin_write = "BEGIN IMMEDIATE";
+  /// How long a call waits for other writers: hundreds of commits.
+  static constexpr std::chrono::seconds lock_timeout{2};
+  /// Longer, because no caller retries `open`.
+  static constexpr std::chrono::seconds open_timeout{10};
 
   explicit sqlite_store(std::string path) : path_(std::move(path)) {}
 
   expected<void> connect() {
-    constexpr int other_writers_ms = 2000;
-    // SQLite would take a file that vanishes.
-    if (path_.empty())
-      return fail(errc::invalid_state, "the store needs the path of a file");
-    if (sqlite3_open(path_.c_str(), &file_) != SQLITE_OK)
-      return tl::unexpected<error>{last_error()};
-    sqlite3_busy_timeout(file_, other_writers_ms);
-    // Readers need not wait for writers then. It fails while another node does the same.
-    (void)run("PRAGMA journal_mode = WAL");
-    return run("CREATE TABLE IF NOT EXISTS caf_gossip_entities (kind TEXT NOT NULL, key BLOB NOT "
-               "NULL, state BLOB NOT NULL, PRIMARY KEY (kind, key))");
+    database_.deadline(sqlite_impl::connection::clock::now() + open_timeout);
+    return database_.open(path_)
+        .and_then([&] { return sqlite_impl::migrate(database_); })
+        .and_then([&](const std::string& id) {
+          identity_ = "sqlite:" + id + ":" + sqlite_impl::file_location(database_.file_name());
+          return database_.query("PRAGMA encoding");
+        })
+        .map([&](const sqlite_impl::row& encoding) { is_utf16_ = encoding.at(0).bytes != "UTF-8"; })
+        .map_error([&](const sqlite_impl::failure& cause) { return to_error(cause); });
   }
 
-  expected<void> run(const char* text, values arguments = {}) {
-    return ask(text, arguments).map([](const std::string&) {});
-  }
-
-  /// Returns the first value of the result; an empty one if there is none.
-  expected<std::string> ask(const char* text, values arguments) {
+  template <class Body>
+  expected<void> transact(const char* begin, const Body& body) {
+    // The time spent waiting for other threads counts, so their timeouts do not add up.
+    const auto deadline = sqlite_impl::connection::clock::now() + lock_timeout;
     const std::lock_guard guard{mutex_};
-    auto*& statement = statements_[text];
-    int code =
-        statement != nullptr ? SQLITE_OK : sqlite3_prepare_v2(file_, text, -1, &statement, nullptr);
-    int place = 0;
-    for (const auto one : arguments)
-      if (code == SQLITE_OK)
-        code = sqlite3_bind_blob64(statement, ++place, one.data(), one.size(), nullptr);
-    if (code == SQLITE_OK)
-      code = sqlite3_step(statement);
-    expected<std::string> result;
-    if (code == SQLITE_ROW) {
-      const auto* bytes = static_cast<const char*>(sqlite3_column_blob(statement, 0));
-      result = std::string(bytes, bytes + sqlite3_column_bytes(statement, 0));
-    } else if (code != SQLITE_DONE) {
-      result = tl::unexpected<error>{last_error()};
+    database_.deadline(deadline);
+    if (const auto done = database_.transact(begin, body); !done)
+      return tl::unexpected<error>{to_error(done.error())};
+    return {};
+  }
+
+  template <class Consumer>
+  expected<void> read_each(const std::string& type, std::span<const std::string> keys,
+                           bool with_state, const Consumer& consume) {
+    return transact(begin_read, [&]() -> sqlite_impl::result<void> {
+      for (const auto& key : keys) {
+        auto current = rows_of(type).read(key, with_state);
+        if (!current)
+          return tl::unexpected<sqlite_impl::failure>{current.error()};
+        consume(std::move(current->stored));
+      }
+      return {};
+    });
+  }
+
+  /// Sets `result`. Returns an error if the transaction cannot continue.
+  sqlite_impl::result<void> write_or_refuse(const std::string& type, const store_write& write,
+                                            write_result& result) {
+    auto rows = rows_of(type);
+    const auto current = rows.read(write.key, false);
+    if (!current && current.error().code == SQLITE_TOOBIG) {
+      result = {write_status::refused, to_error(current.error()).text};
+      return {};
     }
-    sqlite3_reset(statement);
-    return result;
+    if (!current)
+      return tl::unexpected<sqlite_impl::failure>{current.error()};
+    if (const auto tag = current->stored.tag; tag != write.expected_tag) {
+      result = {tag == write.tag ? write_status::done : write_status::conflict};
+      return {};
+    }
+    result = {write_status::done};
+    auto done = database_.execute("SAVEPOINT entity").and_then([&] {
+      return rows.write(write.key, *current, write.state, write.tag, write.shard);
+    });
+    if (!done && is_caused_by_data(done.error())) {
+      result = {write_status::refused, to_error(done.error()).text};
+      if (database_.in_transaction())
+        done = database_.execute("ROLLBACK TO entity");
+    }
+    return done.and_then([&] { return database_.execute("RELEASE entity"); });
   }
 
-  [[nodiscard]] error last_error() const {
-    return {errc::invalid_state, "the store " + path_ + ": " + sqlite3_errmsg(file_)};
+  /// The tables were just read, so `SQLITE_ERROR` comes from an application's trigger or index.
+  static bool is_caused_by_data(const sqlite_impl::failure& cause) {
+    return cause.code == SQLITE_TOOBIG || cause.code == SQLITE_CONSTRAINT
+           || cause.code == SQLITE_MISMATCH || cause.code == SQLITE_ERROR;
   }
 
+  sqlite_impl::result<void> overwrite(const std::string& type, const std::string& key,
+                                      std::string_view state) {
+    auto rows = rows_of(type);
+    return rows.read(key, false).and_then([&](const sqlite_impl::entity_rows::entry& current) {
+      std::uniform_int_distribution<write_tag> tags{unfenced_row + 1};
+      return rows.write(key, current, state, current.shard ? tags(random_) : unfenced_row,
+                        current.shard.value_or(0));
+    });
+  }
+
+  sqlite_impl::entity_rows rows_of(const std::string& type) { return {database_, type, is_utf16_}; }
+
+  [[nodiscard]] error to_error(const sqlite_impl::failure& cause) const {
+    return {errc::invalid_state, description() + ": " + cause.message};
+  }
+
+  // Constant after `open`.
   const std::string path_;
-  std::recursive_mutex mutex_;
-  sqlite3* file_ = nullptr;
-  std::map<std::string_view, sqlite3_stmt*> statements_;
+  std::string identity_;
+  bool is_utf16_ = false;
+
+  std::mutex mutex_;
+  sqlite_impl::connection database_;
+  std::random_device random_;
 };
 
 } // namespace caf_gossip

@@ -1,0 +1,183 @@
+/// A connection to an SQLite file, with cached statements. Internal to `sqlite_store`.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <initializer_list>
+#include <map>
+#include <string>
+#include <string_view>
+#include <thread>
+#include <variant>
+#include <vector>
+
+#include <sqlite3.h>
+#include <tl/expected.hpp>
+
+namespace caf_gossip::sqlite_impl {
+
+struct failure {
+  /// SQLite's primary result code.
+  int code = SQLITE_ERROR;
+  std::string message;
+};
+
+template <class T>
+using result = tl::expected<T, failure>;
+
+/// Bytes are bound as a BLOB.
+using parameter = std::variant<std::string_view, std::int64_t>;
+
+struct column {
+  bool is_null = true;
+  std::int64_t integer = 0;
+  std::string bytes;
+};
+
+/// Empty if the statement returned no row.
+using row = std::vector<column>;
+
+/// Not thread-safe. No statement stays active between calls, so locks are held only by `transact`.
+class connection {
+public:
+  using clock = std::chrono::steady_clock;
+
+  connection() = default;
+  connection(const connection&) = delete;
+  connection& operator=(const connection&) = delete;
+
+  ~connection() {
+    for (const auto& [sql, statement] : statements_)
+      sqlite3_finalize(statement);
+    sqlite3_close(handle_);
+  }
+
+  result<void> open(const std::string& path) {
+    if (const int code = sqlite3_open(path.c_str(), &handle_); code != SQLITE_OK)
+      return last_failure(code);
+    sqlite3_busy_handler(handle_, on_busy, this);
+    return {};
+  }
+
+  /// Later calls wait for the locks of other connections until `deadline`.
+  void deadline(clock::time_point deadline) { deadline_ = deadline; }
+
+  /// Sleeps before the next attempt to get a lock, or returns false after the deadline. SQLite's
+  /// own handler sleeps up to 100 ms, in which other processes commit hundreds of times.
+  [[nodiscard]] bool back_off(int attempt) const {
+    if (clock::now() >= deadline_)
+      return false;
+    std::this_thread::sleep_for(std::chrono::microseconds{50} * std::min(attempt + 1, 10));
+    return true;
+  }
+
+  /// Returns the first row. `sql` must outlive the connection.
+  result<row> query(const char* sql, std::initializer_list<parameter> parameters = {}) {
+    auto*& statement = statements_[sql];
+    int code = statement != nullptr ? SQLITE_OK
+                                    : sqlite3_prepare_v2(handle_, sql, -1, &statement, nullptr);
+    int index = 0;
+    for (const auto& value : parameters)
+      if (code == SQLITE_OK)
+        code = bind(statement, ++index, value);
+    if (code == SQLITE_OK)
+      code = sqlite3_step(statement);
+    result<row> first;
+    if (code == SQLITE_ROW)
+      first = read_row(statement);
+    else if (code != SQLITE_DONE)
+      first = last_failure(code);
+    if (code = sqlite3_reset(statement); code != SQLITE_OK && first)
+      return last_failure(code);
+    return first;
+  }
+
+  result<void> execute(const char* sql, std::initializer_list<parameter> parameters = {}) {
+    return query(sql, parameters).map([](const row&) {});
+  }
+
+  /// Runs several statements without parameters.
+  result<void> execute_script(const char* sql) {
+    if (const int code = sqlite3_exec(handle_, sql, nullptr, nullptr, nullptr); code != SQLITE_OK)
+      return last_failure(code);
+    return {};
+  }
+
+  /// Runs `begin`, then `body`, which returns a `result<void>`. Commits if both succeed.
+  template <class Body>
+  result<void> transact(const char* begin, const Body& body) {
+    const rollback_guard guard{handle_};
+    return execute(begin).and_then(body).and_then([this] { return execute("COMMIT"); });
+  }
+
+  /// Some errors roll the whole transaction back.
+  [[nodiscard]] bool in_transaction() const { return sqlite3_get_autocommit(handle_) == 0; }
+
+  /// The absolute path without symbolic links. Empty for a database in memory.
+  [[nodiscard]] std::string file_name() const {
+    const char* name = sqlite3_db_filename(handle_, "main");
+    return name != nullptr ? name : "";
+  }
+
+  /// The number of rows that the last statement changed, without those changed by triggers.
+  [[nodiscard]] int changes() const { return sqlite3_changes(handle_); }
+
+private:
+  /// Releases the file's locks after errors and exceptions.
+  struct rollback_guard {
+    explicit rollback_guard(sqlite3* database) : handle(database) {}
+    rollback_guard(const rollback_guard&) = delete;
+    rollback_guard& operator=(const rollback_guard&) = delete;
+
+    ~rollback_guard() {
+      if (sqlite3_get_autocommit(handle) == 0)
+        sqlite3_exec(handle, "ROLLBACK", nullptr, nullptr, nullptr);
+    }
+
+    sqlite3* handle;
+  };
+
+  static int on_busy(void* self, int attempt) {
+    return static_cast<const connection*>(self)->back_off(attempt) ? 1 : 0;
+  }
+
+  static int bind(sqlite3_stmt* statement, int index, const parameter& value) {
+    const auto* bytes = std::get_if<std::string_view>(&value);
+    if (bytes == nullptr)
+      return sqlite3_bind_int64(statement, index, std::get<std::int64_t>(value));
+    if (bytes->empty()) // A null pointer would bind NULL.
+      return sqlite3_bind_zeroblob(statement, index, 0);
+    return sqlite3_bind_blob64(statement, index, bytes->data(), bytes->size(), nullptr);
+  }
+
+  result<row> read_row(sqlite3_stmt* statement) const {
+    row columns(static_cast<std::size_t>(sqlite3_column_count(statement)));
+    for (int index = 0; auto& value : columns) {
+      const int type = sqlite3_column_type(statement, index);
+      value.is_null = type == SQLITE_NULL;
+      if (type == SQLITE_INTEGER)
+        value.integer = sqlite3_column_int64(statement, index);
+      const void* bytes = type == SQLITE_TEXT ? sqlite3_column_text(statement, index)
+                                              : sqlite3_column_blob(statement, index);
+      if (bytes != nullptr)
+        value.bytes.assign(static_cast<const char*>(bytes),
+                           static_cast<std::size_t>(sqlite3_column_bytes(statement, index)));
+      else if (sqlite3_errcode(handle_) == SQLITE_NOMEM)
+        return last_failure(SQLITE_NOMEM);
+      ++index;
+    }
+    return columns;
+  }
+
+  [[nodiscard]] tl::unexpected<failure> last_failure(int code) const {
+    return tl::unexpected<failure>{failure{code, sqlite3_errmsg(handle_)}};
+  }
+
+  sqlite3* handle_ = nullptr;
+  clock::time_point deadline_;
+  std::map<const char*, sqlite3_stmt*> statements_;
+};
+
+} // namespace caf_gossip::sqlite_impl
