@@ -13,6 +13,7 @@ option(CAF_GOSSIP_TOOLS "Build the tools" ${PROJECT_IS_TOP_LEVEL})
 option(CAF_GOSSIP_INSTALL "Install what is built" ${PROJECT_IS_TOP_LEVEL})
 option(CAF_GOSSIP_WERROR "Treat warnings as errors" OFF)
 option(CAF_GOSSIP_FUZZ "Build the programs of the fuzzer; needs clang++" OFF)
+set(CAF_GOSSIP_POSTGRES AUTO CACHE STRING "Build caf_gossip::postgres: ON, OFF, or AUTO if libpq is found")
 set(CAF_GOSSIP_SANITIZE "" CACHE STRING "Sanitizers for all targets: address,undefined or thread")
 
 # Several sources at once take a third of the time. The presets say so too, or otherwise.

@@ -1,7 +1,8 @@
 find_package(CAF 0.17.6 REQUIRED)
 find_package(nlohmann_json 3 REQUIRED)
 
-caf_gossip_layer(actors FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}")
+caf_gossip_layer(actors FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}"
+                 EXCEPT "${CMAKE_CURRENT_SOURCE_DIR}/postgres")
 # The headers of users, included as <caf_gossip/...>. All others of this layer are private.
 target_include_directories(caf_gossip_actors
                            PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include>)
@@ -33,3 +34,14 @@ add_library(caf_gossip::remote ALIAS caf_gossip_remote)
 set_target_properties(caf_gossip_remote PROPERTIES EXPORT_NAME remote)
 target_link_libraries(caf_gossip_remote INTERFACE caf_gossip_actors CAF::io)
 set_property(GLOBAL APPEND PROPERTY CAF_GOSSIP_LAYERS remote)
+
+# postgres_store is a library of its own, so that only its users need libpq.
+if(CAF_GOSSIP_POSTGRES STREQUAL "AUTO")
+  find_package(PostgreSQL)
+elseif(CAF_GOSSIP_POSTGRES)
+  find_package(PostgreSQL REQUIRED)
+endif()
+if(CAF_GOSSIP_POSTGRES AND PostgreSQL_FOUND)
+  caf_gossip_layer(postgres FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}/postgres")
+  target_link_libraries(caf_gossip_postgres PUBLIC caf_gossip_actors PRIVATE PostgreSQL::PostgreSQL)
+endif()

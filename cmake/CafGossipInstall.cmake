@@ -12,6 +12,7 @@ if(CAF_GOSSIP_CORE_ONLY)
 else()
   file(GLOB public RELATIVE "${PROJECT_SOURCE_DIR}/actors/include" CONFIGURE_DEPENDS
        "${PROJECT_SOURCE_DIR}/actors/include/caf_gossip/*.hpp")
+  list(REMOVE_ITEM public caf_gossip/postgres_store.hpp)
   list(APPEND public caf_gossip/wire/codec.hpp caf_gossip/net/asio_transport.hpp
        caf_gossip/net/memory_transport.hpp)
 endif()
@@ -30,12 +31,17 @@ set(CAF_GOSSIP_INCLUDEDIR \"${CAF_GOSSIP_INCLUDEDIR}\")" COMPONENT development)
 install(SCRIPT "${CMAKE_CURRENT_LIST_DIR}/CafGossipInstallHeaders.cmake" COMPONENT development)
 
 foreach(layer IN LISTS CAF_GOSSIP_LAYERS)
+  # What needs libpq goes into packages of its own.
+  set(group "")
+  if(layer STREQUAL "postgres")
+    set(group postgres_)
+  endif()
   install(TARGETS caf_gossip_${layer} EXPORT caf_gossip_${layer}
-          ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT development
-          LIBRARY DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT library
-                  NAMELINK_COMPONENT development)
+          ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT ${group}development
+          LIBRARY DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT ${group}library
+                  NAMELINK_COMPONENT ${group}development)
   install(EXPORT caf_gossip_${layer} NAMESPACE caf_gossip:: DESTINATION "${config_dir}"
-          FILE caf_gossip-${layer}-targets.cmake COMPONENT development)
+          FILE caf_gossip-${layer}-targets.cmake COMPONENT ${group}development)
 endforeach()
 
 # Programs for people: a node as a service, what steers it, and the simulator.
@@ -88,6 +94,17 @@ if("actors" IN_LIST CAF_GOSSIP_LAYERS)
   configure_file("${CMAKE_CURRENT_LIST_DIR}/caf_gossip.pc.in" caf_gossip.pc @ONLY)
   install(FILES "${CMAKE_CURRENT_BINARY_DIR}/caf_gossip.pc"
           DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig" COMPONENT development)
+endif()
+if("postgres" IN_LIST CAF_GOSSIP_LAYERS)
+  install(FILES "${PROJECT_SOURCE_DIR}/actors/include/caf_gossip/postgres_store.hpp"
+          DESTINATION "${CAF_GOSSIP_INCLUDEDIR}/caf_gossip" COMPONENT postgres_development)
+  set(CAF_GOSSIP_LIBPQ "")
+  if(NOT BUILD_SHARED_LIBS)
+    set(CAF_GOSSIP_LIBPQ ", libpq")
+  endif()
+  configure_file("${CMAKE_CURRENT_LIST_DIR}/caf_gossip-postgres.pc.in" caf_gossip-postgres.pc @ONLY)
+  install(FILES "${CMAKE_CURRENT_BINARY_DIR}/caf_gossip-postgres.pc"
+          DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig" COMPONENT postgres_development)
 endif()
 install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" DESTINATION "${CMAKE_INSTALL_DOCDIR}"
         COMPONENT library)

@@ -32,4 +32,19 @@ list(TRANSFORM CPACK_DEBIAN_TOOLS_PACKAGE_CONTROL_EXTRA
      PREPEND "${PROJECT_SOURCE_DIR}/packaging/debian/")
 set(CPACK_COMPONENT_TOOLS_DEPENDS library)
 set(CPACK_COMPONENT_TOOLS_DESCRIPTION "A member as a service, its command line, and the simulator.")
+
+if(TARGET caf_gossip_postgres)
+  list(APPEND CPACK_COMPONENTS_ALL postgres_library postgres_development)
+  set(CPACK_DEBIAN_POSTGRES_LIBRARY_PACKAGE_NAME
+      "libcaf-gossip-postgres${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}")
+  set(CPACK_DEBIAN_POSTGRES_LIBRARY_PACKAGE_SECTION libs)
+  set(CPACK_COMPONENT_POSTGRES_LIBRARY_DEPENDS library)
+  set(CPACK_COMPONENT_POSTGRES_LIBRARY_DESCRIPTION "The PostgreSQL store for entities.")
+
+  set(CPACK_DEBIAN_POSTGRES_DEVELOPMENT_PACKAGE_NAME libcaf-gossip-postgres-dev)
+  set(CPACK_DEBIAN_POSTGRES_DEVELOPMENT_PACKAGE_SECTION libdevel)
+  set(CPACK_COMPONENT_POSTGRES_DEVELOPMENT_DEPENDS postgres_library development)
+  set(CPACK_COMPONENT_POSTGRES_DEVELOPMENT_DESCRIPTION
+      "Header of the PostgreSQL store, and files for CMake and pkg-config.")
+endif()
 include(CPack)

@@ -1,0 +1,65 @@
+/// A conditional store in PostgreSQL. Programs that use it link `caf_gossip::postgres`.
+/// Docs: stores.md.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/entities/store_records.hpp"
+#include "caf_gossip/entity_store.hpp"
+
+namespace caf_gossip {
+
+namespace postgres {
+class pool;
+} // namespace postgres
+
+struct postgres_options {
+  /// The deadline of each call, including any reconnect. It grows by 1 s for each 4 MiB that the
+  /// call transfers. Must be between 1 ms and 1 h.
+  std::chrono::milliseconds timeout{3000};
+  /// Connections are opened on demand, and the last is reserved for leases. Must be at least 2.
+  std::size_t connections_max = 4;
+};
+
+/// Thread-safe; all mutable state is in the connection pool. Each call is one statement in its own
+/// transaction and keeps nothing in the session. No error contains the password.
+class postgres_store final : public conditional_store {
+public:
+  /// Connects, and creates the tables unless they exist. `connection_string` is in either of
+  /// libpq's formats: "host=db1,db2 dbname=shop user=app" or "postgresql://app@db1,db2/shop".
+  /// Fails with `invalid_argument` for a malformed string or option, else with `invalid_state`.
+  [[nodiscard]] static expected<std::shared_ptr<entity_store>>
+  open(const std::string& connection_string, const postgres_options& options = {});
+
+  ~postgres_store() override;
+
+  [[nodiscard]] std::string identity() const override;
+  [[nodiscard]] std::string description() const override;
+
+  expected<std::vector<stored_state>> load_rows(const std::string& type,
+                                                std::span<const std::string> keys) override;
+  expected<std::vector<write_tag>> load_tags(const std::string& type,
+                                             std::span<const std::string> keys) override;
+  std::vector<write_result> write_rows(const std::string& type,
+                                       std::span<const store_write> writes) override;
+
+  expected<std::optional<fencing_token>> acquire_lease(const std::string& name,
+                                                       const std::string& holder,
+                                                       std::chrono::milliseconds term) override;
+  expected<void> release_lease(const std::string& name, const std::string& holder) override;
+
+private:
+  explicit postgres_store(std::unique_ptr<postgres::pool> pool);
+
+  const std::unique_ptr<postgres::pool> pool_;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,84 @@
+/// One non-blocking libpq connection, whose calls return by a deadline.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <libpq-fe.h>
+#include <tl/expected.hpp>
+
+namespace caf_gossip::postgres {
+
+using deadline_clock = std::chrono::steady_clock;
+
+enum class failure_kind : std::uint8_t {
+  /// The connection broke, timed out or leads to a standby. A write may have been committed.
+  connection,
+  /// The server rolled the statement back because of the values in it.
+  data,
+  /// A table does not exist.
+  missing_table,
+  /// The server rolled the statement back for another reason, such as a lock timeout.
+  statement,
+};
+
+struct failure {
+  failure_kind kind = failure_kind::connection;
+  std::string message;
+};
+
+template <class T>
+using result = tl::expected<T, failure>;
+
+[[nodiscard]] tl::unexpected<failure> connection_failure(std::string message);
+
+/// Parameters are in binary format, and `sql` casts each to its type.
+struct statement {
+  const char* sql = nullptr;
+  std::vector<std::string> parameters{};
+};
+
+/// The rows that a statement returned, in binary format.
+class row_set {
+public:
+  explicit row_set(PGresult* rows) : rows_(rows, PQclear) {}
+
+  [[nodiscard]] std::size_t size() const;
+  /// Empty for NULL.
+  [[nodiscard]] std::string_view bytes(std::size_t row, int column) const;
+  /// Reads a `bigint` or a `boolean`. 0 for NULL.
+  [[nodiscard]] std::uint64_t number(std::size_t row, int column) const;
+
+private:
+  std::unique_ptr<PGresult, decltype(&PQclear)> rows_;
+};
+
+/// Used by one thread at a time. After a `failure_kind::connection` it must be destroyed. It never
+/// cancels a statement: a cancelled commit reports success without waiting for the standby.
+class connection {
+public:
+  [[nodiscard]] static result<connection> open(const std::map<std::string, std::string>& parameters,
+                                               deadline_clock::time_point deadline);
+
+  /// Runs an unnamed statement in its own transaction, and returns after the commit. Extends
+  /// `deadline` by the time that is allowed for the bytes transferred.
+  result<row_set> execute(const statement& request, deadline_clock::time_point& deadline);
+
+private:
+  explicit connection(PGconn* handle) : handle_(handle, PQfinish) {}
+
+  result<void> send(const statement& request, deadline_clock::time_point& deadline);
+  result<void> await_result(deadline_clock::time_point& deadline);
+  [[nodiscard]] result<void> await_socket(short events, deadline_clock::time_point deadline) const;
+  [[nodiscard]] tl::unexpected<failure> last_failure() const;
+
+  std::unique_ptr<PGconn, decltype(&PQfinish)> handle_;
+};
+
+} // namespace caf_gossip::postgres

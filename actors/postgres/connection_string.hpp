@@ -1,0 +1,35 @@
+/// Parses a libpq connection string, and keeps its passwords out of messages.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "caf_gossip/base/errc.hpp"
+
+namespace caf_gossip::postgres {
+
+/// One entry of the host list. Empty fields take libpq's defaults.
+struct server {
+  std::string host;
+  std::string address;
+  std::string port;
+};
+
+struct connection_string {
+  /// Never empty.
+  std::vector<server> servers;
+  /// All keywords except `host`, `hostaddr` and `port`.
+  std::map<std::string, std::string> parameters;
+
+  /// Errors never quote `text`, because a malformed string can have its password anywhere.
+  [[nodiscard]] static expected<connection_string> parse(const std::string& text);
+
+  /// For example "PostgreSQL database shop at db1:5432,db2".
+  [[nodiscard]] std::string description() const;
+
+  /// Replaces the passwords in `message`.
+  [[nodiscard]] std::string redact(std::string message) const;
+};
+
+} // namespace caf_gossip::postgres

@@ -1,0 +1,16 @@
+/// Creates the tables of `postgres_store`, and reads the identity of the database.
+#pragma once
+
+#include <string>
+
+#include "actors/postgres/connection.hpp"
+
+namespace caf_gossip::postgres {
+
+/// Returns the random id of the database. Fails if the tables have another format.
+result<std::string> read_identity(connection& database, deadline_clock::time_point& deadline);
+
+/// Safe when several nodes call it at once.
+result<void> create_tables(connection& database, deadline_clock::time_point& deadline);
+
+} // namespace caf_gossip::postgres

@@ -1,0 +1,30 @@
+/// The SQL statements of `postgres_store`, with their parameters. All are idempotent.
+#pragma once
+
+#include <chrono>
+#include <span>
+#include <string>
+
+#include "actors/postgres/connection.hpp"
+#include "caf_gossip/entities/store_records.hpp"
+
+namespace caf_gossip::postgres {
+
+/// Returns `pg_is_in_recovery()`, the tag and the state for each key, in order.
+[[nodiscard]] statement load_statement(const std::string& type, std::span<const std::string> keys,
+                                       bool with_states);
+
+/// Returns the key of each write that is done.
+[[nodiscard]] statement write_statement(const std::string& type,
+                                        std::span<const store_write> writes,
+                                        std::chrono::milliseconds lock_timeout);
+
+/// Returns the token, or no row.
+[[nodiscard]] statement acquire_statement(const std::string& name, const std::string& holder,
+                                          std::chrono::milliseconds term,
+                                          std::chrono::milliseconds lock_timeout);
+
+[[nodiscard]] statement release_statement(const std::string& name, const std::string& holder,
+                                          std::chrono::milliseconds lock_timeout);
+
+} // namespace caf_gossip::postgres
