@@ -26,9 +26,21 @@ CAF_GOSSIP_FIELDS(transport_stats, frames_sent, bytes_sent, frames_received, byt
 namespace {
 
 /// What may fall as well as rise.
-constexpr std::string_view gauges[] = {
-    "members", "quarantined", "tombstones", "local_health",     "entries", "bytes",
-    "blocked", "waiting",     "in_flight",  "connections_open", "names",   "clients"};
+constexpr std::string_view gauges[] = {"members",
+                                       "quarantined",
+                                       "tombstones",
+                                       "local_health",
+                                       "entries",
+                                       "bytes",
+                                       "blocked",
+                                       "waiting",
+                                       "in_flight",
+                                       "connections_open",
+                                       "names",
+                                       "clients",
+                                       "relayed_connections",
+                                       "relay_circuits",
+                                       "relay_bytes_in_flight"};
 
 /// An inspector that writes each field as a metric with its name.
 class metric_writer {

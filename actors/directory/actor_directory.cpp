@@ -10,6 +10,7 @@
 #include <caf/send.hpp>
 
 #include "actors/ending.hpp"
+#include "actors/links/relay/relay_router.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/state/store/key.hpp"
@@ -315,9 +316,23 @@ actor_metrics actor_directory::metrics() const {
   if (!wire_)
     return {};
   const auto& seen = wire_->counters();
-  return {index_.size(),           seen.opened,          seen.lost,
-          seen.messages_failed,    seen.requests_failed, seen.messages_refused,
-          wire_->clients().size(), seen.clients_refused};
+  const auto& relays = wire_->relays();
+  const auto active = std::ranges::count(relays.streams(), relayed_stream::state::active,
+                                         &relayed_stream::current_state);
+  const auto circuits = relays.circuit_stats();
+  return {index_.size(),
+          seen.opened,
+          seen.lost,
+          seen.messages_failed,
+          seen.requests_failed,
+          seen.messages_refused,
+          wire_->clients().size(),
+          seen.clients_refused,
+          relays.opened(),
+          static_cast<std::uint64_t>(active),
+          circuits.circuits,
+          circuits.forwarded_bytes,
+          circuits.unacknowledged_bytes};
 }
 
 void actor_directory::report(std::string what, std::string why) {
@@ -371,6 +386,8 @@ void actor_directory::set_actor(const gossip_update& told, other_member& of,
       known != of.listed.end()
       && (known->second->id != what.id || known->second->name != what.name))
     remove_actor(of, key, actor_down_cause::withdrawn); // The key was used again meanwhile.
+  if (what.name == gate_name && what.revision() >= 1)
+    of.link->enable_relaying({told.member_id, told.incarnation, {}});
   // The member may have said that it leaves before its names have come.
   if (of.listed.contains(key) || (of.link->is_parting() && !is_kept_while_leaving(what.name)))
     return;

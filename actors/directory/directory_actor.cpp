@@ -14,6 +14,8 @@
 
 #include "actors/entities/entity_kinds.hpp"
 #include "actors/error.hpp"
+#include "actors/links/relay/relay_router.hpp"
+#include "actors/links/relay/route_planner.hpp"
 #include "actors/notify.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
@@ -136,6 +138,7 @@ void directory_actor::observe_links(const actor_directory::executor& post) {
     post([=, this] { guide_ ? guide_->receive(from, *what) : follower_->receive(from, *what); });
   };
   wire->observe(read, wake);
+  start_relaying(post);
   wire->losses().on_first([this, post] { post([this] { report_losses(); }); });
 }
 
@@ -154,6 +157,7 @@ void directory_actor::on_exit() {
   gate_ = nullptr;
   guide_.reset();
   follower_.reset();
+  routes_.reset();
   context_ = {};
 }
 
@@ -251,6 +255,30 @@ void directory_actor::stopped() {
 }
 
 // -- connections ----------------------------------------------------------------------------------
+
+void directory_actor::start_relaying(const actor_directory::executor& post) {
+  const auto& wire = context_.directory->wire();
+  const auto admit = [directory = std::weak_ptr{context_.directory}](const net::caller& caller) {
+    const auto found = directory.lock();
+    return found ? found->let_in(caller) : fail(errc::already_stopped, "this node is ending");
+  };
+  const auto dial = [this, post](const std::shared_ptr<member_link>& link) {
+    post([this, link] { routes_->dial(link); });
+  };
+  const bool is_enabled = allows_relaying(context_.cfg);
+  wire->relays().start({is_enabled, context_.cfg.actors_message_bytes_max,
+                        [view = context_.view] { return view->summary().self; }, admit, dial,
+                        [post] { post([] {}); }});
+  if (!is_enabled)
+    return;
+  const auto call = [this](const std::shared_ptr<member_link>& link) {
+    if (const auto member = member_at(link->node()); member && !context_.directory->is_leaving())
+      context_.directory->wire()->call(*member, link, [](const error&) {});
+  };
+  routes_.emplace(wire, call, [this](const std::shared_ptr<member_link>& link) {
+    context_.directory->part_from(link->node(), actor_down_cause::withdrawn, {});
+  });
+}
 
 void directory_actor::connect(const std::shared_ptr<member_link>& link, time_point give_up_at) {
   const auto whom = member_at(link->node());
@@ -351,7 +379,8 @@ void directory_actor::tick() {
   if (guide_)
     guide_->look();
   const auto next_look = follower_ ? follower_->look() : never;
-  wake_at(std::min(names.next_deadline(), next_look), directory_tick{});
+  const auto next_poll = routes_ ? routes_->poll(clock().now()) : never;
+  wake_at(std::min({names.next_deadline(), next_look, next_poll}), directory_tick{});
 }
 
 // -- leaving without losing requests --------------------------------------------------------------

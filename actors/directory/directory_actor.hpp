@@ -14,6 +14,7 @@
 #include "actors/clients/client_links.hpp"
 #include "actors/directory/actor_directory.hpp"
 #include "actors/events/event_stream_actor.hpp"
+#include "actors/links/relay/route_supervisor.hpp"
 #include "actors/membership/shared_view.hpp"
 #include "caf_gossip/base/config/config.hpp"
 
@@ -49,6 +50,7 @@ private:
   void stopped();
 
   // -- connections --------------------------------------------------------------------------------
+  void start_relaying(const actor_directory::executor& post);
   void connect(const std::shared_ptr<member_link>& link, time_point give_up_at);
   [[nodiscard]] std::optional<member_ref> member_at(const caf::node_id& node) const;
   void retry(const std::shared_ptr<member_link>& link, time_point give_up_at, const error& why);
@@ -76,6 +78,8 @@ private:
   /// A node that reaches the actors of others has one of the two.
   std::optional<client_guide> guide_;
   std::optional<client_links> follower_;
+  /// Empty if this node does not use relays.
+  std::optional<route_supervisor> routes_;
   /// This node, while it runs.
   std::optional<member_ref> self_;
 };

@@ -19,6 +19,8 @@
 #include "actors/actor_thread.hpp"
 #include "actors/error.hpp"
 #include "actors/links/content.hpp"
+#include "actors/links/relay/relay_frame.hpp"
+#include "actors/links/relay/relay_router.hpp"
 #include "actors/passed_message.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/caf_error.hpp"
@@ -137,22 +139,44 @@ public:
       : wire_(std::move(wire)), link_(std::move(link)), unit_(&wire_->system()) {}
 
   void on_letter(const wire::letter& what) override {
-    if (auto why = wire_->receive(what, link_, unit_)) {
+    if (what.target == relay_target && what.kind == wire::letter_kind::message) {
+      on_relay_frame(what);
+    } else if (auto why = wire_->receive(what, link_, unit_)) {
       ++lost_;
       why_lost_ = std::move(why);
     }
   }
   std::unique_ptr<net::letter_work> on_turn_done() override {
+    link_->on_bytes_received();
     if (lost_ > 0)
       link_->write_losses(std::exchange(lost_, 0), why_lost_);
     return unit_.take();
   }
-  void on_end(const std::string&) override { link_->lost(stream_); }
+  void on_end(const std::string&) override {
+    link_->lost(stream_);
+    wire_->relays().on_hop_closed(stream_);
+  }
 
   /// Which stream it reads. Before the first letter.
   void reads(const net::letter_stream* stream) { stream_ = stream; }
 
 private:
+  /// Relayed messages bypass `on_letter`, so a frame inside a frame finds no target.
+  void on_relay_frame(const wire::letter& frame) {
+    std::shared_ptr<member_link> sender;
+    std::uint64_t lost = 0;
+    caf::error last_reason;
+    wire_->relays().receive(frame, link_, stream_, [&](const auto& msg, const auto& peer) {
+      if (auto reason = wire_->receive(msg, peer, unit_)) {
+        ++lost;
+        sender = peer;
+        last_reason = std::move(reason);
+      }
+    });
+    if (sender)
+      sender->write_losses(lost, last_reason);
+  }
+
   const std::shared_ptr<actor_wire> wire_;
   const std::shared_ptr<member_link> link_;
   const net::letter_stream* stream_ = nullptr;
@@ -191,7 +215,10 @@ actor_wire::actor_wire(caf::actor_system& sys, std::shared_ptr<net::letter_netwo
       waiting_bytes_max_(waiting_bytes_max),
       clients_max_(clients_max),
       exposed_(std::make_shared<exposed_actors>(sys)),
+      relays_(std::make_unique<relay_router>(*this)),
       proxies_(sys, *this) {}
+
+actor_wire::~actor_wire() = default;
 
 void actor_wire::observe(note_reader read, std::function<void()> changed) {
   read_note_ = std::move(read);
@@ -265,6 +292,7 @@ void actor_wire::stop() {
   for (const auto& link : links())
     link->close();
   network_->stop();
+  relays_->stop();
   exposed_->forget_all();
   proxies_.clear();
 }

@@ -30,6 +30,8 @@
 
 namespace caf_gossip {
 
+class relay_router;
+
 /// All links of a node count together, because links end with their members.
 struct link_counters {
   std::atomic<std::uint64_t> opened{0};
@@ -95,6 +97,7 @@ public:
   /// at most `waiting_bytes_max`; see `byte_count::has_room`.
   actor_wire(caf::actor_system& sys, std::shared_ptr<net::letter_network> network,
              std::size_t waiting_bytes_max, std::size_t clients_max = 0);
+  ~actor_wire() override;
 
   /// Those that somebody still holds take at most `waiting_bytes_max`.
   using note = std::shared_ptr<const std::vector<std::uint8_t>>;
@@ -141,6 +144,7 @@ public:
   [[nodiscard]] caf::proxy_registry& proxies() { return proxies_; }
   /// Returns the handles of all actors of a node that somebody here may hold.
   [[nodiscard]] std::vector<caf::strong_actor_ptr> handles_of(const caf::node_id& node) const;
+  [[nodiscard]] relay_router& relays() { return *relays_; }
   [[nodiscard]] link_counters& counters() { return counters_; }
   [[nodiscard]] lost_messages& losses() { return lost_; }
   /// A message goes no further: counts it, and tells whoever has to know.
@@ -193,6 +197,7 @@ private:
   const std::size_t waiting_bytes_max_;
   const std::size_t clients_max_;
   const std::shared_ptr<exposed_actors> exposed_;
+  const std::unique_ptr<relay_router> relays_;
   open_requests requests_;
   caf::proxy_registry proxies_;
   link_counters counters_;

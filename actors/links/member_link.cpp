@@ -18,6 +18,8 @@
 #include "actors/ending.hpp"
 #include "actors/error.hpp"
 #include "actors/links/actor_wire.hpp"
+#include "actors/links/relay/relay_router.hpp"
+#include "actors/links/relay/relayed_stream.hpp"
 #include "actors/messages.hpp"
 #include "actors/passed_message.hpp"
 
@@ -59,6 +61,10 @@ caf::error connection_ended() {
 
 bool is_farewell(std::uint64_t target, const caf::mailbox_element& what) {
   return target == actor_wire::gate_number && what.content().match_elements<farewell>();
+}
+
+bool is_direct(const net::letter_stream& stream) {
+  return dynamic_cast<const relayed_stream*>(&stream) == nullptr;
 }
 
 void end_handle(const caf::strong_actor_ptr& who, const caf::error& why) {
@@ -266,6 +272,20 @@ std::shared_ptr<net::letter_stream> member_link::first_stream() const {
   return streams_.empty() ? nullptr : streams_.front();
 }
 
+std::vector<std::shared_ptr<net::letter_stream>> member_link::streams() const {
+  const std::lock_guard guard{mutex_};
+  return streams_;
+}
+
+std::shared_ptr<net::letter_stream>
+member_link::direct_stream(const net::letter_stream* wanted) const {
+  const std::lock_guard guard{mutex_};
+  for (const auto& stream : streams_)
+    if ((wanted == nullptr || stream.get() == wanted) && is_direct(*stream))
+      return stream;
+  return nullptr;
+}
+
 void member_link::write(wire::letter what, std::vector<char> content) {
   std::unique_lock guard{mutex_};
   if (streams_.empty())
@@ -397,6 +417,8 @@ void member_link::connected(std::shared_ptr<net::letter_stream> stream) {
     guard.unlock();
     return stream->close("the member is gone");
   }
+  if (is_direct(*stream))
+    on_bytes_received();
   streams_.push_back(std::move(stream));
   if (streams_.size() > 1 || state_ == state::parting)
     return;
@@ -478,6 +500,40 @@ void member_link::lost(const net::letter_stream* which) {
     use();
 }
 
+bool member_link::retire(const net::letter_stream& stream, const net::letter_stream& successor) {
+  const std::lock_guard guard{mutex_};
+  const auto position = [this](const net::letter_stream& wanted) {
+    return std::ranges::find_if(streams_, [&](const auto& each) { return each.get() == &wanted; });
+  };
+  auto retired = position(stream);
+  if (retired == streams_.end())
+    return true;
+  if (retired == streams_.begin()) {
+    // `send_waiting` continues only while its stream is the first one.
+    const auto next = position(successor);
+    if (is_catching_up_ || next == streams_.end())
+      return false;
+    std::iter_swap(retired, next);
+    retired = next;
+  }
+  streams_.erase(retired);
+  return true;
+}
+
+void member_link::enable_relaying(const member_ref& member) {
+  std::unique_lock guard{mutex_};
+  relay_identity_ = member;
+  const bool is_used = state_ != state::idle;
+  guard.unlock();
+  if (is_used)
+    wire_->changed();
+}
+
+std::optional<member_ref> member_link::relay_identity() const {
+  const std::lock_guard guard{mutex_};
+  return relay_identity_;
+}
+
 void member_link::drop_untrusted() {
   std::unique_lock guard{mutex_};
   const auto streams = streams_;
@@ -507,6 +563,7 @@ void member_link::part(std::shared_ptr<void> open) {
   const bool is_put_off = put_off([this, open] { hold(open); });
   auto waiting = is_catching_up_ ? std::deque<waiting_message>{} : std::exchange(waiting_, {});
   guard.unlock();
+  wire_->relays().on_relay_leaving(*this, open);
   wire_->changed();
   if (!is_put_off)
     hold(std::move(open));

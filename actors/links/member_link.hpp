@@ -29,6 +29,7 @@
 #include "actors/links/byte_count.hpp"
 #include "actors/links/open_requests.hpp"
 #include "caf_gossip/actor_directory.hpp"
+#include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
 
 namespace caf_gossip {
@@ -81,6 +82,9 @@ public:
   /// This stream has ended, or all if it is none: open requests fail. The next message connects
   /// again. A client is gone then, because nobody calls it.
   void lost(const net::letter_stream* which = nullptr);
+  /// Removes a relayed stream that has handed its traffic over to `successor`. No request fails.
+  /// Returns false, and changes nothing, while buffered messages are still being sent.
+  [[nodiscard]] bool retire(const net::letter_stream& stream, const net::letter_stream& successor);
   /// Ends the connection if the other end has signed with a key that counts no longer.
   void drop_untrusted();
   /// No connection came about: waiting messages fail. The next message tries again.
@@ -122,6 +126,21 @@ public:
   [[nodiscard]] bool is_parting() const;
   /// Returns the stream that this node writes to, or nothing.
   [[nodiscard]] std::shared_ptr<net::letter_stream> first_stream() const;
+  [[nodiscard]] std::vector<std::shared_ptr<net::letter_stream>> streams() const;
+  /// Returns the first stream that is not relayed, or the direct stream `wanted`; else nothing.
+  [[nodiscard]] std::shared_ptr<net::letter_stream>
+  direct_stream(const net::letter_stream* wanted = nullptr) const;
+
+  // -- for relaying (relay/) ----------------------------------------------------------------------
+
+  /// Records that the member understands relay frames. That stays true while the member leaves.
+  void enable_relaying(const member_ref& member);
+  /// Returns the member if it understands relay frames. No other node may be sent any.
+  [[nodiscard]] std::optional<member_ref> relay_identity() const;
+  /// `silent_ticks` counts the calls of `tick` since bytes last arrived on a direct stream.
+  void on_bytes_received() { silent_ticks_.store(0, std::memory_order_relaxed); }
+  void tick() { ++silent_ticks_; }
+  [[nodiscard]] unsigned silent_ticks() const { return silent_ticks_; }
 
 private:
   enum class state : std::uint8_t { idle, connecting, connected, parting, closed };
@@ -183,6 +202,8 @@ private:
   /// There is a stream, but what has waited for it has not left yet.
   bool is_catching_up_ = false;
   std::vector<std::shared_ptr<net::letter_stream>> streams_;
+  std::optional<member_ref> relay_identity_;
+  std::atomic<unsigned> silent_ticks_{0};
   std::atomic<std::size_t> open_{0};
   std::atomic<std::size_t> handles_{0};
   /// Both nodes may leave at once.

@@ -90,6 +90,15 @@ struct actor_metrics {
   std::uint64_t clients = 0;
   /// How often a client was refused.
   std::uint64_t clients_refused = 0;
+  /// Connections of this node through a relay: how many were opened, and are open now (a gauge).
+  std::uint64_t relayed_connections_opened = 0;
+  std::uint64_t relayed_connections = 0;
+  /// Connections that this node relays for other members now (a gauge).
+  std::uint64_t relay_circuits = 0;
+  /// Bytes that this node has forwarded as a relay, and those among them that their receiver has
+  /// not acknowledged yet (a gauge). The second number limits what the relay has buffered.
+  std::uint64_t relay_bytes_forwarded = 0;
+  std::uint64_t relay_bytes_in_flight = 0;
 
   friend bool operator==(const actor_metrics&, const actor_metrics&) = default;
 };
@@ -98,6 +107,8 @@ CAF_GOSSIP_FIELDS(actor_up, name, member, who)
 CAF_GOSSIP_FIELDS(actor_down, name, member, who, cause)
 CAF_GOSSIP_FIELDS(node_down, member, why)
 CAF_GOSSIP_FIELDS(actor_metrics, names, connections_opened, connections_lost, messages_failed,
-                  requests_failed, messages_refused, clients, clients_refused)
+                  requests_failed, messages_refused, clients, clients_refused,
+                  relayed_connections_opened, relayed_connections, relay_circuits,
+                  relay_bytes_forwarded, relay_bytes_in_flight)
 
 } // namespace caf_gossip

@@ -192,7 +192,8 @@ BOOST_AUTO_TEST_CASE(counts_what_could_not_be_delivered) {
   world.settle();
   caf::anon_send(handle, 1);
   world.advance(10s);
-  const actor_metrics expected{facade(1).actor_metrics().names, 1, 1, 1, 1, 0};
+  // The search for a relay has opened the second connection, to the third node.
+  const actor_metrics expected{facade(1).actor_metrics().names, 2, 1, 1, 1, 0};
   BOOST_TEST(facade(1).actor_metrics() == expected);
 }
 

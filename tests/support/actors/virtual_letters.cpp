@@ -4,6 +4,7 @@
 #include <caf/scheduler/abstract_coordinator.hpp>
 
 #include "actors/links/node_identity.hpp"
+#include "actors/links/relay/relay_frame.hpp"
 
 namespace caf_gossip::test {
 
@@ -41,7 +42,9 @@ public:
     if (!other)
       return fail(errc::send_failed, "the connection has ended");
     ++wires_.letters;
-    if (wires_.silent.contains(system_.node()))
+    const bool asks_for_relay =
+        what.target == relay_target && relay_frame_of(what).type == relay_frame_type::open;
+    if (drops_to(*other) || (asks_for_relay && !wires_.allows_relaying))
       return false;
     what.bytes = content.size();
     what.content = {reinterpret_cast<const std::uint8_t*>(content.data()), content.size()};
@@ -55,7 +58,8 @@ public:
       lanes_.clear();
     else if (content.size() > std::size_t{64} << 10U)
       lanes_.insert(between);
-    if (lanes_.contains(between) || (what.is_last && !lanes_.empty()))
+    if (lanes_.contains(between) || (what.is_last && !lanes_.empty())
+        || wires_.stalled.contains(other->node_))
       wires_.held.emplace_back(bring);
     else
       bring();
@@ -65,8 +69,7 @@ public:
   void flush() override {}
 
   void close(const std::string& why) override {
-    if (const auto other = std::exchange(other_, {}).lock();
-        other && !wires_.silent.contains(system_.node()))
+    if (const auto other = std::exchange(other_, {}).lock(); other && !drops_to(*other))
       other->soon([other, why] { other->end(why); });
     soon([self = shared_from_this(), why] { self->end(why); });
   }
@@ -79,6 +82,12 @@ public:
   }
 
 private:
+  /// A stream that has dropped a message into a black hole never recovers, so it has no gaps.
+  bool drops_to(const virtual_stream& other) {
+    is_broken_ = is_broken_ || wires_.black_holes.contains({node_, other.node_});
+    return is_broken_ || wires_.silent.contains(node_);
+  }
+
   void soon(std::function<void()> what) { system_.scheduler().enqueue(new task(std::move(what))); }
 
   void take(const std::vector<std::uint64_t>& data) {
@@ -101,6 +110,8 @@ private:
 
   caf::actor_system& system_;
   virtual_wires& wires_;
+  const caf::node_id node_ = system_.node();
+  bool is_broken_ = false;
   std::shared_ptr<net::letter_reader> reader_;
   std::weak_ptr<virtual_stream> other_;
   /// Senders and targets of the long letters that are held.
@@ -144,7 +155,8 @@ void virtual_letters::connect(const member_ref& to, std::shared_ptr<net::letter_
                               opened done) {
   const auto node = caf_node_of(to.id);
   const auto found = wires_->systems.find(node);
-  if (wires_->unreachable.contains(node) || found == wires_->systems.end())
+  if (wires_->unreachable.contains(node) || found == wires_->systems.end()
+      || wires_->black_holes.contains({node_, node}) || wires_->black_holes.contains({node, node_}))
     return done(fail(errc::unreachable, "cut by the test"));
   auto& other = *found->second;
   if (auto allowed = other.host_.may_come({self_(), is_client_}); !allowed)

@@ -28,6 +28,12 @@ struct virtual_wires {
   std::set<caf::node_id> unreachable;
   /// Systems whose letters vanish, while their connections stay for the others.
   std::set<caf::node_id> silent;
+  /// Unless a test sets this, requests for a relay vanish, so a fault applies to every route.
+  bool allows_relaying = false;
+  /// Directions, from and to, in which everything is dropped. No connection opens across one.
+  std::set<std::pair<caf::node_id, caf::node_id>> black_holes;
+  /// Systems that read nothing before `go_on`.
+  std::set<caf::node_id> stalled;
   /// How many were sent.
   std::size_t letters = 0;
   /// What is given to `letter_stream::later` waits for `go_on`.
@@ -38,6 +44,7 @@ struct virtual_wires {
 
   void go_on() {
     holds_later = holds_long = false;
+    stalled.clear();
     for (const auto& what : std::exchange(held, {}))
       what();
   }

@@ -1,0 +1,246 @@
+#include "actors/links/relay/relay_router.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include <caf/make_message.hpp>
+#include <caf/message.hpp>
+
+#include "actors/links/actor_wire.hpp"
+#include "actors/links/member_link.hpp"
+#include "actors/links/node_identity.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+bool is_same_incarnation(const member_ref& left, const member_ref& right) {
+  return left.id == right.id && left.incarnation == right.incarnation;
+}
+
+} // namespace
+
+void relay_router::stop() {
+  circuits_.clear();
+  std::map<std::uint64_t, stream_ptr> streams; // destroyed without the lock
+  const std::lock_guard guard{mutex_};
+  streams.swap(streams_);
+}
+
+// -- the table ------------------------------------------------------------------------------------
+
+relay_router::stream_ptr relay_router::add(const relay_frame& frame, const hop_ptr& hop,
+                                           const link_ptr& relay, const link_ptr& peer) {
+  const auto stream = std::make_shared<relayed_stream>(relayed_stream::setup{
+      frame.circuit, frame.type == relay_frame_type::open, hop, relay, peer, frame.value,
+      cfg_.message_bytes_max, wire_.waiting_bytes_max(), wire_.unsent(), cfg_.on_change});
+  const std::lock_guard guard{mutex_};
+  return streams_.size() < streams_max && streams_.emplace(frame.circuit, stream).second ? stream
+                                                                                         : nullptr;
+}
+
+relay_router::stream_ptr relay_router::find(std::uint64_t circuit) const {
+  const std::lock_guard guard{mutex_};
+  const auto found = streams_.find(circuit);
+  return found == streams_.end() ? nullptr : found->second;
+}
+
+std::vector<relay_router::stream_ptr> relay_router::streams() const {
+  std::vector<stream_ptr> result;
+  const std::lock_guard guard{mutex_};
+  result.reserve(streams_.size());
+  for (const auto& [circuit, stream] : streams_)
+    result.push_back(stream);
+  return result;
+}
+
+/// A window takes at most a quarter of the send queue of a hop.
+std::size_t relay_router::payload_bytes(std::uint64_t proposed) const {
+  const auto share = wire_.waiting_bytes_max() / 4 / relay_window_payloads;
+  return std::clamp(std::min<std::size_t>({proposed, share, cfg_.message_bytes_max}),
+                    relay_payload_bytes_min, relay_payload_bytes_max);
+}
+
+relay_router::link_ptr relay_router::link_to(const member_ref& member) const {
+  const auto link = wire_.find_link(caf_node_of(member.id));
+  const auto known = link ? link->relay_identity() : std::nullopt;
+  return known && is_same_incarnation(*known, member) ? link : nullptr;
+}
+
+// -- opening --------------------------------------------------------------------------------------
+
+void relay_router::open(const link_ptr& relay, const link_ptr& target) {
+  const auto hop = relay->direct_stream();
+  const auto peer = target->relay_identity();
+  const auto self = cfg_.self();
+  std::vector<char> payload;
+  if (!hop || !peer
+      || wire_.encode(caf::make_message(self.id, self.incarnation, peer->id, peer->incarnation),
+                      payload))
+    return;
+  const relay_frame frame{relay_frame_type::open, numbers_.at(++attempts_) | 1U,
+                          payload_bytes(relay_payload_bytes_max)};
+  if (const auto stream = add(frame, hop, relay, target);
+      stream && !send_frame(*hop, frame, std::move(payload)))
+    stream->close("the connection to the relay is full");
+}
+
+std::optional<relay_router::route> relay_router::route_in(const wire::letter& msg,
+                                                          const member_link& from) {
+  if (!cfg_.is_enabled || !from.relay_identity() || msg.content.size() > relay_payload_bytes_min)
+    return std::nullopt;
+  const auto fields =
+      wire_.decode({reinterpret_cast<const char*>(msg.content.data()), msg.content.size()});
+  if (!fields || !fields->match_elements<std::string, std::uint64_t, std::string, std::uint64_t>())
+    return std::nullopt;
+  return route{{fields->get_as<std::string>(0), fields->get_as<std::uint64_t>(1), {}},
+               {fields->get_as<std::string>(2), fields->get_as<std::uint64_t>(3), {}}};
+}
+
+bool relay_router::relay(const wire::letter& msg, const link_ptr& from, const hop_ptr& hop) {
+  const auto wanted = route_in(msg, *from);
+  if (!wanted || link_to(wanted->origin) != from || !cfg_.admit({wanted->origin}))
+    return false;
+  const auto target = link_to(wanted->target);
+  const auto next_hop = target ? target->direct_stream() : nullptr;
+  if (target && !next_hop)
+    cfg_.dial(target); // The origin asks again.
+  const auto frame = relay_frame_of(msg);
+  return next_hop
+         && circuits_.open({relay_frame_type::offer, frame.circuit, payload_bytes(frame.value)},
+                           msg.content, hop, next_hop);
+}
+
+expected<void> relay_router::accept(const wire::letter& msg, const link_ptr& from,
+                                    const hop_ptr& hop) {
+  const auto wanted = route_in(msg, *from);
+  const auto peer = wanted ? link_to(wanted->origin) : nullptr;
+  if (!peer || peer == from || !is_same_incarnation(wanted->target, cfg_.self()))
+    return fail(errc::unknown_authority, "the offer names no route to this node");
+  if (auto admitted = cfg_.admit({wanted->origin}); !admitted)
+    return admitted;
+  const auto offer = relay_frame_of(msg);
+  const relay_frame frame{relay_frame_type::accept, offer.circuit, payload_bytes(offer.value)};
+  if (!add(frame, hop, from, peer))
+    return fail(errc::limit_reached, "too many relayed connections end at this node");
+  // If this node was only frozen, the origin now hears it on the old connection and keeps that.
+  send_heartbeats(*peer);
+  send_frame(*hop, frame);
+  cfg_.on_change();
+  return {};
+}
+
+/// The origin has closed connections that this node may still take for open.
+void relay_router::commit(const stream_ptr& stream, const relay_frame& frame) {
+  const auto link = stream->cfg().peer.lock();
+  const auto origin = link ? link->relay_identity() : std::nullopt;
+  if (!origin || stream->cfg().is_origin
+      || stream->current_state() != relayed_stream::state::standby || !cfg_.admit({*origin}))
+    return stream->close("the connection is not admitted");
+  if (const auto direct = link->direct_stream();
+      direct && frame.type == relay_frame_type::fail_over)
+    link->lost(direct.get());
+  if (const auto previous = find(frame.value))
+    link->lost(previous.get());
+  attach(stream);
+}
+
+void relay_router::attach(const stream_ptr& stream, const relay_frame* commit) {
+  const auto link = stream->cfg().peer.lock();
+  if (!link || !stream->activate(commit))
+    return stream->close("the member is gone");
+  ++opened_;
+  link->connected(stream);
+  // Another thread may have closed and reaped the stream before the link had it.
+  if (stream->current_state() == relayed_stream::state::closed)
+    link->lost(stream.get());
+  cfg_.on_change();
+}
+
+// -- frames ---------------------------------------------------------------------------------------
+
+void relay_router::send_heartbeats(const member_link& link) {
+  for (const auto& stream : link.streams()) {
+    if (auto* relayed = dynamic_cast<relayed_stream*>(stream.get()))
+      relayed->send_heartbeat();
+    else
+      send_frame(*stream, {relay_frame_type::heartbeat});
+  }
+}
+
+void relay_router::receive(const wire::letter& msg, const link_ptr& from,
+                           const net::letter_stream* hop, const receiver& deliver) {
+  const auto frame = relay_frame_of(msg);
+  const bool is_request =
+      frame.type == relay_frame_type::open || frame.type == relay_frame_type::offer;
+  if (!msg.is_whole()) { // A circuit would continue with a gap.
+    ++wire_.counters().messages_refused;
+    return from->lost(hop);
+  }
+  if (frame.circuit == 0 || is_request) {
+    const auto direct = from->direct_stream(hop);
+    if (!direct)
+      return;
+    if (frame.circuit == 0) {
+      if (!cfg_.is_enabled && frame.value == 0)
+        send_frame(*direct, {relay_frame_type::heartbeat, 0, 1});
+    } else if (frame.type == relay_frame_type::open) {
+      if (!relay(msg, from, direct))
+        send_frame(*direct, {relay_frame_type::close, frame.circuit});
+    } else if (const auto accepted = accept(msg, from, direct); !accepted) {
+      send_frame(*direct, {relay_frame_type::close, frame.circuit,
+                           static_cast<std::uint64_t>(accepted.error().code)});
+    }
+    return;
+  }
+  if (circuits_.forward(frame, msg.content, hop))
+    return;
+  const auto stream = find(frame.circuit);
+  if (!stream || stream->cfg().hop.get() != hop)
+    return; // The frame was in flight when its circuit closed.
+  if (frame.type == relay_frame_type::commit || frame.type == relay_frame_type::fail_over)
+    return commit(stream, frame);
+  const auto peer = stream->cfg().peer.lock();
+  if (!peer)
+    return stream->close("the member is gone");
+  stream->receive(frame, msg.content, [&](const wire::letter& inner) { deliver(inner, peer); });
+  if (stream->current_state() == relayed_stream::state::closed)
+    peer->lost(stream.get()); // before a later frame attaches another stream
+}
+
+// -- closing --------------------------------------------------------------------------------------
+
+void relay_router::on_hop_closed(const net::letter_stream* hop) {
+  circuits_.close_all(hop);
+  for (const auto& stream : streams())
+    if (stream->cfg().hop.get() == hop)
+      stream->close("the connection to the relay has closed");
+}
+
+void relay_router::on_relay_leaving(const member_link& relay, const std::shared_ptr<void>& token) {
+  for (const auto& stream : streams())
+    if (stream->cfg().relay.lock().get() == &relay)
+      stream->delay_leave_of_relay(token);
+}
+
+void relay_router::reap(const stream_ptr& stream) {
+  stream->release_relay();
+  const auto link = stream->cfg().peer.lock();
+  if (link && stream->current_state() == relayed_stream::state::retired) {
+    // The successor may have retired first.
+    auto next = stream->successor();
+    for (const auto* relayed = dynamic_cast<relayed_stream*>(next.get());
+         relayed != nullptr && relayed->current_state() == relayed_stream::state::retired;
+         relayed = dynamic_cast<relayed_stream*>(next.get()))
+      next = relayed->successor();
+    if (!link->retire(*stream, *next))
+      return; // The next poll tries again.
+  } else if (link) {
+    link->lost(stream.get());
+  }
+  const std::lock_guard guard{mutex_};
+  streams_.erase(stream->cfg().circuit);
+}
+
+} // namespace caf_gossip

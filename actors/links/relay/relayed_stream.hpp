@@ -1,0 +1,134 @@
+/// One end of a connection that a third member relays.
+///
+/// States: opening (origin only) -> standby -> active -> retired, and closed from each of the first
+/// three. Only an active stream carries messages. A retired stream has handed both directions over
+/// without loss, and passes `send` on to its successor.
+///
+/// Invariants: messages leave in the order of `send`; at most one window of payload is
+/// unacknowledged; no message goes to the successor before the peer has delivered all earlier ones.
+///
+/// Threads: the thread that reads the hop calls `receive`; any thread may call the rest.
+/// Lock order: this stream, then its successor, then a direct connection. Nothing is delivered
+/// under the lock, and `send` never calls back into `member_link`.
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "actors/links/byte_count.hpp"
+#include "actors/links/relay/relay_codec.hpp"
+#include "actors/links/relay/relay_frame.hpp"
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/net/letter_stream.hpp"
+
+namespace caf_gossip {
+
+class member_link;
+
+class relayed_stream final : public net::letter_stream {
+public:
+  enum class state : std::uint8_t { opening, standby, active, retired, closed };
+
+  struct setup {
+    std::uint64_t circuit = 0;
+    bool is_origin = false;
+    /// The direct connection to the relay.
+    std::shared_ptr<net::letter_stream> hop;
+    std::weak_ptr<member_link> relay;
+    std::weak_ptr<member_link> peer;
+    std::size_t payload_bytes = relay_payload_bytes_min;
+    std::size_t message_bytes_max = 0;
+    /// The limit of the send queue, which also counts for `all_queued`.
+    std::size_t queue_bytes_max = 0;
+    std::shared_ptr<byte_count> all_queued;
+    /// Reports a new state. It is called under the lock, so it may only post a message.
+    std::function<void()> on_change;
+  };
+
+  explicit relayed_stream(setup cfg);
+
+  expected<bool> send(wire::letter envelope, std::vector<char>& content) override;
+  void flush() override;
+  void later(std::function<void()> task) override { cfg_.hop->later(std::move(task)); }
+  void close(const std::string& reason) override;
+
+  /// Handles a frame other than open, offer, commit and fail_over.
+  void receive(const relay_frame& frame, std::span<const std::uint8_t> payload,
+               const relay_decoder::receiver& deliver);
+  /// Makes a standby stream active, and returns false in any other state. The origin passes the
+  /// frame that tells the target.
+  [[nodiscard]] bool activate(const relay_frame* commit = nullptr);
+  /// Moves the outgoing direction to `successor`, in order. Only the first call counts.
+  void hand_over(std::shared_ptr<net::letter_stream> successor);
+  /// Sends a heartbeat, and whatever a full hop has refused before.
+  void send_heartbeat();
+  /// Keeps the relay's graceful leave waiting until this stream is retired or closed, or until
+  /// `release_relay`.
+  void delay_leave_of_relay(std::shared_ptr<void> token);
+  void release_relay();
+
+  /// Counts a timer tick. `silent_ticks` is the number of ticks since the last frame.
+  void tick() { ++silent_ticks_; }
+  [[nodiscard]] unsigned silent_ticks() const { return silent_ticks_; }
+
+  [[nodiscard]] const setup& cfg() const { return cfg_; }
+  [[nodiscard]] state current_state() const { return state_; }
+  [[nodiscard]] std::shared_ptr<net::letter_stream> successor() const;
+  /// Why the target has refused the connection; `errc::none` if it has not.
+  [[nodiscard]] errc refusal() const { return refusal_; }
+
+private:
+  /// The progress of handing the outgoing direction over.
+  enum class handover : std::uint8_t { none, requested, draining, done };
+
+  struct queued_message {
+    relay_message msg;
+    counted_bytes size;
+  };
+
+  void receive_data(std::span<const std::uint8_t> payload, const relay_decoder::receiver& deliver);
+
+  // The caller holds the lock.
+  /// Returns false if the frame violates the protocol.
+  [[nodiscard]] bool apply(const relay_frame& frame);
+  /// Sends as much as the window allows. Returns whether the hop needs a flush.
+  bool pump();
+  void fill_payload();
+  void move_queue_to_successor();
+  void send_credit();
+  void finish(state last);
+  [[nodiscard]] bool is_finished() const { return state_ >= state::retired; }
+  [[nodiscard]] std::size_t window_bytes() const { return relay_window_payloads * payload_bytes_; }
+
+  const setup cfg_;
+  const std::shared_ptr<byte_count> queued_bytes_;
+  std::atomic<unsigned> silent_ticks_{0};
+  /// Written under the lock.
+  std::atomic<state> state_;
+  std::atomic<errc> refusal_{errc::none};
+  /// Belongs to the thread that reads the hop.
+  relay_decoder decoder_;
+
+  mutable std::mutex mutex_;
+  std::size_t payload_bytes_;
+  std::deque<queued_message> queue_;
+  /// The payload of the next data frame. It stays while the hop is full.
+  std::vector<char> payload_;
+  std::size_t unacknowledged_bytes_ = 0;
+  /// Received, and not yet reported in a credit.
+  std::size_t consumed_bytes_ = 0;
+  handover handover_ = handover::none;
+  bool has_peer_drained_ = false;
+  std::shared_ptr<net::letter_stream> successor_;
+  std::vector<std::shared_ptr<void>> leave_tokens_;
+};
+
+} // namespace caf_gossip

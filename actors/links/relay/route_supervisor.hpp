@@ -1,0 +1,77 @@
+/// Keeps a working route to each connected member: sends heartbeats, opens relayed connections, and
+/// moves traffic back to the direct connection. It carries out what `route_planner` decides.
+///
+/// It belongs to the directory actor and has no lock. It handles only members that understand relay
+/// frames (`member_link::relay_identity`).
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "actors/links/actor_wire.hpp"
+#include "actors/links/member_link.hpp"
+#include "actors/links/relay/relayed_stream.hpp"
+#include "actors/links/relay/route_planner.hpp"
+#include "caf_gossip/base/time.hpp"
+
+namespace caf_gossip {
+
+class route_supervisor {
+public:
+  using link_ptr = std::shared_ptr<member_link>;
+  using link_handler = std::function<void(const link_ptr&)>;
+
+  /// `call` makes one attempt at a direct connection. `on_leaving` gets a member that has refused a
+  /// relayed connection because it leaves.
+  route_supervisor(std::shared_ptr<actor_wire> wire, link_handler call, link_handler on_leaving)
+      : wire_(std::move(wire)), call_(std::move(call)), on_leaving_(std::move(on_leaving)) {}
+
+  /// Call it whenever a connection has changed, and at the time that it returns.
+  [[nodiscard]] time_point poll(time_point now);
+  /// Tries a direct connection, unless there is one or an attempt has started recently.
+  void dial(const link_ptr& link);
+
+private:
+  using stream_list = std::vector<std::shared_ptr<relayed_stream>>;
+
+  struct peer {
+    route_planner planner;
+    /// The ticks until `dial` may try again.
+    unsigned dial_pause = 0;
+    /// The last relayed connection that was active.
+    std::uint64_t last_circuit = 0;
+  };
+
+  /// The connections to one member.
+  struct routes {
+    route_planner::status status;
+    stream_list active;
+    /// Attempts of this node, and the first of them that the peer has accepted.
+    stream_list attempts;
+    std::shared_ptr<relayed_stream> accepted;
+    /// Where the traffic belongs: a direct connection, or else a relay that does not leave.
+    std::shared_ptr<net::letter_stream> preferred;
+  };
+
+  /// Reaps the streams that are finished, and returns the others by their peer.
+  std::map<link_ptr, stream_list> collect_streams();
+  [[nodiscard]] static routes routes_of(const member_link& link, const stream_list& streams);
+  /// Does what needs no tick: commits and hands over.
+  void advance(const link_ptr& link, const stream_list& streams);
+  void tick(const link_ptr& link, const stream_list& streams);
+  void search(const link_ptr& link, const routes& current);
+  void commit(const link_ptr& link, const routes& current, relay_frame_type type);
+  peer& peer_of(const link_ptr& link);
+
+  const std::shared_ptr<actor_wire> wire_;
+  const link_handler call_;
+  const link_handler on_leaving_;
+  /// At most one entry for each member. A tick removes those that are gone.
+  std::map<link_ptr, peer> peers_;
+  time_point next_tick_ = never;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,379 @@
+// Members whose direct connection fails reach each other through a third member.
+#include <algorithm>
+#include <numeric>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include <caf/event_based_actor.hpp>
+#include <caf/response_promise.hpp>
+
+#include "actors/directory/actor_directory.hpp"
+#include "actors/links/relay/relay_frame.hpp"
+#include "tests/actors/started_nodes.hpp"
+#include "tests/support/temporary_folder.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+settings with_actors(settings options) {
+  options.emplace_back("actors-enabled", caf::config_value{true});
+  return options;
+}
+
+/// Node 0 is the requester, and node 1 runs the server.
+struct relay_cluster : started_nodes {
+  std::vector<int> numbers;
+  std::vector<std::string> texts;
+  std::vector<caf::response_promise> deferred;
+  caf::actor server;
+  caf::actor proxy;
+  int next_number = 0;
+
+  explicit relay_cluster(std::size_t count = 3, const settings& options = {})
+      : started_nodes(count, with_actors(options)) {
+    world.wires->allows_relaying = true;
+    server = spawn_role(nodes[1]->sys(), [this](caf::event_based_actor* self) {
+      return caf::behavior{[this](int number) {
+                             numbers.push_back(number);
+                             return number + 1;
+                           },
+                           [this](const std::string& text) { return texts.emplace_back(text); },
+                           [this, self](caf::get_atom) {
+                             return deferred.emplace_back(self->make_response_promise());
+                           },
+                           [this](caf::ok_atom) {
+                             for (auto& promise : std::exchange(deferred, {}))
+                               promise.deliver(42);
+                           }};
+    });
+    BOOST_REQUIRE(facade(1).publish("server", server).has_value());
+    world.advance(1s);
+    proxy = facade(0).find("server").value();
+  }
+  ~relay_cluster() { deferred.clear(); }
+
+  caf::node_id id(std::size_t node) { return nodes[node]->sys().node(); }
+  actor_metrics metrics(std::size_t node) { return facade(node).actor_metrics(); }
+  std::shared_ptr<member_link> link(std::size_t from, std::size_t to) {
+    return nodes[from]->owner().directory()->wire()->find_link(id(to));
+  }
+
+  void break_link(std::size_t left, std::size_t right) {
+    world.wires->black_holes.insert({{id(left), id(right)}, {id(right), id(left)}});
+  }
+
+  /// Sends a request every 100 ms. Returns the time until the first one succeeds.
+  duration time_to_success() {
+    const auto start = world.now();
+    std::vector<answer<int>> responses;
+    const auto is_success = [](const auto& response) { return response.code() == errc::none; };
+    while (std::ranges::none_of(responses, is_success) && world.now() - start < 30s) {
+      responses.push_back(nodes[0]->ask<int>(proxy, -1));
+      world.advance(100ms);
+    }
+    numbers.clear();
+    return world.now() - start;
+  }
+
+  /// Returns the relay.
+  std::size_t start_relayed() {
+    break_link(0, 1);
+    BOOST_REQUIRE(time_to_success() <= 4s);
+    world.advance(1s);
+    for (std::size_t node = 2; node < nodes.size(); ++node)
+      if (metrics(node).relay_circuits == 1)
+        return node;
+    BOOST_FAIL("no node relays");
+    return 0;
+  }
+
+  void send_numbers(duration span) {
+    for (const auto end = world.now() + span; world.now() < end; world.advance(20ms))
+      caf::anon_send(proxy, next_number++);
+  }
+
+  void expect_all_numbers_in_order() {
+    std::vector<int> expected(static_cast<std::size_t>(next_number));
+    std::iota(expected.begin(), expected.end(), 0);
+    BOOST_TEST(numbers == expected);
+  }
+
+  int complete(const answer<int>& response) {
+    caf::anon_send(server, caf::ok_atom::value);
+    world.settle();
+    return response.value();
+  }
+
+  /// Sends a frame over a direct connection, as a faulty node might.
+  void inject(std::size_t from, std::size_t to, const relay_frame& frame,
+              std::vector<char> payload = {}) {
+    BOOST_REQUIRE(send_frame(*link(from, to)->direct_stream(), frame, std::move(payload)));
+    world.settle();
+  }
+
+  std::vector<char> route(const member_ref& origin, const member_ref& target) {
+    std::vector<char> payload;
+    BOOST_REQUIRE(!nodes[0]->owner().directory()->wire()->encode(
+        caf::make_message(origin.id, origin.incarnation, target.id, target.incarnation), payload));
+    return payload;
+  }
+  member_ref member(std::size_t node) { return nodes[node]->snapshot().self; }
+};
+
+struct four_relay_nodes : relay_cluster {
+  four_relay_nodes() : relay_cluster(4) {}
+};
+
+std::string patterned_text(std::size_t size) {
+  std::string result(size, ' ');
+  for (std::size_t i = 0; i < size; ++i)
+    result[i] = static_cast<char>('a' + i % 23);
+  return result;
+}
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(relaying, relay_cluster)
+
+BOOST_AUTO_TEST_CASE(delivers_the_first_request_when_no_direct_connection_opens) {
+  break_link(0, 1);
+  const auto response = nodes[0]->ask<int>(proxy, 1);
+  world.advance(3s);
+  BOOST_TEST(response.value() == 2);
+  BOOST_TEST(metrics(0).relayed_connections == 1U);
+  BOOST_TEST(metrics(1).relayed_connections_opened == 1U);
+  BOOST_TEST(metrics(2).relay_circuits == 1U);
+  BOOST_TEST(metrics(2).relay_bytes_forwarded > 0U);
+  send_numbers(1s);
+  world.advance(60s);
+  BOOST_TEST(metrics(0).connections_lost == 0U);
+  BOOST_TEST(metrics(0).relayed_connections_opened == 1U);
+  BOOST_TEST(metrics(2).relay_bytes_in_flight == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(replaces_a_connection_that_became_a_black_hole) {
+  BOOST_REQUIRE(nodes[0]->ask<int>(proxy, 1).value() == 2);
+  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
+  break_link(0, 1);
+  BOOST_TEST(time_to_success() <= 6s);
+  BOOST_TEST(in_flight.arrived());
+  BOOST_TEST(in_flight.code() != errc::none);
+  send_numbers(20s);
+  expect_all_numbers_in_order();
+  BOOST_TEST(metrics(0).connections_lost == 1U);
+  BOOST_TEST(metrics(1).connections_lost == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(replaces_an_idle_connection_that_is_broken_in_one_direction) {
+  for (const auto& direction : {std::pair{id(0), id(1)}, std::pair{id(1), id(0)}}) {
+    BOOST_REQUIRE(nodes[0]->ask<int>(proxy, 1).value() == 2);
+    world.wires->black_holes = {direction};
+    world.advance(6s);
+    BOOST_TEST(nodes[0]->ask<int>(proxy, 2).value() == 3);
+    BOOST_TEST(metrics(0).relayed_connections == 1U);
+    world.wires->black_holes.clear();
+    world.advance(5s);
+    BOOST_TEST(metrics(0).relayed_connections == 0U);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(finds_the_only_bridge) {
+  relay_cluster bridged{7};
+  for (const std::size_t left : {0U, 2U, 3U})
+    for (const std::size_t right : {1U, 4U, 5U})
+      bridged.break_link(left, right);
+  BOOST_TEST(bridged.time_to_success() <= 4s);
+  BOOST_TEST(bridged.metrics(6).relay_circuits == 1U);
+}
+
+BOOST_FIXTURE_TEST_CASE(uses_one_relay_at_most, four_relay_nodes) {
+  break_link(0, 1);
+  break_link(0, 3);
+  break_link(2, 1);
+  link(0, 3)->use();
+  link(2, 1)->use();
+  world.advance(5s);
+  BOOST_REQUIRE(link(0, 3)->is_connected());
+  BOOST_REQUIRE(link(2, 1)->is_connected());
+  const auto response = nodes[0]->ask<int>(proxy, 1);
+  world.advance(6s);
+  BOOST_TEST(response.code() == errc::unreachable);
+}
+
+BOOST_AUTO_TEST_CASE(keeps_the_connection_to_a_node_that_only_pauses) {
+  BOOST_REQUIRE(nodes[0]->ask<int>(proxy, 1).value() == 2);
+  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
+  world.wires->stalled = world.wires->silent = {id(1)};
+  world.advance(8s);
+  world.wires->silent.clear();
+  world.wires->go_on();
+  world.advance(10s);
+  world.sleep(4s);
+  world.advance(10s);
+  BOOST_TEST(complete(in_flight) == 42);
+  BOOST_TEST(metrics(0).connections_lost == 0U);
+  BOOST_TEST(metrics(0).relayed_connections_opened == 0U);
+  BOOST_TEST(metrics(2).relay_circuits == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(returns_to_the_direct_connection_without_failure_or_reordering) {
+  start_relayed();
+  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
+  world.wires->black_holes.clear();
+  // The relay is slow now, so anything that took the direct connection early would overtake.
+  world.wires->stalled = {id(2)};
+  const auto text = patterned_text(3U << 20U);
+  caf::anon_send(proxy, text);
+  nodes[0]->owner().directory()->wire()->call(member(1), link(0, 1), [](const error&) {});
+  send_numbers(1s);
+  BOOST_REQUIRE(link(0, 1)->direct_stream());
+  BOOST_TEST(numbers.empty());
+  world.wires->go_on();
+  send_numbers(2s);
+  expect_all_numbers_in_order();
+  BOOST_TEST((texts == std::vector{text}));
+  BOOST_TEST(complete(in_flight) == 42);
+  BOOST_TEST(metrics(0).connections_lost + metrics(1).connections_lost == 0U);
+  BOOST_TEST(metrics(0).relayed_connections + metrics(1).relayed_connections == 0U);
+  BOOST_TEST(metrics(2).relay_circuits == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(fails_in_flight_requests_on_both_ends_when_a_hop_closes) {
+  start_relayed();
+  for (const std::size_t end : {0U, 1U}) {
+    const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
+    world.wires->cut(id(end), id(2));
+    world.settle();
+    BOOST_TEST(in_flight.arrived());
+    BOOST_TEST(in_flight.code() != errc::none);
+    BOOST_TEST(metrics(0).relayed_connections + metrics(1).relayed_connections == 0U);
+    BOOST_TEST(metrics(2).relay_circuits == 0U);
+    BOOST_TEST(time_to_success() <= 5s);
+  }
+}
+
+BOOST_FIXTURE_TEST_CASE(replaces_a_relay_that_goes_silent, four_relay_nodes) {
+  const auto relay = start_relayed();
+  world.wires->silent = world.wires->unreachable = {id(relay)};
+  BOOST_TEST(time_to_success() <= 7s);
+  send_numbers(15s);
+  expect_all_numbers_in_order();
+}
+
+BOOST_FIXTURE_TEST_CASE(moves_to_another_relay_before_the_first_one_leaves, four_relay_nodes) {
+  const auto relay = start_relayed();
+  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
+  const auto stopped = nodes[relay]->stop();
+  send_numbers(5s);
+  BOOST_TEST(stopped.code() == errc::none);
+  expect_all_numbers_in_order();
+  BOOST_TEST(complete(in_flight) == 42);
+  BOOST_TEST(metrics(0).relayed_connections > 0U); // Both ends may have opened one.
+  BOOST_TEST(metrics(relay == 2 ? 3 : 2).relay_circuits == metrics(0).relayed_connections);
+}
+
+BOOST_AUTO_TEST_CASE(lets_the_only_relay_leave) {
+  start_relayed();
+  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
+  const auto stopped = nodes[2]->stop();
+  world.advance(2s);
+  BOOST_TEST(stopped.code() == errc::none);
+  BOOST_TEST(in_flight.arrived());
+}
+
+BOOST_AUTO_TEST_CASE(lets_an_end_answer_before_it_leaves) {
+  start_relayed();
+  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
+  const auto stopped = nodes[1]->stop();
+  world.advance(1s);
+  BOOST_TEST(!stopped.arrived());
+  BOOST_TEST(complete(in_flight) == 42);
+  world.advance(1s);
+  BOOST_TEST(stopped.code() == errc::none);
+  BOOST_TEST(metrics(2).relay_circuits == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(reports_the_exit_of_an_actor_after_its_last_response) {
+  start_relayed();
+  const auto reason = std::make_shared<caf::error>();
+  proxy->attach_functor([reason](const caf::error& exit) { *reason = exit; });
+  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
+  caf::anon_send(server, caf::ok_atom::value);
+  caf::anon_send_exit(server, caf::exit_reason::user_shutdown);
+  world.settle();
+  BOOST_TEST(in_flight.value() == 42);
+  BOOST_TEST((*reason == caf::exit_reason::user_shutdown));
+}
+
+BOOST_AUTO_TEST_CASE(carries_messages_up_to_the_configured_size) {
+  for (const std::int64_t limit : {1024, 4 << 20}) {
+    relay_cluster limited{3, {{"actors-message-bytes-max", caf::config_value{limit}}}};
+    limited.start_relayed();
+    const auto text = patterned_text(static_cast<std::size_t>(limit) - 32);
+    BOOST_TEST((limited[0].ask<std::string>(limited.proxy, text).value() == text));
+    BOOST_TEST(limited[0].ask<std::string>(limited.proxy, text + text).code()
+               == errc::limit_reached);
+    BOOST_TEST(limited.metrics(0).connections_lost == 0U);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(limits_what_the_sender_and_the_relay_buffer) {
+  relay_cluster small{3, {{"network-bytes-max", caf::config_value{std::int64_t{1} << 20}}}};
+  small.start_relayed();
+  small.world.wires->stalled = {small.id(1)};
+  const auto text = patterned_text(50'000);
+  std::size_t refused = 0;
+  for (int i = 0; i < 20; ++i)
+    refused += small[0].ask<std::string>(small.proxy, text).code() == errc::limit_reached ? 1U : 0U;
+  BOOST_TEST(refused == 14U);
+  BOOST_TEST(small.metrics(2).relay_bytes_in_flight == 64U << 10U);
+  small.world.wires->go_on();
+  small.world.settle();
+  BOOST_TEST(small.texts.size() == 20 - refused);
+}
+
+BOOST_AUTO_TEST_CASE(refuses_routes_with_a_false_origin_or_another_incarnation) {
+  start_relayed();
+  auto later = member(1);
+  ++later.incarnation;
+  const relay_frame open{relay_frame_type::open, 7, relay_payload_bytes_max};
+  inject(0, 2, open, route(member(1), member(0)));
+  inject(0, 2, open, route(member(0), member(0)));
+  inject(0, 2, open, route(member(0), later));
+  inject(0, 2, open, {'x'});
+  BOOST_TEST(metrics(2).relay_circuits == 1U);
+  inject(0, 2, open, route(member(0), member(1)));
+  BOOST_TEST(metrics(2).relay_circuits == 2U);
+  world.advance(6s);
+  BOOST_TEST(metrics(2).relay_circuits == 1U, "an attempt without a commit expires");
+  BOOST_TEST(metrics(0).connections_lost == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(is_refused_by_a_node_that_signs) {
+  const temporary_folder folder;
+  auto& signing = add(with_actors({{"security-trust", caf::config_value{"signing"}},
+                                   {"state-dir", caf::config_value{folder.file("state")}}}));
+  BOOST_REQUIRE(world.advance_until([&] { return know_each_other(); }, 10s));
+  counting_actor counter;
+  BOOST_REQUIRE(signing.facade().publish("counter", counter.in(signing)).has_value());
+  world.advance(1s);
+  const auto remote = facade(0).find("counter").value();
+  BOOST_REQUIRE(nodes[0]->ask<int>(remote, 1).value() == 2);
+  world.advance(10s);
+  BOOST_TEST(world.wires->connected.size() == 2U, "it replies to heartbeats, so nobody searches");
+  break_link(0, 3);
+  world.wires->cut(id(0), id(3));
+  world.settle();
+  const auto response = nodes[0]->ask<int>(remote, 1);
+  world.advance(6s);
+  BOOST_TEST(response.code() == errc::unreachable);
+  BOOST_TEST(metrics(3).relayed_connections_opened == 0U);
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
