@@ -1,0 +1,198 @@
+// postgres_store while its server restarts, hangs or fails over, and while connections break.
+#include <chrono>
+#include <memory>
+#include <string>
+
+#include <boost/test/unit_test.hpp>
+#include <libpq-fe.h>
+
+#include "caf_gossip/postgres_store.hpp"
+#include "caf_gossip/store_conformance.hpp"
+#include "tests/support/conditional_stores.hpp"
+#include "tests/support/postgres/servers.hpp"
+#include "tests/support/postgres/tcp_relay.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+const store_write first_write{"a", "1", no_row, 10};
+const store_write second_write{"a", "2", 10, 11};
+
+/// Retries, because a busy machine can exceed a short timeout.
+conformance::store_probe open_probe(const std::string& target, std::chrono::milliseconds timeout) {
+  conformance::store_probe probe{nullptr, "user", 60s};
+  probe.store =
+      as_conditional(probe.retry("open", [&] { return postgres_store::open(target, {timeout}); }));
+  return probe;
+}
+
+template <class Call>
+auto time_of(const Call& call) {
+  const auto start = std::chrono::steady_clock::now();
+  call();
+  return std::chrono::steady_clock::now() - start;
+}
+
+struct primary_server {
+  [[nodiscard]] std::string listed_after(const std::string& port) const {
+    return server.connection_string("host=127.0.0.1,127.0.0.1 port=" + port + "," + server.port());
+  }
+
+  void require_standby(const std::string& names) const {
+    server.sql("ALTER SYSTEM SET synchronous_standby_names = '" + names + "'");
+    server.sql("SELECT pg_reload_conf()");
+    server.await("SELECT current_setting('synchronous_standby_names') = '" + names + "'");
+    server.sql("CHECKPOINT"); // The checkpointer publishes the setting.
+  }
+
+  postgres_server server;
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(postgres_faults, primary_server)
+
+BOOST_AUTO_TEST_CASE(no_call_fails_after_a_restart) {
+  const auto store = open_probe(server.connection_string(), 60s).store;
+  conformance::in_parallel(3, [&](auto) { return load_row(*store, "a"); }); // Fills the pool.
+  BOOST_CHECK(write_row(*store, first_write).status == write_status::done);
+  server.stop();
+  server.start();
+  // Large enough for several sends to the closed socket, which must not raise SIGPIPE.
+  BOOST_CHECK(write_row(*store, {"a", std::string(8 << 20, 'x'), 10, 11}).status
+              == write_status::done);
+  server.stop();
+  const auto result = write_row(*store, {"a", "3", 11, 12});
+  BOOST_CHECK(result.status == write_status::unknown);
+  BOOST_TEST(mentions(result.reason, store->description()));
+  BOOST_TEST(!store->acquire_lease("singleton", "a", 1h));
+  server.start();
+  BOOST_TEST(load_row(*store, "a").tag == 11U);
+}
+
+BOOST_AUTO_TEST_CASE(each_call_returns_by_its_deadline_while_the_server_hangs) {
+  const auto probe = open_probe(server.connection_string(), 300ms);
+  auto& store = *probe.store;
+  BOOST_CHECK(probe.status_of(first_write) == write_status::done);
+  server.freeze();
+  const auto elapsed = time_of([&] {
+    BOOST_TEST(mentions(write_row(store, second_write).reason, "timed out waiting"));
+    BOOST_TEST(mentions(error_text(store.load("user", "a")), "timed out connecting"));
+    BOOST_TEST(!store.acquire_lease("singleton", "a", 1h));
+    BOOST_TEST(!store.release_lease("singleton", "a"));
+    BOOST_TEST(!postgres_store::open(server.connection_string(), {300ms}));
+  });
+  BOOST_CHECK(elapsed >= 1500ms && elapsed < 10s);
+  server.thaw();
+  server.await("SELECT tag = 11 FROM caf_gossip_states"); // The unknown write commits late.
+  BOOST_CHECK(probe.status_of(second_write) == write_status::done);
+}
+
+BOOST_AUTO_TEST_CASE(a_write_that_fills_the_socket_returns_by_its_deadline) {
+  const auto probe = open_probe(server.connection_string(), 300ms);
+  server.freeze();
+  const store_write large{"a", std::string(12 << 20, 'x'), no_row, 10};
+  const auto elapsed =
+      time_of([&] { BOOST_TEST(mentions(write_row(*probe.store, large).reason, "timed out")); });
+  BOOST_CHECK(elapsed >= 3s && elapsed < 15s); // 1 s more for each 4 MiB.
+}
+
+BOOST_AUTO_TEST_CASE(a_connection_cut_after_the_commit_never_causes_a_false_conflict) {
+  tcp_relay relay{server.port()};
+  const auto store = open_probe(server.connection_string("port=" + relay.port()), 60s).store;
+  relay.cut_after_commits(1);
+  BOOST_CHECK(write_row(*store, first_write).status == write_status::done);
+  relay.cut_after_commits(2);
+  BOOST_CHECK(write_row(*store, second_write).status == write_status::unknown);
+  BOOST_TEST(server.sql("SELECT tag FROM caf_gossip_states") == "11");
+  BOOST_CHECK(write_row(*store, second_write).status == write_status::done);
+}
+
+BOOST_AUTO_TEST_CASE(returned_rows_do_not_count_if_the_session_dies_before_the_commit) {
+  const auto store = open_probe(server.connection_string(), 60s).store;
+  server.sql(
+      "CREATE FUNCTION die() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM "
+      "pg_terminate_backend(pg_backend_pid()), pg_sleep(10); RETURN NEW; END $$; CREATE CONSTRAINT "
+      "TRIGGER die AFTER INSERT ON caf_gossip_states INITIALLY DEFERRED FOR EACH ROW "
+      "EXECUTE FUNCTION die()");
+  BOOST_CHECK(write_row(*store, first_write).status == write_status::unknown);
+  BOOST_CHECK(load_row(*store, "a") == stored_state{});
+}
+
+BOOST_AUTO_TEST_CASE(a_locked_row_ends_in_the_servers_lock_timeout) {
+  const auto probe = open_probe(server.connection_string(), 4s);
+  BOOST_CHECK(probe.status_of(first_write) == write_status::done);
+  auto* session = PQconnectdb(server.connection_string().c_str());
+  PQclear(PQexec(session, "BEGIN; SELECT FROM caf_gossip_states FOR UPDATE"));
+  const auto result = write_row(*probe.store, second_write);
+  PQfinish(session);
+  BOOST_CHECK(result.status == write_status::unknown);
+  BOOST_TEST(mentions(result.reason, "lock timeout"), result.reason);
+  BOOST_CHECK(probe.status_of(second_write) == write_status::done);
+}
+
+BOOST_AUTO_TEST_CASE(commits_wait_for_the_standby_although_the_session_default_is_off) {
+  server.sql("ALTER ROLE postgres SET synchronous_commit = off");
+  const auto probe = open_probe(server.connection_string(), 500ms);
+  BOOST_CHECK(probe.acquire("held", "a", 1h));
+  require_standby("absent");
+  for (int attempt = 0; attempt < 2; ++attempt)
+    BOOST_CHECK(write_row(*probe.store, first_write).status == write_status::unknown);
+  BOOST_TEST(!probe.store->acquire_lease("free", "a", 1h));
+  BOOST_TEST(!probe.store->release_lease("userheld", "a"));
+  require_standby("");
+  BOOST_CHECK(probe.status_of(first_write) == write_status::done);
+}
+
+BOOST_AUTO_TEST_CASE(a_silent_first_host_delays_only_the_first_connection) {
+  const tcp_relay black_hole{""};
+  const auto store = as_conditional(postgres_store::open(listed_after(black_hole.port()), {8s}));
+  server.stop();
+  server.start();
+  BOOST_CHECK(time_of([&] { load_row(*store, "a"); }) < 4s);
+}
+
+BOOST_AUTO_TEST_CASE(follows_a_failover_to_a_synchronous_standby) {
+  const postgres_server standby{&server};
+  require_standby("*");
+  const auto target = listed_after(standby.port());
+  const auto probe = open_probe(target, 60s);
+  BOOST_CHECK(probe.status_of(first_write) == write_status::done);
+  const auto token = probe.acquire("singleton", "a", 1h);
+  server.stop();
+  BOOST_TEST(mentions(error_text(probe.store->load("user", "a")), "read-only"));
+  standby.sql("SELECT pg_promote()");
+  BOOST_CHECK(write_row(*probe.store, second_write).status == write_status::done);
+  BOOST_CHECK(probe.acquire("singleton", "a", 1h) == token);
+  BOOST_TEST(open_probe(target, 60s).store->identity() == probe.store->identity());
+}
+
+BOOST_AUTO_TEST_CASE(never_loads_from_a_standby_behind_a_proxy) {
+  const pgbouncer pooler{server};
+  const auto reader = open_probe(pooler.connection_string(), 60s).store;
+  const auto writer = open_probe(pooler.connection_string(), 60s).store;
+  server.restart_as_standby();
+  BOOST_TEST(pooler.sql("SELECT pg_is_in_recovery()") == "t");
+  BOOST_TEST(!reader->load("user", "a"));
+  BOOST_CHECK(write_row(*writer, first_write).status == write_status::unknown);
+  server.sql("SELECT pg_promote()");
+  BOOST_CHECK(open_probe(pooler.connection_string(), 60s).status_of(first_write)
+              == write_status::done);
+}
+
+BOOST_AUTO_TEST_CASE(does_not_reconnect_to_other_data) {
+  const auto store = open_probe(server.connection_string(), 60s).store;
+  server.sql("UPDATE caf_gossip_meta SET id = gen_random_uuid()");
+  server.stop();
+  server.start();
+  const auto result = write_row(*store, first_write);
+  BOOST_CHECK(result.status == write_status::unknown);
+  BOOST_TEST(mentions(result.reason, "the server has other data"), result.reason);
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test

@@ -1,0 +1,151 @@
+// SQLite files that nodes of format 1 wrote, or still write.
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/sqlite_store.hpp"
+#include "caf_gossip/store_conformance.hpp"
+#include "tests/support/conditional_stores.hpp"
+#include "tests/support/sqlite_client.hpp"
+#include "tests/support/temporary_folder.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+/// Runs `scenario` with an old node on a new file of each encoding. `open` starts a new node.
+template <class Scenario>
+void in_each_encoding(const Scenario& scenario) {
+  for (const std::string encoding : {"UTF-8", "UTF-16le", "UTF-16be"})
+    BOOST_TEST_CONTEXT(encoding) {
+      const temporary_folder folder;
+      sqlite_client old_node{folder.file("states.db"), encoding};
+      scenario(old_node,
+               [&] { return as_conditional(sqlite_store::open(folder.file("states.db"))); });
+    }
+}
+
+bool is_done(const write_result& result) {
+  return result.status == write_status::done;
+}
+
+} // namespace
+
+BOOST_AUTO_TEST_SUITE(sqlite_upgrade)
+
+BOOST_AUTO_TEST_CASE(finds_every_row_of_format_1) {
+  in_each_encoding([](sqlite_client& old_node, const auto& open) {
+    const auto names = conformance::similar_names();
+    for (const auto& name : names) // In UTF-16 many of these types share one text.
+      BOOST_TEST(old_node.save(name, name, name + "!") == "");
+    old_node.run("PRAGMA user_version = 7");
+    const auto store = open();
+    for (const auto& name : names) {
+      BOOST_CHECK((load_row(*store, name, name) == stored_state{name + "!", unfenced_row}));
+      BOOST_TEST(!is_done(write_row(*store, {name, "new", no_row, 10}, name)));
+      BOOST_TEST(is_done(write_row(*store, {name, "new", unfenced_row, 10}, name)));
+      BOOST_TEST(old_node.load(name, name) == "new");
+    }
+    BOOST_TEST(old_node.run("PRAGMA user_version") == "7");
+  });
+}
+
+BOOST_AUTO_TEST_CASE(an_old_node_cannot_undo_a_fenced_write_or_deletion) {
+  in_each_encoding([](sqlite_client& old_node, const auto& open) {
+    const auto store = open();
+    BOOST_TEST(is_done(write_row(*store, {"live", "new", no_row, 10}, "users")));
+    BOOST_TEST(is_done(write_row(*store, {"deleted", "", no_row, 11}, "users")));
+    BOOST_TEST(old_node.save("users", "free", "old") == "");
+    for (const auto& message :
+         {old_node.save("users", "live", "old"), old_node.save("users", "deleted", "old"),
+          old_node.remove("users", "live"), old_node.run("DELETE FROM caf_gossip_entities"),
+          old_node.run("UPDATE caf_gossip_entities SET state = x'00'"),
+          old_node.run("UPDATE OR REPLACE caf_gossip_entities SET key = ? WHERE key = ?",
+                       {"live", "free"})})
+      BOOST_TEST(mentions(message, "fenced by a newer caf_gossip node"), message);
+    BOOST_CHECK((load_row(*store, "live", "users") == stored_state{"new", 10}));
+    BOOST_CHECK((load_row(*store, "deleted", "users") == stored_state{"", 11}));
+    BOOST_TEST(old_node.load("users", "deleted") == "");
+  });
+}
+
+BOOST_AUTO_TEST_CASE(an_old_node_takes_over_unfenced_shards) {
+  in_each_encoding([](sqlite_client& old_node, const auto& open) {
+    const auto store = open();
+    const std::vector<store_write> writes{{"live", "new", no_row, 10, 7},
+                                          {"deleted", "", no_row, 11, 7},
+                                          {"stays", "new", no_row, 12, 8}};
+    BOOST_TEST(initials(store->write_rows("users", writes)) == "ddd");
+    BOOST_CHECK(store->unfence("users", std::vector<std::uint16_t>{7}));
+    BOOST_TEST(old_node.load("users", "live") == "new");
+    BOOST_CHECK(load_row(*store, "deleted", "users") == stored_state{});
+    BOOST_TEST(old_node.save("users", "live", "old") == "");
+    BOOST_TEST(old_node.save("users", "deleted", "old") == "");
+    BOOST_TEST(old_node.save("users", "stays", "old") != "");
+    BOOST_TEST(!is_done(write_row(*store, {"live", "stale", 10, 13, 7}, "users")));
+    BOOST_CHECK((load_row(*store, "live", "users") == stored_state{"old", unfenced_row}));
+  });
+}
+
+BOOST_AUTO_TEST_CASE(unconditional_calls_keep_a_key_fenced_or_unfenced) {
+  in_each_encoding([](sqlite_client& old_node, const auto& open) {
+    const auto store = open();
+    BOOST_TEST(is_done(write_row(*store, {"fenced", "1", no_row, 10, 7})));
+    BOOST_CHECK(store->save_all("user", {{"fenced", "2"}, {"free", "2"}}));
+    BOOST_TEST(load_row(*store, "fenced").tag > 10U);
+    BOOST_CHECK((load_row(*store, "free") == stored_state{"2", unfenced_row}));
+    BOOST_TEST(old_node.load("user", "free") == "2");
+    BOOST_TEST(old_node.save("user", "free", "3") == "");
+    BOOST_CHECK(store->remove("user", "free"));
+    BOOST_CHECK(store->remove("user", "fenced"));
+    BOOST_CHECK(load_row(*store, "free") == stored_state{});
+    BOOST_TEST(old_node.save("user", "fenced", "3") != "");
+    BOOST_CHECK(store->unfence("user", std::vector<std::uint16_t>{7}));
+    BOOST_TEST(old_node.save("user", "fenced", "3") == "");
+  });
+}
+
+BOOST_AUTO_TEST_CASE(rolls_back_by_deleting_the_tags_and_upgrades_again) {
+  in_each_encoding([](sqlite_client& old_node, const auto& open) {
+    const std::vector<store_write> writes{{"live", "new", no_row, 10}, {"deleted", "", no_row, 11}};
+    BOOST_TEST(initials(open()->write_rows("users", writes)) == "dd");
+    BOOST_TEST(old_node.run("DELETE FROM caf_gossip_tags") == ""); // The step in docs/stores.md.
+    BOOST_TEST(old_node.load("users", "live") == "new");
+    BOOST_TEST(old_node.remove("users", "live") == "");
+    BOOST_TEST(old_node.save("users", "deleted", "old") == "");
+    BOOST_CHECK(load_row(*open(), "live", "users") == stored_state{});
+    BOOST_CHECK((load_row(*open(), "deleted", "users") == stored_state{"old", unfenced_row}));
+  });
+}
+
+BOOST_AUTO_TEST_CASE(saved_types_stay_apart) {
+  in_each_encoding([](sqlite_client&, const auto& open) {
+    const auto store = open();
+    for (const auto& type : conformance::similar_names()) {
+      BOOST_CHECK(store->load(type, "key") == "");
+      BOOST_CHECK(store->save(type, "key", type + "!"));
+    }
+    for (const auto& type : conformance::similar_names())
+      BOOST_CHECK(store->load(type, "key") == type + "!");
+  });
+}
+
+BOOST_AUTO_TEST_CASE(a_type_keeps_its_old_row_when_a_similar_type_writes_the_same_key) {
+  in_each_encoding([](sqlite_client& old_node, const auto& open) {
+    BOOST_TEST(old_node.save("userB", "key", "of B") == "");
+    const auto store = open();
+    const auto seen_by_a = load_row(*store, "key", "userA").tag;
+    BOOST_TEST(is_done(write_row(*store, {"key", "of A", seen_by_a, 10}, "userA")));
+    BOOST_CHECK((load_row(*store, "key", "userB") == stored_state{"of B", unfenced_row}));
+    BOOST_CHECK(store->remove("userB", "key"));
+    BOOST_CHECK(load_row(*store, "key", "userB") == stored_state{});
+    BOOST_CHECK((load_row(*store, "key", "userA") == stored_state{"of A", 10}));
+  });
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test

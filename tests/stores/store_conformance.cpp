@@ -1,0 +1,231 @@
+// The suite must find each defect that a wrapper adds to a correct store.
+#include "caf_gossip/store_conformance.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/sqlite_store.hpp"
+#include "tests/support/conditional_stores.hpp"
+#include "tests/support/temporary_folder.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+enum class defect {
+  none,
+  loses_every_third_response, // Allowed by the contract.
+  constant_identity,
+  drops_absent_rows,
+  caches_loads,
+  writes_blindly,
+  upserts_absent_rows,
+  conflicts_on_retry,
+  hides_tombstones,
+  truncates_tags,
+  truncates_keys,
+  truncates_states,
+  ignores_types,
+  reverses_results,
+  refuses_whole_batches,
+  unfences_all_shards,
+  checks_before_writing,
+  ignores_holders,
+  constant_token,
+  ignores_release,
+  never_expires,
+  expires_early,
+  leases_for_each_instance,
+};
+
+class faulty_store : public conditional_store {
+public:
+  faulty_store(std::shared_ptr<conditional_store> inner, defect flaw)
+      : inner_(std::move(inner)), flaw_(flaw) {}
+
+  [[nodiscard]] std::string identity() const override {
+    return flaw_ == defect::constant_identity ? "same" : inner_->identity();
+  }
+
+  [[nodiscard]] std::string description() const override { return "faulty store"; }
+
+  expected<std::vector<stored_state>> load_rows(const std::string& type,
+                                                std::span<const std::string> keys) override {
+    std::vector<stored_state> rows;
+    for (const auto& key : keys) {
+      auto row = load_row(*inner_, stored_key(key), stored_type(type));
+      if (flaw_ == defect::caches_loads)
+        row = cache_.try_emplace(key, row).first->second;
+      if (flaw_ == defect::hides_tombstones && row.state.empty())
+        row = {};
+      if (flaw_ != defect::drops_absent_rows || row.tag != no_row)
+        rows.push_back(row);
+    }
+    return rows;
+  }
+
+  std::vector<write_result> write_rows(const std::string& type,
+                                       std::span<const store_write> writes) override {
+    std::vector<write_result> results;
+    for (const auto& write : writes)
+      results.push_back(apply(stored_type(type), write));
+    if (flaw_ == defect::reverses_results && results.size() > 1)
+      std::reverse(results.begin() + 1, results.end());
+    if (flaw_ == defect::refuses_whole_batches && mentions(initials(results), "r"))
+      results.assign(results.size(), {write_status::refused, "refused"});
+    if (flaw_ == defect::loses_every_third_response && ++calls_ % 3 == 0)
+      results.assign(results.size(), {write_status::unknown, "lost"});
+    return results;
+  }
+
+  expected<std::optional<fencing_token>> acquire_lease(const std::string& name,
+                                                       const std::string& holder,
+                                                       std::chrono::milliseconds term) override {
+    if (flaw_ == defect::never_expires)
+      term = 1h;
+    if (flaw_ == defect::expires_early && term < 1h)
+      term = 0ms;
+    auto token =
+        inner_->acquire_lease(flaw_ == defect::leases_for_each_instance ? name + instance_ : name,
+                              flaw_ == defect::ignores_holders ? "" : holder, term);
+    if (flaw_ == defect::constant_token && token && *token)
+      *token = 1;
+    return token;
+  }
+
+  expected<void> release_lease(const std::string& name, const std::string& holder) override {
+    return flaw_ == defect::ignores_release ? expected<void>{}
+                                            : inner_->release_lease(name, holder);
+  }
+
+  expected<void> unfence(const std::string& type, std::span<const std::uint16_t> shards) override {
+    const std::vector<std::uint16_t> all{7, 8, 9};
+    return inner_->unfence(type, flaw_ == defect::unfences_all_shards ? all : shards);
+  }
+
+private:
+  write_result apply(const std::string& type, store_write write) {
+    write.key = stored_key(write.key);
+    const auto current = load_row(*inner_, write.key, type).tag;
+    if (write.state == "no")
+      return {write_status::refused, "refused"};
+    if (flaw_ == defect::conflicts_on_retry && current == write.tag)
+      return {write_status::conflict};
+    if (flaw_ == defect::checks_before_writing && current == write.expected_tag) {
+      std::this_thread::sleep_for(5ms);
+      write.expected_tag = load_row(*inner_, write.key, type).tag;
+    }
+    if (flaw_ == defect::writes_blindly
+        || (flaw_ == defect::upserts_absent_rows && current == no_row))
+      write.expected_tag = current;
+    if (flaw_ == defect::truncates_tags)
+      write.tag &= ~write_tag{0} >> 1U;
+    if (flaw_ == defect::truncates_states)
+      write.state = write.state.substr(0, 65'535);
+    return write_row(*inner_, write, type);
+  }
+
+  [[nodiscard]] std::string stored_key(const std::string& key) const {
+    return flaw_ == defect::truncates_keys ? key.substr(0, 255) : key;
+  }
+
+  [[nodiscard]] std::string stored_type(const std::string& type) const {
+    return flaw_ == defect::ignores_types ? "" : type;
+  }
+
+  std::shared_ptr<conditional_store> inner_;
+  defect flaw_;
+  std::string instance_ = std::to_string(conformance::fresh_tag());
+  std::map<std::string, stored_state> cache_;
+  std::atomic<int> calls_ = 0;
+};
+
+std::vector<std::string> failures_with(defect flaw, const std::string& only) {
+  const temporary_folder folder;
+  const auto opener = [&](const std::string& name) -> store_opener {
+    return [&folder, flaw, name] {
+      return std::make_shared<faulty_store>(as_conditional(sqlite_store::open(folder.file(name))),
+                                            flaw);
+    };
+  };
+  return check_store_conformance(opener("first"),
+                                 {.open_other = opener("other"),
+                                  .refused_state = "no",
+                                  .patience = flaw == defect::never_expires ? 100ms : 10s,
+                                  .only = only});
+}
+
+} // namespace
+
+BOOST_AUTO_TEST_SUITE(store_conformance)
+
+BOOST_AUTO_TEST_CASE(accepts_what_the_contract_allows) {
+  for (const auto flaw : {defect::none, defect::loses_every_third_response})
+    for (const auto& failure : failures_with(flaw, ""))
+      BOOST_ERROR(failure);
+}
+
+BOOST_AUTO_TEST_CASE(finds_each_defect) {
+  const std::vector<std::pair<defect, std::string>> cases{
+      {defect::constant_identity, "identity"},
+      {defect::drops_absent_rows, "absent keys"},
+      {defect::caches_loads, "visibility"},
+      {defect::writes_blindly, "conflicts"},
+      {defect::upserts_absent_rows, "conflicts"},
+      {defect::conflicts_on_retry, "retries"},
+      {defect::hides_tombstones, "tombstones"},
+      {defect::hides_tombstones, "unconditional calls"},
+      {defect::truncates_tags, "tag bits"},
+      {defect::truncates_keys, "binary keys"},
+      {defect::truncates_states, "large state"},
+      {defect::ignores_types, "types"},
+      {defect::reverses_results, "batches"},
+      {defect::refuses_whole_batches, "refusal"},
+      {defect::unfences_all_shards, "unfence"},
+      {defect::checks_before_writing, "concurrent writers"},
+      {defect::ignores_holders, "lease exclusion"},
+      {defect::constant_token, "lease release"},
+      {defect::ignores_release, "lease release"},
+      {defect::never_expires, "lease expiry"},
+      {defect::leases_for_each_instance, "concurrent leases"},
+      {defect::leases_for_each_instance, "reopening"}};
+  for (const auto& [flaw, check] : cases) {
+    const auto failures = failures_with(flaw, check);
+    BOOST_TEST_REQUIRE(failures.size() == 1U, check << " misses defect " << static_cast<int>(flaw));
+    BOOST_TEST((failures[0].starts_with(check) && mentions(failures[0], " must ")), failures[0]);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(finds_a_lease_that_expires_early) {
+  // A stall of the machine hides the defect, so this allows several attempts.
+  bool is_found = false;
+  for (int attempt = 0; attempt < 20 && !is_found; ++attempt)
+    is_found = failures_with(defect::expires_early, "lease expiry")
+               == std::vector<std::string>{"lease expiry: a lease must not expire early"};
+  BOOST_TEST(is_found);
+}
+
+BOOST_AUTO_TEST_CASE(reports_a_store_that_does_not_open_and_an_unknown_check) {
+  const auto failures = check_store_conformance([] { return sqlite_store::open(""); });
+  BOOST_TEST(mentions(failures.at(0), "open failed: the store needs the path of a file"));
+  BOOST_TEST(failures_with(defect::none, "typo").at(0) == "typo: no check has this name");
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test

@@ -1,0 +1,76 @@
+/// Real PostgreSQL and pgbouncer processes for tests, on loopback and in temporary directories.
+#pragma once
+
+#include <sys/types.h>
+
+#include <string>
+#include <vector>
+
+#include "tests/support/temporary_folder.hpp"
+
+namespace caf_gossip::test {
+
+/// A server process, its directory and its port. If the test runs as root, the process runs as
+/// `nobody`. It ends with this object or with the thread that started it. Methods throw on failure.
+class server_process {
+public:
+  server_process();
+  server_process(const server_process&) = delete;
+  server_process& operator=(const server_process&) = delete;
+  ~server_process();
+
+  [[nodiscard]] const std::string& port() const { return port_; }
+
+  /// Connects as the superuser unless `more` overrides that.
+  [[nodiscard]] std::string connection_string(const std::string& more = "") const;
+
+  /// Runs SQL as the superuser on a new connection, and returns the first value of the result.
+  std::string sql(const std::string& text) const;
+
+  /// Stops the process at once; PostgreSQL then needs crash recovery.
+  void stop();
+
+protected:
+  /// Runs a command in the directory to its end.
+  void run(const std::vector<std::string>& command) const;
+  /// Returns when the server accepts connections.
+  void start(const std::vector<std::string>& command);
+
+  temporary_folder folder_;
+  std::string port_;
+  pid_t pid_ = 0;
+  std::vector<pid_t> frozen_;
+
+private:
+  [[nodiscard]] pid_t spawn(const std::vector<std::string>& command) const;
+  [[noreturn]] void throw_with_log(const std::string& message) const;
+
+  /// Keeps the port reserved while the server is down.
+  int reservation_ = -1;
+};
+
+/// Uses the programs in the environment's `CAF_GOSSIP_POSTGRES_BIN`, or else Debian's. The role
+/// `app` needs a password; all other roles are trusted.
+class postgres_server : public server_process {
+public:
+  /// Starts a new cluster, or a streaming standby of `primary`.
+  explicit postgres_server(const postgres_server* primary = nullptr);
+
+  void start();
+  void restart_as_standby();
+
+  /// Sends SIGSTOP or SIGCONT to the server and its sessions.
+  void freeze();
+  void thaw();
+
+  /// Waits until `query` returns true.
+  void await(const std::string& query) const;
+};
+
+/// In transaction mode, with two server connections.
+class pgbouncer : public server_process {
+public:
+  explicit pgbouncer(const postgres_server& server);
+};
+
+} // namespace caf_gossip::test
