@@ -1,7 +1,6 @@
 #include "caf_gossip/postgres_store.hpp"
 
 #include <algorithm>
-#include <set>
 #include <string_view>
 #include <utility>
 
@@ -18,6 +17,9 @@ using postgres::deadline_clock;
 
 /// A batch is split above this size, which bounds the memory of one statement.
 constexpr std::size_t statement_bytes_max = std::size_t{16} << 20U;
+
+/// A batch is split above this length, so that its response fits the server's buffer of 8 KiB.
+constexpr std::size_t statement_rows_max = 4096;
 
 /// The server closes the connection when a message exceeds 1 GiB, and copies a row several times.
 constexpr std::size_t row_bytes_max = std::size_t{256} << 20U;
@@ -68,7 +70,10 @@ private:
     std::size_t bytes = 0;
     for (const auto& entry : part)
       bytes += entry.key.size() + entry.state.size();
-    if (bytes > (part.size() == 1 ? row_bytes_max : statement_bytes_max))
+    if (part.size() > 1 && (part.size() > statement_rows_max || bytes > statement_bytes_max))
+      return tl::unexpected<postgres::failure>{
+          postgres::failure{postgres::failure_kind::data, "the batch is too large"}};
+    if (bytes > row_bytes_max)
       return tl::unexpected<postgres::failure>{
           postgres::failure{postgres::failure_kind::data,
                             "key and state have " + std::to_string(bytes) + " bytes; the limit is "
@@ -81,11 +86,10 @@ private:
 
   static void append_results(std::span<const store_write> part, const postgres::row_set& rows,
                              std::vector<write_result>& results) {
-    std::set<std::string_view> done;
-    for (std::size_t row = 0; row < rows.size(); ++row)
-      done.insert(rows.bytes(row, 0));
-    for (const auto& entry : part)
-      results.push_back({done.contains(entry.key) ? write_status::done : write_status::conflict});
+    const auto flags = rows.size() == 0 ? std::string_view{} : rows.bytes(0, 0);
+    for (std::size_t i = 0; i < part.size(); ++i)
+      results.push_back(
+          {i < flags.size() && flags[i] == '1' ? write_status::done : write_status::conflict});
   }
 
   postgres::pool& pool_;

@@ -14,7 +14,8 @@ namespace caf_gossip::postgres {
 [[nodiscard]] statement load_statement(const std::string& type, std::span<const std::string> keys,
                                        bool with_states);
 
-/// Returns the key of each write that is done.
+/// `writes` must not be empty. Returns one string with '1' for each write that is done and '0' for
+/// each conflict, or no row if all conflict.
 [[nodiscard]] statement write_statement(const std::string& type,
                                         std::span<const store_write> writes,
                                         std::chrono::milliseconds lock_timeout);

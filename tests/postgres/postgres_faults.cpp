@@ -2,6 +2,7 @@
 #include <chrono>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include <boost/test/unit_test.hpp>
 #include <libpq-fe.h>
@@ -111,6 +112,17 @@ BOOST_AUTO_TEST_CASE(a_connection_cut_after_the_commit_never_causes_a_false_conf
   BOOST_CHECK(write_row(*store, second_write).status == write_status::done);
 }
 
+BOOST_AUTO_TEST_CASE(a_client_that_reads_no_response_keeps_no_rows_locked) {
+  tcp_relay relay{server.port()};
+  const auto store = open_probe(server.connection_string("port=" + relay.port()), 300ms).store;
+  std::vector<store_write> writes(1000, first_write);
+  for (int index = 0; auto& write : writes)
+    write.key = std::to_string(++index) + std::string(8000, 'x');
+  relay.stall_responses();
+  BOOST_CHECK(store->write_rows("user", writes).at(0).status == write_status::unknown);
+  server.await("SELECT count(*) = 1000 FROM caf_gossip_states");
+}
+
 BOOST_AUTO_TEST_CASE(returned_rows_do_not_count_if_the_session_dies_before_the_commit) {
   const auto store = open_probe(server.connection_string(), 60s).store;
   server.sql(
@@ -127,10 +139,12 @@ BOOST_AUTO_TEST_CASE(a_locked_row_ends_in_the_servers_lock_timeout) {
   BOOST_CHECK(probe.status_of(first_write) == write_status::done);
   auto* session = PQconnectdb(server.connection_string().c_str());
   PQclear(PQexec(session, "BEGIN; SELECT FROM caf_gossip_states FOR UPDATE"));
-  const auto result = write_row(*probe.store, second_write);
+  auto results = probe.store->write_rows("user", std::vector{second_write, {"b", "1", no_row, 10}});
+  results.push_back(write_row(*probe.store, second_write));
   PQfinish(session);
-  BOOST_CHECK(result.status == write_status::unknown);
-  BOOST_TEST(mentions(result.reason, "lock timeout"), result.reason);
+  BOOST_TEST(initials(results) == "uuu");
+  for (const auto& result : results)
+    BOOST_TEST(mentions(result.reason, "lock timeout"), result.reason);
   BOOST_CHECK(probe.status_of(second_write) == write_status::done);
 }
 
@@ -138,13 +152,18 @@ BOOST_AUTO_TEST_CASE(commits_wait_for_the_standby_although_the_session_default_i
   server.sql("ALTER ROLE postgres SET synchronous_commit = off");
   const auto probe = open_probe(server.connection_string(), 500ms);
   BOOST_CHECK(probe.acquire("held", "a", 1h));
+  BOOST_CHECK(probe.status_of(first_write) == write_status::done);
   require_standby("absent");
-  for (int attempt = 0; attempt < 2; ++attempt)
-    BOOST_CHECK(write_row(*probe.store, first_write).status == write_status::unknown);
+  const std::vector<store_write> batch{{"c", "1", no_row, 10}, {"d", "1", no_row, 10}};
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    BOOST_CHECK(write_row(*probe.store, second_write).status == write_status::unknown);
+    BOOST_CHECK(write_row(*probe.store, {"b", "1", no_row, 10}).status == write_status::unknown);
+    BOOST_TEST(initials(probe.store->write_rows("user", batch)) == "uu");
+  }
   BOOST_TEST(!probe.store->acquire_lease("free", "a", 1h));
   BOOST_TEST(!probe.store->release_lease("userheld", "a"));
   require_standby("");
-  BOOST_CHECK(probe.status_of(first_write) == write_status::done);
+  BOOST_CHECK(probe.status_of(second_write) == write_status::done);
 }
 
 BOOST_AUTO_TEST_CASE(a_silent_first_host_delays_only_the_first_connection) {

@@ -175,6 +175,14 @@ BOOST_AUTO_TEST_CASE(splits_a_large_batch_and_refuses_an_oversized_row) {
   BOOST_TEST(server.sql("SELECT min(shard) FROM caf_gossip_states") == "4095");
 }
 
+BOOST_AUTO_TEST_CASE(splits_a_long_batch) {
+  std::vector<store_write> writes(4097, {"", "1", no_row, 10});
+  for (int index = 0; auto& write : writes)
+    write.key = std::to_string(++index);
+  BOOST_TEST(std::ranges::count(initials(open()->write_rows("user", writes)), 'd') == 4097);
+  BOOST_TEST(server.sql("SELECT count(DISTINCT xmin::text) FROM caf_gossip_states") == "2");
+}
+
 BOOST_AUTO_TEST_CASE(overlapping_batches_do_not_deadlock) {
   const auto store = open();
   const auto letters = conformance::in_parallel(3, [&](std::size_t writer) {

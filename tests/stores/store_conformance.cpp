@@ -188,6 +188,7 @@ BOOST_AUTO_TEST_CASE(finds_each_defect) {
       {defect::writes_blindly, "conflicts"},
       {defect::upserts_absent_rows, "conflicts"},
       {defect::conflicts_on_retry, "retries"},
+      {defect::conflicts_on_retry, "batch conditions"},
       {defect::hides_tombstones, "tombstones"},
       {defect::hides_tombstones, "unconditional calls"},
       {defect::truncates_tags, "tag bits"},

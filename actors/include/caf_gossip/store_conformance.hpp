@@ -86,6 +86,7 @@ inline std::vector<check> all_checks(const store_opener& open, const conformance
       {"large state", check_large_state},
       {"types", check_types},
       {"batches", check_batches},
+      {"batch conditions", check_batch_conditions},
       {"unconditional calls", check_unconditional_calls},
       {"unfence", check_unfence},
       {"concurrent writers", check_concurrent_writers},

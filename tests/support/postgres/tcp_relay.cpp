@@ -65,12 +65,18 @@ void tcp_relay::forward(int client, int server) {
   std::array<char, 65536> buffer{};
   while (::poll(sockets.data(), sockets.size(), -1) > 0 && sockets[2].revents == 0) {
     const bool is_response = sockets[0].revents == 0;
+    if (is_response && is_stalled_) {
+      sockets[1].fd = -1;
+      continue;
+    }
     const auto received = ::recv(is_response ? server : client, buffer.data(), buffer.size(), 0);
     if (received <= 0)
       return;
     const std::string_view bytes{buffer.data(), static_cast<std::size_t>(received)};
     // The server flushes a short response once, after the commit.
-    if (is_response && bytes.find("INSERT 0 ") != std::string_view::npos && cuts_ > 0) {
+    const bool is_write = bytes.find("INSERT 0 1") != std::string_view::npos
+                          || bytes.find("UPDATE 1") != std::string_view::npos;
+    if (is_response && is_write && cuts_ > 0) {
       --cuts_;
       return;
     }

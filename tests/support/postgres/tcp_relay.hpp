@@ -22,8 +22,11 @@ public:
 
   [[nodiscard]] const std::string& port() const { return port_; }
 
-  /// Closes the connection in place of the next `count` responses to an INSERT.
+  /// Closes the connection in place of the next `count` responses to a write.
   void cut_after_commits(int count) { cuts_ = count; }
+
+  /// Stops reading from the server, as a frozen client does.
+  void stall_responses() { is_stalled_ = true; }
 
 private:
   void forward(int client, int server);
@@ -31,6 +34,7 @@ private:
   std::string port_;
   int listener_;
   std::atomic<int> cuts_ = 0;
+  std::atomic<bool> is_stalled_ = false;
   std::thread thread_;
 };
 

@@ -155,6 +155,33 @@ inline void check_batches(const store_probe& first, const store_probe& second) {
   require(second.load(keys) == rows, "a batch must load in the order of its keys");
 }
 
+/// A store may treat batches and single writes differently, so this repeats each case in one batch.
+inline void check_batch_conditions(const store_probe& first, const store_probe& second) {
+  const auto tag = fresh_tag();
+  const auto live = [&](const std::string& key) { return first.put(key, "old", no_row); };
+  const std::vector<store_write> writes{
+      {"create", "new", no_row, tag},
+      {"update", "new", live("update"), tag},
+      {"delete", "", live("delete"), tag},
+      {"delete absent", "", no_row, tag},
+      {"recreate", "new", first.put("recreate", "", no_row), tag},
+      {"stale", "new", live("stale") ^ (write_tag{1} << 63U), tag},
+      {"exists", "new", no_row, tag},
+      {"tombstone", "new", no_row, tag}};
+  constexpr std::size_t applicable = 5;
+  live("exists");
+  first.put("tombstone", "", no_row);
+  for (const auto* writer : {&first, &second}) {
+    const auto results = writer->write(writes);
+    for (std::size_t i = 0; i < writes.size(); ++i) {
+      const bool is_written = second.row(writes[i].key) == stored_state{writes[i].state, tag};
+      require(results[i].status == (i < applicable ? write_status::done : write_status::conflict)
+                  && is_written == (i < applicable),
+              "a batch and its retry must follow the rules of single writes: " + writes[i].key);
+    }
+  }
+}
+
 inline void check_refusal(const store_probe& first, const store_probe& second,
                           const std::string& refused_state) {
   const auto kept = first.put("b", "kept", no_row);
@@ -211,9 +238,10 @@ inline void check_unfence(const store_probe& first, const store_probe& second) {
 
 /// Four threads race for the same rows, two on each instance, and half of them in reverse order.
 inline void check_concurrent_writers(const store_probe& first, const store_probe& second) {
-  const std::vector<std::string> keys{"a", "b", "c", "d", "e", "f", "g", "h"};
-  std::vector<stored_state> rows(keys.size());
-  for (int round = 0; round < 25; ++round) {
+  const std::vector<std::string> batch{"a", "b", "c", "d", "e", "f", "g", "h"};
+  for (int round = 0; round < 30; ++round) {
+    const auto keys = round % 2 == 0 ? std::vector{batch.front()} : batch;
+    auto rows = first.load(keys);
     const auto wins = in_parallel(4, [&](std::size_t writer) {
       std::vector<store_write> writes;
       for (std::size_t i = 0; i < keys.size(); ++i)
