@@ -90,14 +90,15 @@ struct actor_metrics {
   std::uint64_t clients = 0;
   /// How often a client was refused.
   std::uint64_t clients_refused = 0;
-  /// Connections of this node through a relay: how many were opened, and are open now (a gauge).
+  /// Connections of this node through a relay that were opened.
   std::uint64_t relayed_connections_opened = 0;
+  /// Connections of this node through a relay that are open now (a gauge).
   std::uint64_t relayed_connections = 0;
   /// Connections that this node relays for other members now (a gauge).
   std::uint64_t relay_circuits = 0;
-  /// Bytes that this node has forwarded as a relay, and those among them that their receiver has
-  /// not acknowledged yet (a gauge). The second number limits what the relay has buffered.
+  /// Bytes that this node has forwarded as a relay.
   std::uint64_t relay_bytes_forwarded = 0;
+  /// Forwarded bytes without an acknowledgment, which limit what the relay buffers (a gauge).
   std::uint64_t relay_bytes_in_flight = 0;
 
   friend bool operator==(const actor_metrics&, const actor_metrics&) = default;
