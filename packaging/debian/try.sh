@@ -4,7 +4,12 @@ set -euo pipefail
 cd /tmp
 export DEBIAN_FRONTEND=noninteractive
 apt-get update -qq
-apt-get install -qq ./*.deb >install.log 2>&1 || { cat install.log; exit 1; }
+install_packages() { apt-get install -qq "$@" >install.log 2>&1 || { cat install.log; exit 1; }; }
+install_packages ./libcaf-gossip[0-9]*.deb ./libcaf-gossip-dev_*.deb ./caf-gossip-tools_*.deb
+if dpkg --status libpq5 >/dev/null 2>&1; then
+  echo "only the PostgreSQL packages may depend on libpq"
+  exit 1
+fi
 
 # Three nodes, of which the last one is killed.
 gossipd --gossip.node-id=a --gossip.port=4711 >a.log 2>&1 &
@@ -24,6 +29,9 @@ wait || true
 # A program of the user's own.
 g++ -std=c++20 program.cpp -o program $(pkg-config --cflags --libs caf_gossip)
 ./program
+install_packages ./libcaf-gossip-postgres*.deb
+g++ -std=c++20 postgres_program.cpp -o postgres_program $(pkg-config --cflags --libs caf_gossip-postgres)
+./postgres_program
 systemd-analyze --version >/dev/null 2>&1 && systemd-analyze verify gossipd.service
 
 apt-get purge -qq 'libcaf-gossip*' caf-gossip-tools >remove.log 2>&1 || { cat remove.log; exit 1; }

@@ -9,12 +9,14 @@ set(flags "${CMAKE_CXX_FLAGS}")
 
 find_program(PKG_CONFIG_PROGRAM NAMES pkg-config)
 
-# caf_gossip_install_test(<consumer> [CHECK_HEADERS] [PKG_CONFIG] [CONFIGURE_ARGS <argument>...])
+# caf_gossip_install_test(<consumer> [CHECK_HEADERS] [PKG_CONFIG <package> <source>]
+#                         [CONFIGURE_ARGS <argument>...])
 function(caf_gossip_install_test consumer)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "CHECK_HEADERS;PKG_CONFIG" "" "CONFIGURE_ARGS")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "CHECK_HEADERS" "" "PKG_CONFIG;CONFIGURE_ARGS")
   set(pkg_config "")
   if(arg_PKG_CONFIG)
     set(pkg_config "${PKG_CONFIG_PROGRAM}")
+    list(POP_FRONT arg_PKG_CONFIG package source)
   endif()
   add_test(
     NAME install.${consumer}
@@ -25,7 +27,8 @@ function(caf_gossip_install_test consumer)
       "-DCXX=${CMAKE_CXX_COMPILER}" "-DCXX_FLAGS=${flags}" "-DBUILD_TYPE=${CMAKE_BUILD_TYPE}"
       "-DINCLUDE_DIR=${CAF_GOSSIP_INCLUDEDIR}" "-DCHECK_HEADERS=${arg_CHECK_HEADERS}"
       "-DPROGRAMS=$<AND:$<TARGET_EXISTS:gossipd>,$<TARGET_EXISTS:gossip_sim>>"
-      "-DPKG_CONFIG=${pkg_config}" "-DFORBIDDEN=${forbidden}"
+      "-DPKG_CONFIG=${pkg_config}" "-DPKG_CONFIG_PACKAGE=${package}"
+      "-DPKG_CONFIG_SOURCE=${CMAKE_CURRENT_SOURCE_DIR}/${source}" "-DFORBIDDEN=${forbidden}"
       "-DCONFIGURE_ARGS=${arg_CONFIGURE_ARGS}" -P
       "${CMAKE_CURRENT_SOURCE_DIR}/check_install.cmake")
   # They take longest, so they start first.
@@ -38,9 +41,14 @@ if(CAF_GOSSIP_CORE_ONLY)
   caf_gossip_install_test(core_consumer CHECK_HEADERS
                           CONFIGURE_ARGS -DCMAKE_DISABLE_FIND_PACKAGE_CAF=ON)
 else()
-  set(forbidden "/include/(boost|asio|flatbuffers)/")
+  set(forbidden "/include/(boost|asio|flatbuffers|postgresql)/")
   caf_gossip_install_test(core_consumer CONFIGURE_ARGS -DCMAKE_DISABLE_FIND_PACKAGE_CAF=ON)
-  caf_gossip_install_test(consumer CHECK_HEADERS PKG_CONFIG)
+  caf_gossip_install_test(consumer CHECK_HEADERS PKG_CONFIG caf_gossip ../packaging/program.cpp
+                          CONFIGURE_ARGS -DCMAKE_DISABLE_FIND_PACKAGE_PostgreSQL=ON)
+  if(TARGET caf_gossip_postgres)
+    caf_gossip_install_test(postgres_consumer
+                            PKG_CONFIG caf_gossip-postgres postgres_consumer/main.cpp)
+  endif()
   caf_gossip_install_test(program_of_dfeead9)
   caf_gossip_install_test(program_of_78c9fd3)
   # The same as a part of another project, whose compiler is strict. Nothing is linked.

@@ -82,9 +82,9 @@ if(PKG_CONFIG)
   cmake_path(GET description PARENT_PATH folder)
   cmake_path(GET folder PARENT_PATH libraries)
   set(ENV{PKG_CONFIG_PATH} "${folder}")
-  run("${PKG_CONFIG}" --cflags --libs caf_gossip)
+  run("${PKG_CONFIG}" --cflags --libs "${PKG_CONFIG_PACKAGE}")
   separate_arguments(flags UNIX_COMMAND "${CXX_FLAGS} ${output}")
-  run("${CXX}" -std=c++20 "${CMAKE_CURRENT_LIST_DIR}/../packaging/program.cpp" -o
+  run("${CXX}" -std=c++20 "${PKG_CONFIG_SOURCE}" -o
       "${WORK_DIR}/program" ${flags} "-Wl,-rpath,${libraries}")
   run("${WORK_DIR}/program")
   message(STATUS "built by pkg-config: ${output}")

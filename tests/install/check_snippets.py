@@ -16,6 +16,12 @@ import sys
 
 BLOCK = re.compile(r"^```(\w+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 SECONDS_MAX = 60
+# What docs/stores.md tells readers to link when they include these headers.
+STORES = {
+    "sqlite_store.hpp": "find_package(SQLite3 REQUIRED)\n"
+                        "target_link_libraries(my_program PRIVATE SQLite::SQLite3)\n",
+    "postgres_store.hpp": "target_link_libraries(my_program PRIVATE caf_gossip::postgres)\n",
+}
 
 
 def blocks(page, language):
@@ -52,7 +58,8 @@ def free_port():
 def write_project(folder, listing, program):
     """Writes what a reader of the documentation would write."""
     (folder / "src" / "actors").mkdir(parents=True)
-    (folder / "CMakeLists.txt").write_text(listing)
+    stores = "".join(lines for header, lines in STORES.items() if header in program)
+    (folder / "CMakeLists.txt").write_text(listing + stores)
     (folder / "main.cpp").write_text(program)
     # A header of the reader's own with a name that is ours inside the repository, and -Isrc.
     (folder / "src" / "actors" / "messages.hpp").write_text('#error "this is not yours"\n')
@@ -88,6 +95,9 @@ def main(source, build_dir, work, cxx, flags):
     count = 0
     for page in [readme, *sorted((source / "docs").rglob("*.md"))]:
         for text in blocks(page, "cpp"):
+            if "postgres_store.hpp" in text and not any(prefix.rglob("postgres_store.hpp")):
+                print(f"{page.name}: a snippet needs caf_gossip::postgres, which was not built")
+                continue
             count += 1
             folder = work / f"{page.stem}_{count}"
             write_project(folder, listing, text)

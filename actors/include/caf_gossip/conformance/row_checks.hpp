@@ -244,6 +244,7 @@ inline void check_concurrent_writers(const store_probe& first, const store_probe
     auto rows = first.load(keys);
     const auto wins = in_parallel(4, [&](std::size_t writer) {
       std::vector<store_write> writes;
+      writes.reserve(keys.size());
       for (std::size_t i = 0; i < keys.size(); ++i)
         writes.push_back({keys[i], std::to_string(fresh_tag()), rows[i].tag, fresh_tag()});
       if (writer >= 2)
