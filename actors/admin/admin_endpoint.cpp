@@ -406,13 +406,20 @@ http_response join(admin_context& at, const admin_request& what) {
 }
 
 /// A member that is dead already does not come back, so nobody need be told of it any more.
+/// Such a member also stops counting for the majority. Its address names it when its id is
+/// forgotten.
 http_response down(admin_context& at, const admin_request& what) {
   const auto now = at.node.snapshot();
   for (const auto& member : now->members)
     if (member.rec.id == what.name)
       return done(at.node.down(member.rec.address));
-  if (!at.events->give_up(what.name, time_of_day()))
-    return no_member(what.name);
+  for (const auto& death : at.events->lost(*now, time_of_day()))
+    if (death.member.id == what.name)
+      (void)at.node.down(death.member.address); // Fails if the member did not count.
+  if (!at.events->give_up(what.name, time_of_day())) {
+    const auto address = parse_authority(what.name);
+    return address && at.node.down(*address) ? done({}) : no_member(what.name);
+  }
   const json line{{"event", "given_up"},
                   {"member", what.name},
                   {"text", what.name + " is gone for good: an operator has said so"},

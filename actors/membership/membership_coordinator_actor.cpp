@@ -105,6 +105,10 @@ membership_coordinator_actor::behavior_type membership_coordinator_actor::make_b
       [this](const frames_arrived&) { drive(); },
       [this](const run_round&) { drive(); },
       [this](const core_tick&) { drive(); },
+      [this](enable_voting_atom) {
+        core_.enable_voting(clock().now());
+        drive();
+      },
   };
 }
 

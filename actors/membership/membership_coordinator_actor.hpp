@@ -5,6 +5,7 @@
 #include <memory>
 #include <vector>
 
+#include <caf/atom.hpp>
 #include <caf/typed_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
@@ -19,13 +20,17 @@
 
 namespace caf_gossip {
 
+/// Calls `membership_coordinator::enable_voting`.
+using enable_voting_atom = caf::atom_constant<caf::atom("voting")>;
+
 /// The handle of users, and what the actors of this library send.
 using membership_actor_handle = membership_coordinator_handle::extend<
     caf::replies_to<start_membership>::with<void>,
     caf::replies_to<shut_down_membership>::with<void>,
     caf::replies_to<leave_cluster>::with<leave_finished>, caf::reacts_to<seeds_looked_up>,
     caf::replies_to<follow_guide>::with<void>, caf::reacts_to<client_refused>,
-    caf::reacts_to<frames_arrived>, caf::reacts_to<run_round>, caf::reacts_to<core_tick>>;
+    caf::reacts_to<frames_arrived>, caf::reacts_to<run_round>, caf::reacts_to<core_tick>,
+    caf::reacts_to<enable_voting_atom>>;
 
 struct membership_context {
   std::shared_ptr<net::transport> network;

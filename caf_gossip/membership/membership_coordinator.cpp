@@ -23,6 +23,7 @@
 #include "caf_gossip/membership/self_check/self_check.hpp"
 #include "caf_gossip/membership/suspicion/suspicion.hpp"
 #include "caf_gossip/membership/topology/topology_window.hpp"
+#include "caf_gossip/membership/voting/voting.hpp"
 
 namespace caf_gossip {
 
@@ -56,14 +57,16 @@ struct membership_coordinator::protocol_set {
   caf_gossip::partition_healing partition_healing{node};
   caf_gossip::rejoin rejoin{node, dissemination, joining};
   caf_gossip::following following{node, suspicion};
+  caf_gossip::voting voting{node};
   caf_gossip::topology_window topology_window{node.cfg.topology_emit_interval};
 
   /// In the order in which they learn of changes, because the same seed has to give the same
   /// outcome.
-  const std::array<protocol*, 15> all{&heartbeats,    &reconciliation,    &probing,  &dissemination,
-                                      &suspicion,     &self_check,        &leaving,  &admission,
-                                      &joining,       &partition_healing, &rejoin,   &probe_relay,
-                                      &process_watch, &clock_check,       &following};
+  const std::array<protocol*, 16> all{
+      &heartbeats,    &reconciliation,    &probing,   &dissemination,
+      &suspicion,     &self_check,        &leaving,   &admission,
+      &joining,       &partition_healing, &rejoin,    &probe_relay,
+      &process_watch, &clock_check,       &following, &voting};
 };
 
 membership_coordinator::membership_coordinator(config cfg, std::uint64_t seed, unix_clock clock,
@@ -182,9 +185,17 @@ expected<void> membership_coordinator::down(const authority& who, time_point now
     return member;
   if (who == node_.self.address)
     return fail(errc::invalid_state, "this node cannot declare itself dead; use leave");
+  const auto* known = table().find_newest(who);
+  if (parts_->voting.write_off(who) && (known == nullptr || is_final(known->rec->status)))
+    return {};
   return require_entry(who).and_then([&](const member_entry* entry) {
     return node_.members.transition(*entry, member_status::dead, cause{cause_kind::downed});
   });
+}
+
+void membership_coordinator::enable_voting(time_point now) {
+  (void)proceed(now);
+  parts_->voting.enable();
 }
 
 expected<void> membership_coordinator::join_through(const authority& who, time_point now) {
@@ -681,6 +692,8 @@ void membership_coordinator::delivery_failed(std::uint64_t correlation, const au
       parts_->suspicion.probe_failed(*failed);
     return;
   }
+  if (parts_->voting.failed(correlation, why.code))
+    return;
   if (parts_->admission.has_asked(correlation))
     return parts_->admission.unreachable(correlation, why);
   const auto unopened = parts_->process_watch.failed(correlation);
@@ -854,6 +867,7 @@ void membership_coordinator::tick_member() {
   parts_->heartbeats.tick();
   parts_->partition_healing.tick();
   parts_->leaving.tick();
+  parts_->voting.tick();
 }
 
 void membership_coordinator::tick_probes() {

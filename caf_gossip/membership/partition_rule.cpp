@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <iterator>
 #include <utility>
+#include <vector>
+
+#include "caf_gossip/membership/members/vote.hpp"
 
 namespace caf_gossip {
 
@@ -22,7 +25,23 @@ bool partition_rule::may_go_on(const membership_snapshot& roster, time_point now
                                bool do_others_go_on) {
   if (policy_ == partition_policy::everybody)
     return true;
-  if (now >= calm_since_ + agreed_after && (is_right_side() || (is_vouched_ && do_others_go_on)))
+  if (policy_ == partition_policy::oldest)
+    return follow_roster(roster, now, do_others_go_on);
+  std::vector<vote> votes;
+  for (const auto& member : roster.members)
+    if (const auto cast = vote_of(member.rec); cast && is_active(member.rec.status))
+      votes.push_back(*cast);
+  if (votes.empty())
+    return follow_roster(roster, now, false);
+  agreed_.clear();
+  return has_majority(votes) && !roster.is_isolated;
+}
+
+bool partition_rule::follow_roster(const membership_snapshot& roster, time_point now,
+                                   bool do_others_go_on) {
+  const bool forgets = policy_ == partition_policy::oldest;
+  if (forgets && now >= calm_since_ + agreed_after
+      && (is_right_side() || (is_vouched_ && do_others_go_on)))
     agreed_ = members_;
   else if (!is_right_side() && !(is_vouched_ && do_others_go_on))
     calm_since_ = now;
@@ -46,7 +65,7 @@ bool partition_rule::may_go_on(const membership_snapshot& roster, time_point now
       && std::exchange(joined_as_, roster.self.incarnation) != roster.self.incarnation;
   has_merged_ = (has_merged_ || is_back || has_grown) && !is_right_side();
   is_vouched_ = has_merged_ && do_others_go_on;
-  if (roster.mode == node_mode::stopped || (is_back && 2 * here() <= members_.size()))
+  if (roster.mode == node_mode::stopped || (forgets && is_back && 2 * here() <= members_.size()))
     agreed_.clear();
   if (!is_right_side())
     return false;
@@ -55,12 +74,14 @@ bool partition_rule::may_go_on(const membership_snapshot& roster, time_point now
   return !roster.is_isolated;
 }
 
-/// A leave stops no side. As few lost members as possible are forgotten for that, so that a side
-/// which has not noticed all its losses yet stops with the next one.
+/// With `oldest` a leave stops no side. As few lost members as possible are forgotten for that, so
+/// that a side which has not noticed all its losses yet stops with the next one.
 void partition_rule::left(const node_id& who) {
   const bool went_on = is_right_side();
   agreed_.erase(who);
   members_.erase(who);
+  if (policy_ != partition_policy::oldest)
+    return;
   for (auto one = agreed_.begin(); went_on && !is_right_side();)
     one = members_.contains(one->first) ? std::next(one) : agreed_.erase(one);
 }

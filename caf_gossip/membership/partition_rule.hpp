@@ -1,8 +1,11 @@
 /// May this node go on to run singletons and entities, or is it on the wrong side of a partition?
 ///
-/// Compares the members with the last roster that was the whole cluster. So a side that has stopped
-/// does not take itself for the cluster after a while, and members that leave do not count as lost
-/// (dynamic voting: Jajodia, Mutchler 1990).
+/// `majority` follows the votes in the members' records (vote.hpp). Until the first vote appears,
+/// it counts all members that it has seen and that have not left.
+///
+/// `oldest` compares the members with the last roster that was the whole cluster. So a side that
+/// has stopped does not take itself for the cluster after a while, and members that leave do not
+/// count as lost (dynamic voting: Jajodia, Mutchler 1990).
 #pragma once
 
 #include <chrono>
@@ -37,7 +40,7 @@ enum class partition_policy : std::uint8_t {
 
 class partition_rule {
 public:
-  /// The losses of one partition show within this time.
+  /// The losses of one partition show within this time. Only `oldest` forgets them then.
   static constexpr std::chrono::seconds agreed_after{10};
 
   explicit partition_rule(partition_policy policy) : policy_(policy) {}
@@ -55,6 +58,7 @@ public:
   [[nodiscard]] partition_policy policy() const { return policy_; }
 
 private:
+  bool follow_roster(const membership_snapshot& roster, time_point now, bool do_others_go_on);
   /// Returns how many of the agreed members are here.
   [[nodiscard]] std::size_t here() const;
   [[nodiscard]] bool is_right_side() const;

@@ -3,10 +3,10 @@
 #include <array>
 #include <chrono>
 #include <string>
-#include <tuple>
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/membership/members/vote.hpp"
 #include "tests/support/membership/seen_roster.hpp"
 
 namespace caf_gossip::test {
@@ -67,10 +67,26 @@ BOOST_AUTO_TEST_CASE(takes_only_a_majority_of_the_last_agreed_roster_for_the_clu
   BOOST_TEST(!sut.sees("b", 1100), "of two halves the one with the lowest id has it");
 }
 
-BOOST_AUTO_TEST_CASE(lets_a_cluster_shrink_by_deaths_that_are_apart) {
+BOOST_AUTO_TEST_CASE(counts_unreachable_members_for_the_majority_for_ever) {
   watching sut{majority, "abcde"};
   BOOST_TEST(sut.sees("abc", 20));
-  BOOST_TEST(sut.sees("ab", 30));
+  BOOST_TEST(!sut.sees("ab", 1000));
+}
+
+BOOST_AUTO_TEST_CASE(follows_the_votes_of_the_members) {
+  watching sut{majority, "abcde"};
+  auto roster = seen_roster("ab");
+  roster.members[1].rec.attrs[vote_attribute] =
+      to_string(caf_gossip::vote{.generation = 1, .count = vote_count::majority});
+  BOOST_TEST(sut.may_go_on(roster, {}));
+  roster.members[0].rec.attrs[vote_attribute] = to_string(caf_gossip::vote{.generation = 2});
+  BOOST_TEST(!sut.may_go_on(roster, {}));
+}
+
+BOOST_AUTO_TEST_CASE(follows_the_next_oldest_after_the_oldest_is_lost) {
+  watching sut{oldest, "abcde"};
+  BOOST_TEST(sut.sees("abcd", 20));
+  BOOST_TEST(sut.sees("ad", 30));
 }
 
 BOOST_AUTO_TEST_CASE(follows_the_oldest_unless_that_is_alone) {
@@ -79,7 +95,7 @@ BOOST_AUTO_TEST_CASE(follows_the_oldest_unless_that_is_alone) {
 }
 
 BOOST_AUTO_TEST_CASE(lets_a_node_go_on_that_strangers_have_taken_in_again) {
-  watching sut{majority, "abc"};
+  watching sut{oldest, "abc"};
   BOOST_TEST(!sut.sees("a", 20));
   auto back = seen_roster("axy");
   ++back.self.incarnation;
@@ -87,25 +103,23 @@ BOOST_AUTO_TEST_CASE(lets_a_node_go_on_that_strangers_have_taken_in_again) {
 }
 
 BOOST_AUTO_TEST_CASE(lets_a_node_go_on_that_has_come_back_to_members_that_go_on) {
-  for (const auto policy : {majority, oldest}) {
-    watching sut{policy, "abcde"};
-    auto roster = seen_roster("ab");
-    const auto goes_on = [&](int second, bool does_b) {
-      return sut.may_go_on(roster, time_point{std::chrono::seconds{second}}, does_b);
-    };
-    for (const int second : {20, 40, 60})
-      BOOST_TEST(!goes_on(second, true), "it was not away, so it knows as much as b");
-    ++roster.self.incarnation;
-    for (const int second : {80, 100})
-      BOOST_TEST(!goes_on(second, false), "b has stopped, too");
-    for (const int second : {120, 129})
-      BOOST_TEST(!goes_on(second, true), "b may not have noticed all its losses yet");
-    BOOST_TEST(goes_on(130, true));
-  }
+  watching sut{oldest, "abcde"};
+  auto roster = seen_roster("ab");
+  const auto goes_on = [&](int second, bool does_b) {
+    return sut.may_go_on(roster, time_point{std::chrono::seconds{second}}, does_b);
+  };
+  for (const int second : {20, 40, 60})
+    BOOST_TEST(!goes_on(second, true), "it was not away, so it knows as much as b");
+  ++roster.self.incarnation;
+  for (const int second : {80, 100})
+    BOOST_TEST(!goes_on(second, false), "b has stopped, too");
+  for (const int second : {120, 129})
+    BOOST_TEST(!goes_on(second, true), "b may not have noticed all its losses yet");
+  BOOST_TEST(goes_on(130, true));
 }
 
 BOOST_AUTO_TEST_CASE(lets_a_node_go_on_to_which_members_have_come_that_go_on) {
-  watching sut{majority, "abcde"};
+  watching sut{oldest, "abcde"};
   BOOST_TEST(!sut.sees("a", 20));
   for (const int second : {40, 50})
     BOOST_TEST(sut.may_go_on(seen_roster("ax"), time_point{std::chrono::seconds{second}}, true)
@@ -119,26 +133,18 @@ BOOST_AUTO_TEST_CASE(does_not_take_a_new_run_for_the_oldest) {
   BOOST_TEST(!sut.may_go_on(again, time_point{std::chrono::hours{1}}));
 }
 
-BOOST_AUTO_TEST_CASE(stops_no_side_because_of_a_leave) {
-  for (const auto& [policy, stays, leaves] :
-       {std::tuple{majority, "c", "b"}, std::tuple{oldest, "a", "b"}}) {
-    watching sut{policy, "abc"};
-    BOOST_TEST(sut.sees(std::string{stays} + leaves, 20));
-    sut.left(leaves);
-    BOOST_TEST(sut.sees(stays, 21));
-  }
-  watching early{majority, "abcde"};
-  BOOST_TEST(early.sees("cde", 20));
-  early.left("e");
-  BOOST_TEST(early.sees("cd", 20));
-  BOOST_TEST(!early.sees("d", 21), "the partition was between abc and de");
+BOOST_AUTO_TEST_CASE(stops_no_side_of_the_oldest_because_of_a_leave) {
+  watching sut{oldest, "abc"};
+  BOOST_TEST(sut.sees("ab", 20));
+  sut.left("b");
+  BOOST_TEST(sut.sees("a", 21));
 }
 
 BOOST_AUTO_TEST_CASE(forgets_a_death_although_members_come) {
-  watching sut{majority, "abc"};
-  BOOST_TEST(sut.sees("bc", 20));
-  BOOST_TEST(sut.sees("bcx", 28));
-  BOOST_TEST(sut.sees("bc", 31));
+  watching sut{oldest, "abc"};
+  BOOST_TEST(sut.sees("ab", 20));
+  BOOST_TEST(sut.sees("abA", 28));
+  BOOST_TEST(sut.sees("bA", 31));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

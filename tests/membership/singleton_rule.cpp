@@ -70,7 +70,7 @@ BOOST_AUTO_TEST_CASE(runs_nothing_without_the_majority_if_it_needs_that) {
 }
 
 BOOST_AUTO_TEST_CASE(takes_the_side_that_runs_the_actor_for_the_cluster_after_its_return) {
-  offered sut{true};
+  caf_gossip::singleton_rule sut{1s, partition_policy::oldest};
   (void)sut.may_run(seen_roster("abcde"), at(0));
   auto back = seen_roster("ab");
   ++back.self.incarnation;
@@ -80,6 +80,19 @@ BOOST_AUTO_TEST_CASE(takes_the_side_that_runs_the_actor_for_the_cluster_after_it
   for (const int now : {60, 70})
     (void)sut.may_run(back, at(now));
   BOOST_TEST(sut.is_on_right_side());
+}
+
+BOOST_AUTO_TEST_CASE(lets_a_younger_candidate_ask_for_the_lease_later_and_keep_it) {
+  BOOST_TEST(offered{}.wants_lease(seen_roster("ba"), false, 10s, at(1)));
+  offered sut;
+  const auto roster = seen_roster("ab");
+  BOOST_TEST(!sut.wants_lease(roster, false, 10s, at(1)));
+  BOOST_TEST(!sut.wants_lease(roster, false, 10s, at(10)));
+  BOOST_TEST(sut.wants_lease(roster, false, 10s, at(11)));
+  BOOST_TEST(sut.wants_lease(roster, true, 10s, at(12)));
+  sut.came(runs, lettered('b'), at(13));
+  BOOST_TEST(!sut.wants_lease(roster, true, 10s, at(13)), "b runs the actor without a lease");
+  BOOST_TEST(!sut.wants_lease(roster, false, 10s, at(99)));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -8,6 +8,7 @@
 
 #include "caf_gossip/base/highest_version.hpp"
 #include "caf_gossip/base/incarnation.hpp"
+#include "caf_gossip/membership/members/vote.hpp"
 
 namespace caf_gossip {
 
@@ -86,12 +87,23 @@ void rejoin::come_after(std::uint64_t newest) {
 }
 
 void rejoin::begin_incarnation(std::uint64_t exceed, const authority& contact) {
+  const auto* previous = node_.members.table().find(node_.self.id);
+  auto cast = previous != nullptr ? vote_of(*previous->rec) : std::nullopt;
   node_.self.incarnation = next_incarnation(exceed);
   node_.become(life::joining{});
   rests_until_ = node_.now + node_.trust.rest_after_return();
   // The other members must not learn whom this node declared dead while it was cut off.
   node_.members.forget_all_tombstones();
-  node_.members.apply_own(node_.new_record());
+  auto own = node_.new_record();
+  // The side that admits this node must learn its voter set together with its arrival. The last
+  // count was that of another side.
+  if (cast) {
+    if (cast->count == vote_count::majority)
+      cast->count = vote_count::minority;
+    cast->proposal_digest = 0;
+    own.attrs.emplace(vote_attribute, to_string(*cast));
+  }
+  node_.members.apply_own(std::move(own));
   auto contacts = joins_.seeds();
   // The members that declared this node dead are those that it has to come back to.
   if (!contact.host.empty()) {

@@ -1,0 +1,65 @@
+#include "caf_gossip/membership/members/vote.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <cstddef>
+#include <string_view>
+#include <system_error>
+
+namespace caf_gossip {
+
+namespace {
+
+/// These limits keep the text of a vote below `attribute_bytes_max`.
+constexpr std::uint64_t vote_generation_max = std::uint64_t{1} << 48U;
+constexpr std::uint64_t vote_seats_max = std::uint64_t{1} << 24U;
+
+} // namespace
+
+std::string to_string(const vote& value) {
+  auto text = std::to_string(value.generation);
+  for (const auto field : {value.digest, value.seats, static_cast<std::uint64_t>(value.is_voter),
+                           static_cast<std::uint64_t>(value.count), value.proposal,
+                           value.proposal_digest, value.proposal_seats})
+    text.append(" ").append(std::to_string(field));
+  return text;
+}
+
+std::optional<vote> vote_of(const record& member) {
+  const auto found = member.attrs.find(vote_attribute);
+  if (found == member.attrs.end())
+    return std::nullopt;
+  std::array<std::uint64_t, 8> fields{};
+  std::string_view rest = found->second;
+  for (auto& field : fields) {
+    const auto length = std::min(rest.find(' '), rest.size());
+    const auto [end, failure] = std::from_chars(rest.data(), rest.data() + length, field);
+    if (failure != std::errc{} || end != rest.data() + length)
+      return std::nullopt;
+    rest.remove_prefix(std::min<std::size_t>(length + 1, rest.size()));
+  }
+  const auto [generation, digest, seats, is_voter, count, proposal, proposal_digest,
+              proposal_seats] = fields;
+  if (generation == 0 || std::max(generation, proposal) > vote_generation_max
+      || std::max(seats, proposal_seats) > vote_seats_max || is_voter > 1
+      || count > static_cast<std::uint64_t>(vote_count::blocked))
+    return std::nullopt;
+  return vote{
+      generation, digest,          seats,         is_voter == 1, static_cast<vote_count>(count),
+      proposal,   proposal_digest, proposal_seats};
+}
+
+bool has_majority(std::span<const vote> votes) {
+  std::uint64_t newest = 0;
+  for (const auto& cast : votes) {
+    if (cast.count == vote_count::blocked)
+      return false;
+    newest = std::max(newest, cast.generation);
+  }
+  return std::any_of(votes.begin(), votes.end(), [newest](const vote& cast) {
+    return cast.generation == newest && cast.count == vote_count::majority;
+  });
+}
+
+} // namespace caf_gossip

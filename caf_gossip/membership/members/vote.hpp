@@ -1,0 +1,52 @@
+/// What a member publishes in its record about the majority. Docs: protocol/voting.md.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "caf_gossip/membership/members/record.hpp"
+
+namespace caf_gossip {
+
+/// The attribute of a record that holds the vote.
+inline constexpr const char* vote_attribute = "vote";
+
+/// The result of counting the reachable voters. The numbers are on the wire.
+enum class vote_count : std::uint8_t {
+  minority = 0,
+  majority = 1,
+  /// A proposal, which may have been committed elsewhere, has no majority on this side.
+  blocked = 2,
+};
+
+struct vote {
+  /// The newest committed voter set that the member knows: its number, the hash of its addresses
+  /// and its number of seats.
+  std::uint64_t generation = 0;
+  std::uint64_t digest = 0;
+  std::uint64_t seats = 0;
+  /// The member has agreed to that set, so the member has a seat in it.
+  bool is_voter = false;
+  vote_count count = vote_count::minority;
+  /// The member's last open proposal; 0 = none. The digest is 0 unless the proposal consists of
+  /// exactly the members for which `count` was computed.
+  std::uint64_t proposal = 0;
+  std::uint64_t proposal_digest = 0;
+  std::uint64_t proposal_seats = 0;
+
+  friend bool operator==(const vote&, const vote&) = default;
+};
+
+/// Returns the fields as decimal numbers, separated by spaces.
+[[nodiscard]] std::string to_string(const vote& value);
+
+/// Returns nothing if the record has no vote or a malformed one. Further fields are ignored.
+[[nodiscard]] std::optional<vote> vote_of(const record& member);
+
+/// Takes the votes of all members of one side. The side has the majority if a member of the newest
+/// generation has counted one, and no member is blocked.
+[[nodiscard]] bool has_majority(std::span<const vote> votes);
+
+} // namespace caf_gossip

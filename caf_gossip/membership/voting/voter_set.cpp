@@ -1,0 +1,240 @@
+#include "caf_gossip/membership/voting/voter_set.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "caf_gossip/base/gossip/hashing.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+std::uint64_t digest_of_view(const voter_set::view& members) {
+  content_hash hash;
+  for (const auto& [address, peer] : members)
+    hash.add(address.host).add(std::uint64_t{address.port});
+  return std::max<std::uint64_t>(hash.finish(), 1);
+}
+
+std::vector<vote> votes_in(const voter_set::view& members) {
+  std::vector<vote> votes;
+  for (const auto& [address, peer] : members)
+    if (peer.published)
+      votes.push_back(*peer.published);
+  return votes;
+}
+
+} // namespace
+
+// -- counting -----------------------------------------------------------------------------------
+
+bool voter_set::configuration::has_majority_in(const view& members) const {
+  std::uint64_t reachable = 0;
+  std::uint64_t counted = seats;
+  const node_id* lowest = nullptr;
+  bool reaches_lowest = false;
+  for (const auto& [address, holder] : voters) {
+    if (holder.state == seat_state::released || holder.state == seat_state::written_off) {
+      --counted;
+      continue;
+    }
+    const bool is_reachable = members.contains(address);
+    reachable += is_reachable ? 1 : 0;
+    if (lowest == nullptr || holder.id < *lowest) {
+      lowest = &holder.id;
+      reaches_lowest = is_reachable;
+    }
+  }
+  return counted == 0 || 2 * reachable > counted
+         || (2 * reachable == counted && is_complete && reaches_lowest);
+}
+
+std::uint64_t voter_set::configuration::seats_that_stay() const {
+  const auto is_gone = [](const auto& entry) { return entry.second.state != seat_state::voting; };
+  return seats - static_cast<std::uint64_t>(std::count_if(voters.begin(), voters.end(), is_gone));
+}
+
+vote voter_set::own_vote(const view& members) const {
+  vote own{committed_.generation, committed_.digest, committed_.seats, committed_.is_complete};
+  if (committed_.has_majority_in(members))
+    own.count = vote_count::majority;
+  for (const auto& proposal : proposals_) {
+    if (!proposal.has_majority_in(members))
+      own.count = vote_count::blocked;
+    own.proposal = proposal.generation;
+  }
+  if (has_proposed_view()) {
+    own.proposal_digest = view_digest_;
+    own.proposal_seats = proposals_.back().seats;
+  }
+  return own;
+}
+
+// -- inputs -------------------------------------------------------------------------------------
+
+template <class Visitor>
+void voter_set::for_each_set(const Visitor& visit) {
+  visit(committed_);
+  for (auto& proposal : proposals_)
+    visit(proposal);
+}
+
+void voter_set::set_state(const authority& address, seat_state state) {
+  for_each_set([&](configuration& set) {
+    const auto found = set.voters.find(address);
+    if (found == set.voters.end() || found->second.state == seat_state::written_off)
+      return;
+    if (state != seat_state::crashed || found->second.state == seat_state::voting)
+      found->second.state = state;
+  });
+}
+
+bool voter_set::is_voter(const authority& address) const {
+  return committed_.voters.contains(address);
+}
+
+void voter_set::crashed(const authority& address) {
+  set_state(address, seat_state::crashed);
+}
+
+void voter_set::left(const authority& address) {
+  set_state(address, seat_state::released);
+}
+
+bool voter_set::write_off(const authority& address) {
+  bool has_changed = false;
+  for_each_set([&](configuration& set) {
+    const auto found = set.voters.find(address);
+    if (found == set.voters.end()) {
+      if (set.voters.size() < set.seats)
+        has_changed = set.voters.emplace(address, seat{{}, seat_state::written_off}).second;
+    } else if (auto& state = found->second.state;
+               state == seat_state::voting || state == seat_state::crashed) {
+      state = seat_state::released;
+      has_changed = true;
+    }
+  });
+  return has_changed;
+}
+
+vote voter_set::update(const view& members, time_point now) {
+  if (const auto digest = digest_of_view(members); std::exchange(view_digest_, digest) != digest)
+    view_since_ = now;
+  for (const auto& [address, peer] : members)
+    set_state(address, seat_state::voting);
+  catch_up(members);
+  if (committed_.generation == 0) // No member has voted yet.
+    committed_ = from_view(members, 1);
+  deadline_ = never;
+  auto votes = votes_in(members);
+  votes.push_back(own_vote(members));
+  if (has_majority(votes) && is_outdated(members)) {
+    propose(members, now);
+    commit_if_agreed(members);
+  }
+  return own_vote(members);
+}
+
+// -- changing the set ---------------------------------------------------------------------------
+
+voter_set::configuration voter_set::from_view(const view& members, std::uint64_t generation) const {
+  // Each member without a seat fills a vacant one before the set grows.
+  configuration set{generation, view_digest_,
+                    std::max<std::uint64_t>(members.size(), committed_.seats_that_stay())};
+  for (const auto& [address, peer] : members)
+    set.voters.emplace(address, seat{peer.id});
+  return set;
+}
+
+void voter_set::commit(configuration next) {
+  committed_ = std::move(next);
+  std::erase_if(proposals_, [this](const configuration& proposal) {
+    return proposal.generation <= committed_.generation;
+  });
+}
+
+/// Adopts a newer set that another member has committed.
+void voter_set::catch_up(const view& members) {
+  for (const auto& cast : votes_in(members)) {
+    if (cast.generation <= committed_.generation)
+      continue;
+    const auto agreed = std::find_if(proposals_.begin(), proposals_.end(),
+                                     [&](const auto& set) { return set.digest == cast.digest; });
+    auto next = agreed != proposals_.end() ? *agreed : configuration{.is_complete = false};
+    next.generation = cast.generation;
+    next.digest = cast.digest;
+    next.seats = std::max<std::uint64_t>({cast.seats, next.voters.size(), 1});
+    commit(std::move(next));
+  }
+  if (committed_.is_complete)
+    return;
+  for (const auto& [address, peer] : members)
+    if (const auto& cast = peer.published;
+        cast && cast->is_voter && cast->generation == committed_.generation
+        && cast->digest == committed_.digest && committed_.voters.size() < committed_.seats)
+      committed_.voters.emplace(address, seat{peer.id});
+}
+
+/// An unreachable voter alone changes nothing, so it can still vote on another side.
+bool voter_set::is_outdated(const view& members) const {
+  if (!proposals_.empty() || !committed_.is_complete
+      || committed_.seats_that_stay() != committed_.seats)
+    return true;
+  return std::any_of(members.begin(), members.end(), [this](const auto& entry) {
+    const auto& cast = entry.second.published;
+    return !is_voter(entry.first)
+           || (cast
+               && (cast->proposal > committed_.generation
+                   || (cast->generation == committed_.generation
+                       && cast->digest != committed_.digest)));
+  });
+}
+
+bool voter_set::has_proposed_view() const {
+  return !proposals_.empty() && proposals_.back().digest == view_digest_;
+}
+
+/// Agrees to the highest proposal of this view, or makes a new one. A member never agrees to two
+/// views under one generation.
+void voter_set::propose(const view& members, time_point now) {
+  const auto last = proposals_.empty() ? committed_.generation : proposals_.back().generation;
+  auto highest = last;
+  auto next = from_view(members, 0);
+  for (const auto& cast : votes_in(members)) {
+    highest = std::max(highest, cast.proposal);
+    if (cast.proposal_digest != view_digest_ || cast.proposal <= committed_.generation)
+      continue;
+    next.generation = std::max(next.generation, cast.proposal);
+    // The other member may know of more crashes.
+    next.seats = std::clamp<std::uint64_t>(cast.proposal_seats, members.size(), next.seats);
+  }
+  if (next.generation <= last && has_proposed_view()) {
+    next.generation = last;
+  } else if (next.generation <= last) {
+    const auto due =
+        view_since_ + settle + settle_per_member * static_cast<std::int64_t>(members.size());
+    if (now < due) {
+      deadline_ = due;
+      return;
+    }
+    next.generation = highest + 1;
+  }
+  std::erase_if(proposals_, [&](const auto& set) { return set.digest == next.digest; });
+  if (proposals_.size() == proposals_max)
+    proposals_.erase(proposals_.begin());
+  proposals_.push_back(std::move(next));
+}
+
+/// A member without a vote runs an older release, or has only just joined.
+void voter_set::commit_if_agreed(const view& members) {
+  if (!has_proposed_view())
+    return;
+  const auto votes = votes_in(members);
+  const auto agrees = [this](const vote& cast) {
+    return cast.proposal == proposals_.back().generation && cast.proposal_digest == view_digest_;
+  };
+  if (std::all_of(votes.begin(), votes.end(), agrees))
+    commit(proposals_.back());
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,105 @@
+/// The members that count for the majority, and the agreement by which that set changes.
+///
+/// A set changes by joint consensus (Raft, section 6): from the moment a member agrees to a
+/// proposal, the member needs a majority of the committed set and of the proposal. A proposal is
+/// committed when all its members have agreed. So each majority of an outdated set contains a
+/// member that knows better, and `has_majority` follows that member.
+///
+/// Invariants: a set has at least as many seats as voters. The generations of the open proposals
+/// increase, and exceed the committed generation. Not thread-safe.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "caf_gossip/base/authority.hpp"
+#include "caf_gossip/base/member_ref.hpp"
+#include "caf_gossip/base/time.hpp"
+#include "caf_gossip/membership/members/vote.hpp"
+
+namespace caf_gossip {
+
+class voter_set {
+public:
+  struct member {
+    node_id id;
+    /// Nothing for this node, and for a member that has published no vote.
+    std::optional<vote> published;
+  };
+  /// The active members, including this node. A seat belongs to an address, so a restarted process
+  /// takes over the seat of its predecessor.
+  using view = std::map<authority, member>;
+
+  /// A view is proposed when it has not changed for this long, plus `settle_per_member` for each
+  /// member, so that members which join together cost one proposal.
+  static constexpr std::chrono::milliseconds settle{200};
+  static constexpr std::chrono::milliseconds settle_per_member{2};
+  /// Beyond this number of open proposals the oldest one is dropped.
+  static constexpr std::size_t proposals_max = 16;
+
+  /// Returns the vote to publish. Call it after each input, each change of the view or of a vote,
+  /// and at `next_deadline`.
+  vote update(const view& members, time_point now);
+  [[nodiscard]] time_point next_deadline() const { return deadline_; }
+
+  [[nodiscard]] bool is_voter(const authority& address) const;
+  /// The host has refused a connection. A firewall can do that too, so the seat is removed only by
+  /// the next proposal, which needs a majority.
+  void crashed(const authority& address);
+  /// The member has announced its leave. Its seat stops counting at once.
+  void left(const authority& address);
+  /// An operator says that the member is gone. Returns whether a seat has stopped counting.
+  bool write_off(const authority& address);
+
+private:
+  enum class seat_state : std::uint8_t {
+    voting,
+    crashed,
+    /// Does not count until a member has the address again.
+    released,
+    /// A vacant seat that an operator has removed. It never votes.
+    written_off,
+  };
+
+  struct seat {
+    node_id id;
+    seat_state state = seat_state::voting;
+  };
+
+  struct configuration {
+    std::uint64_t generation = 0;
+    std::uint64_t digest = 0;
+    /// The voters, plus vacant seats of members that were unreachable when the set was proposed.
+    std::uint64_t seats = 0;
+    std::map<authority, seat> voters{};
+    /// False = copied from the votes of others, so it names only the voters that this node has met.
+    bool is_complete = true;
+
+    [[nodiscard]] bool has_majority_in(const view& members) const;
+    [[nodiscard]] std::uint64_t seats_that_stay() const;
+  };
+
+  template <class Visitor>
+  void for_each_set(const Visitor& visit);
+  void set_state(const authority& address, seat_state state);
+  [[nodiscard]] configuration from_view(const view& members, std::uint64_t generation) const;
+  void catch_up(const view& members);
+  void commit(configuration next);
+  [[nodiscard]] bool is_outdated(const view& members) const;
+  void propose(const view& members, time_point now);
+  void commit_if_agreed(const view& members);
+  [[nodiscard]] bool has_proposed_view() const;
+  [[nodiscard]] vote own_vote(const view& members) const;
+
+  configuration committed_;
+  std::vector<configuration> proposals_;
+  std::uint64_t view_digest_ = 0;
+  time_point view_since_{};
+  time_point deadline_ = never;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,111 @@
+#include "caf_gossip/membership/voting/voting.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <utility>
+
+#include "caf_gossip/membership/members/vote.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+/// Changes within this time are counted together, because a count reads all members.
+constexpr std::chrono::milliseconds recount_delay{10};
+
+/// By then the network has reported every failure to connect.
+constexpr std::chrono::seconds crash_check_ttl{10};
+
+} // namespace
+
+voting::voting(node_context& node)
+    : node_(node), is_enabled_(node.cfg.in_partition == "majority") {}
+
+void voting::enable() {
+  is_enabled_ = true;
+  schedule();
+}
+
+void voting::clear() {
+  voters_ = {};
+  checks_.clear();
+  due_ = never;
+}
+
+void voting::schedule() {
+  if (is_enabled_ && !node_.is<life::client>() && !node_.is<life::stopped>())
+    due_ = std::min(due_, node_.now + recount_delay);
+}
+
+void voting::changed(const member_change& change) {
+  const auto* entry = change.where ? &node_.members.table().at(*change.where) : nullptr;
+  if (change.is && entry != nullptr && entry->rec->attrs.contains(vote_attribute))
+    is_enabled_ = true;
+  schedule();
+  if (!is_enabled_ || !change.was || change.is || change.id == node_.self.id || entry == nullptr)
+    return;
+  if (change.to != member_status::dead) {
+    if (change.why.kind != cause_kind::replaced)
+      voters_.left(change.was->address);
+  } else if (change.why.kind == cause_kind::refused) {
+    voters_.crashed(change.was->address);
+  } else if (voters_.is_voter(change.was->address)) {
+    check_for_crash(*entry);
+  }
+}
+
+/// A record does not say why a member is dead, so this node asks the member's host.
+void voting::check_for_crash(const member_entry& dead) {
+  std::erase_if(checks_, [this](const auto& check) { return check.second.expires <= node_.now; });
+  if (checks_.size() >= checks_max || !node_.may_gossip() || node_.is<life::leaving>())
+    return;
+  const auto correlation = node_.new_correlation();
+  checks_.emplace(correlation, crash_check{dead.rec->address, node_.now + crash_check_ttl});
+  node_.send(ref_of(*dead.rec), ping{.updates = {dead.rec}}, channel::new_stream, correlation,
+             true);
+}
+
+bool voting::failed(std::uint64_t correlation, errc reason) {
+  const auto check = checks_.extract(correlation);
+  if (check && reason == errc::connection_refused) {
+    voters_.crashed(check.mapped().address);
+    schedule();
+  }
+  return !check.empty();
+}
+
+bool voting::write_off(const authority& address) {
+  schedule();
+  return voters_.write_off(address);
+}
+
+void voting::tick() {
+  if (node_.now < due_)
+    return;
+  due_ = never;
+  const auto& table = node_.members.table();
+  const auto* own = table.find(node_.self.id);
+  if (own == nullptr || own->rec->status != member_status::up)
+    return; // The next change of this record schedules a count.
+  if (!node_.has_roster)
+    return schedule();
+  voter_set::view members;
+  table.visit([&](const member_entry& entry) {
+    const auto& rec = *entry.rec;
+    if (is_active(rec.status))
+      members.emplace(
+          rec.address,
+          voter_set::member{rec.id, rec.id == node_.self.id ? std::nullopt : vote_of(rec)});
+  });
+  const auto cast = voters_.update(members, node_.now);
+  due_ = voters_.next_deadline();
+  if (vote_of(*own->rec) == cast)
+    return;
+  auto next = *own->rec;
+  next.attrs.insert_or_assign(vote_attribute, to_string(cast));
+  ++next.version;
+  node_.members.apply_own(std::move(next));
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,187 @@
+#include "caf_gossip/membership/voting/voter_set.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/base/random.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+using sides = std::vector<std::string>;
+
+authority letter_address(char name) {
+  return {{name}, 1};
+}
+
+/// Nodes whose names are letters. The nodes of a side see each other's latest votes.
+struct voting_nodes {
+  struct node {
+    caf_gossip::voter_set voters;
+    std::optional<caf_gossip::vote> published;
+  };
+
+  explicit voting_nodes(const std::string& names) { BOOST_TEST(running({names}) == names); }
+
+  void step(char name, const std::string& side) {
+    caf_gossip::voter_set::view members;
+    for (const char peer : side)
+      members[letter_address(peer)] = {{peer}, peer == name ? std::nullopt : nodes[peer].published};
+    now += std::chrono::milliseconds{250};
+    nodes[name].published = nodes[name].voters.update(members, now);
+  }
+
+  /// Lets the sides settle. Returns those that have the majority.
+  std::string running(const sides& all) {
+    std::string result;
+    for (const auto& side : all) {
+      for (std::vector<caf_gossip::vote> before, after; before.empty() || before != after;) {
+        before = after;
+        after.clear();
+        for (const char name : side) {
+          step(name, side);
+          step(name, side);
+          after.push_back(*nodes[name].published);
+        }
+        if (before == after && has_majority(after))
+          result += (result.empty() ? "" : "|") + side;
+      }
+    }
+    return result;
+  }
+
+  void crash(char victim, char witness) { nodes[witness].voters.crashed(letter_address(victim)); }
+
+  std::map<char, node> nodes;
+  time_point now{};
+};
+
+sides random_sides(const std::string& names, random_source& random) {
+  sides result(1 + random.below(3));
+  for (const char name : names)
+    result[random.below(result.size())] += name;
+  std::erase(result, "");
+  return result;
+}
+
+} // namespace
+
+BOOST_AUTO_TEST_SUITE(voter_set)
+
+BOOST_AUTO_TEST_CASE(runs_exactly_the_majority_in_every_chain_of_two_partitions) {
+  for (const std::string all : {"abcd", "abcde"}) {
+    const auto split = [&](unsigned mask) {
+      sides result(2);
+      for (unsigned i = 0; i < all.size(); ++i)
+        result[(mask >> i) & 1U] += all[i];
+      return result;
+    };
+    const voting_nodes start{all};
+    for (unsigned first = 2; first < 1U << all.size(); first += 2)
+      for (unsigned second = 2; second < 1U << all.size(); second += 2) {
+        auto sut = start;
+        for (const auto& parts : {split(first), split(second)})
+          BOOST_TEST(sut.running(parts) == parts[parts[0].size() >= parts[1].size() ? 0 : 1]);
+      }
+  }
+}
+
+BOOST_AUTO_TEST_CASE(shrinks_by_crashes_that_one_member_has_seen) {
+  voting_nodes sut{"abcde"};
+  sut.crash('d', 'a');
+  sut.crash('e', 'a');
+  BOOST_TEST(sut.running({"abc"}) == "abc");
+  sut.crash('a', 'c');
+  BOOST_TEST(sut.running({"bc"}) == "bc");
+}
+
+BOOST_AUTO_TEST_CASE(does_not_take_a_rejecting_firewall_for_crashes) {
+  voting_nodes sut{"abcde"};
+  for (const char victim : {'c', 'd', 'e'})
+    sut.crash(victim, 'a');
+  sut.crash('a', 'c');
+  sut.crash('b', 'c');
+  BOOST_TEST(sut.running({"ab", "cde"}) == "cde");
+  BOOST_TEST(sut.running({"abe", "cd"}) == "cd");
+  BOOST_TEST(sut.running({"abcde"}) == "abcde");
+}
+
+BOOST_AUTO_TEST_CASE(lets_each_newcomer_replace_one_lost_member) {
+  voting_nodes sut{"abcde"};
+  BOOST_TEST(sut.running({"ab", "cdex"}) == "cdex");
+  BOOST_TEST(sut.nodes['x'].published->seats == 5U);
+  BOOST_TEST(sut.running({"abe", "cdx"}) == "cdx", "e knows that a and b are outdated");
+  BOOST_TEST(sut.running({"abe", "cd", "x"}) == "");
+  BOOST_TEST(sut.running({"cdexy"}) == "cdexy");
+  BOOST_TEST(sut.running({"exy"}) == "exy");
+}
+
+BOOST_AUTO_TEST_CASE(gives_no_vote_to_newcomers_of_a_minority) {
+  voting_nodes sut{"abcde"};
+  BOOST_TEST(sut.running({"abwxyz", "cde"}) == "cde");
+  BOOST_TEST(sut.running({"ab", "wxyz", "cde"}) == "cde");
+}
+
+BOOST_AUTO_TEST_CASE(gives_a_restarted_process_the_seat_of_its_address) {
+  voting_nodes sut{"abc"};
+  BOOST_TEST(sut.running({"a"}) == "");
+  sut.nodes.erase('b');
+  BOOST_TEST(sut.running({"ab"}) == "ab");
+}
+
+BOOST_AUTO_TEST_CASE(stops_counting_members_that_leave) {
+  voting_nodes sut{"abcde"};
+  for (const char name : {'a', 'b', 'c', 'd'})
+    sut.nodes['e'].voters.left(letter_address(name));
+  BOOST_TEST(sut.running({"e"}) == "e");
+}
+
+BOOST_AUTO_TEST_CASE(lets_an_operator_write_off_voters_and_vacant_seats) {
+  voting_nodes sut{"abcde"};
+  BOOST_TEST(sut.running({"cdex"}) == "cdex");
+  BOOST_TEST(sut.running({"ex"}) == "");
+  auto& voters = sut.nodes['x'].voters;
+  BOOST_TEST(voters.write_off(letter_address('a')));
+  BOOST_TEST(!voters.write_off(letter_address('a')));
+  BOOST_TEST(!voters.write_off(letter_address('b')), "only one seat was vacant");
+  BOOST_TEST(sut.running({"ex"}) == "");
+  BOOST_TEST(voters.write_off(letter_address('d')));
+  BOOST_TEST(sut.running({"ex"}) == "ex");
+}
+
+// The partitions also interrupt proposals.
+BOOST_AUTO_TEST_CASE(never_runs_two_sides_while_partitions_shift_and_members_join) {
+  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+    random_source random{seed};
+    std::string names = std::string{"abcde"}.substr(0, 2 + random.below(4));
+    voting_nodes sut{names};
+    for (int round = 0; round < 12; ++round) {
+      auto parts = random_sides(names, random);
+      if (names.size() < 9 && random.below(2) == 0) {
+        auto& side = parts[random.below(parts.size())];
+        names += static_cast<char>(names.back() + 1);
+        side += names.back();
+        sut.step(names.back(), side);
+      }
+      for (auto steps = random.below(6 * names.size()); steps > 0; --steps) {
+        const auto& side = parts[random.below(parts.size())];
+        sut.step(side[random.below(side.size())], side);
+      }
+      auto settled = sut;
+      const auto result = settled.running(random_sides(names, random));
+      BOOST_REQUIRE_MESSAGE(result.find('|') == std::string::npos, seed << ": " << result);
+    }
+    BOOST_REQUIRE_MESSAGE(sut.running({names}) == names, seed << ": stopped after the heal");
+  }
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
