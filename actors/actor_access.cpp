@@ -11,6 +11,7 @@
 #include "actors/entities/entity_kind.hpp"
 #include "actors/entities/entity_messages.hpp"
 #include "actors/error.hpp"
+#include "actors/membership/membership_coordinator_actor.hpp"
 #include "actors/module/module.hpp"
 #include "actors/routing/job_queue.hpp"
 #include "actors/routing/router.hpp"
@@ -124,11 +125,25 @@ expected<caf::actor> actor_access::router(const std::string& name, routing_polic
 
 expected<caf::actor> actor_access::singleton(const std::string& name, singleton_factory make,
                                              const singleton_options& how) {
+  auto without_token = [make = std::move(make)](caf::actor_system& sys, fencing_token) {
+    return make(sys);
+  };
+  return add_singleton(name, std::move(without_token), how, false);
+}
+
+expected<caf::actor> actor_access::add_singleton(const std::string& name,
+                                                 fenced_singleton_factory make,
+                                                 const singleton_options& options,
+                                                 bool needs_token) {
   return directory_of(require_module(), owner())
       .and_then([](auto* all) { return all->require_member("run a singleton"); })
-      .and_then([&] { return router(name, route::round_robin{}, how.waiting); })
+      .and_then([&] { return check_lease_options(options, needs_token); })
+      .and_then([&] { return router(name, route::round_robin{}, options.waiting); })
       .map([&](caf::actor proxy) {
-        owner()->add(system().spawn<singleton_manager, caf::hidden>(name, std::move(make), how));
+        if (options.needs_majority)
+          caf::anon_send(owner()->membership(), enable_voting_atom::value);
+        owner()->add(
+            system().spawn<singleton_manager, caf::hidden>(name, std::move(make), options));
         return proxy;
       });
 }
@@ -137,6 +152,8 @@ expected<caf::strong_actor_ptr> actor_access::add_entities(const std::string& ki
                                                            entity_kind_type type,
                                                            const entity_options& how) {
   return directory_of(require_module(), owner()).and_then([&](auto* all) {
+    if (how.needs_majority)
+      caf::anon_send(owner()->membership(), enable_voting_atom::value);
     return all->require_enabled()
         .and_then(
             [&] { return type.make ? all->require_member("run entities") : expected<void>{}; })

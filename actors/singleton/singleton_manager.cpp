@@ -3,8 +3,12 @@
 #include <utility>
 
 #include <caf/exit_reason.hpp>
+#include <caf/message_priority.hpp>
+#include <caf/send.hpp>
+#include <caf/system_messages.hpp>
 
 #include "actors/directory/published_actor.hpp"
+#include "actors/messages.hpp"
 #include "actors/module/module.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
@@ -22,19 +26,46 @@ std::string manager_name(const std::string& name) {
 
 } // namespace
 
+expected<void> check_lease_options(const singleton_options& options, bool needs_token) {
+  if (!options.store && needs_token)
+    return fail(
+        errc::invalid_argument,
+        "a singleton whose factory takes a fencing token requires singleton_options::store");
+  if (!options.store)
+    return {};
+  if (!std::dynamic_pointer_cast<conditional_store>(options.store))
+    return fail(errc::invalid_argument,
+                "singleton_options::store cannot hold a lease; expected a conditional_store, such "
+                "as sqlite_store or postgres_store");
+  if (options.lease_duration < lease_rule::duration_min
+      || options.lease_duration > lease_rule::duration_max)
+    return fail(errc::invalid_argument, "singleton_options::lease_duration is "
+                                            + std::to_string(options.lease_duration.count())
+                                            + " ms; expected 1 s to 24 h");
+  return {};
+}
+
 singleton_manager::singleton_manager(caf::actor_config& cfg, std::string name,
-                                     singleton_factory make, const singleton_options& how)
+                                     fenced_singleton_factory make, const singleton_options& how)
     : caf::event_based_actor(cfg),
       node_(cluster::of(system())),
       stream_(cluster_module::of(system())->event_stream()),
       name_(std::move(name)),
       make_(std::move(make)),
-      rule_(how.settle, policy_of(*cluster_module::of(system())->status(), how.needs_majority)) {
+      rule_(how.settle, policy_of(*cluster_module::of(system())->status(), how.needs_majority)),
+      lease_duration_(how.lease_duration),
+      lease_(how.store ? how.lease_duration : lease_rule::duration_min) {
+  if (auto store = std::dynamic_pointer_cast<conditional_store>(how.store))
+    store_ = std::make_unique<lease_client>(system(), std::move(store), name_, node_.self().id,
+                                            lease_duration_);
   set_down_handler([this](const caf::down_msg& what) {
     if (running_ && what.source == running_.address()) {
       running_ = nullptr;
       rule_.failed(clock().now());
-      if (auto answer = std::exchange(handed_over_, std::nullopt))
+      lease_.terminated();
+      if (store_)
+        look();
+      else if (auto answer = std::exchange(handed_over_, std::nullopt))
         fulfil(*answer);
     }
   });
@@ -43,7 +74,10 @@ singleton_manager::singleton_manager(caf::actor_config& cfg, std::string name,
 void singleton_manager::on_exit() {
   if (running_)
     caf::anon_send_exit(running_, caf::exit_reason::user_shutdown);
+  if (running_ && store_) // Nobody renews the lease any more.
+    kill_actor();
   running_ = nullptr;
+  store_.reset();
 }
 
 caf::behavior singleton_manager::make_behavior() {
@@ -60,6 +94,7 @@ caf::behavior singleton_manager::make_behavior() {
         if (what.to == member_status::leaving)
           rule_.left(what.member.id);
       },
+      [](const directory_call& call) { call.what(); },
       [this](const hand_over&) { return end(); },
       [this](caf::tick_atom) {
         look();
@@ -70,11 +105,15 @@ caf::behavior singleton_manager::make_behavior() {
 
 caf::result<void> singleton_manager::end() {
   rule_.leave(node_.self().incarnation);
-  if (!running_)
+  if (!running_ && lease_.is_idle())
     return {};
-  handed_over_ = make_response_promise<void>();
-  caf::anon_send_exit(running_, caf::exit_reason::user_shutdown);
-  return *handed_over_;
+  auto promise = make_response_promise<void>();
+  handed_over_ = promise;
+  if (store_)
+    look();
+  else
+    caf::anon_send_exit(running_, caf::exit_reason::user_shutdown);
+  return promise;
 }
 
 /// A node that has only just joined does not know yet who else offers the actor.
@@ -89,22 +128,80 @@ void singleton_manager::look() {
   const auto now = node_.snapshot();
   rule_.joined_as(node_.is_joined() ? now->self.incarnation : 0, clock().now());
   const bool was_on_right_side = rule_.is_on_right_side();
-  const bool may_run = rule_.may_run(*now, clock().now());
+  const bool may_run =
+      store_ ? rule_.wants_lease(*now, static_cast<bool>(running_), lease_duration_, clock().now())
+             : rule_.may_run(*now, clock().now());
   if (rule_.is_on_right_side() != was_on_right_side)
     send(stream_, publish_events{{side_changed{{}, name_, !was_on_right_side}}});
-  if (running_ && !may_run)
+  if (store_)
+    follow_lease(may_run);
+  else if (running_ && !may_run)
     caf::anon_send_exit(running_, caf::exit_reason::user_shutdown);
   else if (!running_ && may_run && rule_.should_start(now->self.id, clock().now()))
     run();
-  else if (running_ && !is_published_) // The state may have room now.
+  if (running_ && may_run && !is_published_) // The state may have room now.
     is_published_ = node_.publish(name_, running_).has_value();
+}
+
+void singleton_manager::follow_lease(bool is_wanted) {
+  const auto order = lease_.order(is_wanted, clock().now());
+  if (order == lease_rule::actor_order::start) {
+    signalled_ = lease_rule::actor_order::none;
+    run();
+  } else if (order > signalled_) {
+    signalled_ = order;
+    if (is_wanted)
+      report("the actor is stopped, because its lease could not be renewed");
+    if (order == lease_rule::actor_order::kill)
+      kill_actor();
+    else
+      caf::anon_send_exit(running_, caf::exit_reason::user_shutdown);
+  }
+  const auto call = lease_.next_call(is_wanted, clock().now());
+  const auto done = [this, call](const lease_client::result& outcome) {
+    on_store_response(call, outcome);
+  };
+  if (call == lease_rule::store_call::acquire)
+    store_->acquire(lease_.tenure(), caf::actor{this}, done);
+  else if (call == lease_rule::store_call::release)
+    store_->release(lease_.tenure(), caf::actor{this}, done);
+  if (handed_over_ && lease_.is_idle()) {
+    fulfil(*handed_over_);
+    handed_over_.reset();
+  }
+}
+
+void singleton_manager::on_store_response(lease_rule::store_call call,
+                                          const lease_client::result& outcome) {
+  if (!outcome)
+    lease_.failed(clock().now());
+  else if (call == lease_rule::store_call::acquire)
+    lease_.acquired(*outcome, clock().now());
+  else
+    lease_.released();
+  if (!std::exchange(is_store_failing_, !outcome) && !outcome)
+    report("a lease call has failed: " + outcome.error().text);
+  look();
+}
+
+/// The signal overtakes the messages in the actor's mailbox.
+void singleton_manager::kill_actor() {
+  caf::anon_send<caf::message_priority::high>(running_,
+                                              caf::exit_msg{address(), caf::exit_reason::kill});
+}
+
+void singleton_manager::report(std::string reason) {
+  send(stream_,
+       publish_events{{gossip_input_refused{{}, {}, "singleton " + name_, std::move(reason)}}});
 }
 
 void singleton_manager::run() {
   // A factory that throws is asked again, like one that returns nothing.
-  (void)thrown_by([this] { running_ = make_(system()); });
+  (void)thrown_by([this] { running_ = make_(system(), lease_.token()); });
   if (!running_)
     return rule_.failed(clock().now());
+  if (store_)
+    lease_.started();
   monitor(running_);
   const auto published = node_.publish(name_, running_);
   is_published_ = published.has_value();

@@ -1,8 +1,11 @@
 /// Runs the one actor of a name if singleton_rule.hpp wants this node to.
 ///
-/// Every node that offers the actor has a manager, and publishes it in the directory.
+/// Every node that offers the actor has a manager, and publishes it in the directory. With a store,
+/// lease_rule.hpp must allow it too. All state belongs to the manager actor, which never blocks.
 #pragma once
 
+#include <chrono>
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -11,15 +14,21 @@
 
 #include "actors/error.hpp"
 #include "actors/events/event_stream_actor.hpp"
+#include "actors/singleton/lease_client.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/membership/lease_rule.hpp"
 #include "caf_gossip/membership/singleton_rule.hpp"
 #include "caf_gossip/singleton.hpp"
 
 namespace caf_gossip {
 
+/// `needs_token`: the factory takes a fencing token. Errors: invalid_argument.
+[[nodiscard]] expected<void> check_lease_options(const singleton_options& options,
+                                                 bool needs_token);
+
 class singleton_manager : public caf::event_based_actor {
 public:
-  singleton_manager(caf::actor_config& cfg, std::string name, singleton_factory make,
+  singleton_manager(caf::actor_config& cfg, std::string name, fenced_singleton_factory make,
                     const singleton_options& how);
 
   void on_exit() override;
@@ -35,6 +44,10 @@ private:
   /// Publishes this manager when the node has joined.
   void offer();
   void run();
+  void follow_lease(bool is_wanted);
+  void on_store_response(lease_rule::store_call call, const lease_client::result& outcome);
+  void kill_actor();
+  void report(std::string reason);
   [[nodiscard]] singleton_part part_of(const std::string& name) const {
     return name == name_ ? singleton_part::runs : singleton_part::offers;
   }
@@ -42,12 +55,20 @@ private:
   cluster node_;
   const event_stream_actor_handle stream_;
   const std::string name_;
-  const singleton_factory make_;
+  const fenced_singleton_factory make_;
   singleton_rule rule_;
+  const std::chrono::milliseconds lease_duration_;
+  lease_rule lease_;
+  /// Null without a store.
+  std::unique_ptr<lease_client> store_;
+  /// The last store call has failed, and the log has said so.
+  bool is_store_failing_ = false;
+  /// The last signal that the running actor has got under a lease.
+  lease_rule::actor_order signalled_ = lease_rule::actor_order::none;
   bool is_offering_ = false;
   bool is_published_ = false;
   caf::actor running_;
-  /// Who waits until the actor has ended.
+  /// Who waits until the actor has ended and its lease is released.
   std::optional<void_promise> handed_over_;
 };
 

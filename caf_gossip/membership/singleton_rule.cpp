@@ -34,7 +34,8 @@ bool singleton_rule::may_run(const membership_snapshot& now, time_point at) {
   const bool is_member = std::any_of(now.members.begin(), now.members.end(), [&](const auto& one) {
     return one.rec.id == now.self.id && is_active(one.rec.status);
   });
-  if (!is_member || now.self.incarnation == leaving_ || !is_on_right_side_)
+  is_candidate_ = is_member && now.self.incarnation != leaving_ && is_on_right_side_;
+  if (!is_candidate_)
     return false;
   // This node may be a new incarnation since it has offered the actor.
   if (const auto own = offering_.find(now.self.id); own != offering_.end())
@@ -49,6 +50,18 @@ bool singleton_rule::may_run(const membership_snapshot& now, time_point at) {
 
 bool singleton_rule::should_start(const node_id& self, time_point now) const {
   return !runs_elsewhere(self) && joined_as_ != 0U && now >= changed_at_ + settle_;
+}
+
+bool singleton_rule::wants_lease(const membership_snapshot& roster, bool is_running,
+                                 duration patience, time_point now) {
+  const auto& self = roster.self.id;
+  const bool is_oldest = may_run(roster, now);
+  const bool is_vacant =
+      is_candidate_ && !is_running && offering_.contains(self) && should_start(self, now);
+  vacant_since_ = is_vacant ? std::min(vacant_since_, now) : never;
+  if (is_running) // A node without the store may run the actor too, during a rolling upgrade.
+    return is_candidate_ && (is_oldest || !runs_elsewhere(self));
+  return is_vacant && (is_oldest || now >= vacant_since_ + patience);
 }
 
 bool singleton_rule::runs_elsewhere(const node_id& self) const {

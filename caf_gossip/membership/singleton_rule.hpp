@@ -38,6 +38,11 @@ public:
   bool may_run(const membership_snapshot& now, time_point at);
   /// If it may, should it start the actor now?
   [[nodiscard]] bool should_start(const node_id& self, time_point now) const;
+  /// Replaces `may_run` and `should_start` for a singleton with a lease. A node that runs the actor
+  /// keeps it. The oldest candidate asks first. The others ask too when the actor has run nowhere
+  /// for `patience`, because the oldest one may not reach the database.
+  bool wants_lease(const membership_snapshot& roster, bool is_running, duration patience,
+                   time_point now);
   /// As the last `may_run` has found it.
   [[nodiscard]] bool is_on_right_side() const { return is_on_right_side_; }
 
@@ -50,6 +55,10 @@ private:
   std::set<node_id> running_;
   partition_rule side_;
   bool is_on_right_side_ = true;
+  /// As of the last `may_run`: only the age of this node could keep it from running the actor.
+  bool is_candidate_ = false;
+  /// Since then this node could have started the actor.
+  time_point vacant_since_ = never;
   std::uint64_t leaving_ = 0;
   std::optional<std::uint64_t> joined_as_;
   time_point changed_at_{};

@@ -111,6 +111,17 @@ public:
   [[nodiscard]] expected<caf::actor> singleton(const std::string& name, singleton_factory make,
                                                const singleton_options& how = {});
 
+  /// The same with a `fenced_singleton_factory`, which gets the fencing token of the lease. It
+  /// needs `options.store`. A factory that can be called without a token selects the overload
+  /// above.
+  template <class Make>
+  requires(!std::is_convertible_v<
+               Make, singleton_factory> && std::is_convertible_v<Make, fenced_singleton_factory>)
+      [[nodiscard]] expected<caf::actor> singleton(const std::string& name, Make make,
+                                                   const singleton_options& options) {
+    return add_singleton(name, std::move(make), options, true);
+  }
+
   /// Runs its share of the actors that exist once for each identity: `make(self, identity)` returns
   /// the behavior of one, and `self` is a `caf::stateful_actor` whose state moves with it. Returns
   /// an `entities_handle`, which takes messages for all of them that begin with the identity. It is
@@ -169,6 +180,10 @@ protected:
   using state_access::state_access;
 
 private:
+  [[nodiscard]] expected<caf::actor> add_singleton(const std::string& name,
+                                                   fenced_singleton_factory make,
+                                                   const singleton_options& options,
+                                                   bool needs_token);
   expected<caf::strong_actor_ptr> add_entities(const std::string& kind, entity_kind_type type,
                                                const entity_options& how);
   [[nodiscard]] expected<node_id> owner_of(const std::string& kind,

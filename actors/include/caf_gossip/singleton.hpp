@@ -3,10 +3,13 @@
 
 #include <chrono>
 #include <functional>
+#include <memory>
 
 #include <caf/actor.hpp>
 #include <caf/fwd.hpp>
 
+#include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/entity_store.hpp"
 #include "caf_gossip/routing.hpp"
 
 namespace caf_gossip {
@@ -14,6 +17,10 @@ namespace caf_gossip {
 /// Spawns the actor. It is called on the node that runs it, in an actor of this library, and again
 /// after the actor has ended.
 using singleton_factory = std::function<caf::actor(caf::actor_system&)>;
+
+/// The same for a singleton with a lease. Each later holder gets a higher token, so a resource that
+/// rejects tokens below the highest one it has seen is safe from a former holder.
+using fenced_singleton_factory = std::function<caf::actor(caf::actor_system&, fencing_token)>;
 
 struct singleton_options {
   /// The next member starts its actor when the last one has been gone for this long, and when the
@@ -23,6 +30,12 @@ struct singleton_options {
   bool needs_majority = false;
   /// What happens to messages while the actor runs nowhere.
   routing_limits waiting{};
+  /// With a store, the actor runs only while its node holds the lease of the singleton's name in
+  /// that database. It must be a `conditional_store`, and reach the same data on all nodes.
+  std::shared_ptr<entity_store> store{};
+  /// From 1 s to 24 h. After a crash the successor waits up to this long. The actor survives an
+  /// outage of the database of about 40 % of this time.
+  std::chrono::milliseconds lease_duration{10'000};
 };
 
 } // namespace caf_gossip

@@ -1,0 +1,83 @@
+#include "actors/singleton/lease_client.hpp"
+
+#include <random>
+#include <utility>
+
+#include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
+#include <caf/atom.hpp>
+#include <caf/behavior.hpp>
+#include <caf/event_based_actor.hpp>
+#include <caf/send.hpp>
+
+#include "actors/messages.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+class lease_worker final : public caf::event_based_actor {
+public:
+  using caf::event_based_actor::event_based_actor;
+
+  [[nodiscard]] const char* name() const override { return "caf_gossip.lease_worker"; }
+
+protected:
+  caf::behavior make_behavior() override {
+    return {[](const directory_call& call) { call.what(); }};
+  }
+};
+
+caf::actor spawn_lease_worker(caf::actor_system& sys) {
+  // Under the test scheduler no other thread may send to an actor.
+  if (get_or(sys.config(), "scheduler.policy", caf::atom("")) == caf::atom("testing"))
+    return sys.spawn<lease_worker, caf::hidden>();
+  return sys.spawn<lease_worker, caf::hidden + caf::detached>();
+}
+
+std::string unique_holder_prefix(const std::string& node) {
+  std::random_device device;
+  return node + '/' + std::to_string(std::uniform_int_distribution<std::uint64_t>{}(device)) + '/';
+}
+
+} // namespace
+
+lease_client::lease_client(caf::actor_system& sys, std::shared_ptr<conditional_store> store,
+                           std::string name, const std::string& node,
+                           std::chrono::milliseconds length)
+    : store_(std::move(store)),
+      name_(std::move(name)),
+      holder_prefix_(unique_holder_prefix(node)),
+      length_(length),
+      worker_(spawn_lease_worker(sys)) {}
+
+void lease_client::acquire(std::uint64_t tenure, caf::actor manager, callback done) {
+  call([store = store_, name = name_, holder = holder_prefix_ + std::to_string(tenure),
+        length = length_] { return store->acquire_lease(name, holder, length); },
+       std::move(manager), std::move(done));
+}
+
+void lease_client::release(std::uint64_t tenure, caf::actor manager, callback done) {
+  call(
+      [store = store_, name = name_, holder = holder_prefix_ + std::to_string(tenure)] {
+        return store->release_lease(name, holder).map([] {
+          return std::optional<fencing_token>{};
+        });
+      },
+      std::move(manager), std::move(done));
+}
+
+void lease_client::call(std::function<result()> request, caf::actor manager, callback done) {
+  auto job = [store = store_, request = std::move(request), manager = std::move(manager),
+              done = std::move(done)] {
+    result outcome;
+    if (const auto thrown = thrown_by([&] { outcome = request(); }))
+      outcome = fail(errc::invalid_state, store->description() + " has thrown: " + *thrown);
+    caf::anon_send(manager, directory_call{[done, outcome] { done(outcome); }});
+  };
+  caf::anon_send(worker_, directory_call{std::move(job)});
+}
+
+} // namespace caf_gossip
