@@ -208,6 +208,9 @@ void voter_set::propose(const view& members, time_point now) {
     // The other member may know of more crashes.
     next.seats = std::clamp<std::uint64_t>(cast.proposal_seats, members.size(), next.seats);
   }
+  // The vote that reported a majority is out of date. Such a proposal would block for ever.
+  if (!next.has_majority_in(members))
+    return;
   if (next.generation <= last && has_proposed_view()) {
     next.generation = last;
   } else if (next.generation <= last) {
