@@ -179,7 +179,9 @@ void singleton_manager::on_store_response(lease_rule::store_call call,
     lease_.acquired(*outcome, clock().now());
   else
     lease_.released();
-  if (!std::exchange(is_store_failing_, !outcome) && !outcome)
+  if (outcome && call == lease_rule::store_call::acquire)
+    is_store_failing_ = false;
+  if (!outcome && !std::exchange(is_store_failing_, true))
     report("a lease call has failed: " + outcome.error().text);
   look();
 }

@@ -61,7 +61,7 @@ private:
   lease_rule lease_;
   /// Null without a store.
   std::unique_ptr<lease_client> store_;
-  /// The last store call has failed, and the log has said so.
+  /// The log has reported a failed store call, and no acquisition has got a response since.
   bool is_store_failing_ = false;
   /// The last signal that the running actor has got under a lease.
   lease_rule::actor_order signalled_ = lease_rule::actor_order::none;
