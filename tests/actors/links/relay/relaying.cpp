@@ -336,20 +336,23 @@ BOOST_AUTO_TEST_CASE(limits_what_the_sender_and_the_relay_buffer) {
   BOOST_TEST(small.texts.size() == 20 - refused);
 }
 
-BOOST_AUTO_TEST_CASE(refuses_routes_with_a_false_origin_or_another_incarnation) {
-  start_relayed();
+BOOST_FIXTURE_TEST_CASE(refuses_a_false_origin_and_another_incarnation, four_relay_nodes) {
+  const auto relay = start_relayed();
+  const std::size_t other = relay == 2 ? 3 : 2;
+  link(other, relay)->use();
+  world.settle();
   auto later = member(1);
   ++later.incarnation;
   const relay_frame open{relay_frame_type::open, 7, relay_payload_bytes_max};
-  inject(0, 2, open, route(member(1), member(0)));
-  inject(0, 2, open, route(member(0), member(0)));
-  inject(0, 2, open, route(member(0), later));
-  inject(0, 2, open, {'x'});
-  BOOST_TEST(metrics(2).relay_circuits == 1U);
-  inject(0, 2, open, route(member(0), member(1)));
-  BOOST_TEST(metrics(2).relay_circuits == 2U);
+  inject(other, relay, open, route(member(0), member(1)));
+  inject(0, relay, open, route(member(0), member(0)));
+  inject(0, relay, open, route(member(0), later));
+  inject(0, relay, open, {'x'});
+  BOOST_TEST(metrics(relay).relay_circuits == 1U);
+  inject(0, relay, open, route(member(0), member(1)));
+  BOOST_TEST(metrics(relay).relay_circuits == 2U);
   world.advance(6s);
-  BOOST_TEST(metrics(2).relay_circuits == 1U, "an attempt without a commit expires");
+  BOOST_TEST(metrics(relay).relay_circuits == 1U, "an attempt without a commit expires");
   BOOST_TEST(metrics(0).connections_lost == 0U);
 }
 
