@@ -23,6 +23,7 @@ def is_allowed():
 class Network:
     def __init__(self, count):
         self.count = count
+        self.blocked = {}
         self.close()
         ip("netns", "add", HUB)
         for switch in ("whole", "part"):
@@ -55,13 +56,27 @@ class Network:
             switch = "part" if index in indexes else "whole"
             ip("-n", HUB, "link", "set", f"port{index}", "master", switch)
 
-    def filter(self, index, rule=None):
-        """What arrives at a host meets this rule of nftables, until the next call; none = all gets in."""
-        inside = ["ip", "netns", "exec", self.host(index), "nft"]
-        subprocess.run([*inside, "flush ruleset"], check=True)
+    def inside(self, index):
+        """The prefix that runs a command on a host."""
+        return ["ip", "netns", "exec", self.host(index)]
+
+    def filter(self, index, rule=None, hook="input"):
+        """What arrives at a host meets this rule of nftables, until the next call; none = all gets in.
+
+        With the hook "output" the rule applies to outgoing packets instead. The change is atomic."""
+        script = "flush ruleset"
         if rule:
-            subprocess.run([*inside, "add table inet f; add chain inet f i { type filter hook input priority 0; }; "
-                            f"add rule inet f i {rule}"], check=True)
+            script += (f"; add table inet f; add chain inet f i {{ type filter hook {hook} priority 0; }}; "
+                       f"add rule inet f i {rule}")
+        subprocess.run([*self.inside(index), "nft", script], check=True)
+
+    def block(self, routes=()):
+        """Drops all packets of these (source, destination) pairs, and no others, until the next call."""
+        for index in range(self.count):
+            sources = ", ".join(sorted({self.address(source) for source, target in routes if target == index}))
+            if sources != self.blocked.get(index, ""):
+                self.filter(index, sources and f"ip saddr {{ {sources} }} drop")
+                self.blocked[index] = sources
 
     def close(self):
         for name in [HUB, *map(self.host, range(self.count))]:

@@ -1,0 +1,19 @@
+# The fault test of entities: docs/fault-test.md.
+find_package(SQLite3 REQUIRED)
+add_executable(durability_node durability_node.cpp)
+target_link_libraries(durability_node PRIVATE caf_gossip_actors SQLite::SQLite3)
+caf_gossip_options(durability_node)
+caf_gossip_sanitize_fast(durability_node)
+set(options --without-postgres)
+if(TARGET caf_gossip_postgres)
+  target_link_libraries(durability_node PRIVATE caf_gossip_postgres)
+  target_compile_definitions(durability_node PRIVATE CAF_GOSSIP_WITH_POSTGRES)
+  set(options "")
+endif()
+
+add_test(NAME durability.history COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/history_test.py")
+set_tests_properties(durability.history PROPERTIES LABELS unit)
+add_test(NAME durability.faults COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/durability_test.py"
+                                        "$<TARGET_FILE:durability_node>" ${options})
+set_tests_properties(durability.faults PROPERTIES LABELS integration TIMEOUT 600 RUN_SERIAL ON
+                                                  SKIP_REGULAR_EXPRESSION "skipped: ")

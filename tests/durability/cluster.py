@@ -1,0 +1,202 @@
+"""Five hosts, two clients and their databases, each in a network namespace of its own."""
+
+import collections
+import contextlib
+import itertools
+import json
+import os
+import secrets
+import signal
+import subprocess
+import threading
+import time
+
+from history import LeaseTick, Request
+from network import Network
+from postgres_server import PostgresServer, connection_string
+
+HOSTS = (0, 1, 2, 3, 4)
+CLIENTS = (5, 6)
+PRIMARY, STANDBY = 7, 8
+PORT = 7946
+PATIENCE = 90  # seconds; generous, because builds may be sanitized and the machine busy
+WAKE_UP = 2  # seconds in which a singleton may still run after its process was frozen
+
+
+class Failure(Exception):
+    """The cluster did not do what the test requires."""
+
+
+class Node:
+    """One process of durability_node. `on_event` is called in the thread that reads its output."""
+
+    def __init__(self, name, command, log, on_event):
+        self.name, self.log = name, log
+        self.members = 0
+        self.frozen_since = None
+        self.is_stopping = False
+        self.input_lock = threading.Lock()
+        with log.open("a") as errors:
+            self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors)
+        os.set_blocking(self.process.stdin.fileno(), False)
+        self.reader = threading.Thread(target=self._read, args=[on_event], daemon=True)
+        self.reader.start()
+
+    def _read(self, on_event):
+        with self.process.stdout as output:
+            for line in output:
+                if line.endswith(b"\n"):  # a kill may cut the last line
+                    on_event(self, json.loads(line))
+
+    def send(self, line):
+        """Drops the line if the process has exited or its pipe is full."""
+        with self.input_lock, contextlib.suppress(BrokenPipeError, BlockingIOError):
+            if not self.is_stopping:
+                os.write(self.process.stdin.fileno(), line.encode() + b"\n")
+
+    def close_input(self):
+        with self.input_lock:
+            self.is_stopping = True
+            self.process.stdin.close()
+
+    def wait(self):
+        code = self.process.wait(PATIENCE)
+        self.reader.join(PATIENCE)
+        return code
+
+    def exit_failure(self):
+        return Failure(f"{self.name} exited with {self.process.returncode}:\n{self.log.read_text()[-2000:]}")
+
+
+class Cluster(contextlib.ExitStack):
+    """Records every request and lease tick. `request` is thread-safe; all else is for the main thread."""
+
+    def __init__(self, directory, programs, types, in_partition):
+        """`programs` has the path of the program for each host and client."""
+        super().__init__()
+        self.directory, self.programs, self.types, self.in_partition = directory, list(programs), types, in_partition
+        self.nodes = {}
+        self.requests = {}
+        self.lease_ticks = collections.defaultdict(list)
+        self.freezes = []
+        self.databases = []
+        self.network = None
+        self._request_ids = itertools.count(1)
+        self._process_ids = itertools.count(1)
+
+    def launch(self, with_standby):
+        keys = self.directory / "keys"
+        keys.touch(0o600)
+        keys.write_text(secrets.token_hex(32) + "\n")
+        self.network = Network(STANDBY + 1)
+        self.callback(self.network.close)
+        if "postgres" in self.types:
+            self._add_database(PRIMARY, None)
+            if with_standby:
+                self._add_database(STANDBY, self.databases[0])
+        self.callback(lambda: self._kill(list(self.nodes)))
+        # Host 0 is the oldest member, so it runs the singletons and decides under in-partition=oldest.
+        self.start(0)
+        self.start(*HOSTS[1:], *CLIENTS)
+
+    def _add_database(self, index, primary):
+        server = PostgresServer(self.network.address(index), self.network.inside(index), primary)
+        self.databases.append(self.enter_context(server))
+
+    def _command(self, index):
+        options = {
+            "types": json.dumps(self.types),
+            "sqlite": self.directory / "entities.db",
+            "postgres": json.dumps(connection_string(*self.databases)),
+            "gossip.node-id": f"n{index}",
+            "gossip.mode": "client" if index in CLIENTS else "member",
+            "gossip.bind-address": self.network.address(index),
+            "gossip.port": PORT,
+            "gossip.seeds": json.dumps([f"{self.network.address(host)}:{PORT}" for host in HOSTS]),
+            "gossip.security-keyring-file": self.directory / "keys",
+            "gossip.in-partition": self.in_partition,
+            "gossip.log-file": "stderr",
+            "gossip.admin-address": f"unix:{self.directory}/n{index}.admin",
+        }
+        return [*self.network.inside(index), "setpriv", "--pdeathsig=KILL", self.programs[index],
+                *(f"--{name}={value}" for name, value in options.items())]
+
+    def start(self, *indexes):
+        """Returns when these nodes have joined."""
+        for index in indexes:
+            self.nodes[index] = Node(f"n{index}#{next(self._process_ids)}", self._command(index),
+                                     self.directory / f"n{index}.log", self._on_event)
+        self.wait(f"nodes {indexes} join", lambda: all(self.nodes[index].members for index in indexes))
+
+    def kill(self, *indexes):
+        self.check_processes()
+        self._kill(indexes)
+
+    def _kill(self, indexes):
+        nodes = [self.nodes.pop(index) for index in indexes]
+        for node in nodes:
+            node.process.kill()
+        for node in nodes:
+            node.close_input()
+            node.wait()
+
+    def leave(self, index):
+        """Fails if `cluster::stop` reports an error."""
+        node = self.nodes[index]
+        node.close_input()
+        if node.wait() != 0:
+            raise node.exit_failure()
+        del self.nodes[index]
+
+    def freeze(self, index):
+        self.nodes[index].frozen_since = time.monotonic()
+        self.nodes[index].process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.nodes[index].process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+
+    def thaw(self, index):
+        node = self.nodes[index]
+        node.process.send_signal(signal.SIGCONT)
+        self.freezes.append((node.name, node.frozen_since, time.monotonic() + WAKE_UP))
+
+    def request(self, index, entity_type, key, is_append):
+        """Returns the request; its result is filled in when it arrives."""
+        number = next(self._request_ids)
+        request = Request(index, entity_type, key, number if is_append else 0, time.monotonic())
+        if node := self.nodes.get(index):
+            self.requests[number] = request
+            node.send(f"{number} {entity_type} {key} {request.value}")
+        return request
+
+    def _on_event(self, node, event):
+        if event["event"] == "members":
+            node.members = event["count"]
+        elif event["event"] == "lease":
+            self.lease_ticks[event["name"]].append(LeaseTick(event["time"] / 1e9, node.name, event["token"]))
+        else:
+            request = self.requests[event["id"]]
+            request.begin = event["begin"] / 1e9
+            request.values = tuple(event.get("values", ()))
+            request.reason = event.get("reason", "")
+            request.outcome = event["event"]
+            request.end = event["time"] / 1e9  # last, because the main thread polls it
+
+    def check_processes(self):
+        for node in self.nodes.values():
+            if node.process.poll() is not None:
+                raise node.exit_failure()
+
+    def wait(self, description, condition):
+        """`description` is a string, or a function that returns one."""
+        deadline = time.monotonic() + PATIENCE
+        while not condition():
+            self.check_processes()
+            if time.monotonic() > deadline:
+                raise Failure(f"not within {PATIENCE} s: {description() if callable(description) else description}")
+            time.sleep(0.05)
+
+    def await_members(self):
+        def counts():
+            return {index: node.members for index, node in self.nodes.items()}
+
+        self.wait(lambda: f"all nodes see all hosts; member counts: {counts()}",
+                  lambda: set(counts().values()) == {len(HOSTS)})

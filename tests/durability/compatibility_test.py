@@ -1,0 +1,104 @@
+#!/usr/bin/python3
+"""Runs entities on the release 7245f65 and on today's code in one cluster. scripts/check_released calls it.
+
+It also shows that the fault test finds the losses of that release."""
+
+import contextlib
+import functools
+import os
+import pathlib
+import sqlite3
+import sys
+import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+from cluster import CLIENTS, HOSTS
+from faults import FAULTS, frozen, lasting
+from runner import argument_parser, report, require_namespaces, run_all
+from scenario import Plan
+
+TYPES = ["sqlite", "sqlite-replicas", "replicas"]
+# The fault, and the entity type that must lose acknowledged appends in it on the old release.
+KNOWN_LOSSES = {"kill-all": "sqlite", "freeze-15-quiet": "sqlite-replicas", "shifting-partition": "replicas"}
+
+
+def replace_hosts(run, programs):
+    """A rolling restart for each of the programs."""
+    for program in programs:
+        for host in HOSTS:
+            run.restart(host, program)
+        run.expect_service(CLIENTS[1])
+
+
+def kill_new_host(run, new):
+    """Old hosts take over shards that a new host has left fenced. Then the upgrade goes on."""
+    run.cluster.kill(4)
+    with lasting(5):
+        run.expect_service(CLIENTS[0])
+    run.cluster.start(4)
+    run.cluster.await_members()
+    for host in (0, 1):
+        run.restart(host, new)
+
+
+def roll_back_offline(run, old):
+    """The steps of docs/stores.md, after a crash of all new hosts."""
+    run.cluster.kill(*HOSTS)
+    with contextlib.closing(sqlite3.connect(run.cluster.directory / "entities.db")) as file, file:
+        file.execute("DELETE FROM caf_gossip_tags")
+    run.cluster.programs[:len(HOSTS)] = [old] * len(HOSTS)
+    run.cluster.start(*HOSTS)
+
+
+def freeze_old_host(run):
+    """Host 0 is frozen with unsaved states, and saves them after new hosts have written the same rows.
+
+    The old release is write-behind, so it may lose what it has acknowledged itself, but nothing later."""
+    run.workload.senders = CLIENTS
+    run.expect_service(CLIENTS[0])
+    with frozen(run, 0):
+        run.durable_since = time.monotonic()
+        with lasting(13):
+            run.expect_service(CLIENTS[1])
+        run.stop_writes()
+        time.sleep(2)
+
+
+def make_plans(old, new, rate):
+    def plan(name, fault, hosts, clients, types=TYPES):
+        return Plan(name, fault, "majority", types, [*hosts, *clients], rate, with_leases=False)
+
+    yield plan("upgrade-and-rollback", functools.partial(replace_hosts, programs=[new, old]), [old] * 5, [old, new])
+    yield plan("upgrade", functools.partial(replace_hosts, programs=[new]), [old] * 5, [old, new])
+    yield plan("killed-new-host", functools.partial(kill_new_host, new=new), [old] * 2 + [new] * 3, [old, new])
+    yield plan("offline-rollback", functools.partial(roll_back_offline, old=old), [new] * 5, [old, new], TYPES[:2])
+    yield plan("frozen-old-host", freeze_old_host, [old] + [new] * 4, [old, new])
+    for name, entity_type in KNOWN_LOSSES.items():
+        yield plan(f"old-{name}", FAULTS[name], [old] * 5, [old] * 2, [entity_type])
+
+
+def is_expected(result):
+    if result.plan.name.startswith("old-"):
+        return any(found.lost for found in result.findings.values())
+    return result.is_clean()
+
+
+def main():
+    parser = argument_parser(__doc__)
+    parser.add_argument("old", type=os.path.abspath, help="durability_node, built against 7245f65")
+    parser.add_argument("new", type=os.path.abspath, help="durability_node of today")
+    parser.add_argument("--only", default="", help="run the scenarios whose names start with this")
+    arguments = parser.parse_args()
+    require_namespaces()
+    plans = [plan for plan in make_plans(arguments.old, arguments.new, arguments.rate)
+             if plan.name.startswith(arguments.only)]
+    passed = 0
+    for result in run_all(plans, arguments.jobs):
+        report(result, is_expected(result))
+        passed += is_expected(result)
+    print(f"{passed} of {len(plans)} runs passed; those named old-* must lose appends")
+    return 0 if plans and passed == len(plans) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,228 @@
+/// A host or client of the fault test. Each entity is a list of numbers. Docs: fault-test.md.
+///
+/// Reads requests from standard input, one per line: "ID TYPE KEY VALUE" appends VALUE to a list,
+/// or reads the list if VALUE is 0. Prints results and events as JSON lines, with times in
+/// nanoseconds of the monotonic clock. At the end of its input it leaves the cluster.
+///
+/// scripts/check_released compiles this file against the release 7245f65 too.
+#include <chrono>
+#include <cstdint>
+#include <iostream>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <sstream>
+#include <stdexcept>
+#include <string>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
+#include <caf/event_based_actor.hpp>
+#include <caf/send.hpp>
+#include <caf/stateful_actor.hpp>
+
+#include "caf_gossip/caf_error.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/entities.hpp"
+#include "caf_gossip/sqlite_store.hpp"
+
+#ifdef CAF_GOSSIP_WITH_POSTGRES
+#  include "caf_gossip/postgres_store.hpp"
+#endif
+
+namespace {
+
+using namespace std::chrono_literals;
+using regions = std::map<std::string, caf::actor>;
+using store_ptr = std::shared_ptr<caf_gossip::entity_store>;
+
+/// Longer than `entity_options::wait`, so that the library's own errors arrive first.
+constexpr auto request_timeout = 8s;
+
+struct settings : caf::actor_system_config {
+  settings() {
+    opt_group{custom_options_, "global"}
+        .add(types, "types", "entity types; the words sqlite, postgres and replicas configure them")
+        .add(sqlite, "sqlite", "path of the SQLite file")
+        .add(postgres, "postgres", "PostgreSQL connection string");
+    set("scheduler.policy", caf::atom("sharing"));
+    set("scheduler.max-threads", 2);
+  }
+
+  std::vector<std::string> types;
+  std::string sqlite;
+  std::string postgres;
+};
+
+template <class T>
+T checked(caf_gossip::expected<T> result) {
+  if (!result)
+    throw std::runtime_error{result.error().text};
+  return std::move(*result);
+}
+
+// -- output ---------------------------------------------------------------------------------------
+
+std::string now() {
+  const std::chrono::nanoseconds time = std::chrono::steady_clock::now().time_since_epoch();
+  return std::to_string(time.count());
+}
+
+std::string json_string(std::string text) {
+  for (auto& c : text)
+    if (c == '"' || c == '\\' || c < ' ' || c > '~')
+      c = '\'';
+  return '"' + text + '"';
+}
+
+/// `fields` are further members of the JSON object. Thread-safe.
+void print(const std::string& event, const std::string& fields) {
+  static std::mutex mutex;
+  const auto line = R"({"event":")" + event + R"(","time":)" + now() + ',' + fields + "}\n";
+  const std::lock_guard guard{mutex};
+  std::cout << line << std::flush;
+}
+
+// -- entities and their clients -------------------------------------------------------------------
+
+struct list_state {
+  /// Separated by commas.
+  std::string values;
+};
+
+template <class Inspector>
+auto inspect(Inspector& f, list_state& x) {
+  return f(x.values);
+}
+
+caf::behavior make_list(caf::stateful_actor<list_state>* self, std::int32_t /*key*/) {
+  return {[&values = self->state.values](std::int32_t value) {
+    if (value != 0)
+      values += (values.empty() ? "" : ",") + std::to_string(value);
+    return values;
+  }};
+}
+
+/// Sends each input line as one request, and never retries.
+caf::behavior make_requester(caf::event_based_actor* self, const regions& types) {
+  return {[self, types](const std::string& line) {
+    std::string id;
+    std::string type;
+    std::int32_t key = 0;
+    std::int32_t value = 0;
+    std::istringstream{line} >> id >> type >> key >> value;
+    const auto fields = R"("id":)" + id + R"(,"begin":)" + now();
+    self->request(types.at(type), request_timeout, key, value)
+        .then(
+            [fields](const std::string& values) {
+              print("ok", fields + R"(,"values":[)" + values + ']');
+            },
+            [self, fields](const caf::error& reason) {
+              print(caf_gossip::not_delivered(reason) ? "not_delivered" : "failed",
+                    fields + R"(,"reason":)" + json_string(self->system().render(reason)));
+            });
+  }};
+}
+
+// -- leased singletons ----------------------------------------------------------------------------
+
+#if __has_include("caf_gossip/conditional_store.hpp")
+
+/// Reports every 50 ms that it runs.
+caf::behavior make_lease_holder(caf::event_based_actor* self, const std::string& fields) {
+  self->send(self, caf::tick_atom::value);
+  return {[self, fields](caf::tick_atom tick) {
+    print("lease", fields);
+    self->delayed_send(self, 50ms, tick);
+  }};
+}
+
+void offer_singleton(caf_gossip::cluster& node, const std::string& name, const store_ptr& store) {
+  caf_gossip::singleton_options options;
+  options.store = store;
+  const auto spawn = [name](caf::actor_system& sys, caf_gossip::fencing_token token) {
+    return sys.spawn(make_lease_holder,
+                     R"("name":)" + json_string(name) + R"(,"token":)" + std::to_string(token));
+  };
+  checked(node.singleton(name, spawn, options));
+}
+
+#else
+
+void offer_singleton(caf_gossip::cluster&, const std::string&, const store_ptr&) {}
+
+#endif
+
+// -- the node -------------------------------------------------------------------------------------
+
+store_ptr open_store(const std::string& type, const settings& cfg) {
+  if (type.starts_with("sqlite"))
+    return checked(caf_gossip::sqlite_store::open(cfg.sqlite));
+  if (!type.starts_with("postgres"))
+    return nullptr;
+#ifdef CAF_GOSSIP_WITH_POSTGRES
+  return checked(caf_gossip::postgres_store::open(cfg.postgres));
+#else
+  throw std::runtime_error{"this program was built without PostgreSQL"};
+#endif
+}
+
+caf::actor add_type(caf_gossip::cluster& node, const std::string& type, const settings& cfg) {
+  if (get_or(cfg, "gossip.mode", "member") == "client")
+    return checked(node.entities<std::int32_t>(type));
+  caf_gossip::entity_options options;
+  // Short enough that some entities are passivated and reloaded during each fault.
+  options.idle = 3s;
+  options.store = open_store(type, cfg);
+  options.copies = type.ends_with("replicas") ? 2 : 0;
+  options.needs_majority = !options.store;
+  if (options.store && options.copies == 0)
+    offer_singleton(node, type, options.store);
+  return checked(node.entities<std::int32_t>(type, make_list, options));
+}
+
+/// Prints the number of members whenever it changes; 0 while the node has not joined.
+void report_members(const std::stop_token& stop, const caf_gossip::cluster& node) {
+  for (std::size_t reported = 0; !stop.stop_requested(); std::this_thread::sleep_for(100ms)) {
+    const auto count = node.is_joined() ? node.members().size() : 0;
+    if (count != std::exchange(reported, count))
+      print("members", R"("count":)" + std::to_string(count));
+  }
+}
+
+int run(settings& cfg) {
+  caf::actor_system sys{cfg};
+  auto node = caf_gossip::cluster::of(sys);
+  regions types;
+  for (const auto& type : cfg.types)
+    types[type] = add_type(node, type, cfg);
+  if (const auto started = node.start(); !started)
+    throw std::runtime_error{started.error().text};
+  const std::jthread reporter{report_members, node};
+  const auto requester = sys.spawn(make_requester, types);
+  for (std::string line; std::getline(std::cin, line);)
+    caf::anon_send(requester, line);
+  const auto stopped = node.stop();
+  caf::anon_send_exit(requester, caf::exit_reason::kill);
+  if (!stopped)
+    std::cerr << "durability_node: stop: " << stopped.error().text << '\n';
+  return stopped ? 0 : 1;
+}
+
+} // namespace
+
+int main(int argc, char** argv) try {
+  // Reading would otherwise flush std::cout without the lock.
+  std::cin.tie(nullptr);
+  settings cfg;
+  caf_gossip::load(cfg);
+  if (const auto parsed = caf_gossip::parse(cfg, argc, argv); !parsed)
+    throw std::runtime_error{parsed.error().text};
+  return cfg.cli_helptext_printed ? 0 : run(cfg);
+} catch (const std::exception& failure) {
+  std::cerr << "durability_node: " << failure.what() << '\n';
+  return 2;
+}

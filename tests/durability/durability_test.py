@@ -1,0 +1,72 @@
+#!/usr/bin/python3
+"""Injects faults into clusters of real processes, and checks that entities lose nothing. Docs: fault-test.md.
+
+Without FAULT and --all it runs a short selection."""
+
+import itertools
+import os
+import pathlib
+import sys
+import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+from cluster import CLIENTS, HOSTS
+from faults import DATABASE_FAULTS, FAULTS, database_failover, kill_all
+from runner import argument_parser, report, require_namespaces, run_all
+from scenario import Plan
+
+STRATEGIES = ("everybody", "majority", "oldest")
+TYPES = ("sqlite", "postgres", "sqlite-replicas", "replicas")
+SHORT = (("freeze-15-quiet", "majority"), ("partition-20", "everybody"), ("kill-all", "oldest"),
+         ("unknown-commit", "everybody"))
+
+
+def parse_arguments():
+    parser = argument_parser(__doc__)
+    parser.add_argument("program", type=os.path.abspath, help="the path of durability_node")
+    parser.add_argument("faults", nargs="*", metavar="FAULT", help=", ".join(FAULTS))
+    parser.add_argument("--all", action="store_true", help="every fault under every value of in-partition")
+    parser.add_argument("--in-partition", action="append", choices=STRATEGIES, help="only this value")
+    parser.add_argument("--without-postgres", action="store_true", help="for a build without libpq")
+    arguments = parser.parse_intermixed_args()
+    if unknown := set(arguments.faults) - set(FAULTS):
+        parser.error(f"unknown fault {', '.join(sorted(unknown))}; expected one of {', '.join(FAULTS)}")
+    return arguments
+
+
+def make_plans(arguments):
+    names = FAULTS if arguments.all else arguments.faults
+    for name, strategy in itertools.product(names, STRATEGIES) if names else SHORT:
+        fault, types = FAULTS[name], list(TYPES)
+        if arguments.in_partition and strategy not in arguments.in_partition:
+            continue
+        if arguments.without_postgres:
+            if fault in DATABASE_FAULTS:
+                continue
+            types.remove("postgres")
+        if fault is kill_all:
+            types.remove("replicas")  # nothing but a store survives
+        yield Plan(name, fault, strategy, types, [arguments.program] * len(HOSTS + CLIENTS), arguments.rate,
+                   with_standby=fault is database_failover)
+
+
+def main():
+    arguments = parse_arguments()
+    require_namespaces()
+    begin, results = time.monotonic(), []
+    for result in run_all(make_plans(arguments), arguments.jobs):
+        report(result, result.is_clean())
+        results.append(result)
+    findings = [found for result in results for found in result.findings.values()]
+    passed = sum(result.is_clean() for result in results)
+    print(f"{passed} of {len(results)} runs passed in {time.monotonic() - begin:.0f} s: "
+          f"{sum(found.acknowledged for found in findings)} acknowledged appends, "
+          f"{sum(found.reads for found in findings)} reads, "
+          f"{sum(len(found.failed_present) for found in findings)} failed but present,",
+          ", ".join(f"{sum(len(getattr(found, name)) for found in findings)} {name}"
+                    for name in ("lost", "duplicated", "stale")))
+    return 0 if results and passed == len(results) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,129 @@
+"""Checks a history of requests to append-only lists, and one of lease holders. It does no I/O.
+
+All times are seconds of one monotonic clock."""
+
+import bisect
+import collections
+import dataclasses
+import itertools
+import math
+
+OK, FAILED, NOT_DELIVERED = "ok", "failed", "not_delivered"
+VIOLATIONS = ("lost", "duplicated", "stale", "dirty", "reordered", "phantom", "not_delivered_present")
+
+
+@dataclasses.dataclass
+class Request:
+    """Appends a unique `value` to a list, or reads the list if `value` is 0. Both return the whole list.
+
+    A request that has no result counts as failed."""
+    node: int
+    type: str
+    key: int
+    value: int
+    begin: float
+    end: float = math.inf
+    outcome: str = FAILED
+    values: tuple = ()
+    reason: str = "no result"
+    is_final: bool = False  # a read after the fault, which must contain every acknowledged value
+
+
+@dataclasses.dataclass
+class Findings:
+    """The lists hold values, except `stale` and `reordered`, which hold requests."""
+    acknowledged: int = 0
+    reads: int = 0
+    failed: int = 0
+    lost: list = dataclasses.field(default_factory=list)  # acknowledged, but missing from a later final read
+    duplicated: list = dataclasses.field(default_factory=list)  # twice in one response
+    stale: list = dataclasses.field(default_factory=list)  # lacks a value that an earlier response had
+    dirty: list = dataclasses.field(default_factory=list)  # never acknowledged, but read and then lost
+    reordered: list = dataclasses.field(default_factory=list)  # disagrees with the last read on the order
+    phantom: list = dataclasses.field(default_factory=list)  # read, but not appended to that list before
+    not_delivered_present: list = dataclasses.field(default_factory=list)
+    failed_present: list = dataclasses.field(default_factory=list)  # allowed: the outcome was unknown
+
+    def violations(self):
+        return {name: getattr(self, name) for name in VIOLATIONS if getattr(self, name)}
+
+
+def check_lists(requests, durable_since=-math.inf):
+    """Checks the requests to one entity type. Appends that began before `durable_since` may be lost."""
+    findings = Findings()
+    by_key = collections.defaultdict(list)
+    for request in requests:
+        by_key[request.key].append(request)
+    for history in by_key.values():
+        _check_list(history, durable_since, findings)
+    return findings
+
+
+def _check_list(history, durable_since, findings):
+    appends = {request.value: request for request in history if request.value}
+    responses = sorted((request for request in history if request.outcome == OK), key=lambda request: request.end)
+    finals = [response for response in responses if response.is_final]
+    if not finals:
+        raise ValueError(f"the history of key {history[0].key} has no final read")
+    findings.acknowledged += sum(response.value != 0 for response in responses)
+    findings.reads += sum(response.value == 0 for response in responses)
+    findings.failed += len(history) - len(responses)
+
+    first_seen = {}  # in the order of time
+    for response in responses:
+        for value in (*response.values, response.value):
+            if value:
+                first_seen.setdefault(value, response.end)
+    findings.duplicated += {value for response in responses if len(set(response.values)) < len(response.values)
+                            for value, count in collections.Counter(response.values).items() if count > 1}
+
+    surviving = {}
+    for value, time in first_seen.items():
+        append = appends.get(value)
+        if append is None or time < append.begin:
+            findings.phantom.append(value)
+            continue
+        if append.outcome != OK:
+            (findings.failed_present if append.outcome == FAILED else findings.not_delivered_present).append(value)
+        if append.begin < durable_since:
+            continue
+        if any(final.begin > time and value not in final.values for final in finals):
+            (findings.lost if append.outcome == OK else findings.dirty).append(value)
+        else:
+            surviving[value] = time
+    _check_order(responses, surviving, finals[-1], findings)
+
+
+def _check_order(responses, surviving, last_read, findings):
+    """Considers only values that were not lost, so that one loss is not counted again for each later read."""
+    values, times = list(surviving), list(surviving.values())
+    order = [value for value in last_read.values if value in surviving]
+    known = set(order)
+    for response in responses:
+        visible = [value for value in response.values if value in known]
+        required = values[:bisect.bisect_left(times, response.begin)]
+        if not set(response.values).issuperset(required):
+            findings.stale.append(response)
+        elif visible != order[:len(visible)]:
+            findings.reordered.append(response)
+
+
+@dataclasses.dataclass(frozen=True)
+class LeaseTick:
+    """The singleton was running in this process, with this fencing token."""
+    time: float
+    process: str
+    token: int
+
+
+def check_leases(ticks, excused=()):
+    """Returns the violations of one singleton as strings.
+
+    `excused` has (process, begin, end) for each time in which a process was frozen or had only just woken up."""
+    counted = sorted((tick for tick in ticks
+                      if not any(tick.process == process and begin <= tick.time <= end
+                                 for process, begin, end in excused)), key=lambda tick: tick.time)
+    # If two holders overlap, their ticks alternate, and one of the changes does not raise the token.
+    return [f"{before.process} ran with token {before.token}, and then {after.process} with token {after.token}"
+            for before, after in itertools.pairwise(counted)
+            if after.token < before.token or (after.token == before.token and after.process != before.process)]

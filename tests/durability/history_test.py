@@ -1,0 +1,101 @@
+#!/usr/bin/python3
+"""Shows that the history checker finds each anomaly, and accepts what is allowed."""
+
+import unittest
+
+from history import FAILED, NOT_DELIVERED, OK, LeaseTick, Request, check_leases, check_lists
+
+
+def append(value, begin, values=(), outcome=OK, key=0):
+    return Request(0, "list", key, value, begin, begin + 1, outcome, tuple(values))
+
+
+def read(begin, values, key=0):
+    return append(0, begin, values, key=key)
+
+
+def final(values, begin=100, key=0):
+    return Request(0, "list", key, 0, begin, begin + 1, OK, tuple(values), is_final=True)
+
+
+class Lists(unittest.TestCase):
+    def expect(self, history, **violations):
+        findings = check_lists(history)
+        self.assertEqual(findings.violations(), violations)
+        return findings
+
+    def test_accepts_a_linearizable_history(self):
+        findings = self.expect([append(1, 0, [1]), read(2, [1]), append(2, 4, [1, 2]), final([1, 2])])
+        self.assertEqual((findings.acknowledged, findings.reads, findings.failed), (2, 2, 0))
+
+    def test_a_concurrent_read_may_miss_an_append(self):
+        self.expect([append(1, 0, [1]), read(0.5, []), final([1])])
+
+    def test_counts_a_loss_once_and_not_as_stale_reads(self):
+        self.expect([append(1, 0, [1]), read(2, []), append(2, 4, [2]), final([2])], lost=[1])
+
+    def test_finds_a_loss_that_only_the_restart_shows(self):
+        self.expect([append(1, 0, [1]), final([1]), final([], 200)], lost=[1])
+
+    def test_finds_an_acknowledged_value_that_no_response_contains(self):
+        self.expect([append(1, 0, []), final([])], lost=[1])
+
+    def test_finds_a_duplicate(self):
+        self.expect([append(1, 0, outcome=FAILED), final([1, 1])], duplicated=[1])
+
+    def test_finds_a_read_that_misses_an_acknowledged_append(self):
+        stale = read(2, [])
+        self.expect([append(1, 0, [1]), stale, final([1])], stale=[stale])
+
+    def test_finds_a_read_that_misses_what_an_earlier_read_returned(self):
+        stale = read(4, [])
+        self.expect([append(1, 0, outcome=FAILED), read(2, [1]), stale, final([1])], stale=[stale])
+
+    def test_finds_a_read_of_an_uncommitted_value(self):
+        self.expect([append(1, 0, outcome=FAILED), read(2, [1]), final([])], dirty=[1])
+
+    def test_finds_concurrent_reads_in_different_orders(self):
+        other = read(2, [2, 1])
+        self.expect([append(1, 0, outcome=FAILED), append(2, 0, outcome=FAILED), other, final([1, 2])],
+                    reordered=[other])
+
+    def test_finds_a_value_of_another_list(self):
+        self.expect([append(1, 0, [1]), final([1]), final([1], key=1)], phantom=[1])
+
+    def test_a_failed_append_may_apply_late_or_never(self):
+        findings = self.expect([append(1, 0, outcome=FAILED), append(2, 0, outcome=FAILED), final([]), final([1], 200)])
+        self.assertEqual(findings.failed_present, [1])
+
+    def test_an_undelivered_append_must_not_apply(self):
+        self.expect([append(1, 0, outcome=NOT_DELIVERED), final([1])], not_delivered_present=[1])
+
+    def test_excuses_only_appends_before_the_given_time(self):
+        self.assertEqual(check_lists([append(1, 0, [1]), append(2, 4, [1, 2]), final([])], 3).lost, [2])
+
+    def test_refuses_a_history_without_a_final_read(self):
+        self.assertRaises(ValueError, check_lists, [append(1, 0, [1])])
+
+
+def ticks(*rows):
+    return [LeaseTick(time, process, token) for time, (process, token) in enumerate(rows)]
+
+
+class Leases(unittest.TestCase):
+    def test_accepts_successive_holders(self):
+        self.assertEqual(check_leases(ticks(("a", 1), ("a", 1), ("b", 2), ("a", 5))), [])
+
+    def test_finds_two_holders_at_once(self):
+        self.assertEqual(len(check_leases(ticks(("a", 1), ("b", 2), ("a", 1)))), 1)
+
+    def test_finds_a_token_that_does_not_increase(self):
+        self.assertEqual(len(check_leases(ticks(("a", 2), ("b", 2), ("c", 1)))), 2)
+
+    def test_excuses_a_frozen_process_only_while_it_wakes_up(self):
+        history = ticks(("a", 1), ("b", 2), ("a", 1), ("b", 2), ("a", 1))
+        self.assertEqual(check_leases(history, [("a", 0.5, 4)]), [])
+        self.assertEqual(len(check_leases(history, [("a", 0.5, 3)])), 1)
+        self.assertEqual(len(check_leases(history, [("c", 0.5, 4)])), 2)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,52 @@
+"""Runs scenarios in parallel processes, and prints their results."""
+
+import argparse
+import concurrent.futures
+import multiprocessing
+import os
+import shutil
+import sys
+
+from network import is_allowed
+from scenario import run_scenario
+
+
+def argument_parser(description):
+    parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--jobs", type=int, default=min(8, 2 * os.cpu_count()), help="clusters at a time")
+    parser.add_argument("--rate", type=float, default=80, help="requests per second to each cluster")
+    return parser
+
+
+def require_namespaces():
+    if not is_allowed() or shutil.which("nft") is None:
+        sys.exit("skipped: network namespaces or nftables are not available here")
+
+
+def run_all(plans, jobs):
+    """Yields the results as they become available."""
+    context = multiprocessing.get_context("spawn")  # a forked process would reuse the names of the namespaces
+    pool = concurrent.futures.ProcessPoolExecutor(jobs, context)
+    try:
+        for future in concurrent.futures.as_completed([pool.submit(run_scenario, plan) for plan in plans]):
+            yield future.result()
+    finally:
+        pool.shutdown(cancel_futures=True)
+
+
+def report(result, passed):
+    print(f"{'ok' if passed else 'FAILED'}: {result.plan.name}, in-partition={result.plan.in_partition}, "
+          f"{result.seconds:.0f} s", *result.notes, sep="; ")
+    for name, found in result.findings.items():
+        print(f"  {name:16}{found.acknowledged:5} acknowledged {found.reads:5} reads {found.failed:5} failed "
+              f"{len(found.failed_present):3} failed but present {len(found.lost):4} lost "
+              f"{len(found.duplicated):2} duplicated {len(found.stale):3} stale")
+        for violation, examples in found.violations().items() if not passed else ():
+            print(f"    {len(examples)} {violation}, first: {examples[0]}")
+    for problem in result.problems:
+        print(f"  {problem}")
+    if passed:
+        shutil.rmtree(result.directory, ignore_errors=True)
+    else:
+        print(f"  logs and history: {result.directory}")
+    sys.stdout.flush()

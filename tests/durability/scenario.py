@@ -1,0 +1,154 @@
+"""One run of the fault test: start a cluster, load it, inject a fault, read everything, check the history."""
+
+import dataclasses
+import math
+import pathlib
+import shutil
+import subprocess
+import tempfile
+import time
+import typing
+
+from cluster import CLIENTS, HOSTS, Cluster, Failure
+from history import check_leases, check_lists
+from workload import Workload
+
+LOAD_SECONDS = 3  # before and after the fault
+SETTLE_SECONDS = 3  # for late saves to do their damage, and for write-behind to save
+ACKNOWLEDGED_MIN = 0.25  # of the appends to each entity type
+
+
+@dataclasses.dataclass
+class Plan:
+    name: str
+    fault: typing.Callable
+    in_partition: str
+    types: list
+    programs: list  # for each host and client
+    rate: float  # requests per second
+    with_standby: bool = False
+    with_leases: bool = True
+
+
+@dataclasses.dataclass
+class Result:
+    plan: Plan
+    seconds: float
+    findings: dict  # by entity type; empty if the run was aborted
+    problems: list  # all but the violations in `findings`
+    notes: list
+    directory: pathlib.Path  # has the logs and the history; removed if nothing was found
+
+    def is_clean(self):
+        return not self.problems and not any(findings.violations() for findings in self.findings.values())
+
+
+class Scenario:
+    """What a fault acts on."""
+
+    def __init__(self, plan, cluster):
+        self.plan, self.cluster = plan, cluster
+        self.in_partition = plan.in_partition
+        self.workload = Workload(cluster, plan.rate)
+        self.stored_types = [name for name in plan.types if name != "replicas"]
+        self.durable_since = -math.inf
+        self.is_quiet = False
+        self.problems, self.notes = [], []
+
+    @property
+    def network(self):
+        return self.cluster.network
+
+    def expect_service(self, client, types=None):
+        """Returns when every key has acknowledged an append from this client."""
+        self.workload.sweep([client], is_append=True, types=types)
+
+    def stop_writes(self):
+        """Nothing is written from now on until the final reads are done."""
+        self.workload.stop()
+        self.is_quiet = True
+
+    def restart(self, host, program=None):
+        self.cluster.leave(host)
+        self.cluster.programs[host] = program or self.cluster.programs[host]
+        self.cluster.start(host)
+        self.cluster.await_members()
+        time.sleep(1.5)
+
+    def execute(self):
+        self.cluster.launch(self.plan.with_standby)
+        self.cluster.callback(self.workload.stop)
+        self._await_recovery()
+        self.workload.start()
+        time.sleep(LOAD_SECONDS)
+        self.workload.burst()
+        self.plan.fault(self)
+        self._await_recovery()
+        time.sleep(0 if self.is_quiet else LOAD_SECONDS)
+        self.workload.stop()
+        time.sleep(SETTLE_SECONDS)
+        self._read_all(self.plan.types)
+        if self.is_quiet and "replicas" in self.plan.types:
+            self.expect_service(CLIENTS[0], ["replicas"])
+        if self.stored_types:
+            # A graceful leave would save what only the memory has.
+            self.cluster.kill(*HOSTS)
+            self.cluster.start(*HOSTS)
+            self.cluster.await_members()
+            self._read_all(self.stored_types)
+            self.expect_service(CLIENTS[0], self.stored_types)
+        self.cluster.check_processes()
+
+    def _await_recovery(self):
+        self.cluster.await_members()
+        if not self.is_quiet:
+            self.expect_service(CLIENTS[0])
+        since = time.monotonic()
+        for name in self._singletons():
+            ticks = self.cluster.lease_ticks[name]
+            self.cluster.wait(f"the singleton '{name}' runs", lambda: ticks and ticks[-1].time > since)
+
+    def _singletons(self):
+        return [name for name in self.plan.types if self.plan.with_leases and not name.endswith("replicas")]
+
+    def _read_all(self, types):
+        for request in self.workload.sweep(CLIENTS, is_append=False, types=types):
+            request.is_final = True
+
+    def check(self):
+        requests = self.cluster.requests.values()
+        findings = {name: check_lists([request for request in requests if request.type == name], self.durable_since)
+                    for name in self.plan.types}
+        for name, found in findings.items():
+            sent = sum(request.type == name and request.value != 0 for request in requests)
+            if found.acknowledged < ACKNOWLEDGED_MIN * sent:
+                self.problems.append(f"{name}: only {found.acknowledged} of {sent} appends were acknowledged")
+        for name in self._singletons():
+            ticks = self.cluster.lease_ticks[name]
+            self.notes.append(f"{len({tick.token for tick in ticks})} {name} leases")
+            if violations := check_leases(ticks, self.cluster.freezes):
+                self.problems.append(f"singleton '{name}': {len(violations)} violations: {violations[0]}")
+        return findings
+
+
+def run_scenario(plan):
+    """Network namespaces are named after the process, so each process may run only one scenario at a time."""
+    begin = time.monotonic()
+    directory = pathlib.Path(tempfile.mkdtemp(prefix=f"durability-{plan.name}-{plan.in_partition}-"))
+    cluster = Cluster(directory, plan.programs, plan.types, plan.in_partition)
+    scenario = Scenario(plan, cluster)
+    findings = {}
+    try:
+        with cluster:
+            scenario.execute()
+        findings = scenario.check()
+    except (Failure, RuntimeError, subprocess.SubprocessError) as failure:
+        scenario.problems.append(str(failure))
+    result = Result(plan, time.monotonic() - begin, findings, scenario.problems, scenario.notes, directory)
+    if result.is_clean():
+        shutil.rmtree(directory)
+    else:
+        with open(directory / "history", "w") as history:
+            print(f"monotonic time 0 is Unix time {time.time() - time.monotonic():.3f}", *cluster.requests.values(),
+                  sep="\n", file=history)
+    return result

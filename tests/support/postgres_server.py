@@ -1,0 +1,127 @@
+#!/usr/bin/python3
+"""A temporary PostgreSQL server from Debian's package.
+
+usage: postgres_server.py COMMAND...    runs the command with a connection string as its last argument
+"""
+
+import glob
+import os
+import pathlib
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+
+PATIENCE = 90  # seconds
+BINARIES = max(glob.glob("/usr/lib/postgresql/*/bin"), key=lambda path: float(path.split("/")[-2]), default=None)
+IS_ROOT = os.geteuid() == 0
+# PostgreSQL refuses to run as root. SIGQUIT stops the server when its parent dies.
+AS_OWNER = ["setpriv", *(["--reuid=postgres", "--regid=postgres", "--clear-groups"] if IS_ROOT else []),
+            "--pdeathsig=QUIT"]
+
+
+def free_port():
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return listener.getsockname()[1]
+
+
+class PostgresServer:
+    """A context manager. `inside` is a command prefix that enters a network namespace.
+
+    With `primary` the server is a synchronous standby of that server."""
+
+    def __init__(self, address="127.0.0.1", inside=(), primary=None):
+        if BINARIES is None:
+            raise RuntimeError("PostgreSQL is not installed; run scripts/bootstrap --ci")
+        self.address, self.inside, self.primary = address, list(inside), primary
+        self.port = 5432 if inside else free_port()
+        self.directory = None
+        self.process = None
+
+    def __enter__(self):
+        self.directory = pathlib.Path(tempfile.mkdtemp(prefix="caf-gossip-postgres-"))
+        try:
+            if IS_ROOT:
+                shutil.chown(self.directory, "postgres")
+            self._create()
+            self.start()
+            if self.primary:
+                self.primary.require_standby(True)
+        except BaseException:
+            self.__exit__()
+            raise
+        return self
+
+    def __exit__(self, *_):
+        self.stop(signal.SIGQUIT)
+        shutil.rmtree(self.directory)
+
+    def _command(self, tool, *arguments):
+        return [*self.inside, *AS_OWNER, f"{BINARIES}/{tool}", "-D", "data", *arguments]
+
+    def _create(self):
+        if self.primary:
+            command = self._command("pg_basebackup", "--no-sync", "--write-recovery-conf", "--checkpoint=fast",
+                                    "--dbname", connection_string(self.primary))
+        else:
+            command = self._command("initdb", "--no-sync", "--no-locale", "--auth=trust", "--username=postgres")
+        subprocess.run(command, cwd=self.directory, check=True, stdout=subprocess.DEVNULL, timeout=PATIENCE)
+        if self.inside:
+            with open(self.directory / "data/pg_hba.conf", "a") as rules:
+                rules.write("host all,replication all samenet trust\n")
+
+    def start(self):
+        with open(self.directory / "log", "a") as log:
+            self.process = subprocess.Popen(
+                self._command("postgres", "-h", self.address, "-p", str(self.port), "-k", self.directory,
+                              "-c", "synchronous_commit=on", "-c", "shared_buffers=32MB"),
+                cwd=self.directory, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        self._await("SELECT true")
+
+    def stop(self, mode=signal.SIGINT):
+        """SIGINT is a fast shutdown. SIGQUIT is an immediate one, which needs crash recovery."""
+        if self.process:
+            self.process.send_signal(mode)
+            self.process.wait(PATIENCE)
+
+    def query(self, statement, check=True):
+        """Uses the Unix socket, which network faults do not affect."""
+        result = subprocess.run([f"{BINARIES}/psql", "-XAtq", "-h", self.directory, "-p", str(self.port),
+                                 "-U", "postgres", "-c", statement], capture_output=True, text=True, timeout=PATIENCE)
+        if check and result.returncode != 0:
+            raise RuntimeError(f"{statement}: {result.stderr}")
+        return result.stdout.strip()
+
+    def _await(self, condition):
+        deadline = time.monotonic() + PATIENCE
+        while self.query(condition, check=False) != "t":
+            if self.process.poll() is not None or time.monotonic() > deadline:
+                raise RuntimeError(f"PostgreSQL did not reach '{condition}':\n{(self.directory / 'log').read_text()}")
+            time.sleep(0.2)
+
+    def require_standby(self, required):
+        self.query(f"ALTER SYSTEM SET synchronous_standby_names = '{'*' if required else ''}'")
+        self.query("SELECT pg_reload_conf()")
+        if required:
+            self._await("SELECT count(*) > 0 FROM pg_stat_replication WHERE sync_state = 'sync'")
+
+    def promote(self):
+        self.query("SELECT pg_promote()")
+        self._await("SELECT NOT pg_is_in_recovery()")
+
+
+def connection_string(*servers):
+    """Names the servers in order; libpq uses the first one that accepts writes."""
+    return (f"host={','.join(server.address for server in servers)} "
+            f"port={','.join(str(server.port) for server in servers)} "
+            "user=postgres dbname=postgres target_session_attrs=read-write")
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 2:
+        sys.exit(__doc__)
+    with PostgresServer() as temporary:
+        sys.exit(subprocess.run([*sys.argv[1:], connection_string(temporary)], check=False).returncode)
