@@ -49,6 +49,11 @@ caf_gossip_benchmark_program(publish_names actors/publish_names.cpp caf_gossip_a
 caf_gossip_benchmark_program(first_transfer actors/first_transfer.cpp caf_gossip_actors)
 caf_gossip_benchmark_program(many_names actors/many_names.cpp caf_gossip_test_support)
 caf_gossip_benchmark_program(side_by_side actors/side_by_side.cpp caf_gossip_remote)
+if(TARGET caf_gossip_postgres)
+  find_package(PostgreSQL REQUIRED)
+  caf_gossip_benchmark(durable_writes SOURCES entities/durable_writes.cpp
+                       LIBRARIES caf_gossip_postgres PostgreSQL::PostgreSQL)
+endif()
 if(CAF_GOSSIP_EXAMPLES)
   caf_gossip_benchmark(entities SOURCES entities/entities.cpp
                        LIBRARIES caf_gossip_actors caf_gossip_example_support)
