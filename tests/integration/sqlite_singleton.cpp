@@ -62,7 +62,7 @@ BOOST_AUTO_TEST_CASE(has_one_holder_and_stops_while_the_database_is_locked) {
   const temporary_folder folder;
   const auto file = folder.file("leases.db");
   const auto holders = std::make_shared<lease_holders>();
-  lease_candidate first{file, holders};
+  const lease_candidate first{file, holders};
   BOOST_REQUIRE(holds_soon([&] { return holders->token != 0; }));
   const fencing_token first_token = holders->token;
 
@@ -77,6 +77,7 @@ BOOST_AUTO_TEST_CASE(has_one_holder_and_stops_while_the_database_is_locked) {
 
   BOOST_TEST(first.facade().stop().has_value());
   BOOST_TEST(holds_soon([&] { return holders->running == 1 && holders->token > first_token; }));
+  BOOST_TEST(second.facade().stop().has_value());
   BOOST_TEST(!holders->have_overlapped);
 }
 
