@@ -8,8 +8,8 @@
 #include <caf/send.hpp>
 
 #include "actors/clocks.hpp"
-#include "actors/entities/entity_kind.hpp"
 #include "actors/entities/entity_messages.hpp"
+#include "actors/entities/shard_region.hpp"
 #include "actors/error.hpp"
 #include "actors/membership/membership_coordinator_actor.hpp"
 #include "actors/module/module.hpp"
@@ -179,7 +179,7 @@ expected<node_id> actor_access::owner_of(const std::string& kind,
 }
 
 expected<std::vector<entity_census>> actor_access::entities_of(std::string_view kind) const {
-  return get_merged_map_state(census_key).map([&](const merged_map& all) {
+  return get_merged_map_state(entity_stats_key).map([&](const merged_map& all) {
     std::vector<entity_census> result;
     for (const auto& [name, members] : all)
       for (const auto& [member, said] : members)

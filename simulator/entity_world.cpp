@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -14,6 +15,7 @@
 
 #include "caf_gossip/entities/entity_core.hpp"
 #include "simulator/connections.hpp"
+#include "simulator/store_model.hpp"
 
 namespace caf_gossip::test {
 
@@ -21,13 +23,17 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// Requests have numbers from 1 on. The state of an entity is the last one that it has got.
+/// Requests have numbers from 1 on. The state of an entity is the last write that it has got.
 class entity_world {
 public:
   static constexpr std::size_t entity_count = 24;
 
   entity_world(simulator& nodes, const entity_config& cfg, partition_policy policy)
-      : world_(nodes), wires_(nodes), cfg_(cfg), policy_(policy) {
+      : store(nodes, cfg.store == store_kind::conditional),
+        world_(nodes),
+        wires_(nodes),
+        cfg_(cfg),
+        policy_(policy) {
     wires_.on_called = [this](host number) { settle(parts_.at(number)); };
     wires_.on_end = [this](host one, host other) {
       for (const auto& way : {std::pair{one, other}, std::pair{other, one}})
@@ -60,7 +66,8 @@ public:
       if (!world_.network.is_whole())
         last_cut_ = world_.now();
       if (const auto from = any(); world_.node(from).process == process_state::running)
-        send(parts_.at(from), std::to_string(world_.random().below(entity_count)));
+        send(parts_.at(from), std::to_string(world_.random().below(entity_count)),
+             world_.random().below(4) == 0);
     }
   }
 
@@ -105,11 +112,16 @@ public:
 
   /// Asks each entity once more, and compares what it has with what was answered.
   entity_totals check() {
+    store.has_faults = false;
     settle_down();
     world_.run_for(2 * cfg_.wait);
+    // An activation notices the write of another owner only with its own next write.
+    for (std::size_t i = 0; cfg_.store == store_kind::conditional && i < entity_count; ++i)
+      send(parts_.at(any()), std::to_string(i), false);
+    world_.run_for(1s);
     const auto first = requests_.size();
     for (std::size_t i = 0; i < entity_count; ++i)
-      send(parts_.at(any()), std::to_string(i));
+      send(parts_.at(any()), std::to_string(i), false);
     world_.run_for(1s);
     std::vector<bool> is_kept(requests_.size());
     for (auto last = first; last < requests_.size(); ++last) {
@@ -122,21 +134,25 @@ public:
     for (std::size_t id = 1; id < first; ++id) {
       if (requests_[id].is == result::open && parts_.contains(requests_[id].origin))
         report("request " + std::to_string(id) + " has no result");
-      if (requests_[id].is == result::answered && !is_kept[id])
+      if (requests_[id].is == result::answered && !requests_[id].is_read && !is_kept[id])
         poorer.insert(requests_[id].key);
     }
-    // Two owners overwrite each other in a store, and neither can tell.
-    const bool may_split = cfg_.has_store && !disputed_.empty();
     for (const auto& key : poorer)
-      if (!told_lost[slot_of(key, cfg_.slots)] && !may_split)
+      if (!told_lost[shard_of(key, cfg_.shards)])
         report("entity " + key + " has lost an answered change, and nobody was told");
+    if (is_linearizable && (!poorer.empty() || told_lost.any()))
+      report(std::to_string(poorer.size()) + " entities have lost changes, and "
+             + std::to_string(told_lost.count()) + " shards were reported as lost");
     totals_.losses = poorer.size();
     return totals_;
   }
 
   void report(const std::string& what) { world_.report(world_.node(0), what); }
 
-  slot_set told_lost;
+  shard_set told_lost;
+  store_model store;
+  /// No acknowledged write may be lost, and no read may miss one.
+  bool is_linearizable = false;
 
 private:
   enum class result : std::uint8_t { open, answered, not_delivered, unknown };
@@ -148,9 +164,14 @@ private:
     bool is_seen = false;
     /// The state of the entity when it got this one.
     std::size_t before = 0;
+    bool is_read = false;
+    /// The number of writes in the state that it has left, and the most that any response for this
+    /// entity had shown when it was sent.
+    std::size_t writes = 0;
+    std::size_t writes_acknowledged = 0;
   };
 
-  struct numbered final : parcel {
+  struct numbered final : entity_payload {
     explicit numbered(std::size_t which) : id(which) {}
     std::size_t id;
   };
@@ -159,8 +180,10 @@ private:
     std::size_t state = 0;
     /// Who its node was when it began.
     member_ref began_as;
-    std::deque<std::size_t> mailbox;
+    std::deque<std::pair<entity_header, std::size_t>> mailbox;
     bool shall_end = false;
+    bool shall_hurry = false;
+    bool has_ended = false;
   };
 
   /// What one node has of the entities.
@@ -178,7 +201,9 @@ private:
   };
   using action = std::function<void(part&)>;
 
-  static std::size_t id_in(const parcel& what) { return static_cast<const numbered&>(what).id; }
+  static std::size_t id_in(const entity_payload& what) {
+    return static_cast<const numbered&>(what).id;
+  }
   [[nodiscard]] const membership_coordinator& membership(const part& of) const {
     return *world_.node(of.number).membership;
   }
@@ -207,7 +232,7 @@ private:
   void hand_over(host number) {
     publish(number, false);
     later(number, 30ms, [this](part& self) {
-      self.core->await_letters(world_.now());
+      self.core->await_delivery(world_.now());
       leave_if_empty(self);
     });
   }
@@ -219,6 +244,9 @@ private:
     });
     if (is_awaited || !self.core->is_empty())
       return later(number, 5ms, [this](part& again) { leave_if_empty(again); });
+    if (const auto count = self.core->finish_leave(); count > 0 && disputed_.empty())
+      report("node " + std::to_string(number) + " leaves with " + std::to_string(count)
+             + " states");
     world_.handed_over(number);
   }
 
@@ -227,8 +255,7 @@ private:
     if (moved == nullptr)
       return;
     const auto other = world_.number_of(moved->member.id);
-    if (moved->to == member_status::leaving)
-      self.core->left(moved->member.id);
+    self.core->observe(*moved);
     if (moved->to == member_status::dead && world_.node(other).is_alive())
       disputed_.insert({moved->member.id, moved->member.incarnation, {}});
     if (is_final(moved->to))
@@ -240,17 +267,17 @@ private:
     entity_view view{std::make_shared<membership_snapshot>(membership(self).snapshot()),
                      {},
                      membership(self).is_joined()};
-    for (const auto& one : view.roster->members) {
+    for (const auto& one : view.membership->members) {
       const auto said = self.hosts.find(one.rec.id);
-      view.reached.push_back(
+      view.reachable.push_back(
           {{one.rec.id, one.rec.incarnation, {}}, said != self.hosts.end() && said->second});
       const auto other = parts_.find(world_.number_of(one.rec.id));
       if (self.core->is_stopped() && other != parts_.end()
           && wires_.reaches(self.number, other->first))
-        view.hosts.emplace_back(other->second.core->census()).member = one.rec.id;
+        view.hosts.emplace_back(other->second.core->stats()).member = one.rec.id;
     }
     const auto was =
-        std::exchange(self.name, {view.roster->self.id, view.roster->self.incarnation, {}});
+        std::exchange(self.name, {view.membership->self.id, view.membership->self.incarnation, {}});
     // A side that begins anew before it has heard of the other one is still a side.
     for (const auto& [number, other] : parts_)
       if (was != self.name && !self.knows.contains(other.name)
@@ -258,7 +285,7 @@ private:
         strangers_.insert(std::minmax(self.name, other.name));
     const auto before = std::exchange(self.knows, {});
     for (const auto& one : view.living())
-      self.knows.insert(one.who);
+      self.knows.insert(one.member);
     if (self.knows != before)
       self.calm_since = std::max(self.calm_since, world_.now());
     const auto is_common = [&](const member_ref& who) { return self.knows.contains(who); };
@@ -266,7 +293,7 @@ private:
       for (const auto& [number, other] : parts_)
         if (std::none_of(other.knows.begin(), other.knows.end(), is_common))
           strangers_.insert(std::minmax({self.name, other.name}));
-    self.core->follow(view, world_.now());
+    self.core->set_view(view, world_.now());
   }
 
   void later(host number, duration after, action call) {
@@ -278,7 +305,7 @@ private:
   }
 
   void settle(part& self) {
-    for (auto all = self.core->take_outcome(); !all.empty(); all = self.core->take_outcome())
+    for (auto all = self.core->take_actions(); !all.empty(); all = self.core->take_actions())
       for (auto& one : all)
         std::visit([&](auto& step) { carry_out(self, step); }, one);
     const auto next = self.core->next_deadline();
@@ -297,20 +324,20 @@ private:
   [[nodiscard]] std::string disorder() const {
     std::uint64_t slots = 0;
     for (const auto& [number, one] : parts_) {
-      const auto has = one.core->census();
+      const auto has = one.core->stats();
       slots += has.slots;
       if (!has.coming.empty() || !has.going.empty() || has.waiting > 0 || !has.problem.empty())
         return "node " + std::to_string(number) + " still waits. " + has.problem;
     }
     if (parts_.size() != staying_.size())
       return "a node cannot leave. ";
-    return slots == cfg_.slots ? "" : std::to_string(slots) + " slots run. ";
+    return slots == cfg_.shards ? "" : std::to_string(slots) + " slots run. ";
   }
 
   // -- requests -----------------------------------------------------------------------------------
 
-  void send(part& from, const std::string& key) {
-    requests_.push_back({from.number, key, result::open, false, 0});
+  void send(part& from, const std::string& key, bool is_read) {
+    requests_.push_back({from.number, key, result::open, false, 0, is_read, 0, acknowledged_[key]});
     from.core->send(key, std::make_unique<numbered>(requests_.size() - 1), world_.now());
     settle(from);
   }
@@ -331,6 +358,12 @@ private:
     if (what == result::not_delivered && requests_[id].is_seen)
       report("request " + std::to_string(id) + " was refused after it came");
     ++(what == result::answered ? totals_.answered : totals_.failed);
+    if (what != result::answered)
+      return;
+    const auto& done = requests_[id];
+    if (is_linearizable && done.writes < done.writes_acknowledged + (done.is_read ? 0 : 1))
+      report("request " + std::to_string(id) + " has seen a stale state of entity " + done.key);
+    acknowledged_[done.key] = std::max(acknowledged_[done.key], done.writes);
   }
 
   /// Two may run an entity if one was declared dead by mistake, or if they had no member in common.
@@ -356,19 +389,18 @@ private:
   /// An entity looks at its next message, or ends after the last one.
   void work(part& self, const std::string& key) {
     const auto found = self.actors.find(key);
-    if (found == self.actors.end())
+    if (found == self.actors.end() || found->second.has_ended)
       return;
     auto& entity = found->second;
-    const bool is_watched = cfg_.copies > 0 || cfg_.has_store;
-    if (entity.mailbox.empty()) {
+    if (entity.mailbox.empty() || entity.shall_hurry) {
       if (!entity.shall_end)
         return;
-      if (!is_watched)
-        self.core->changed(key, std::to_string(entity.state), world_.now());
-      self.actors.erase(found);
-      return self.core->ended(key, {}, world_.now());
+      if (!cfg_.tracks_changes() && entity.state > 0)
+        self.core->finish_turn(key, std::to_string(entity.state), {}, world_.now());
+      entity.has_ended = true;
+      return self.core->terminated(key);
     }
-    const auto id = entity.mailbox.front();
+    const auto id = entity.mailbox.front().second;
     entity.mailbox.pop_front();
     look_for_twin(self, key);
     auto& what = requests_[id];
@@ -379,102 +411,128 @@ private:
       report("request " + std::to_string(id) + " comes after " + std::to_string(last));
     if (!disputed_.contains(entity.began_as))
       last = std::max(last, id);
-    what.before = std::exchange(entity.state, id);
-    if (is_watched)
-      self.core->changed(key, std::to_string(id), world_.now());
-    if (cfg_.copies > 0)
-      self.core->answer(key, std::make_unique<numbered>(id), world_.now());
-    else
-      reply(self, id, result::answered);
+    what.before = entity.state;
+    what.writes = requests_[entity.state].writes + (what.is_read ? 0 : 1);
+    if (!what.is_read)
+      entity.state = id;
+    if (!cfg_.tracks_changes())
+      return reply(self, id, result::answered);
+    std::vector<entity_response> responses;
+    responses.push_back({std::make_unique<numbered>(id)});
+    self.core->finish_turn(key, what.is_read ? std::nullopt : std::optional{std::to_string(id)},
+                           std::move(responses), world_.now());
   }
 
-  // -- what the core wants ------------------------------------------------------------------------
+  // -- the actions of the core --------------------------------------------------------------------
 
-  void carry_out(part& self, entity_step::tell& step) {
+  void carry_out(part& self, entity_action::send_control& step) {
     const auto to = world_.number_of(step.to.id);
     transmit(self.number, to, [this, step = std::move(step)](part& other) {
-      other.core->receive(step.from, step.what, world_.now());
+      other.core->receive(step.from, step.message, world_.now());
     });
   }
 
-  void carry_out(part& self, const entity_step::post& step) {
+  void carry_out(part& self, const entity_action::forward& step) {
     const auto to = world_.number_of(step.to.id);
-    const auto id = id_in(*step.what.what);
+    const auto id = id_in(*step.message.payload);
     open_[{self.number, to}].insert(id);
-    transmit(self.number, to, [=, this, head = step.what.head](part& other) {
-      other.core->receive({head, std::make_unique<numbered>(id)}, world_.now());
+    transmit(self.number, to, [=, this, header = step.message.header](part& other) {
+      other.core->receive({header, std::make_unique<numbered>(id)}, world_.now());
     });
   }
 
-  void carry_out(part& self, const entity_step::recall& step) {
+  void carry_out(part& self, const entity_action::recall& step) {
     const std::pair way{self.number, world_.number_of(step.from.id)};
-    transmit(way.first, way.second, [=, this, which = step.what](part& other) {
-      const auto letters = other.core->give_back(which);
-      if (!letters)
+    transmit(way.first, way.second, [=, this, recall = step.request](part& other) {
+      const auto messages = other.core->recall(recall);
+      if (!messages)
         return;
-      for (const auto& one : *letters)
+      for (const auto& message : *messages)
         transmit(way.second, way.first,
-                 [=, this, head = one.head, id = id_in(*one.what)](part& origin) {
+                 [=, this, header = message.header, id = id_in(*message.payload)](part& origin) {
                    if (open_[way].erase(id) > 0)
-                     origin.core->receive({head, std::make_unique<numbered>(id)}, world_.now());
+                     origin.core->receive({header, std::make_unique<numbered>(id)}, world_.now());
                  });
-      transmit(way.second, way.first, [this, number = which.number](part& origin) {
-        origin.core->recalled(number, world_.now());
+      transmit(way.second, way.first, [this, number = recall.number](part& origin) {
+        origin.core->recall_acknowledged(number, world_.now());
       });
     });
   }
 
-  void carry_out(part& self, const entity_step::refuse& step) {
-    reply(self, id_in(*step.what.what), result::not_delivered);
+  void carry_out(part& self, const entity_action::reject& step) {
+    reply(self, id_in(*step.message.payload), result::not_delivered);
   }
 
-  void carry_out(part& self, const entity_step::answer& step) {
-    reply(self, id_in(*step.what), step.is_safe ? result::answered : result::unknown);
+  void carry_out(part& self, const entity_action::respond& step) {
+    totals_.fenced += step.failure && step.failure->code != errc::timeout ? 1 : 0;
+    reply(self, id_in(*step.payload), step.failure ? result::unknown : result::answered);
   }
 
-  void carry_out(part& self, const entity_step::start& step) {
-    self.actors[step.key] = {step.state.empty() ? 0 : std::stoul(step.state), self.name, {}, false};
+  void carry_out(part& self, const entity_action::activate& step) {
+    self.actors[step.key] = {step.state.empty() ? 0 : std::stoul(step.state), self.name, {}};
     look_for_twin(self, step.key);
     auto& last = last_host_.try_emplace(step.key, self.number).first->second;
     if (std::exchange(last, self.number) != self.number)
       ++totals_.moves;
   }
 
-  void carry_out(part& self, const entity_step::deliver& step) {
-    const auto& key = step.what.head.key;
-    self.actors.at(key).mailbox.push_back(id_in(*step.what.what));
+  void carry_out(part& self, const entity_action::deliver& step) {
+    const auto& key = step.message.header.key;
+    self.actors.at(key).mailbox.emplace_back(step.message.header, id_in(*step.message.payload));
     later(self.number, up_to(2ms), [=, this](part& same) { work(same, key); });
   }
 
-  void carry_out(part& self, const entity_step::end& step) {
+  void carry_out(part& self, const entity_action::passivate& step) {
     self.actors.at(step.key).shall_end = true;
-    later(self.number, up_to(5ms), [=, this](part& same) { work(same, step.key); });
+    self.actors.at(step.key).shall_hurry |= step.at_once;
+    later(self.number, 2ms + up_to(3ms), [=, this](part& same) { work(same, step.key); });
   }
 
-  void carry_out(part& self, const entity_step::load& step) {
-    later(self.number, up_to(3ms), [=, this](part& same) {
-      if (same.core->shall_load(step.key, world_.now()))
-        same.core->loaded(step.key, store_[step.key], world_.now());
+  void carry_out(part& self, const entity_action::reap& step) {
+    std::vector<entity_message> unread;
+    for (const auto& [header, id] : self.actors.at(step.key).mailbox)
+      unread.push_back({header, std::make_unique<numbered>(id)});
+    self.actors.erase(step.key);
+    self.core->reaped(step.key, std::move(unread), world_.now());
+  }
+
+  /// The store acts after one delay, and its result arrives after another. A node may freeze or die
+  /// in either.
+  template <class Call, class Finish>
+  void call_store(const part& self, duration limit, Call call, Finish finish) {
+    later(self.number, up_to(limit), [=, this](const part& caller) {
+      later(caller.number, up_to(limit),
+            [=, this, result = call()](part& same) { (*same.core.*finish)(result, world_.now()); });
     });
   }
 
-  /// Now and then the store fails.
-  void carry_out(part& self, const entity_step::save& step) {
-    later(self.number, up_to(10ms), [=, this](part& same) {
-      const bool is_done = world_.random().below(20) > 0;
-      if (is_done)
-        for (const auto& [key, state] : step.states)
-          store_[key] = state;
-      same.core->saved(is_done, world_.now());
-    });
+  void carry_out(part& self, const entity_action::load& step) {
+    call_store(
+        self, 2ms, [=, this] { return store.load(step.keys); }, &entity_core::loaded);
   }
 
-  void carry_out(part&, const entity_step::lost& step) {
-    for (const auto slot : step.slots)
-      told_lost.set(slot);
+  void carry_out(part& self, const entity_action::check& step) {
+    call_store(
+        self, 2ms, [=, this] { return store.check(step.keys); }, &entity_core::checked);
   }
 
-  static void carry_out(part&, const entity_step::side&) {}
+  void carry_out(part& self, const entity_action::write& step) {
+    if (step.is_final)
+      (void)store.write(step.writes);
+    else
+      call_store(
+          self, 5ms, [=, this] { return store.write(step.writes); }, &entity_core::written);
+  }
+
+  void carry_out(part&, const entity_action::unfence&) { report("no member needs unfenced rows"); }
+
+  void carry_out(part&, const entity_action::report_loss& step) {
+    for (const auto shard : step.shards)
+      told_lost.set(shard);
+  }
+
+  static void carry_out(part&, const entity_action::warn&) {}
+  static void carry_out(part&, const entity_action::report_side&) {}
 
   simulator& world_;
   connections wires_;
@@ -488,7 +546,8 @@ private:
   std::vector<request> requests_{1};
   std::map<std::pair<host, std::string>, std::size_t> last_seen_;
   std::map<std::string, host> last_host_;
-  std::map<std::string, std::string> store_;
+  /// The most writes that a response has shown, by entity.
+  std::map<std::string, std::size_t> acknowledged_;
   /// Members that somebody has declared dead while they lived.
   std::set<member_ref> disputed_;
   /// Pairs that have had no member in common since then.
@@ -595,29 +654,75 @@ void change_without_one(simulator& nodes, entity_world& all) {
   all.run(20s, 50ms);
 }
 
+/// No member dies, so all five count all the time.
+void shift_partitions(simulator& nodes, entity_world& all) {
+  all.run(1s, 20ms); // until all have a seat
+  nodes.network.set_group(all.any(), 1);
+  for (auto left = 3 + nodes.random().below(5); left > 0; --left) {
+    if (nodes.random().below(6) == 0)
+      nodes.network.heal();
+    else
+      nodes.network.set_group(all.any(), static_cast<unsigned>(nodes.random().below(2)));
+    all.run(all.up_to(nodes.random().below(2) == 0 ? 6s : 20s), 20ms);
+  }
+  nodes.network.heal();
+  all.run(20s, 50ms);
+}
+
+entity_config config_for(entity_schedule which, random_source& random) {
+  using enum entity_schedule;
+  entity_config cfg;
+  cfg.shards = 16;
+  cfg.idle = random.below(2) == 0 ? 30ms : 2min;
+  cfg.running_max = random.below(3) == 0 ? 4 : entity_world::entity_count;
+  cfg.replicas = which == shifting                             ? 2
+                 : which == single_deaths || which == majority ? 1
+                                                               : random.below(3);
+  const auto storage = random.below(6);
+  if (storage < 2) {
+    cfg.store = store_kind::conditional;
+    cfg.replicas = 0;
+  } else if (storage < 4 && which != shifting) {
+    // An unconditional store needs a single owner, so it gets no wrong suspicions.
+    const bool has_one_owner = which == orderly || which == single_deaths;
+    cfg.store = storage == 3 && has_one_owner ? store_kind::unconditional : store_kind::conditional;
+    cfg.save_after = 50ms;
+  }
+  return cfg;
+}
+
+partition_policy policy_for(entity_schedule which, const entity_config& cfg,
+                            random_source& random) {
+  using enum entity_schedule;
+  if (cfg.is_write_through() && (which == partitions || which == shifting))
+    return static_cast<partition_policy>(random.below(3));
+  if (which == absence)
+    return random.below(2) == 0 ? partition_policy::majority : partition_policy::oldest;
+  return which == majority || which == shifting ? partition_policy::majority
+                                                : partition_policy::everybody;
+}
+
 } // namespace
 
 entity_totals run_entities(simulator& nodes, entity_schedule which) {
   using enum entity_schedule;
-  auto& random = nodes.random();
   const bool splits = which == partitions || which == majority;
-  entity_config cfg;
-  cfg.slots = 16;
-  cfg.copies = which == single_deaths || which == majority ? 1 : random.below(3);
-  cfg.has_store = which != majority && random.below(3) == 0;
-  cfg.save_after = 50ms;
-  cfg.idle = random.below(2) == 0 ? 30ms : 2min;
-  cfg.running_max = random.below(3) == 0 ? 4 : entity_world::entity_count;
-  const bool has_started = nodes.start_converged(splits || which == absence ? 5 : 4);
-  auto policy = which == majority ? partition_policy::majority : partition_policy::everybody;
-  if (which == absence)
-    policy = random.below(2) == 0 ? partition_policy::majority : partition_policy::oldest;
+  const auto cfg = config_for(which, nodes.random());
+  const auto policy = policy_for(which, cfg, nodes.random());
+  nodes.cfg.in_partition = partition_names.at(static_cast<std::size_t>(policy));
+  const bool has_started =
+      nodes.start_converged(splits || which == absence || which == shifting ? 5 : 4);
   entity_world all{nodes, cfg, policy};
+  all.is_linearizable =
+      cfg.is_write_through() || which == orderly || which == single_deaths || which == shifting;
+  all.store.has_hard_faults = which != orderly;
   if (!has_started)
     all.report("the cluster does not start");
   all.run(200ms);
   if (splits)
     break_network(nodes, all);
+  else if (which == shifting)
+    shift_partitions(nodes, all);
   else if (which == absence)
     change_without_one(nodes, all);
   else if (which == deaths)
@@ -628,8 +733,6 @@ entity_totals run_entities(simulator& nodes, entity_schedule which) {
     change_orderly(nodes, all);
   all.run(300ms);
   const auto result = all.check();
-  if ((which == orderly || which == single_deaths) && (result.losses > 0 || all.told_lost.any()))
-    all.report("states were lost, or said to be");
   if (which == orderly && result.failed > 0)
     all.report(std::to_string(result.failed) + " requests have failed");
   return result;

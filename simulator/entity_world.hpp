@@ -3,7 +3,8 @@
 /// The nodes run the production core. Actors, their connections and the store are models. What must
 /// never happen is reported to the simulator: members that have a living one in common run the same
 /// entity; a request comes twice, too early, or although it was refused; it gets no result; an
-/// answered change vanishes in silence.
+/// acknowledged change vanishes in silence. Where the settings promise it, no acknowledged change
+/// may be lost, no read may be stale, and no loss may be reported.
 #pragma once
 
 #include <cstdint>
@@ -25,9 +26,11 @@ enum class entity_schedule : std::uint8_t {
   majority,
   /// One member is cut off while others come, leave and die. The majority goes on, or the oldest.
   absence,
+  /// Members change sides in a chain of partitions. With two replicas the majority loses nothing.
+  shifting,
 };
 
-inline constexpr std::uint8_t entity_schedule_count = 6;
+inline constexpr std::uint8_t entity_schedule_count = 7;
 
 struct entity_totals {
   std::uint64_t answered = 0;
@@ -36,6 +39,8 @@ struct entity_totals {
   std::uint64_t moves = 0;
   /// Entities that lack an answered change at the end.
   std::uint64_t losses = 0;
+  /// Responses that a store's conflict or refusal, or a lost ownership, has turned into errors.
+  std::uint64_t fenced = 0;
 };
 
 /// Starts a cluster in an empty simulator, and lets requests go on during the schedule.

@@ -163,6 +163,14 @@ void check_limits(const cluster& node, const config& cfg, findings& to) {
          "check the load of this host; until it is better, the node suspects others later"});
 }
 
+void check_entity_hosts(const cluster& node, findings& to) {
+  for (const auto& host : node.entities_of().value_or(std::vector<entity_stats>{}))
+    if (!host.problem.empty())
+      to.push_back({without_controls("entity type " + host.kind + " on " + host.member + ": "
+                                     + host.problem),
+                    "see that host's log, and compare the hosts with `gossipctl entities`"});
+}
+
 } // namespace
 
 std::vector<finding> told_by_events(const membership_snapshot& now, const event_log& events) {
@@ -211,6 +219,7 @@ std::vector<finding> diagnose(const cluster& node, const config& cfg, const even
   if (const auto counted = node.network())
     check_network(*counted, std::exchange(before, *counted), result);
   check_limits(node, cfg, result);
+  check_entity_hosts(node, result);
   return result;
 }
 

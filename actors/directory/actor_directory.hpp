@@ -27,7 +27,7 @@
 #include "actors/directory/member_monitors.hpp"
 #include "actors/directory/name_index.hpp"
 #include "actors/directory/published_actor.hpp"
-#include "actors/entities/entity_kinds.hpp"
+#include "actors/entities/entity_types.hpp"
 #include "actors/links/actor_wire.hpp"
 #include "actors/state/shared_gossiper.hpp"
 
@@ -135,7 +135,7 @@ public:
   /// Ends everything that refers to this object.
   void clear();
 
-  [[nodiscard]] entity_kinds& entities() { return entities_; }
+  [[nodiscard]] entity_types& entities() { return entities_; }
   [[nodiscard]] const std::shared_ptr<actor_wire>& wire() const { return wire_; }
   /// Returns the link to a member. Nothing if it has published nothing.
   [[nodiscard]] std::shared_ptr<member_link> link_to(const node_id& who) const;
@@ -178,7 +178,7 @@ private:
   const bool is_client_;
   name_index index_;
   member_monitors monitors_;
-  entity_kinds entities_;
+  entity_types entities_;
   executor post_;
 
   std::atomic<bool> is_leaving_ = false;

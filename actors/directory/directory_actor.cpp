@@ -12,7 +12,7 @@
 #include <caf/sec.hpp>
 #include <caf/send.hpp>
 
-#include "actors/entities/entity_kinds.hpp"
+#include "actors/entities/entity_types.hpp"
 #include "actors/error.hpp"
 #include "actors/links/relay/relay_router.hpp"
 #include "actors/links/relay/route_planner.hpp"
@@ -419,8 +419,14 @@ caf::result<void> directory_actor::prepare(const prepare_leave& what) {
     return {};
   auto answer = make_response_promise<void>();
   const auto deadline = clock().now() + what.limit;
+  const auto outcome = std::make_shared<expected<void>>();
   const auto end_own_requests = [=, this] {
-    const auto done = [answer]() mutable { fulfil(answer); };
+    const auto done = [answer, outcome]() mutable {
+      if (*outcome)
+        fulfil(answer);
+      else
+        answer.deliver(to_caf(outcome->error()));
+    };
     context_.directory->part_from({}, actor_down_cause::member_gone,
                                   until_released(done, deadline));
   };
@@ -435,6 +441,7 @@ caf::result<void> directory_actor::prepare(const prepare_leave& what) {
     hand_over_entities(what.limit, open); // The last letters go back to their senders.
   };
   const auto end_requests = [=, this] {
+    *outcome = context_.directory->entities().finish_leave(context());
     const auto open = until_released(end_singletons, deadline);
     say_farewell(what.limit, open);
     hand_over_entities(what.limit, open); // Those that have not moved in time end at once.

@@ -50,8 +50,8 @@ inline constexpr std::string_view singleton_prefix = "caf.singleton/";
 /// Behind it stands the kind of entities that a member runs.
 inline constexpr std::string_view entity_prefix = "caf.entities/";
 
-[[nodiscard]] inline std::string door_name(const std::string& kind) {
-  return std::string{entity_prefix} + kind;
+[[nodiscard]] inline std::string region_name(const std::string& type) {
+  return std::string{entity_prefix} + type;
 }
 
 /// Nobody sends requests to the actors behind these names. They stay until their node has gone.

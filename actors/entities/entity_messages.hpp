@@ -1,62 +1,143 @@
-/// What nodes send each other about entities.
+/// The wire format of what nodes send each other about entities.
 #pragma once
 
 #include <concepts>
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <type_traits>
+#include <utility>
+#include <variant>
 
 #include <caf/deserializer.hpp>
 #include <caf/detail/network_order.hpp>
+#include <caf/sec.hpp>
 #include <caf/serializer.hpp>
 
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/entities/census.hpp"
-#include "caf_gossip/entities/outcome.hpp"
-#include "caf_gossip/entities/slot.hpp"
+#include "caf_gossip/entities/entity_message.hpp"
+#include "caf_gossip/entities/host_profile.hpp"
+#include "caf_gossip/entities/shard.hpp"
+#include "caf_gossip/entities/shard_message.hpp"
+#include "caf_gossip/entities/state_lineage.hpp"
 #include "caf_gossip/fields.hpp"
 
 namespace caf_gossip {
 
-/// Stands before what two processes send each other through their gates. Recalls need no `from`.
-struct placement_head {
-  std::string kind;
+/// The first value of each control message between two nodes. Recalls need no `from`.
+struct control_header {
+  std::string type;
   member_ref from;
 };
 
-/// Follows the letters that a `letter_recall` has brought back.
-struct letters_recalled {
+/// Follows the messages that a `message_recall` has brought back.
+struct recall_ack {
   std::uint64_t number = 0;
 };
 
-/// Members publish an `entity_census` for each kind that they run, as a map under this key.
-inline constexpr std::string_view census_key = "caf.census";
+/// A control message with its extensions. Nodes of revision 0 get the bare alternatives instead.
+struct extended_shard_message {
+  shard_message message;
+};
 
-CAF_GOSSIP_FIELDS(placement_head, kind, from)
-CAF_GOSSIP_FIELDS(slot_version, epoch, changes)
-CAF_GOSSIP_FIELDS(entity_state, version, bytes)
-CAF_GOSSIP_FIELDS(slot_states, slot, version, base, states)
-CAF_GOSSIP_FIELDS(claimed_slot, slot, claim, has, won_by, base, is_copied)
-CAF_GOSSIP_FIELDS(slot_claim, slots, members)
-CAF_GOSSIP_FIELDS(granted_slot, slot, claim, newest, has_remains)
-CAF_GOSSIP_FIELDS(slot_grant, slots, contents, remains)
-CAF_GOSSIP_FIELDS(slot_contents, number, slots)
-CAF_GOSSIP_FIELDS(slot_change, slot, version, key, state)
-CAF_GOSSIP_FIELDS(copied_slot, slot, version)
-CAF_GOSSIP_FIELDS(slots_copied, number, slots)
-CAF_GOSSIP_FIELDS(slot_echo, number, is_answer)
-CAF_GOSSIP_FIELDS(letter_head, key, origin, number, deadline, may_be_seen)
-CAF_GOSSIP_FIELDS(letter_recall, origin, number, slots)
-CAF_GOSSIP_FIELDS(letters_recalled, number)
+/// Hosts publish an `entity_stats` and a `host_profile` for each type, as maps under these keys.
+inline constexpr std::string_view entity_stats_key = "caf.census";
+inline constexpr std::string_view host_profile_key = "caf.host_profile";
+
+// CAF registers a type under the name that type_ids.hpp spells, and that name travels.
+using letter_head = entity_header;
+using letter_recall = message_recall;
+using letters_recalled = recall_ack;
+using placement_head = control_header;
+using slot_claim = shard_claim;
+using slot_grant = shard_grant;
+using slot_contents = shard_snapshots;
+using slot_change = shard_change;
+using slots_copied = replica_ack;
+using slot_echo = shard_echo;
+
+CAF_GOSSIP_FIELDS(control_header, type, from)
+CAF_GOSSIP_FIELDS(shard_version, epoch, changes)
+CAF_GOSSIP_FIELDS(tag_range, first, last)
+CAF_GOSSIP_FIELDS(state_lineage, own, earlier, stored, gap_epoch, is_acknowledged,
+                  has_write_in_doubt)
+CAF_GOSSIP_FIELDS(shard_claim, shards, members)
+CAF_GOSSIP_FIELDS(shard_grant, shards, contents, orphans)
+CAF_GOSSIP_FIELDS(shard_snapshots, number, shards)
+CAF_GOSSIP_FIELDS(replicated_shard, shard, version)
+CAF_GOSSIP_FIELDS(replica_ack, number, shards)
+CAF_GOSSIP_FIELDS(shard_echo, number, is_response)
+CAF_GOSSIP_FIELDS(entity_header, key, origin, number, deadline, may_be_seen)
+CAF_GOSSIP_FIELDS(message_recall, origin, number, shards)
+CAF_GOSSIP_FIELDS(recall_ack, number)
+CAF_GOSSIP_FIELDS(host_profile, key_type, store, store_identity, store_name)
 CAF_GOSSIP_FIELDS(entity_census, kind, member, running, states, slots, coming, going, waiting,
                   refused, problem, has_run)
 
-/// Each letter has a head, and CAF makes several virtual calls for each number. So this hands over
-/// the same bytes at once.
+// These leave out the extensions.
+
 template <class Inspector>
-requires std::derived_from<Inspector, caf::serializer> || std::derived_from<Inspector,
-                                                                            caf::deserializer>
-typename Inspector::result_type inspect(Inspector& f, letter_head& whole) {
+typename Inspector::result_type inspect(Inspector& f, entity_state& x) {
+  return f(x.version, x.bytes);
+}
+
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, shard_content& x) {
+  return f(x.shard, x.version, x.base, x.states);
+}
+
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, claimed_shard& x) {
+  return f(x.shard, x.claim, x.version, x.won_by, x.base, x.is_replica);
+}
+
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, granted_shard& x) {
+  return f(x.shard, x.claim, x.newest, x.has_orphans);
+}
+
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, shard_change& x) {
+  return inspect_fields(f, "shard_change", "shard, version, key, state", x.shard, x.version, x.key,
+                        x.state);
+}
+
+template <class Inspector>
+concept binary_inspector =
+    std::derived_from<Inspector, caf::serializer> || std::derived_from<Inspector,
+                                                                       caf::deserializer>;
+
+/// Returns false if the variant has no such alternative.
+template <std::size_t... Indexes>
+bool select_alternative(shard_message& message, std::size_t index,
+                        std::index_sequence<Indexes...>) {
+  return ((index == Indexes && (message.emplace<Indexes>(), true)) || ...);
+}
+
+/// The index of the alternative, the alternative, and then its extensions.
+template <binary_inspector Inspector>
+typename Inspector::result_type inspect(Inspector& f, extended_shard_message& x) {
+  auto index = static_cast<std::uint8_t>(x.message.index());
+  if (auto failed = f(index))
+    return failed;
+  if constexpr (Inspector::writes_state)
+    if (!select_alternative(x.message, index,
+                            std::make_index_sequence<std::variant_size_v<shard_message>>{}))
+      return caf::sec::unknown_type;
+  auto failed = std::visit([&](auto& alternative) { return f(alternative); }, x.message);
+  for_each_extension(x.message, [&](auto& field) {
+    if (!failed)
+      failed = f(field);
+  });
+  return failed;
+}
+
+/// Each message for an entity has a header, and CAF makes several virtual calls for each number. So
+/// this passes the same bytes in one call.
+template <binary_inspector Inspector>
+typename Inspector::result_type inspect(Inspector& f, entity_header& whole) {
   using caf::detail::to_network_order; // and back
   auto& [key, origin, number, deadline, may_be_seen] = whole;
   struct {

@@ -127,9 +127,14 @@ std::string readable_value(const gossip_update& what) {
   if (what.key == actors_key)
     if (const auto actor = from_bytes<published_actor>(what.value))
       return actor->name;
-  if (what.key == census_key)
+  if (what.key == entity_stats_key)
     if (const auto census = from_bytes<entity_census>(what.value))
       return std::to_string(census->running) + " entities run";
+  if (what.key == host_profile_key)
+    if (const auto profile = from_bytes<host_profile>(what.value))
+      return without_controls(
+          "key type " + profile->key_type
+          + (profile->store == store_kind::none ? "" : ", " + profile->store_name));
   return readable_bytes(what.value);
 }
 

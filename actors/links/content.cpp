@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <charconv>
+#include <clocale>
 #include <cstdint>
+#include <cstdlib>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -23,40 +26,13 @@
 #include <caf/type_nr.hpp>
 
 #include "actors/links/exposed_actors.hpp"
+#include "actors/links/for_each_value.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/net/stack_end.hpp"
 
 namespace caf_gossip {
 
 namespace {
-
-/// Hands all kinds of values to one function of `Self`.
-template <class Base, class Self>
-class for_each_value : public Base {
-public:
-  using Base::Base;
-
-private:
-  template <class T>
-  caf::error pass_on(T& what) {
-    return static_cast<Self*>(this)->pass_on(what);
-  }
-
-  caf::error apply_impl(std::int8_t& what) override { return pass_on(what); }
-  caf::error apply_impl(std::uint8_t& what) override { return pass_on(what); }
-  caf::error apply_impl(std::int16_t& what) override { return pass_on(what); }
-  caf::error apply_impl(std::uint16_t& what) override { return pass_on(what); }
-  caf::error apply_impl(std::int32_t& what) override { return pass_on(what); }
-  caf::error apply_impl(std::uint32_t& what) override { return pass_on(what); }
-  caf::error apply_impl(std::int64_t& what) override { return pass_on(what); }
-  caf::error apply_impl(std::uint64_t& what) override { return pass_on(what); }
-  caf::error apply_impl(float& what) override { return pass_on(what); }
-  caf::error apply_impl(double& what) override { return pass_on(what); }
-  caf::error apply_impl(long double& what) override { return pass_on(what); }
-  caf::error apply_impl(std::string& what) override { return pass_on(what); }
-  caf::error apply_impl(std::u16string& what) override { return pass_on(what); }
-  caf::error apply_impl(std::u32string& what) override { return pass_on(what); }
-};
 
 /// A number travels as its bits, the highest first. A length has seven bits in each byte, the
 /// lowest first, and the eighth bit says that more follow.
@@ -80,11 +56,24 @@ bool begins_with_node(std::string_view bytes, const exposed_actors& own) {
   return bytes.starts_with({reinterpret_cast<const char*>(node.data()), node.size()});
 }
 
+std::uintptr_t stack_position() {
+  return reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
+}
+
+/// Elements of all lists together that a reader accepts. A byte of `std::vector<bool>` counts nine
+/// times, and empty types have no bytes.
+constexpr std::size_t elements_max(std::size_t bytes) {
+  return 9 * bytes + (std::size_t{1} << 16U);
+}
+
 class content_writer final : public for_each_value<caf::serializer, content_writer> {
 public:
-  content_writer(caf::execution_unit* unit, std::vector<char>& to) : for_each_value(unit), to_(to) {
+  content_writer(caf::execution_unit* unit, std::vector<char>& to, bool is_state = false)
+      : for_each_value(unit), to_(to), is_state_(is_state) {
     to_.clear();
   }
+
+  [[nodiscard]] bool has_too_many_elements() const { return elements_ > elements_max(to_.size()); }
 
   /// Does what `caf::message::save` does, and gives handles their numbers.
   caf::error message(const caf::type_erased_tuple& what, exposed_actors& own) {
@@ -119,6 +108,13 @@ public:
   caf::error end_object() override { return {}; }
   caf::error begin_sequence(std::size_t& size) override {
     put_length(size);
+    if (!is_state_)
+      return {};
+    elements_ += size;
+    const auto here = stack_position();
+    if (std::max(here, bottom_) - std::min(here, bottom_)
+        > std::min<std::uintptr_t>(state_writer_stack_bytes_max, (bottom_ - net::stack_end()) / 2))
+      return caf::make_error(caf::sec::invalid_argument, "it is nested too deeply");
     return {};
   }
   caf::error end_sequence() override { return {}; }
@@ -144,6 +140,15 @@ private:
     return {};
   }
 
+  /// CAF's text depends on the locale.
+  caf::error pass_on(long double& number) {
+    if (!is_state_)
+      return caf::binary_serializer{context(), to_}.apply(number);
+    std::array<char, 64> text{};
+    put(std::string{text.data(), std::to_chars(text.begin(), text.end(), number).ptr});
+    return {};
+  }
+
   template <class T>
   caf::error pass_on(T& what) {
     if constexpr (plain_number<T> || std::is_same_v<T, std::string>) {
@@ -156,8 +161,8 @@ private:
 
   /// CAF would not read -0.0 as zero.
   template <plain_number T>
-  static number_bytes<T> bytes_for(T what) {
-    return in_other_order(std::bit_cast<number_bytes<T>>(what == 0 ? T{} : what));
+  [[nodiscard]] number_bytes<T> bytes_for(T what) const {
+    return in_other_order(std::bit_cast<number_bytes<T>>(what == 0 && !is_state_ ? T{} : what));
   }
 
   template <plain_number T>
@@ -178,6 +183,9 @@ private:
   }
 
   std::vector<char>& to_;
+  const bool is_state_;
+  std::size_t elements_ = 0;
+  const std::uintptr_t bottom_ = stack_position();
   written_number last_;
   std::vector<written_number> before_nodes_;
 };
@@ -209,10 +217,6 @@ caf::type_erased_value_ptr value_of_type(const caf::actor_system& sys, std::stri
   return found == others.end() || steers_caf(name) ? nullptr : found->second();
 }
 
-std::uintptr_t stack_position() {
-  return reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
-}
-
 class content_reader final : public for_each_value<caf::deserializer, content_reader> {
 public:
   /// Levels of a message, with itself.
@@ -220,19 +224,17 @@ public:
   /// Values of the state may nest deeper, as far as this and half of the thread's stack allow. A
   /// level takes up to 8 KiB with the address sanitizer.
   static constexpr std::uintptr_t stack_bytes_max = std::uintptr_t{1} << 20U;
-  /// Of all lists together. A byte of `std::vector<bool>` counts nine times, and empty types have
-  /// no bytes.
-  static constexpr std::size_t elements_per_byte = 9;
-  static constexpr std::size_t elements_without_bytes = std::size_t{1} << 16U;
   /// Of one list. CAF takes the memory for a list of bytes before it reads them.
   static constexpr std::size_t elements_beyond_bytes_max = std::size_t{1} << 24U;
 
   /// Both are null for a value.
-  content_reader(caf::execution_unit* unit, exposed_actors* own, std::span<const char> from)
+  content_reader(caf::execution_unit* unit, exposed_actors* own, std::span<const char> from,
+                 bool is_state = false)
       : for_each_value(unit),
         own_(own),
+        is_state_(is_state),
         rest_(from.data(), from.size()),
-        elements_left_(elements_per_byte * from.size() + elements_without_bytes) {}
+        elements_left_(elements_max(from.size())) {}
 
   [[nodiscard]] std::size_t remaining() const { return rest_.size(); }
   /// Also if CAF has forgotten the error.
@@ -279,7 +281,7 @@ public:
 
   caf::error begin_sequence(std::size_t& size) override {
     if (!take_length(size) || size > elements_left_
-        || size > rest_.size() + elements_beyond_bytes_max)
+        || (!is_state_ && size > rest_.size() + elements_beyond_bytes_max))
       return fail(caf::sec::end_of_stream);
     elements_left_ -= size;
     return enter();
@@ -307,12 +309,27 @@ private:
     return {};
   }
 
+  /// CAF reads neither infinity nor NaN. It remains the fallback for a text in another locale.
+  caf::error pass_on(long double& to) {
+    static const auto c_locale = ::newlocale(LC_ALL_MASK, "C", nullptr);
+    const auto before = rest_;
+    if (std::string text; is_state_ && c_locale != nullptr && take(text)) {
+      char* end = nullptr;
+      to = ::strtold_l(text.c_str(), &end, c_locale);
+      if (!text.empty() && end == text.data() + text.size())
+        return {};
+    }
+    rest_ = before;
+    return pass_on<long double>(to);
+  }
+
   template <class T>
   caf::error pass_on(T& to) {
     if constexpr (plain_number<T> || std::is_same_v<T, std::string>) {
       return take(to) ? caf::error{} : fail(caf::sec::end_of_stream);
     } else {
       caf::binary_deserializer source{context(), rest_.data(), rest_.size()};
+      to = {}; // CAF appends to wide strings.
       if (source.apply(to))
         return fail(caf::sec::end_of_stream);
       rest_.remove_prefix(rest_.size() - source.remaining());
@@ -366,7 +383,7 @@ private:
   caf::error enter() {
     const auto here = stack_position();
     const auto used = std::max(here, bottom_) - std::min(here, bottom_);
-    if (used > std::min(stack_bytes_max, (bottom_ - net::stack_end()) / 2))
+    if (used > (bottom_ - net::stack_end()) / 2 || (!is_state_ && used > stack_bytes_max))
       return fail(caf::sec::invalid_argument);
     if (context() == nullptr) // a value
       return {};
@@ -390,6 +407,7 @@ private:
   }
 
   exposed_actors* const own_;
+  const bool is_state_;
   /// Numbers before the id of this node that it has not given away, and whether CAF had an actor
   /// with that id. Where the last one ends.
   std::vector<std::pair<std::uint64_t, bool>> unknown_;
@@ -426,14 +444,18 @@ caf::expected<caf::message> load_content(caf::execution_unit& unit, exposed_acto
 }
 
 caf::error save_value(const std::function<caf::error(caf::serializer&)>& write,
-                      std::vector<char>& to) {
-  content_writer sink{nullptr, to};
-  return write(sink);
+                      std::vector<char>& to, value_kind kind) {
+  content_writer sink{nullptr, to, kind == value_kind::entity_state};
+  auto failed = write(sink);
+  if (!failed && sink.has_too_many_elements())
+    return caf::make_error(caf::sec::invalid_argument,
+                           "its lists have more than 65536 elements that take no bytes");
+  return failed;
 }
 
 caf::expected<std::size_t> load_value(const std::function<caf::error(caf::deserializer&)>& read,
-                                      std::span<const char> from) {
-  content_reader source{nullptr, nullptr, from};
+                                      std::span<const char> from, value_kind kind) {
+  content_reader source{nullptr, nullptr, from, kind == value_kind::entity_state};
   if (auto failed = read(source))
     return failed;
   return source.remaining();

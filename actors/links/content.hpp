@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <span>
 #include <vector>
@@ -30,12 +31,23 @@ class exposed_actors;
 [[nodiscard]] caf::expected<caf::message>
 load_content(caf::execution_unit& unit, exposed_actors& own, std::span<const char> from);
 
+enum class value_kind : std::uint8_t {
+  /// CAF's own deserializer can read it. Any node may have written it, so reading has tight limits.
+  gossiped,
+  /// Keeps every number exactly. The writer refuses what a reader with enough stack could not read.
+  entity_state,
+};
+
+/// How much stack writing the state of an entity may use.
+inline constexpr std::size_t state_writer_stack_bytes_max = std::size_t{4} << 20U;
+
 /// The same for a value, which can hold neither handles nor messages (`no_context`).
 [[nodiscard]] caf::error save_value(const std::function<caf::error(caf::serializer&)>& write,
-                                    std::vector<char>& to);
+                                    std::vector<char>& to, value_kind kind = value_kind::gossiped);
 
 /// Returns how many bytes are left over.
 [[nodiscard]] caf::expected<std::size_t>
-load_value(const std::function<caf::error(caf::deserializer&)>& read, std::span<const char> from);
+load_value(const std::function<caf::error(caf::deserializer&)>& read, std::span<const char> from,
+           value_kind kind = value_kind::gossiped);
 
 } // namespace caf_gossip

@@ -277,7 +277,8 @@ void gossiper_actor::have_done(stop_step step, const Handle& by, milliseconds li
   request(by, limit + answer_grace, what)
       .then([this, step](const Answer&...) { done(step); },
             [this, step](caf::error& why) {
-              if (step != stop_step::hand_over) // a slow application is no fault of the node
+              // A slow application is no fault of the node, but lost entity states are.
+              if (step != stop_step::hand_over || why == errc::invalid_state)
                 stop_error_ = why;
               done(step);
             });

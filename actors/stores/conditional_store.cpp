@@ -4,7 +4,7 @@
 #include <random>
 #include <utility>
 
-#include "caf_gossip/entities/slot.hpp"
+#include "caf_gossip/entities/shard.hpp"
 
 namespace caf_gossip {
 
@@ -47,7 +47,7 @@ expected<void> conditional_store::save(const std::string& type, const std::strin
   for (int attempt = 0; attempt < attempts_max; ++attempt) {
     const auto result =
         load_tags(type, {&key, 1}).and_then(single_row<write_tag>).and_then([&](write_tag current) {
-          const store_write write{key, state, current, tags(device), slot_of(key, slot_count)};
+          const store_write write{key, state, current, tags(device), shard_of(key, shard_count)};
           return single_row(write_rows(type, {&write, 1}));
         });
     if (!result)

@@ -33,4 +33,6 @@ struct entity_census {
   friend bool operator==(const entity_census&, const entity_census&) = default;
 };
 
+using entity_stats = entity_census;
+
 } // namespace caf_gossip

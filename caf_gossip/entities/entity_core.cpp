@@ -7,158 +7,197 @@ namespace caf_gossip {
 
 namespace {
 
-/// No event says that a node has joined, or that it is isolated.
-constexpr std::chrono::milliseconds look_while_joining{10};
-constexpr std::chrono::milliseconds look_for_isolation{250};
+/// No event reports that a node has joined, or that it is isolated.
+constexpr std::chrono::milliseconds join_poll{10};
+constexpr std::chrono::milliseconds isolation_poll{250};
 
 } // namespace
 
 std::vector<placement_member> entity_view::living() const {
   std::set<member_ref> active;
-  for (const auto& one : roster->members)
-    if (is_active(one.rec.status))
-      active.insert({one.rec.id, one.rec.incarnation, {}});
-  auto result = reached;
-  std::erase_if(result, [&](const auto& one) { return !active.contains(one.who); });
+  for (const auto& member : membership->members)
+    if (is_active(member.rec.status))
+      active.insert({member.rec.id, member.rec.incarnation, {}});
+  auto result = reachable;
+  std::erase_if(result, [&](const auto& entry) { return !active.contains(entry.member); });
   return result;
 }
 
-entity_core::entity_core(const entity_config& cfg, partition_policy in_partition,
-                         std::uint64_t seed)
-    : cfg_(cfg),
-      places_(cfg_, out_),
-      table_(cfg_, places_, out_),
-      mail_(seed, cfg_, places_, table_, out_),
-      side_(in_partition) {}
+entity_core::entity_core(entity_config config, partition_policy in_partition, std::uint64_t seed)
+    : config_(std::move(config)),
+      placement_(config_, actions_),
+      storage_(config_, placement_, actions_),
+      table_(config_, placement_, storage_, actions_, seed),
+      router_(seed, config_, placement_, table_, actions_),
+      partition_rule_(in_partition) {}
 
-void entity_core::follow(const entity_view& view, time_point now) {
-  const auto& roster = *view.roster;
-  const member_ref self{roster.self.id, roster.self.incarnation, {}};
-  standing next{std::nullopt, view.living(), {}, known_.may_run};
-  for (const auto& one : roster.members)
-    next.present.insert({one.rec.id, one.rec.incarnation, {}});
-  const auto is_self = [&](const placement_member& one) { return one.who == self; };
-  // Whoever comes, or comes back, does not know yet who else is there.
-  if (!view.is_joined && known_.me != self)
+// -- members --------------------------------------------------------------------------------------
+
+void entity_core::set_view(const entity_view& view, time_point now) {
+  const auto& membership = *view.membership;
+  const member_ref self{membership.self.id, membership.self.incarnation, {}};
+  standing next{std::nullopt, view.living(), {}, standing_.may_run};
+  for (const auto& member : membership.members)
+    next.present.insert({member.rec.id, member.rec.incarnation, {}});
+  const auto is_self = [&](const placement_member& entry) { return entry.member == self; };
+  // A node that joins or rejoins does not know all members yet.
+  if (!view.is_joined && standing_.self != self)
     std::erase_if(next.living, is_self);
-  if (std::any_of(next.living.begin(), next.living.end(), is_self))
-    next.me = self;
-  const bool do_others_go_on = std::ranges::any_of(
-      view.hosts, [&](const entity_census& one) { return one.member != self.id && one.has_run; });
-  if (next.me || roster.mode == node_mode::stopped)
-    next.may_run = side_.may_go_on(roster, now, do_others_go_on);
-  has_run_ = next.may_run && (has_run_ || places_.runs_any());
-  next_look_ = never;
-  if (roster.mode == node_mode::member && !next.me)
-    next_look_ = now + look_while_joining;
-  else if (next.me && side_.policy() != partition_policy::everybody)
-    next_look_ = now + look_for_isolation;
-  if (next == known_)
+  if (std::ranges::any_of(next.living, is_self))
+    next.self = self;
+  const bool do_others_run = std::ranges::any_of(
+      view.hosts, [&](const entity_stats& host) { return host.member != self.id && host.has_run; });
+  if (next.self || membership.mode == node_mode::stopped)
+    next.may_run = partition_rule_.may_go_on(membership, now, do_others_run);
+  has_run_ = next.may_run && (has_run_ || placement_.runs_any());
+  next_poll_ = never;
+  if (membership.mode == node_mode::member && !next.self)
+    next_poll_ = now + join_poll;
+  else if (next.self && partition_rule_.policy() != partition_policy::everybody)
+    next_poll_ = now + isolation_poll;
+  if (next == standing_)
     return;
-  const auto before = std::exchange(known_, std::move(next));
-  if (before.me != known_.me)
+  const auto previous = std::exchange(standing_, std::move(next));
+  if (previous.self != standing_.self)
     table_.hurry_at(never);
-  if (before.may_run != known_.may_run)
-    out_.emplace_back(entity_step::side{known_.may_run});
-  if (before.may_run != known_.may_run || before.living != known_.living)
-    places_.set_members(known_.living, known_.me, known_.may_run);
-  mail_.follow(known_.me, known_.present, now);
+  if (previous.may_run != standing_.may_run)
+    actions_.emplace_back(entity_action::report_side{standing_.may_run});
+  if (previous.may_run != standing_.may_run || previous.living != standing_.living)
+    placement_.set_members(standing_.living, standing_.self, standing_.may_run);
+  router_.set_members(standing_.self, standing_.present, now);
   settle(now);
 }
 
-void entity_core::receive(const member_ref& from, slot_message what, time_point now) {
-  places_.receive(from, std::move(what));
+void entity_core::receive(const member_ref& from, shard_message message, time_point now) {
+  placement_.receive(from, std::move(message));
   settle(now);
 }
 
-void entity_core::send(std::string key, std::unique_ptr<parcel> what, time_point now) {
-  if (!known_.may_run)
-    return table_.refuse({{std::move(key), 0, 0, 0}, std::move(what)}, stopped());
-  mail_.send(std::move(key), std::move(what), now);
+std::size_t entity_core::finish_leave() {
+  // Without a store, states end with the cluster. They stay here for the next start.
+  if (!config_.has_store() && !placement_.has_peers() && standing_.may_run)
+    return 0;
+  const auto remaining = placement_.states_not_handed_over();
+  std::size_t count = config_.tracks_changes() ? 0 : table_.unrecorded();
+  for (const auto* states : remaining)
+    for (const auto& [key, state] : *states)
+      count += state.lineage.is_acknowledged || !state.lineage.has_write_in_doubt ? 1 : 0;
+  if (config_.has_store() && !placement_.has_hosts() && standing_.may_run)
+    storage_.write_finally(remaining);
+  return count;
+}
+
+// -- messages -------------------------------------------------------------------------------------
+
+void entity_core::send(std::string key, std::unique_ptr<entity_payload> payload, time_point now) {
+  if (!standing_.may_run)
+    return table_.reject({{std::move(key), 0, 0, 0}, std::move(payload)}, stopped_error());
+  router_.send(std::move(key), std::move(payload), now);
   settle(now);
 }
 
-void entity_core::receive(entity_letter what, time_point now) {
-  if (mail_.is_own(what.head))
-    mail_.came_back(std::move(what), now);
-  else if (known_.may_run)
-    table_.receive(std::move(what), now);
+void entity_core::receive(entity_message message, time_point now) {
+  if (router_.is_own(message.header))
+    router_.requeue(std::move(message), now);
+  else if (standing_.may_run)
+    table_.receive(std::move(message), now);
   else
-    table_.refuse(std::move(what), stopped());
+    table_.reject(std::move(message), stopped_error());
   settle(now);
 }
 
-void entity_core::recalled(std::uint64_t number, time_point now) {
-  mail_.recalled(number, now);
+std::optional<std::vector<entity_message>> entity_core::recall(const message_recall& request) {
+  if (request.shards.empty() && table_.has_messages_before(request))
+    return std::nullopt;
+  return table_.recall(request);
+}
+
+void entity_core::recall_acknowledged(std::uint64_t number, time_point now) {
+  router_.recall_acknowledged(number, now);
   settle(now);
 }
 
-void entity_core::changed(const std::string& key, std::string state, time_point now) {
-  table_.changed(key, std::move(state), now);
+// -- activations ----------------------------------------------------------------------------------
+
+void entity_core::finish_turn(const std::string& key, std::optional<std::string> state,
+                              std::vector<entity_response> responses, time_point now) {
+  table_.finish_turn(key, std::move(state), std::move(responses), now);
   settle(now);
 }
 
-void entity_core::answer(const std::string& key, std::unique_ptr<parcel> what, time_point now) {
-  table_.answer(key, std::move(what), now);
+bool entity_core::cancel_passivation(const std::string& key, time_point now) {
+  const bool is_cancelled = table_.cancel_passivation(key, now);
+  settle(now);
+  return is_cancelled;
+}
+
+void entity_core::reaped(const std::string& key, std::vector<entity_message> unread,
+                         time_point now) {
+  table_.reaped(key, std::move(unread), now);
   settle(now);
 }
 
-void entity_core::ended(const std::string& key, std::vector<entity_letter> unread, time_point now) {
-  table_.ended(key, std::move(unread), now);
+// -- the store ------------------------------------------------------------------------------------
+
+void entity_core::loaded(std::vector<expected<stored_state>> rows, time_point now) {
+  table_.apply(storage_.loaded(std::move(rows), now), now);
   settle(now);
 }
 
-bool entity_core::shall_load(const std::string& key, time_point now) {
-  const bool result = table_.shall_load(key, now);
-  settle(now);
-  return result;
-}
-
-void entity_core::loaded(const std::string& key, expected<std::string> state, time_point now) {
-  table_.loaded(key, std::move(state), now);
+void entity_core::checked(const expected<std::vector<write_tag>>& tags, time_point now) {
+  table_.apply(storage_.checked(tags, now), now);
   settle(now);
 }
 
-void entity_core::saved(bool is_done, time_point now) {
-  table_.saved(is_done, now);
+void entity_core::written(const std::vector<write_result>& results, time_point now) {
+  table_.apply(storage_.written(results, now), now);
   settle(now);
 }
+
+void entity_core::unfenced(const expected<void>& result, time_point now) {
+  storage_.unfenced(result, now);
+  settle(now);
+}
+
+// -- time and queries -----------------------------------------------------------------------------
 
 void entity_core::tick(time_point now) {
-  places_.tick(now);
+  placement_.tick(now);
   table_.tick(now);
-  mail_.tick(now);
+  router_.tick(now);
   settle(now);
 }
 
 void entity_core::settle(time_point now) {
-  for (auto slots = places_.proceed(now); !slots.empty(); slots = places_.proceed(now))
-    for (const auto slot : slots)
-      table_.follow(slot, now);
+  for (auto shards = placement_.proceed(now); !shards.empty(); shards = placement_.proceed(now))
+    for (const auto shard : shards)
+      table_.update_shard(shard, now);
+  storage_.unfence(placement_.take_unfence_requests());
+  storage_.dispatch(now);
 }
 
 time_point entity_core::next_deadline() const {
-  return std::min(
-      {places_.next_deadline(), table_.next_deadline(), mail_.next_deadline(), next_look_});
+  return std::min({placement_.next_deadline(), table_.next_deadline(), storage_.next_deadline(),
+                   router_.next_deadline(), next_poll_});
 }
 
-error entity_core::stopped() const {
+error entity_core::stopped_error() const {
   return {errc::invalid_state, "no entities run on this side of a partition: "
-                                   + std::string{why_stopped(side_.policy())}};
+                                   + std::string{why_stopped(partition_rule_.policy())}};
 }
 
 bool entity_core::is_empty() const {
-  return places_.is_empty() && table_.waiting() == 0 && (mail_.is_empty() || !places_.has_hosts());
+  return placement_.is_empty() && table_.buffered() == 0
+         && (router_.is_empty() || !placement_.has_hosts());
 }
 
-entity_census entity_core::census() const {
-  entity_census result;
-  result.waiting = mail_.waiting();
-  places_.add_to(result);
+entity_stats entity_core::stats() const {
+  entity_stats result;
+  result.waiting = router_.buffered();
+  placement_.add_to(result);
   table_.add_to(result);
-  result.has_run = known_.may_run && (has_run_ || places_.runs_any());
-  if (!known_.may_run)
-    result.problem = stopped().text;
+  result.has_run = standing_.may_run && (has_run_ || placement_.runs_any());
+  result.problem = standing_.may_run ? storage_.problem() : stopped_error().text;
   return result;
 }
 

@@ -1,6 +1,9 @@
-/// Everything that one process decides about one kind of entities. Nodes and simulations run it.
+/// All decisions of one process about one entity type. Nodes and simulations run it.
+///
+/// Not thread-safe. Inputs append actions, which the shell takes and executes in order.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -12,11 +15,18 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/activation_table.hpp"
 #include "caf_gossip/entities/census.hpp"
-#include "caf_gossip/entities/entity_mail.hpp"
-#include "caf_gossip/entities/entity_table.hpp"
-#include "caf_gossip/entities/outcome.hpp"
-#include "caf_gossip/entities/placement.hpp"
+#include "caf_gossip/entities/entity_action.hpp"
+#include "caf_gossip/entities/entity_config.hpp"
+#include "caf_gossip/entities/entity_message.hpp"
+#include "caf_gossip/entities/shard.hpp"
+#include "caf_gossip/entities/shard_message.hpp"
+#include "caf_gossip/entities/shard_placement.hpp"
+#include "caf_gossip/entities/shard_router.hpp"
+#include "caf_gossip/entities/storage_queue.hpp"
+#include "caf_gossip/entities/store_records.hpp"
+#include "caf_gossip/membership/event.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"
 #include "caf_gossip/membership/snapshot.hpp"
 
@@ -24,90 +34,96 @@ namespace caf_gossip {
 
 /// What a node knows of its cluster.
 struct entity_view {
-  std::shared_ptr<const membership_snapshot> roster;
-  /// The members that answer claims, this one included.
-  std::vector<placement_member> reached;
-  /// It has heard of all that were there before it.
+  std::shared_ptr<const membership_snapshot> membership;
+  /// The members that respond to claims, including this node.
+  std::vector<placement_member> reachable;
+  /// It knows all members that were there before it.
   bool is_joined = false;
-  /// What the hosts say of themselves. Only a core that `is_stopped` reads it.
-  std::vector<entity_census> hosts{};
+  /// What the hosts report of themselves. Only a core that `is_stopped` reads it.
+  std::vector<entity_stats> hosts{};
 
-  /// Returns those of `reached` that live, and have not announced their leave.
+  /// Returns the reachable members that are alive and not leaving.
   [[nodiscard]] std::vector<placement_member> living() const;
 };
 
 class entity_core {
 public:
   /// No other process has the same `seed`.
-  entity_core(const entity_config& cfg, partition_policy in_partition, std::uint64_t seed);
+  entity_core(entity_config config, partition_policy in_partition, std::uint64_t seed);
   entity_core(const entity_core&) = delete;
   entity_core& operator=(const entity_core&) = delete;
 
   // -- members ------------------------------------------------------------------------------------
 
   /// Call it when the view has changed, and before each `tick`.
-  void follow(const entity_view& view, time_point now);
-  /// This node leaves, and loses the slots that it has after `limit`. Few slots move at a time, so
-  /// entities that wait for answers may use only the first half of that.
+  void set_view(const entity_view& view, time_point now);
+  void observe(const member_status_changed& change) { partition_rule_.observe(change); }
+  void receive(const member_ref& from, shard_message message, time_point now);
+  /// This node leaves, and has `limit` for that. Activations and responses get the first half.
   void begin_leave(duration limit, time_point now) { table_.hurry_at(now + limit / 2); }
-  /// A member has announced its leave.
-  void left(const node_id& who) { side_.left(who); }
-  void receive(const member_ref& from, slot_message what, time_point now);
+  /// The time for the leave is over. Returns how many states are neither handed over nor saved.
+  /// Without a successor, the store gets them for a last attempt.
+  [[nodiscard]] std::size_t finish_leave();
 
-  // -- letters ------------------------------------------------------------------------------------
+  // -- messages -----------------------------------------------------------------------------------
 
-  /// Somebody in this process sends to an entity.
-  void send(std::string key, std::unique_ptr<parcel> what, time_point now);
-  /// The letter of another process, or an own one that comes back.
-  void receive(entity_letter what, time_point now);
-  /// Returns what goes back to the origin, before the number of the recall does; nothing if that
-  /// has to ask again.
-  [[nodiscard]] std::optional<std::vector<entity_letter>> give_back(const letter_recall& which) {
-    if (which.slots.empty() && table_.keeps(which))
-      return std::nullopt;
-    return table_.give_back(which);
+  /// This process sends to an entity.
+  void send(std::string key, std::unique_ptr<entity_payload> payload, time_point now);
+  /// A message from another process, or an own message that has come back.
+  void receive(entity_message message, time_point now);
+  /// Returns the messages that go back to the origin before the acknowledgment; nothing if the
+  /// origin has to ask again.
+  [[nodiscard]] std::optional<std::vector<entity_message>> recall(const message_recall& request);
+  void recall_acknowledged(std::uint64_t number, time_point now);
+  /// This process is not empty until its messages so far have reached their entities, because no
+  /// other process can recall them.
+  void await_delivery(time_point now) { router_.await_delivery(now); }
+  /// The shell cannot deliver a message.
+  void reject(entity_message message, error reason) {
+    table_.reject(std::move(message), std::move(reason));
   }
-  /// This process is not empty before its letters so far have reached their entities: only it can
-  /// recall them.
-  void await_letters(time_point now) { mail_.await_letters(now); }
-  void recalled(std::uint64_t number, time_point now);
-  /// The shell cannot deliver a letter.
-  void refuse(entity_letter what, error why) { table_.refuse(std::move(what), std::move(why)); }
 
-  // -- entities that were started, and their store ------------------------------------------------
+  // -- activations, from `activate` until `reaped` ------------------------------------------------
 
-  /// An entity has this state now; an empty one if it has quit.
-  void changed(const std::string& key, std::string state, time_point now);
-  /// Keeps an answer until the copies have all changes before it.
-  void answer(const std::string& key, std::unique_ptr<parcel> what, time_point now);
-  /// Its successor gets the letters that it has not read.
-  void ended(const std::string& key, std::vector<entity_letter> unread, time_point now);
-  /// A load has had to wait. If nobody needs it any more, it is over, without `loaded`.
-  [[nodiscard]] bool shall_load(const std::string& key, time_point now);
-  /// The state is empty if the store has none.
-  void loaded(const std::string& key, expected<std::string> state, time_point now);
-  void saved(bool is_done, time_point now);
+  /// Records the new state, if it has changed (empty: the entity is deleted), and holds the
+  /// responses until all changes so far are as durable as the settings demand.
+  void finish_turn(const std::string& key, std::optional<std::string> state,
+                   std::vector<entity_response> responses, time_point now);
+  /// The activation cannot give up its state. Returns false if it has to terminate all the same.
+  [[nodiscard]] bool cancel_passivation(const std::string& key, time_point now);
+  /// A `reap` action follows.
+  void terminated(const std::string& key) { table_.terminated(key); }
+  /// The successor gets the unread messages.
+  void reaped(const std::string& key, std::vector<entity_message> unread, time_point now);
 
-  // -- time, effects and questions ----------------------------------------------------------------
+  // -- results of the store, one for each key of the action ---------------------------------------
+
+  void loaded(std::vector<expected<stored_state>> rows, time_point now);
+  void checked(const expected<std::vector<write_tag>>& tags, time_point now);
+  void written(const std::vector<write_result>& results, time_point now);
+  void unfenced(const expected<void>& result, time_point now);
+
+  // -- time, actions and queries ------------------------------------------------------------------
 
   void tick(time_point now);
   [[nodiscard]] time_point next_deadline() const;
-  [[nodiscard]] entity_outcome take_outcome() { return std::exchange(out_, {}); }
+  [[nodiscard]] std::size_t pending_actions() const { return actions_.size(); }
+  [[nodiscard]] entity_actions take_actions() { return std::exchange(actions_, {}); }
 
-  /// Returns who runs an entity, or will; nullptr if nobody can.
+  /// Returns the member that runs an entity, or will; nullptr without hosts.
   [[nodiscard]] const member_ref* owner(const std::string& key) const {
-    return places_.owner(slot_of(key, cfg_.slots));
+    return placement_.owner(shard_of(key, config_.shards));
   }
-  /// Is this node on a side of a partition that may not go on?
-  [[nodiscard]] bool is_stopped() const { return !known_.may_run; }
-  /// Nothing is lost if this process ends now, as far as it can help it.
+  /// Is this node on a side of a partition that may not keep running?
+  [[nodiscard]] bool is_stopped() const { return !standing_.may_run; }
+  /// Waiting longer would not help a leaving node to lose less.
   [[nodiscard]] bool is_empty() const;
-  [[nodiscard]] entity_census census() const;
+  [[nodiscard]] entity_stats stats() const;
 
 private:
   /// What follows from a view.
   struct standing {
-    std::optional<member_ref> me;
+    std::optional<member_ref> self;
     std::vector<placement_member> living;
     std::set<member_ref> present;
     bool may_run = true;
@@ -115,19 +131,21 @@ private:
     friend bool operator==(const standing&, const standing&) = default;
   };
 
-  [[nodiscard]] error stopped() const;
+  [[nodiscard]] error stopped_error() const;
+  /// Lets the parts react to each other until nothing changes any more.
   void settle(time_point now);
 
-  const entity_config cfg_;
-  entity_outcome out_;
-  placement places_;
-  entity_table table_;
-  entity_mail mail_;
-  partition_rule side_;
-  standing known_;
-  /// As in the census, at the last `follow`.
+  const entity_config config_;
+  entity_actions actions_;
+  shard_placement placement_;
+  storage_queue storage_;
+  activation_table table_;
+  shard_router router_;
+  partition_rule partition_rule_;
+  standing standing_;
+  /// `entity_stats::has_run` at the last `set_view`.
   bool has_run_ = false;
-  time_point next_look_ = never;
+  time_point next_poll_ = never;
 };
 
 } // namespace caf_gossip

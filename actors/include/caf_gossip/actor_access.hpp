@@ -141,7 +141,7 @@ public:
   [[nodiscard]] expected<entities_handle<Key, Handle>> entities(const std::string& kind,
                                                                 const entity_options& how = {}) {
     using all = entities_handle<Key, Handle>;
-    return add_entities(kind, {identity_in<Key>, wanted<all>(), {}, false}, how)
+    return add_entities(kind, {identity_in<Key>, wanted<all>(), {}, false, key_type_of<Key>()}, how)
         .map([](const auto& door) { return caf::actor_cast<all>(door); });
   }
   /// Returns the member that runs the entity, or will. Call `entities` before. Errors:

@@ -59,7 +59,7 @@ public:
   /// default does nothing.
   virtual expected<void> unfence(const std::string& type, std::span<const std::uint16_t> shards);
 
-  // The unconditional calls, for imports and tools. Running entities see their writes as conflicts.
+  // The unconditional calls, for imports and tools. Use them while the entity is not active.
   expected<std::string> load(const std::string& type, const std::string& key) override;
   expected<void> save(const std::string& type, const std::string& key,
                       const std::string& state) override;

@@ -14,7 +14,9 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/infer_handle.hpp>
 #include <caf/stateful_actor.hpp>
+#include <caf/typed_actor.hpp>
 
+#include "caf_gossip/bit_vector_reset.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/typed_state.hpp"
@@ -37,6 +39,10 @@ public:
   /// Does what any actor would do with the message.
   virtual caf::invoke_message_result handle(caf::mailbox_element& what) = 0;
   [[nodiscard]] virtual bool waits_for_answers() const = 0;
+  /// Is called before a state is loaded into the default-constructed one.
+  virtual void prepare_load() {}
+  /// See `entity_home`.
+  [[nodiscard]] virtual caf::strong_actor_ptr durability_barrier() { return nullptr; }
 };
 
 /// What an entity needs of its node.
@@ -48,11 +54,15 @@ public:
   virtual expected<void> restore(entity_body& who) = 0;
   virtual caf::invoke_message_result consume(entity_body& who, caf::mailbox_element& what) = 0;
   virtual void ended(entity_body& who, const caf::error& why) = 0;
+  /// Returns an actor that responds to a request of the entity when its changes are durable.
+  [[nodiscard]] virtual caf::strong_actor_ptr durability_barrier(caf::actor_system&) {
+    return nullptr;
+  }
 };
 
 /// `Actor` is a `caf::stateful_actor`.
 template <class Actor, class Key, class Make>
-class entity final : public Actor, entity_body {
+class entity final : public Actor, public entity_body {
 public:
   entity(caf::actor_config& cfg, Make make, std::shared_ptr<entity_home> home)
       : Actor(cfg), make_(std::move(make)), home_(std::move(home)) {}
@@ -86,6 +96,13 @@ private:
   [[nodiscard]] bool waits_for_answers() const override {
     return !this->awaited_responses_.empty() || !this->multiplexed_responses_.empty();
   }
+  void prepare_load() override {
+    if constexpr (portable_state<std::remove_reference_t<decltype(Actor::state)>>)
+      bit_vector_reset{}(this->state);
+  }
+  caf::strong_actor_ptr durability_barrier() override {
+    return home_->durability_barrier(this->system());
+  }
 
   Make make_;
   Key key_{};
@@ -107,9 +124,30 @@ struct entities_made_by {
       return caf::actor_cast<caf::strong_actor_ptr>(
           sys.spawn<entity<actor, Key, Make>, caf::hidden + caf::lazy_init>(make, std::move(home)));
     };
-    return {identity_in<Key>, interface_of<handle>(in), spawn,
-            portable_state<std::remove_reference_t<decltype(actor::state)>>};
+    return {identity_in<Key>,
+            interface_of<handle>(in),
+            spawn,
+            portable_state<std::remove_reference_t<decltype(actor::state)>>,
+            key_type_of<Key>(),
+            print_key<Key>};
   }
 };
+
+// -- for entities ---------------------------------------------------------------------------------
+
+/// Lets an entity continue once its changes are durable, including those that the present handler
+/// makes later: `when_durable(self).then(on_success, on_error)`, or `.await(...)` to handle no
+/// other message meanwhile. Durable means committed to the store, also with write-behind; without a
+/// store, confirmed by the replicas; without either, the end of the handler.
+///
+/// After an error the changes may or may not be durable. If `self` is no entity, it fails at once.
+template <class Self>
+[[nodiscard]] auto when_durable(Self* self) {
+  using barrier = caf::typed_actor<caf::replies_to<caf::flush_atom>::with<void>>;
+  auto* body = dynamic_cast<entity_body*>(self);
+  return self->request(
+      caf::actor_cast<barrier>(body != nullptr ? body->durability_barrier() : nullptr),
+      caf::infinite, caf::flush_atom::value);
+}
 
 } // namespace caf_gossip

@@ -5,11 +5,13 @@
 #include <chrono>
 #include <cstddef>
 #include <functional>
+#include <limits>
 #include <map>
 #include <memory>
 #include <string>
 
 #include <caf/actor_control_block.hpp>
+#include <caf/deep_to_string.hpp>
 #include <caf/fwd.hpp>
 #include <caf/replies_to.hpp>
 #include <caf/type_erased_tuple.hpp>
@@ -18,30 +20,42 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entity_store.hpp"
 #include "caf_gossip/fields.hpp"
+#include "caf_gossip/state/event.hpp"
 #include "caf_gossip/typed_state.hpp"
 
 namespace caf_gossip {
 
 struct entity_options {
-  /// An entity without messages ends after this time. Its state stays, and the next message brings
-  /// it back.
+  /// The default of `save_after`. It is no duration.
+  static constexpr std::chrono::milliseconds write_through{std::numeric_limits<int>::min()};
+
+  /// An entity without messages is passivated after this time. Its next message reactivates it.
   std::chrono::milliseconds idle{std::chrono::minutes{2}};
-  /// Messages wait at most this long at one node while their entity moves.
+  /// At one node, a message waits at most this long for its entity, and a response for the store or
+  /// the replicas.
   std::chrono::milliseconds wait{5000};
-  /// So many other members keep a copy of each state, which survives when so many die at once.
+  /// The number of replicas: a state survives when this many hosts crash at once. Write-through
+  /// needs none, and ignores it.
   std::size_t copies = 0;
-  /// A request is answered when the copies have what it has changed. Otherwise at once, and the
-  /// last changes may be lost although they were answered.
+  /// A response waits until the replicas have what the request has changed. Otherwise a crash can
+  /// lose acknowledged changes.
   bool wait_for_copies = true;
-  /// As the setting `in-partition=majority`, for this kind alone.
+  /// As the setting `in-partition=majority`, for this type alone.
   bool needs_majority = false;
-  /// Entities that are actors on this node at a time. The one that was idle longest makes room.
+  /// Activations on this node. The least recently used one is passivated to make room.
   std::size_t running_max = 100'000;
-  /// A node that has so many states of its own entities in its memory refuses new identities.
+  /// A node with this many states of its own entities in memory rejects new entity ids.
   std::size_t states_max = 10'000'000;
-  /// Gets each state `save_after` its change, and has those of idle entities instead of the memory.
+  /// Keeps the states beyond the end of the cluster, and those of passivated entities instead of
+  /// the memory. All hosts must use the same store.
   std::shared_ptr<entity_store> store{};
-  std::chrono::milliseconds save_after{1000};
+  /// By default a response waits for the commit of a `conditional_store`. A duration selects
+  /// write-behind: a change is saved this much later, and a crash can lose it. Other stores are
+  /// always write-behind, by default after one second.
+  std::chrono::milliseconds save_after = write_through;
+  /// A response that follows no change is sent without asking the store or the replicas whether
+  /// this node still owns the entity. That is faster, but may be stale after a partition or pause.
+  bool stale_reads = false;
 };
 
 /// The last message of an entity that moves or is idle, if it has a handler for it. Where the state
@@ -82,7 +96,30 @@ struct entity_kind_type {
   std::function<caf::strong_actor_ptr(caf::actor_system&, std::shared_ptr<entity_home>)> make;
   /// CAF can write and read its state.
   bool is_portable = false;
+  /// The serialized structure of the identities. Hosts must agree on it.
+  std::string key_type{};
+  /// Prints an identity that is given as bytes.
+  std::string (*print_key)(const std::string&) = nullptr;
 };
+
+[[nodiscard]] std::string
+describe_key_type(const std::function<caf::error(caf::serializer&)>& write);
+
+template <class Key>
+[[nodiscard]] std::string key_type_of() {
+  return describe_key_type([](caf::serializer& sink) {
+    Key key{};
+    return sink(key);
+  });
+}
+
+template <class Key>
+[[nodiscard]] std::string print_key(const std::string& bytes) {
+  const auto key = from_bytes<Key>({bytes.begin(), bytes.end()});
+  return key ? caf::deep_to_string(*key) : caf::deep_to_string(bytes);
+}
+
+[[nodiscard]] bool is_key_affected(const entity_states_lost& event, const byte_buffer& key);
 
 template <class Key>
 [[nodiscard]] expected<byte_buffer> identity_in(const caf::type_erased_tuple& what) {
@@ -96,5 +133,15 @@ template <class Key>
 /// Include <caf_gossip/entities.hpp> to use it.
 template <class Key, class Make>
 struct entities_made_by;
+
+// -- for subscribers of events --------------------------------------------------------------------
+
+/// Is this entity in a shard that the event names? If not, this event does not concern it. `Key`
+/// must be the key type of the event's entity type.
+template <class Key>
+[[nodiscard]] bool is_affected(const entity_states_lost& event, const Key& identity) {
+  const auto key = to_bytes(identity);
+  return key && is_key_affected(event, *key);
+}
 
 } // namespace caf_gossip

@@ -1,4 +1,5 @@
 /// One actor for each identity in the whole cluster.
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <set>
@@ -63,6 +64,7 @@ struct notes {
 caf::behavior note_for(caf::stateful_actor<notes>* self, const std::string&) {
   return {
       [self](int more) { return self->state.total += more; },
+      [](caf::flush_atom) { throw std::runtime_error{"broken"}; },
       [self](entity_ends) { return caf::make_message(caf::put_atom::value, self->state.total); },
       [self](caf::put_atom, int total) { self->state.total = total; }};
 }
@@ -257,10 +259,28 @@ BOOST_AUTO_TEST_CASE(can_be_used_by_members_that_run_none) {
 BOOST_AUTO_TEST_CASE(tell_when_states_are_lost_with_their_member) {
   run_on_all();
   const auto events = nodes[1]->subscribed();
+  const auto before = owners(1);
+  for (const auto& [id, owner] : before)
+    add(1, id);
   cut_off(2);
   world.advance(30s);
-  BOOST_REQUIRE(!events.told<entity_states_lost>().empty());
-  BOOST_TEST(events.told<entity_states_lost>().front().kind == "user");
+  const auto lost = events.told<entity_states_lost>();
+  BOOST_REQUIRE(!lost.empty());
+  BOOST_TEST(lost.front().kind == "user");
+  for (const auto& [id, owner] : before) {
+    const bool is_named = std::ranges::any_of(
+        lost, [&key = id](const entity_states_lost& event) { return is_affected(event, key); });
+    BOOST_TEST(is_named == (owner == "c" && owners(1).at(id) == "b"), id);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(report_no_loss_when_a_member_without_states_dies) {
+  run_on_all();
+  const auto events = nodes[1]->subscribed();
+  cut_off(2);
+  world.advance(30s);
+  BOOST_TEST(add(1, "anna") == 1);
+  BOOST_TEST(events.told<entity_states_lost>().empty());
 }
 
 BOOST_AUTO_TEST_CASE(answer_before_the_copies_have_it_only_if_told_so) {
@@ -367,8 +387,16 @@ BOOST_AUTO_TEST_CASE(that_fail_come_back_with_the_state_of_their_copies) {
   BOOST_TEST(add(0, "anna") == 8);
 }
 
-BOOST_AUTO_TEST_CASE(that_fail_without_copies_are_told_of) {
+BOOST_AUTO_TEST_CASE(that_fail_without_copies_keep_a_small_state) {
   run_on(0);
+  world.advance(1s);
+  BOOST_TEST(add(0, "anna", 7) == 7);
+  BOOST_TEST(!not_delivered(failure(0, caf::make_message("anna", caf::flush_atom::value))));
+  BOOST_TEST(add(0, "anna") == 8);
+}
+
+BOOST_AUTO_TEST_CASE(that_fail_without_inspect_are_told_of) {
+  users[0] = facade(0).entities<std::string>("user", note_for).value();
   world.advance(1s);
   const auto events = nodes[0]->subscribed();
   BOOST_TEST(add(0, "anna", 7) == 7);
@@ -388,6 +416,8 @@ BOOST_AUTO_TEST_CASE(keep_a_first_state_that_no_message_has_changed) {
 BOOST_AUTO_TEST_CASE(read_what_they_have_sent_to_themselves_before_they_end) {
   run_on(0, {.running_max = 1});
   world.advance(1s);
+  add(0, "bert", 0); // The first use of a shard takes longer.
+  add(0, "anna", 0);
   caf::anon_send(users[0], "anna", caf::put_atom::value);
   caf::anon_send(users[0], "bert", 1);
   BOOST_TEST(add(0, "anna", 0) == 5);

@@ -9,6 +9,7 @@ void run_entity_schedule(test::simulator& world, const options&, outcome& result
   const auto totals = test::run_entities(world, which);
   result.add("answered requests", static_cast<double>(totals.answered), "", true);
   result.add("failed requests", static_cast<double>(totals.failed), "");
+  result.add("fenced responses", static_cast<double>(totals.fenced), "");
   result.add("moves of entities", static_cast<double>(totals.moves), "");
   result.add("entities that lost changes", static_cast<double>(totals.losses), "");
 }

@@ -1,0 +1,102 @@
+/// A message for an entity as a mailbox element of CAF and as a payload of the core.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <typeinfo>
+#include <utility>
+
+#include <caf/detail/type_erased_value_impl.hpp>
+#include <caf/mailbox_element.hpp>
+#include <caf/message.hpp>
+#include <caf/type_erased_tuple.hpp>
+#include <caf/type_nr.hpp>
+
+#include "actors/entities/entity_messages.hpp"
+#include "actors/passed_message.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/entities/entity_message.hpp"
+
+namespace caf_gossip {
+
+/// Carries a message for an entity through one process without copying its values. An activation
+/// sees them without the entity id; another region sees the header in place of the id.
+class entity_envelope final : public passed_message, public entity_payload, caf::type_erased_tuple {
+public:
+  enum class addressee : std::uint8_t { region, activation };
+
+  entity_envelope(caf::mailbox_element_ptr original, bool may_be_seen)
+      : passed_message(std::move(original->sender), original->mid, {}, may_be_seen),
+        original_(std::move(original)),
+        values_(original_->content()) {
+    stages.swap(original_->stages);
+  }
+
+  [[nodiscard]] static caf::mailbox_element_ptr address(addressee to, entity_message message) {
+    auto* self = static_cast<entity_envelope*>(message.payload.release());
+    message.header.may_be_seen = self->may_be_seen();
+    self->header() = std::move(message.header);
+    self->skipped_ = to == addressee::activation ? 1 : 0;
+    return caf::mailbox_element_ptr{self};
+  }
+
+  /// Was it returned by `address`? Then `unwrap` reverses that.
+  [[nodiscard]] static bool is_envelope(const caf::mailbox_element& element) {
+    return typeid(element) == typeid(entity_envelope);
+  }
+  [[nodiscard]] static entity_message unwrap(caf::mailbox_element_ptr element) {
+    auto* self = static_cast<entity_envelope*>(element.release());
+    return {std::move(self->header()), std::unique_ptr<entity_payload>{self}};
+  }
+
+  caf::type_erased_tuple& content() override { return *this; }
+  const caf::type_erased_tuple& content() const override { return *this; }
+  caf::message move_content_to_message() override { return copy_content_to_message(); }
+  caf::message copy_content_to_message() const override { return caf::message::copy(*this); }
+
+private:
+  entity_header& header() { return *static_cast<entity_header*>(header_.get_mutable()); }
+  [[nodiscard]] bool is_header(std::size_t at) const { return at + skipped_ == 0; }
+
+  std::size_t size() const noexcept override { return values_.size() - skipped_; }
+  bool shared() const noexcept override { return values_.shared(); }
+  std::uint32_t type_token() const noexcept override {
+    auto result = caf::make_type_token();
+    for (std::size_t at = 0, end = size(); at < end; ++at)
+      result = caf::add_to_type_token(result, type(at).first);
+    return result;
+  }
+  caf::rtti_pair type(std::size_t at) const noexcept override {
+    return is_header(at) ? header_.type() : values_.type(at + skipped_);
+  }
+  const void* get(std::size_t at) const noexcept override {
+    return is_header(at) ? header_.get() : values_.get(at + skipped_);
+  }
+  void* get_mutable(std::size_t at) override {
+    return is_header(at) ? header_.get_mutable() : values_.get_mutable(at + skipped_);
+  }
+  caf::type_erased_value_ptr copy(std::size_t at) const override {
+    return is_header(at) ? header_.copy() : values_.copy(at + skipped_);
+  }
+  std::string stringify(std::size_t at) const override {
+    return is_header(at) ? header_.stringify() : values_.stringify(at + skipped_);
+  }
+  using caf::type_erased_tuple::load;
+  using caf::type_erased_tuple::save;
+  caf::error save(std::size_t at, caf::serializer& sink) const override {
+    return is_header(at) ? header_.save(sink) : values_.save(at + skipped_, sink);
+  }
+  caf::error load(std::size_t at, caf::deserializer& source) override {
+    return is_header(at) ? header_.load(source) : values_.load(at + skipped_, source);
+  }
+
+  /// A message from another node counts as unread while this lives.
+  const caf::mailbox_element_ptr original_;
+  caf::type_erased_tuple& values_;
+  caf::detail::type_erased_value_impl<entity_header> header_;
+  std::size_t skipped_ = 0;
+};
+
+} // namespace caf_gossip

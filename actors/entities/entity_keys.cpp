@@ -1,0 +1,67 @@
+// What entity_options.hpp declares about the keys of entities.
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <type_traits>
+
+#include <caf/serializer.hpp>
+
+#include "actors/links/for_each_value.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/entities/shard.hpp"
+#include "caf_gossip/entity_options.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+/// Writes the names of the types that it is given, instead of their values.
+class type_tracer final : public for_each_value<caf::serializer, type_tracer> {
+public:
+  using for_each_value::for_each_value;
+
+  caf::error begin_object(std::uint16_t&, std::string&) override { return add("object"); }
+  caf::error end_object() override { return {}; }
+  caf::error begin_sequence(std::size_t&) override { return add("list"); }
+  caf::error end_sequence() override { return {}; }
+  caf::error apply_raw(std::size_t, void*) override { return add("bytes"); }
+
+  template <class T>
+  caf::error pass_on(T&) {
+    if constexpr (std::is_integral_v<T>)
+      return add((std::is_signed_v<T> ? "int" : "uint") + std::to_string(8 * sizeof(T)));
+    else if constexpr (std::is_floating_point_v<T>)
+      return add("float" + std::to_string(8 * sizeof(T)));
+    else if constexpr (std::is_same_v<T, std::string>)
+      return add("string");
+    else
+      return add("u" + std::to_string(8 * sizeof(typename T::value_type)) + "string");
+  }
+
+  std::string names;
+
+private:
+  caf::error add(const std::string& name) {
+    constexpr std::size_t names_bytes_max = 512; // They are gossiped.
+    if (names.size() < names_bytes_max)
+      names.append(names.empty() ? "" : "+").append(name);
+    return {};
+  }
+};
+
+} // namespace
+
+std::string describe_key_type(const std::function<caf::error(caf::serializer&)>& write) {
+  type_tracer tracer;
+  (void)thrown_by([&] { (void)write(tracer); }); // Every host gets equally far.
+  return tracer.names.empty() ? "empty" : tracer.names;
+}
+
+bool is_key_affected(const entity_states_lost& event, const byte_buffer& key) {
+  const auto shard = shard_of({reinterpret_cast<const char*>(key.data()), key.size()}, shard_count);
+  return std::ranges::find(event.slots, shard) != event.slots.end();
+}
+
+} // namespace caf_gossip

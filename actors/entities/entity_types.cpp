@@ -1,0 +1,221 @@
+#include "actors/entities/entity_types.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include <caf/actor_config.hpp>
+#include <caf/event_based_actor.hpp>
+#include <caf/make_actor.hpp>
+#include <caf/message_handler.hpp>
+#include <caf/monitorable_actor.hpp>
+#include <caf/send.hpp>
+
+#include "actors/directory/actor_directory.hpp"
+#include "actors/directory/published_actor.hpp"
+#include "actors/entities/entity_messages.hpp"
+#include "actors/entities/entity_peers.hpp"
+#include "actors/entities/host_admission.hpp"
+#include "actors/entities/region_manager.hpp"
+#include "actors/entities/shard_region.hpp"
+#include "actors/entities/storage_worker.hpp"
+#include "actors/module/module.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/base/time.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/conditional_store.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+/// The handle that users hold and hosts publish. It has no mailbox, and does not terminate with an
+/// actor that is linked to it.
+class region_proxy final : public caf::monitorable_actor {
+public:
+  region_proxy(caf::actor_config& cfg, std::shared_ptr<shard_region> region)
+      : caf::monitorable_actor(cfg), region_(std::move(region)) {}
+
+  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* ctx) override {
+    region_->receive(std::move(element), ctx);
+  }
+  [[nodiscard]] std::set<std::string> message_types() const override {
+    return region_->type().interface;
+  }
+  [[nodiscard]] const char* name() const override { return "caf_gossip.region_proxy"; }
+
+private:
+  const std::shared_ptr<shard_region> region_;
+};
+
+expected<void> check_entity_options(const config& node, const std::string& name,
+                                    const entity_kind_type& type, const entity_options& options) {
+  const auto invalid = [&](const std::string& text) {
+    return fail(errc::invalid_argument, "entity type " + in_quotes(name) + ": " + text);
+  };
+  if (name.empty() || !check_actor_name(name) || !check_actor_name(region_name(name)))
+    return invalid("the name must have 1 to 242 bytes and no control characters");
+  if (options.idle.count() <= 0 || options.wait.count() <= 0
+      || (options.save_after.count() < 0 && options.save_after != entity_options::write_through))
+    return invalid("`idle` and `wait` must be 1ms or more, and `save_after` 0ms or more");
+  if (constexpr auto least = 2 * shard_placement::batch_bytes;
+      type.make && node.actors_message_bytes_max < least)
+    return invalid("a host needs a gossip.actors-message-bytes-max of " + std::to_string(least)
+                   + " or more");
+  if (options.running_max == 0 || options.states_max == 0)
+    return invalid("`running_max` and `states_max` must be 1 or more");
+  if (type.make && !type.is_portable && (options.copies > 0 || options.store))
+    return invalid("`copies` and `store` need a state that has an `inspect`");
+  return {};
+}
+
+/// A node that only sends must fit the hosts that it knows.
+expected<void> check_against_hosts(caf::actor_system& sys, actor_directory& directory,
+                                   const std::string& name, const entity_kind_type& type) {
+  if (type.make || directory.index().find(region_name(name))->empty())
+    return {};
+  return directory.find(region_name(name), type.interface).and_then([&](const auto&) {
+    return type.key_type.empty() ? expected<void>{}
+                                 : check_key_type(cluster::of(sys), directory, name, type.key_type);
+  });
+}
+
+std::optional<host_profile> profile_of(const shard_region& region, const entity_options& options) {
+  if (!region.type().make)
+    return std::nullopt;
+  const auto* conditional = dynamic_cast<const conditional_store*>(options.store.get());
+  return host_profile{region.type().key_type, region.config().store,
+                      conditional != nullptr ? conditional->identity() : "",
+                      printable(region.config().store_name)};
+}
+
+void receive_control(caf::event_based_actor* gate, actor_directory& directory,
+                     const control_header& header, shard_message message) {
+  if (const auto region = directory.entities().find(header.type))
+    return region->drive(gate->context(), [&](entity_core& core, time_point now) {
+      core.receive(header.from, std::move(message), now);
+    });
+  const auto view = current_entity_view(gate->system(), header.type);
+  const auto gates = directory.index().find(gate_name);
+  const auto sender = std::ranges::find_if(
+      *gates, [&](const auto& listed) { return listed->member.id == header.from.id; });
+  const auto& self = view.membership->self;
+  if (auto response = shard_placement::respond_without_shards(header.from, message, view.living());
+      response && sender != gates->end())
+    send_control(**sender, header.type,
+                 {{self.id, self.incarnation, {}}, header.from, std::move(*response)},
+                 gate->context());
+}
+
+} // namespace
+
+expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const std::string& name,
+                                                  entity_kind_type type,
+                                                  const entity_options& options) {
+  auto& module = *cluster_module::of(sys);
+  if (const auto valid = check_entity_options(*module.status(), name, type, options).and_then([&] {
+        return check_against_hosts(sys, *module.directory(), name, type);
+      });
+      !valid)
+    return tl::unexpected<error>{valid.error()};
+  const std::lock_guard guard{mutex_};
+  if (const auto known = types_.find(name); known != types_.end()) {
+    if (type.make)
+      return fail(errc::already_started,
+                  "this node already has the entity type " + in_quotes(name));
+    return check_interface(name, known->second.region->type().interface, type.interface).map([&] {
+      return known->second.proxy;
+    });
+  }
+  const auto region = std::make_shared<shard_region>(sys, name, std::move(type), options);
+  const auto worker = region->config().has_store() ? spawn_storage_worker(sys) : caf::actor{};
+  caf::actor_config cfg;
+  auto proxy = caf::make_actor<region_proxy, caf::strong_actor_ptr>(sys.next_actor_id(), sys.node(),
+                                                                    &sys, cfg, region);
+  const auto manager = sys.spawn<region_manager, caf::hidden + caf::lazy_init>(
+      region, proxy, profile_of(*region, options));
+  region->open({proxy, manager, worker});
+  // So `owner` knows the hosts at once.
+  region->refresh(current_entity_view(sys, name), nullptr);
+  types_.emplace(name, entry{region, proxy, manager});
+  module.add(manager);
+  if (worker)
+    module.add(worker);
+  caf::anon_send(manager, caf::tick_atom::value);
+  return proxy;
+}
+
+std::shared_ptr<shard_region> entity_types::find(const std::string& name) const {
+  const std::lock_guard guard{mutex_};
+  const auto found = types_.find(name);
+  return found == types_.end() ? nullptr : found->second.region;
+}
+
+std::vector<entity_types::entry> entity_types::all() const {
+  std::vector<entry> result;
+  const std::lock_guard guard{mutex_};
+  result.reserve(types_.size());
+  for (const auto& [name, known] : types_)
+    result.push_back(known);
+  return result;
+}
+
+expected<void> entity_types::finish_leave(caf::execution_unit* ctx) const {
+  std::string counts;
+  for (const auto& known : all())
+    if (const auto count = known.region->finish_leave(ctx); count > 0)
+      counts += (counts.empty() ? "" : ", ") + std::to_string(count) + " of type "
+                + in_quotes(known.region->name());
+  if (counts.empty())
+    return {};
+  return fail(errc::invalid_state,
+              "the node has stopped, but entity states were neither handed over nor saved: "
+                  + counts
+                  + "; a leave needs another host or a working store, and enough "
+                    "gossip.leave-timeout");
+}
+
+void entity_types::clear() {
+  std::map<std::string, entry> released;
+  const std::lock_guard guard{mutex_};
+  released.swap(types_);
+}
+
+caf::message_handler entity_handlers(caf::event_based_actor* gate,
+                                     const std::weak_ptr<actor_directory>& directory) {
+  const auto receive = [=](const control_header& header, shard_message message) {
+    if (const auto found = directory.lock(); found && cluster_module::of(gate->system()) != nullptr)
+      receive_control(gate, *found, header, std::move(message));
+  };
+  const auto receive_bare = [receive](const control_header& header, shard_message message) {
+    add_legacy_lineages(message);
+    receive(header, std::move(message));
+  };
+  const auto region_of = [directory](const control_header& header) {
+    const auto found = directory.lock();
+    return found ? found->entities().find(header.type) : nullptr;
+  };
+  using header_ref = const control_header&;
+  return {
+      [=](header_ref header, extended_shard_message& x) { receive(header, std::move(x.message)); },
+      [=](header_ref header, const message_recall& request) {
+        if (const auto region = region_of(header))
+          region->recall(request, gate->current_sender(), gate->context());
+      },
+      [=](header_ref header, recall_ack ack) {
+        if (const auto region = region_of(header))
+          region->drive(gate->context(), [&](entity_core& core, time_point now) {
+            core.recall_acknowledged(ack.number, now);
+          });
+      },
+      [=](header_ref header, shard_change& x) { receive_bare(header, std::move(x)); },
+      [=](header_ref header, replica_ack& x) { receive_bare(header, std::move(x)); },
+      [=](header_ref header, shard_claim& x) { receive_bare(header, std::move(x)); },
+      [=](header_ref header, shard_grant& x) { receive_bare(header, std::move(x)); },
+      [=](header_ref header, shard_snapshots& x) { receive_bare(header, std::move(x)); },
+      [=](header_ref header, const shard_echo& x) { receive_bare(header, x); }};
+}
+
+} // namespace caf_gossip

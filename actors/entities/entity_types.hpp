@@ -1,0 +1,53 @@
+/// The entity types that this node hosts or sends to, with their regions.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include <caf/actor.hpp>
+#include <caf/fwd.hpp>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entity_options.hpp"
+
+namespace caf_gossip {
+
+class actor_directory;
+class shard_region;
+
+/// Thread-safe.
+class entity_types {
+public:
+  struct entry {
+    std::shared_ptr<shard_region> region;
+    /// Takes messages for entities.
+    caf::strong_actor_ptr proxy;
+    /// A `region_manager`.
+    caf::actor manager;
+  };
+
+  /// Returns the proxy. Errors: those of `actor_access::entities`.
+  expected<caf::strong_actor_ptr> add(caf::actor_system& sys, const std::string& name,
+                                      entity_kind_type type, const entity_options& options);
+  /// Returns nullptr if there is none.
+  [[nodiscard]] std::shared_ptr<shard_region> find(const std::string& name) const;
+  [[nodiscard]] std::vector<entry> all() const;
+  /// The time for handing shards over has ended. Errors: invalid_state, with the number of states
+  /// of each type that were neither handed over nor saved.
+  [[nodiscard]] expected<void> finish_leave(caf::execution_unit* ctx) const;
+  /// Releases all types when the module stops.
+  void clear();
+
+private:
+  mutable std::mutex mutex_;
+  std::map<std::string, entry> types_;
+};
+
+/// The handlers of a node's `caf.gate` for control messages about entities.
+[[nodiscard]] caf::message_handler entity_handlers(caf::event_based_actor* gate,
+                                                   const std::weak_ptr<actor_directory>& directory);
+
+} // namespace caf_gossip

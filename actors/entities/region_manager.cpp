@@ -1,0 +1,111 @@
+#include "actors/entities/region_manager.hpp"
+
+#include <chrono>
+#include <utility>
+
+#include "actors/directory/actor_directory.hpp"
+#include "actors/directory/published_actor.hpp"
+#include "actors/entities/entity_messages.hpp"
+#include "actors/entities/entity_peers.hpp"
+#include "actors/module/module.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/base/time.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+constexpr std::chrono::milliseconds handoff_poll{5};
+/// A host's profile may arrive after its region, and no event announces it.
+constexpr std::chrono::milliseconds admission_poll{20};
+
+} // namespace
+
+region_manager::region_manager(caf::actor_config& cfg, std::shared_ptr<shard_region> region,
+                               caf::strong_actor_ptr proxy, std::optional<host_profile> profile)
+    : caf::event_based_actor(cfg),
+      node_(cluster::of(system())),
+      region_(std::move(region)),
+      proxy_(std::move(proxy)) {
+  if (profile)
+    admission_.emplace(node_, *cluster_module::of(system())->directory(), region_->name(),
+                       std::move(*profile), region_->type().interface);
+}
+
+void region_manager::on_exit() {
+  std::exchange(region_, nullptr)->close();
+  proxy_ = nullptr;
+  handoff_promises_.clear();
+}
+
+caf::behavior region_manager::make_behavior() {
+  node_.subscribe<member_status_changed, startup, shutdown, state_received>(this);
+  (void)node_.watch(gate_name, this);
+  (void)node_.watch(region_name(region_->name()), this);
+  return {
+      [this](const member_status_changed& change) {
+        region_->decide([&](entity_core& core, time_point) { core.observe(change); });
+        refresh();
+      },
+      [this](const startup&) { refresh(); },
+      [this](const shutdown&) { refresh(); },
+      [this](const state_received&) { refresh(); },
+      [this](const actor_up&) { refresh(); },
+      [this](const actor_down&) { refresh(); },
+      [this](caf::timespan when, caf::atom_value message) {
+        scheduled_send(this, time_point{when}, message);
+      },
+      [this](caf::tick_atom) { refresh(); },
+      [this](caf::join_atom) {
+        is_polling_admission_ = false;
+        refresh();
+      },
+      [this](const hand_over&) { return begin_handoff(); },
+      [this](caf::flush_atom) { poll_handoff(); },
+      [this](caf::update_atom) { publish_stats(); },
+  };
+}
+
+void region_manager::refresh() {
+  auto view = current_entity_view(system(), region_->name());
+  if (admission_) {
+    const auto previous_problem = admission_->problem();
+    if (!admission_->update(view, proxy_, is_leaving())
+        && !std::exchange(is_polling_admission_, true))
+      delayed_send(this, admission_poll, caf::join_atom::value);
+    if (const auto& problem = admission_->problem();
+        !problem.empty() && problem != previous_problem)
+      region_->warn(problem);
+  }
+  region_->refresh(std::move(view), context());
+}
+
+caf::result<void> region_manager::begin_handoff() {
+  const auto incarnation = node_.self().incarnation;
+  if (std::exchange(leaving_, incarnation) != incarnation)
+    region_->begin_leave(cluster_module::of(system())->status()->leave_timeout, context());
+  else // The first round must not wait for these, because draining the peers comes after it.
+    region_->drive(context(), [](entity_core& core, time_point now) { core.await_delivery(now); });
+  if (handoff_promises_.empty())
+    send(this, caf::flush_atom::value);
+  refresh();
+  return handoff_promises_.emplace_back(make_response_promise<void>());
+}
+
+void region_manager::poll_handoff() {
+  if (is_leaving() && !region_->is_empty())
+    return delayed_send(this, handoff_poll, caf::flush_atom::value);
+  for (auto& promise : std::exchange(handoff_promises_, {}))
+    fulfil(promise);
+}
+
+void region_manager::publish_stats() {
+  auto stats = region_->stats();
+  if (admission_ && !admission_->problem().empty())
+    stats.problem = admission_->problem();
+  auto bytes = to_bytes(stats).value_or(byte_buffer{});
+  if (node_.get_map_state(entity_stats_key, region_->name()).value_or(std::nullopt) != bytes)
+    (void)node_.set_map_state(entity_stats_key, region_->name(), std::move(bytes));
+}
+
+} // namespace caf_gossip

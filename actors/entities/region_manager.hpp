@@ -1,0 +1,51 @@
+/// The actor that tells a shard region about members and time, and publishes what others must know.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <caf/behavior.hpp>
+#include <caf/event_based_actor.hpp>
+
+#include "actors/entities/host_admission.hpp"
+#include "actors/entities/shard_region.hpp"
+#include "actors/error.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/entities/host_profile.hpp"
+
+namespace caf_gossip {
+
+/// Responds to `hand_over` when the region is empty. Closes the region when it terminates.
+class region_manager final : public caf::event_based_actor {
+public:
+  /// `profile` is set on hosts.
+  region_manager(caf::actor_config& cfg, std::shared_ptr<shard_region> region,
+                 caf::strong_actor_ptr proxy, std::optional<host_profile> profile);
+
+  void on_exit() override;
+  [[nodiscard]] const char* name() const override { return "caf_gossip.region_manager"; }
+
+protected:
+  caf::behavior make_behavior() override;
+
+private:
+  [[nodiscard]] bool is_leaving() const { return leaving_ == node_.self().incarnation; }
+  void refresh();
+  caf::result<void> begin_handoff();
+  void poll_handoff();
+  void publish_stats();
+
+  cluster node_;
+  std::shared_ptr<shard_region> region_;
+  caf::strong_actor_ptr proxy_;
+  std::optional<host_admission> admission_;
+  bool is_polling_admission_ = false;
+  /// The incarnation of this node that leaves. The node may start again.
+  std::optional<std::uint64_t> leaving_;
+  std::vector<void_promise> handoff_promises_;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,77 @@
+#include "actors/entities/state_codec.hpp"
+
+#include <pthread.h>
+
+#include <cstddef>
+#include <vector>
+
+#include <caf/actor_system_config.hpp>
+#include <caf/sec.hpp>
+
+#include "actors/links/content.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+/// 64 times what the writer may use. Only the pages that are touched take memory.
+constexpr std::size_t large_stack_bytes = 64 * state_writer_stack_bytes_max;
+
+void call_on_large_stack(std::function<void()> call) {
+  const auto run = [](void* argument) -> void* {
+    (*static_cast<std::function<void()>*>(argument))();
+    return nullptr;
+  };
+  pthread_attr_t attributes{};
+  if (::pthread_attr_init(&attributes) != 0)
+    return;
+  if (pthread_t thread{}; ::pthread_attr_setstacksize(&attributes, large_stack_bytes) == 0
+                          && ::pthread_create(&thread, &attributes, run, &call) == 0)
+    ::pthread_join(thread, nullptr);
+  ::pthread_attr_destroy(&attributes);
+}
+
+} // namespace
+
+expected<std::string> save_state(const std::function<caf::error(caf::serializer&)>& write) {
+  std::vector<char> bytes;
+  bytes.reserve(256); // Most states are small.
+  caf::error failure;
+  if (const auto thrown =
+          thrown_by([&] { failure = save_value(write, bytes, value_kind::entity_state); }))
+    return fail(errc::invalid_argument, "the state's `inspect` has thrown: " + *thrown);
+  if (failure == caf::sec::no_context)
+    return fail(errc::invalid_argument,
+                "the state cannot be serialized, because it holds an actor handle or a message; "
+                "publish the actor, and keep its name instead");
+  if (failure)
+    return fail(errc::invalid_argument,
+                "the state cannot be serialized: " + caf::actor_system_config::render(failure));
+  return std::string(bytes.begin(), bytes.end());
+}
+
+expected<void> load_state(const std::function<caf::error(caf::deserializer&)>& read,
+                          std::string_view bytes) {
+  std::string problem;
+  bool is_too_deep = false;
+  const auto attempt = [&] {
+    caf::expected<std::size_t> left{std::size_t{0}};
+    const auto thrown =
+        thrown_by([&] { left = load_value(read, bytes, value_kind::entity_state); });
+    is_too_deep = !left && left.error() == caf::sec::invalid_argument;
+    problem = thrown      ? "its `inspect` has thrown: " + *thrown
+              : !left     ? caf::actor_system_config::render(left.error())
+              : *left > 0 ? std::to_string(*left) + " bytes are left over"
+                          : "";
+  };
+  attempt();
+  if (is_too_deep)
+    call_on_large_stack(attempt);
+  if (problem.empty())
+    return {};
+  return fail(errc::invalid_argument, "a state of " + std::to_string(bytes.size())
+                                          + " bytes is of another type: " + problem);
+}
+
+} // namespace caf_gossip

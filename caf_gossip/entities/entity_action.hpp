@@ -1,0 +1,136 @@
+/// What the core of an entity type asks its shell to do.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/base/member_ref.hpp"
+#include "caf_gossip/entities/entity_message.hpp"
+#include "caf_gossip/entities/shard.hpp"
+#include "caf_gossip/entities/shard_message.hpp"
+#include "caf_gossip/entities/store_records.hpp"
+
+namespace caf_gossip {
+
+/// Identifies an activation until it has terminated, so the shell needs no second table of keys.
+/// Indexes count from 0 and are reused.
+using activation_index = std::uint32_t;
+
+enum class loss_cause : std::uint8_t {
+  /// The owner and the replicas are gone.
+  members_gone,
+  /// A merge has dropped one of two diverged states.
+  split_brain,
+  /// The store has a state that another owner wrote.
+  write_conflict,
+};
+
+namespace entity_action {
+
+struct send_control {
+  member_ref from;
+  member_ref to;
+  shard_message message;
+};
+
+struct forward {
+  member_ref to;
+  entity_message message;
+};
+
+/// Must not overtake forwarded messages.
+struct recall {
+  member_ref from;
+  message_recall request;
+};
+
+/// No entity has seen the message, and none will.
+struct reject {
+  entity_message message;
+  error reason;
+};
+
+/// The state is empty for a new entity.
+struct activate {
+  std::string key;
+  std::string state;
+  activation_index index = 0;
+};
+
+struct deliver {
+  entity_message message;
+  activation_index index = 0;
+};
+
+/// The activation is to terminate, after its pending work unless `at_once`.
+struct passivate {
+  std::string key;
+  bool at_once = false;
+  activation_index index = 0;
+};
+
+/// Follows the last `deliver` for a terminated activation. Call `reaped`.
+struct reap {
+  std::string key;
+  activation_index index = 0;
+};
+
+/// With a failure, the requester gets that error instead of the response.
+struct respond {
+  std::unique_ptr<entity_payload> payload;
+  std::optional<error> failure{};
+};
+
+/// Call `loaded`.
+struct load {
+  std::vector<std::string> keys;
+};
+
+/// Reads only the tags. Call `checked`.
+struct check {
+  std::vector<std::string> keys;
+};
+
+/// Call `written`, unless `is_final`: the node has stopped and no longer needs the results.
+struct write {
+  std::vector<store_write> writes;
+  bool is_final = false;
+};
+
+/// Call `unfenced`.
+struct unfence {
+  std::vector<shard_id> shards;
+};
+
+struct report_loss {
+  std::vector<shard_id> shards;
+  loss_cause cause = loss_cause::members_gone;
+  /// The entity, if only one is affected.
+  std::optional<std::string> key{};
+};
+
+/// For the log: a problem of the store or, with a key, of one entity.
+struct warn {
+  std::string text;
+  std::optional<std::string> key{};
+};
+
+/// This side of a partition has to stop, or may run again.
+struct report_side {
+  bool may_run = false;
+};
+
+using any = std::variant<send_control, forward, recall, reject, activate, deliver, passivate, reap,
+                         respond, load, check, write, unfence, report_loss, warn, report_side>;
+
+} // namespace entity_action
+
+/// To be executed in order.
+using entity_actions = std::vector<entity_action::any>;
+
+} // namespace caf_gossip

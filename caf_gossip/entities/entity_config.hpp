@@ -1,0 +1,45 @@
+/// The settings of one entity type on one node.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/shard.hpp"
+
+namespace caf_gossip {
+
+/// The values travel in host profiles: append only.
+enum class store_kind : std::uint8_t { none = 0, unconditional = 1, conditional = 2 };
+
+/// docs/entities.md explains the settings that users choose.
+struct entity_config {
+  duration idle = std::chrono::minutes{2};
+  duration wait = std::chrono::seconds{5};
+  /// Must be 0 in write-through mode.
+  std::size_t replicas = 0;
+  bool wait_for_replicas = true;
+  store_kind store = store_kind::none;
+  /// Names the store in errors.
+  std::string store_name = "the store";
+  /// The delay of write-behind. Nothing selects write-through, which needs a conditional store.
+  std::optional<duration> save_after{};
+  bool stale_reads = false;
+  std::size_t running_max = 100'000;
+  std::size_t states_max = 10'000'000;
+  /// Messages buffered at their origin; and messages and responses buffered at an owner.
+  std::size_t buffered_max = 100'000;
+  /// Equal on all members, and at most `shard_count`.
+  std::size_t shards = shard_count;
+
+  [[nodiscard]] bool has_store() const { return store != store_kind::none; }
+  [[nodiscard]] bool is_write_through() const { return has_store() && !save_after; }
+  [[nodiscard]] bool waits_for_replicas() const { return replicas > 0 && wait_for_replicas; }
+  /// Does the core need each change and each response of an activation?
+  [[nodiscard]] bool tracks_changes() const { return has_store() || replicas > 0; }
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,50 @@
+/// Messages for entities and their responses. The core routes them without looking inside.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "caf_gossip/entities/shard.hpp"
+
+namespace caf_gossip {
+
+/// The shell's representation of a message or a response.
+class entity_payload {
+public:
+  virtual ~entity_payload() = default;
+};
+
+struct entity_header {
+  /// The entity id as bytes.
+  std::string key;
+  /// The sending process, and the message's sequence number there.
+  std::uint64_t origin = 0;
+  std::uint64_t number = 0;
+  /// Nanoseconds on the origin's clock. The origin buffers the message until then.
+  std::int64_t deadline = 0;
+  /// For the shell: another actor has delegated the message.
+  bool may_be_seen = false;
+};
+
+struct entity_message {
+  entity_header header;
+  std::unique_ptr<entity_payload> payload;
+};
+
+struct entity_response {
+  std::unique_ptr<entity_payload> payload;
+  /// Waits for the store's commit and for the replicas, whatever the settings say.
+  bool is_barrier = false;
+};
+
+/// A process asks for its messages that are still buffered for these shards. `number` is
+/// acknowledged after them. Without shards, it is acknowledged once no earlier message is buffered.
+struct message_recall {
+  std::uint64_t origin = 0;
+  std::uint64_t number = 0;
+  std::vector<shard_id> shards;
+};
+
+} // namespace caf_gossip

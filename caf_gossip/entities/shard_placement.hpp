@@ -1,0 +1,312 @@
+/// Decides which shards of one entity type this member owns, and keeps their states and replicas.
+///
+/// All members compute the same owner from the same membership view. Views differ for moments, so a
+/// new owner starts only when every living member that it or they know has granted its claim. An
+/// owner hands a shard over only when its own view names the claimant. So two members with a living
+/// member in common never run the same shard. Rules: docs/protocol/entities.md.
+///
+/// A shard goes through these phases on its owner:
+///
+///     wanted -> claimed -> owned: unreplicated -> unconfirmed -> running -> draining
+///
+/// A change of replicas makes a running shard unreplicated and unconfirmed again.
+///
+/// Invariants (see `holds_invariants`):
+/// * A shard is at most one of claimed and owned, and at most one of running and draining.
+/// * Running, unreplicated, unconfirmed and announcing shards are owned.
+/// * A draining shard that is not owned is *revoked*: another member may already run it.
+/// * The last owner keeps its states until a successor is confirmed to have started from them.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "caf_gossip/base/member_ref.hpp"
+#include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/census.hpp"
+#include "caf_gossip/entities/entity_action.hpp"
+#include "caf_gossip/entities/entity_config.hpp"
+#include "caf_gossip/entities/shard.hpp"
+#include "caf_gossip/entities/shard_message.hpp"
+#include "caf_gossip/entities/state_lineage.hpp"
+
+namespace caf_gossip {
+
+/// A living member as this node sees it, without its address. Suspects count as living.
+struct placement_member {
+  member_ref member;
+  /// It may own shards. A leaving member may not.
+  bool is_host = false;
+  /// It runs 7245f65, and so writes to the store without conditions.
+  bool is_legacy = false;
+
+  friend bool operator==(const placement_member&, const placement_member&) = default;
+};
+
+class shard_placement {
+public:
+  /// Shards that a rebalance migrates to one member at a time, so that most entities keep running.
+  /// The shards of a host that leaves or is gone are all claimed at once.
+  static constexpr std::size_t migrating_max = 128;
+  /// A message with states is sent when it has this many bytes. A shard is never split.
+  static constexpr std::size_t batch_bytes = std::size_t{1} << 20U;
+  /// Batches of states in transit to one member.
+  static constexpr std::size_t window_batches = 8;
+  /// Messages from members that this node does not know yet. Older ones are dropped and resent.
+  static constexpr std::size_t early_max = 64;
+  /// The length of `shard_content::history`.
+  static constexpr std::size_t history_max = 4;
+  /// The first activation in a shard waits at most this long until all members know of the use.
+  static constexpr std::chrono::milliseconds announce_limit{250};
+
+  /// `config` and `actions` must outlive this object.
+  shard_placement(const entity_config& config, entity_actions& actions);
+
+  /// Responds for a member that does not know this entity type. `members` is that member's view.
+  [[nodiscard]] static std::optional<shard_message>
+  respond_without_shards(const member_ref& from, const shard_message& message,
+                         const std::vector<placement_member>& members);
+
+  // -- inputs; call `proceed` after them ----------------------------------------------------------
+
+  /// `members` are all living members, and include `self` once this node has joined. `may_run` is
+  /// false on a side of a partition that has to stop.
+  void set_members(const std::vector<placement_member>& members,
+                   const std::optional<member_ref>& self, bool may_run);
+  void receive(const member_ref& from, shard_message message);
+  /// A message or response waits for this shard, so it goes before other shards.
+  void prioritize(shard_id shard);
+  /// Tells all members that a crash of this member can lose changes of a running shard from now on.
+  /// Returns false until they know.
+  bool announce_use(shard_id shard, time_point now);
+  /// Sets and replicates a state of a running or draining shard.
+  void set_state(shard_id shard, const std::string& key, std::string bytes, state_lineage lineage);
+  void erase_state(shard_id shard, const std::string& key);
+  /// Replicates a change without effect. Its acknowledgment proves that the replicas know of no
+  /// later owner.
+  void probe_replicas(shard_id shard);
+  /// A draining shard has no activations and no buffered responses left.
+  void drained(shard_id shard);
+  /// The store accepts unconditional writes to these shards now.
+  void unfenced(const std::vector<shard_id>& shards);
+  void tick(time_point now);
+
+  /// Sends what follows from the inputs. Returns the shards whose phase or replicas have advanced.
+  [[nodiscard]] std::vector<shard_id> proceed(time_point now);
+  /// Returns the shards that wait for `unfenced`, each once.
+  [[nodiscard]] std::vector<shard_id> take_unfence_requests() {
+    return std::exchange(unfence_requests_, {});
+  }
+  [[nodiscard]] time_point next_deadline() const;
+
+  // -- queries ------------------------------------------------------------------------------------
+
+  /// Returns the member that should own the shard; nullptr without hosts.
+  [[nodiscard]] const member_ref* owner(shard_id shard) const;
+  [[nodiscard]] bool runs_any() const { return phases_.running.any(); }
+  [[nodiscard]] bool has_hosts() const { return !view_.hosts.empty(); }
+  [[nodiscard]] bool has_peers() const { return !peers_.empty(); }
+  [[nodiscard]] bool is_running(shard_id shard) const { return phases_.running[shard]; }
+  [[nodiscard]] bool is_draining(shard_id shard) const { return phases_.draining[shard]; }
+  [[nodiscard]] bool is_revoked(shard_id shard) const {
+    return phases_.draining[shard] && !phases_.owned[shard];
+  }
+  [[nodiscard]] const shard_content& content(shard_id shard) const {
+    return shards_[shard].content;
+  }
+  /// Returns nullptr if there is none. Changes through the pointer are not replicated.
+  [[nodiscard]] entity_state* find_state(shard_id shard, const std::string& key);
+  /// Do all replicas have this many changes, and do all members know the replicas?
+  [[nodiscard]] bool is_replicated(shard_id shard, std::uint64_t changes) const;
+  /// This member owns no shards, and keeps no states that another host can still take over.
+  [[nodiscard]] bool is_empty() const;
+  /// Returns the states that no successor is known to have.
+  [[nodiscard]] std::vector<const entity_states*> states_not_handed_over() const;
+  void add_to(entity_stats& stats) const;
+
+private:
+  struct replica {
+    member_ref member;
+    /// The first change that it lacks; 0 = it needs a snapshot.
+    std::uint64_t next = 0;
+  };
+
+  /// Why this member has the content of a shard.
+  enum class role : std::uint8_t {
+    /// Another member is responsible for the content.
+    none,
+    replica,
+    /// It owns or owned the shard, and no successor is known to have started from the content.
+    source,
+    /// The content is obsolete, and is dropped when the shard has drained.
+    obsolete,
+  };
+
+  struct shard_entry {
+    shard_content content;
+    role held_as = role::none;
+    /// The number of the pending claim, and of the claim that made this member the owner.
+    std::uint32_t claim = 0;
+    std::uint32_t won_by = 0;
+    /// The newest version that any member has reported, and whether its owner never used the shard.
+    shard_version newest;
+    bool is_newest_unused = false;
+    /// The first version that only the present replicas have.
+    shard_version replicated_since;
+    /// The changes of the own epoch that all replicas had. No later change was acknowledged.
+    std::uint64_t replicated_changes = 0;
+    std::vector<replica> replicas;
+  };
+
+  /// States that the newest owner did not start from, and the claim that they were last sent for.
+  struct orphans {
+    entity_states states;
+    member_ref sent_to;
+    std::uint32_t claim = 0;
+  };
+
+  struct peer {
+    member_ref member;
+    bool is_legacy = false;
+    /// The own claims that were sent to it, and that it has granted.
+    shard_set asked;
+    shard_set granted;
+    /// Its replicas that lack changes, and those of them that need a snapshot.
+    shard_set lagging;
+    shard_set needs_snapshot;
+    /// The numbers of the snapshot batches in transit, and the bytes granted since the last echo.
+    std::deque<std::uint32_t> snapshots_in_transit;
+    std::size_t granted_bytes = 0;
+    /// The pending echo (0 = none), and the claims and replicas without progress since then.
+    std::uint32_t echo = 0;
+    /// When that echo is repeated. The interval doubles, so that a slow member can catch up.
+    time_point echo_due{};
+    duration echo_interval{};
+    shard_set unanswered;
+    shard_set stalled;
+    /// Its claims that are not granted yet, and the members that it knows.
+    std::map<shard_id, claimed_shard> pending_claims;
+    std::vector<std::uint64_t> known_members;
+  };
+
+  struct view {
+    std::optional<member_ref> self;
+    bool may_run = false;
+    /// Of all members, sorted.
+    std::vector<std::uint64_t> hashes;
+    /// With the hashes of their ids.
+    std::vector<std::pair<member_ref, std::uint64_t>> hosts;
+    /// The wanted owner of each shard, as an index into `hosts`.
+    std::vector<std::uint32_t> owners;
+  };
+
+  struct phases {
+    shard_set wanted;
+    /// Wanted shards whose last owner is no host any more.
+    shard_set abandoned;
+    shard_set prioritized;
+    shard_set claimed;
+    shard_set owned;
+    shard_set unreplicated;
+    shard_set unconfirmed;
+    shard_set running;
+    shard_set draining;
+    /// Owned shards that were announced as used, and those whose announcement is not confirmed.
+    shard_set used;
+    shard_set announcing;
+    /// Shards that a legacy member claims: the store is being unfenced, or has been.
+    shard_set unfencing;
+    shard_set unfenced;
+  };
+
+  [[nodiscard]] bool holds_invariants() const;
+  void choose_owners(const view& previous);
+  [[nodiscard]] peer* find_peer(const member_ref& member);
+  void send(const peer& to, shard_message message);
+
+  // shard_placement.cpp: own claims
+  void claim_more();
+  void withdraw_claim(shard_id shard);
+  void renew_claim(shard_id shard);
+  [[nodiscard]] shard_set ungranted_by(const peer& other) const;
+  void send_claims(peer& to);
+  [[nodiscard]] shard_set granted_by_all(shard_set shards) const;
+  void note_version(shard_id shard, shard_version version, bool is_unused);
+  void take_ownership(const shard_set& shards);
+  void start_running(shard_id shard);
+  void finish_announcement(shard_id shard);
+  void drain(shard_id shard);
+  void revoke(shard_id shard);
+  void disown(shard_id shard);
+  void drop_content(shard_id shard);
+  /// The owner of `epoch` started from `base`. Keeps the states that it may lack as orphans.
+  void supersede(shard_id shard, std::uint64_t epoch, shard_version base,
+                 const std::vector<shard_version>& history);
+  void add_orphans(shard_id shard, entity_states states);
+  void adopt_if_newer(shard_content&& incoming);
+  void send_echo(peer& to);
+  void on(peer& from, shard_grant& grant);
+  void on(peer& from, const shard_echo& echo);
+
+  // shard_grants.cpp: the claims of others
+  void on(peer& from, shard_claim& claim);
+  void send_grants(peer& to);
+  /// Both return whether this member agrees now: to a claimant, and to an owner.
+  bool release_to(const peer& claimant, shard_id shard);
+  bool confirm_owner(const peer& sender, const claimed_shard& claim);
+  [[nodiscard]] bool is_owned_by_peer(shard_id shard) const;
+  /// Adds what this member has of a shard. Returns about how many bytes that is.
+  std::size_t add_content(const peer& claimant, const claimed_shard& claim, shard_grant& grant);
+
+  // shard_replication.cpp
+  /// Returns the hosts that would own the shard next.
+  [[nodiscard]] std::vector<member_ref> wanted_replicas(shard_id shard) const;
+  [[nodiscard]] replica* replica_at(const peer& holder, shard_id shard);
+  void renew_replicas(shard_id shard);
+  void update_replication(shard_id shard);
+  void send_snapshots(peer& to);
+  void replicate(shard_change change);
+  [[nodiscard]] replicated_shard version_held(shard_id shard) const;
+  void on(peer& from, shard_snapshots& snapshots);
+  void on(peer& from, shard_change& change);
+  void on(peer& from, const replica_ack& ack);
+
+  /// The low bits of an epoch are those of `member_hash` of its owner.
+  static constexpr std::uint64_t epoch_step = std::uint64_t{1} << 24U;
+  [[nodiscard]] static std::uint64_t member_hash(const member_ref& member);
+  [[nodiscard]] static std::vector<std::uint64_t>
+  sorted_hashes(const std::vector<placement_member>& members);
+  [[nodiscard]] static std::size_t byte_size(const entity_states& states);
+
+  const entity_config& config_;
+  entity_actions& actions_;
+  view view_;
+  phases phases_;
+  std::vector<shard_entry> shards_;
+  std::map<shard_id, orphans> orphans_;
+  /// Shards in which a merge has dropped acknowledged changes, until that is reported.
+  shard_set forked_;
+  std::map<node_id, peer> peers_;
+  std::deque<std::pair<member_ref, shard_message>> early_;
+  /// When each announcement stops waiting, in order.
+  std::deque<std::pair<time_point, shard_id>> announcements_;
+  std::vector<shard_id> unfence_requests_;
+  /// What `proceed` returns next.
+  std::vector<shard_id> advanced_;
+  /// An input other than a change or its acknowledgment needs the slow path of `proceed`.
+  bool is_dirty_ = false;
+  /// A message was sent that needs a response.
+  bool expects_response_ = false;
+  /// Of claims, snapshots and echoes.
+  std::uint32_t last_number_ = 0;
+  time_point next_echo_ = never;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,64 @@
+#include "simulator/store_model.hpp"
+
+#include <chrono>
+#include <cstdint>
+
+#include "caf_gossip/base/time.hpp"
+
+namespace caf_gossip::test {
+
+bool store_model::happens(unsigned one_in) {
+  return has_faults && world_.random().below(one_in) == 0;
+}
+
+std::vector<expected<stored_state>> store_model::load(const std::vector<std::string>& keys) {
+  std::vector<expected<stored_state>> results(keys.size(), fail(errc::timeout, "no response"));
+  if (!is_conditional_ || !happens(50))
+    for (std::size_t index = 0; index < keys.size(); ++index)
+      results[index] = (*rows_)[keys[index]];
+  return results;
+}
+
+expected<std::vector<write_tag>> store_model::check(const std::vector<std::string>& keys) {
+  if (happens(50))
+    return fail(errc::timeout, "no response");
+  std::vector<write_tag> tags;
+  tags.reserve(keys.size());
+  for (const auto& key : keys)
+    tags.push_back((*rows_)[key].tag);
+  return tags;
+}
+
+write_status store_model::apply(rows& table, const store_write& write, bool is_conditional) {
+  auto& row = table[write.key];
+  if (is_conditional && row.tag != write.expected_tag)
+    return row.tag == write.tag ? write_status::done : write_status::conflict;
+  row = {write.state, write.tag};
+  return write_status::done;
+}
+
+std::vector<write_result> store_model::write(const std::vector<store_write>& writes) {
+  std::vector<write_result> results(writes.size(), {write_status::unknown, "connection closed"});
+  if (!happens(25)) {
+    for (std::size_t index = 0; index < writes.size(); ++index)
+      results[index] = is_conditional_ && has_hard_faults && happens(200)
+                           ? write_result{write_status::refused, "violates a constraint"}
+                           : write_result{apply(*rows_, writes[index], is_conditional_)};
+    return results;
+  }
+  const auto commit = [table = rows_, writes, is_conditional = is_conditional_] {
+    for (const auto& write : writes)
+      apply(*table, write, is_conditional);
+  };
+  // The commit has happened, will happen, or never happens.
+  if (happens(3)) {
+    commit();
+  } else if (is_conditional_ && happens(2)) {
+    const duration limit = std::chrono::milliseconds{has_hard_faults && happens(2) ? 3000 : 150};
+    world_.at(world_.now() + duration{world_.random().below(static_cast<std::uint64_t>(limit.count()))},
+              commit);
+  }
+  return results;
+}
+
+} // namespace caf_gossip::test

@@ -1,0 +1,241 @@
+/// Entity cores whose messages arrive at once, and a store whose calls can be held back.
+#pragma once
+
+#include <chrono>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/entities/entity_core.hpp"
+#include "tests/support/membership/seen_roster.hpp"
+
+namespace caf_gossip::test {
+
+using namespace std::chrono_literals;
+
+struct text_payload final : entity_payload {
+  explicit text_payload(std::string content) : text(std::move(content)) {}
+  std::string text;
+};
+
+/// An entity appends each message to its state, and responds with the state. An empty message only
+/// reads, "quit" deletes, and a message that ends in '!' responds through a durability barrier.
+struct core_cluster {
+  core_cluster() { cfg.shards = 16; }
+
+  /// The members `to` learn who is there, and which of those are hosts.
+  void show(const std::string& to, const std::string& members, const std::string& hosts) {
+    for (const char name : to) {
+      auto membership = seen_roster(members);
+      membership.self = lettered(name);
+      entity_view view{std::make_shared<membership_snapshot>(membership), {}, true};
+      for (const char member : members)
+        view.reachable.push_back(
+            {lettered(member), hosts.find(member) != std::string::npos, legacy.contains(member)});
+      core(name).set_view(view, now);
+    }
+    run();
+  }
+  void show(const std::string& members) { show(members, members, members); }
+
+  /// A new core takes the present `cfg`.
+  caf_gossip::entity_core& core(char name) {
+    return cores.try_emplace(name, cfg, partition_policy::everybody, static_cast<unsigned>(name))
+        .first->second;
+  }
+
+  void send(char from, const std::string& key, const std::string& text) {
+    response.clear();
+    core(from).send(key, std::make_unique<text_payload>(text), now);
+    run();
+  }
+
+  void pass(duration span) {
+    for (const auto end = now + span; now < end; run()) {
+      now += 25ms;
+      for (auto& [name, member] : cores)
+        if (now >= member.next_deadline())
+          member.tick(now);
+    }
+  }
+
+  void run() {
+    for (bool has_run = true; std::exchange(has_run, false);)
+      for (auto& member : cores)
+        for (auto& action : member.second.take_actions()) {
+          has_run = true;
+          std::visit([&](auto& alternative) { execute(member.first, alternative); }, action);
+        }
+  }
+
+  /// Lets the oldest held call of a member reach the store and return.
+  void release_call(char name) {
+    BOOST_REQUIRE(!held_calls[name].empty());
+    const auto call = std::move(held_calls[name].front());
+    held_calls[name].pop_front();
+    call();
+    run();
+  }
+
+  template <class Message>
+  void lose() {
+    is_lost = [](const shard_message& message) { return std::holds_alternative<Message>(message); };
+  }
+
+  entity_config cfg;
+  time_point now{1h};
+  std::map<char, caf_gossip::entity_core> cores;
+  /// Their control messages have no extensions.
+  std::set<char> legacy;
+  std::function<bool(const shard_message&)> is_lost;
+  /// Activations terminate only when they are hurried.
+  bool are_slow = false;
+  std::map<char, std::map<std::string, std::string>> running;
+  std::map<char, std::map<activation_index, std::string>> indexes;
+
+  std::map<std::string, stored_state> store;
+  /// The store calls of these members wait for `release_call`.
+  std::set<char> slow_stores;
+  std::map<char, std::deque<std::function<void()>>> held_calls;
+  bool is_store_down = false;
+  /// Writes are committed, and reported as unknown.
+  bool loses_results = false;
+  std::set<std::string> refused_keys;
+  std::vector<std::size_t> write_batches;
+  std::size_t loads = 0;
+  std::size_t checks = 0;
+  std::map<char, std::set<shard_id>> unfenced;
+
+  /// The last one; "?" for a failure.
+  std::string response;
+  std::size_t responses = 0;
+  /// Of responses and rejections.
+  std::string last_error;
+  std::vector<errc> rejected;
+  std::vector<entity_action::report_loss> losses;
+  std::vector<entity_action::warn> warnings;
+
+private:
+  void execute(char at, entity_action::send_control& action) {
+    const char to = action.to.id[0];
+    if (legacy.contains(at) || legacy.contains(to)) {
+      for_each_extension(action.message, [](auto& field) { field = {}; });
+      add_legacy_lineages(action.message);
+    }
+    if (!is_lost || !is_lost(action.message))
+      core(to).receive(action.from, std::move(action.message), now);
+  }
+  void execute(char, entity_action::forward& action) {
+    core(action.to.id[0]).receive(std::move(action.message), now);
+  }
+  void execute(char at, entity_action::recall& action) {
+    auto messages = core(action.from.id[0]).recall(action.request);
+    if (!messages)
+      return;
+    for (auto& message : *messages)
+      core(at).receive(std::move(message), now);
+    core(at).recall_acknowledged(action.request.number, now);
+  }
+  void execute(char, entity_action::reject& action) {
+    rejected.push_back(action.reason.code);
+    last_error = action.reason.text;
+  }
+  void execute(char at, entity_action::activate& action) {
+    running[at][action.key] = action.state;
+    indexes[at][action.index] = action.key;
+  }
+  void execute(char at, entity_action::deliver& action) {
+    const auto& key = action.message.header.key;
+    BOOST_TEST(indexes[at][action.index] == key);
+    const auto& text = static_cast<text_payload&>(*action.message.payload).text;
+    auto& state = running[at].at(key);
+    state = text == "quit" ? "" : state + text;
+    std::vector<entity_response> held;
+    held.push_back({std::make_unique<text_payload>(state), text.ends_with('!')});
+    core(at).finish_turn(key, text.empty() ? std::nullopt : std::optional{state}, std::move(held),
+                         now);
+  }
+  void execute(char at, entity_action::passivate& action) {
+    BOOST_TEST(indexes[at][action.index] == action.key);
+    if ((!are_slow || action.at_once) && running[at].erase(action.key) > 0)
+      core(at).terminated(action.key);
+  }
+  void execute(char at, entity_action::reap& action) { core(at).reaped(action.key, {}, now); }
+  void execute(char, entity_action::respond& action) {
+    ++responses;
+    response = action.failure ? "?" : static_cast<text_payload&>(*action.payload).text;
+    if (action.failure)
+      last_error = action.failure->text;
+  }
+
+  void call_store(char at, std::function<void()> call) {
+    if (slow_stores.contains(at))
+      held_calls[at].push_back(std::move(call));
+    else
+      call();
+  }
+  void execute(char at, entity_action::load& action) {
+    call_store(at, [=, this] {
+      std::vector<expected<stored_state>> rows(action.keys.size(), fail(errc::timeout, "is down"));
+      for (std::size_t i = 0; i < rows.size() && !is_store_down; ++i, ++loads)
+        rows[i] = row_of(action.keys[i]);
+      core(at).loaded(std::move(rows), now);
+    });
+  }
+  void execute(char at, entity_action::check& action) {
+    call_store(at, [=, this] {
+      expected<std::vector<write_tag>> tags;
+      for (const auto& key : action.keys)
+        tags->push_back(row_of(key).tag);
+      checks += action.keys.size();
+      core(at).checked(is_store_down ? fail(errc::timeout, "is down") : tags, now);
+    });
+  }
+  void execute(char at, entity_action::write& action) {
+    call_store(at, [=, this] {
+      write_batches.push_back(action.writes.size());
+      std::vector<write_result> results;
+      results.reserve(action.writes.size());
+      for (const auto& write : action.writes)
+        results.push_back(apply(write));
+      if (!action.is_final)
+        core(at).written(results, now);
+    });
+  }
+  void execute(char at, entity_action::unfence& action) {
+    call_store(at, [=, this] {
+      unfenced[at].insert(action.shards.begin(), action.shards.end());
+      core(at).unfenced({}, now);
+    });
+  }
+  void execute(char, entity_action::report_loss& action) { losses.push_back(action); }
+  void execute(char, entity_action::warn& action) { warnings.push_back(action); }
+  static void execute(char, entity_action::report_side&) {}
+
+  [[nodiscard]] stored_state row_of(const std::string& key) const {
+    return store.contains(key) ? store.at(key) : stored_state{};
+  }
+  write_result apply(const store_write& write) {
+    if (is_store_down)
+      return {write_status::unknown, "is down"};
+    if (refused_keys.contains(write.key))
+      return {write_status::refused, "row too long"};
+    if (const auto tag = row_of(write.key).tag;
+        cfg.store == store_kind::conditional && tag != write.expected_tag && tag != write.tag)
+      return {write_status::conflict};
+    store[write.key] = {write.state, write.tag};
+    return loses_results ? write_result{write_status::unknown, "connection closed"}
+                         : write_result{write_status::done};
+  }
+};
+
+} // namespace caf_gossip::test
