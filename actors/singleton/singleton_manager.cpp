@@ -158,13 +158,13 @@ void singleton_manager::follow_lease(bool is_wanted) {
       caf::anon_send_exit(running_, caf::exit_reason::user_shutdown);
   }
   const auto call = lease_.next_call(is_wanted, clock().now());
-  const auto done = [this, call](const lease_client::result& outcome) {
+  const auto on_response = [this, call](const lease_client::result& outcome) {
     on_store_response(call, outcome);
   };
   if (call == lease_rule::store_call::acquire)
-    store_->acquire(lease_.tenure(), caf::actor{this}, done);
+    store_->acquire(lease_.tenure(), caf::actor{this}, on_response);
   else if (call == lease_rule::store_call::release)
-    store_->release(lease_.tenure(), caf::actor{this}, done);
+    store_->release(lease_.tenure(), caf::actor{this}, on_response);
   if (handed_over_ && lease_.is_idle()) {
     fulfil(*handed_over_);
     handed_over_.reset();

@@ -33,11 +33,11 @@ std::optional<vote> vote_of(const record& member) {
   std::array<std::uint64_t, 8> fields{};
   std::string_view rest = found->second;
   for (auto& field : fields) {
-    const auto length = std::min(rest.find(' '), rest.size());
-    const auto [end, failure] = std::from_chars(rest.data(), rest.data() + length, field);
-    if (failure != std::errc{} || end != rest.data() + length)
+    const auto text = rest.substr(0, rest.find(' '));
+    const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), field);
+    if (failure != std::errc{} || end != text.data() + text.size())
       return std::nullopt;
-    rest.remove_prefix(std::min<std::size_t>(length + 1, rest.size()));
+    rest.remove_prefix(std::min<std::size_t>(text.size() + 1, rest.size()));
   }
   const auto [generation, digest, seats, is_voter, count, proposal, proposal_digest,
               proposal_seats] = fields;
