@@ -55,7 +55,8 @@ std::vector<write_result> store_model::write(const std::vector<store_write>& wri
     commit();
   } else if (is_conditional_ && happens(2)) {
     const duration limit = std::chrono::milliseconds{has_hard_faults && happens(2) ? 3000 : 150};
-    world_.at(world_.now() + duration{world_.random().below(static_cast<std::uint64_t>(limit.count()))},
+    world_.at(world_.now()
+                  + duration{world_.random().below(static_cast<std::uint64_t>(limit.count()))},
               commit);
   }
   return results;

@@ -25,13 +25,12 @@ profiled_host younger(const host_profile& profile, bool is_hosting = true) {
 BOOST_AUTO_TEST_SUITE(host_profile)
 
 BOOST_AUTO_TEST_CASE(excludes_exactly_one_of_two_hosts_that_differ) {
-  const std::vector<caf_gossip::host_profile> profiles{
-      plain,
-      stored,
-      {"int64"},
-      {"int64", store_kind::conditional, "1"},
-      {"string", store_kind::conditional, "2"},
-      {"string", store_kind::unconditional}};
+  const std::vector<caf_gossip::host_profile> profiles{plain,
+                                                       stored,
+                                                       {"int64"},
+                                                       {"int64", store_kind::conditional, "1"},
+                                                       {"string", store_kind::conditional, "2"},
+                                                       {"string", store_kind::unconditional}};
   for (const auto& left : profiles)
     for (const auto& right : profiles) {
       const int excluded = (exclusion_reason(older(left), younger(right)) ? 1 : 0)

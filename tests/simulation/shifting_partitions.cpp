@@ -48,7 +48,7 @@ struct majority_cluster : simulator {
   std::string split(const std::string& groups) {
     for (std::uint32_t number = 0; number < groups.size(); ++number)
       network.set_group(number, static_cast<std::uint32_t>(groups[number] - 'A'));
-    run_for(40s);
+    run_for(60s); // A small side may postpone its death declarations for isolation-timeout.
     return running();
   }
 
