@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """A temporary PostgreSQL server from Debian's package.
 
-usage: postgres_server.py COMMAND...    runs the command with a connection string as its last argument
+usage: postgres_server.py COMMAND...    runs the command; {} in an argument becomes the connection string
 """
 
 import glob
@@ -124,4 +124,4 @@ if __name__ == "__main__":
     if len(sys.argv) < 2:
         sys.exit(__doc__)
     with PostgresServer() as temporary:
-        sys.exit(subprocess.run([*sys.argv[1:], connection_string(temporary)], check=False).returncode)
+        sys.exit(subprocess.call([word.replace("{}", connection_string(temporary)) for word in sys.argv[1:]]))
