@@ -7,9 +7,10 @@ namespace caf_gossip {
 
 namespace {
 
-/// No event reports that a node has joined, or that it is isolated.
+/// No event reports that a node has joined, is isolated, or has recounted the votes.
 constexpr std::chrono::milliseconds join_poll{10};
 constexpr std::chrono::milliseconds isolation_poll{250};
+constexpr std::chrono::seconds resume_limit{2};
 
 } // namespace
 
@@ -45,10 +46,12 @@ void entity_core::set_view(const entity_view& view, time_point now) {
     std::erase_if(next.living, is_self);
   if (std::ranges::any_of(next.living, is_self))
     next.self = self;
-  const bool do_others_run = std::ranges::any_of(
-      view.hosts, [&](const entity_stats& host) { return host.member != self.id && host.has_run; });
+  if (next.self && next.self == standing_.self && partition_rule_.awaits_recount(membership)) {
+    next_poll_ = now + join_poll;
+    return;
+  }
   if (next.self || membership.mode == node_mode::stopped)
-    next.may_run = partition_rule_.may_go_on(membership, now, do_others_run);
+    next.may_run = may_run(view, next.living.size(), now);
   has_run_ = next.may_run && (has_run_ || placement_.runs_any());
   next_poll_ = never;
   if (membership.mode == node_mode::member && !next.self)
@@ -66,6 +69,23 @@ void entity_core::set_view(const entity_view& view, time_point now) {
     placement_.set_members(standing_.living, standing_.self, standing_.may_run);
   router_.set_members(standing_.self, standing_.present, now);
   settle(now);
+}
+
+/// A side that resumes must first reach the members that make its majority, because they may have
+/// the only current states. A member is visible before its actors are, and may have none.
+bool entity_core::may_run(const entity_view& view, std::size_t living, time_point now) {
+  const auto& membership = *view.membership;
+  const bool do_others_run = std::ranges::any_of(view.hosts, [&](const entity_stats& host) {
+    return host.member != membership.self.id && host.has_run;
+  });
+  const bool is_allowed = partition_rule_.may_go_on(membership, now, do_others_run)
+                          && !partition_rule_.awaits_recount(membership);
+  allowed_since_ = is_allowed ? std::min(allowed_since_, now) : never;
+  if (!is_allowed || standing_.may_run || membership.mode == node_mode::stopped)
+    return is_allowed;
+  const auto active = std::ranges::count_if(
+      membership.members, [](const auto& member) { return is_active(member.rec.status); });
+  return std::cmp_greater_equal(living, active) || now >= allowed_since_ + resume_limit;
 }
 
 void entity_core::receive(const member_ref& from, shard_message message, time_point now) {

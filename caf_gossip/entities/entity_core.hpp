@@ -131,6 +131,7 @@ private:
     friend bool operator==(const standing&, const standing&) = default;
   };
 
+  [[nodiscard]] bool may_run(const entity_view& view, std::size_t living, time_point now);
   [[nodiscard]] error stopped_error() const;
   /// Lets the parts react to each other until nothing changes any more.
   void settle(time_point now);
@@ -145,6 +146,8 @@ private:
   standing standing_;
   /// `entity_stats::has_run` at the last `set_view`.
   bool has_run_ = false;
+  /// Since then the partition rule has let this side run.
+  time_point allowed_since_ = never;
   time_point next_poll_ = never;
 };
 

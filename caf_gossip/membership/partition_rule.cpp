@@ -9,6 +9,18 @@
 
 namespace caf_gossip {
 
+namespace {
+
+std::vector<vote> active_votes(const membership_snapshot& membership) {
+  std::vector<vote> votes;
+  for (const auto& member : membership.members)
+    if (const auto cast = vote_of(member.rec); cast && is_active(member.rec.status))
+      votes.push_back(*cast);
+  return votes;
+}
+
+} // namespace
+
 partition_policy policy_of(const config& cfg, bool needs_majority) {
   const auto* name = std::find(partition_names.begin(), partition_names.end(), cfg.in_partition);
   return needs_majority ? partition_policy::majority
@@ -27,14 +39,20 @@ bool partition_rule::may_go_on(const membership_snapshot& roster, time_point now
     return true;
   if (policy_ == partition_policy::oldest)
     return follow_roster(roster, now, do_others_go_on);
-  std::vector<vote> votes;
-  for (const auto& member : roster.members)
-    if (const auto cast = vote_of(member.rec); cast && is_active(member.rec.status))
-      votes.push_back(*cast);
+  const auto votes = active_votes(roster);
   if (votes.empty())
     return follow_roster(roster, now, false);
   agreed_.clear();
   return has_majority(votes) && !roster.is_isolated;
+}
+
+bool partition_rule::awaits_recount(const membership_snapshot& membership) const {
+  if (policy_ != partition_policy::majority)
+    return false;
+  const auto votes = active_votes(membership);
+  const auto members = std::ranges::count_if(
+      membership.members, [](const auto& member) { return is_active(member.rec.status); });
+  return has_majority(votes) && !is_majority_current(votes, static_cast<std::uint64_t>(members));
 }
 
 bool partition_rule::follow_roster(const membership_snapshot& roster, time_point now,

@@ -48,6 +48,9 @@ public:
   /// Call it whenever the members have changed. `do_others_go_on`: another member
   /// runs what this rule is about; call it often then.
   bool may_go_on(const membership_snapshot& roster, time_point now, bool do_others_go_on = false);
+  /// Members were lost, and the votes that let this side go on do not reflect that yet. Until they
+  /// do, nothing may be taken over from the lost members.
+  [[nodiscard]] bool awaits_recount(const membership_snapshot& membership) const;
   /// A member has announced its leave.
   void left(const node_id& who);
   /// Call it with each change of a member's status.

@@ -21,7 +21,7 @@ std::string to_string(const vote& value) {
   auto text = std::to_string(value.generation);
   for (const auto field : {value.digest, value.seats, static_cast<std::uint64_t>(value.is_voter),
                            static_cast<std::uint64_t>(value.count), value.proposal,
-                           value.proposal_digest, value.proposal_seats})
+                           value.proposal_digest, value.proposal_seats, value.narrow_count})
     text.append(" ").append(std::to_string(field));
   return text;
 }
@@ -30,7 +30,7 @@ std::optional<vote> vote_of(const record& member) {
   const auto found = member.attrs.find(vote_attribute);
   if (found == member.attrs.end())
     return std::nullopt;
-  std::array<std::uint64_t, 8> fields{};
+  std::array<std::uint64_t, 9> fields{};
   std::string_view rest = found->second;
   for (auto& field : fields) {
     const auto text = rest.substr(0, rest.find(' '));
@@ -39,15 +39,15 @@ std::optional<vote> vote_of(const record& member) {
       return std::nullopt;
     rest.remove_prefix(std::min<std::size_t>(text.size() + 1, rest.size()));
   }
-  const auto [generation, digest, seats, is_voter, count, proposal, proposal_digest,
-              proposal_seats] = fields;
+  const auto [generation, digest, seats, is_voter, count, proposal, proposal_digest, proposal_seats,
+              narrow_count] = fields;
   if (generation == 0 || std::max(generation, proposal) > vote_generation_max
-      || std::max(seats, proposal_seats) > vote_seats_max || is_voter > 1
+      || std::max({seats, proposal_seats, narrow_count}) > vote_seats_max || is_voter > 1
       || count > static_cast<std::uint64_t>(vote_count::blocked))
     return std::nullopt;
   return vote{
-      generation, digest,          seats,         is_voter == 1, static_cast<vote_count>(count),
-      proposal,   proposal_digest, proposal_seats};
+      generation, digest,          seats,          is_voter == 1, static_cast<vote_count>(count),
+      proposal,   proposal_digest, proposal_seats, narrow_count};
 }
 
 bool has_majority(std::span<const vote> votes) {
@@ -59,6 +59,16 @@ bool has_majority(std::span<const vote> votes) {
   }
   return std::any_of(votes.begin(), votes.end(), [newest](const vote& cast) {
     return cast.generation == newest && cast.count == vote_count::majority;
+  });
+}
+
+bool is_majority_current(std::span<const vote> votes, std::uint64_t members) {
+  std::uint64_t newest = 0;
+  for (const auto& cast : votes)
+    newest = std::max(newest, cast.generation);
+  return std::any_of(votes.begin(), votes.end(), [=](const vote& cast) {
+    return cast.generation == newest && cast.count == vote_count::majority
+           && (2 * members > cast.seats || cast.narrow_count == members);
   });
 }
 

@@ -35,6 +35,9 @@ struct vote {
   std::uint64_t proposal = 0;
   std::uint64_t proposal_digest = 0;
   std::uint64_t proposal_seats = 0;
+  /// The number of members that were counted, if they are not more than half of the seats;
+  /// otherwise 0. It shows whether a narrow majority was counted for the present members.
+  std::uint64_t narrow_count = 0;
 
   friend bool operator==(const vote&, const vote&) = default;
 };
@@ -48,5 +51,9 @@ struct vote {
 /// Takes the votes of all members of one side. The side has the majority if a member of the newest
 /// generation has counted one, and no member is blocked.
 [[nodiscard]] bool has_majority(std::span<const vote> votes);
+
+/// Does the majority of these votes also hold for the present number of members? Votes follow the
+/// loss of a member only after a moment.
+[[nodiscard]] bool is_majority_current(std::span<const vote> votes, std::uint64_t members);
 
 } // namespace caf_gossip

@@ -58,6 +58,8 @@ vote voter_set::own_vote(const view& members) const {
   vote own{committed_.generation, committed_.digest, committed_.seats, committed_.is_complete};
   if (committed_.has_majority_in(members))
     own.count = vote_count::majority;
+  if (2 * members.size() <= committed_.seats)
+    own.narrow_count = members.size();
   for (const auto& proposal : proposals_) {
     if (!proposal.has_majority_in(members))
       own.count = vote_count::blocked;

@@ -22,17 +22,17 @@ BOOST_AUTO_TEST_SUITE(vote)
 
 BOOST_AUTO_TEST_CASE(fits_into_an_attribute_and_is_read_back) {
   constexpr auto digest = ~std::uint64_t{0};
-  const caf_gossip::vote largest{1ULL << 48U,         digest,      1U << 24U, true,
-                                 vote_count::blocked, 1ULL << 48U, digest,    1U << 24U};
+  const caf_gossip::vote largest{1ULL << 48U, digest, 1U << 24U, true,     vote_count::blocked,
+                                 1ULL << 48U, digest, 1U << 24U, 1U << 24U};
   BOOST_TEST(to_string(largest).size() <= attribute_bytes_max);
   BOOST_TEST((vote_of(voting_record(to_string(largest))) == largest));
   BOOST_TEST((vote_of(voting_record(to_string(largest) + " later")) == largest));
 }
 
 BOOST_AUTO_TEST_CASE(is_ignored_when_malformed) {
-  BOOST_TEST(vote_of(voting_record("1 2 3 1 1 0 0 0")).has_value());
-  for (const auto* text : {"", "1 2 3 1 1 0 0", "0 2 3 1 1 0 0 0", "1 2 3 2 1 0 0 0",
-                           "1 2 3 1 3 0 0 0", "1 2 99999999 1 1 0 0 0", "1 -2 3 1 1 0 0 0"})
+  BOOST_TEST(vote_of(voting_record("1 2 3 1 1 0 0 0 0")).has_value());
+  for (const auto* text : {"", "1 2 3 1 1 0 0 0", "0 2 3 1 1 0 0 0 0", "1 2 3 2 1 0 0 0 0",
+                           "1 2 3 1 3 0 0 0 0", "1 2 99999999 1 1 0 0 0 0", "1 -2 3 1 1 0 0 0 0"})
     BOOST_TEST(!vote_of(voting_record(text)).has_value(), text);
 }
 
@@ -46,6 +46,15 @@ BOOST_AUTO_TEST_CASE(follows_the_newest_generation_unless_a_member_is_blocked) {
   BOOST_TEST(has_majority(votes));
   votes.push_back({.generation = 1, .count = vote_count::blocked});
   BOOST_TEST(!has_majority(votes));
+}
+
+BOOST_AUTO_TEST_CASE(is_current_only_if_a_narrow_majority_was_counted_for_these_members) {
+  std::vector<caf_gossip::vote> votes{{.generation = 1, .seats = 4, .count = vote_count::majority}};
+  BOOST_TEST(is_majority_current(votes, 3));
+  BOOST_TEST(!is_majority_current(votes, 2));
+  votes[0].narrow_count = 2;
+  BOOST_TEST(is_majority_current(votes, 2));
+  BOOST_TEST(!is_majority_current(votes, 1));
 }
 
 BOOST_AUTO_TEST_SUITE_END()
