@@ -120,6 +120,7 @@ bool shard_placement::confirm_owner(const peer& sender, const claimed_shard& cla
     drop_content(shard);
     phases_.claimed.reset(shard); // A new claim tells the others that this member has nothing.
   }
+  shards_[shard].replicated_since = claim.version;
   return true;
 }
 

@@ -376,18 +376,15 @@ void shard_placement::supersede(shard_id shard, std::uint64_t epoch, shard_versi
   const bool was_owner = std::exchange(entry.held_as, role::replica) == role::source;
   const auto ancestor = std::ranges::find(history, own_epoch, &shard_version::epoch);
   const auto included = ancestor != history.end() ? *ancestor : base;
-  const bool is_ancestor = included.epoch == own_epoch;
-  // Only the owner knows which changes cannot have been acknowledged.
-  const auto acknowledged = was_owner && config_.waits_for_replicas()
-                                ? shard_version{own_epoch, entry.replicated_changes}
-                                : entry.content.version;
+  // A successor that started from a replica of the same generation has every acknowledged change.
+  const bool has_acknowledged = config_.waits_for_replicas()
+                                && (was_owner ? included.changes >= entry.replicated_changes
+                                              : included >= entry.replicated_since);
   auto states = std::exchange(entry.content.states, {});
-  if (is_ancestor)
+  if (included.epoch == own_epoch)
     std::erase_if(states, [&](const auto& item) {
-      return item.second.version <= included || acknowledged <= included;
+      return has_acknowledged || item.second.version <= included;
     });
-  for (auto& [key, state] : states)
-    state.lineage.is_acknowledged &= state.version <= acknowledged;
   if (!states.empty())
     add_orphans(shard, std::move(states));
 }
