@@ -78,6 +78,7 @@ class Cluster(contextlib.ExitStack):
         self.nodes = {}
         self.requests = {}
         self.lease_ticks = collections.defaultdict(list)
+        self.reported_losses = set()  # the entity types of entity_states_lost
         self.freezes = []
         self.databases = []
         self.network = None
@@ -115,6 +116,7 @@ class Cluster(contextlib.ExitStack):
             "gossip.seeds": json.dumps([f"{self.network.address(host)}:{PORT}" for host in HOSTS]),
             "gossip.security-keyring-file": self.directory / "keys",
             "gossip.in-partition": self.in_partition,
+            "gossip.leave-timeout": "20s",  # a busy machine needs more than the default for the handoff
             "gossip.log-file": "stderr",
             "gossip.admin-address": f"unix:{self.directory}/n{index}.admin",
         }
@@ -170,6 +172,8 @@ class Cluster(contextlib.ExitStack):
     def _on_event(self, node, event):
         if event["event"] == "members":
             node.members = event["count"]
+        elif event["event"] == "states_lost":
+            self.reported_losses.add(event["type"])
         elif event["event"] == "lease":
             self.lease_ticks[event["name"]].append(LeaseTick(event["time"] / 1e9, node.name, event["token"]))
         else:

@@ -66,7 +66,7 @@ def freeze_old_host(run):
 
 def make_plans(old, new, rate):
     def plan(name, fault, hosts, clients, types=TYPES):
-        return Plan(name, fault, "majority", types, [*hosts, *clients], rate, with_leases=False)
+        return Plan(name, fault, "majority", types, [*hosts, *clients], rate, with_old_nodes=True)
 
     yield plan("upgrade-and-rollback", functools.partial(replace_hosts, programs=[new, old]), [old] * 5, [old, new])
     yield plan("upgrade", functools.partial(replace_hosts, programs=[new]), [old] * 5, [old, new])

@@ -193,10 +193,18 @@ void report_members(const std::stop_token& stop, const caf_gossip::cluster& node
   }
 }
 
+caf::behavior make_loss_reporter(caf::event_based_actor* /*self*/, const std::string& name) {
+  return {[name](const caf_gossip::entity_states_lost& event) {
+    print(name, R"("type":)" + json_string(event.kind));
+  }};
+}
+
 int run(settings& cfg) {
   caf::actor_system sys{cfg};
   auto node = caf_gossip::cluster::of(sys);
   regions types;
+  const auto subscriber = sys.spawn<caf::hidden>(make_loss_reporter, std::string{"states_lost"});
+  node.subscribe<caf_gossip::entity_states_lost>(subscriber);
   for (const auto& type : cfg.types)
     types[type] = add_type(node, type, cfg);
   if (const auto started = node.start(); !started)
@@ -206,7 +214,8 @@ int run(settings& cfg) {
   for (std::string line; std::getline(std::cin, line);)
     caf::anon_send(requester, line);
   const auto stopped = node.stop();
-  caf::anon_send_exit(requester, caf::exit_reason::kill);
+  for (const auto& actor : {requester, subscriber})
+    caf::anon_send_exit(actor, caf::exit_reason::kill);
   if (!stopped)
     std::cerr << "durability_node: stop: " << stopped.error().text << '\n';
   return stopped ? 0 : 1;

@@ -27,7 +27,7 @@ class Plan:
     programs: list  # for each host and client
     rate: float  # requests per second
     with_standby: bool = False
-    with_leases: bool = True
+    with_old_nodes: bool = False  # of 7245f65, which have no leases and report losses that did not happen
 
 
 @dataclasses.dataclass
@@ -53,6 +53,7 @@ class Scenario:
         self.stored_types = [name for name in plan.types if name != "replicas"]
         self.durable_since = -math.inf
         self.is_quiet = False
+        self.reported_losses = set()
         self.problems, self.notes = [], []
 
     @property
@@ -90,9 +91,11 @@ class Scenario:
         self._read_all(self.plan.types)
         if self.is_quiet and "replicas" in self.plan.types:
             self.expect_service(CLIENTS[0], ["replicas"])
+        self.reported_losses = set(self.cluster.reported_losses)  # before the restart, which loses `replicas`
         if self.stored_types:
             # A graceful leave would save what only the memory has.
             self.cluster.kill(*HOSTS)
+            self.cluster.types = self.stored_types
             self.cluster.start(*HOSTS)
             self.cluster.await_members()
             self._read_all(self.stored_types)
@@ -109,7 +112,7 @@ class Scenario:
             self.cluster.wait(f"the singleton '{name}' runs", lambda: ticks and ticks[-1].time > since)
 
     def _singletons(self):
-        return [name for name in self.plan.types if self.plan.with_leases and not name.endswith("replicas")]
+        return [] if self.plan.with_old_nodes else [name for name in self.plan.types if not name.endswith("replicas")]
 
     def _read_all(self, types):
         for request in self.workload.sweep(CLIENTS, is_append=False, types=types):
@@ -123,6 +126,8 @@ class Scenario:
             sent = sum(request.type == name and request.value != 0 for request in requests)
             if found.acknowledged < ACKNOWLEDGED_MIN * sent:
                 self.problems.append(f"{name}: only {found.acknowledged} of {sent} appends were acknowledged")
+            if name in self.reported_losses and not found.lost and not self.plan.with_old_nodes:
+                self.problems.append(f"{name}: entity_states_lost was emitted, although nothing was lost")
         for name in self._singletons():
             ticks = self.cluster.lease_ticks[name]
             self.notes.append(f"{len({tick.token for tick in ticks})} {name} leases")
