@@ -46,7 +46,11 @@ void dissemination::announce_only_self() {
 
 shared_records dissemination::take_updates(const node_id& target) {
   shared_records result;
-  std::size_t bytes = 0;
+  // A suspect also gets its own record. A datagram has spare room only for one without attributes.
+  const auto* receiver = node_.members.table().find(target);
+  const bool needs_room = receiver != nullptr && receiver->rec->status == member_status::suspect
+                          && !receiver->rec->attrs.empty();
+  std::size_t bytes = needs_room ? estimated_bytes(*receiver->rec) : 0;
   updates_.visit([&](member_slot about, std::uint32_t) {
     const auto& entry = node_.members.table().at(about);
     if (entry.rec && entry.how->learned_from != target) {
