@@ -52,11 +52,12 @@ std::optional<vote> vote_of(const record& member) {
 
 bool has_majority(std::span<const vote> votes) {
   std::uint64_t newest = 0;
-  for (const auto& cast : votes) {
-    if (cast.count == vote_count::blocked)
-      return false;
+  for (const auto& cast : votes)
     newest = std::max(newest, cast.generation);
-  }
+  // A member drops its proposals up to the newest generation as soon as it sees these votes.
+  for (const auto& cast : votes)
+    if (cast.count == vote_count::blocked && cast.proposal > newest)
+      return false;
   return std::any_of(votes.begin(), votes.end(), [newest](const vote& cast) {
     return cast.generation == newest && cast.count == vote_count::majority;
   });

@@ -49,7 +49,7 @@ struct vote {
 [[nodiscard]] std::optional<vote> vote_of(const record& member);
 
 /// Takes the votes of all members of one side. The side has the majority if a member of the newest
-/// generation has counted one, and no member is blocked.
+/// generation has counted one, and no member is blocked by a proposal beyond that generation.
 [[nodiscard]] bool has_majority(std::span<const vote> votes);
 
 /// Does the majority of these votes also hold for the present number of members? Votes follow the

@@ -44,7 +44,9 @@ BOOST_AUTO_TEST_CASE(follows_the_newest_generation_unless_a_member_is_blocked) {
   BOOST_TEST(!has_majority(votes));
   votes.push_back({.generation = 2, .count = vote_count::majority});
   BOOST_TEST(has_majority(votes));
-  votes.push_back({.generation = 1, .count = vote_count::blocked});
+  votes.push_back({.generation = 1, .count = vote_count::blocked, .proposal = 2});
+  BOOST_TEST(has_majority(votes), "generation 2 has settled that proposal");
+  votes.back().proposal = 3;
   BOOST_TEST(!has_majority(votes));
 }
 
