@@ -19,12 +19,17 @@ duration percent_of(duration length, int percent) {
 
 } // namespace
 
-lease_rule::actor_order lease_rule::order(bool is_wanted, time_point now) const {
+lease_rule::actor_order lease_rule::order(bool is_wanted, time_point now) {
   const auto age = now - valid_from_;
   const bool may_run = is_wanted && token_ != 0 && age < percent_of(length_, lease_stop_percent);
   if (!running_with_)
     return may_run ? actor_order::start : actor_order::none;
   if (*running_with_ != token_ || age >= percent_of(length_, lease_kill_percent))
+    return actor_order::kill;
+  if (!may_run && !stop_ordered_at_)
+    stop_ordered_at_ = now;
+  // An actor that ignores the exit signal would otherwise keep the lease for ever.
+  if (stop_ordered_at_ && now - *stop_ordered_at_ >= length_)
     return actor_order::kill;
   return may_run ? actor_order::none : actor_order::stop;
 }

@@ -25,7 +25,8 @@ public:
   explicit lease_rule(duration length) : length_(length) {}
 
   /// Returns what to do with the actor. `is_wanted`: the membership proposes this node.
-  [[nodiscard]] actor_order order(bool is_wanted, time_point now) const;
+  /// An actor that still runs one lease duration after the first `stop` is killed.
+  [[nodiscard]] actor_order order(bool is_wanted, time_point now);
   /// Returns the call to make now. Report its result with `acquired`, `released` or `failed`.
   store_call next_call(bool is_wanted, time_point now);
 
@@ -37,7 +38,10 @@ public:
 
   /// The actor has started with `token()`.
   void started() { running_with_ = token_; }
-  void terminated() { running_with_.reset(); }
+  void terminated() {
+    running_with_.reset();
+    stop_ordered_at_.reset();
+  }
 
   /// 0 = this node does not hold the lease.
   [[nodiscard]] std::uint64_t token() const { return token_; }
@@ -54,6 +58,7 @@ private:
   std::uint64_t token_ = 0;
   std::uint64_t tenure_ = 0;
   std::optional<std::uint64_t> running_with_;
+  std::optional<time_point> stop_ordered_at_;
   /// The database may name this node as the holder.
   bool may_hold_ = false;
   store_call in_flight_ = store_call::none;

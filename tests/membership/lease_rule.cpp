@@ -86,6 +86,20 @@ BOOST_AUTO_TEST_CASE(renews_until_the_actor_has_terminated_and_then_releases_onc
   BOOST_TEST(sut.tenure() == 1U, "the release may still arrive");
 }
 
+BOOST_AUTO_TEST_CASE(kills_an_actor_that_ignores_the_stop_for_one_lease_duration) {
+  for (const auto elapsed : {3s, 6s, 9s, 12s}) {
+    BOOST_TEST((sut.order(false, after(elapsed)) == order_kind::stop));
+    BOOST_TEST((sut.next_call(false, after(elapsed)) == call_kind::acquire));
+    sut.acquired(7, after(elapsed));
+  }
+  BOOST_TEST((sut.order(false, after(12999ms)) == order_kind::stop));
+  BOOST_TEST((sut.order(false, after(13s)) == order_kind::kill));
+  sut.terminated();
+  BOOST_TEST((sut.order(true, after(14s)) == order_kind::start));
+  sut.started();
+  BOOST_TEST((sut.order(true, after(14s)) == order_kind::none), "the next actor is not affected");
+}
+
 BOOST_AUTO_TEST_CASE(releases_an_acquisition_whose_outcome_is_unknown) {
   caf_gossip::lease_rule fresh{10s};
   (void)fresh.next_call(true, after(0s));
