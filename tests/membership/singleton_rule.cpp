@@ -4,6 +4,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/membership/members/vote.hpp"
 #include "tests/support/membership/seen_roster.hpp"
 
 namespace caf_gossip::test {
@@ -67,6 +68,21 @@ BOOST_AUTO_TEST_CASE(runs_nothing_without_the_majority_if_it_needs_that) {
   auto isolated = seen_roster("bacde");
   isolated.is_isolated = true;
   BOOST_TEST(!sut.may_run(isolated, at(22)));
+}
+
+BOOST_AUTO_TEST_CASE(starts_nothing_until_the_votes_are_recounted) {
+  offered sut{true};
+  auto roster = seen_roster("ba");
+  caf_gossip::vote cast{.generation = 1, .seats = 4, .count = vote_count::majority};
+  roster.members[0].rec.attrs[vote_attribute] = to_string(cast);
+  BOOST_TEST(sut.may_run(roster, at(9)), "a running actor is not stopped");
+  BOOST_TEST(!sut.should_start("b", at(9)));
+  BOOST_TEST(!sut.wants_lease(roster, false, 10s, at(9)));
+  BOOST_TEST(sut.wants_lease(roster, true, 10s, at(9)));
+  cast.narrow_count = 2;
+  roster.members[0].rec.attrs[vote_attribute] = to_string(cast);
+  BOOST_TEST(sut.wants_lease(roster, false, 10s, at(10)));
+  BOOST_TEST(sut.should_start("b", at(10)));
 }
 
 BOOST_AUTO_TEST_CASE(takes_the_side_that_runs_the_actor_for_the_cluster_after_its_return) {
