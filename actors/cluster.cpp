@@ -11,6 +11,7 @@
 
 #include "actors/clocks.hpp"
 #include "actors/error.hpp"
+#include "actors/messages.hpp"
 #include "actors/module/module.hpp"
 #include "actors/module/options.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
@@ -77,6 +78,10 @@ expected<void> cluster::stop(std::chrono::milliseconds limit) {
 
 expected<void> cluster::down(const authority& who) {
   return command(require_module(), system(), owner(), down_member{who});
+}
+
+expected<void> cluster::remove_voter(const authority& address) {
+  return command(require_module(), system(), owner(), remove_voter_seat{address});
 }
 
 expected<void> cluster::join(const authority& who) {

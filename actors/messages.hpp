@@ -55,6 +55,11 @@ struct client_refused {
 
 struct shut_down_membership {};
 
+/// Calls `membership_coordinator::remove_voter`.
+struct remove_voter_seat {
+  authority address;
+};
+
 /// Announces that this node leaves, and waits for acknowledgements or the leave timeout.
 struct leave_cluster {};
 
@@ -190,6 +195,7 @@ CAF_GOSSIP_FIELDS(missing_seed, what, seed, code, reason)
 CAF_GOSSIP_FIELDS(seed_answers, found, missing)
 CAF_GOSSIP_FIELDS(start_membership, self, seeds, mode, members, answers)
 CAF_GOSSIP_FIELDS(shut_down_membership)
+CAF_GOSSIP_FIELDS(remove_voter_seat, address)
 CAF_GOSSIP_FIELDS(leave_cluster)
 CAF_GOSSIP_FIELDS(leave_finished, acknowledged, asked)
 CAF_GOSSIP_FIELDS(run_round)

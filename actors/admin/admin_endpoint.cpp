@@ -400,26 +400,33 @@ http_response clear_quarantine(admin_context& at, const admin_request& what) {
       [&](const authority& where) { return at.node.clear_quarantine(where); }));
 }
 
+/// Takes an address, or the id of a member that this node still remembers.
+http_response remove_voter(admin_context& at, const admin_request& request) {
+  const auto now = at.node.snapshot();
+  for (const auto& member : now->members)
+    if (member.rec.id == request.name)
+      return done(at.node.remove_voter(member.rec.address));
+  for (const auto& death : at.events->lost(*now, time_of_day()))
+    if (death.member.id == request.name)
+      return done(at.node.remove_voter(death.member.address));
+  return done(parse_authority(request.name).and_then([&](const authority& address) {
+    return at.node.remove_voter(address);
+  }));
+}
+
 http_response join(admin_context& at, const admin_request& what) {
   return done(parse_authority(what.name).and_then(
       [&](const authority& where) { return at.node.join(where); }));
 }
 
 /// A member that is dead already does not come back, so nobody need be told of it any more.
-/// Such a member also stops counting for the majority. Its address names it when its id is
-/// forgotten.
 http_response down(admin_context& at, const admin_request& what) {
   const auto now = at.node.snapshot();
   for (const auto& member : now->members)
     if (member.rec.id == what.name)
       return done(at.node.down(member.rec.address));
-  for (const auto& death : at.events->lost(*now, time_of_day()))
-    if (death.member.id == what.name)
-      (void)at.node.down(death.member.address); // Fails if the member did not count.
-  if (!at.events->give_up(what.name, time_of_day())) {
-    const auto address = parse_authority(what.name);
-    return address && at.node.down(*address) ? done({}) : no_member(what.name);
-  }
+  if (!at.events->give_up(what.name, time_of_day()))
+    return no_member(what.name);
   const json line{{"event", "given_up"},
                   {"member", what.name},
                   {"text", what.name + " is gone for good: an operator has said so"},
@@ -510,6 +517,8 @@ constexpr admin_route routes[] = {
     {"POST", "/v1/join/", "address", answers::join, "join the cluster of another node"},
     {"POST", "/v1/down/", "id", answers::down,
      "declare a member dead, or a dead one gone for good"},
+    {"POST", "/v1/remove-voter/", "address", answers::remove_voter,
+     "stop counting a lost member for the majority"},
     {"POST", "/v1/leave", "", answers::leave, "leave the cluster"},
     {"POST", "/v1/reload-keys", "", answers::reload_keys, "read the keys again"},
     {"GET", "/v1/config", "", answers::settings, "all settings"},

@@ -84,12 +84,7 @@ membership_coordinator_actor::behavior_type membership_coordinator_actor::make_b
       [this](const leave_cluster&) { return leave(); },
       [this](const get_membership&) { return core_.snapshot(); },
       [this](const get_quarantine&) { return quarantined(); },
-      [this](const get_membership_metrics&) -> caf::result<membership_metrics> {
-        if (auto metrics = core_.metrics())
-          return *metrics;
-        else
-          return to_caf(metrics.error());
-      },
+      [this](const get_membership_metrics&) { return metrics(); },
       [this](const apply_topology& what) { return apply_foreign(what.update); },
       [this](const seeds_looked_up& what) {
         (void)drive([&](auto& core, time_point now) { return core.looked_up(what.answers, now); });
@@ -109,7 +104,19 @@ membership_coordinator_actor::behavior_type membership_coordinator_actor::make_b
         core_.enable_voting(clock().now());
         drive();
       },
+      [this](const remove_voter_seat& msg) { return remove_voter(msg.address); },
   };
+}
+
+caf::result<void> membership_coordinator_actor::remove_voter(const authority& address) {
+  return drive([&](auto& core, time_point now) { return core.remove_voter(address, now); });
+}
+
+caf::result<membership_metrics> membership_coordinator_actor::metrics() {
+  const auto result = core_.metrics();
+  if (!result)
+    return to_caf(result.error());
+  return *result;
 }
 
 caf::result<void> membership_coordinator_actor::start(const start_membership& what) {

@@ -30,7 +30,7 @@ using membership_actor_handle = membership_coordinator_handle::extend<
     caf::replies_to<leave_cluster>::with<leave_finished>, caf::reacts_to<seeds_looked_up>,
     caf::replies_to<follow_guide>::with<void>, caf::reacts_to<client_refused>,
     caf::reacts_to<frames_arrived>, caf::reacts_to<run_round>, caf::reacts_to<core_tick>,
-    caf::reacts_to<enable_voting_atom>>;
+    caf::reacts_to<enable_voting_atom>, caf::replies_to<remove_voter_seat>::with<void>>;
 
 struct membership_context {
   std::shared_ptr<net::transport> network;
@@ -58,6 +58,8 @@ private:
   void carry_out(node_outcome what);
   caf::result<void> start(const start_membership& what);
   caf::result<void> shut_down();
+  caf::result<void> remove_voter(const authority& address);
+  caf::result<membership_metrics> metrics();
   caf::result<void> apply_foreign(const topology& update);
   caf::result<leave_finished> leave();
   void fail_leavers(const char* reason);

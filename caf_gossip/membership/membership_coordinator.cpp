@@ -185,12 +185,20 @@ expected<void> membership_coordinator::down(const authority& who, time_point now
     return member;
   if (who == node_.self.address)
     return fail(errc::invalid_state, "this node cannot declare itself dead; use leave");
-  const auto* known = table().find_newest(who);
-  if (parts_->voting.write_off(who) && (known == nullptr || is_final(known->rec->status)))
-    return {};
   return require_entry(who).and_then([&](const member_entry* entry) {
     return node_.members.transition(*entry, member_status::dead, cause{cause_kind::downed});
   });
+}
+
+expected<void> membership_coordinator::remove_voter(const authority& address, time_point now) {
+  if (auto member = proceed_as_member(now); !member)
+    return member;
+  const auto* known = table().find_newest(address);
+  if (address == node_.self.address || (known != nullptr && is_active(known->rec->status)))
+    return fail(errc::invalid_state, to_string(address)
+                                         + " is an active member; only a member that is gone can "
+                                           "be removed from the voter set");
+  return parts_->voting.write_off(address);
 }
 
 void membership_coordinator::enable_voting(time_point now) {

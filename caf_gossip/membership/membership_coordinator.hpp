@@ -79,10 +79,13 @@ public:
   /// latest after the leave timeout. Errors: not_started, invalid_state (client).
   expected<void> leave_cluster(time_point now);
 
-  /// Declares a member dead. The member stops counting for the majority, also if it was dead
-  /// already. Errors: not_started, invalid_state (client, or this node itself), unknown_authority,
-  /// invalid_transition.
+  /// Declares a member dead. Errors: not_started, invalid_state (client, or this node itself),
+  /// unknown_authority, invalid_transition.
   expected<void> down(const authority& who, time_point now);
+
+  /// Removes the seat of a member that is gone from the voter set. Errors: not_started,
+  /// invalid_state (client, active member, or incomplete voter set), unknown_authority.
+  expected<void> remove_voter(const authority& address, time_point now);
 
   /// Makes the members agree on who counts for the majority, as `in-partition=majority` does.
   void enable_voting(time_point now);

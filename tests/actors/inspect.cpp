@@ -129,6 +129,7 @@ auto plain_samples() {
                     get_gossiper_status{},
                     loop_tick{},
                     shut_down_membership{},
+                    remove_voter_seat{{"host", 7}},
                     leave_cluster{},
                     get_membership{},
                     get_quarantine{},

@@ -37,6 +37,7 @@ const std::map<std::string, std::string> function_of{
     {"DELETE /v1/quarantine/", "clear_quarantine"},
     {"POST /v1/join/", "join"},
     {"POST /v1/down/", "down"},
+    {"POST /v1/remove-voter/", "remove_voter"},
     {"POST /v1/leave", "stop"},
     {"POST /v1/reload-keys", "reload_keys"},
     {"GET /v1/config", "settings"},

@@ -93,12 +93,28 @@ BOOST_AUTO_TEST_CASE(stop_a_cluster_that_shrinks_by_silence_until_an_operator_ac
   BOOST_TEST(sut.split("") == "234");
   sut.lose_host(2);
   BOOST_TEST(sut.split("") == "");
-  for (const auto lost : {0U, 1U})
-    BOOST_TEST(sut.call(3, [&](sim_node& node, time_point now) {
-      return node.membership->down(simulator::address_of(lost), now).has_value();
-    }));
+  const auto remove_voter = [&](std::uint32_t voter) {
+    return sut.call(3, [&](sim_node& node, time_point now) {
+      return node.membership->remove_voter(simulator::address_of(voter), now).has_value();
+    });
+  };
+  BOOST_TEST(!remove_voter(3), "this node is active");
+  BOOST_TEST(!remove_voter(4), "the member is active");
+  BOOST_TEST(remove_voter(0));
+  BOOST_TEST(remove_voter(1));
   sut.run_for(2s);
   BOOST_TEST(sut.running() == "34");
+}
+
+BOOST_AUTO_TEST_CASE(do_not_start_a_minority_that_downs_the_other_side) {
+  majority_cluster sut{1, 5};
+  for (const auto number : {0U, 1U})
+    sut.network.set_group(number, 1);
+  for (const auto unreachable : {2U, 3U, 4U})
+    BOOST_TEST(sut.call(0, [&](sim_node& node, time_point now) {
+      return node.membership->down(simulator::address_of(unreachable), now).has_value();
+    }));
+  BOOST_TEST(sut.split("BBAAA") == "234");
 }
 
 BOOST_AUTO_TEST_CASE(let_newcomers_replace_lost_hosts) {

@@ -81,6 +81,10 @@ public:
   [[nodiscard]] expected<void> join(const authority& who);
   /// Declares a member dead. Errors: unknown_authority, invalid_transition, invalid_state.
   [[nodiscard]] expected<void> down(const authority& who);
+  /// Stops counting a lost member for the majority (docs/protocol/voting.md). If that member still
+  /// runs, two sides of a partition can run. Errors: unknown_authority (no such seat),
+  /// invalid_state (the member is active, or this node has an incomplete voter set).
+  [[nodiscard]] expected<void> remove_voter(const authority& address);
   /// Keeps an authority out for `ttl`, 0 = for `quarantine-ttl-max`, whoever else lets it in.
   [[nodiscard]] expected<void> quarantine(const authority& who, std::string reason,
                                           std::chrono::milliseconds ttl = {});

@@ -103,12 +103,20 @@ void voter_set::left(const authority& address) {
   set_state(address, seat_state::released);
 }
 
-bool voter_set::write_off(const authority& address) {
+expected<void> voter_set::write_off(const authority& address) {
+  bool is_known = false;
+  for_each_set([&](const auto& set) { is_known = is_known || set.voters.contains(address); });
+  // The unnamed seats of an incomplete set may belong to voters that run on another side.
+  if (!is_known && !committed_.is_complete)
+    return fail(errc::invalid_state,
+                "this node knows only a part of the voter set, and " + to_string(address)
+                    + " is not in that part; run the command on a member that has the complete "
+                      "set, which is one that was a member before the side stopped");
   bool has_changed = false;
   for_each_set([&](configuration& set) {
     const auto found = set.voters.find(address);
     if (found == set.voters.end()) {
-      if (set.voters.size() < set.seats)
+      if (set.is_complete && set.voters.size() < set.seats)
         has_changed = set.voters.emplace(address, seat{{}, seat_state::written_off}).second;
     } else if (auto& state = found->second.state;
                state == seat_state::voting || state == seat_state::crashed) {
@@ -116,7 +124,11 @@ bool voter_set::write_off(const authority& address) {
       has_changed = true;
     }
   });
-  return has_changed;
+  if (!has_changed)
+    return fail(errc::unknown_authority,
+                to_string(address)
+                    + " has no seat in the voter set, or the seat is already removed");
+  return {};
 }
 
 vote voter_set::update(const view& members, time_point now) {

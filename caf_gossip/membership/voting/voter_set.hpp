@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "caf_gossip/base/authority.hpp"
+#include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
@@ -52,8 +53,10 @@ public:
   void crashed(const authority& address);
   /// The member has announced its leave. Its seat stops counting at once.
   void left(const authority& address);
-  /// An operator says that the member is gone. Returns whether a seat has stopped counting.
-  bool write_off(const authority& address);
+  /// An operator says that the member is gone, so its seat stops counting. An address without a
+  /// seat stands for a vacant seat. Errors: unknown_authority (no such seat counts), invalid_state
+  /// (the address is unknown, and this node knows only some of the voters).
+  expected<void> write_off(const authority& address);
 
 private:
   enum class seat_state : std::uint8_t {

@@ -75,7 +75,7 @@ bool voting::failed(std::uint64_t correlation, errc reason) {
   return !check.empty();
 }
 
-bool voting::write_off(const authority& address) {
+expected<void> voting::write_off(const authority& address) {
   schedule();
   return voters_.write_off(address);
 }

@@ -31,7 +31,7 @@ public:
   /// A message was not delivered. Returns whether the message belongs to this protocol.
   bool failed(std::uint64_t correlation, errc reason);
   /// As `voter_set::write_off`.
-  bool write_off(const authority& address);
+  expected<void> write_off(const authority& address);
 
 private:
   struct crash_check {

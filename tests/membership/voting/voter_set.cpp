@@ -148,12 +148,28 @@ BOOST_AUTO_TEST_CASE(lets_an_operator_write_off_voters_and_vacant_seats) {
   BOOST_TEST(sut.running({"cdex"}) == "cdex");
   BOOST_TEST(sut.running({"ex"}) == "");
   auto& voters = sut.nodes['x'].voters;
-  BOOST_TEST(voters.write_off(letter_address('a')));
-  BOOST_TEST(!voters.write_off(letter_address('a')));
-  BOOST_TEST(!voters.write_off(letter_address('b')), "only one seat was vacant");
+  BOOST_TEST(voters.write_off(letter_address('a')).has_value());
+  BOOST_TEST(!voters.write_off(letter_address('a')).has_value());
+  BOOST_TEST(!voters.write_off(letter_address('b')).has_value(), "only one seat was vacant");
   BOOST_TEST(sut.running({"ex"}) == "");
-  BOOST_TEST(voters.write_off(letter_address('d')));
+  BOOST_TEST(voters.write_off(letter_address('d')).has_value());
   BOOST_TEST(sut.running({"ex"}) == "ex");
+}
+
+BOOST_AUTO_TEST_CASE(refuses_to_write_off_unknown_addresses_in_an_incomplete_set) {
+  voting_nodes sut{"abcde"};
+  BOOST_TEST(sut.running({"ab", "cde"}) == "cde");
+  BOOST_TEST(sut.running({"abx", "cde"}) == "cde");
+  for (const char name : {'c', 'y', 'z'}) {
+    const auto result = sut.nodes['x'].voters.write_off(letter_address(name));
+    BOOST_REQUIRE(!result.has_value());
+    BOOST_TEST((result.error().code == errc::invalid_state));
+  }
+  BOOST_TEST(!sut.nodes['a'].voters.write_off(letter_address('z')).has_value());
+  BOOST_TEST(sut.running({"abx", "cde"}) == "cde");
+  for (const char name : {'c', 'd'})
+    BOOST_TEST(sut.nodes['a'].voters.write_off(letter_address(name)).has_value());
+  BOOST_TEST(sut.running({"abx"}) == "abx");
 }
 
 // The partitions also interrupt proposals.
