@@ -340,6 +340,9 @@ BOOST_AUTO_TEST_CASE(answers_the_command_line) {
   expect("completion bash", 0, "complete -F _gossipctl gossipctl");
   expect("completion tcsh", 2, "");
   expect("down nobody", 1, "gossipctl: there is no member 'nobody'");
+  expect("remove-voter n1", 1, "is an active member");
+  expect("remove-voter 127.0.0.1:1", 1, "has no seat in the voter set");
+  expect("completion bash", 0, "remove-voter");
   expect("nonsense", 2, "gossipctl: there is no command 'nonsense'");
   expect("leave", 0, "");
   expect("member n1", 0, "n1 is left");
