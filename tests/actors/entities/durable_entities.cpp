@@ -1,0 +1,388 @@
+/// Entities with stores: barriers, states that cannot be written, leaves, and hosts that disagree.
+#include <algorithm>
+#include <cmath>
+#include <limits>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+#include <caf/send.hpp>
+
+#include "actors/admin/diagnosis.hpp"
+#include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/entities.hpp"
+#include "tests/actors/started_nodes.hpp"
+#include "tests/support/conditional_stores.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+struct nested {
+  std::vector<nested> children;
+};
+
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, nested& x) {
+  return f(x.children);
+}
+
+struct ledger {
+  int total = 0;
+  std::string padding;
+  std::vector<caf::actor> listeners;
+  double zero = 1;
+  long double wide = 0;
+  std::u16string title = u"new";
+  std::vector<bool> flags{true};
+  nested tree;
+};
+
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, ledger& x) {
+  return f(x.total, x.padding, x.listeners, x.zero, x.wide, x.title, x.flags, x.tree);
+}
+
+int depth_of(const nested& tree) {
+  int depth = 0;
+  for (const auto* node = &tree; !node->children.empty(); node = node->children.data())
+    ++depth;
+  return depth;
+}
+
+template <class Key>
+caf::behavior make_ledger(caf::stateful_actor<ledger>* self, const Key&) {
+  auto& state = self->state;
+  return {
+      [&state](int amount) { return state.total += amount; },
+      // Adds 1, and then tells another actor.
+      [self, &state](const caf::actor& observer) {
+        when_durable(self).then([=, &state] { self->send(observer, state.total); },
+                                [=](const caf::error&) { self->send(observer, -1); });
+        ++state.total;
+      },
+      [self, &state](caf::forward_atom, const caf::actor& other) {
+        ++state.total;
+        return self->delegate(other, "later");
+      },
+      [&state](caf::join_atom, const caf::actor& listener) {
+        state.listeners.push_back(listener);
+        return ++state.total;
+      },
+      [&state](caf::add_atom, int bytes) {
+        state.padding.assign(static_cast<std::size_t>(bytes), 'x');
+        return ++state.total;
+      },
+      [&state](caf::put_atom, int depth) {
+        state.zero = -0.0;
+        state.wide = std::numeric_limits<long double>::infinity();
+        state.title = u"x";
+        state.flags.clear();
+        for (auto* node = &state.tree; depth > 0; --depth)
+          node = &node->children.emplace_back();
+        return depth_of(state.tree);
+      },
+      [&state](caf::get_atom) {
+        const bool is_exact = std::signbit(state.zero) && std::isinf(state.wide)
+                              && state.title == u"x" && state.flags.empty();
+        return is_exact ? depth_of(state.tree) : -1;
+      },
+  };
+}
+
+/// The real stores have their own tests. This one lives in virtual time.
+struct table_store final : conditional_store {
+  explicit table_store(std::string id = "1") : name(std::move(id)) {}
+
+  [[nodiscard]] std::string identity() const override { return name; }
+  [[nodiscard]] std::string description() const override { return "table " + name; }
+  expected<std::vector<stored_state>> load_rows(const std::string&,
+                                                std::span<const std::string> keys) override {
+    if (is_down)
+      return fail(errc::unreachable, "no route");
+    std::vector<stored_state> result;
+    for (const auto& key : keys)
+      result.push_back(rows.contains(key) ? rows[key] : stored_state{});
+    return result;
+  }
+  std::vector<write_result> write_rows(const std::string&,
+                                       std::span<const store_write> writes) override {
+    if (is_down)
+      return {}; // A faulty result counts as unknown.
+    std::vector<write_result> results;
+    for (const auto& write : writes) {
+      auto& row = rows[write.key];
+      if (row.tag == write.expected_tag)
+        row = {write.state, write.tag};
+      results.push_back({row.tag == write.tag ? write_status::done : write_status::conflict});
+    }
+    return results;
+  }
+  expected<std::optional<fencing_token>> acquire_lease(const std::string&, const std::string&,
+                                                       std::chrono::milliseconds) override {
+    return std::nullopt;
+  }
+  expected<void> release_lease(const std::string&, const std::string&) override { return {}; }
+
+  std::string name;
+  std::map<std::string, stored_state> rows;
+  bool is_down = false;
+};
+
+struct narrow_store final : entity_store {
+  expected<std::string> load(const std::string&, const std::string& key) override {
+    return rows.contains(key) ? rows[key] : "";
+  }
+  expected<void> save(const std::string&, const std::string& key,
+                      const std::string& state) override {
+    if (state.size() > 1000)
+      return fail(errc::invalid_state, "row too long");
+    rows[key] = state;
+    return {};
+  }
+  expected<void> remove(const std::string&, const std::string& key) override {
+    rows.erase(key);
+    return {};
+  }
+
+  std::map<std::string, std::string> rows;
+};
+
+struct ledger_nodes : started_nodes {
+  ledger_nodes()
+      : started_nodes(3, {{"actors-enabled", caf::config_value{true}},
+                          {"actors-message-bytes-max", caf::config_value{2 << 20}}}) {}
+
+  void host(std::size_t node, const entity_options& options, const std::string& type = "ledger") {
+    ledgers[node] =
+        facade(node).entities<std::string>(type, make_ledger<std::string>, options).value();
+    world.advance(1s);
+  }
+
+  template <class... Values>
+  answer<int> ask(std::size_t node, const std::string& id, Values... values) {
+    return nodes[node]->ask<int>(ledgers[node], id, values...);
+  }
+
+  /// Returns how many of 30 entities have this total after the addition.
+  int add_to_all(std::size_t node, int amount, int expected_total) {
+    int count = 0;
+    for (int id = 0; id < 30; ++id)
+      count += ask(node, std::to_string(id), amount).value() == expected_total ? 1 : 0;
+    return count;
+  }
+
+  entity_stats stats_of(std::size_t node) { return facade(0).entities_of().value().at(node); }
+
+  static bool has_logged(const recorder& events, const std::string& part) {
+    return std::ranges::any_of(events.told<gossip_input_refused>(),
+                               [&](const auto& event) { return mentions(event.reason, part); });
+  }
+
+  std::shared_ptr<table_store> store = std::make_shared<table_store>();
+  std::vector<caf::actor> ledgers{3};
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(durable_entities, ledger_nodes)
+
+BOOST_AUTO_TEST_CASE(respond_after_the_commit_and_fail_with_the_name_of_the_store) {
+  host(0, {.store = store});
+  BOOST_TEST(ask(0, "anna", 0).value() == 0);
+  BOOST_TEST(store->rows.empty(), "a read writes no row");
+  BOOST_TEST(ask(0, "anna", 5).value() == 5);
+  BOOST_TEST(store->rows.size() == 1U);
+  store->is_down = true;
+  const auto write = ask(0, "anna", 1);
+  const auto load = ask(0, "bert", 1);
+  world.advance(4900ms);
+  BOOST_TEST((!write.arrived() && !load.arrived()));
+  BOOST_TEST(mentions(stats_of(0).problem, "table 1 has failed"));
+  world.advance(200ms);
+  BOOST_TEST(mentions(write.text(), "entity ledger \"anna\""), write.text());
+  BOOST_TEST(mentions(write.text(), "table 1"));
+  BOOST_TEST(mentions(load.text(), "table 1 has failed: no route"), load.text());
+}
+
+BOOST_AUTO_TEST_CASE(stay_write_behind_if_save_after_is_set) {
+  host(0, {.store = store, .save_after = 1s});
+  BOOST_TEST(ask(0, "anna", 5).value() == 5);
+  BOOST_TEST(store->rows.empty());
+  world.advance(1s);
+  BOOST_TEST(store->rows.size() == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(continue_when_their_change_is_durable) {
+  counting_actor observed;
+  auto observer = observed.in(*nodes[0]);
+  host(0, {.store = store, .save_after = 1h});
+  BOOST_TEST(ask(0, "anna", 5).value() == 5);
+  store->is_down = true;
+  caf::anon_send(ledgers[0], "anna", observer);
+  world.advance(1s);
+  BOOST_TEST(observed.numbers.empty());
+  store->is_down = false;
+  world.advance(1s);
+  BOOST_TEST((observed.numbers == std::vector{6} && store->rows.size() == 1U));
+  store->is_down = true;
+  caf::anon_send(ledgers[0], "anna", observer);
+  world.advance(6s);
+  BOOST_TEST((observed.numbers == std::vector{6, -1}));
+  kill(world, observer);
+}
+
+BOOST_AUTO_TEST_CASE(hold_a_delegated_response_that_comes_after_their_passivation) {
+  std::vector<caf::response_promise> promises;
+  auto other = spawn_role(nodes[0]->sys(), [&](caf::event_based_actor* self) {
+    return caf::behavior{[&, self](const std::string&) {
+                           return promises.emplace_back(self->make_response_promise());
+                         },
+                         [&](int value) { std::exchange(promises, {}).at(0).deliver(value); }};
+  });
+  host(0, {.idle = 100ms, .store = store});
+  for (const bool has_rival : {false, true}) {
+    BOOST_TEST(ask(0, "anna", 1).code() == errc::none);
+    store->is_down = true;
+    const auto delegated = ask(0, "anna", caf::forward_atom::value, other);
+    world.advance(1s);
+    BOOST_REQUIRE(stats_of(0).running == 0U);
+    caf::anon_send(other, 42);
+    world.advance(1s);
+    BOOST_TEST(!delegated.arrived());
+    if (has_rival)
+      store->rows.begin()->second.tag = 7;
+    store->is_down = false;
+    world.advance(1s);
+    BOOST_TEST(delegated.code() == (has_rival ? errc::invalid_state : errc::none));
+  }
+  kill(world, other);
+}
+
+BOOST_AUTO_TEST_CASE(fail_at_once_and_roll_back_if_their_state_cannot_be_written) {
+  counting_actor role;
+  auto listener = role.in(*nodes[0]);
+  const auto events = nodes[0]->subscribed();
+  int type = 0;
+  for (const auto& options : std::vector<entity_options>{{}, {.copies = 1}, {.store = store}}) {
+    host(0, options, std::to_string(++type));
+    BOOST_TEST(ask(0, "anna", 5).value() == 5);
+    BOOST_TEST(mentions(ask(0, "anna", caf::join_atom::value, listener).text(), "actor handle"));
+    BOOST_TEST(ask(0, "anna", 0).value() == 5);
+    if (!options.store)
+      BOOST_TEST(mentions(ask(0, "anna", caf::add_atom::value, 1 << 20).text(), "the limit is"));
+    BOOST_TEST(ask(0, "anna", 0).value() == 5);
+  }
+  BOOST_TEST(has_logged(events, "entity 3 \"anna\": the state cannot be serialized"));
+  BOOST_TEST(events.told<entity_states_lost>().empty());
+  kill(world, listener);
+}
+
+BOOST_AUTO_TEST_CASE(stay_active_with_a_large_state_that_cannot_be_written) {
+  counting_actor role;
+  auto listener = role.in(*nodes[0]);
+  host(0, {.idle = 1s});
+  const auto events = nodes[0]->subscribed();
+  BOOST_TEST(ask(0, "anna", caf::add_atom::value, 2000).value() == 1);
+  BOOST_TEST(ask(0, "anna", caf::join_atom::value, listener).value() == 2);
+  world.advance(5s);
+  BOOST_TEST(has_logged(events, "stays active"));
+  BOOST_TEST(ask(0, "anna", 0).value() == 2);
+  host(1, {});
+  BOOST_REQUIRE(facade(0).owner("ledger", std::string{"anna"}).value() == "a");
+  const auto stopped = nodes[0]->stop();
+  world.advance(5s);
+  BOOST_TEST(mentions(stopped.text(), "1 of type 'ledger'"), stopped.text());
+  kill(world, listener);
+}
+
+BOOST_AUTO_TEST_CASE(keep_every_value_exactly_when_they_are_passivated) {
+  host(0, {.idle = 100ms});
+  BOOST_TEST(ask(0, "anna", caf::put_atom::value, 500).value() == 500);
+  world.advance(1s);
+  BOOST_REQUIRE(stats_of(0).running == 0U);
+  BOOST_TEST(ask(0, "anna", caf::get_atom::value).value() == 500);
+}
+
+BOOST_AUTO_TEST_CASE(are_saved_although_a_custom_store_refuses_another_row) {
+  const auto narrow = std::make_shared<narrow_store>();
+  host(0, {.store = narrow});
+  const auto events = nodes[0]->subscribed();
+  BOOST_TEST(ask(0, "large", caf::add_atom::value, 2000).value() == 1);
+  BOOST_TEST(add_to_all(0, 1, 1) == 30);
+  world.advance(2s);
+  BOOST_TEST(narrow->rows.size() == 30U);
+  BOOST_TEST(has_logged(events, "entity ledger \"large\": the custom store has refused"));
+  const auto stopped = nodes[0]->stop();
+  world.advance(10s);
+  BOOST_TEST(mentions(stopped.text(), "1 of type 'ledger'"), stopped.text());
+}
+
+BOOST_AUTO_TEST_CASE(are_handed_over_in_memory_while_the_store_is_down) {
+  host(0, {.store = store, .save_after = 1h});
+  host(1, {.store = store, .save_after = 1h});
+  BOOST_TEST(add_to_all(0, 5, 5) == 30);
+  store->is_down = true;
+  const auto first = nodes[0]->stop();
+  world.advance(2s);
+  BOOST_TEST(first.code() == errc::none);
+  BOOST_TEST(add_to_all(1, 1, 6) == 30);
+  const auto last = nodes[1]->stop();
+  world.advance(10s);
+  BOOST_TEST(mentions(last.text(), "30 of type 'ledger'"), last.text());
+}
+
+BOOST_AUTO_TEST_CASE(make_the_last_host_of_a_running_cluster_report_their_loss) {
+  host(0, {});
+  BOOST_TEST(add_to_all(0, 5, 5) == 30);
+  const auto stopped = nodes[0]->stop();
+  world.advance(10s);
+  BOOST_TEST(mentions(stopped.text(), "30 of type 'ledger'"), stopped.text());
+}
+
+BOOST_AUTO_TEST_CASE(give_no_shards_to_a_host_without_the_store_or_with_another) {
+  host(0, {.idle = 100ms, .store = store});
+  BOOST_TEST(add_to_all(0, 5, 5) == 30);
+  const auto events = nodes[1]->subscribed();
+  host(1, {});
+  host(2, {.store = std::make_shared<table_store>("2")});
+  for (std::size_t node = 0; node < 3; ++node)
+    BOOST_TEST(add_to_all(node, 0, 5) == 30);
+  BOOST_TEST(stats_of(0).slots == 4096U);
+  BOOST_TEST(has_logged(events, "it uses no store, but host 'a'"));
+  BOOST_TEST(mentions(stats_of(2).problem, "it uses table 2, but host 'a'"));
+  net::transport_stats counters;
+  BOOST_TEST(std::ranges::any_of(diagnose(facade(0), {}, event_log{}, counters),
+                                 [](const finding& x) { return mentions(x.what, "no store"); }));
+  BOOST_TEST(nodes[0]->stop().code() != errc::invalid_state);
+  world.advance(10s);
+  BOOST_TEST(!facade(1).owner("ledger", std::string{"1"}).has_value(), "the exclusion stays");
+}
+
+BOOST_AUTO_TEST_CASE(give_no_shards_to_a_host_with_another_key_type) {
+  host(0, {});
+  BOOST_TEST(add_to_all(0, 5, 5) == 30);
+  BOOST_REQUIRE(facade(1).entities<int>("ledger", make_ledger<int>).has_value());
+  world.advance(1s);
+  BOOST_TEST(mentions(stats_of(1).problem, "key type is int32, but host 'a' uses string"));
+  BOOST_TEST(add_to_all(0, 0, 5) == 30);
+  BOOST_TEST(mentions(error_text(facade(2).entities<int>("ledger")), "key type string"));
+}
+
+BOOST_AUTO_TEST_CASE(get_a_store_by_a_rolling_restart) {
+  host(0, {.copies = 1});
+  host(1, {.copies = 1});
+  BOOST_TEST(add_to_all(0, 5, 5) == 30);
+  host(2, {.store = store});
+  BOOST_TEST(stats_of(2).slots == 4096U);
+  BOOST_TEST(store->rows.size() == 30U);
+  BOOST_TEST(add_to_all(0, 1, 6) == 30);
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
