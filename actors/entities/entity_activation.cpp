@@ -251,10 +251,13 @@ void entity_activation::finish_turn(caf::scheduled_actor& self) {
              && (region_->config().tracks_changes()
                  || snapshot_.bytes.size() <= checked_bytes_max)) {
     auto state = serialize_state(self);
-    if (state && state->size() > region_->state_bytes_max() && *state != snapshot_.bytes)
+    // Without replicas, a store can take a state that does not fit into a message.
+    if (const auto& config = region_->config(); state && state->size() > config.shard_bytes_max
+                                                && *state != snapshot_.bytes
+                                                && (!config.has_store() || config.replicas > 0))
       state = fail(errc::limit_reached,
                    "the state has " + std::to_string(state->size()) + " bytes; the limit is "
-                       + std::to_string(region_->state_bytes_max())
+                       + std::to_string(config.shard_bytes_max)
                        + ", which follows from gossip.actors-message-bytes-max");
     if (!state) {
       region_->warn(region_->label(key_) + state.error().text + "; the change was rolled back");

@@ -1,6 +1,7 @@
 #include "actors/entities/host_admission.hpp"
 
 #include <map>
+#include <vector>
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
@@ -49,13 +50,19 @@ bool host_admission::compare_profiles(entity_view& view) {
   const auto is_comparable = [&](const placement_member& entry) {
     return entry.is_host && !entry.is_legacy && entry.member.id != self.member.id;
   };
+  std::vector<profiled_host> hosts;
   for (const auto& entry : view.living())
     if (const auto known = profiles.find(entry.member.id);
-        !is_excluded_ && view.is_joined && is_comparable(entry) && known != profiles.end())
-      if (auto reason = exclusion_reason(self, {entry.member, known->second, true})) {
-        is_excluded_ = true;
-        problem_ = std::move(*reason);
-      }
+        is_comparable(entry) && known != profiles.end())
+      hosts.push_back({entry.member, known->second, true});
+  hosts.push_back(self);
+  // Only the agreement of another host ends an exclusion.
+  if (const auto* reference = view.is_joined ? reference_host(hosts) : nullptr;
+      reference != nullptr && reference != &hosts.back()) {
+    const auto reason = exclusion_reason(profile_, *reference);
+    if (std::exchange(is_excluded_, reason.has_value()) || reason)
+      problem_ = reason.value_or("");
+  }
   bool is_complete = true;
   for (auto& entry : view.reachable)
     if (!is_excluded_ && is_comparable(entry)) {

@@ -19,8 +19,8 @@ class actor_directory;
 /// A host publishes its profile first, and its region only after it has compared that profile with
 /// those of all hosts. Senders count every published region as a host.
 ///
-/// An exclusion is permanent: a host without the store must not start entities empty when the
-/// hosts with the store are gone. Not thread-safe.
+/// An exclusion outlasts the other hosts: a host without the store must not start entities empty
+/// when the hosts with the store are gone. Not thread-safe.
 class host_admission {
 public:
   host_admission(const cluster& node, actor_directory& directory, std::string type,

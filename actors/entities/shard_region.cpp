@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cassert>
 #include <chrono>
-#include <limits>
 #include <random>
 #include <utility>
 #include <variant>
@@ -39,7 +38,8 @@ constexpr std::chrono::milliseconds stats_delay{500};
 /// The regions whose executor this thread is. Such a thread must never wait for another executor.
 thread_local std::size_t executing_regions = 0;
 
-entity_config entity_config_for(const entity_options& options, bool is_host) {
+entity_config entity_config_for(const config& node, const entity_options& options, bool is_host) {
+  constexpr std::size_t overhead = shard_placement::batch_bytes + (std::size_t{64} << 10U);
   entity_config result{.idle = clamp_limit(options.idle),
                        .wait = clamp_limit(options.wait),
                        .replicas = options.copies,
@@ -47,6 +47,8 @@ entity_config entity_config_for(const entity_options& options, bool is_host) {
                        .stale_reads = options.stale_reads,
                        .running_max = options.running_max,
                        .states_max = options.states_max};
+  if (is_host)
+    result.shard_bytes_max = node.actors_message_bytes_max - overhead;
   if (!is_host || !options.store)
     return result;
   const auto* conditional = dynamic_cast<const conditional_store*>(options.store.get());
@@ -59,13 +61,6 @@ entity_config entity_config_for(const entity_options& options, bool is_host) {
   else // Replicas could only save a load.
     result.replicas = 0;
   return result;
-}
-
-std::size_t state_limit(const config& node, const entity_config& type) {
-  constexpr std::size_t header_bytes = std::size_t{64} << 10U;
-  if (type.has_store() && type.replicas == 0)
-    return std::numeric_limits<std::size_t>::max();
-  return node.actors_message_bytes_max - shard_placement::batch_bytes - header_bytes;
 }
 
 std::uint64_t random_origin() {
@@ -85,8 +80,7 @@ shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind
       module_(*cluster_module::of(sys)),
       name_(std::move(name)),
       type_(std::move(type)),
-      config_(entity_config_for(options, type_.make != nullptr)),
-      state_bytes_max_(state_limit(*module_.status(), config_)),
+      config_(entity_config_for(*module_.status(), options, type_.make != nullptr)),
       store_(options.store, name_),
       core_(std::make_unique<entity_core>(
           config_, policy_of(*module_.status(), options.needs_majority), random_origin())) {}

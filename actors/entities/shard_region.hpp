@@ -107,8 +107,6 @@ public:
   [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] const entity_kind_type& type() const { return type_; }
   [[nodiscard]] const entity_config& config() const { return config_; }
-  /// The largest state that can migrate or be replicated; unlimited if neither is needed.
-  [[nodiscard]] std::size_t state_bytes_max() const { return state_bytes_max_; }
 
 private:
   /// Immutable, so that the executor can read it without the lock.
@@ -164,7 +162,6 @@ private:
   const std::string name_;
   const entity_kind_type type_;
   const entity_config config_;
-  const std::size_t state_bytes_max_;
 
   /// Only for the storage worker.
   store_adapter store_;

@@ -1,7 +1,5 @@
 #include "actors/entities/state_codec.hpp"
 
-#include <pthread.h>
-
 #include <cstddef>
 #include <vector>
 
@@ -10,6 +8,7 @@
 
 #include "actors/links/content.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/net/stack_end.hpp"
 
 namespace caf_gossip {
 
@@ -17,20 +16,6 @@ namespace {
 
 /// 64 times what the writer may use. Only the pages that are touched take memory.
 constexpr std::size_t large_stack_bytes = 64 * state_writer_stack_bytes_max;
-
-void call_on_large_stack(std::function<void()> call) {
-  const auto run = [](void* argument) -> void* {
-    (*static_cast<std::function<void()>*>(argument))();
-    return nullptr;
-  };
-  pthread_attr_t attributes{};
-  if (::pthread_attr_init(&attributes) != 0)
-    return;
-  if (pthread_t thread{}; ::pthread_attr_setstacksize(&attributes, large_stack_bytes) == 0
-                          && ::pthread_create(&thread, &attributes, run, &call) == 0)
-    ::pthread_join(thread, nullptr);
-  ::pthread_attr_destroy(&attributes);
-}
 
 } // namespace
 
@@ -67,7 +52,7 @@ expected<void> load_state(const std::function<caf::error(caf::deserializer&)>& r
   };
   attempt();
   if (is_too_deep)
-    call_on_large_stack(attempt);
+    net::call_with_stack(large_stack_bytes, attempt);
   if (problem.empty())
     return {};
   return fail(errc::invalid_argument, "a state of " + std::to_string(bytes.size())

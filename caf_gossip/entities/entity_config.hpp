@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <string>
 
@@ -32,6 +33,8 @@ struct entity_config {
   std::size_t states_max = 10'000'000;
   /// Messages buffered at their origin; and messages and responses buffered at an owner.
   std::size_t buffered_max = 100'000;
+  /// A shard with more bytes does not fit into a message.
+  std::size_t shard_bytes_max = std::numeric_limits<std::size_t>::max();
   /// Equal on all members, and at most `shard_count`.
   std::size_t shards = shard_count;
 

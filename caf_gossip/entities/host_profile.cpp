@@ -1,5 +1,6 @@
 #include "caf_gossip/entities/host_profile.hpp"
 
+#include <string_view>
 #include <tuple>
 
 #include "caf_gossip/base/text/printable.hpp"
@@ -8,15 +9,16 @@ namespace caf_gossip {
 
 namespace {
 
-bool yields_to(const profiled_host& self, const profiled_host& other) {
-  const bool has_store = self.profile.store != store_kind::none;
-  if (self.profile.key_type == other.profile.key_type
-      && has_store != (other.profile.store != store_kind::none))
-    return !has_store;
-  if (self.is_hosting != other.is_hosting)
-    return other.is_hosting;
-  return std::tie(other.member.incarnation, other.member.id)
-         < std::tie(self.member.incarnation, self.member.id);
+template <class Predicate>
+const profiled_host* oldest_host(std::span<const profiled_host> hosts, const Predicate& qualifies) {
+  const auto rank = [](const profiled_host& host) {
+    return std::tuple{!host.is_hosting, host.member.incarnation, std::string_view{host.member.id}};
+  };
+  const profiled_host* oldest = nullptr;
+  for (const auto& host : hosts)
+    if (qualifies(host) && (oldest == nullptr || rank(host) < rank(*oldest)))
+      oldest = &host;
+  return oldest;
 }
 
 std::string store_text(const host_profile& profile) {
@@ -30,16 +32,28 @@ bool hosts_agree(const host_profile& left, const host_profile& right) {
          && left.store_identity == right.store_identity;
 }
 
-std::optional<std::string> exclusion_reason(const profiled_host& self, const profiled_host& other) {
-  if (hosts_agree(self.profile, other.profile) || !yields_to(self, other))
+const profiled_host* reference_host(std::span<const profiled_host> hosts) {
+  const auto* oldest = oldest_host(hosts, [](const auto& host) { return host.is_hosting; });
+  if (oldest == nullptr)
+    return nullptr;
+  const auto* with_store = oldest_host(hosts, [&](const auto& host) {
+    return host.profile.key_type == oldest->profile.key_type
+           && host.profile.store != store_kind::none;
+  });
+  return with_store != nullptr ? with_store : oldest;
+}
+
+std::optional<std::string> exclusion_reason(const host_profile& profile,
+                                            const profiled_host& reference) {
+  if (hosts_agree(profile, reference.profile))
     return std::nullopt;
-  const auto other_host = "host " + in_quotes(other.member.id);
-  if (self.profile.key_type != other.profile.key_type)
-    return "this host gets no shards: its key type is " + printable(self.profile.key_type)
-           + ", but " + other_host + " uses " + printable(other.profile.key_type)
+  const auto other_host = "host " + in_quotes(reference.member.id);
+  if (profile.key_type != reference.profile.key_type)
+    return "this host gets no shards: its key type is " + printable(profile.key_type) + ", but "
+           + other_host + " uses " + printable(reference.profile.key_type)
            + "; restart it with the same key type";
-  return "this host gets no shards: it uses " + store_text(self.profile) + ", but " + other_host
-         + " uses a different store (" + store_text(other.profile)
+  return "this host gets no shards: it uses " + store_text(profile) + ", but " + other_host
+         + " uses a different store (" + store_text(reference.profile)
          + "); restart it with the same store";
 }
 

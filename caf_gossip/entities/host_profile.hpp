@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 
 #include "caf_gossip/base/member_ref.hpp"
@@ -31,11 +32,13 @@ struct profiled_host {
 /// May these two hosts exchange shards in both directions?
 [[nodiscard]] bool hosts_agree(const host_profile& left, const host_profile& right);
 
-/// Returns why `self` must not own shards beside `other`; nothing if they agree or `other` yields.
-///
-/// A host without a store yields to a host with one, so a rolling restart can add a store.
-/// Otherwise a candidate yields to a host, and the younger of two hosts to the older.
-[[nodiscard]] std::optional<std::string> exclusion_reason(const profiled_host& self,
-                                                          const profiled_host& other);
+/// Returns the host whose profile counts, or nullptr if there is none: the oldest one that is
+/// hosting. If that has no store, the oldest one with its key type and a store takes its place,
+/// also a candidate, so that a rolling restart can add a store.
+[[nodiscard]] const profiled_host* reference_host(std::span<const profiled_host> hosts);
+
+/// Returns why a host with this profile gets no shards; nothing if it agrees with the reference.
+[[nodiscard]] std::optional<std::string> exclusion_reason(const host_profile& profile,
+                                                          const profiled_host& reference);
 
 } // namespace caf_gossip

@@ -12,8 +12,8 @@ state_lineage legacy_lineage(shard_version version, const std::string& bytes) {
   const auto tag = state_lineage::tag_from(
       mix(mix(version.epoch, version.changes), hash_bytes(bytes.data(), bytes.size())));
   return {.own = {tag, tag},
-          .earlier = {{no_row, unfenced_row}},
-          .stored = unfenced_row,
+          .earlier = {{no_row, first_write_tag - 1}},
+          .stored = unfenced_tag(bytes),
           .is_acknowledged = true};
 }
 

@@ -484,7 +484,9 @@ bool shard_placement::is_empty() const {
 std::vector<const entity_states*> shard_placement::states_not_handed_over() const {
   std::vector<const entity_states*> result;
   for (const auto& entry : shards_)
-    if (entry.held_as == role::source)
+    if (entry.held_as == role::source
+        || (entry.held_as == role::replica && view_.may_run
+            && !is_owned_by_peer(entry.content.shard)))
       result.push_back(&entry.content.states);
   for (const auto& [shard, orphaned] : orphans_)
     result.push_back(&orphaned.states);

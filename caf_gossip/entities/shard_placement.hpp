@@ -127,8 +127,10 @@ public:
   [[nodiscard]] bool is_replicated(shard_id shard, std::uint64_t changes) const;
   /// This member owns no shards, and keeps no states that another host can still take over.
   [[nodiscard]] bool is_empty() const;
-  /// Returns the states that no successor is known to have.
+  /// Returns the states that no successor is known to have, and no living owner.
   [[nodiscard]] std::vector<const entity_states*> states_not_handed_over() const;
+  /// About the bytes that these states take in a message.
+  [[nodiscard]] static std::size_t byte_size(const entity_states& states);
   void add_to(entity_stats& stats) const;
 
 private:
@@ -283,7 +285,6 @@ private:
   [[nodiscard]] static std::uint64_t member_hash(const member_ref& member);
   [[nodiscard]] static std::vector<std::uint64_t>
   sorted_hashes(const std::vector<placement_member>& members);
-  [[nodiscard]] static std::size_t byte_size(const entity_states& states);
 
   const entity_config& config_;
   entity_actions& actions_;

@@ -205,7 +205,8 @@ void shard_placement::on(peer& from, shard_change& change) {
   if (shard >= shards_.size())
     return;
   auto& copy = shards_[shard].content;
-  if (change.version == shard_version{copy.version.epoch, copy.version.changes + 1})
+  if (!phases_.owned[shard] && !phases_.draining[shard]
+      && change.version == shard_version{copy.version.epoch, copy.version.changes + 1})
     apply_change(copy, std::move(change));
   send(from, replica_ack{0, {version_held(shard)}});
 }

@@ -41,7 +41,7 @@ struct state_lineage {
 
   /// Returns a tag from 64 random bits that is not reserved and cannot overflow.
   [[nodiscard]] static constexpr write_tag tag_from(std::uint64_t bits) {
-    return (bits >> 2U) | (write_tag{1} << 62U);
+    return (bits >> 2U) | first_write_tag;
   }
 
   [[nodiscard]] write_tag tag() const { return own.last; }

@@ -159,6 +159,9 @@ bool storage_queue::prepare_handoff(shard_id shard, time_point draining_since, b
     return false;
   if (placement_.is_revoked(shard))
     return true;
+  // Only the store can take these states.
+  if (shard_placement::byte_size(placement_.content(shard).states) > config_.shard_bytes_max)
+    return false;
   const auto& rows = shards_[shard].rows;
   const bool is_slow = batch_.kind != operation::none && now >= batch_.started + handoff_grace;
   const bool is_worth_waiting =

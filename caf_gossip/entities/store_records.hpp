@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 namespace caf_gossip {
 
@@ -13,8 +14,18 @@ using write_tag = std::uint64_t;
 /// The tag of a key that has never been written.
 inline constexpr write_tag no_row = 0;
 
-/// The tag of a row that was written without a condition. Only `sqlite_store` has such rows.
-inline constexpr write_tag unfenced_row = 1;
+/// The tags between `no_row` and this one belong to rows that were written without a condition.
+/// Only `sqlite_store` has such rows. Writes have this tag or a higher one.
+inline constexpr write_tag first_write_tag = write_tag{1} << 62U;
+
+/// Returns the tag of a row that was written without a condition. It follows from the state, so an
+/// unconditional write changes it too (FNV-1a).
+[[nodiscard]] constexpr write_tag unfenced_tag(std::string_view state) {
+  std::uint64_t hash = 0xcbf29ce484222325U;
+  for (const char byte : state)
+    hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001b3U;
+  return 1 + hash % (first_write_tag - 1);
+}
 
 /// The row of one entity. An empty state with a tag other than `no_row` is a tombstone.
 struct stored_state {
@@ -32,7 +43,7 @@ struct store_write {
   std::string state;
   /// The write applies only if the row has this tag.
   write_tag expected_tag = no_row;
-  /// The row's tag after the write. Never `no_row` or `unfenced_row`.
+  /// The row's tag after the write. Never `no_row`.
   write_tag tag = no_row;
   /// The shard of the key, below 4096. A store may ignore it.
   std::uint16_t shard = 0;

@@ -19,4 +19,18 @@ std::uintptr_t stack_end() {
   return result;
 }
 
+void call_with_stack(std::size_t bytes, std::function<void()> call) {
+  const auto run = [](void* argument) -> void* {
+    (*static_cast<std::function<void()>*>(argument))();
+    return nullptr;
+  };
+  pthread_attr_t attributes{};
+  if (::pthread_attr_init(&attributes) != 0)
+    return;
+  if (pthread_t thread{}; ::pthread_attr_setstacksize(&attributes, bytes) == 0
+                          && ::pthread_create(&thread, &attributes, run, &call) == 0)
+    ::pthread_join(thread, nullptr);
+  ::pthread_attr_destroy(&attributes);
+}
+
 } // namespace caf_gossip::net

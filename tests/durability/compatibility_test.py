@@ -41,11 +41,29 @@ def kill_new_host(run, new):
         run.restart(host, new)
 
 
+def delete_tags(run):
+    """The step of docs/stores.md."""
+    with contextlib.closing(sqlite3.connect(run.cluster.directory / "entities.db")) as file, file:
+        file.execute("DELETE FROM caf_gossip_tags")
+
+
+def kill_only_new_host(run, new):
+    """No new host is left to unfence the shards, so the operator does it before the upgrade goes on."""
+    run.cluster.kill(4)
+    with lasting(5):
+        run.expect_service(CLIENTS[0])
+    delete_tags(run)
+    time.sleep(3)
+    run.cluster.start(4)
+    run.cluster.await_members()
+    for host in HOSTS[:4]:
+        run.restart(host, new)
+
+
 def roll_back_offline(run, old):
     """The steps of docs/stores.md, after a crash of all new hosts."""
     run.cluster.kill(*HOSTS)
-    with contextlib.closing(sqlite3.connect(run.cluster.directory / "entities.db")) as file, file:
-        file.execute("DELETE FROM caf_gossip_tags")
+    delete_tags(run)
     run.cluster.programs[:len(HOSTS)] = [old] * len(HOSTS)
     run.cluster.start(*HOSTS)
 
@@ -71,6 +89,7 @@ def make_plans(old, new, rate):
     yield plan("upgrade-and-rollback", functools.partial(replace_hosts, programs=[new, old]), [old] * 5, [old, new])
     yield plan("upgrade", functools.partial(replace_hosts, programs=[new]), [old] * 5, [old, new])
     yield plan("killed-new-host", functools.partial(kill_new_host, new=new), [old] * 2 + [new] * 3, [old, new])
+    yield plan("killed-only-new-host", functools.partial(kill_only_new_host, new=new), [old] * 4 + [new], [old, new])
     yield plan("offline-rollback", functools.partial(roll_back_offline, old=old), [new] * 5, [old, new], TYPES[:2])
     yield plan("frozen-old-host", freeze_old_host, [old] + [new] * 4, [old, new])
     for name, entity_type in KNOWN_LOSSES.items():

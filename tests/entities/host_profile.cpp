@@ -1,5 +1,6 @@
 #include "caf_gossip/entities/host_profile.hpp"
 
+#include <cstddef>
 #include <string>
 #include <vector>
 
@@ -12,48 +13,42 @@ namespace {
 const host_profile plain{"string"};
 const host_profile stored{"string", store_kind::conditional, "1", "users.db"};
 
-profiled_host older(const host_profile& profile, bool is_hosting = true) {
-  return {{"old", 1, {}}, profile, is_hosting};
-}
-
-profiled_host younger(const host_profile& profile, bool is_hosting = true) {
-  return {{"new", 2, {}}, profile, is_hosting};
+/// The hosts are named "0", "1", ... by age. All are hosting, except for `candidate`.
+std::string reference_of(const std::vector<caf_gossip::host_profile>& profiles,
+                         std::size_t candidate = 99) {
+  std::vector<profiled_host> hosts;
+  for (std::size_t age = profiles.size(); age-- > 0;)
+    hosts.push_back({{std::to_string(age), age, {}}, profiles[age], age != candidate});
+  const auto* reference = reference_host(hosts);
+  return reference == nullptr ? "none" : reference->member.id;
 }
 
 } // namespace
 
 BOOST_AUTO_TEST_SUITE(host_profile)
 
-BOOST_AUTO_TEST_CASE(excludes_exactly_one_of_two_hosts_that_differ) {
-  const std::vector<caf_gossip::host_profile> profiles{plain,
-                                                       stored,
-                                                       {"int64"},
-                                                       {"int64", store_kind::conditional, "1"},
-                                                       {"string", store_kind::conditional, "2"},
-                                                       {"string", store_kind::unconditional}};
-  for (const auto& left : profiles)
-    for (const auto& right : profiles) {
-      const int excluded = (exclusion_reason(older(left), younger(right)) ? 1 : 0)
-                           + (exclusion_reason(younger(right), older(left)) ? 1 : 0);
-      BOOST_TEST(excluded == (left == right ? 0 : 1));
-    }
-}
-
-BOOST_AUTO_TEST_CASE(ignores_how_a_host_names_the_store) {
-  auto renamed = stored;
-  renamed.store_name = "./users.db";
-  BOOST_TEST(hosts_agree(stored, renamed));
+BOOST_AUTO_TEST_CASE(follows_the_oldest_host) {
+  const caf_gossip::host_profile other{"string", store_kind::conditional, "2"};
+  BOOST_TEST(reference_of({stored, other, stored}) == "0");
+  BOOST_TEST(reference_of({other, stored, stored}, 0) == "1");
+  BOOST_TEST(reference_of({plain, {"int64", store_kind::conditional, "1"}}) == "0");
+  BOOST_TEST(reference_of({plain}, 0) == "none");
 }
 
 BOOST_AUTO_TEST_CASE(lets_a_newcomer_add_a_store) {
-  BOOST_TEST(!exclusion_reason(younger(stored, false), older(plain)).has_value());
-  const auto reason = exclusion_reason(older(plain), younger(stored)).value_or("");
-  BOOST_TEST(reason.find("it uses no store, but host 'new'") != std::string::npos, reason);
+  BOOST_TEST(reference_of({plain, plain, stored}, 2) == "2");
+  BOOST_TEST(reference_of({plain, stored, plain}) == "1");
 }
 
-BOOST_AUTO_TEST_CASE(prefers_a_host_to_an_older_candidate) {
-  const auto reason = exclusion_reason(older({"int32"}, false), younger(plain)).value_or("");
-  BOOST_TEST(reason.find("key type is int32, but host 'new' uses string") != std::string::npos);
+BOOST_AUTO_TEST_CASE(names_the_difference_to_the_reference) {
+  const auto reason = [](const caf_gossip::host_profile& profile) {
+    return exclusion_reason(profile, {{"a", 1, {}}, stored, true}).value_or("");
+  };
+  BOOST_TEST(reason({"string", store_kind::conditional, "1", "./users.db"}).empty());
+  BOOST_TEST(reason(plain).find("it uses no store, but host 'a'") != std::string::npos);
+  BOOST_TEST(reason({"int32"}).find("is int32, but host 'a' uses string") != std::string::npos);
+  BOOST_TEST(!reason({"string", store_kind::conditional, "2"}).empty());
+  BOOST_TEST(!reason({"string", store_kind::unconditional}).empty());
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -278,6 +278,33 @@ BOOST_AUTO_TEST_CASE(saves_shards_that_migrate_without_the_others) {
     BOOST_TEST(core('a').owner(key)->id == "b", key);
 }
 
+BOOST_AUTO_TEST_CASE(keeps_a_shard_that_fits_into_no_message_until_it_is_saved) {
+  cfg.save_after = 1h;
+  cfg.shard_bytes_max = 1000;
+  cfg.shards = 1;
+  show("ab", "ab", "a");
+  send('a', "anna", std::string(1000, 'x'));
+  is_store_down = true;
+  show("ab", "ab", "b");
+  pass(2s);
+  BOOST_TEST(core('b').stats().slots == 0U);
+  is_store_down = false;
+  pass(1s);
+  BOOST_TEST((core('b').stats().slots == 1U && store.contains("anna")));
+}
+
+BOOST_AUTO_TEST_CASE(saves_the_replicas_of_a_dead_owner_when_the_last_host_leaves) {
+  cfg.save_after = 1h;
+  cfg.replicas = 1;
+  show("ab");
+  send('a', "anna", "1");
+  const std::string replica = core('a').owner("anna")->id == "a" ? "b" : "a";
+  show(replica, replica, "");
+  BOOST_TEST(core(replica[0]).finish_leave() == 1U);
+  run();
+  BOOST_TEST(store["anna"].state == "1");
+}
+
 BOOST_AUTO_TEST_CASE(leaves_a_slow_store_time_for_loads) {
   cfg.save_after = 1s;
   show("a");
@@ -374,7 +401,7 @@ BOOST_AUTO_TEST_CASE(saves_the_states_of_a_host_without_a_store_but_replaces_no_
     cores.clear();
     losses.clear();
     legacy = is_legacy ? std::set{'a'} : std::set<char>{};
-    store = {{"unfenced", {"old", unfenced_row}}, {"fenced", {"old", 7}}};
+    store = {{"unfenced", {"old", unfenced_tag("old")}}, {"fenced", {"old", first_write_tag}}};
     cfg.store = store_kind::none;
     core('a');
     cfg.store = store_kind::conditional;

@@ -44,9 +44,10 @@ BOOST_AUTO_TEST_CASE(finds_every_row_of_format_1) {
     old_node.run("PRAGMA user_version = 7");
     const auto store = open();
     for (const auto& name : names) {
-      BOOST_CHECK((load_row(*store, name, name) == stored_state{name + "!", unfenced_row}));
+      BOOST_CHECK(
+          (load_row(*store, name, name) == stored_state{name + "!", unfenced_tag(name + "!")}));
       BOOST_TEST(!is_done(write_row(*store, {name, "new", no_row, 10}, name)));
-      BOOST_TEST(is_done(write_row(*store, {name, "new", unfenced_row, 10}, name)));
+      BOOST_TEST(is_done(write_row(*store, {name, "new", unfenced_tag(name + "!"), 10}, name)));
       BOOST_TEST(old_node.load(name, name) == "new");
     }
     BOOST_TEST(old_node.run("PRAGMA user_version") == "7");
@@ -86,7 +87,20 @@ BOOST_AUTO_TEST_CASE(an_old_node_takes_over_unfenced_shards) {
     BOOST_TEST(old_node.save("users", "deleted", "old") == "");
     BOOST_TEST(old_node.save("users", "stays", "old") != "");
     BOOST_TEST(!is_done(write_row(*store, {"live", "stale", 10, 13, 7}, "users")));
-    BOOST_CHECK((load_row(*store, "live", "users") == stored_state{"old", unfenced_row}));
+    BOOST_CHECK((load_row(*store, "live", "users") == stored_state{"old", unfenced_tag("old")}));
+  });
+}
+
+BOOST_AUTO_TEST_CASE(a_former_owner_notices_the_write_of_an_old_node) {
+  in_each_encoding([](sqlite_client& old_node, const auto& open) {
+    const auto store = open();
+    BOOST_TEST(old_node.save("user", "anna", "1") == "");
+    const auto loaded = load_row(*store, "anna");
+    BOOST_TEST(old_node.save("user", "anna", "2") == "");
+    BOOST_TEST(store->load_tags("user", std::vector<std::string>{"anna"}).value().at(0)
+               == unfenced_tag("2"));
+    BOOST_TEST(!is_done(write_row(*store, {"anna", "stale", loaded.tag, first_write_tag})));
+    BOOST_TEST(old_node.load("user", "anna") == "2");
   });
 }
 
@@ -96,7 +110,7 @@ BOOST_AUTO_TEST_CASE(unconditional_calls_keep_a_key_fenced_or_unfenced) {
     BOOST_TEST(is_done(write_row(*store, {"fenced", "1", no_row, 10, 7})));
     BOOST_CHECK(store->save_all("user", {{"fenced", "2"}, {"free", "2"}}));
     BOOST_TEST(load_row(*store, "fenced").tag > 10U);
-    BOOST_CHECK((load_row(*store, "free") == stored_state{"2", unfenced_row}));
+    BOOST_CHECK((load_row(*store, "free") == stored_state{"2", unfenced_tag("2")}));
     BOOST_TEST(old_node.load("user", "free") == "2");
     BOOST_TEST(old_node.save("user", "free", "3") == "");
     BOOST_CHECK(store->remove("user", "free"));
@@ -117,7 +131,8 @@ BOOST_AUTO_TEST_CASE(rolls_back_by_deleting_the_tags_and_upgrades_again) {
     BOOST_TEST(old_node.remove("users", "live") == "");
     BOOST_TEST(old_node.save("users", "deleted", "old") == "");
     BOOST_CHECK(load_row(*open(), "live", "users") == stored_state{});
-    BOOST_CHECK((load_row(*open(), "deleted", "users") == stored_state{"old", unfenced_row}));
+    BOOST_CHECK(
+        (load_row(*open(), "deleted", "users") == stored_state{"old", unfenced_tag("old")}));
   });
 }
 
@@ -139,7 +154,7 @@ BOOST_AUTO_TEST_CASE(a_type_keeps_its_old_row_when_a_similar_type_writes_the_sam
     const auto store = open();
     const auto seen_by_a = load_row(*store, "key", "userA").tag;
     BOOST_TEST(is_done(write_row(*store, {"key", "of A", seen_by_a, 10}, "userA")));
-    BOOST_CHECK((load_row(*store, "key", "userB") == stored_state{"of B", unfenced_row}));
+    BOOST_CHECK((load_row(*store, "key", "userB") == stored_state{"of B", unfenced_tag("of B")}));
     BOOST_CHECK(store->remove("userB", "key"));
     BOOST_CHECK(load_row(*store, "key", "userB") == stored_state{});
     BOOST_CHECK((load_row(*store, "key", "userA") == stored_state{"of A", 10}));

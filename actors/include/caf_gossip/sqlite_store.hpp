@@ -225,8 +225,8 @@ private:
                                       std::string_view state) {
     auto rows = rows_of(type);
     return rows.read(key, false).and_then([&](const sqlite_impl::entity_rows::entry& current) {
-      std::uniform_int_distribution<write_tag> tags{unfenced_row + 1};
-      return rows.write(key, current, state, current.shard ? tags(random_) : unfenced_row,
+      std::uniform_int_distribution<write_tag> tags{first_write_tag};
+      return rows.write(key, current, state, current.shard ? tags(random_) : no_row,
                         current.shard.value_or(0));
     });
   }

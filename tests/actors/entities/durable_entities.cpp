@@ -61,8 +61,8 @@ caf::behavior make_ledger(caf::stateful_actor<ledger>* self, const Key&) {
       [&state](int amount) { return state.total += amount; },
       // Adds 1, and then tells another actor.
       [self, &state](const caf::actor& observer) {
-        when_durable(self).then([=, &state] { self->send(observer, state.total); },
-                                [=](const caf::error&) { self->send(observer, -1); });
+        when_durable(self).then([=, &state] { caf::anon_send(observer, state.total); },
+                                [=](const caf::error&) { caf::anon_send(observer, -1); });
         ++state.total;
       },
       [self, &state](caf::forward_atom, const caf::actor& other) {

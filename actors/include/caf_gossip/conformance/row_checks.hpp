@@ -36,10 +36,10 @@ inline void check_conflicts(const store_probe& first, const store_probe& second)
   const auto stale = first.put("key", "old", no_row);
   const auto current = second.put("key", "new", stale);
   for (const auto* state : {"rival", ""}) {
-    for (const auto tag : {stale, no_row, unfenced_row, fresh_tag()})
+    for (const auto tag : {stale, no_row, write_tag{1}, fresh_tag()})
       require(first.status_of({"key", state, tag, fresh_tag()}) == write_status::conflict,
               "a write or deletion that expects another tag than the row's must conflict");
-    for (const auto tag : {current, unfenced_row})
+    for (const auto tag : {current, write_tag{1}})
       require(first.status_of({"absent", state, tag, fresh_tag()}) == write_status::conflict,
               "a write that expects a tag must conflict if the key has no row");
   }
@@ -229,7 +229,7 @@ inline void check_unfence(const store_probe& first, const store_probe& second) {
   const std::vector<std::uint16_t> shards{7, 9};
   first.complete("unfence", [&] { return first.store->unfence(first.type, shards); });
   const auto row = second.row("in");
-  require(row.state == "1" && (row.tag == writes[0].tag || row.tag == unfenced_row),
+  require(row.state == "1" && (row.tag == writes[0].tag || row.tag == unfenced_tag("1")),
           "unfence must keep the states");
   require(second.row("out").tag == writes[1].tag && other_type.row("in").tag == writes[0].tag,
           "unfence must not affect other shards or types");

@@ -27,7 +27,7 @@ inline void require(bool holds, const std::string& expectation) {
 
 inline write_tag fresh_tag() {
   std::random_device device;
-  return std::uniform_int_distribution<write_tag>{unfenced_row + 1}(device);
+  return std::uniform_int_distribution<write_tag>{first_write_tag}(device);
 }
 
 /// Returns `task(0)` to `task(count - 1)`, which start together on separate threads.

@@ -47,11 +47,12 @@ public:
           if (other_owner.empty() || other_owner[1].integer != 0)
             return read_at(key, other_owner.empty() ? 0 : 1, with_state);
           const auto& inherited = other_owner[0];
-          return entry{{inherited.bytes, inherited.is_null ? no_row : unfenced_row}, {}, 1};
+          return entry{
+              {inherited.bytes, inherited.is_null ? no_row : unfenced_tag(inherited.bytes)}, {}, 1};
         });
   }
 
-  /// Replaces `current`, which `read` returned in this transaction. The tag `unfenced_row` leaves
+  /// Replaces `current`, which `read` returned in this transaction. The tag `no_row` leaves
   /// a key without a tag row. After an error the caller must roll back.
   result<void> write(std::string_view key, const entry& current, std::string_view state,
                      write_tag tag, std::int64_t shard) {
@@ -61,7 +62,7 @@ public:
         .and_then(
             [&] { return state.empty() ? erase_state(key, blob) : put_state(key, blob, state); })
         .and_then([&]() -> result<void> {
-          if (tag == unfenced_row)
+          if (tag == no_row)
             return {};
           if (current.shard == shard) // Leaves the index page clean.
             return update_tag(key, blob, tag);
@@ -79,7 +80,8 @@ public:
 private:
   result<entry> read_at(std::string_view key, std::int64_t blob, bool with_state) {
     return database_
-        .query("SELECT t.tag, t.shard, e.key IS NOT NULL, CASE WHEN ?4 THEN e.state END FROM "
+        .query("SELECT t.tag, t.shard, e.key IS NOT NULL, CASE WHEN ?4 OR t.tag IS NULL THEN "
+               "e.state END FROM "
                "(SELECT 1) LEFT JOIN caf_gossip_tags t ON t.kind = iif(?3, ?1, CAST(?1 AS TEXT)) "
                "AND t.key = ?2 LEFT JOIN caf_gossip_entities e ON e.kind = iif(?3, ?1, CAST(?1 AS "
                "TEXT)) AND e.key = ?2",
@@ -90,7 +92,7 @@ private:
             current.stored.tag = static_cast<write_tag>(found[0].integer);
             current.shard = found[1].integer;
           } else if (found[2].integer != 0) {
-            current.stored.tag = unfenced_row;
+            current.stored.tag = unfenced_tag(current.stored.state);
           }
           return current;
         });

@@ -36,16 +36,16 @@ CREATE TABLE IF NOT EXISTS caf_gossip_leases (
   expires_us INTEGER NOT NULL);
 CREATE TRIGGER IF NOT EXISTS caf_gossip_fence_insert BEFORE INSERT ON caf_gossip_entities
 WHEN (SELECT tag FROM caf_gossip_tags WHERE kind = NEW.kind AND key = NEW.key) != 0 BEGIN
-  SELECT RAISE(ABORT, 'this entity is fenced by a newer caf_gossip node; upgrade this node, or stop all nodes and run: DELETE FROM caf_gossip_tags');
+  SELECT RAISE(ABORT, 'this entity is fenced by a newer caf_gossip node; when no newer node is running, run: DELETE FROM caf_gossip_tags');
 END;
 CREATE TRIGGER IF NOT EXISTS caf_gossip_fence_update BEFORE UPDATE ON caf_gossip_entities
 WHEN (SELECT tag FROM caf_gossip_tags WHERE kind = OLD.kind AND key = OLD.key) != 0
   OR (SELECT tag FROM caf_gossip_tags WHERE kind = NEW.kind AND key = NEW.key) != 0 BEGIN
-  SELECT RAISE(ABORT, 'this entity is fenced by a newer caf_gossip node; upgrade this node, or stop all nodes and run: DELETE FROM caf_gossip_tags');
+  SELECT RAISE(ABORT, 'this entity is fenced by a newer caf_gossip node; when no newer node is running, run: DELETE FROM caf_gossip_tags');
 END;
 CREATE TRIGGER IF NOT EXISTS caf_gossip_fence_delete BEFORE DELETE ON caf_gossip_entities
 WHEN (SELECT tag FROM caf_gossip_tags WHERE kind = OLD.kind AND key = OLD.key) != 0 BEGIN
-  SELECT RAISE(ABORT, 'this entity is fenced by a newer caf_gossip node; upgrade this node, or stop all nodes and run: DELETE FROM caf_gossip_tags');
+  SELECT RAISE(ABORT, 'this entity is fenced by a newer caf_gossip node; when no newer node is running, run: DELETE FROM caf_gossip_tags');
 END;
 CREATE TABLE IF NOT EXISTS caf_gossip_meta AS
   SELECT 2 AS format, lower(hex(randomblob(16))) AS id;
