@@ -362,6 +362,8 @@ storage_progress storage_queue::finish_batch(operation kind, time_point now, con
 
 void storage_queue::record_error(operation kind, std::string text, time_point now) {
   auto& failed = queue_of(kind);
+  if (const auto name = config_.store_name + ": "; text.starts_with(name) && text != name)
+    text.erase(0, name.size()); // Every message names the store anyway.
   if (!text.empty() && failed.error.empty())
     actions_.emplace_back(entity_action::warn{
         (kind == operation::write ? "states stay in memory, because " : "entities wait, because ")
