@@ -120,6 +120,27 @@ BOOST_AUTO_TEST_CASE(are_shown_by_gossipctl_on_a_node_without_actors) {
                  != std::string::npos,
              row);
 }
+
+BOOST_AUTO_TEST_CASE(a_host_without_the_store_is_named_by_doctor_and_entities) {
+  bank first{{.wait = 60s, .store = sqlite_store::open(file).value()}, nullptr};
+  first.expect_totals(1);
+  bank second{{.wait = 60s}, &first};
+  second.expect_totals(2);
+  host watcher{
+      {{"admin-address", caf::config_value{"127.0.0.1:0"}}, {"seeds", list({first.address()})}}};
+  BOOST_REQUIRE(watcher.facade().start().has_value());
+  BOOST_REQUIRE(eventually([&] {
+    const auto hosts = watcher.facade().entities_of("account").value();
+    return hosts.size() == 2 && !(hosts[0].problem + hosts[1].problem).empty();
+  }));
+  for (const auto* command : {"doctor", "entities"}) {
+    const examples::node_process control{CAF_GOSSIP_CONTROL_PROGRAM,
+                                         {"-a", watcher.facade().admin_address().value(), command}};
+    BOOST_REQUIRE(control.wait_for_exit(30s).has_value());
+    const auto output = nlohmann::json(control.lines()).dump();
+    BOOST_TEST(output.find("gets no shards: it uses no store") != std::string::npos, output);
+  }
+}
 #endif
 
 BOOST_AUTO_TEST_SUITE_END()

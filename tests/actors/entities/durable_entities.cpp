@@ -12,7 +12,6 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/send.hpp>
 
-#include "actors/admin/diagnosis.hpp"
 #include "caf_gossip/conditional_store.hpp"
 #include "caf_gossip/entities.hpp"
 #include "tests/actors/started_nodes.hpp"
@@ -355,11 +354,9 @@ BOOST_AUTO_TEST_CASE(give_no_shards_to_a_host_without_the_store_or_with_another)
   BOOST_TEST(stats_of(0).slots == 4096U);
   BOOST_TEST(has_logged(events, "it uses no store, but host 'a'"));
   BOOST_TEST(mentions(stats_of(2).problem, "it uses table 2, but host 'a'"));
-  net::transport_stats counters;
-  BOOST_TEST(std::ranges::any_of(diagnose(facade(0), {}, event_log{}, counters),
-                                 [](const finding& x) { return mentions(x.what, "no store"); }));
-  BOOST_TEST(nodes[0]->stop().code() != errc::invalid_state);
+  const auto stopped = nodes[0]->stop();
   world.advance(10s);
+  BOOST_TEST(stopped.code() == errc::none);
   BOOST_TEST(!facade(1).owner("ledger", std::string{"1"}).has_value(), "the exclusion stays");
 }
 
