@@ -44,7 +44,10 @@ struct extended_shard_message {
 
 /// Hosts publish an `entity_stats` and a `host_profile` for each type, as maps under these keys.
 inline constexpr std::string_view entity_stats_key = "caf.census";
-inline constexpr std::string_view host_profile_key = "caf.host_profile";
+inline constexpr std::string_view host_profile_key = "caf.hosts";
+/// An excluded host publishes here the profile that it does not match. None of the three keys may
+/// be longer than 12 bytes, so that the longest type name fits.
+inline constexpr std::string_view required_profile_key = "caf.required";
 
 // CAF registers a type under the name that type_ids.hpp spells, and that name travels.
 using letter_head = entity_header;

@@ -76,9 +76,12 @@ expected<void> check_against_hosts(caf::actor_system& sys, actor_directory& dire
                                    const std::string& name, const entity_kind_type& type) {
   if (type.make || directory.index().find(region_name(name))->empty())
     return {};
+  const auto known = directory.entities().find(name);
+  const bool is_checked =
+      type.key_type.empty() || (known && known->type().key_type == type.key_type);
   return directory.find(region_name(name), type.interface).and_then([&](const auto&) {
-    return type.key_type.empty() ? expected<void>{}
-                                 : check_key_type(cluster::of(sys), directory, name, type.key_type);
+    return is_checked ? expected<void>{}
+                      : check_key_type(cluster::of(sys), directory, name, type.key_type);
   });
 }
 

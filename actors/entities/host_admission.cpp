@@ -13,9 +13,10 @@ namespace caf_gossip {
 
 namespace {
 
-std::map<node_id, host_profile> published_profiles(const cluster& node, const std::string& type) {
+std::map<node_id, host_profile> published_profiles(const cluster& node, std::string_view key,
+                                                   const std::string& type) {
   std::map<node_id, host_profile> profiles;
-  if (const auto types = node.get_merged_map_state(host_profile_key))
+  if (const auto types = node.get_merged_map_state(key))
     if (const auto members = types->find(type); members != types->end())
       for (const auto& [member, bytes] : members->second)
         if (auto profile = from_bytes<host_profile>(bytes))
@@ -33,8 +34,9 @@ bool host_admission::update(entity_view& view, const caf::strong_actor_ptr& regi
     if (std::exchange(is_published_, false))
       (void)directory_.withdraw(name, region);
   } else if (view.is_joined && (is_published_ || is_complete)) {
-    const auto published =
-        publish_profile().and_then([&] { return directory_.publish(name, region, interface_); });
+    const auto published = publish_profile(host_profile_key, profile_).and_then([&] {
+      return directory_.publish(name, region, interface_);
+    });
     is_published_ |= published.has_value();
     problem_ = is_published_ ? "" : "this host cannot publish itself: " + published.error().text;
   }
@@ -46,7 +48,7 @@ bool host_admission::update(entity_view& view, const caf::strong_actor_ptr& regi
 
 bool host_admission::compare_profiles(entity_view& view) {
   const profiled_host self{view.membership->self, profile_, is_published_};
-  const auto profiles = published_profiles(node_, type_);
+  const auto profiles = published_profiles(node_, host_profile_key, type_);
   const auto is_comparable = [&](const placement_member& entry) {
     return entry.is_host && !entry.is_legacy && entry.member.id != self.member.id;
   };
@@ -55,14 +57,14 @@ bool host_admission::compare_profiles(entity_view& view) {
     if (const auto known = profiles.find(entry.member.id);
         is_comparable(entry) && known != profiles.end())
       hosts.push_back({entry.member, known->second, true});
+  // Without hosts, the excluded members still know what the hosts had agreed on.
+  if (hosts.empty() && !is_published_ && !is_excluded_)
+    for (const auto& [member, required] : published_profiles(node_, required_profile_key, type_))
+      hosts.push_back({{member, 0, {}}, required, true});
   hosts.push_back(self);
-  // Only the agreement of another host ends an exclusion.
   if (const auto* reference = view.is_joined ? reference_host(hosts) : nullptr;
-      reference != nullptr && reference != &hosts.back()) {
-    const auto reason = exclusion_reason(profile_, *reference);
-    if (std::exchange(is_excluded_, reason.has_value()) || reason)
-      problem_ = reason.value_or("");
-  }
+      reference != nullptr && reference != &hosts.back())
+    follow_reference(*reference);
   bool is_complete = true;
   for (auto& entry : view.reachable)
     if (!is_excluded_ && is_comparable(entry)) {
@@ -73,17 +75,27 @@ bool host_admission::compare_profiles(entity_view& view) {
   return is_complete;
 }
 
-expected<void> host_admission::publish_profile() {
-  return to_bytes(profile_).and_then([&](byte_buffer&& bytes) -> expected<void> {
-    if (node_.get_map_state(host_profile_key, type_).value_or(std::nullopt) == bytes)
+void host_admission::follow_reference(const profiled_host& reference) {
+  const auto reason = exclusion_reason(profile_, reference);
+  if (reason)
+    (void)publish_profile(required_profile_key, reference.profile);
+  else if (is_excluded_)
+    (void)node_.remove_map_state(required_profile_key, type_);
+  if (std::exchange(is_excluded_, reason.has_value()) || reason)
+    problem_ = reason.value_or("");
+}
+
+expected<void> host_admission::publish_profile(std::string_view key, const host_profile& profile) {
+  return to_bytes(profile).and_then([&](byte_buffer&& bytes) -> expected<void> {
+    if (node_.get_map_state(key, type_).value_or(std::nullopt) == bytes)
       return {};
-    return node_.set_map_state(host_profile_key, type_, std::move(bytes));
+    return node_.set_map_state(key, type_, std::move(bytes));
   });
 }
 
 expected<void> check_key_type(const cluster& node, actor_directory& directory,
                               const std::string& type, const std::string& key_type) {
-  const auto profiles = published_profiles(node, type);
+  const auto profiles = published_profiles(node, host_profile_key, type);
   const auto regions = directory.index().find(region_name(type));
   for (const auto& region : *regions)
     if (const auto known = profiles.find(region->member.id);

@@ -1,8 +1,8 @@
 /// Offers this node as a host of an entity type, if it agrees with the other hosts.
 #pragma once
 
-#include <cstdint>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include <caf/actor_control_block.hpp>
@@ -41,7 +41,9 @@ public:
 private:
   /// Returns whether all hosts' profiles are known.
   bool compare_profiles(entity_view& view);
-  [[nodiscard]] expected<void> publish_profile();
+  /// Only the agreement of another host ends an exclusion.
+  void follow_reference(const profiled_host& reference);
+  [[nodiscard]] expected<void> publish_profile(std::string_view key, const host_profile& profile);
 
   cluster node_;
   actor_directory& directory_;

@@ -130,7 +130,7 @@ std::string readable_value(const gossip_update& what) {
   if (what.key == entity_stats_key)
     if (const auto census = from_bytes<entity_census>(what.value))
       return std::to_string(census->running) + " entities run";
-  if (what.key == host_profile_key)
+  if (what.key == host_profile_key || what.key == required_profile_key)
     if (const auto profile = from_bytes<host_profile>(what.value))
       return without_controls(
           "key type " + profile->key_type

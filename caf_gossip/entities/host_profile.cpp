@@ -47,14 +47,13 @@ std::optional<std::string> exclusion_reason(const host_profile& profile,
                                             const profiled_host& reference) {
   if (hosts_agree(profile, reference.profile))
     return std::nullopt;
-  const auto other_host = "host " + in_quotes(reference.member.id);
+  const auto others = ", but according to " + in_quotes(reference.member.id) + " the hosts use ";
   if (profile.key_type != reference.profile.key_type)
-    return "this host gets no shards: its key type is " + printable(profile.key_type) + ", but "
-           + other_host + " uses " + printable(reference.profile.key_type)
-           + "; restart it with the same key type";
-  return "this host gets no shards: it uses " + store_text(profile) + ", but " + other_host
-         + " uses a different store (" + store_text(reference.profile)
-         + "); restart it with the same store";
+    return "this host gets no shards: its key type is " + printable(profile.key_type) + others
+           + printable(reference.profile.key_type) + "; restart it with the same key type";
+  return "this host gets no shards: it uses " + store_text(profile) + others
+         + (profile.store == store_kind::none ? "" : "another store, ")
+         + store_text(reference.profile) + "; restart it with the same store";
 }
 
 } // namespace caf_gossip

@@ -154,10 +154,11 @@ void shard_router::finish_recall(destination& target) {
 
 void shard_router::tick(time_point now) {
   while (!buffer_.empty() && deadline_of(buffer_.begin()->second) <= now)
-    local_.reject(std::move(buffer_.extract(buffer_.begin()).mapped()),
-                  {errc::timeout, placement_.has_hosts()
-                                      ? "the entity's last owner does not respond"
-                                      : "no member hosts this entity type"});
+    local_.reject(
+        std::move(buffer_.extract(buffer_.begin()).mapped()),
+        {errc::timeout, placement_.has_hosts()
+                            ? "the entity's last owner does not respond"
+                            : "no member hosts this entity type; see `gossipctl entities`"});
   if (now >= next_recall_)
     send_recalls(now);
 }

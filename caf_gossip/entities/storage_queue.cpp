@@ -199,8 +199,7 @@ time_point storage_queue::expire_responses(shard_id shard, time_point limit, tim
     return next;
   const error failure{
       errc::timeout,
-      "the request was processed, but it is unknown whether its changes are "
-      "committed: "
+      "the request was processed, but the store has not confirmed it: "
           + (placement_.is_revoked(shard) ? "this node no longer owns the entity" : delay_cause())};
   auto& rows = shards_[shard].rows;
   for (auto position = rows.begin(); position != rows.end();) {

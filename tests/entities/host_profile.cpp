@@ -45,8 +45,9 @@ BOOST_AUTO_TEST_CASE(names_the_difference_to_the_reference) {
     return exclusion_reason(profile, {{"a", 1, {}}, stored, true}).value_or("");
   };
   BOOST_TEST(reason({"string", store_kind::conditional, "1", "./users.db"}).empty());
-  BOOST_TEST(reason(plain).find("it uses no store, but host 'a'") != std::string::npos);
-  BOOST_TEST(reason({"int32"}).find("is int32, but host 'a' uses string") != std::string::npos);
+  BOOST_TEST(reason(plain).find("it uses no store, but according to 'a'") != std::string::npos);
+  BOOST_TEST(reason({"int32"}).find("int32, but according to 'a' the hosts use string")
+             != std::string::npos);
   BOOST_TEST(!reason({"string", store_kind::conditional, "2"}).empty());
   BOOST_TEST(!reason({"string", store_kind::unconditional}).empty());
 }

@@ -352,12 +352,26 @@ BOOST_AUTO_TEST_CASE(give_no_shards_to_a_host_without_the_store_or_with_another)
   for (std::size_t node = 0; node < 3; ++node)
     BOOST_TEST(add_to_all(node, 0, 5) == 30);
   BOOST_TEST(stats_of(0).slots == 4096U);
-  BOOST_TEST(has_logged(events, "it uses no store, but host 'a'"));
-  BOOST_TEST(mentions(stats_of(2).problem, "it uses table 2, but host 'a'"));
+  BOOST_TEST(has_logged(events, "it uses no store, but according to 'a' the hosts use table 1"));
+  BOOST_TEST(mentions(stats_of(2).problem, "it uses table 2, but"));
   const auto stopped = nodes[0]->stop();
   world.advance(10s);
   BOOST_TEST(stopped.code() == errc::none);
   BOOST_TEST(!facade(1).owner("ledger", std::string{"1"}).has_value(), "the exclusion stays");
+  auto& latecomer =
+      world.add("d", {{"actors-enabled", caf::config_value{true}},
+                      {"seeds", caf::make_config_value_list(to_string(nodes[1]->where()))}});
+  BOOST_REQUIRE(latecomer.start().code() == errc::none);
+  BOOST_REQUIRE(
+      latecomer.facade().entities<std::string>("ledger", make_ledger<std::string>).has_value());
+  world.advance(10s);
+  BOOST_REQUIRE(latecomer.facade().members().size() == 3U);
+  BOOST_TEST(!facade(1).owner("ledger", std::string{"1"}).has_value(), "and holds for newcomers");
+}
+
+BOOST_AUTO_TEST_CASE(are_hosted_under_the_longest_type_name) {
+  host(0, {}, std::string(242, 'x'));
+  BOOST_TEST(ask(0, "anna", 5).value() == 5);
 }
 
 BOOST_AUTO_TEST_CASE(give_no_shards_to_a_host_with_another_key_type) {
@@ -365,7 +379,7 @@ BOOST_AUTO_TEST_CASE(give_no_shards_to_a_host_with_another_key_type) {
   BOOST_TEST(add_to_all(0, 5, 5) == 30);
   BOOST_REQUIRE(facade(1).entities<int>("ledger", make_ledger<int>).has_value());
   world.advance(1s);
-  BOOST_TEST(mentions(stats_of(1).problem, "key type is int32, but host 'a' uses string"));
+  BOOST_TEST(mentions(stats_of(1).problem, "key type is int32, but"));
   BOOST_TEST(add_to_all(0, 0, 5) == 30);
   BOOST_TEST(mentions(error_text(facade(2).entities<int>("ledger")), "key type string"));
 }
