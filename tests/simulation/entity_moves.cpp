@@ -10,9 +10,9 @@ namespace caf_gossip::test {
 namespace {
 
 /// Returns how many entities have lost answered changes.
-std::uint64_t losses_in(entity_schedule which) {
+std::uint64_t losses_in(entity_schedule which, std::uint64_t seeds = 20) {
   entity_totals sum;
-  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     simulator nodes{seed};
     const auto one = run_entities(nodes, which);
     for (const auto& what : nodes.violations())
@@ -47,6 +47,10 @@ BOOST_AUTO_TEST_CASE(members_freeze_and_links_break) {
 
 BOOST_AUTO_TEST_CASE(a_member_that_was_cut_off_goes_on_whoever_has_gone_meanwhile) {
   (void)losses_in(entity_schedule::absence);
+}
+
+BOOST_AUTO_TEST_CASE(a_store_or_two_replicas_lose_nothing_in_a_chain_of_partitions) {
+  BOOST_TEST(losses_in(entity_schedule::shifting, 8) == 0U);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
