@@ -499,7 +499,7 @@ private:
   /// The store acts after one delay, and its result arrives after another. A node may freeze or die
   /// in either.
   template <class Call, class Finish>
-  void call_store(const part& self, duration limit, Call call, Finish finish) {
+  void call_store(const part& self, duration limit, const Call& call, Finish finish) {
     later(self.number, up_to(limit), [=, this](const part& caller) {
       later(caller.number, up_to(limit),
             [=, this, result = call()](part& same) { (*same.core.*finish)(result, world_.now()); });

@@ -100,7 +100,8 @@ void shard_placement::send_snapshots(peer& to) {
       flush();
     batch.shards.push_back(content(shard));
     to.needs_snapshot[shard] = to.stalled[shard] = false;
-    if ((bytes += size) >= batch_bytes)
+    bytes += size;
+    if (bytes >= batch_bytes)
       flush();
   };
   for_each_shard(to.needs_snapshot & phases_.prioritized,
