@@ -24,11 +24,15 @@ using shard_set = std::bitset<shard_count>;
 /// Takes the set by value, so `visit` may change the original.
 template <class F>
 void for_each_shard(shard_set shards, const F& visit) {
-  for (std::size_t shard = 0, left = shards.count(); left > 0; ++shard)
-    if (shards[shard]) {
-      --left;
+#ifdef __GLIBCXX__ // Skips whole words. Most sets are sparse, and each control message visits
+                   // several.
+  for (auto shard = shards._Find_first(); shard < shard_count; shard = shards._Find_next(shard))
+    visit(static_cast<shard_id>(shard));
+#else
+  for (std::size_t shard = 0; shard < shard_count; ++shard)
+    if (shards[shard])
       visit(static_cast<shard_id>(shard));
-    }
+#endif
 }
 
 [[nodiscard]] inline std::vector<shard_id> shards_in(const shard_set& shards) {
