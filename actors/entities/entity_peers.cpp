@@ -9,15 +9,13 @@
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/entity_messages.hpp"
-#include "actors/module/module.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/cluster.hpp"
 
 namespace caf_gossip {
 
-entity_view current_entity_view(caf::actor_system& sys, const std::string& type) {
-  const auto node = cluster::of(sys);
-  auto& directory = *cluster_module::of(sys)->directory();
+entity_view current_entity_view(const cluster& node, actor_directory& directory,
+                                const std::string& type) {
   entity_view view{node.snapshot(), {}, node.is_joined()};
   // The node may have restarted between the two calls.
   view.is_joined = view.is_joined && view.membership->joined;

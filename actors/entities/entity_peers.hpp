@@ -11,8 +11,12 @@
 
 namespace caf_gossip {
 
+class actor_directory;
+class cluster;
+
 /// Returns the members, and which of them have published a region for this type.
-[[nodiscard]] entity_view current_entity_view(caf::actor_system& sys, const std::string& type);
+[[nodiscard]] entity_view current_entity_view(const cluster& node, actor_directory& directory,
+                                              const std::string& type);
 
 /// Sends a control message to a member's `caf.gate`, in the format that its revision understands.
 void send_control(const listed_actor& gate, const std::string& type,

@@ -94,13 +94,13 @@ std::optional<host_profile> profile_of(const shard_region& region, const entity_
                       printable(region.config().store_name)};
 }
 
-void receive_control(caf::event_based_actor* gate, actor_directory& directory,
+void receive_control(caf::event_based_actor* gate, const cluster& node, actor_directory& directory,
                      const control_header& header, shard_message message) {
   if (const auto region = directory.entities().find(header.type))
     return region->drive(gate->context(), [&](entity_core& core, time_point now) {
       core.receive(header.from, std::move(message), now);
     });
-  const auto view = current_entity_view(gate->system(), header.type);
+  const auto view = current_entity_view(node, directory, header.type);
   const auto gates = directory.index().find(gate_name);
   const auto sender = std::ranges::find_if(
       *gates, [&](const auto& listed) { return listed->member.id == header.from.id; });
@@ -141,7 +141,7 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
       region, proxy, profile_of(*region, options));
   region->open({proxy, manager, worker});
   // So `owner` knows the hosts at once.
-  region->refresh(current_entity_view(sys, name), nullptr);
+  region->refresh(current_entity_view(cluster::of(sys), *module.directory(), name), nullptr);
   types_.emplace(name, entry{region, proxy, manager});
   module.add(manager);
   if (worker)
@@ -189,8 +189,10 @@ void entity_types::clear() {
 caf::message_handler entity_handlers(caf::event_based_actor* gate,
                                      const std::weak_ptr<actor_directory>& directory) {
   const auto receive = [=](const control_header& header, shard_message message) {
+    const auto node = cluster::of(gate->system());
+    // If the module runs now, `node` has found it too.
     if (const auto found = directory.lock(); found && cluster_module::of(gate->system()) != nullptr)
-      receive_control(gate, *found, header, std::move(message));
+      receive_control(gate, node, *found, header, std::move(message));
   };
   const auto receive_bare = [receive](const control_header& header, shard_message message) {
     add_legacy_lineages(message);

@@ -24,12 +24,13 @@ constexpr std::chrono::milliseconds admission_poll{20};
 region_manager::region_manager(caf::actor_config& cfg, std::shared_ptr<shard_region> region,
                                caf::strong_actor_ptr proxy, std::optional<host_profile> profile)
     : caf::event_based_actor(cfg),
+      module_(*cluster_module::of(system())),
       node_(cluster::of(system())),
       region_(std::move(region)),
       proxy_(std::move(proxy)) {
   if (profile)
-    admission_.emplace(node_, *cluster_module::of(system())->directory(), region_->name(),
-                       std::move(*profile), region_->type().interface);
+    admission_.emplace(node_, *module_.directory(), region_->name(), std::move(*profile),
+                       region_->type().interface);
 }
 
 void region_manager::on_exit() {
@@ -66,8 +67,14 @@ caf::behavior region_manager::make_behavior() {
   };
 }
 
+bool region_manager::has_module_stopped() const {
+  return cluster_module::of(system()) == nullptr;
+}
+
 void region_manager::refresh() {
-  auto view = current_entity_view(system(), region_->name());
+  if (has_module_stopped())
+    return;
+  auto view = current_entity_view(node_, *module_.directory(), region_->name());
   if (admission_) {
     const auto previous_problem = admission_->problem();
     if (!admission_->update(view, proxy_, is_leaving())
@@ -83,7 +90,7 @@ void region_manager::refresh() {
 caf::result<void> region_manager::begin_handoff() {
   const auto incarnation = node_.self().incarnation;
   if (std::exchange(leaving_, incarnation) != incarnation)
-    region_->begin_leave(cluster_module::of(system())->status()->leave_timeout, context());
+    region_->begin_leave(module_.status()->leave_timeout, context());
   else // The first round must not wait for these, because draining the peers comes after it.
     region_->drive(context(), [](entity_core& core, time_point now) { core.await_delivery(now); });
   if (handoff_promises_.empty())
@@ -100,6 +107,8 @@ void region_manager::poll_handoff() {
 }
 
 void region_manager::publish_stats() {
+  if (has_module_stopped())
+    return;
   auto stats = region_->stats();
   if (admission_ && !admission_->problem().empty())
     stats.problem = admission_->problem();

@@ -18,6 +18,8 @@
 
 namespace caf_gossip {
 
+class cluster_module;
+
 /// Responds to `hand_over` when the region is empty. Closes the region when it terminates.
 class region_manager final : public caf::event_based_actor {
 public:
@@ -33,11 +35,15 @@ protected:
 
 private:
   [[nodiscard]] bool is_leaving() const { return leaving_ == node_.self().incarnation; }
+  /// The module does not wait for ever for this actor to end, so a busy scheduler may run it later.
+  [[nodiscard]] bool has_module_stopped() const;
   void refresh();
   caf::result<void> begin_handoff();
   void poll_handoff();
   void publish_stats();
 
+  /// Lives as long as the scheduler.
+  cluster_module& module_;
   cluster node_;
   std::shared_ptr<shard_region> region_;
   caf::strong_actor_ptr proxy_;

@@ -384,6 +384,19 @@ BOOST_AUTO_TEST_CASE(give_no_shards_to_a_host_with_another_key_type) {
   BOOST_TEST(mentions(error_text(facade(2).entities<int>("ledger")), "key type string"));
 }
 
+BOOST_AUTO_TEST_CASE(survive_events_that_a_busy_scheduler_delivers_after_the_module_has_stopped) {
+  host(0, {});
+  auto& registry = nodes[0]->sys().runtime_settings();
+  const auto module_key = caf::atom("gossip");
+  const auto module = registry.get(module_key);
+  registry.erase(module_key); // the last step of the module's `stop`
+  host(1, {});
+  registry.set(module_key, module);
+  host(2, {});
+  world.advance(10s);
+  BOOST_TEST(add_to_all(0, 5, 5) == 30);
+}
+
 BOOST_AUTO_TEST_CASE(get_a_store_by_a_rolling_restart) {
   host(0, {.copies = 1});
   host(1, {.copies = 1});
