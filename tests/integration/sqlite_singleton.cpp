@@ -1,10 +1,8 @@
 // A singleton with a lease in a SQLite file, with threads and real time.
 #include <atomic>
 #include <chrono>
-#include <functional>
 #include <memory>
 #include <string>
-#include <thread>
 
 #include <boost/test/unit_test.hpp>
 #include <caf/event_based_actor.hpp>
@@ -12,6 +10,7 @@
 
 #include "caf_gossip/sqlite_store.hpp"
 #include "tests/integration/host.hpp"
+#include "tests/support/net/eventually.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace caf_gossip::test {
@@ -47,12 +46,7 @@ struct lease_candidate : host {
   }
 };
 
-bool holds_soon(const std::function<bool()>& condition) {
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds{30};
-  while (!condition() && std::chrono::steady_clock::now() < deadline)
-    std::this_thread::sleep_for(std::chrono::milliseconds{10});
-  return condition();
-}
+constexpr std::chrono::seconds lease_patience{30};
 
 } // namespace
 
@@ -63,7 +57,7 @@ BOOST_AUTO_TEST_CASE(has_one_holder_and_stops_while_the_database_is_locked) {
   const auto file = folder.file("leases.db");
   const auto holders = std::make_shared<lease_holders>();
   const lease_candidate first{file, holders};
-  BOOST_REQUIRE(holds_soon([&] { return holders->token != 0; }));
+  BOOST_REQUIRE(eventually([&] { return holders->token != 0; }, lease_patience));
   const fencing_token first_token = holders->token;
 
   sqlite3* locker = nullptr;
@@ -71,12 +65,13 @@ BOOST_AUTO_TEST_CASE(has_one_holder_and_stops_while_the_database_is_locked) {
   sqlite3_busy_timeout(locker, 10'000);
   const lease_candidate second{file, holders};
   BOOST_TEST(sqlite3_exec(locker, "BEGIN IMMEDIATE", nullptr, nullptr, nullptr) == SQLITE_OK);
-  BOOST_TEST(holds_soon([&] { return holders->running == 0; }));
+  BOOST_TEST(eventually([&] { return holders->running == 0; }, lease_patience));
   sqlite3_close(locker);
-  BOOST_TEST(holds_soon([&] { return holders->running == 1; }));
+  BOOST_TEST(eventually([&] { return holders->running == 1; }, lease_patience));
 
   BOOST_TEST(first.facade().stop().has_value());
-  BOOST_TEST(holds_soon([&] { return holders->running == 1 && holders->token > first_token; }));
+  BOOST_TEST(eventually([&] { return holders->running == 1 && holders->token > first_token; },
+                        lease_patience));
   BOOST_TEST(second.facade().stop().has_value());
   BOOST_TEST(!holders->have_overlapped);
 }

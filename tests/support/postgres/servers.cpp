@@ -16,10 +16,10 @@
 #include <sstream>
 #include <stdexcept>
 #include <system_error>
-#include <thread>
 
 #include <libpq-fe.h>
 
+#include "tests/support/net/eventually.hpp"
 #include "tests/support/postgres/tcp_relay.hpp"
 
 namespace caf_gossip::test {
@@ -44,11 +44,7 @@ std::string postgres_program(const std::string& name) {
 
 template <class Condition>
 bool becomes_true(const Condition& condition) {
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds{60};
-  for (; !condition(); std::this_thread::sleep_for(std::chrono::milliseconds{10}))
-    if (std::chrono::steady_clock::now() > deadline)
-      return false;
-  return true;
+  return eventually(condition, std::chrono::seconds{60});
 }
 
 } // namespace
