@@ -1,4 +1,4 @@
-/// Calls the store of one entity type on a thread of its own.
+/// Calls the store of one entity type or singleton on a thread of its own.
 #pragma once
 
 #include <cstddef>

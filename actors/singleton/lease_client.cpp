@@ -4,12 +4,11 @@
 #include <utility>
 
 #include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
 #include <caf/atom.hpp>
 #include <caf/behavior.hpp>
-#include <caf/event_based_actor.hpp>
 #include <caf/send.hpp>
 
+#include "actors/entities/storage_worker.hpp"
 #include "actors/messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
@@ -17,25 +16,6 @@
 namespace caf_gossip {
 
 namespace {
-
-class lease_worker final : public caf::event_based_actor {
-public:
-  using caf::event_based_actor::event_based_actor;
-
-  [[nodiscard]] const char* name() const override { return "caf_gossip.lease_worker"; }
-
-protected:
-  caf::behavior make_behavior() override {
-    return {[](const directory_call& call) { call.what(); }};
-  }
-};
-
-caf::actor spawn_lease_worker(caf::actor_system& sys) {
-  // Under the test scheduler no other thread may send to an actor.
-  if (get_or(sys.config(), "scheduler.policy", caf::atom("")) == caf::atom("testing"))
-    return sys.spawn<lease_worker, caf::hidden>();
-  return sys.spawn<lease_worker, caf::hidden + caf::detached>();
-}
 
 std::string unique_holder_prefix(const std::string& node) {
   std::random_device device;
@@ -51,7 +31,7 @@ lease_client::lease_client(caf::actor_system& sys, std::shared_ptr<conditional_s
       name_(std::move(name)),
       holder_prefix_(unique_holder_prefix(node)),
       length_(length),
-      worker_(spawn_lease_worker(sys)) {}
+      worker_(spawn_storage_worker(sys)) {}
 
 void lease_client::acquire(std::uint64_t tenure, caf::actor manager, callback done) {
   call([store = store_, name = name_, holder = holder_prefix_ + std::to_string(tenure),
