@@ -138,6 +138,7 @@ CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::side_changed))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_states_lost))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::extended_shard_message))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::remove_voter_seat))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_state_unreadable))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip)
 

@@ -219,6 +219,14 @@ struct json_writer {
             {"slots", what.slots.size()},
             {"reason", what.reason}};
   }
+  json operator()(const entity_state_unreadable& event) const {
+    return {{"event", "state_unreadable"},
+            {"kind", event.kind},
+            {"id", event.id},
+            {"stored_version", event.stored_version},
+            {"host_version", event.host_version},
+            {"reason", event.reason}};
+  }
 };
 
 /// Why a member has its status, for people who do not know the protocol.
@@ -336,6 +344,9 @@ struct sentence_writer {
   }
   std::string operator()(const entity_states_lost& what) const {
     return "entities of the kind " + what.kind + " have lost their last states: " + what.reason;
+  }
+  std::string operator()(const entity_state_unreadable& event) const {
+    return "entity " + event.kind + " " + event.id + ": " + event.reason;
   }
   std::string operator()(const gossip_input_refused& what) const {
     return (what.member_id.empty() ? "this program" : what.member_id) + ": " + what.what + ": "

@@ -134,8 +134,21 @@ struct entity_states_lost {
   friend bool operator==(const entity_states_lost&, const entity_states_lost&) = default;
 };
 
-using state_event =
-    std::variant<gossip_update, member_blocked, member_unblocked, gossip_request_failed,
-                 gossip_input_refused, state_received, side_changed, entity_states_lost>;
+/// This node cannot read the state of an entity. The state is kept, and its requests fail.
+struct entity_state_unreadable {
+  event_stamp stamp;
+  std::string kind;
+  /// The entity id, printed.
+  std::string id;
+  std::uint32_t stored_version = 0;
+  /// The version of the state type in this program.
+  std::uint32_t host_version = 0;
+  std::string reason;
+  friend bool operator==(const entity_state_unreadable&, const entity_state_unreadable&) = default;
+};
+
+using state_event = std::variant<gossip_update, member_blocked, member_unblocked,
+                                 gossip_request_failed, gossip_input_refused, state_received,
+                                 side_changed, entity_states_lost, entity_state_unreadable>;
 
 } // namespace caf_gossip

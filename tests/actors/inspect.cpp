@@ -98,7 +98,8 @@ auto events() {
       gossip_input_refused{stamp, "id", "what", "reason"},
       state_received{stamp, "id", 5, std::chrono::milliseconds{6}, 7},
       side_changed{stamp, "name", true},
-      entity_states_lost{stamp, "kind", {1, 2}, "reason"}};
+      entity_states_lost{stamp, "kind", {1, 2}, "reason"},
+      entity_state_unreadable{stamp, "kind", "id", 2, 1, "reason"}};
 }
 
 /// Messages that are compared by their fields.

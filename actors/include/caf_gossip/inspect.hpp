@@ -88,5 +88,6 @@ CAF_GOSSIP_FIELDS(gossip_input_refused, stamp, member_id, what, reason)
 CAF_GOSSIP_FIELDS(state_received, stamp, source, entries, took, incarnation)
 CAF_GOSSIP_FIELDS(side_changed, stamp, name, may_run)
 CAF_GOSSIP_FIELDS(entity_states_lost, stamp, kind, slots, reason)
+CAF_GOSSIP_FIELDS(entity_state_unreadable, stamp, kind, id, stored_version, host_version, reason)
 
 } // namespace caf_gossip
