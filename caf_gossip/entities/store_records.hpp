@@ -1,7 +1,11 @@
 /// The values that a `conditional_store` reads and writes.
 #pragma once
 
+#include <bitset>
+#include <cstddef>
 #include <cstdint>
+#include <limits>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -35,6 +39,14 @@ struct stored_state {
   friend bool operator==(const stored_state&, const stored_state&) = default;
 };
 
+/// When an entity has to be activated without a message: milliseconds since the Unix epoch.
+using wake_time = std::int64_t;
+
+inline constexpr wake_time no_wake = std::numeric_limits<wake_time>::max();
+
+/// The entity has to be activated whenever its shard gets a new owner. All other times are later.
+inline constexpr wake_time wake_on_adoption = 0;
+
 /// A compare-and-set on the row of one entity.
 struct store_write {
   /// The entity id as bytes. It may be empty, long, and contain any byte.
@@ -45,8 +57,10 @@ struct store_write {
   write_tag expected_tag = no_row;
   /// The row's tag after the write. Never `no_row`.
   write_tag tag = no_row;
-  /// The shard of the key, below 4096. A store may ignore it.
+  /// The shard of the key, below 4096.
   std::uint16_t shard = 0;
+  /// Is stored with the state, for `load_wakeups`.
+  wake_time wake_at = no_wake;
 
   friend bool operator==(const store_write&, const store_write&) = default;
 };
@@ -68,6 +82,27 @@ struct write_result {
   std::string reason{};
 
   friend bool operator==(const write_result&, const write_result&) = default;
+};
+
+/// A row that has a wake time.
+struct wakeup {
+  wake_time wake_at = wake_on_adoption;
+  std::string key;
+
+  friend bool operator==(const wakeup&, const wakeup&) = default;
+};
+
+/// Selects one page of the rows that have a wake time. The order is by wake time, and within equal
+/// times any order of the keys that is the same for all calls.
+struct wakeup_query {
+  /// Only rows of these shards.
+  std::bitset<4096> shards;
+  /// The range of wake times, both inclusive.
+  wake_time from = wake_on_adoption;
+  wake_time until = wake_on_adoption;
+  /// If set, rows with the time `from` must follow this key: the last one of the previous page.
+  std::optional<std::string> after_key{};
+  std::size_t limit = 0;
 };
 
 } // namespace caf_gossip

@@ -1,0 +1,162 @@
+#include "caf_gossip/entities/entity_record.hpp"
+
+#include <algorithm>
+#include <optional>
+
+#include "caf_gossip/base/gossip/hashing.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+/// As the length of a container, the first five bytes make every reader of bare states fail.
+constexpr std::string_view record_magic{"\xff\xff\xff\xff\x7f\xc6gr"};
+/// The magic, the length of the header's body, and a checksum of that body.
+constexpr std::size_t record_prefix_bytes = record_magic.size() + 4 + 4;
+
+enum class header_format : std::uint8_t { plain = 0, full = 1 };
+
+constexpr std::uint8_t remembered_flag = 1;
+constexpr std::uint8_t subscribed_flag = 2;
+
+template <class Number>
+void append_number(std::string& bytes, Number value) {
+  for (std::size_t index = 0; index < sizeof value; ++index)
+    bytes.push_back(static_cast<char>(static_cast<std::uint64_t>(value) >> (8 * index)));
+}
+
+void append_text(std::string& bytes, std::string_view text) {
+  append_number(bytes, static_cast<std::uint32_t>(text.size()));
+  bytes.append(text);
+}
+
+/// After the end of the bytes it returns zeros and empty texts.
+class header_reader {
+public:
+  explicit header_reader(std::string_view bytes) : rest_(bytes) {}
+
+  template <class Number>
+  Number number() {
+    std::uint64_t value = 0;
+    const auto bytes = take(sizeof(Number));
+    for (std::size_t index = 0; index < bytes.size(); ++index)
+      value |= std::uint64_t{static_cast<unsigned char>(bytes[index])} << (8 * index);
+    return static_cast<Number>(value);
+  }
+  std::string_view text() { return take(number<std::uint32_t>()); }
+  std::string_view take(std::size_t count) {
+    has_failed_ |= count > rest_.size();
+    const auto taken = rest_.substr(0, has_failed_ ? 0 : count);
+    rest_.remove_prefix(taken.size());
+    return taken;
+  }
+  [[nodiscard]] bool has_failed() const { return has_failed_; }
+  [[nodiscard]] bool is_complete() const { return !has_failed_ && rest_.empty(); }
+
+private:
+  std::string_view rest_;
+  bool has_failed_ = false;
+};
+
+std::uint32_t header_checksum(std::string_view body) {
+  return static_cast<std::uint32_t>(hash_bytes(body.data(), body.size()));
+}
+
+/// Returns nothing for a bare state. The checksum tells a header from a state that begins alike.
+std::optional<std::string_view> header_body(std::string_view bytes) {
+  if (!bytes.starts_with(record_magic))
+    return std::nullopt;
+  header_reader reader{bytes.substr(record_magic.size())};
+  const auto length = reader.number<std::uint32_t>();
+  const auto checksum = reader.number<std::uint32_t>();
+  const auto body = reader.take(length);
+  if (reader.has_failed() || body.empty() || checksum != header_checksum(body))
+    return std::nullopt;
+  return body;
+}
+
+void append_full_header(std::string& bytes, const record_header& header) {
+  const auto earliest = std::ranges::min_element(header.reminders, {}, &reminder_entry::due);
+  append_number(bytes, static_cast<std::uint8_t>((header.is_remembered ? remembered_flag : 0)
+                                                 | (header.topics.empty() ? 0 : subscribed_flag)));
+  append_number(bytes, earliest == header.reminders.end() ? no_wake : earliest->due);
+  append_number(bytes, header.type.version);
+  append_number(bytes, static_cast<std::uint32_t>(header.reminders.size()));
+  for (const auto& reminder : header.reminders) {
+    append_text(bytes, reminder.name);
+    append_number(bytes, reminder.due);
+    append_number(bytes, reminder.period);
+    append_text(bytes, reminder.message);
+  }
+  append_number(bytes, static_cast<std::uint32_t>(header.topics.size()));
+  for (const auto& topic : header.topics)
+    append_text(bytes, topic);
+}
+
+void read_full_header(header_reader& reader, record_header& header) {
+  header.is_remembered = (reader.number<std::uint8_t>() & remembered_flag) != 0;
+  (void)reader.number<wake_time>();
+  header.type.version = reader.number<std::uint32_t>();
+  for (auto left = reader.number<std::uint32_t>(); left > 0 && !reader.has_failed(); --left)
+    header.reminders.push_back({std::string{reader.text()}, reader.number<wake_time>(),
+                                reader.number<std::int64_t>(), std::string{reader.text()}});
+  for (auto left = reader.number<std::uint32_t>(); left > 0 && !reader.has_failed(); --left)
+    header.topics.emplace_back(reader.text());
+}
+
+} // namespace
+
+std::string encode_record(const record_header& header, std::string_view state) {
+  const bool is_plain = header.is_plain();
+  if (is_plain && (state.empty() || (header.type.fingerprint == 0 && !header_body(state))))
+    return std::string{state};
+  std::string body;
+  append_number(body, is_plain ? header_format::plain : header_format::full);
+  append_number(body, header.type.fingerprint);
+  if (!is_plain)
+    append_full_header(body, header);
+  std::string bytes;
+  bytes.reserve(record_prefix_bytes + body.size() + state.size());
+  bytes.append(record_magic);
+  append_number(bytes, static_cast<std::uint32_t>(body.size()));
+  append_number(bytes, header_checksum(body));
+  bytes.append(body).append(state);
+  return bytes;
+}
+
+expected<entity_record> decode_record(std::string_view bytes) {
+  entity_record record;
+  const auto body = header_body(bytes);
+  record.state = bytes.substr(body ? record_prefix_bytes + body->size() : 0);
+  if (!body)
+    return record;
+  header_reader reader{*body};
+  const auto format = reader.number<header_format>();
+  record.type.fingerprint = reader.number<std::uint64_t>();
+  if (format == header_format::full)
+    read_full_header(reader, record);
+  if (format > header_format::full || !reader.is_complete())
+    return fail(errc::invalid_argument,
+                "the record has format " + std::to_string(static_cast<unsigned>(format))
+                    + ", which this release cannot read; upgrade caf_gossip on this host");
+  return record;
+}
+
+std::size_t plain_header_size(std::string_view bytes) {
+  const auto body = header_body(bytes);
+  if (!body || header_reader{*body}.number<header_format>() != header_format::plain)
+    return 0;
+  const auto size = record_prefix_bytes + body->size();
+  return header_body(bytes.substr(size)) ? 0 : size;
+}
+
+wake_times wake_times_of(std::string_view bytes) {
+  header_reader reader{header_body(bytes).value_or("")};
+  if (reader.number<header_format>() != header_format::full)
+    return {};
+  (void)reader.number<std::uint64_t>();
+  const auto flags = reader.number<std::uint8_t>();
+  return {reader.number<wake_time>(), flags != 0};
+}
+
+} // namespace caf_gossip

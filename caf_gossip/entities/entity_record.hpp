@@ -1,0 +1,80 @@
+/// What is stored and replicated of an entity: its state, the type of that state, its reminders and
+/// its subscriptions. They are one value, so they change atomically. Format: docs/stores.md.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/store_records.hpp"
+
+namespace caf_gossip {
+
+struct state_type {
+  std::uint32_t version = 0;
+  /// A hash of the serialized structure; 0 = unknown.
+  std::uint64_t fingerprint = 0;
+
+  friend bool operator==(const state_type&, const state_type&) = default;
+};
+
+struct reminder_entry {
+  std::string name;
+  wake_time due = no_wake;
+  /// Milliseconds; 0 = it fires once.
+  std::int64_t period = 0;
+  std::string message{};
+
+  friend bool operator==(const reminder_entry&, const reminder_entry&) = default;
+};
+
+/// Everything but the state.
+struct record_header {
+  state_type type{};
+  /// The entity is reactivated on each new owner.
+  bool is_remembered = false;
+  std::vector<reminder_entry> reminders{};
+  std::vector<std::string> topics{};
+
+  /// Has it nothing that a node of 7245f65 must not drop?
+  [[nodiscard]] bool is_plain() const {
+    return type.version == 0 && !is_remembered && reminders.empty() && topics.empty();
+  }
+
+  friend bool operator==(const record_header&, const record_header&) = default;
+};
+
+struct entity_record : record_header {
+  /// A part of the bytes that it was decoded from.
+  std::string_view state{};
+};
+
+/// Returns no bytes for a plain record without a state, which stands for "no entity".
+[[nodiscard]] std::string encode_record(const record_header& header, std::string_view state);
+
+/// Bytes without a header are a state of version 0 with an unknown fingerprint.
+/// Errors: invalid_argument, for a header of a later release.
+[[nodiscard]] expected<entity_record> decode_record(std::string_view bytes);
+
+/// Returns the length of a plain header, which can be split off for readers that know only states.
+/// Returns 0 if the bytes have to stay whole.
+[[nodiscard]] std::size_t plain_header_size(std::string_view bytes);
+
+/// When the owner has to activate an entity without a message.
+struct wake_times {
+  /// Of the earliest reminder.
+  wake_time reminder = no_wake;
+  /// It is remembered or has subscriptions.
+  bool on_adoption = false;
+
+  /// The value of `store_write::wake_at`.
+  [[nodiscard]] wake_time stored() const { return on_adoption ? wake_on_adoption : reminder; }
+};
+
+/// Decodes no more than it needs.
+[[nodiscard]] wake_times wake_times_of(std::string_view bytes);
+
+} // namespace caf_gossip
