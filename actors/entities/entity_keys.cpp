@@ -4,14 +4,14 @@
 #include <cstdint>
 #include <functional>
 #include <string>
-#include <type_traits>
 
 #include <caf/serializer.hpp>
 
-#include "actors/links/for_each_value.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entity_options.hpp"
+#include "caf_gossip/fingerprint.hpp"
+#include "caf_gossip/for_each_value.hpp"
 
 namespace caf_gossip {
 
@@ -30,14 +30,7 @@ public:
 
   template <class T>
   caf::error pass_on(T&) {
-    if constexpr (std::is_integral_v<T>)
-      return add((std::is_signed_v<T> ? "int" : "uint") + std::to_string(8 * sizeof(T)));
-    else if constexpr (std::is_floating_point_v<T>)
-      return add("float" + std::to_string(8 * sizeof(T)));
-    else if constexpr (std::is_same_v<T, std::string>)
-      return add("string");
-    else
-      return add("u" + std::to_string(8 * sizeof(typename T::value_type)) + "string");
+    return add(primitive_name<T>());
   }
 
   std::string names;

@@ -26,8 +26,8 @@
 #include <caf/type_nr.hpp>
 
 #include "actors/links/exposed_actors.hpp"
-#include "actors/links/for_each_value.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/for_each_value.hpp"
 #include "caf_gossip/net/stack_end.hpp"
 
 namespace caf_gossip {
@@ -73,6 +73,7 @@ public:
     to_.clear();
   }
 
+  [[nodiscard]] const list_counts& lists() const { return lists_; }
   [[nodiscard]] bool has_too_many_elements() const { return elements_ > elements_max(to_.size()); }
 
   /// Does what `caf::message::save` does, and gives handles their numbers.
@@ -108,6 +109,7 @@ public:
   caf::error end_object() override { return {}; }
   caf::error begin_sequence(std::size_t& size) override {
     put_length(size);
+    lists_.begin(size);
     if (!is_state_)
       return {};
     elements_ += size;
@@ -117,8 +119,12 @@ public:
       return caf::make_error(caf::sec::invalid_argument, "it is nested too deeply");
     return {};
   }
-  caf::error end_sequence() override { return {}; }
+  caf::error end_sequence() override {
+    lists_.end();
+    return {};
+  }
   caf::error apply_raw(std::size_t size, void* from) override {
+    lists_.raw_block();
     to_.insert(to_.end(), static_cast<char*>(from), static_cast<char*>(from) + size);
     return {};
   }
@@ -185,10 +191,20 @@ private:
   std::vector<char>& to_;
   const bool is_state_;
   std::size_t elements_ = 0;
+  list_counts lists_;
   const std::uintptr_t bottom_ = stack_position();
   written_number last_;
   std::vector<written_number> before_nodes_;
 };
+
+bool has_refilled(caf::execution_unit* unit, const list_counts& loaded,
+                  const std::function<caf::error(caf::serializer&)>& write) {
+  if (!loaded.may_have_empty_bit_vector())
+    return false;
+  std::vector<char> bytes;
+  content_writer sink{unit, bytes, true};
+  return !write(sink) && sink.lists().is_refill_of(loaded);
+}
 
 /// Does this list of types name one that steers CAF itself?
 bool steers_caf(std::string_view names) {
@@ -237,6 +253,7 @@ public:
         elements_left_(elements_max(from.size())) {}
 
   [[nodiscard]] std::size_t remaining() const { return rest_.size(); }
+  [[nodiscard]] const list_counts& lists() const { return lists_; }
   /// Also if CAF has forgotten the error.
   [[nodiscard]] bool has_failed() const { return has_failed_; }
 
@@ -257,7 +274,7 @@ public:
       const auto name = names.substr(at, end - at);
       if (!values.emplace_back(value_of_type(context()->system(), name)))
         return caf::make_error(caf::sec::unknown_type, std::string{name});
-      if (auto failed = values.back()->load(*this))
+      if (auto failed = load(*values.back(), name))
         return failed;
       if (!unknown_.empty() && last_unknown_ == rest_.data()) // The node is the next value.
         unknown_.pop_back();
@@ -284,16 +301,31 @@ public:
         || (!is_state_ && size > rest_.size() + elements_beyond_bytes_max))
       return fail(caf::sec::end_of_stream);
     elements_left_ -= size;
+    lists_.begin(size);
     return enter();
   }
-  caf::error end_sequence() override { return leave(); }
+  caf::error end_sequence() override {
+    lists_.end();
+    return leave();
+  }
 
   caf::error apply_raw(std::size_t size, void* to) override {
+    lists_.raw_block();
     return take_raw(size, to) ? caf::error{} : fail(caf::sec::end_of_stream);
   }
 
 private:
   friend class for_each_value<caf::deserializer, content_reader>;
+
+  caf::error load(caf::type_erased_value& value, std::string_view type) {
+    lists_ = {};
+    if (auto failed = value.load(*this))
+      return failed;
+    if (has_refilled(context(), lists_, [&](caf::serializer& sink) { return value.save(sink); }))
+      return caf::make_error(caf::sec::invalid_argument,
+                             "type '" + std::string{type} + "': " + refilled_bit_vector_text);
+    return {};
+  }
 
   caf::error pass_on(std::uint64_t& to) {
     if (!take(to))
@@ -414,6 +446,7 @@ private:
   const char* last_unknown_ = nullptr;
   std::string_view rest_;
   std::size_t elements_left_;
+  list_counts lists_;
   const std::uintptr_t bottom_ = stack_position();
   /// How much stack was used when each open level inside of the message began.
   std::array<std::uint32_t, depth_max - 1> levels_{};
@@ -444,9 +477,11 @@ caf::expected<caf::message> load_content(caf::execution_unit& unit, exposed_acto
 }
 
 caf::error save_value(const std::function<caf::error(caf::serializer&)>& write,
-                      std::vector<char>& to, value_kind kind) {
+                      std::vector<char>& to, value_kind kind, list_counts* lists) {
   content_writer sink{nullptr, to, kind == value_kind::entity_state};
   auto failed = write(sink);
+  if (lists != nullptr)
+    *lists = sink.lists();
   if (!failed && sink.has_too_many_elements())
     return caf::make_error(caf::sec::invalid_argument,
                            "its lists have more than 65536 elements that take no bytes");
@@ -454,11 +489,19 @@ caf::error save_value(const std::function<caf::error(caf::serializer&)>& write,
 }
 
 caf::expected<std::size_t> load_value(const std::function<caf::error(caf::deserializer&)>& read,
-                                      std::span<const char> from, value_kind kind) {
+                                      std::span<const char> from, value_kind kind,
+                                      list_counts* lists) {
   content_reader source{nullptr, nullptr, from, kind == value_kind::entity_state};
   if (auto failed = read(source))
     return failed;
+  if (lists != nullptr)
+    *lists = source.lists();
   return source.remaining();
+}
+
+bool has_refilled_bit_vector(const list_counts& loaded,
+                             const std::function<caf::error(caf::serializer&)>& write) {
+  return has_refilled(nullptr, loaded, write);
 }
 
 } // namespace caf_gossip

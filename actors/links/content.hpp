@@ -16,6 +16,8 @@
 #include <caf/message.hpp>
 #include <caf/type_erased_tuple.hpp>
 
+#include "actors/links/list_counts.hpp"
+
 namespace caf_gossip {
 
 class exposed_actors;
@@ -27,7 +29,8 @@ class exposed_actors;
 
 /// Reads bytes that may lie. An unknown number becomes an empty handle. Errors: `unknown_type`;
 /// others if the bytes are no message, nest too deep, name an actor of this node by its id, or hold
-/// what steers CAF itself (groups and its streams).
+/// what steers CAF itself (groups and its streams), or if CAF would change a bit vector
+/// (list_counts.hpp).
 [[nodiscard]] caf::expected<caf::message>
 load_content(caf::execution_unit& unit, exposed_actors& own, std::span<const char> from);
 
@@ -43,11 +46,17 @@ inline constexpr std::size_t state_writer_stack_bytes_max = std::size_t{4} << 20
 
 /// The same for a value, which can hold neither handles nor messages (`no_context`).
 [[nodiscard]] caf::error save_value(const std::function<caf::error(caf::serializer&)>& write,
-                                    std::vector<char>& to, value_kind kind = value_kind::gossiped);
+                                    std::vector<char>& to, value_kind kind = value_kind::gossiped,
+                                    list_counts* lists = nullptr);
 
 /// Returns how many bytes are left over.
 [[nodiscard]] caf::expected<std::size_t>
 load_value(const std::function<caf::error(caf::deserializer&)>& read, std::span<const char> from,
-           value_kind kind = value_kind::gossiped);
+           value_kind kind = value_kind::gossiped, list_counts* lists = nullptr);
+
+/// Has a load given elements to a `std::vector<bool>` that was empty? `write` saves the result.
+[[nodiscard]] bool
+has_refilled_bit_vector(const list_counts& loaded,
+                        const std::function<caf::error(caf::serializer&)>& write);
 
 } // namespace caf_gossip

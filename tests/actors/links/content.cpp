@@ -46,6 +46,15 @@ typename Inspector::result_type inspect(Inspector&, touchy&) {
   throw std::runtime_error{"not now"};
 }
 
+struct switches {
+  std::vector<bool> bits{true};
+};
+
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, switches& x) {
+  return f(x.bits);
+}
+
 namespace caf_gossip::test {
 
 namespace {
@@ -57,6 +66,7 @@ struct content_fixture {
   caf::actor_system sys{(cfg.set("scheduler.policy", caf::atom("testing")),
                          cfg.add_message_type<std::vector<weightless>>("weightless"),
                          cfg.add_message_type<table>("table"),
+                         cfg.add_message_type<std::vector<switches>>("switches"),
                          cfg.add_message_type<touchy>("touchy"), cfg)};
   caf::scoped_execution_unit unit{&sys};
   caf_gossip::exposed_actors own{sys};
@@ -236,6 +246,18 @@ BOOST_AUTO_TEST_CASE(that_throws_while_it_is_written_is_an_error) {
   std::vector<char> bytes;
   const auto why = save_content(unit, own, caf::make_type_erased_tuple_view(value), bytes);
   BOOST_TEST(from_caf(why).text.find("not now") != std::string::npos);
+}
+
+BOOST_AUTO_TEST_CASE(that_caf_would_change_is_refused) {
+  std::vector<switches> value(2);
+  value[0].bits = {false, true};
+  BOOST_TEST(
+      there_and_back(caf::make_message(value, table{{}, {true}})).get_as<table>(1)[0].empty());
+  value[1].bits.clear();
+  std::vector<char> bytes;
+  BOOST_REQUIRE(!save_content(unit, own, caf::make_message(value), bytes));
+  BOOST_TEST(from_caf(load(bytes)).text.find("'switches': CAF cannot load an empty")
+             != std::string::npos);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

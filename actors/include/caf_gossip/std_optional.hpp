@@ -1,0 +1,30 @@
+/// Lets CAF 0.17 serialize `std::optional`, in the format of `caf::optional`. Docs:
+/// serialization.md.
+#pragma once
+
+#include <concepts>
+#include <optional>
+
+#include <caf/error.hpp>
+
+#include "caf_gossip/serializable.hpp"
+
+namespace caf {
+
+/// The parameter is not spelled `std::optional<T>&`, so that a program's own overload is preferred.
+template <class Inspector, class Optional>
+requires std::same_as<typename Inspector::result_type, error> && caf_gossip::is_instance_of<
+    Optional, std::optional> && caf_gossip::serializable_element<typename Optional::value_type>
+    error inspect(Inspector& f, Optional& value) {
+  bool is_set = value.has_value();
+  if (auto failure = f(is_set))
+    return failure;
+  if constexpr (Inspector::writes_state) {
+    value.reset();
+    if (is_set)
+      value.emplace();
+  }
+  return value.has_value() ? f(*value) : error{};
+}
+
+} // namespace caf
