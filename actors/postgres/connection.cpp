@@ -10,9 +10,20 @@
 #include <optional>
 #include <utility>
 
+#include "caf_gossip/base/gossip/hashing.hpp"
+
 namespace caf_gossip::postgres {
 
 namespace {
+
+// A pooler invents the process id that it reports at the start. A cached plan outlives the
+// statistics of a small table, so the settings leave the planner only ordered index scans. Their
+// penalties on other plans would trigger JIT compilation.
+constexpr const char* claim_session_sql = R"(
+SELECT set_config('plan_cache_mode', 'force_generic_plan', false), set_config('jit', 'off', false),
+       set_config('enable_seqscan', 'off', false), set_config('enable_bitmapscan', 'off', false),
+       set_config('enable_sort', 'off', false)
+WHERE pg_backend_pid()::text = $1::text)";
 
 /// The time allowed for a transfer, at 4 MiB a second. Without it a large state could never be
 /// written or loaded.
@@ -49,7 +60,7 @@ failure_kind classify(const PGresult* response) {
   if (code.empty() || code.starts_with("08") || code.starts_with("57P") || code == "25006")
     return failure_kind::connection;
   if (code == "42P01")
-    return failure_kind::missing_table;
+    return failure_kind::outdated_schema;
   // A row security policy rejects a row with the code of a missing privilege.
   if (error_field(response, PG_DIAG_SOURCE_FUNCTION) == "ExecWithCheckOptions")
     return failure_kind::data;
@@ -79,6 +90,10 @@ tl::unexpected<failure> connection_failure(std::string message) {
 
 std::size_t row_set::size() const {
   return static_cast<std::size_t>(PQntuples(rows_.get()));
+}
+
+bool row_set::is_null(std::size_t row, int column) const {
+  return PQgetisnull(rows_.get(), static_cast<int>(row), column) != 0;
 }
 
 std::string_view row_set::bytes(std::size_t row, int column) const {
@@ -124,9 +139,33 @@ result<connection> connection::open(const std::map<std::string, std::string>& pa
   return opened;
 }
 
+result<void> connection::prepare_if_direct(deadline_clock::time_point& deadline) {
+  return execute({claim_session_sql, {std::to_string(PQbackendPID(handle_.get()))}}, deadline)
+      .map([this](const row_set& claimed) { is_direct_ = claimed.size() == 1; });
+}
+
 result<row_set> connection::execute(const statement& request,
                                     deadline_clock::time_point& deadline) {
-  if (const auto sent = send(request, deadline); !sent)
+  return (is_direct_ ? prepare(request, deadline) : result<const char*>{nullptr})
+      .and_then([&](const char* name) { return send(request, name, deadline); })
+      .and_then([&] { return complete(deadline); });
+}
+
+result<const char*> connection::prepare(const statement& request,
+                                        deadline_clock::time_point& deadline) {
+  if (const auto known = prepared_.find(request.sql); known != prepared_.end())
+    return known->second.c_str();
+  // Even in a session that is shared after all, a name then cannot stand for another statement.
+  auto name = "caf_gossip_" + std::to_string(content_hash{request.sql}.finish());
+  if (PQsendPrepare(handle_.get(), name.c_str(), request.sql, 0, nullptr) == 0)
+    return last_failure();
+  return complete(deadline).map([&](const row_set&) {
+    return prepared_.emplace(request.sql, std::move(name)).first->second.c_str();
+  });
+}
+
+result<row_set> connection::complete(deadline_clock::time_point& deadline) {
+  if (const auto sent = flush(deadline); !sent)
     return tl::unexpected<failure>{sent.error()};
   // The rows arrive before the commit, which can still fail. So the first error wins.
   std::optional<result<row_set>> outcome;
@@ -145,7 +184,8 @@ result<row_set> connection::execute(const statement& request,
   return std::move(*outcome);
 }
 
-result<void> connection::send(const statement& request, deadline_clock::time_point& deadline) {
+result<void> connection::send(const statement& request, const char* name,
+                              deadline_clock::time_point& deadline) {
   std::vector<const char*> values;
   std::vector<int> lengths;
   for (const auto& parameter : request.parameters) {
@@ -156,10 +196,18 @@ result<void> connection::send(const statement& request, deadline_clock::time_poi
     deadline += transfer_time(parameter.size());
   }
   const std::vector<int> binary(values.size(), 1);
-  if (PQsendQueryParams(handle_.get(), request.sql, static_cast<int>(values.size()), nullptr,
-                        values.data(), lengths.data(), binary.data(), 1)
-      == 0)
+  const auto count = static_cast<int>(values.size());
+  const int is_queued = name != nullptr
+                            ? PQsendQueryPrepared(handle_.get(), name, count, values.data(),
+                                                  lengths.data(), binary.data(), 1)
+                            : PQsendQueryParams(handle_.get(), request.sql, count, nullptr,
+                                                values.data(), lengths.data(), binary.data(), 1);
+  if (is_queued == 0)
     return last_failure();
+  return {};
+}
+
+result<void> connection::flush(deadline_clock::time_point deadline) {
   for (int pending = PQflush(handle_.get()); pending != 0; pending = PQflush(handle_.get())) {
     if (pending < 0)
       return last_failure();

@@ -22,8 +22,8 @@ enum class failure_kind : std::uint8_t {
   connection,
   /// The server rolled the statement back because of the values in it.
   data,
-  /// A table does not exist.
-  missing_table,
+  /// A table does not exist, or has an earlier format.
+  outdated_schema,
   /// The server rolled the statement back for another reason, such as a lock timeout.
   statement,
 };
@@ -38,7 +38,7 @@ using result = tl::expected<T, failure>;
 
 [[nodiscard]] tl::unexpected<failure> connection_failure(std::string message);
 
-/// Parameters are in binary format, and `sql` casts each to its type.
+/// Parameters are in binary format, and `sql` casts each to its type. `sql` must be a literal.
 struct statement {
   const char* sql = nullptr;
   std::vector<std::string> parameters{};
@@ -50,6 +50,7 @@ public:
   explicit row_set(PGresult* rows) : rows_(rows, PQclear) {}
 
   [[nodiscard]] std::size_t size() const;
+  [[nodiscard]] bool is_null(std::size_t row, int column) const;
   /// Empty for NULL.
   [[nodiscard]] std::string_view bytes(std::size_t row, int column) const;
   /// Reads a `bigint` or a `boolean`. 0 for NULL.
@@ -66,19 +67,33 @@ public:
   [[nodiscard]] static result<connection> open(const std::map<std::string, std::string>& parameters,
                                                deadline_clock::time_point deadline);
 
-  /// Runs an unnamed statement in its own transaction, and returns after the commit. Extends
+  /// If this connection has a server process to itself, later statements are prepared at their
+  /// first use. Behind a pooler it changes nothing.
+  result<void> prepare_if_direct(deadline_clock::time_point& deadline);
+
+  /// Runs a statement in its own transaction, and returns after the commit. Extends
   /// `deadline` by the time that is allowed for the bytes transferred.
   result<row_set> execute(const statement& request, deadline_clock::time_point& deadline);
 
 private:
   explicit connection(PGconn* handle) : handle_(handle, PQfinish) {}
 
-  result<void> send(const statement& request, deadline_clock::time_point& deadline);
+  /// Returns the name of the prepared statement.
+  result<const char*> prepare(const statement& request, deadline_clock::time_point& deadline);
+  /// Without a `name` the statement is unnamed.
+  result<void> send(const statement& request, const char* name,
+                    deadline_clock::time_point& deadline);
+  /// Flushes the request, and reads all its results.
+  result<row_set> complete(deadline_clock::time_point& deadline);
+  result<void> flush(deadline_clock::time_point deadline);
   result<void> await_result(deadline_clock::time_point& deadline);
   [[nodiscard]] result<void> await_socket(short events, deadline_clock::time_point deadline) const;
   [[nodiscard]] tl::unexpected<failure> last_failure() const;
 
   std::unique_ptr<PGconn, decltype(&PQfinish)> handle_;
+  bool is_direct_ = false;
+  /// The names of the prepared statements, by their SQL.
+  std::map<const char*, std::string> prepared_;
 };
 
 } // namespace caf_gossip::postgres

@@ -7,6 +7,13 @@
 
 namespace caf_gossip::postgres {
 
+namespace {
+
+/// A migration reads the whole table.
+constexpr std::chrono::minutes migration_time{5};
+
+} // namespace
+
 class pool::permit {
 public:
   permit(pool& owner, access mode, deadline_clock::time_point deadline)
@@ -62,14 +69,18 @@ result<void> pool::initialize() {
     deadline = deadline_clock::now() + timeout();
     // Reading first lets a role without the CREATE privilege use existing tables.
     auto found = read_identity(database, deadline);
-    if (!found && found.error().kind == failure_kind::missing_table)
-      found = create_tables(database, deadline).and_then([&] {
+    if (!found && found.error().kind == failure_kind::outdated_schema) {
+      deadline += migration_time;
+      found = upgrade_tables(database, deadline).and_then([&] {
         return read_identity(database, deadline);
       });
-    return found.map([&](const std::string& id) {
-      identity_ = id;
-      idle_.push_back(std::move(database));
-    });
+    }
+    return found
+        .and_then([&](const std::string& id) {
+          identity_ = id;
+          return configure(database, deadline);
+        })
+        .map([&] { idle_.push_back(std::move(database)); });
   });
 }
 
@@ -118,7 +129,11 @@ result<connection> pool::connect(deadline_clock::time_point& deadline) {
   if (*found != identity_)
     return connection_failure("the server has other data (" + *found + ") than at the start ("
                               + identity_ + "); restart this node to use it");
-  return database;
+  return configure(*database, deadline).map([&] { return std::move(*database); });
+}
+
+result<void> pool::configure(connection& database, deadline_clock::time_point& deadline) const {
+  return options_.prepare_statements ? database.prepare_if_direct(deadline) : result<void>{};
 }
 
 error pool::to_error(const failure& cause) const {

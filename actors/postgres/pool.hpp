@@ -36,7 +36,7 @@ class pool {
 public:
   pool(connection_string target, const postgres_options& options);
 
-  /// Connects, creates missing tables and learns the identity.
+  /// Connects, creates or migrates the tables, and learns the identity.
   result<void> initialize();
 
   /// `request` must be idempotent: it is sent again if a pooled connection turns out to be broken.
@@ -57,6 +57,7 @@ private:
   result<row_set> attempt(std::optional<connection>& database, const statement& request,
                           access mode, deadline_clock::time_point& deadline);
   result<connection> connect(deadline_clock::time_point& deadline);
+  result<void> configure(connection& database, deadline_clock::time_point& deadline) const;
 
   const postgres_options options_;
   connector connector_;

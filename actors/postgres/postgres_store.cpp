@@ -159,6 +159,47 @@ std::vector<write_result> postgres_store::write_rows(const std::string& type,
   return batch_writer{*pool_, type}.write(writes);
 }
 
+expected<std::vector<wakeup>> postgres_store::load_wakeups(const std::string& type,
+                                                           const wakeup_query& query) {
+  return run_statement(*pool_, postgres::wakeups_statement(type, query), postgres::access::read)
+      .map([](const postgres::row_set& rows) {
+        std::vector<wakeup> page;
+        for (std::size_t row = 0; row < rows.size() && !rows.is_null(row, 1); ++row)
+          page.push_back(
+              {static_cast<wake_time>(rows.number(row, 1)), std::string{rows.bytes(row, 2)}});
+        return page;
+      });
+}
+
+expected<std::vector<std::string>>
+postgres_store::list_keys(const std::string& type, const std::optional<std::string>& after,
+                          std::size_t limit) {
+  return run_statement(*pool_, postgres::keys_statement(type, after, limit), postgres::access::read)
+      .map([](const postgres::row_set& rows) {
+        std::vector<std::string> keys;
+        for (std::size_t row = 0; row < rows.size() && !rows.is_null(row, 1); ++row)
+          keys.emplace_back(rows.bytes(row, 1));
+        return keys;
+      });
+}
+
+expected<std::optional<std::string>> postgres_store::load_key_type(const std::string& type) {
+  return run_statement(*pool_, postgres::load_key_type_statement(type), postgres::access::read)
+      .map([](const postgres::row_set& rows) {
+        return rows.is_null(0, 1) ? std::nullopt : std::optional{std::string{rows.bytes(0, 1)}};
+      });
+}
+
+expected<std::string> postgres_store::record_key_type(const std::string& type,
+                                                      const std::string& key_type) {
+  return run_statement(*pool_,
+                       postgres::record_key_type_statement(type, key_type, lock_timeout_of(*pool_)),
+                       postgres::access::write)
+      .map([](const postgres::row_set& rows) {
+        return rows.size() == 0 ? std::string{} : std::string{rows.bytes(0, 0)};
+      });
+}
+
 expected<std::optional<fencing_token>>
 postgres_store::acquire_lease(const std::string& name, const std::string& holder,
                               std::chrono::milliseconds term) {

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -19,6 +21,21 @@ namespace caf_gossip::postgres {
 [[nodiscard]] statement write_statement(const std::string& type,
                                         std::span<const store_write> writes,
                                         std::chrono::milliseconds lock_timeout);
+
+/// Returns `pg_is_in_recovery()`, the wake time and the key. An empty page is one row with NULLs.
+[[nodiscard]] statement wakeups_statement(const std::string& type, const wakeup_query& query);
+
+/// Returns `pg_is_in_recovery()` and the key. An empty page is one row with NULL.
+[[nodiscard]] statement keys_statement(const std::string& type,
+                                       const std::optional<std::string>& after, std::size_t limit);
+
+/// Returns `pg_is_in_recovery()`, and the key type or NULL.
+[[nodiscard]] statement load_key_type_statement(const std::string& type);
+
+/// Returns the recorded key type.
+[[nodiscard]] statement record_key_type_statement(const std::string& type,
+                                                  const std::string& key_type,
+                                                  std::chrono::milliseconds lock_timeout);
 
 /// Returns the token, or no row.
 [[nodiscard]] statement acquire_statement(const std::string& name, const std::string& holder,

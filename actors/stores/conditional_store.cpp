@@ -4,6 +4,7 @@
 #include <random>
 #include <utility>
 
+#include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/shard.hpp"
 
 namespace caf_gossip {
@@ -35,7 +36,7 @@ expected<void> conditional_store::unfence(const std::string&, std::span<const st
 
 expected<std::string> conditional_store::load(const std::string& type, const std::string& key) {
   return load_rows(type, {&key, 1}).and_then(single_row<stored_state>).map([](stored_state&& row) {
-    return std::move(row.state);
+    return std::move(row.state.erase(0, plain_header_size(row.state)));
   });
 }
 
@@ -47,7 +48,12 @@ expected<void> conditional_store::save(const std::string& type, const std::strin
   for (int attempt = 0; attempt < attempts_max; ++attempt) {
     const auto result =
         load_tags(type, {&key, 1}).and_then(single_row<write_tag>).and_then([&](write_tag current) {
-          const store_write write{key, state, current, tags(device), shard_of(key, shard_count)};
+          const store_write write{key,
+                                  state,
+                                  current,
+                                  tags(device),
+                                  shard_of(key, shard_count),
+                                  wake_times_of(state).stored()};
           return single_row(write_rows(type, {&write, 1}));
         });
     if (!result)

@@ -30,6 +30,15 @@ conformance::store_probe open_probe(const std::string& target, std::chrono::mill
   return probe;
 }
 
+/// Prepares the write statements, so that a later fault hits a write and not its preparation.
+void prepare_writes(const conformance::store_probe& probe) {
+  auto other_type = probe;
+  other_type.type = "other";
+  (void)other_type.write({first_write, {"b", "1", no_row, 10}});
+  (void)other_type.write({first_write});
+  (void)other_type.write({second_write});
+}
+
 template <class Call>
 auto time_of(const Call& call) {
   const auto start = std::chrono::steady_clock::now();
@@ -77,6 +86,7 @@ BOOST_AUTO_TEST_CASE(no_call_fails_after_a_restart) {
 BOOST_AUTO_TEST_CASE(each_call_returns_by_its_deadline_while_the_server_hangs) {
   const auto probe = open_probe(server.connection_string(), 300ms);
   auto& store = *probe.store;
+  prepare_writes(probe);
   BOOST_CHECK(probe.status_of(first_write) == write_status::done);
   server.freeze();
   const auto elapsed = time_of([&] {
@@ -88,12 +98,13 @@ BOOST_AUTO_TEST_CASE(each_call_returns_by_its_deadline_while_the_server_hangs) {
   });
   BOOST_CHECK(elapsed >= 1500ms && elapsed < 10s);
   server.thaw();
-  server.await("SELECT tag = 11 FROM caf_gossip_states"); // The unknown write commits late.
+  server.await("SELECT tag = 11 FROM caf_gossip_states WHERE type = 'user'"); // It commits late.
   BOOST_CHECK(probe.status_of(second_write) == write_status::done);
 }
 
 BOOST_AUTO_TEST_CASE(a_write_that_fills_the_socket_returns_by_its_deadline) {
   const auto probe = open_probe(server.connection_string(), 300ms);
+  prepare_writes(probe);
   server.freeze();
   const store_write large{"a", std::string(12 << 20, 'x'), no_row, 10};
   const auto elapsed =
@@ -114,13 +125,14 @@ BOOST_AUTO_TEST_CASE(a_connection_cut_after_the_commit_never_causes_a_false_conf
 
 BOOST_AUTO_TEST_CASE(a_client_that_reads_no_response_keeps_no_rows_locked) {
   tcp_relay relay{server.port()};
-  const auto store = open_probe(server.connection_string("port=" + relay.port()), 300ms).store;
+  const auto probe = open_probe(server.connection_string("port=" + relay.port()), 300ms);
+  prepare_writes(probe);
   std::vector<store_write> writes(1000, first_write);
   for (int index = 0; auto& write : writes)
     write.key = std::to_string(++index) + std::string(8000, 'x');
   relay.stall_responses();
-  BOOST_CHECK(store->write_rows("user", writes).at(0).status == write_status::unknown);
-  server.await("SELECT count(*) = 1000 FROM caf_gossip_states");
+  BOOST_CHECK(probe.store->write_rows("user", writes).at(0).status == write_status::unknown);
+  server.await("SELECT count(*) = 1000 FROM caf_gossip_states WHERE type = 'user'");
 }
 
 BOOST_AUTO_TEST_CASE(returned_rows_do_not_count_if_the_session_dies_before_the_commit) {

@@ -74,20 +74,85 @@ BOOST_AUTO_TEST_CASE(conforms_behind_pgbouncer_and_leaves_its_sessions_unchanged
   (void)as_conditional(try_open(pooler.connection_string()));
   check_conformance(pooler.connection_string());
   for (int session = 0; session < 4; ++session)
-    BOOST_TEST(
-        pooler.sql(
-            "SELECT concat_ws(' ', current_setting('synchronous_commit'), "
-            "current_setting('lock_timeout'), (SELECT count(*) FROM pg_prepared_statements), "
-            "(SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'))")
-        == "off 0 0 0");
+    BOOST_TEST(pooler.sql("SELECT concat_ws(' ', current_setting('synchronous_commit'), "
+                          "current_setting('lock_timeout'), current_setting('enable_sort'), "
+                          "(SELECT count(*) FROM pg_prepared_statements), "
+                          "(SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'))")
+               == "off 0 on 0 0");
 }
 
 BOOST_AUTO_TEST_CASE(five_nodes_create_the_tables_at_once) {
   for (int round = 0; round < 10; ++round) {
     const auto identities = conformance::in_parallel(5, [&](auto) { return open()->identity(); });
     BOOST_TEST(std::ranges::count(identities, identities[0]) == 5);
-    server.sql("DROP TABLE caf_gossip_states, caf_gossip_leases, caf_gossip_meta");
+    server.sql(
+        "DROP TABLE caf_gossip_states, caf_gossip_leases, caf_gossip_key_types, caf_gossip_meta");
   }
+}
+
+BOOST_AUTO_TEST_CASE(five_nodes_migrate_format_1_at_once) {
+  server.sql(R"(
+CREATE TABLE caf_gossip_states (
+  type bytea NOT NULL, key_hash bytea NOT NULL, key bytea NOT NULL, shard smallint NOT NULL,
+  tag bigint NOT NULL, previous_tag bigint NOT NULL, state bytea NOT NULL,
+  PRIMARY KEY (type, key_hash)) WITH (fillfactor = 80);
+CREATE TABLE caf_gossip_leases (
+  name bytea PRIMARY KEY, holder bytea NOT NULL, token bigint NOT NULL,
+  expires timestamptz NOT NULL);
+CREATE TABLE caf_gossip_meta AS SELECT 1 AS format, gen_random_uuid() AS id;
+INSERT INTO caf_gossip_states VALUES ('user', sha256('anna'), 'anna', 7, 10, 0, 'old');
+INSERT INTO caf_gossip_leases VALUES ('singleton', 'a', 8, '-infinity');
+CREATE ROLE guest LOGIN; GRANT SELECT ON caf_gossip_meta TO guest)");
+  BOOST_TEST(mentions(error_text(try_open(server.connection_string("user=guest"))), "owner"));
+  const auto id = server.sql("SELECT id FROM caf_gossip_meta");
+  const auto store = conformance::in_parallel(5, [&](auto) { return open(); }).front();
+  BOOST_TEST(store->identity() == "postgres:" + id);
+  BOOST_CHECK((load_row(*store, "anna") == stored_state{"old", 10}));
+  BOOST_CHECK(store->acquire_lease("singleton", "b", 1h).value() == 9U);
+  BOOST_TEST(store->load_wakeups("user", conformance::any_wakeup()).value().empty());
+  BOOST_CHECK(write_row(*store, {"anna", "new", 10, 11, 7, 5}).status == write_status::done);
+  BOOST_TEST(store->load_wakeups("user", conformance::any_wakeup()).value().size() == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(prepares_statements_on_a_direct_connection_unless_told_not_to) {
+  const auto preparing = open();
+  const auto plain = as_conditional(caf_gossip::postgres_store::open(
+      server.connection_string(), {.timeout = 60s, .prepare_statements = false}));
+  on_write("RAISE '% prepared', (SELECT count(*) FROM pg_prepared_statements)");
+  for (int round = 0; round < 2; ++round) {
+    BOOST_TEST(mentions(write_row(*preparing, {"a", "1", no_row, 10}).reason, ": 1 prepared"));
+    BOOST_TEST(mentions(write_row(*plain, {"a", "1", no_row, 10}).reason, ": 0 prepared"));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(plans_from_a_tiny_table_read_few_rows_of_a_large_one) {
+  auto store = open();
+  server.sql("ALTER TABLE caf_gossip_states SET (autovacuum_enabled = false)");
+  const store_write first{"a", "1", 10, 10, 0, 5};
+  const std::vector<store_write> batch{first, {"b", "1", no_row, 10}};
+  BOOST_TEST(initials(store->write_rows("user", batch)) == "cd");
+  server.sql("VACUUM ANALYZE caf_gossip_states");
+  auto due = conformance::any_wakeup();
+  due.limit = 10;
+  const auto use_each_statement = [&] {
+    BOOST_TEST(initials(store->write_rows("user", batch)) == "cd");
+    BOOST_CHECK(write_row(*store, first).status == write_status::conflict);
+    BOOST_TEST(load_row(*store, "b").state == "1");
+    BOOST_CHECK(store->load_wakeups("user", due));
+    BOOST_CHECK(store->list_keys("user", std::nullopt, 10));
+  };
+  use_each_statement();
+  server.sql("INSERT INTO caf_gossip_states SELECT 'user', sha256(int4send(n)), int4send(n), 0, "
+             "10, 0, '1', CASE WHEN n % 2 = 0 THEN n END FROM generate_series(1, 10000) n");
+  use_each_statement();
+  store.reset(); // A session reports its statistics when it ends.
+  server.await("SELECT n_tup_upd = 2 AND n_tup_ins > 10000 FROM pg_stat_user_tables WHERE "
+               "relname = 'caf_gossip_states'");
+  BOOST_TEST(std::stoi(server.sql(
+                 "SELECT seq_tup_read + (SELECT sum(idx_tup_read) FROM pg_stat_user_indexes i "
+                 "WHERE i.relid = t.relid) FROM pg_stat_user_tables t WHERE relname = "
+                 "'caf_gossip_states'"))
+             < 200);
 }
 
 BOOST_AUTO_TEST_CASE(a_role_without_create_uses_existing_tables) {
@@ -97,7 +162,8 @@ BOOST_AUTO_TEST_CASE(a_role_without_create_uses_existing_tables) {
   BOOST_TEST(mentions(error_text(try_open(target)), "permission denied"));
   (void)open();
   // The grants in docs/stores.md.
-  server.sql("GRANT SELECT, INSERT, UPDATE ON caf_gossip_states, caf_gossip_leases TO app;"
+  server.sql("GRANT SELECT, INSERT, UPDATE ON caf_gossip_states, caf_gossip_leases, "
+             "caf_gossip_key_types TO app;"
              "GRANT SELECT ON caf_gossip_meta TO app");
   check_conformance(target);
 }
@@ -222,8 +288,8 @@ BOOST_AUTO_TEST_CASE(refuses_bad_options_and_a_newer_format) {
   BOOST_TEST(
       mentions(error_text(caf_gossip::postgres_store::open(target, {0s})), "timeout must be"));
   (void)open();
-  server.sql("UPDATE caf_gossip_meta SET format = 2");
-  BOOST_TEST(mentions(error_text(try_open(target)), "have format 2, expected 1"));
+  server.sql("UPDATE caf_gossip_meta SET format = 3");
+  BOOST_TEST(mentions(error_text(try_open(target)), "have format 3, expected 2"));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -224,8 +224,8 @@ BOOST_AUTO_TEST_CASE(the_identity_belongs_to_the_file_and_not_to_its_path_or_con
 
 BOOST_AUTO_TEST_CASE(refuses_a_newer_format) {
   (void)open();
-  sqlite_client{path}.run("UPDATE caf_gossip_meta SET format = 3");
-  BOOST_TEST(mentions(error_text(store_type::open(path)), "has format 3, expected 2"));
+  sqlite_client{path}.run("UPDATE caf_gossip_meta SET format = 4");
+  BOOST_TEST(mentions(error_text(store_type::open(path)), "has format 4, expected 3"));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

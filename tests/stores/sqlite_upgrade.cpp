@@ -1,11 +1,14 @@
-// SQLite files that nodes of format 1 wrote, or still write.
+// SQLite files that nodes of earlier formats wrote, or still write.
+#include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "caf_gossip/store_conformance.hpp"
 #include "tests/support/conditional_stores.hpp"
@@ -136,6 +139,49 @@ BOOST_AUTO_TEST_CASE(rolls_back_by_deleting_the_tags_and_upgrades_again) {
   });
 }
 
+BOOST_AUTO_TEST_CASE(an_old_node_sees_no_plain_header_and_its_write_gets_none) {
+  in_each_encoding([](sqlite_client& old_node, const auto& open) {
+    const auto store = open();
+    BOOST_TEST(is_done(write_row(*store, {"anna", encode_record({{0, 5}}, "new"), no_row, 10, 7})));
+    BOOST_TEST(old_node.load("user", "anna") == "new");
+    BOOST_CHECK(store->unfence("user", std::vector<std::uint16_t>{7}));
+    BOOST_TEST(old_node.save("user", "anna", "old") == "");
+    BOOST_CHECK((load_row(*store, "anna") == stored_state{"old", unfenced_tag("old")}));
+  });
+}
+
+BOOST_AUTO_TEST_CASE(a_reminder_survives_a_rollback_but_not_the_deletion_of_its_row) {
+  in_each_encoding([](sqlite_client& old_node, const auto& open) {
+    const auto store = open();
+    const auto record = encode_record({{}, false, {{"alarm", 5}}}, "new");
+    BOOST_TEST(is_done(write_row(*store, {"anna", record, no_row, 10, 7, 5})));
+    BOOST_TEST(old_node.run("DELETE FROM caf_gossip_tags") == "");
+    BOOST_TEST(load_row(*store, "anna").state == record);
+    BOOST_TEST(store->load_wakeups("user", conformance::any_wakeup()).value().size() == 1U);
+    BOOST_TEST(old_node.remove("user", "anna") == "");
+    BOOST_TEST(store->load_wakeups("user", conformance::any_wakeup()).value().empty());
+  });
+}
+
+BOOST_AUTO_TEST_CASE(migrates_format_2_with_its_tags_leases_and_id) {
+  in_each_encoding([](sqlite_client& old_node, const auto& open) {
+    BOOST_TEST(old_node.save("user", "anna", "old") == "");
+    BOOST_TEST(old_node.run_script(sqlite_impl::upgrade_to_format_2));
+    for (const auto* key : {"anna", "deleted"})
+      old_node.run("INSERT INTO caf_gossip_tags VALUES (CAST(?1 AS TEXT), ?2, ?1, 7, 10)",
+                   {"user", key});
+    old_node.run("INSERT INTO caf_gossip_leases VALUES (?, ?, 8, 0)", {"singleton", "a"});
+    old_node.run("UPDATE caf_gossip_meta SET id = 'kept'");
+    const auto store = conformance::in_parallel(4, [&](auto) { return open(); }).front();
+    BOOST_TEST(store->identity().starts_with("sqlite:kept:"));
+    BOOST_CHECK((load_row(*store, "anna") == stored_state{"old", 10}));
+    BOOST_CHECK((load_row(*store, "deleted") == stored_state{"", 10}));
+    BOOST_CHECK(store->acquire_lease("singleton", "b", std::chrono::hours{1}).value() == 9U);
+    BOOST_TEST(is_done(write_row(*store, {"anna", "new", 10, 11, 7, 5})));
+    BOOST_TEST(store->load_wakeups("user", conformance::any_wakeup()).value().size() == 1U);
+  });
+}
+
 BOOST_AUTO_TEST_CASE(saved_types_stay_apart) {
   in_each_encoding([](sqlite_client&, const auto& open) {
     const auto store = open();
@@ -152,10 +198,13 @@ BOOST_AUTO_TEST_CASE(a_type_keeps_its_old_row_when_a_similar_type_writes_the_sam
   in_each_encoding([](sqlite_client& old_node, const auto& open) {
     BOOST_TEST(old_node.save("userB", "key", "of B") == "");
     const auto store = open();
+    const auto keys_of_b = [&] { return store->list_keys("userB", std::nullopt, 9).value(); };
     const auto seen_by_a = load_row(*store, "key", "userA").tag;
     BOOST_TEST(is_done(write_row(*store, {"key", "of A", seen_by_a, 10}, "userA")));
     BOOST_CHECK((load_row(*store, "key", "userB") == stored_state{"of B", unfenced_tag("of B")}));
+    BOOST_TEST(keys_of_b() == std::vector<std::string>{"key"});
     BOOST_CHECK(store->remove("userB", "key"));
+    BOOST_TEST(keys_of_b().empty());
     BOOST_CHECK(load_row(*store, "key", "userB") == stored_state{});
     BOOST_CHECK((load_row(*store, "key", "userA") == stored_state{"of A", 10}));
   });

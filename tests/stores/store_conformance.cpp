@@ -17,6 +17,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -45,6 +46,11 @@ enum class defect {
   refuses_whole_batches,
   unfences_all_shards,
   checks_before_writing,
+  drops_wake_times,
+  wakes_all_shards,
+  ignores_cursors,
+  strips_headers,
+  replaces_key_types,
   ignores_holders,
   constant_token,
   ignores_release,
@@ -93,6 +99,32 @@ public:
     return results;
   }
 
+  expected<std::vector<wakeup>> load_wakeups(const std::string& type,
+                                             const wakeup_query& query) override {
+    auto changed = query;
+    if (flaw_ == defect::wakes_all_shards)
+      changed.shards.set();
+    if (flaw_ == defect::ignores_cursors)
+      changed.after_key.reset();
+    return inner_->load_wakeups(type, changed);
+  }
+
+  expected<std::vector<std::string>> list_keys(const std::string& type,
+                                               const std::optional<std::string>& after,
+                                               std::size_t limit) override {
+    return inner_->list_keys(type, flaw_ == defect::ignores_cursors ? std::nullopt : after, limit);
+  }
+
+  expected<std::optional<std::string>> load_key_type(const std::string& type) override {
+    return inner_->load_key_type(type);
+  }
+
+  expected<std::string> record_key_type(const std::string& type,
+                                        const std::string& key_type) override {
+    const auto recorded = inner_->record_key_type(type, key_type);
+    return flaw_ == defect::replaces_key_types ? key_type : recorded;
+  }
+
   expected<std::optional<fencing_token>> acquire_lease(const std::string& name,
                                                        const std::string& holder,
                                                        std::chrono::milliseconds term) override {
@@ -137,6 +169,10 @@ private:
       write.tag &= ~write_tag{0} >> 1U;
     if (flaw_ == defect::truncates_states)
       write.state = write.state.substr(0, 65'535);
+    if (flaw_ == defect::drops_wake_times)
+      write.wake_at = no_wake;
+    if (flaw_ == defect::strips_headers)
+      write.state.erase(0, plain_header_size(write.state));
     return write_row(*inner_, write, type);
   }
 
@@ -198,6 +234,12 @@ BOOST_AUTO_TEST_CASE(finds_each_defect) {
       {defect::reverses_results, "batches"},
       {defect::refuses_whole_batches, "refusal"},
       {defect::unfences_all_shards, "unfence"},
+      {defect::drops_wake_times, "wake times"},
+      {defect::wakes_all_shards, "wakeup selection"},
+      {defect::ignores_cursors, "wakeup pages"},
+      {defect::ignores_cursors, "key listing"},
+      {defect::strips_headers, "records"},
+      {defect::replaces_key_types, "key types"},
       {defect::checks_before_writing, "concurrent writers"},
       {defect::ignores_holders, "lease exclusion"},
       {defect::constant_token, "lease release"},

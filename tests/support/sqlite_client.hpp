@@ -39,6 +39,10 @@ public:
                {kind, key});
   }
 
+  bool run_script(const char* sql) {
+    return sqlite3_exec(file_, sql, nullptr, nullptr, nullptr) == SQLITE_OK;
+  }
+
   /// Returns the first value of the result, or the error message.
   std::string run(const std::string& sql, std::initializer_list<std::string> blobs = {}) {
     sqlite3_stmt* statement = nullptr;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -31,7 +32,7 @@ public:
   /// Names the database in logs and errors, for example "SQLite file users.db". Must not block.
   [[nodiscard]] virtual std::string description() const = 0;
 
-  /// Returns the rows of these keys; `stored_state{}` for a key that was never written.
+  /// Returns the rows of these keys as written; `stored_state{}` for a key that was never written.
   virtual expected<std::vector<stored_state>> load_rows(const std::string& type,
                                                         std::span<const std::string> keys) = 0;
 
@@ -43,6 +44,24 @@ public:
   /// one write must not affect the others.
   virtual std::vector<write_result> write_rows(const std::string& type,
                                                std::span<const store_write> writes) = 0;
+
+  /// Returns one page of the rows that have a wake time. Each host calls it about once a second,
+  /// so it must not read rows outside the range of times.
+  virtual expected<std::vector<wakeup>> load_wakeups(const std::string& type,
+                                                     const wakeup_query& query) = 0;
+
+  /// Returns up to `limit` keys that have a state, in any order that is the same for all calls.
+  /// `after` is the last key of the previous page; its row need not exist any more.
+  virtual expected<std::vector<std::string>> list_keys(const std::string& type,
+                                                       const std::optional<std::string>& after,
+                                                       std::size_t limit) = 0;
+
+  /// Returns the key type that is recorded for this entity type, if any.
+  virtual expected<std::optional<std::string>> load_key_type(const std::string& type) = 0;
+
+  /// Records the key type unless this entity type has one already. Returns the recorded key type.
+  virtual expected<std::string> record_key_type(const std::string& type,
+                                                const std::string& key_type) = 0;
 
   /// Acquires or renews a lease for `duration`, measured by the database's clock. Returns the
   /// token, or nothing while another holder's lease has not expired. Renewing an unexpired lease
@@ -60,6 +79,8 @@ public:
   virtual expected<void> unfence(const std::string& type, std::span<const std::uint16_t> shards);
 
   // The unconditional calls, for imports and tools. Use them while the entity is not active.
+  // `load` returns a bare state, or the whole record if that has more than a fingerprint. `save`
+  // accepts both.
   expected<std::string> load(const std::string& type, const std::string& key) override;
   expected<void> save(const std::string& type, const std::string& key,
                       const std::string& state) override;

@@ -27,13 +27,16 @@ struct postgres_options {
   std::chrono::milliseconds timeout{3000};
   /// Connections are opened on demand, and the last is reserved for leases. Must be at least 2.
   std::size_t connections_max = 4;
+  /// Uses prepared statements on connections that lead to one server process. Poolers are detected;
+  /// turn this off for a proxy that shares sessions but reports the server's process id.
+  bool prepare_statements = true;
 };
 
 /// Thread-safe; all mutable state is in the connection pool. Each call is one statement in its own
-/// transaction and keeps nothing in the session. No error contains the password.
+/// transaction. It keeps nothing in the session of a pooler. No error contains the password.
 class postgres_store final : public conditional_store {
 public:
-  /// Connects, and creates the tables unless they exist. `connection_string` is in either of
+  /// Connects, and creates or migrates the tables. `connection_string` is in either of
   /// libpq's formats: "host=db1,db2 dbname=shop user=app" or "postgresql://app@db1,db2/shop".
   /// Fails with `invalid_argument` for a malformed string or option, else with `invalid_state`.
   [[nodiscard]] static expected<std::shared_ptr<entity_store>>
@@ -50,6 +53,15 @@ public:
                                              std::span<const std::string> keys) override;
   std::vector<write_result> write_rows(const std::string& type,
                                        std::span<const store_write> writes) override;
+  expected<std::vector<wakeup>> load_wakeups(const std::string& type,
+                                             const wakeup_query& query) override;
+  expected<std::vector<std::string>> list_keys(const std::string& type,
+                                               const std::optional<std::string>& after,
+                                               std::size_t limit) override;
+
+  expected<std::optional<std::string>> load_key_type(const std::string& type) override;
+  expected<std::string> record_key_type(const std::string& type,
+                                        const std::string& key_type) override;
 
   expected<std::optional<fencing_token>> acquire_lease(const std::string& name,
                                                        const std::string& holder,

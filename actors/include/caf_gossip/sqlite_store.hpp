@@ -13,7 +13,6 @@
 #include <random>
 #include <span>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -21,6 +20,8 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/sqlite/connection.hpp"
@@ -85,6 +86,36 @@ public:
     return results;
   }
 
+  expected<std::vector<wakeup>> load_wakeups(const std::string& type,
+                                             const wakeup_query& query) override {
+    std::vector<wakeup> page;
+    return transact(begin_read, [&] { return rows_of(type).read_wakeups(query, page); }).map([&] {
+      return std::move(page);
+    });
+  }
+
+  expected<std::vector<std::string>> list_keys(const std::string& type,
+                                               const std::optional<std::string>& after,
+                                               std::size_t limit) override {
+    std::vector<std::string> keys;
+    return transact(begin_read, [&] { return rows_of(type).read_keys(after, limit, keys); })
+        .map([&] { return std::move(keys); });
+  }
+
+  expected<std::optional<std::string>> load_key_type(const std::string& type) override {
+    return query_value(begin_read, "SELECT key_type FROM caf_gossip_key_types WHERE type = ?1",
+                       {type});
+  }
+
+  expected<std::string> record_key_type(const std::string& type,
+                                        const std::string& key_type) override {
+    return query_value(begin_write,
+                       "INSERT INTO caf_gossip_key_types VALUES (?1, ?2) ON CONFLICT (type) DO "
+                       "UPDATE SET key_type = key_type RETURNING key_type",
+                       {type, key_type})
+        .map([](const std::optional<std::string>& recorded) { return recorded.value_or(""); });
+  }
+
   expected<std::optional<fencing_token>> acquire_lease(const std::string& name,
                                                        const std::string& holder,
                                                        std::chrono::milliseconds term) override {
@@ -114,7 +145,7 @@ public:
     });
   }
 
-  /// Deletes the tags and tombstones of these shards. Their states stay.
+  /// Deletes the tags, plain headers and tombstones of these shards. States and wake times stay.
   expected<void> unfence(const std::string& type, std::span<const std::uint16_t> shards) override {
     return transact(begin_write, [&]() -> sqlite_impl::result<void> {
       for (const auto shard : shards)
@@ -174,6 +205,20 @@ private:
     return {};
   }
 
+  /// Returns the first column of the first row.
+  expected<std::optional<std::string>>
+  query_value(const char* begin, const char* sql,
+              std::initializer_list<sqlite_impl::parameter> parameters) {
+    std::optional<std::string> value;
+    const auto read = [&] {
+      return database_.query(sql, parameters).map([&](const sqlite_impl::row& found) {
+        if (!found.empty())
+          value = found[0].bytes;
+      });
+    };
+    return transact(begin, read).map([&] { return std::move(value); });
+  }
+
   template <class Consumer>
   expected<void> read_each(const std::string& type, std::span<const std::string> keys,
                            bool with_state, const Consumer& consume) {
@@ -204,9 +249,8 @@ private:
       return {};
     }
     result = {write_status::done};
-    auto done = database_.execute("SAVEPOINT entity").and_then([&] {
-      return rows.write(write.key, *current, write.state, write.tag, write.shard);
-    });
+    auto done =
+        database_.execute("SAVEPOINT entity").and_then([&] { return rows.write(write, *current); });
     if (!done && is_caused_by_data(done.error())) {
       result = {write_status::refused, to_error(done.error()).text};
       if (database_.in_transaction())
@@ -222,12 +266,14 @@ private:
   }
 
   sqlite_impl::result<void> overwrite(const std::string& type, const std::string& key,
-                                      std::string_view state) {
+                                      const std::string& state) {
     auto rows = rows_of(type);
     return rows.read(key, false).and_then([&](const sqlite_impl::entity_rows::entry& current) {
       std::uniform_int_distribution<write_tag> tags{first_write_tag};
-      return rows.write(key, current, state, current.shard ? tags(random_) : no_row,
-                        current.shard.value_or(0));
+      const auto shard = static_cast<shard_id>(current.shard.value_or(shard_of(key, shard_count)));
+      return rows.write({key, state, current.stored.tag, current.shard ? tags(random_) : no_row,
+                         shard, wake_times_of(state).stored()},
+                        current);
     });
   }
 

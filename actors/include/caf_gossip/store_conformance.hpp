@@ -12,6 +12,7 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/conformance/index_checks.hpp"
 #include "caf_gossip/conformance/lease_checks.hpp"
 #include "caf_gossip/conformance/row_checks.hpp"
 #include "caf_gossip/conformance/store_probe.hpp"
@@ -89,6 +90,12 @@ inline std::vector<check> all_checks(const store_opener& open, const conformance
       {"batch conditions", check_batch_conditions},
       {"unconditional calls", check_unconditional_calls},
       {"unfence", check_unfence},
+      {"wake times", check_wake_times},
+      {"wakeup selection", check_wakeup_selection},
+      {"wakeup pages", check_wakeup_pages},
+      {"key listing", check_key_listing},
+      {"records", check_records},
+      {"key types", check_key_types},
       {"concurrent writers", check_concurrent_writers},
       {"lease exclusion", check_lease_exclusion},
       {"lease release", check_lease_release},

@@ -1,15 +1,19 @@
-/// Reads and writes the state and the tag of an entity in an SQLite file. Internal to
+/// Reads and writes the state, tag and wake time of an entity in an SQLite file. Internal to
 /// `sqlite_store`.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <sqlite3.h>
 #include <tl/expected.hpp>
 
+#include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/sqlite/connection.hpp"
 
@@ -22,7 +26,8 @@ namespace caf_gossip::sqlite_impl {
 /// nodes also use. Other types with the same text and key store their name as a BLOB. Until their
 /// first write they read the state that the owner inherited from format 1, which may be theirs.
 ///
-/// In all statements ?1 is the type, ?2 is the key, and ?3 tells whether the type is a BLOB.
+/// In all statements ?1 is the type, ?2 is the key, and ?3 tells whether the type is a BLOB,
+/// unless the statement has no such case.
 class entity_rows {
 public:
   struct entry {
@@ -52,24 +57,69 @@ public:
         });
   }
 
-  /// Replaces `current`, which `read` returned in this transaction. The tag `no_row` leaves
-  /// a key without a tag row. After an error the caller must roll back.
-  result<void> write(std::string_view key, const entry& current, std::string_view state,
-                     write_tag tag, std::int64_t shard) {
+  /// Replaces `current`, which `read` returned in this transaction. The tag `no_row` leaves a key
+  /// without a tag row, and drops a plain header. After an error the caller must roll back.
+  result<void> write(const store_write& change, const entry& current) {
+    const std::string_view key = change.key;
+    const auto header = std::string_view{change.state}.substr(0, plain_header_size(change.state));
+    const auto state = std::string_view{change.state}.substr(header.size());
     const auto blob = current.has_blob_kind;
+    const std::int64_t shard = change.shard;
     return claim(key, blob)
-        .and_then([&] { return current.shard ? update_tag(key, blob, no_row) : result<void>{}; })
+        .and_then(
+            [&] { return current.shard ? update_tag(key, blob, no_row, header) : result<void>{}; })
         .and_then(
             [&] { return state.empty() ? erase_state(key, blob) : put_state(key, blob, state); })
+        .and_then([&] { return set_wakeup(change, blob); })
         .and_then([&]() -> result<void> {
-          if (tag == no_row)
+          if (change.tag == no_row)
             return {};
           if (current.shard == shard) // Leaves the index page clean.
-            return update_tag(key, blob, tag);
+            return update_tag(key, blob, change.tag, header);
           return database_.execute(
-              "REPLACE INTO caf_gossip_tags VALUES (iif(?3, ?1, CAST(?1 AS TEXT)), ?2, ?1, ?4, ?5)",
-              {type_, key, blob, shard, static_cast<std::int64_t>(tag)});
+              "REPLACE INTO caf_gossip_tags VALUES (iif(?3, ?1, CAST(?1 AS TEXT)), ?2, ?1, ?4, ?5, "
+              "?6)",
+              {type_, key, blob, shard, static_cast<std::int64_t>(change.tag), header});
         });
+  }
+
+  /// Appends the page to `page`, which must be empty.
+  result<void> read_wakeups(const wakeup_query& query, std::vector<wakeup>& page) {
+    const auto shards = query.shards.to_string(); // The highest shard comes first.
+    wakeup start{query.from, first_key_after(query.after_key)};
+    while (page.size() < query.limit) {
+      const auto next = database_.query(
+          "SELECT wake_at, key FROM caf_gossip_wakeups INDEXED BY caf_gossip_wakeups_by_time WHERE "
+          "type = ?1 AND (wake_at, key) >= (?3, ?2) AND wake_at <= ?4 AND substr(?5, -1 - shard, "
+          "1) = x'31' ORDER BY wake_at, key LIMIT 1",
+          {type_, start.key, start.wake_at, query.until, shards});
+      if (!next || next->empty())
+        return next.map([](const row&) {});
+      page.push_back({(*next)[0].integer, (*next)[1].bytes});
+      start = {page.back().wake_at, first_key_after(page.back().key)};
+    }
+    return {};
+  }
+
+  /// Appends the page to `keys`, which must be empty.
+  result<void> read_keys(std::optional<std::string> after, std::size_t limit,
+                         std::vector<std::string>& keys) {
+    while (keys.size() < limit) {
+      const auto next = database_.query(is_utf16_ ? next_utf16_key_sql : next_key_sql,
+                                        {type_, first_key_after(after)});
+      if (!next || next->empty())
+        return next.map([](const row&) {});
+      after = (*next)[0].bytes;
+      if (is_utf16_) {
+        const auto current = read(*after, true);
+        if (!current)
+          return tl::unexpected<failure>{current.error()};
+        if (current->stored.state.empty())
+          continue;
+      }
+      keys.push_back(*after);
+    }
+    return {};
   }
 
   result<void> unfence(std::int64_t shard) {
@@ -78,10 +128,23 @@ public:
   }
 
 private:
+  static constexpr const char* next_key_sql =
+      "SELECT key FROM caf_gossip_entities WHERE kind = CAST(?1 AS TEXT) AND key >= ?2 AND "
+      "length(state) > 0 ORDER BY key LIMIT 1";
+  /// The key may belong to another type with the same text.
+  static constexpr const char* next_utf16_key_sql =
+      "SELECT key FROM caf_gossip_entities WHERE kind = CAST(?1 AS TEXT) AND key >= ?2 UNION ALL "
+      "SELECT key FROM caf_gossip_entities WHERE kind = ?1 AND key >= ?2 UNION ALL SELECT key FROM "
+      "caf_gossip_utf16_owners WHERE kind = CAST(?1 AS TEXT) AND key >= ?2 ORDER BY 1 LIMIT 1";
+
+  static std::string first_key_after(const std::optional<std::string>& key) {
+    return key ? *key + '\0' : "";
+  }
+
   result<entry> read_at(std::string_view key, std::int64_t blob, bool with_state) {
     return database_
         .query("SELECT t.tag, t.shard, e.key IS NOT NULL, CASE WHEN ?4 OR t.tag IS NULL THEN "
-               "e.state END FROM "
+               "e.state END, t.header FROM "
                "(SELECT 1) LEFT JOIN caf_gossip_tags t ON t.kind = iif(?3, ?1, CAST(?1 AS TEXT)) "
                "AND t.key = ?2 LEFT JOIN caf_gossip_entities e ON e.kind = iif(?3, ?1, CAST(?1 AS "
                "TEXT)) AND e.key = ?2",
@@ -91,6 +154,8 @@ private:
           if (!found[0].is_null) {
             current.stored.tag = static_cast<write_tag>(found[0].integer);
             current.shard = found[1].integer;
+            if (with_state)
+              current.stored.state.insert(0, found[4].bytes);
           } else if (found[2].integer != 0) {
             current.stored.tag = unfenced_tag(current.stored.state);
           }
@@ -108,10 +173,25 @@ private:
         {type_, key, blob});
   }
 
-  result<void> update_tag(std::string_view key, std::int64_t blob, write_tag tag) {
-    return database_.execute("UPDATE caf_gossip_tags SET tag = ?4 WHERE kind = iif(?3, ?1, CAST(?1 "
-                             "AS TEXT)) AND key = ?2",
-                             {type_, key, blob, static_cast<std::int64_t>(tag)});
+  result<void> update_tag(std::string_view key, std::int64_t blob, write_tag tag,
+                          std::string_view header) {
+    return database_.execute(
+        "UPDATE caf_gossip_tags SET tag = ?4, header = ?5 WHERE kind = iif(?3, "
+        "?1, CAST(?1 AS TEXT)) AND key = ?2",
+        {type_, key, blob, static_cast<std::int64_t>(tag), header});
+  }
+
+  /// Changes no page if the wake time stays the same.
+  result<void> set_wakeup(const store_write& change, std::int64_t blob) {
+    if (change.wake_at == no_wake)
+      return database_.execute(
+          "DELETE FROM caf_gossip_wakeups WHERE kind = iif(?3, ?1, CAST(?1 AS TEXT)) AND key = ?2",
+          {type_, change.key, blob});
+    return database_.execute(
+        "INSERT INTO caf_gossip_wakeups VALUES (iif(?3, ?1, CAST(?1 AS TEXT)), ?2, ?1, ?4, ?5) ON "
+        "CONFLICT (kind, key) DO UPDATE SET shard = ?4, wake_at = ?5 WHERE shard != ?4 OR wake_at "
+        "!= ?5",
+        {type_, change.key, blob, std::int64_t{change.shard}, change.wake_at});
   }
 
   result<void> put_state(std::string_view key, std::int64_t blob, std::string_view state) {

@@ -16,12 +16,12 @@
 namespace caf_gossip::sqlite_impl {
 
 /// Files without `caf_gossip_meta` have format 1. `PRAGMA user_version` belongs to the application.
-inline constexpr std::int64_t format_version = 2;
+inline constexpr std::int64_t format_version = 3;
 
 /// Nodes that know only format 1 keep using `caf_gossip_entities`, so that table must not change.
 /// The triggers reject their writes to fenced keys. `entity_rows` passes the triggers by setting
 /// the tag to 0 within its transaction.
-inline constexpr const char* schema = R"(
+inline constexpr const char* upgrade_to_format_2 = R"(
 CREATE TABLE IF NOT EXISTS caf_gossip_entities (
   kind TEXT NOT NULL, key BLOB NOT NULL, state BLOB NOT NULL, PRIMARY KEY (kind, key));
 CREATE TABLE IF NOT EXISTS caf_gossip_tags (
@@ -51,6 +51,42 @@ CREATE TABLE IF NOT EXISTS caf_gossip_meta AS
   SELECT 2 AS format, lower(hex(randomblob(16))) AS id;
 )";
 
+/// `header` is the plain record header of a fenced key, which nodes of format 1 must not see. Wake
+/// times have their own table, because they must outlast the fence.
+inline constexpr const char* upgrade_to_format_3 = R"(
+ALTER TABLE caf_gossip_tags ADD COLUMN header BLOB NOT NULL DEFAULT x'';
+CREATE TABLE caf_gossip_wakeups (
+  kind TEXT NOT NULL, key BLOB NOT NULL, type BLOB NOT NULL, shard INTEGER NOT NULL,
+  wake_at INTEGER NOT NULL, PRIMARY KEY (kind, key)) WITHOUT ROWID;
+CREATE INDEX caf_gossip_wakeups_by_time ON caf_gossip_wakeups (type, wake_at, key, shard);
+CREATE TRIGGER caf_gossip_cancel_wakeup AFTER DELETE ON caf_gossip_entities BEGIN
+  DELETE FROM caf_gossip_wakeups WHERE kind = OLD.kind AND key = OLD.key;
+END;
+CREATE TABLE caf_gossip_key_types (type BLOB NOT NULL PRIMARY KEY, key_type TEXT NOT NULL);
+UPDATE caf_gossip_meta SET format = 3;
+)";
+
+/// Returns 0 if `caf_gossip_meta` is empty.
+inline result<std::int64_t> read_format(connection& database) {
+  return database.query("SELECT 1 FROM sqlite_master WHERE name = 'caf_gossip_meta'")
+      .and_then([&](const row& found) -> result<std::int64_t> {
+        if (found.empty())
+          return 1;
+        return database.query("SELECT format FROM caf_gossip_meta").map([](const row& meta) {
+          return meta.empty() ? 0 : meta[0].integer;
+        });
+      });
+}
+
+/// Needs the write lock. Another process may have upgraded the file before.
+inline result<void> upgrade(connection& database) {
+  return read_format(database).and_then([&](std::int64_t format) {
+    auto done = format == 1 ? database.execute_script(upgrade_to_format_2) : result<void>{};
+    return done && (format == 1 || format == 2) ? database.execute_script(upgrade_to_format_3)
+                                                : done;
+  });
+}
+
 /// Switches to write-ahead logging, in which readers do not wait for the writer.
 inline result<void> enable_wal(connection& database) {
   // SQLite skips the busy handler when two connections switch at once.
@@ -66,14 +102,11 @@ inline result<void> enable_wal(connection& database) {
 inline result<std::string> migrate(connection& database) {
   return enable_wal(database)
       .and_then([&] { return database.execute("PRAGMA synchronous = FULL"); })
-      .and_then([&] {
-        return database.query("SELECT 1 FROM sqlite_master WHERE name = 'caf_gossip_meta'");
-      })
-      .and_then([&](const row& found) -> result<void> {
-        if (!found.empty())
+      .and_then([&] { return read_format(database); })
+      .and_then([&](std::int64_t format) -> result<void> {
+        if (format >= format_version)
           return {};
-        return database.transact("BEGIN IMMEDIATE",
-                                 [&] { return database.execute_script(schema); });
+        return database.transact("BEGIN IMMEDIATE", [&] { return upgrade(database); });
       })
       .and_then([&] { return database.query("SELECT format, id FROM caf_gossip_meta"); })
       .and_then([](const row& meta) -> result<std::string> {
