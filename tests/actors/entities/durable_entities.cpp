@@ -5,17 +5,16 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <span>
 #include <string>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
 #include <caf/send.hpp>
 
-#include "caf_gossip/conditional_store.hpp"
 #include "caf_gossip/entities.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/conditional_stores.hpp"
+#include "tests/support/table_store.hpp"
 
 namespace caf_gossip::test {
 
@@ -92,45 +91,6 @@ caf::behavior make_ledger(caf::stateful_actor<ledger>* self, const Key&) {
       },
   };
 }
-
-/// The real stores have their own tests. This one lives in virtual time.
-struct table_store final : conditional_store {
-  explicit table_store(std::string id = "1") : name(std::move(id)) {}
-
-  [[nodiscard]] std::string identity() const override { return name; }
-  [[nodiscard]] std::string description() const override { return "table " + name; }
-  expected<std::vector<stored_state>> load_rows(const std::string&,
-                                                std::span<const std::string> keys) override {
-    if (is_down)
-      return fail(errc::unreachable, "no route");
-    std::vector<stored_state> result;
-    for (const auto& key : keys)
-      result.push_back(rows.contains(key) ? rows[key] : stored_state{});
-    return result;
-  }
-  std::vector<write_result> write_rows(const std::string&,
-                                       std::span<const store_write> writes) override {
-    if (is_down)
-      return {}; // A faulty result counts as unknown.
-    std::vector<write_result> results;
-    for (const auto& write : writes) {
-      auto& row = rows[write.key];
-      if (row.tag == write.expected_tag)
-        row = {write.state, write.tag};
-      results.push_back({row.tag == write.tag ? write_status::done : write_status::conflict});
-    }
-    return results;
-  }
-  expected<std::optional<fencing_token>> acquire_lease(const std::string&, const std::string&,
-                                                       std::chrono::milliseconds) override {
-    return std::nullopt;
-  }
-  expected<void> release_lease(const std::string&, const std::string&) override { return {}; }
-
-  std::string name;
-  std::map<std::string, stored_state> rows;
-  bool is_down = false;
-};
 
 struct narrow_store final : entity_store {
   expected<std::string> load(const std::string&, const std::string& key) override {

@@ -38,6 +38,19 @@ struct virtual_lease_store : conditional_store {
   std::vector<write_result> write_rows(const std::string&, std::span<const store_write>) override {
     return {};
   }
+  expected<std::vector<wakeup>> load_wakeups(const std::string&, const wakeup_query&) override {
+    return fail(errc::disabled, "only leases");
+  }
+  expected<std::vector<std::string>>
+  list_keys(const std::string&, const std::optional<std::string>&, std::size_t) override {
+    return fail(errc::disabled, "only leases");
+  }
+  expected<std::optional<std::string>> load_key_type(const std::string&) override {
+    return fail(errc::disabled, "only leases");
+  }
+  expected<std::string> record_key_type(const std::string&, const std::string&) override {
+    return fail(errc::disabled, "only leases");
+  }
 
   expected<std::optional<fencing_token>> acquire_lease(const std::string&,
                                                        const std::string& holder,
