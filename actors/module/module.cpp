@@ -22,6 +22,7 @@
 #include "actors/error.hpp"
 #include "actors/links/actor_wire.hpp"
 #include "actors/links/node_identity.hpp"
+#include "actors/links/relay/relay_router.hpp"
 #include "actors/log/event_writer.hpp"
 #include "actors/module/options.hpp"
 #include "actors/security/security_watch.hpp"
@@ -30,6 +31,7 @@
 #include "caf_gossip/base/incarnation.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/net/asio_transport.hpp"
+#include "caf_gossip/net/end_to_end_session.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
 
 namespace caf_gossip {
@@ -93,6 +95,20 @@ expected<void> reload_all_keys(net::transport& network, net::node_keys* keys, ac
   if (network.keys_removed() != removed)
     actors->connect_again();
   return done;
+}
+
+/// Gives relayed connections the credentials of direct ones.
+void secure_relaying(actor_wire& wire, const letters_context& node,
+                     const std::weak_ptr<actor_directory>& directory) {
+  net::node_credentials credentials{node.cfg.cluster_name, node.keys, nullptr};
+  if (const auto* sockets = dynamic_cast<const net::asio_transport*>(node.network.get()))
+    credentials.tls = {node.network, &sockets->tls()};
+  wire.relays().use_credentials(std::move(credentials), [directory](const node_id& id) {
+    const auto found = directory.lock();
+    const auto lookup = [&id](const auto& members) { return members.member(id); };
+    const auto member = found ? found->monitors().ask(lookup) : std::nullopt;
+    return member ? member->address : authority{};
+  });
 }
 
 } // namespace
@@ -277,13 +293,14 @@ void cluster_module::spawn_actors(const config& cfg) {
     add(finder);
   }
   std::shared_ptr<actor_wire> wire;
-  if (cfg.actors_enabled && factory_.make_letters) {
-    const auto self = [view = view_] { return view->summary().self; };
-    wire = std::make_shared<actor_wire>(
-        system_, factory_.make_letters({system_, cfg, network_, self, keys_}),
-        cfg.network_bytes_max / 4, cfg.clients_max);
-  }
+  const letters_context node{system_, cfg, network_,
+                             [view = view_] { return view->summary().self; }, keys_};
+  if (cfg.actors_enabled && factory_.make_letters)
+    wire = std::make_shared<actor_wire>(system_, factory_.make_letters(node),
+                                        cfg.network_bytes_max / 4, cfg.clients_max);
   directory_ = std::make_shared<actor_directory>(system_, cfg.node_id, state_, wire);
+  if (wire)
+    secure_relaying(*wire, node, directory_);
   directory_actor_ = system_.spawn<class directory_actor, caf::hidden>(
       directory_context{cfg, directory_, state_, stream_, view_,
                         caf::actor_cast<caf::actor>(membership_), node_thread_});

@@ -176,6 +176,10 @@ transport_stats asio_transport::stats() const {
   return implementation_->numbers.snapshot();
 }
 
+const certificates& asio_transport::tls() const {
+  return implementation_->proofs;
+}
+
 void asio_transport::on_arrival(inbox whose, std::function<void()> wake) {
   implementation_->incoming.on_arrival(whose, std::move(wake));
 }

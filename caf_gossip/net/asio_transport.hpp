@@ -12,6 +12,8 @@
 
 namespace caf_gossip::net {
 
+class certificates;
+
 /// All members may be called from any thread, with two exceptions: `on_arrival` only before
 /// `start`, and each inbox is read by one thread at a time.
 ///
@@ -58,6 +60,9 @@ public:
   std::vector<inbound> poll(inbox whose) override;
   void on_arrival(inbox whose, std::function<void()> wake) override;
   [[nodiscard]] transport_stats stats() const override;
+
+  /// For connections that the library secures outside this transport. Usable after `start`.
+  [[nodiscard]] const certificates& tls() const;
 
 private:
   class implementation;

@@ -4,7 +4,21 @@
 #include <cassert>
 #include <utility>
 
+#include "caf_gossip/net/end_to_end_session.hpp"
+
 namespace caf_gossip {
+
+bool relay_circuits::circuit::admit(relay_frame_type type, std::size_t size, std::size_t in) {
+  if (type == relay_frame_type::handshake) {
+    handshake_bytes[in] += size;
+    return size <= relay_payload_bytes_min
+           && handshake_bytes[in] <= net::end_to_end_session::handshake_bytes_max;
+  }
+  if (type != relay_frame_type::data)
+    return size <= relay_tag_bytes;
+  unacknowledged_bytes[in] += size;
+  return size <= window_bytes / relay_window_payloads && unacknowledged_bytes[in] <= window_bytes;
+}
 
 bool relay_circuits::open(const relay_frame& offer, std::span<const std::uint8_t> payload,
                           std::shared_ptr<net::letter_stream> origin,
@@ -32,16 +46,13 @@ bool relay_circuits::forward(const relay_frame& frame, std::span<const std::uint
     return false;
   if (frame.type == relay_frame_type::credit)
     entry.unacknowledged_bytes[out] -= std::min(frame.value, entry.unacknowledged_bytes[out]);
-  entry.unacknowledged_bytes[in] += payload.size();
   const bool is_forwarded =
-      entry.unacknowledged_bytes[in] <= entry.window_bytes
-      && payload.size() <= entry.window_bytes / relay_window_payloads
+      entry.admit(frame.type, payload.size(), in)
       && send_frame(*entry.hops[out], frame, {payload.begin(), payload.end()});
-  const bool is_broken = !is_forwarded && frame.type != relay_frame_type::heartbeat;
   forwarded_bytes_ += is_forwarded ? payload.size() : 0;
-  if (is_broken)
+  if (!is_forwarded)
     send_close(frame.circuit, entry);
-  if (is_broken || frame.type == relay_frame_type::close)
+  if (!is_forwarded || frame.type == relay_frame_type::close)
     circuits_.erase(found);
   return true;
 }

@@ -2,8 +2,8 @@
 ///
 /// A relay has no queue of its own: it copies each frame into the send queue of the next hop, where
 /// it counts against `gossip.network-bytes-max`. Invariant: in each direction a circuit has at most
-/// one window of unacknowledged payload. A circuit that exceeds it, or whose frame the next hop
-/// refuses, is closed on both hops.
+/// one window of unacknowledged data, and a handshake of limited size. A circuit that exceeds
+/// either, or whose frame the next hop refuses, is closed on both hops.
 ///
 /// Thread-safe. Lock order: this table, then a direct connection.
 #pragma once
@@ -52,6 +52,10 @@ private:
     std::size_t window_bytes = 0;
     /// By the hop that the payload came from.
     std::array<std::size_t, 2> unacknowledged_bytes{};
+    std::array<std::size_t, 2> handshake_bytes{};
+
+    /// Counts a payload from the hop `in`. Returns false if it exceeds a limit.
+    [[nodiscard]] bool admit(relay_frame_type type, std::size_t size, std::size_t in);
   };
 
   static void send_close(std::uint64_t number, const circuit& entry);

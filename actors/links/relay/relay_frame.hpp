@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/net/end_to_end_session.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
 #include "caf_gossip/wire/letter.hpp"
 
@@ -20,6 +21,8 @@ inline constexpr std::size_t relay_payload_bytes_min = 1024;
 inline constexpr std::size_t relay_payload_bytes_max = std::size_t{64} << 10U;
 /// A sender may have this many full payloads unacknowledged: at most 1 MiB.
 inline constexpr std::size_t relay_window_payloads = 16;
+/// Each payload after the handshake ends with an authentication tag, which counts for its size.
+inline constexpr std::size_t relay_tag_bytes = net::end_to_end_session::tag_bytes;
 
 enum class relay_frame_type : std::uint8_t {
   /// With circuit 0 it belongs to the direct connection. Value: 1 in a reply, else 0.
@@ -27,7 +30,7 @@ enum class relay_frame_type : std::uint8_t {
   /// Origin to relay, and relay to target. Value: the proposed payload size.
   open = 1,
   offer = 2,
-  /// Target to origin. Value: the agreed payload size.
+  /// Target to origin, after the handshake. Value: the agreed payload size.
   accept = 3,
   /// The origin starts to use the circuit. Value: a circuit that the origin has lost, or 0.
   commit = 4,
@@ -41,6 +44,8 @@ enum class relay_frame_type : std::uint8_t {
   drained = 9,
   /// Value: the `errc` with which the target refuses an offer, else 0.
   close = 10,
+  /// The next bytes of the end-to-end handshake, at most `relay_payload_bytes_min`.
+  handshake = 11,
 };
 
 /// The header of a frame. It travels in fields of `wire::letter`, so a payload needs no extra room.
@@ -56,16 +61,18 @@ struct relay_frame {
 }
 
 /// Queues a frame on a direct connection, with the result of `letter_stream::send`. A full
-/// connection refuses data, heartbeats and requests for a circuit. Every other frame arrives, or
-/// the connection closes.
+/// connection refuses its own heartbeats, requests for a circuit, and data unless `is_urgent`.
+/// Every other frame arrives, or the connection closes.
 inline expected<bool> queue_frame(net::letter_stream& hop, const relay_frame& frame,
-                                  std::vector<char>& payload) {
+                                  std::vector<char>& payload, bool is_urgent = false) {
   wire::letter msg{wire::letter_kind::message, relay_target};
   msg.reason = static_cast<std::uint8_t>(frame.type);
   msg.message_id = frame.circuit;
   msg.category = frame.value;
-  msg.is_notice = frame.type != relay_frame_type::data && frame.type != relay_frame_type::heartbeat
-                  && frame.type != relay_frame_type::open && frame.type != relay_frame_type::offer;
+  msg.is_notice =
+      is_urgent
+      || (frame.circuit != 0 && frame.type != relay_frame_type::data
+          && frame.type != relay_frame_type::open && frame.type != relay_frame_type::offer);
   return hop.send(msg, payload);
 }
 

@@ -32,9 +32,21 @@ void relay_router::stop() {
 
 relay_router::stream_ptr relay_router::add(const relay_frame& frame, const hop_ptr& hop,
                                            const link_ptr& relay, const link_ptr& peer) {
-  const auto stream = std::make_shared<relayed_stream>(relayed_stream::setup{
-      frame.circuit, frame.type == relay_frame_type::open, hop, relay, peer, frame.value,
-      cfg_.message_bytes_max, wire_.waiting_bytes_max(), wire_.unsent(), cfg_.on_change});
+  const auto is_handshake_on_hop = [&hop](const stream_ptr& other) {
+    return other->cfg().hop == hop && other->current_state() == relayed_stream::state::opening;
+  };
+  auto member = peer->relay_identity();
+  if (!member
+      || std::cmp_greater_equal(std::ranges::count_if(streams(), is_handshake_on_hop),
+                                handshakes_per_hop_max))
+    return nullptr;
+  member->address = address_of_(member->id);
+  const bool is_origin = frame.type == relay_frame_type::open;
+  const auto stream = std::make_shared<relayed_stream>(
+      relayed_stream::setup{frame.circuit, is_origin, hop, relay, peer, frame.value,
+                            cfg_.message_bytes_max, wire_.waiting_bytes_max(), wire_.unsent(),
+                            cfg_.on_change},
+      net::make_end_to_end_session(credentials_, cfg_.self(), *member, is_origin));
   const std::lock_guard guard{mutex_};
   return streams_.size() < streams_max && streams_.emplace(frame.circuit, stream).second ? stream
                                                                                          : nullptr;
@@ -81,8 +93,12 @@ void relay_router::open(const link_ptr& relay, const link_ptr& target) {
     return;
   const relay_frame frame{relay_frame_type::open, numbers_.at(++attempts_) | 1U,
                           payload_bytes(relay_payload_bytes_max)};
-  if (const auto stream = add(frame, hop, relay, target);
-      stream && !send_frame(*hop, frame, std::move(payload)))
+  const auto stream = add(frame, hop, relay, target);
+  if (!stream)
+    return;
+  if (send_frame(*hop, frame, std::move(payload)))
+    stream->start_handshake();
+  else
     stream->close("the connection to the relay is full");
 }
 
@@ -112,23 +128,26 @@ bool relay_router::relay(const wire::letter& msg, const link_ptr& from, const ho
                            msg.content, hop, next_hop);
 }
 
-expected<void> relay_router::accept(const wire::letter& msg, const link_ptr& from,
-                                    const hop_ptr& hop) {
+bool relay_router::take_offer(const wire::letter& msg, const link_ptr& from, const hop_ptr& hop) {
   const auto wanted = route_in(msg, *from);
   const auto peer = wanted ? link_to(wanted->origin) : nullptr;
   if (!peer || peer == from || !is_same_incarnation(wanted->target, cfg_.self()))
-    return fail(errc::unknown_authority, "the offer names no route to this node");
-  if (auto admitted = cfg_.admit({wanted->origin}); !admitted)
-    return admitted;
+    return false;
   const auto offer = relay_frame_of(msg);
-  const relay_frame frame{relay_frame_type::accept, offer.circuit, payload_bytes(offer.value)};
-  if (!add(frame, hop, from, peer))
-    return fail(errc::limit_reached, "too many relayed connections end at this node");
+  if (!add({offer.type, offer.circuit, payload_bytes(offer.value)}, hop, from, peer)) {
+    ++wire_.counters().messages_refused;
+    return false;
+  }
+  cfg_.on_change(); // starts the timer of the handshake
+  return true;
+}
+
+void relay_router::admit(relayed_stream& stream, const member_link& origin) {
+  if (const auto admitted = cfg_.admit({origin.relay_identity().value_or(member_ref{})}); !admitted)
+    return stream.refuse(admitted.error().code);
   // If this node was only frozen, the origin now hears it on the old connection and keeps that.
-  send_heartbeats(*peer);
-  send_frame(*hop, frame);
-  cfg_.on_change();
-  return {};
+  send_heartbeats(origin);
+  stream.accept();
 }
 
 /// The origin has closed connections that this node may still take for open.
@@ -152,8 +171,9 @@ void relay_router::attach(const stream_ptr& stream, const relay_frame* commit) {
     return stream->close("the member is gone");
   ++opened_;
   link->connected(stream);
-  // Another thread may have closed and reaped the stream before the link had it.
-  if (stream->current_state() == relayed_stream::state::closed)
+  // Another thread may have closed and reaped the stream, or revoked the peer's key, before the
+  // link had the stream.
+  if (stream->current_state() == relayed_stream::state::closed || !stream->is_trusted())
     link->lost(stream.get());
   cfg_.on_change();
 }
@@ -185,26 +205,38 @@ void relay_router::receive(const wire::letter& msg, const link_ptr& from,
     if (frame.circuit == 0) {
       if (!cfg_.is_enabled && frame.value == 0)
         send_frame(*direct, {relay_frame_type::heartbeat, 0, 1});
-    } else if (frame.type == relay_frame_type::open) {
-      if (!relay(msg, from, direct))
-        send_frame(*direct, {relay_frame_type::close, frame.circuit});
-    } else if (const auto accepted = accept(msg, from, direct); !accepted) {
-      send_frame(*direct, {relay_frame_type::close, frame.circuit,
-                           static_cast<std::uint64_t>(accepted.error().code)});
+    } else if (!(frame.type == relay_frame_type::open ? relay(msg, from, direct)
+                                                      : take_offer(msg, from, direct))) {
+      send_frame(*direct, {relay_frame_type::close, frame.circuit});
     }
     return;
   }
   if (circuits_.forward(frame, msg.content, hop))
     return;
-  const auto stream = find(frame.circuit);
-  if (!stream || stream->cfg().hop.get() != hop)
-    return; // The frame was in flight when its circuit closed.
-  if (frame.type == relay_frame_type::commit || frame.type == relay_frame_type::fail_over)
-    return commit(stream, frame);
+  // Without a stream, the frame was in flight when its circuit closed.
+  if (const auto stream = find(frame.circuit); stream && stream->cfg().hop.get() == hop)
+    receive_at_end(msg, stream, deliver);
+}
+
+void relay_router::receive_at_end(const wire::letter& msg, const stream_ptr& stream,
+                                  const receiver& deliver) {
+  const auto frame = relay_frame_of(msg);
   const auto peer = stream->cfg().peer.lock();
   if (!peer)
     return stream->close("the member is gone");
-  stream->receive(frame, msg.content, [&](const wire::letter& inner) { deliver(inner, peer); });
+  switch (stream->receive(frame, msg.content,
+                          [&](const wire::letter& inner) { deliver(inner, peer); })) {
+    case relayed_stream::outcome::handled:
+      break;
+    case relayed_stream::outcome::needs_admission:
+      admit(*stream, *peer);
+      break;
+    case relayed_stream::outcome::committed:
+      commit(stream, frame);
+      break;
+    case relayed_stream::outcome::rejected:
+      ++wire_.counters().messages_refused;
+  }
   if (stream->current_state() == relayed_stream::state::closed)
     peer->lost(stream.get()); // before a later frame attaches another stream
 }

@@ -2,7 +2,8 @@
 /// relays for others. It decides who may open one; `connector` decides when.
 ///
 /// Invariants: every hop is a direct connection between members, so a route has one relay; a frame
-/// counts only on the hop that its circuit was opened on.
+/// counts only on the hop that its circuit was opened on; nothing that a relay says about the
+/// origin has an effect before the end-to-end handshake has confirmed it.
 ///
 /// Thread-safe after `start`. The lock guards the table only, and no other lock is taken under it.
 #pragma once
@@ -16,14 +17,17 @@
 #include <mutex>
 #include <optional>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "actors/links/relay/relay_circuits.hpp"
 #include "actors/links/relay/relay_codec.hpp"
 #include "actors/links/relay/relay_frame.hpp"
 #include "actors/links/relay/relayed_stream.hpp"
+#include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
+#include "caf_gossip/net/end_to_end_session.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
 #include "caf_gossip/net/secret_numbers.hpp"
 
@@ -41,6 +45,11 @@ public:
 
   /// Relayed connections that end at this node, including attempts.
   static constexpr std::size_t streams_max = 4096;
+  /// Unfinished handshakes on one direct connection, so that one relay cannot fill the table.
+  static constexpr std::size_t handshakes_per_hop_max = 128;
+
+  /// Returns the address that the member list has for a member. Any thread may call it.
+  using address_lookup = std::function<authority(const node_id&)>;
 
   /// Any thread may call the functions.
   struct setup {
@@ -58,7 +67,11 @@ public:
 
   explicit relay_router(actor_wire& wire) : wire_(wire) {}
 
-  /// Call it before the first connection.
+  /// Call these two before the first connection.
+  void use_credentials(net::node_credentials credentials, address_lookup address_of) {
+    credentials_ = std::move(credentials);
+    address_of_ = std::move(address_of);
+  }
   void start(setup cfg) { cfg_ = std::move(cfg); }
   /// Call it after the last connection has closed.
   void stop();
@@ -95,13 +108,15 @@ private:
 
   /// A relay handles open, and a target handles offer. The caller sends close after an error.
   [[nodiscard]] bool relay(const wire::letter& msg, const link_ptr& from, const hop_ptr& hop);
-  [[nodiscard]] expected<void> accept(const wire::letter& msg, const link_ptr& from,
-                                      const hop_ptr& hop);
+  [[nodiscard]] bool take_offer(const wire::letter& msg, const link_ptr& from, const hop_ptr& hop);
+  /// Handles a frame of a circuit that ends at this node.
+  void receive_at_end(const wire::letter& msg, const stream_ptr& stream, const receiver& deliver);
+  void admit(relayed_stream& stream, const member_link& origin);
   void commit(const stream_ptr& stream, const relay_frame& frame);
   [[nodiscard]] std::optional<route> route_in(const wire::letter& msg, const member_link& from);
   /// Returns the link to exactly this incarnation, if it understands relay frames.
   [[nodiscard]] link_ptr link_to(const member_ref& member) const;
-  /// Returns nothing if the table is full or has this circuit.
+  /// Returns nothing if a limit is reached or the table has this circuit.
   stream_ptr add(const relay_frame& frame, const hop_ptr& hop, const link_ptr& relay,
                  const link_ptr& peer);
   [[nodiscard]] stream_ptr find(std::uint64_t circuit) const;
@@ -109,6 +124,8 @@ private:
 
   actor_wire& wire_;
   setup cfg_;
+  net::node_credentials credentials_;
+  address_lookup address_of_;
   relay_circuits circuits_;
   const net::secret_numbers numbers_;
   std::atomic<std::uint64_t> attempts_{0};

@@ -1,6 +1,7 @@
 #include "actors/links/relay/relayed_stream.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cassert>
 #include <utility>
 
@@ -8,12 +9,68 @@
 
 namespace caf_gossip {
 
-relayed_stream::relayed_stream(setup cfg)
+namespace {
+
+/// The header as the associated data of the encryption: type, circuit and value, little-endian.
+std::array<std::uint8_t, 17> authenticated_header(const relay_frame& frame) {
+  std::array<std::uint8_t, 17> result{static_cast<std::uint8_t>(frame.type)};
+  for (std::size_t i = 0; i < 8; ++i) {
+    result[1 + i] = static_cast<std::uint8_t>(frame.circuit >> (8 * i));
+    result[9 + i] = static_cast<std::uint8_t>(frame.value >> (8 * i));
+  }
+  return result;
+}
+
+} // namespace
+
+relayed_stream::relayed_stream(setup cfg, std::unique_ptr<net::end_to_end_session> session)
     : cfg_(std::move(cfg)),
+      session_(std::move(session)),
       queued_bytes_(std::make_shared<byte_count>(cfg_.all_queued)),
-      state_(cfg_.is_origin ? state::opening : state::standby),
+      state_(state::opening),
       decoder_(cfg_.message_bytes_max),
       payload_bytes_(cfg_.payload_bytes) {}
+
+// -- opening --------------------------------------------------------------------------------------
+
+void relayed_stream::start_handshake() {
+  assert(cfg_.is_origin);
+  const std::lock_guard guard{mutex_};
+  continue_handshake({});
+}
+
+relayed_stream::outcome relayed_stream::continue_handshake(std::span<const std::uint8_t> received) {
+  if (is_finished())
+    return outcome::handled;
+  const auto output = session_->handshake(received);
+  if (!output) {
+    finish(state::closed);
+    return outcome::rejected;
+  }
+  for (std::span rest{*output}; !rest.empty();) {
+    const auto part = rest.first(std::min(rest.size(), relay_payload_bytes_min));
+    send_frame(*cfg_.hop, {relay_frame_type::handshake, cfg_.circuit}, {part.begin(), part.end()});
+    rest = rest.subspan(part.size());
+  }
+  return session_->is_established() && !cfg_.is_origin ? outcome::needs_admission
+                                                       : outcome::handled;
+}
+
+void relayed_stream::accept() {
+  const std::lock_guard guard{mutex_};
+  if (state_ != state::opening)
+    return;
+  state_ = state::standby;
+  silent_ticks_ = 0;
+  send_control({relay_frame_type::accept, cfg_.circuit, payload_bytes_});
+}
+
+void relayed_stream::refuse(errc reason) {
+  const std::lock_guard guard{mutex_};
+  if (state_ == state::opening)
+    send_control({relay_frame_type::close, cfg_.circuit, static_cast<std::uint64_t>(reason)});
+  finish(state::closed);
+}
 
 // -- sending --------------------------------------------------------------------------------------
 
@@ -50,37 +107,61 @@ void relayed_stream::flush() {
 bool relayed_stream::pump() {
   bool needs_flush = false;
   while (state_ == state::active) {
-    fill_payload();
-    const auto size = payload_.size();
-    if (size == 0)
+    if (payload_.empty())
+      fill_payload();
+    if (payload_.empty())
       break;
-    const auto sent = queue_frame(*cfg_.hop, {relay_frame_type::data, cfg_.circuit}, payload_);
+    const auto sent = send_payload(false);
     if (!sent && sent.error().code != errc::limit_reached)
       finish(state::closed);
     if (!sent)
       return needs_flush;
     needs_flush = needs_flush || *sent;
-    unacknowledged_bytes_ += size;
-    payload_.clear();
-    assert(unacknowledged_bytes_ <= window_bytes());
   }
   if (state_ == state::active && handover_ == handover::requested
       && (queue_.empty() || !queue_.front().msg.is_started())) {
     handover_ = handover::draining;
-    send_frame(*cfg_.hop, {relay_frame_type::drain, cfg_.circuit});
+    send_control({relay_frame_type::drain, cfg_.circuit});
   }
   return needs_flush;
 }
 
 /// During a handover only the message that is started continues.
 void relayed_stream::fill_payload() {
-  const auto limit = std::min(payload_bytes_, window_bytes() - unacknowledged_bytes_);
+  const auto room = std::min(payload_bytes_, window_bytes() - unacknowledged_bytes_);
+  const auto limit = room - std::min(room, relay_tag_bytes);
   while (payload_.size() < limit && !queue_.empty()
          && (handover_ == handover::none || queue_.front().msg.is_started())) {
     queue_.front().msg.write_to(payload_, limit);
     if (queue_.front().msg.is_written())
       queue_.pop_front();
   }
+  if (!payload_.empty())
+    session_->encrypt(authenticated_header({relay_frame_type::data, cfg_.circuit}), payload_);
+}
+
+expected<bool> relayed_stream::send_payload(bool is_urgent) {
+  const auto size = payload_.size();
+  auto sent = queue_frame(*cfg_.hop, {relay_frame_type::data, cfg_.circuit}, payload_, is_urgent);
+  if (sent) {
+    unacknowledged_bytes_ += size;
+    payload_.clear();
+  }
+  assert(unacknowledged_bytes_ <= window_bytes());
+  return sent;
+}
+
+/// A payload that a full hop has refused is encrypted already, so it must go first.
+bool relayed_stream::send_control(const relay_frame& frame) {
+  const auto needs_flush = payload_.empty() ? expected<bool>{false} : send_payload(true);
+  if (!needs_flush)
+    return false; // The hop closes.
+  std::vector<char> tag;
+  session_->encrypt(authenticated_header(frame), tag);
+  const bool is_sent = send_frame(*cfg_.hop, frame, std::move(tag));
+  if (*needs_flush)
+    cfg_.hop->flush();
+  return is_sent;
 }
 
 void relayed_stream::send_heartbeat() {
@@ -88,24 +169,44 @@ void relayed_stream::send_heartbeat() {
   if (state_ != state::active)
     return;
   send_credit();
-  send_frame(*cfg_.hop, {relay_frame_type::heartbeat, cfg_.circuit});
+  send_control({relay_frame_type::heartbeat, cfg_.circuit});
   if (pump())
     cfg_.hop->flush();
 }
 
 void relayed_stream::send_credit() {
   if (consumed_bytes_ > 0)
-    send_frame(*cfg_.hop,
-               {relay_frame_type::credit, cfg_.circuit, std::exchange(consumed_bytes_, 0)});
+    send_control({relay_frame_type::credit, cfg_.circuit, std::exchange(consumed_bytes_, 0)});
 }
 
 // -- receiving ------------------------------------------------------------------------------------
 
-void relayed_stream::receive(const relay_frame& frame, std::span<const std::uint8_t> payload,
-                             const relay_decoder::receiver& deliver) {
+relayed_stream::outcome relayed_stream::receive(const relay_frame& frame,
+                                                std::span<const std::uint8_t> payload,
+                                                const relay_decoder::receiver& deliver) {
+  if (frame.type == relay_frame_type::handshake) {
+    const std::lock_guard guard{mutex_};
+    return continue_handshake(payload);
+  }
+  if (is_finished())
+    return outcome::handled;
+  // A relay may close the circuit, so close needs no tag. Its value counts only with a tag.
+  const bool is_plain_close = frame.type == relay_frame_type::close && payload.empty();
+  if (is_plain_close || !session_->decrypt(authenticated_header(frame), payload, plaintext_)) {
+    close("the circuit has closed, or a frame is not authentic");
+    return is_plain_close ? outcome::handled : outcome::rejected;
+  }
   silent_ticks_.store(0, std::memory_order_relaxed);
+  if (frame.type == relay_frame_type::commit || frame.type == relay_frame_type::fail_over)
+    return outcome::committed;
   if (frame.type == relay_frame_type::data)
-    return receive_data(payload, deliver);
+    receive_data(deliver);
+  else
+    receive_control(frame);
+  return outcome::handled;
+}
+
+void relayed_stream::receive_control(const relay_frame& frame) {
   const std::lock_guard guard{mutex_};
   if (is_finished())
     return;
@@ -117,13 +218,12 @@ void relayed_stream::receive(const relay_frame& frame, std::span<const std::uint
     cfg_.hop->flush();
 }
 
-void relayed_stream::receive_data(std::span<const std::uint8_t> payload,
-                                  const relay_decoder::receiver& deliver) {
-  const bool is_valid = state_ == state::active && decoder_.read(payload, deliver);
+void relayed_stream::receive_data(const relay_decoder::receiver& deliver) {
+  const bool is_valid = state_ == state::active && decoder_.read(plaintext_, deliver);
   const std::lock_guard guard{mutex_};
   if (!is_valid || has_peer_drained_)
     return finish(state::closed);
-  consumed_bytes_ += payload.size();
+  consumed_bytes_ += plaintext_.size() + relay_tag_bytes;
   if (consumed_bytes_ >= window_bytes() / 4)
     send_credit();
 }
@@ -148,7 +248,7 @@ bool relayed_stream::apply(const relay_frame& frame) {
     case relay_frame_type::drain:
       has_peer_drained_ = true;
       return state_ == state::active && decoder_.is_between_messages()
-             && send_frame(*cfg_.hop, {relay_frame_type::drained, cfg_.circuit});
+             && send_control({relay_frame_type::drained, cfg_.circuit});
     case relay_frame_type::drained:
       if (handover_ != handover::draining)
         return false;
@@ -163,6 +263,7 @@ bool relayed_stream::apply(const relay_frame& frame) {
     case relay_frame_type::commit:
     case relay_frame_type::fail_over:
     case relay_frame_type::data:
+    case relay_frame_type::handshake:
       break;
   }
   return false;
@@ -177,7 +278,7 @@ bool relayed_stream::activate(const relay_frame* commit) {
   state_ = state::active;
   silent_ticks_ = 0;
   if (commit != nullptr)
-    send_frame(*cfg_.hop, *commit);
+    send_control(*commit);
   return true;
 }
 

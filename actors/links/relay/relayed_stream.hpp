@@ -1,11 +1,13 @@
 /// One end of a connection that a third member relays.
 ///
-/// States: opening (origin only) -> standby -> active -> retired, and closed from each of the first
-/// three. Only an active stream carries messages. A retired stream has handed both directions over
-/// without loss, and passes `send` on to its successor.
+/// States: opening (the handshake) -> standby -> active -> retired, and closed from each of the
+/// first three. Only an active stream carries messages. A retired stream has handed both directions
+/// over without loss, and passes `send` on to its successor.
 ///
 /// Invariants: messages leave in the order of `send`; at most one window of payload is
 /// unacknowledged; no message goes to the successor before the peer has delivered all earlier ones.
+/// After the handshake, frames are encrypted in the order in which the hop takes them, and only an
+/// authentic frame has an effect other than closing the stream. So a relay can only drop.
 ///
 /// Threads: the thread that reads the hop calls `receive`; any thread may call the rest.
 /// Lock order: this stream, then its successor, then a direct connection. Nothing is delivered
@@ -27,7 +29,9 @@
 #include "actors/links/relay/relay_codec.hpp"
 #include "actors/links/relay/relay_frame.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/net/end_to_end_session.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
+#include "caf_gossip/wire/codec.hpp"
 
 namespace caf_gossip {
 
@@ -36,6 +40,16 @@ class member_link;
 class relayed_stream final : public net::letter_stream {
 public:
   enum class state : std::uint8_t { opening, standby, active, retired, closed };
+  /// What a frame leaves for the router to do.
+  enum class outcome : std::uint8_t {
+    handled,
+    /// The origin has proved its identity. Call `accept` or `refuse`.
+    needs_admission,
+    /// The frame is an authentic commit or fail_over.
+    committed,
+    /// The peer or the frame is not authentic, and the stream is closed.
+    rejected,
+  };
 
   struct setup {
     std::uint64_t circuit = 0;
@@ -53,16 +67,22 @@ public:
     std::function<void()> on_change;
   };
 
-  explicit relayed_stream(setup cfg);
+  relayed_stream(setup cfg, std::unique_ptr<net::end_to_end_session> session);
 
   expected<bool> send(wire::letter envelope, std::vector<char>& content) override;
   void flush() override;
   void later(std::function<void()> task) override { cfg_.hop->later(std::move(task)); }
   void close(const std::string& reason) override;
+  [[nodiscard]] bool is_trusted() const override { return session_->is_trusted(); }
 
-  /// Handles a frame other than open, offer, commit and fail_over.
-  void receive(const relay_frame& frame, std::span<const std::uint8_t> payload,
-               const relay_decoder::receiver& deliver);
+  /// The origin calls it after it has sent open.
+  void start_handshake();
+  /// Handles a frame other than open and offer.
+  [[nodiscard]] outcome receive(const relay_frame& frame, std::span<const std::uint8_t> payload,
+                                const relay_decoder::receiver& deliver);
+  /// The target's response to an authenticated origin.
+  void accept();
+  void refuse(errc reason);
   /// Makes a standby stream active, and returns false in any other state. The origin passes the
   /// frame that tells the target.
   [[nodiscard]] bool activate(const relay_frame* commit = nullptr);
@@ -75,7 +95,7 @@ public:
   void delay_leave_of_relay(std::shared_ptr<void> token);
   void release_relay();
 
-  /// Counts a timer tick. `silent_ticks` is the number of ticks since the last frame.
+  /// Counts a timer tick. `silent_ticks` is the number of ticks since the last authentic frame.
   void tick() { ++silent_ticks_; }
   [[nodiscard]] unsigned silent_ticks() const { return silent_ticks_; }
 
@@ -94,14 +114,20 @@ private:
     counted_bytes size;
   };
 
-  void receive_data(std::span<const std::uint8_t> payload, const relay_decoder::receiver& deliver);
+  void receive_control(const relay_frame& frame);
+  void receive_data(const relay_decoder::receiver& deliver);
 
   // The caller holds the lock.
+  outcome continue_handshake(std::span<const std::uint8_t> received);
   /// Returns false if the frame violates the protocol.
   [[nodiscard]] bool apply(const relay_frame& frame);
   /// Sends as much as the window allows. Returns whether the hop needs a flush.
   bool pump();
   void fill_payload();
+  /// Queues `payload_`, with the result of `queue_frame`.
+  expected<bool> send_payload(bool is_urgent);
+  /// Sends an authenticated frame without data. Returns whether the hop took it.
+  bool send_control(const relay_frame& frame);
   void move_queue_to_successor();
   void send_credit();
   void finish(state last);
@@ -109,18 +135,21 @@ private:
   [[nodiscard]] std::size_t window_bytes() const { return relay_window_payloads * payload_bytes_; }
 
   const setup cfg_;
+  /// The handshake and encryption need the lock. The thread that reads the hop decrypts.
+  const std::unique_ptr<net::end_to_end_session> session_;
   const std::shared_ptr<byte_count> queued_bytes_;
   std::atomic<unsigned> silent_ticks_{0};
   /// Written under the lock.
   std::atomic<state> state_;
   std::atomic<errc> refusal_{errc::none};
-  /// Belongs to the thread that reads the hop.
+  /// These two belong to the thread that reads the hop.
   relay_decoder decoder_;
+  wire::bytes plaintext_;
 
   mutable std::mutex mutex_;
   std::size_t payload_bytes_;
   std::deque<queued_message> queue_;
-  /// The payload of the next data frame. It stays while the hop is full.
+  /// The encrypted payload of the next data frame. It stays while the hop is full.
   std::vector<char> payload_;
   std::size_t unacknowledged_bytes_ = 0;
   /// Received, and not yet reported in a credit.

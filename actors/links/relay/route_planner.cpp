@@ -6,7 +6,7 @@
 namespace caf_gossip {
 
 bool allows_relaying(const config& cfg) {
-  return !is_client(cfg) && cfg.security_trust == "keys" && cfg.security_certificate_file.empty();
+  return !is_client(cfg);
 }
 
 route_planner::actions route_planner::tick(const status& now) {

@@ -14,8 +14,7 @@
 
 namespace caf_gossip {
 
-/// A relay could forge the messages that it forwards. So nodes relay only if all members trust each
-/// other anyway: without signatures and certificates. Clients never take part.
+/// Clients never take part in relaying.
 [[nodiscard]] bool allows_relaying(const config& cfg);
 
 class route_planner {

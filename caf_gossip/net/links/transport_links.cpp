@@ -16,6 +16,7 @@
 #include <variant>
 #include <vector>
 
+#include "caf_gossip/net/links/hello_signer.hpp"
 #include "caf_gossip/net/links/link.hpp"
 #include "caf_gossip/net/links/reading_threads.hpp"
 #include "caf_gossip/net/secret_numbers.hpp"
@@ -24,26 +25,6 @@
 namespace caf_gossip::net {
 
 namespace asio = boost::asio;
-
-namespace {
-
-using stream_key = decltype(wire::link_hello::key);
-
-/// Stands for the key of the other side in a call. No stream can have it.
-constexpr stream_key no_stream_key{};
-
-/// What the sender of a hello signs. It counts at one receiver, an answer for one call only, and
-/// it is of use only to whoever has the secret of the hello's key.
-statement claim_of(const member_ref& sender, const wire::link_hello& hello, const node_id& receiver,
-                   const stream_key& answered) {
-  statement result{"link"};
-  result.add(sender.id).add(sender.incarnation).add(std::uint64_t{hello.is_client}).add(receiver);
-  for (const auto& key : {hello.key, answered})
-    result.add(std::string{key.begin(), key.end()});
-  return result;
-}
-
-} // namespace
 
 /// Streams for actors over the port of a transport, and under its keys.
 ///
@@ -84,14 +65,11 @@ private:
   [[nodiscard]] wire::frame frame_for(const member_ref& to, std::uint64_t correlation,
                                       wire::payload body) const;
   [[nodiscard]] wire::frame hello_for(const member_ref& to, std::uint64_t correlation,
-                                      const stream_key& own, const stream_key& answered) const;
-  /// Returns a check of the hello's signature by the keys and the list at the time of its call.
-  [[nodiscard]] std::function<bool()> trust_in(const member_ref& sender,
-                                               const wire::link_hello& hello,
-                                               const stream_key& answered) const;
+                                      const link_key& own, const link_key& answered) const;
 
   const std::shared_ptr<transport> network_;
   const letter_config how_;
+  const hello_signer signer_{"link", how_.signatures};
   const std::shared_ptr<link_budget> budget_;
   host host_;
   const std::shared_ptr<boost::asio::io_context> io_ = std::make_shared<boost::asio::io_context>(2);
@@ -157,22 +135,10 @@ wire::frame transport_links::frame_for(const member_ref& to, std::uint64_t corre
 }
 
 wire::frame transport_links::hello_for(const member_ref& to, std::uint64_t correlation,
-                                       const stream_key& own, const stream_key& answered) const {
-  auto result = frame_for(to, correlation, wire::link_hello{own, how_.is_client});
-  auto& hello = std::get<wire::link_hello>(result.body);
-  if (how_.signatures)
-    hello.introduction =
-        how_.signatures->introduce(claim_of(result.head.sender, hello, to.id, answered));
+                                       const link_key& own, const link_key& answered) const {
+  auto result = frame_for(to, correlation, {});
+  result.body = signer_.sign({own, how_.is_client}, result.head.sender, to.id, answered);
   return result;
-}
-
-std::function<bool()> transport_links::trust_in(const member_ref& sender,
-                                                const wire::link_hello& hello,
-                                                const stream_key& answered) const {
-  return [known = how_.signatures, id = sender.id, proof = hello.introduction,
-          claim = claim_of(sender, hello, how_.self().id, answered)] {
-    return !known || known->is_introduced(id, claim, proof);
-  };
 }
 
 // -- this node calls ------------------------------------------------------------------------------
@@ -183,7 +149,7 @@ void transport_links::connect(const member_ref& to, std::shared_ptr<letter_reade
     const auto correlation = numbers_.next() | 1U; // not 0
     const auto secret = make_link_secret();
     called_[correlation] = {{to}, secret, {}, reader, done, nullptr};
-    auto sent = network_->send({to.address, hello_for(to, correlation, secret.shown, no_stream_key),
+    auto sent = network_->send({to.address, hello_for(to, correlation, secret.shown, no_link_key),
                                 channel::new_stream, true, inbox::links, to.id});
     if (!sent)
       fail_call(correlation, sent.error());
@@ -227,7 +193,7 @@ void transport_links::receive(wire::frame what) {
   if (!keys)
     return fail_call(correlation, {errc::not_authentic, "its answer has no key"});
   with.keys = *keys;
-  with.trust = trust_in(sender, *hello, with.secret.shown);
+  with.trust = signer_.verifier(*hello, sender, how_.self().id, with.secret.shown);
   if (!with.trust())
     fail_call(
         correlation,
@@ -242,7 +208,7 @@ void transport_links::answer(const wire::frame& what, const wire::link_hello& he
   const auto keys = agree(secret, hello.key, false);
   if (!keys || !host_.come)
     return;
-  auto trust = trust_in(sender, hello, no_stream_key);
+  auto trust = signer_.verifier(hello, sender, how_.self().id, no_link_key);
   caller guest{sender, hello.is_client, trust()};
   const auto allowed = host_.may_come(guest);
   if (allowed && accepted_.size() >= accepted_max)

@@ -225,13 +225,26 @@ std::unique_ptr<tls_session> certificates::secure(int socket,
                                                   const std::optional<authority>& target) const {
   if (!are_used())
     return nullptr;
-  const std::lock_guard guard{mutex_};
-  auto* session = SSL_new(context_.get());
-  if (session == nullptr)
-    throw std::bad_alloc{};
-  auto result = std::make_unique<tls_session>(session, target ? target->host : "", names_);
   auto* bio = open_socket(socket);
-  SSL_set_bio(session, bio, bio);
+  return make_session(bio, bio, target);
+}
+
+std::unique_ptr<tls_session>
+certificates::secure_in_memory(const std::optional<authority>& target) const {
+  return are_used() ? make_session(BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()), target) : nullptr;
+}
+
+std::unique_ptr<tls_session>
+certificates::make_session(BIO* input, BIO* output, const std::optional<authority>& target) const {
+  const std::lock_guard guard{mutex_};
+  auto* session = input != nullptr && output != nullptr ? SSL_new(context_.get()) : nullptr;
+  if (session == nullptr) {
+    BIO_free(output == input ? nullptr : output);
+    BIO_free(input);
+    throw std::bad_alloc{};
+  }
+  SSL_set_bio(session, input, output);
+  auto result = std::make_unique<tls_session>(session, target ? target->host : "", names_);
   if (target)
     SSL_set_connect_state(session);
   else

@@ -15,6 +15,7 @@
 #include "caf_gossip/net/tls/tls_session.hpp"
 #include "caf_gossip/net/transport.hpp"
 
+struct bio_st;
 struct ssl_ctx_st;
 
 namespace caf_gossip::net {
@@ -38,8 +39,15 @@ public:
   /// called, and may be anybody with a certificate. Returns null if TLS is not used.
   [[nodiscard]] std::unique_ptr<tls_session> secure(int socket,
                                                     const std::optional<authority>& target) const;
+  /// The same without a socket; see `tls_session::add_input`.
+  [[nodiscard]] std::unique_ptr<tls_session>
+  secure_in_memory(const std::optional<authority>& target) const;
 
 private:
+  /// The session owns `input` and `output`, which may be the same.
+  [[nodiscard]] std::unique_ptr<tls_session>
+  make_session(bio_st* input, bio_st* output, const std::optional<authority>& target) const;
+
   const certificate_files from_;
   const std::shared_ptr<known_names> names_ = std::make_shared<known_names>();
   mutable std::mutex mutex_;

@@ -4,6 +4,7 @@
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/ssl/error.hpp>
 
+#include <openssl/bio.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509_vfy.h>
@@ -11,8 +12,10 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <new>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace caf_gossip::net {
 
@@ -145,6 +148,23 @@ std::size_t tls_session::write(std::span<const std::uint8_t> from, failure_code&
   waits_for_peer_ = result != 1 && SSL_get_error(session_.get(), result) == SSL_ERROR_WANT_READ;
   failure = result == 1 ? failure_code{} : failure_of(result);
   return done;
+}
+
+void tls_session::add_input(std::span<const std::uint8_t> received) {
+  std::size_t done = 0;
+  if (!received.empty()
+      && BIO_write_ex(SSL_get_rbio(session_.get()), received.data(), received.size(), &done) != 1)
+    throw std::bad_alloc{};
+}
+
+std::vector<std::uint8_t> tls_session::take_output() {
+  auto* const buffer = SSL_get_wbio(session_.get());
+  std::vector<std::uint8_t> result(BIO_ctrl_pending(buffer));
+  std::size_t done = 0;
+  if (!result.empty())
+    BIO_read_ex(buffer, result.data(), result.size(), &done);
+  result.resize(done);
+  return result;
 }
 
 tls_session::failure_code tls_session::failure_of(int result) {

@@ -68,6 +68,10 @@ public:
   std::size_t read(std::span<std::uint8_t> into, failure_code& failure);
   std::size_t write(std::span<const std::uint8_t> from, failure_code& failure);
 
+  /// For a session without a socket: takes the bytes of the peer, and returns those for the peer.
+  void add_input(std::span<const std::uint8_t> received);
+  [[nodiscard]] std::vector<std::uint8_t> take_output();
+
   /// Did the last write stop because the handshake needs an answer?
   [[nodiscard]] bool waits_for_peer() const { return waits_for_peer_; }
 

@@ -59,10 +59,24 @@ BOOST_AUTO_TEST_CASE(close_when_a_sender_exceeds_its_window) {
   BOOST_TEST(is_closed_on_both_hops());
 }
 
-BOOST_AUTO_TEST_CASE(close_when_a_full_hop_drops_data_but_not_a_heartbeat) {
+BOOST_AUTO_TEST_CASE(close_when_a_handshake_exceeds_its_limit) {
+  for (std::size_t sent = 0; sent <= net::end_to_end_session::handshake_bytes_max;
+       sent += payload.size()) {
+    BOOST_REQUIRE(sut.stats().circuits == 1U);
+    BOOST_TEST(sut.forward({relay_frame_type::handshake, 1}, payload, origin.get()));
+  }
+  BOOST_TEST(is_closed_on_both_hops());
+}
+
+BOOST_AUTO_TEST_CASE(close_when_a_control_frame_carries_data) {
+  BOOST_TEST(sut.forward({relay_frame_type::heartbeat, 1}, payload, origin.get()));
+  BOOST_TEST(is_closed_on_both_hops());
+}
+
+BOOST_AUTO_TEST_CASE(close_when_a_full_hop_refuses_data_but_still_forward_heartbeats) {
   target->is_full = true;
   BOOST_TEST(sut.forward({relay_frame_type::heartbeat, 1}, {}, origin.get()));
-  BOOST_TEST(sut.stats().circuits == 1U);
+  BOOST_TEST((target->frames.back() == relay_frame_type::heartbeat));
   send_data();
   BOOST_TEST(is_closed_on_both_hops());
 }

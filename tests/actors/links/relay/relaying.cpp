@@ -12,6 +12,7 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/links/relay/relay_frame.hpp"
+#include "actors/links/relay/relay_router.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -35,6 +36,20 @@ struct relay_cluster : started_nodes {
 
   explicit relay_cluster(std::size_t count = 3, const settings& options = {})
       : started_nodes(count, with_actors(options)) {
+    start_server();
+  }
+  ~relay_cluster() { deferred.clear(); }
+
+  /// Three nodes that sign, with their keys in `folder`.
+  explicit relay_cluster(const temporary_folder& folder) : started_nodes(0) {
+    for (const auto* name : {"a", "b", "c"})
+      add(with_actors({{"security-trust", caf::config_value{"pinned"}},
+                       {"state-dir", caf::config_value{folder.file(name)}}}));
+    BOOST_REQUIRE(world.advance_until([&] { return know_each_other(); }, 10s));
+    start_server();
+  }
+
+  void start_server() {
     world.wires->allows_relaying = true;
     server = spawn_role(nodes[1]->sys(), [this](caf::event_based_actor* self) {
       return caf::behavior{[this](int number) {
@@ -54,12 +69,15 @@ struct relay_cluster : started_nodes {
     world.advance(1s);
     proxy = facade(0).find("server").value();
   }
-  ~relay_cluster() { deferred.clear(); }
 
   caf::node_id id(std::size_t node) { return nodes[node]->sys().node(); }
   actor_metrics metrics(std::size_t node) { return facade(node).actor_metrics(); }
   std::shared_ptr<member_link> link(std::size_t from, std::size_t to) {
     return nodes[from]->owner().directory()->wire()->find_link(id(to));
+  }
+
+  relay_router& router(std::size_t node) {
+    return nodes[node]->owner().directory()->wire()->relays();
   }
 
   void break_link(std::size_t left, std::size_t right) {
@@ -356,25 +374,80 @@ BOOST_FIXTURE_TEST_CASE(refuses_a_false_origin_and_another_incarnation, four_rel
   BOOST_TEST(metrics(0).connections_lost == 0U);
 }
 
-BOOST_AUTO_TEST_CASE(is_refused_by_a_node_that_signs) {
+BOOST_AUTO_TEST_CASE(connects_nodes_that_sign) {
   const temporary_folder folder;
-  auto& signing = add(with_actors({{"security-trust", caf::config_value{"signing"}},
-                                   {"state-dir", caf::config_value{folder.file("state")}}}));
-  BOOST_REQUIRE(world.advance_until([&] { return know_each_other(); }, 10s));
-  counting_actor counter;
-  BOOST_REQUIRE(signing.facade().publish("counter", counter.in(signing)).has_value());
-  world.advance(1s);
-  const auto remote = facade(0).find("counter").value();
-  BOOST_REQUIRE(nodes[0]->ask<int>(remote, 1).value() == 2);
-  world.advance(10s);
-  BOOST_TEST(world.wires->connected.size() == 2U, "it replies to heartbeats, so nobody searches");
-  break_link(0, 3);
-  world.wires->cut(id(0), id(3));
+  relay_cluster pinned{folder};
+  pinned.start_relayed();
+  pinned.send_numbers(2s);
+  pinned.expect_all_numbers_in_order();
+  BOOST_TEST(pinned.link(0, 1)->first_stream()->is_trusted());
+}
+
+BOOST_AUTO_TEST_CASE(refuses_an_end_without_its_pinned_key) {
+  for (const std::size_t end : {0U, 1U}) {
+    const temporary_folder folder;
+    relay_cluster pinned{folder};
+    pinned.router(end).use_credentials({config{}.cluster_name, nullptr, nullptr},
+                                       [](const node_id&) { return authority{}; });
+    pinned.break_link(0, 1);
+    const auto response = pinned[0].ask<int>(pinned.proxy, 1);
+    pinned.world.advance(6s);
+    BOOST_TEST(response.code() == errc::unreachable);
+    BOOST_TEST(pinned.numbers.empty());
+    BOOST_TEST(pinned.metrics(1 - end).messages_refused > 0U);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(closes_when_the_relay_inserts_a_frame) {
+  start_relayed();
+  using enum relay_frame_type;
+  for (const auto type : {heartbeat, data, credit, drain, fail_over, handshake}) {
+    const auto stream = router(1).streams().at(0);
+    const auto refused = metrics(1).messages_refused;
+    inject(2, 1, {type, stream->cfg().circuit}, std::vector<char>(relay_tag_bytes));
+    BOOST_TEST((stream->current_state() == relayed_stream::state::closed));
+    BOOST_TEST(metrics(1).messages_refused == refused + 1);
+    BOOST_TEST(time_to_success() <= 5s);
+    world.advance(1s);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(lets_no_relay_close_a_direct_connection) {
+  link(2, 1)->use();
+  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
+  inject(2, 1, {relay_frame_type::offer, 7, relay_payload_bytes_max}, route(member(0), member(1)));
+  BOOST_REQUIRE(router(1).streams().size() == 1U);
+  inject(2, 1, {relay_frame_type::fail_over, 7});
+  BOOST_TEST(complete(in_flight) == 42);
+  BOOST_TEST(metrics(1).connections_lost == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(believes_only_the_peer_that_it_leaves) {
+  link(2, 0)->use();
+  link(2, 1)->use();
   world.settle();
-  const auto response = nodes[0]->ask<int>(remote, 1);
+  break_link(0, 1);
+  world.wires->stalled = {id(1)};
+  const auto response = nodes[0]->ask<int>(proxy, 1);
+  BOOST_REQUIRE(world.advance_until([&] { return !router(0).streams().empty(); }, 3s));
+  inject(2, 0,
+         {relay_frame_type::close, router(0).streams().at(0)->cfg().circuit,
+          static_cast<std::uint64_t>(errc::already_stopped)});
+  world.wires->go_on();
+  world.advance(3s);
+  BOOST_TEST(response.value() == 2);
+}
+
+BOOST_AUTO_TEST_CASE(limits_the_unfinished_handshakes_of_a_relay) {
+  link(2, 1)->use();
+  world.settle();
+  for (std::uint64_t circuit = 1; circuit <= relay_router::handshakes_per_hop_max + 1; ++circuit)
+    inject(2, 1, {relay_frame_type::offer, circuit, relay_payload_bytes_max},
+           route(member(0), member(1)));
+  BOOST_TEST(router(1).streams().size() == relay_router::handshakes_per_hop_max);
+  BOOST_TEST(metrics(1).messages_refused == 1U);
   world.advance(6s);
-  BOOST_TEST(response.code() == errc::unreachable);
-  BOOST_TEST(metrics(3).relayed_connections_opened == 0U);
+  BOOST_TEST(router(1).streams().empty());
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -101,16 +101,8 @@ BOOST_AUTO_TEST_CASE(opens_few_connections_and_other_ones_in_the_next_search) {
   }
 }
 
-BOOST_AUTO_TEST_CASE(allows_relaying_only_among_members_that_trust_each_other) {
+BOOST_AUTO_TEST_CASE(allows_relaying_only_among_members) {
   BOOST_TEST(allows_relaying(config{}));
-  for (const auto* trust : {"signing", "pinned", "listed"}) {
-    config cfg;
-    cfg.security_trust = trust;
-    BOOST_TEST(!allows_relaying(cfg));
-  }
-  config with_certificate;
-  with_certificate.security_certificate_file = "node.pem";
-  BOOST_TEST(!allows_relaying(with_certificate));
   config client;
   client.mode = "client";
   BOOST_TEST(!allows_relaying(client));
