@@ -5,12 +5,12 @@ import contextlib
 import itertools
 import json
 import os
-import secrets
 import signal
 import subprocess
 import threading
 import time
 
+from credentials import security_options
 from history import LeaseTick, Request
 from network import Network
 from postgres_server import PostgresServer, connection_string
@@ -71,10 +71,11 @@ class Node:
 class Cluster(contextlib.ExitStack):
     """Records every request and lease tick. `request` is thread-safe; all else is for the main thread."""
 
-    def __init__(self, directory, programs, types, in_partition):
+    def __init__(self, directory, programs, types, in_partition, security):
         """`programs` has the path of the program for each host and client."""
         super().__init__()
         self.directory, self.programs, self.types, self.in_partition = directory, list(programs), types, in_partition
+        self.security = security
         self.nodes = {}
         self.requests = {}
         self.lease_ticks = collections.defaultdict(list)
@@ -86,9 +87,6 @@ class Cluster(contextlib.ExitStack):
         self._process_ids = itertools.count(1)
 
     def launch(self, with_standby):
-        keys = self.directory / "keys"
-        keys.touch(0o600)
-        keys.write_text(secrets.token_hex(32) + "\n")
         self.network = Network(STANDBY + 1)
         self.callback(self.network.close)
         if "postgres" in self.types:
@@ -114,11 +112,11 @@ class Cluster(contextlib.ExitStack):
             "gossip.bind-address": self.network.address(index),
             "gossip.port": PORT,
             "gossip.seeds": json.dumps([f"{self.network.address(host)}:{PORT}" for host in HOSTS]),
-            "gossip.security-keyring-file": self.directory / "keys",
             "gossip.in-partition": self.in_partition,
             "gossip.leave-timeout": "20s",  # a busy machine needs more than the default for the handoff
             "gossip.log-file": "stderr",
             "gossip.admin-address": f"unix:{self.directory}/n{index}.admin",
+            **security_options(self.security, self.directory, f"n{index}", self.network.address(index)),
         }
         return [*self.network.inside(index), "setpriv", "--pdeathsig=KILL", self.programs[index],
                 *(f"--{name}={value}" for name, value in options.items())]

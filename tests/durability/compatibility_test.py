@@ -13,7 +13,8 @@ import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 from cluster import CLIENTS, HOSTS
-from faults import FAULTS, frozen, lasting
+from faults import FAILOVER_TIME, FAULTS, between, frozen, lasting
+from history import OK
 from runner import argument_parser, report, require_namespaces, run_all
 from scenario import Plan
 
@@ -82,6 +83,20 @@ def freeze_old_host(run):
         time.sleep(2)
 
 
+def break_link_to_old_host(run):
+    """An old host accepts no relayed connection, so requests may fail until the repair. Nothing may be lost."""
+    run.network.block(between([0], [1]))
+    time.sleep(FAILOVER_TIME)
+    begin = time.monotonic()
+    time.sleep(8)
+    requests = [request for request in list(run.cluster.requests.values()) if request.begin >= begin]
+    run.cluster.wait("all requests complete", lambda: all(request.end < float("inf") for request in requests))
+    failed = [request for request in requests if request.outcome != OK]
+    run.notes.append(f"{len(failed)} of {len(requests)} requests failed, to the types "
+                     f"{sorted({request.type for request in failed})}")
+    run.network.block()
+
+
 def make_plans(old, new, rate):
     def plan(name, fault, hosts, clients, types=TYPES):
         return Plan(name, fault, "majority", types, [*hosts, *clients], rate, with_old_nodes=True)
@@ -92,6 +107,8 @@ def make_plans(old, new, rate):
     yield plan("killed-only-new-host", functools.partial(kill_only_new_host, new=new), [old] * 4 + [new], [old, new])
     yield plan("offline-rollback", functools.partial(roll_back_offline, old=old), [new] * 5, [old, new], TYPES[:2])
     yield plan("frozen-old-host", freeze_old_host, [old] + [new] * 4, [old, new])
+    yield plan("broken-link-between-new-hosts", FAULTS["broken-link"], [new] * 3 + [old] * 2, [old, new])
+    yield plan("broken-link-to-old-host", break_link_to_old_host, [old] + [new] * 4, [old, new])
     for name, entity_type in KNOWN_LOSSES.items():
         yield plan(f"old-{name}", FAULTS[name], [old] * 5, [old] * 2, [entity_type])
 

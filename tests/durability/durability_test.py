@@ -11,7 +11,8 @@ import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 from cluster import CLIENTS, HOSTS
-from faults import DATABASE_FAULTS, FAULTS, database_failover, kill_all
+from credentials import SECURITY
+from faults import DATABASE_FAULTS, FAULTS, RELAYED_FAULTS, database_failover, kill_all
 from runner import argument_parser, report, require_namespaces, run_all
 from scenario import Plan
 
@@ -27,6 +28,8 @@ def parse_arguments():
     parser.add_argument("faults", nargs="*", metavar="FAULT", help=", ".join(FAULTS))
     parser.add_argument("--all", action="store_true", help="every fault under every value of in-partition")
     parser.add_argument("--in-partition", action="append", choices=STRATEGIES, help="only this value")
+    parser.add_argument("--security", action="append", choices=SECURITY,
+                        help="default: keyring; with --all, faults that need a relay run with each value")
     parser.add_argument("--without-postgres", action="store_true", help="for a build without libpq")
     arguments = parser.parse_intermixed_args()
     if unknown := set(arguments.faults) - set(FAULTS):
@@ -46,8 +49,9 @@ def make_plans(arguments):
             types.remove("postgres")
         if fault is kill_all:
             types.remove("replicas")  # nothing but a store survives
-        yield Plan(name, fault, strategy, types, [arguments.program] * len(HOSTS + CLIENTS), arguments.rate,
-                   with_standby=fault is database_failover)
+        for security in arguments.security or (SECURITY if arguments.all and name in RELAYED_FAULTS else SECURITY[:1]):
+            yield Plan(name, fault, strategy, types, [arguments.program] * len(HOSTS + CLIENTS), arguments.rate,
+                       with_standby=fault is database_failover, security=security)
 
 
 def main():

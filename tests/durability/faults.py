@@ -208,4 +208,5 @@ FAULTS = {
     "unknown-commit": unknown_commit,
     "database-failover": database_failover,
 }
+RELAYED_FAULTS = ("broken-link", "bridge")
 DATABASE_FAULTS = (database_restart, database_unreachable, unknown_commit, database_failover)

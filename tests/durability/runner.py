@@ -36,7 +36,7 @@ def run_all(plans, jobs):
 
 def report(result, passed):
     print(f"{'ok' if passed else 'FAILED'}: {result.plan.name}, in-partition={result.plan.in_partition}, "
-          f"{result.seconds:.0f} s", *result.notes, sep="; ")
+          f"{result.plan.security}, {result.seconds:.0f} s", *result.notes, sep="; ")
     for name, found in result.findings.items():
         print(f"  {name:16}{found.acknowledged:5} acknowledged {found.reads:5} reads {found.failed:5} failed "
               f"{len(found.failed_present):3} failed but present {len(found.lost):4} lost "

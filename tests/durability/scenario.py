@@ -27,6 +27,7 @@ class Plan:
     programs: list  # for each host and client
     rate: float  # requests per second
     with_standby: bool = False
+    security: str = "keyring"
     with_old_nodes: bool = False  # of 7245f65, which have no leases and report losses that did not happen
 
 
@@ -140,7 +141,7 @@ def run_scenario(plan):
     """Network namespaces are named after the process, so each process may run only one scenario at a time."""
     begin = time.monotonic()
     directory = pathlib.Path(tempfile.mkdtemp(prefix=f"durability-{plan.name}-{plan.in_partition}-"))
-    cluster = Cluster(directory, plan.programs, plan.types, plan.in_partition)
+    cluster = Cluster(directory, plan.programs, plan.types, plan.in_partition, plan.security)
     scenario = Scenario(plan, cluster)
     findings = {}
     try:
