@@ -6,6 +6,7 @@
 
 #include "actors/entities/entity_messages.hpp"
 #include "actors/messages.hpp"
+#include "caf_gossip/entity_info.hpp"
 #include "caf_gossip/entity_options.hpp"
 
 CAF_BEGIN_TYPE_ID_BLOCK(caf_gossip, first_custom_type_id + 300)
@@ -139,6 +140,8 @@ CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_states_lost))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::extended_shard_message))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::remove_voter_seat))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_state_unreadable))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_command))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_info))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip)
 

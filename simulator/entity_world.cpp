@@ -14,7 +14,10 @@
 #include <vector>
 
 #include "caf_gossip/entities/entity_core.hpp"
+#include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/reminder_rules.hpp"
 #include "simulator/connections.hpp"
+#include "simulator/reminder_history.hpp"
 #include "simulator/store_model.hpp"
 
 namespace caf_gossip::test {
@@ -23,10 +26,13 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// Requests have numbers from 1 on. The state of an entity is the last write that it has got.
+/// Requests have numbers from 1 on. The state of an entity is the last write that it has got. A
+/// reminder that fires counts as a write, and has the number of the request that has set it as its
+/// message.
 class entity_world {
 public:
   static constexpr std::size_t entity_count = 24;
+  static constexpr std::chrono::years wall_offset{50};
 
   entity_world(simulator& nodes, const entity_config& cfg, partition_policy policy)
       : store(nodes, cfg.store == store_kind::conditional),
@@ -37,8 +43,8 @@ public:
     wires_.on_called = [this](host number) { settle(parts_.at(number)); };
     wires_.on_end = [this](host one, host other) {
       for (const auto& way : {std::pair{one, other}, std::pair{other, one}})
-        for (const auto id : std::exchange(open_[way], {}))
-          finish(id, result::unknown);
+        while (!open_[way].empty())
+          finish(*open_[way].begin(), result::unknown);
     };
     world_.on_hand_over = [this](const sim_node& who) { hand_over(who.number); };
     world_.on_end = [this](const sim_node& who) {
@@ -114,7 +120,12 @@ public:
   entity_totals check() {
     store.has_faults = false;
     settle_down();
-    world_.run_for(2 * cfg_.wait);
+    const bool needs_rescan = cfg_.remember && cfg_.has_store();
+    world_.run_for(2 * cfg_.wait + (needs_rescan ? wakeup_poller::rescan_interval : 0s));
+    is_checking_ = true;
+    for (const auto& [number, node] : parts_)
+      for (const auto& [key, entity] : node.actors)
+        was_active_.insert(key);
     // An activation notices the write of another owner only with its own next write.
     for (std::size_t i = 0; cfg_.store == store_kind::conditional && i < entity_count; ++i)
       send(parts_.at(any()), std::to_string(i), false);
@@ -127,8 +138,14 @@ public:
     for (auto last = first; last < requests_.size(); ++last) {
       if (requests_[last].is != result::answered)
         report("entity " + requests_[last].key + " does not answer at the end");
-      for (auto id = last; id > 0; id = requests_[id].before)
+      std::vector<reminder_step> steps;
+      for (auto id = last; id > 0; id = requests_[id].before) {
         is_kept[id] = true;
+        steps.push_back(requests_[id].step);
+      }
+      std::ranges::reverse(steps);
+      if (const auto fault = check_reminder_history(steps); !fault.empty())
+        report("entity " + requests_[last].key + ": " + fault);
     }
     std::set<std::string> poorer;
     for (std::size_t id = 1; id < first; ++id) {
@@ -153,6 +170,8 @@ public:
   store_model store;
   /// No acknowledged write may be lost, and no read may miss one.
   bool is_linearizable = false;
+  /// Now and then an entity handles no message while it awaits a response.
+  bool has_slow_entities = false;
 
 private:
   enum class result : std::uint8_t { open, answered, not_delivered, unknown };
@@ -169,6 +188,9 @@ private:
     /// entity had shown when it was sent.
     std::size_t writes = 0;
     std::size_t writes_acknowledged = 0;
+    reminder_step step{};
+    /// The connections whose end fails it.
+    std::vector<std::pair<host, host>> ways{};
   };
 
   struct numbered final : entity_payload {
@@ -181,8 +203,10 @@ private:
     /// Who its node was when it began.
     member_ref began_as;
     std::deque<std::pair<entity_header, std::size_t>> mailbox;
-    bool shall_end = false;
-    bool shall_hurry = false;
+    record_header header{};
+    std::optional<entity_action::passivate> passivation{};
+    time_point awaits_until{};
+    bool has_run = false;
     bool has_ended = false;
   };
 
@@ -267,6 +291,7 @@ private:
     entity_view view{std::make_shared<membership_snapshot>(membership(self).snapshot()),
                      {},
                      membership(self).is_joined()};
+    view.wall_offset = wall_offset;
     for (const auto& one : view.membership->members) {
       const auto said = self.hosts.find(one.rec.id);
       view.reachable.push_back(
@@ -343,16 +368,23 @@ private:
   }
 
   void reply(const part& from, std::size_t id, result what) {
-    const std::pair way{requests_[id].origin, from.number};
-    if (way.first == way.second)
-      return finish(id, what);
-    transmit(way.second, way.first, [=, this](part&) {
-      if (open_[way].erase(id) > 0 || requests_[id].is != result::unknown)
+    const auto arrive = [=, this](const part&) {
+      if (requests_[id].is != result::unknown)
         finish(id, what);
-    });
+    };
+    if (requests_[id].origin == from.number)
+      return arrive(from);
+    transmit(from.number, requests_[id].origin, arrive);
+  }
+
+  void open(std::size_t id, host from, host to) {
+    if (from != to && requests_[id].is == result::open)
+      open_[requests_[id].ways.emplace_back(from, to)].insert(id);
   }
 
   void finish(std::size_t id, result what) {
+    for (const auto& way : std::exchange(requests_[id].ways, {}))
+      open_[way].erase(id);
     if (std::exchange(requests_[id].is, what) != result::open)
       report("request " + std::to_string(id) + " has two results");
     if (what == result::not_delivered && requests_[id].is_seen)
@@ -392,14 +424,92 @@ private:
     if (found == self.actors.end() || found->second.has_ended)
       return;
     auto& entity = found->second;
-    if (entity.mailbox.empty() || entity.shall_hurry) {
-      if (!entity.shall_end)
-        return;
-      if (!cfg_.tracks_changes() && entity.state > 0)
-        self.core->finish_turn(key, std::to_string(entity.state), {}, world_.now());
-      entity.has_ended = true;
-      return self.core->terminated(key);
+    const auto mode = entity.passivation ? std::optional{entity.passivation->mode} : std::nullopt;
+    const bool is_awaiting = world_.now() < entity.awaits_until;
+    if (mode == passivation_mode::if_idle && (is_awaiting || !entity.mailbox.empty())) {
+      entity.passivation.reset();
+      (void)self.core->cancel_passivation(key, world_.now());
+    } else if (mode == passivation_mode::at_once
+               || (mode && !is_awaiting
+                   && (entity.mailbox.empty() || mode == passivation_mode::finish))) {
+      return terminate(self, key, entity);
     }
+    if (is_awaiting || entity.mailbox.empty())
+      return;
+    handle(self, key, entity);
+    if (has_slow_entities && !is_checking_ && world_.random().below(400) == 0)
+      entity.awaits_until = world_.now() + up_to(1500ms);
+    if (!entity.mailbox.empty() || entity.passivation)
+      later(self.number, std::max(up_to(1ms), entity.awaits_until - world_.now()),
+            [=, this](part& same) { work(same, key); });
+  }
+
+  [[nodiscard]] static std::string record_of(const actor& entity) {
+    return encode_record(entity.header, entity.state == 0 ? "" : std::to_string(entity.state));
+  }
+
+  /// Returns whether that has changed the record.
+  bool start_running(actor& entity) const {
+    entity.has_run = true;
+    return std::exchange(entity.header.is_remembered, cfg_.remember) != cfg_.remember;
+  }
+
+  void terminate(part& self, const std::string& key, actor& entity) {
+    const bool forgets = entity.passivation->is_forgotten && entity.header.is_remembered;
+    entity.header.is_remembered &= !forgets;
+    if (forgets || (!cfg_.tracks_changes() && entity.state > 0))
+      self.core->finish_turn(key, record_of(entity), {}, world_.now());
+    entity.has_ended = true;
+    self.core->terminated(key);
+  }
+
+  [[nodiscard]] wake_time wall() const {
+    return std::chrono::floor<std::chrono::milliseconds>(world_.now().time_since_epoch()
+                                                         + wall_offset)
+        .count();
+  }
+
+  /// Returns whether the write has changed the reminder.
+  bool change_reminder(actor& entity, std::size_t id) {
+    const auto choice = world_.random().below(64);
+    if (choice > 4 || is_checking_ || cfg_.store == store_kind::unconditional)
+      return false;
+    requests_[id].step = {choice == 0 ? reminder_step::kind::cancel : reminder_step::kind::set, id};
+    const auto delay = static_cast<wake_time>(world_.random().below(choice == 1 ? 6000 : 200));
+    if (choice == 0)
+      return remove_reminder(entity.header, "only");
+    return put_reminder(entity.header, {"only", wall() + delay, 0, std::to_string(id)}).has_value();
+  }
+
+  void wake(part& self, const entity_action::wake& step) {
+    const auto found = self.actors.find(step.key);
+    if (found == self.actors.end() || found->second.has_ended || found->second.passivation)
+      return;
+    auto& entity = found->second;
+    const auto* due = due_reminder(entity.header, step.now, step.attempt);
+    totals_.resumed += !entity.has_run && due == nullptr && entity.header.is_remembered ? 1 : 0;
+    const bool has_changed = start_running(entity);
+    if (due != nullptr) {
+      if (due->due > wall() || is_checking_)
+        report("reminder " + due->message + " fires early, or only after a message");
+      ++totals_.reminders_fired;
+      requests_.push_back({self.number,
+                           step.key,
+                           result::unknown,
+                           true,
+                           entity.state,
+                           false,
+                           requests_[entity.state].writes + 1,
+                           0,
+                           {reminder_step::kind::fire, std::stoul(due->message)}});
+      entity.state = requests_.size() - 1;
+      advance_reminder(entity.header, "only", step.now);
+    }
+    if (due != nullptr || has_changed)
+      self.core->finish_turn(step.key, record_of(entity), {}, world_.now());
+  }
+
+  void handle(part& self, const std::string& key, actor& entity) {
     const auto id = entity.mailbox.front().second;
     entity.mailbox.pop_front();
     look_for_twin(self, key);
@@ -413,14 +523,18 @@ private:
       last = std::max(last, id);
     what.before = entity.state;
     what.writes = requests_[entity.state].writes + (what.is_read ? 0 : 1);
-    if (!what.is_read)
+    bool has_new_header = start_running(entity);
+    if (!what.is_read) {
       entity.state = id;
-    if (!cfg_.tracks_changes())
+      has_new_header |= change_reminder(entity, id);
+    }
+    if (!cfg_.tracks_changes() && !has_new_header)
       return reply(self, id, result::answered);
     std::vector<entity_response> responses;
     responses.push_back({std::make_unique<numbered>(id)});
-    self.core->finish_turn(key, what.is_read ? std::nullopt : std::optional{std::to_string(id)},
-                           std::move(responses), world_.now());
+    self.core->finish_turn(
+        key, what.is_read && !has_new_header ? std::nullopt : std::optional{record_of(entity)},
+        std::move(responses), world_.now());
   }
 
   // -- the actions of the core --------------------------------------------------------------------
@@ -435,7 +549,12 @@ private:
   void carry_out(part& self, const entity_action::forward& step) {
     const auto to = world_.number_of(step.to.id);
     const auto id = id_in(*step.message.payload);
-    open_[{self.number, to}].insert(id);
+    open(id, self.number, to);
+    // If the next owner is lost, such a request ends with its timeout.
+    if (step.message.header.is_inherited()) {
+      open(id, requests_[id].origin, to);
+      ++totals_.inherited;
+    }
     transmit(self.number, to, [=, this, header = step.message.header](part& other) {
       other.core->receive({header, std::make_unique<numbered>(id)}, world_.now());
     });
@@ -469,7 +588,11 @@ private:
   }
 
   void carry_out(part& self, const entity_action::activate& step) {
-    self.actors[step.key] = {step.state.empty() ? 0 : std::stoul(step.state), self.name, {}};
+    const auto record = decode_record(step.state).value();
+    self.actors[step.key] = {
+        record.state.empty() ? 0 : std::stoul(std::string{record.state}), self.name, {}, record};
+    if (is_checking_ && was_active_.insert(step.key).second && record.is_remembered)
+      report("entity " + step.key + " is remembered, and was not reactivated");
     look_for_twin(self, step.key);
     auto& last = last_host_.try_emplace(step.key, self.number).first->second;
     if (std::exchange(last, self.number) != self.number)
@@ -482,9 +605,14 @@ private:
     later(self.number, up_to(2ms), [=, this](part& same) { work(same, key); });
   }
 
+  void carry_out(part& self, const entity_action::wake& step) {
+    later(self.number, up_to(2ms), [=, this](part& same) { wake(same, step); });
+  }
+
   void carry_out(part& self, const entity_action::passivate& step) {
-    self.actors.at(step.key).shall_end = true;
-    self.actors.at(step.key).shall_hurry |= step.at_once;
+    self.actors.at(step.key).passivation = step;
+    later(self.number, std::max(duration{}, self.actors.at(step.key).awaits_until - world_.now()),
+          [=, this](part& same) { work(same, step.key); });
     later(self.number, 2ms + up_to(3ms), [=, this](part& same) { work(same, step.key); });
   }
 
@@ -524,6 +652,12 @@ private:
           self, 5ms, [=, this] { return store.write(step.writes); }, &entity_core::written);
   }
 
+  void carry_out(part& self, const entity_action::poll& step) {
+    call_store(
+        self, 2ms, [=, this] { return store.poll(*step.query, cfg_.shards); },
+        &entity_core::polled);
+  }
+
   void carry_out(part&, const entity_action::unfence&) { report("no member needs unfenced rows"); }
 
   void carry_out(part&, const entity_action::report_loss& step) {
@@ -532,6 +666,7 @@ private:
   }
 
   static void carry_out(part&, const entity_action::warn&) {}
+  static void carry_out(part&, const entity_action::release_shard&) {}
   static void carry_out(part&, const entity_action::report_side&) {}
 
   simulator& world_;
@@ -553,6 +688,9 @@ private:
   /// Pairs that have had no member in common since then.
   std::set<std::pair<member_ref, member_ref>> strangers_;
   time_point last_cut_{};
+  /// The cluster has been calm and without messages for long. These entities were active then.
+  bool is_checking_ = false;
+  std::set<std::string> was_active_;
   entity_totals totals_;
 };
 
@@ -688,6 +826,7 @@ entity_config config_for(entity_schedule which, random_source& random) {
     cfg.store = storage == 3 && has_one_owner ? store_kind::unconditional : store_kind::conditional;
     cfg.save_after = 50ms;
   }
+  cfg.remember = cfg.store != store_kind::unconditional && random.below(4) == 0;
   return cfg;
 }
 
@@ -716,6 +855,7 @@ entity_totals run_entities(simulator& nodes, entity_schedule which) {
   all.is_linearizable =
       cfg.is_write_through() || which == orderly || which == single_deaths || which == shifting;
   all.store.has_hard_faults = which != orderly;
+  all.has_slow_entities = cfg.running_max == entity_world::entity_count;
   if (!has_started)
     all.report("the cluster does not start");
   all.run(200ms);

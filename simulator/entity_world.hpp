@@ -4,7 +4,9 @@
 /// never happen is reported to the simulator: members that have a living one in common run the same
 /// entity; a request comes twice, too early, or although it was refused; it gets no result; an
 /// acknowledged change vanishes in silence. Where the settings promise it, no acknowledged change
-/// may be lost, no read may be stale, and no loss may be reported.
+/// may be lost, no read may be stale, and no loss may be reported. Each reminder that a last state
+/// includes has changed it exactly once, without a message to the entity, and remembered entities
+/// run.
 #pragma once
 
 #include <cstdint>
@@ -41,6 +43,11 @@ struct entity_totals {
   std::uint64_t losses = 0;
   /// Responses that a store's conflict or refusal, or a lost ownership, has turned into errors.
   std::uint64_t fenced = 0;
+  std::uint64_t reminders_fired = 0;
+  /// Remembered entities that were activated without a message or a reminder.
+  std::uint64_t resumed = 0;
+  /// Unread requests that have migrated with their shard.
+  std::uint64_t inherited = 0;
 };
 
 /// Starts a cluster in an empty simulator, and lets requests go on during the schedule.

@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "caf_gossip/base/time.hpp"
+#include "simulator/wakeup_index.hpp"
 
 namespace caf_gossip::test {
 
@@ -27,6 +28,12 @@ expected<std::vector<write_tag>> store_model::check(const std::vector<std::strin
   for (const auto& key : keys)
     tags.push_back((*rows_)[key].tag);
   return tags;
+}
+
+expected<std::vector<wakeup>> store_model::poll(const wakeup_query& query, std::size_t shards) {
+  if (happens(50))
+    return fail(errc::timeout, "no response");
+  return select_wakeups(*rows_, query, shards);
 }
 
 write_status store_model::apply(rows& table, const store_write& write, bool is_conditional) {

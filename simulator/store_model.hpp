@@ -1,6 +1,7 @@
 /// A database for simulated entities, whose writes may be late, refused, or of unknown outcome.
 #pragma once
 
+#include <cstddef>
 #include <map>
 #include <memory>
 #include <string>
@@ -21,6 +22,7 @@ public:
   [[nodiscard]] std::vector<expected<stored_state>> load(const std::vector<std::string>& keys);
   [[nodiscard]] expected<std::vector<write_tag>> check(const std::vector<std::string>& keys);
   [[nodiscard]] std::vector<write_result> write(const std::vector<store_write>& writes);
+  [[nodiscard]] expected<std::vector<wakeup>> poll(const wakeup_query& query, std::size_t shards);
 
   /// Otherwise every call succeeds.
   bool has_faults = true;

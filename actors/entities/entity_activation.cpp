@@ -1,13 +1,12 @@
 #include "actors/entities/entity_activation.hpp"
 
+#include <algorithm>
 #include <cassert>
-#include <iterator>
 
 #include <caf/actor_config.hpp>
 #include <caf/make_actor.hpp>
 #include <caf/monitorable_actor.hpp>
 #include <caf/sec.hpp>
-#include <caf/send.hpp>
 
 #include "actors/entities/entity_envelope.hpp"
 #include "actors/entities/shard_region.hpp"
@@ -16,7 +15,6 @@
 #include "actors/links/actor_wire.hpp"
 #include "actors/passed_message.hpp"
 #include "actors/type_ids.hpp"
-#include "caf_gossip/base/text/thrown.hpp"
 
 namespace caf_gossip {
 
@@ -78,35 +76,11 @@ private:
   const std::shared_ptr<entity_activation> activation_;
 };
 
-expected<std::string> serialize_state(caf::scheduled_actor& self) {
-  return save_state([&](caf::serializer& sink) { return self.save_state(sink, 0); });
-}
-
-/// Without `inspect`, the entity's response to `entity_ends` stands for its state.
-expected<std::string> serialize_last_message(actor_wire& wire, const caf::message& message) {
-  std::vector<char> bytes;
-  if (!message.empty())
-    if (const auto failure = wire.encode(message, bytes))
-      return fail(errc::invalid_argument,
-                  "its last message cannot be serialized: " + wire.system().render(failure));
-  return std::string(bytes.begin(), bytes.end());
-}
-
-/// CAF would fail these requests, and drop the other messages.
-std::vector<entity_message> drain_mailbox(caf::scheduled_actor& self) {
-  std::vector<entity_message> unread;
-  self.peek_at_next_mailbox_element(); // moves all that have arrived into the queues
-  const auto drain = [&](auto& queue) {
-    while (auto element = queue.take_front()) {
-      if (entity_envelope::is_envelope(*element))
-        unread.push_back(entity_envelope::unwrap(std::move(element)));
-      else
-        fail_request(element->sender, element->mid, caf::sec::request_receiver_down);
-    }
-  };
-  drain(self.get_urgent_queue());
-  drain(self.get_normal_queue());
-  return unread;
+/// A one-way message to a handler that returns a value makes CAF send that value back. If the
+/// sender has no handler for it, CAF returns an error, which must not terminate the entity.
+void on_entity_error(caf::scheduled_actor* self, caf::error& failure) {
+  if (failure != caf::sec::unexpected_message || self->current_mailbox_element()->mid.is_response())
+    caf::scheduled_actor::default_error_handler(self, failure);
 }
 
 void complete_all(std::vector<entity_response> responses, const std::optional<error>& failure,
@@ -144,27 +118,48 @@ void entity_activation::held_response::abort(const std::string& reason, caf::exe
 }
 
 entity_activation::entity_activation(std::shared_ptr<shard_region> region, std::string key,
-                                     std::string state)
+                                     std::string record)
     : region_(std::move(region)), key_(std::move(key)) {
-  snapshot_.exists = !state.empty();
-  snapshot_.bytes = std::move(state);
+  snapshot_.exists = !record.empty();
+  snapshot_.bytes = std::move(record);
 }
 
+// -- the start ------------------------------------------------------------------------------------
+
 expected<void> entity_activation::restore(entity_body& body) {
+  body.as_actor().set_error_handler(on_entity_error);
+  if (snapshot_.exists) {
+    const auto record = decode_record(snapshot_.bytes);
+    snapshot_.recorded_type = record ? record->type : state_type{};
+    const auto loaded = record.and_then([&](const auto& found) { return load(body, found); });
+    region_->report_load(key_, snapshot_.recorded_type, loaded);
+    if (!loaded) {
+      failure_ = std::make_unique<error>(loaded.error());
+      return loaded;
+    }
+  }
+  // Only a handler's change is written: neither a default state, nor the same state in a new form.
+  if ((snapshot_.exists || region_->config().has_store()) && region_->type().is_portable
+      && first_message_ == nullptr)
+    if (const auto state = save_entity_state(body, region_->type()))
+      if (auto bytes = encode(*state); snapshot_.exists || region_->learn_default_record(bytes))
+        snapshot_.bytes = std::move(bytes);
+  if (header_.is_remembered != region_->config().remember)
+    edit_header().is_remembered = region_->config().remember;
+  return {};
+}
+
+expected<void> entity_activation::load(entity_body& body, const entity_record& record) {
   auto& self = body.as_actor();
-  if (!snapshot_.exists) {
-    // As long as the state equals the default, the store needs no row.
-    if (region_->config().has_store())
-      if (auto initial = serialize_state(self); initial && region_->is_default_state(*initial))
-        snapshot_.bytes = std::move(*initial);
+  const auto& type = region_->type();
+  header_ = record;
+  if (!type.is_portable && record.state.empty())
     return {};
-  }
-  if (region_->type().is_portable) {
-    (void)thrown_by([&] { body.prepare_load(); }); // The load reports a faulty `inspect`.
-    return load_state([&](caf::deserializer& source) { return self.load_state(source, 0); },
-                      snapshot_.bytes);
-  }
-  auto message = region_->wire().decode(snapshot_.bytes);
+  const bool may_be_message =
+      !type.is_portable || (type.may_use_last_message && record.type == state_type{});
+  auto message = may_be_message ? region_->wire().decode(record.state) : caf::sec::unknown_type;
+  if (!message && type.is_portable)
+    return load_entity_state(body, type, record);
   if (!message)
     return fail(errc::invalid_argument,
                 "its last message cannot be read: " + self.system().render(message.error()));
@@ -174,6 +169,10 @@ expected<void> entity_activation::restore(entity_body& body) {
   first_message_ = element.get();
   self.get_normal_queue().push_back(std::move(element));
   return {};
+}
+
+caf::strong_actor_ptr entity_activation::type_handle() const {
+  return region_->proxy();
 }
 
 // -- turns ----------------------------------------------------------------------------------------
@@ -191,40 +190,49 @@ void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_messa
 caf::invoke_message_result entity_activation::consume(entity_body& body,
                                                       caf::mailbox_element& element) {
   auto& self = body.as_actor();
-  const bool is_from_user = entity_envelope::is_envelope(element);
-  if (first_message_ != nullptr && is_from_user && element.mid.is_urgent_message())
+  const bool is_delivered = entity_envelope::is_envelope(element);
+  const auto& content = element.content();
+  if (is_delivered
+      && (leaves_messages_unread_
+          || (first_message_ != nullptr && element.mid.is_urgent_message())))
     return caf::invoke_message_result::skipped;
   {
     const std::lock_guard guard{mutex_};
     is_in_turn_ = true;
   }
   auto result = caf::invoke_message_result::consumed;
-  if (!is_from_user && element.content().match_elements<entity_ends>()) {
-    is_passivating_ =
-        !element.mid.is_urgent_message() && (body.waits_for_answers() || !self.mailbox().empty());
-    if (is_passivating_)
-      commit_turn(self.context());
-    else
-      passivate(self, element);
+  if (!is_delivered && content.match_elements<passivation_signal>()) {
+    self.current_mailbox_element(&element);
+    on_passivation(body, content.get_as<passivation_signal>(0).mode);
   } else {
-    // A handler that throws leaves the snapshot as the state to go back to, if it is current.
-    result = handle(body, element);
+    // A handler that throws leaves the snapshot as the record to go back to, if it is current.
+    if (!is_delivered && content.match_elements<wakeup_signal>())
+      result = on_wakeup(body, element);
+    else if (!is_delivered || !static_cast<entity_envelope&>(element).is_command())
+      result = handle(body, element);
+    else if (execute(element, true, self.context()))
+      self.quit();
     if (&element == first_message_ && result != caf::invoke_message_result::skipped) {
       first_message_ = nullptr;
       self.get_urgent_queue().flush_cache();
     }
-    finish_turn(self);
+    finish_turn(body);
   }
   // Messages that have waited for a response come first, and those that it has sent to itself.
-  if (!body.waits_for_answers() && std::exchange(is_passivating_, false))
-    self.enqueue(nullptr, caf::make_message_id(), caf::make_message(entity_ends{}), nullptr);
+  if (!body.waits_for_answers() && std::exchange(owes_passivation_, false))
+    self.enqueue(nullptr, caf::make_message_id(), caf::make_message(passivation_signal{}), nullptr);
   return result;
 }
 
 caf::invoke_message_result entity_activation::handle(entity_body& body,
                                                      caf::mailbox_element& element) {
-  if (!entity_envelope::is_envelope(element))
-    return body.handle(element);
+  if (!entity_envelope::is_envelope(element)) {
+    const bool counts = !element.mid.is_response() && &element != first_message_;
+    const auto result = body.handle(element);
+    has_own_activity_ |= counts && result != caf::invoke_message_result::skipped;
+    return result;
+  }
+  has_own_activity_ = false;
   const bool is_request = element.sender && element.mid.is_request();
   if (is_request) {
     auto& sys = body.as_actor().system();
@@ -244,30 +252,96 @@ caf::invoke_message_result entity_activation::handle(entity_body& body,
   return result;
 }
 
-void entity_activation::finish_turn(caf::scheduled_actor& self) {
-  if (!self.alive() && !self.fail_state()) { // `quit()` deletes the entity.
-    set_snapshot({});
-  } else if (region_->type().is_portable
-             && (region_->config().tracks_changes()
-                 || snapshot_.bytes.size() <= checked_bytes_max)) {
-    auto state = serialize_state(self);
-    // Without replicas, a store can take a state that does not fit into a message.
-    if (const auto& config = region_->config(); state && state->size() > config.shard_bytes_max
-                                                && *state != snapshot_.bytes
-                                                && (!config.has_store() || config.replicas > 0))
-      state = fail(errc::limit_reached,
-                   "the state has " + std::to_string(state->size()) + " bytes; the limit is "
-                       + std::to_string(config.shard_bytes_max)
-                       + ", which follows from gossip.actors-message-bytes-max");
-    if (!state) {
-      region_->warn(region_->label(key_) + state.error().text + "; the change was rolled back");
-      return self.quit(to_caf(state.error())); // `ended` fails the responses of this turn.
-    }
-    set_snapshot(std::move(*state));
-  } else {
-    snapshot_.is_current = false;
+record_header& entity_activation::edit_header() {
+  has_header_changed_ = true;
+  return header_;
+}
+
+void entity_activation::fail_turn(error reason) {
+  if (!failure_)
+    failure_ = std::make_unique<error>(std::move(reason));
+}
+
+expected<void> entity_activation::set_subscribed(const std::string& topic, bool is_subscribed) {
+  if ((std::ranges::find(header_.topics, topic) != header_.topics.end()) == is_subscribed)
+    return {};
+  if (!is_subscribed)
+    std::erase(edit_header().topics, topic);
+  else if (auto admitted = region_->admit_subscription(header_.topics.size() + 1); !admitted)
+    return admitted;
+  else
+    edit_header().topics.push_back(topic);
+  have_topics_changed_ = true;
+  return {};
+}
+
+void entity_activation::finish_turn(entity_body& body) {
+  auto& self = body.as_actor();
+  if (!failure_ && !self.alive() && !self.fail_state()) {
+    delete_record(); // `quit()` deletes the entity.
+  } else if (const auto taken = failure_ ? tl::unexpected<error>{*failure_} : take_snapshot(body);
+             !taken) {
+    region_->warn(region_->label(key_) + taken.error().text + "; the change was rolled back");
+    return self.quit(to_caf(taken.error())); // `ended` fails the responses of this turn.
   }
   commit_turn(self.context());
+}
+
+expected<void> entity_activation::take_snapshot(entity_body& body) {
+  const auto& type = region_->type();
+  const auto& config = region_->config();
+  auto* const ctx = body.as_actor().context();
+  if (type.is_portable && first_message_ == nullptr
+      && (config.tracks_changes() || has_header_changed_
+          || snapshot_.bytes.size() <= config.checked_bytes_max)) {
+    const auto state = save_entity_state(body, type);
+    if (state)
+      return set_checked_snapshot(encode(*state), ctx);
+    if (!type.may_use_last_message)
+      return tl::unexpected<error>{state.error()};
+  }
+  expected<void> result;
+  if (has_header_changed_) { // The state stays the one of the last passivation.
+    const auto previous = decode_record(snapshot_.bytes).value_or(entity_record{});
+    result = set_checked_snapshot(encode({previous.type, std::string{previous.state}}), ctx);
+  }
+  snapshot_.is_current = false;
+  return result;
+}
+
+std::string entity_activation::encode(const typed_bytes& state) {
+  header_.type = state.type;
+  return encode_record(header_, state.bytes);
+}
+
+expected<void> entity_activation::set_checked_snapshot(std::string bytes,
+                                                       caf::execution_unit* ctx) {
+  const auto& config = region_->config();
+  const auto size = bytes.size();
+  const auto previous_size = snapshot_.bytes.size();
+  // Smaller records would need more than this many of their kind in every shard.
+  constexpr std::size_t large_share = 256;
+  // Without replicas, a store can take a state that does not fit into a message.
+  const bool is_checked = size != previous_size && (!config.has_store() || config.replicas > 0)
+                          && std::max(size, previous_size) > config.shard_bytes_max / large_share;
+  bool fits = true;
+  if (is_checked)
+    region_->drive(ctx, [&](entity_core& core, time_point now) {
+      fits = core.fits_into_shard(key_, size);
+      if (fits) // So the next check of this shard counts it.
+        core.finish_turn(key_, bytes, {}, now);
+    });
+  if (!fits)
+    return fail(errc::limit_reached, "the state has " + std::to_string(size)
+                                         + " bytes; the limit is "
+                                         + std::to_string(config.shard_bytes_max)
+                                         + " for all states of its shard together, which follows "
+                                           "from gossip.actors-message-bytes-max");
+  region_->note_serialized(size);
+  set_snapshot(std::move(bytes));
+  if (is_checked)
+    (void)take_unrecorded();
+  return {};
 }
 
 void entity_activation::set_snapshot(std::string bytes) {
@@ -279,13 +353,28 @@ void entity_activation::set_snapshot(std::string bytes) {
   snapshot_.bytes = std::move(bytes);
 }
 
+std::optional<std::string> entity_activation::take_unrecorded() {
+  if (std::exchange(snapshot_.is_recorded, true))
+    return std::nullopt;
+  snapshot_.exists = !snapshot_.bytes.empty();
+  snapshot_.recorded_type = header_.type;
+  return snapshot_.bytes;
+}
+
+void entity_activation::delete_record() {
+  has_quit_ = true;
+  have_topics_changed_ |= !header_.topics.empty();
+  edit_header() = {};
+  set_snapshot({});
+}
+
 void entity_activation::commit_turn(caf::execution_unit* ctx) {
   const bool is_tracked = region_->config().tracks_changes();
   std::optional<std::string> state;
-  if (is_tracked && !std::exchange(snapshot_.is_recorded, true)) {
-    state = snapshot_.bytes;
-    snapshot_.exists = !state->empty();
-  }
+  if (std::exchange(has_header_changed_, false) || is_tracked)
+    state = take_unrecorded();
+  if (std::exchange(have_topics_changed_, false))
+    region_->subscriptions().set(key_, header_.topics);
   std::unique_lock guard{mutex_};
   assert(!is_closed_);
   is_in_turn_ = false;
@@ -346,108 +435,6 @@ void entity_activation::settle_late_responses(const std::optional<error>& failur
   auto responses = std::exchange(responses_, {});
   guard.unlock();
   complete_all(std::move(responses), failure, ctx);
-}
-
-// -- termination ----------------------------------------------------------------------------------
-
-bool entity_activation::refuses_passivation(caf::scheduled_actor& self) {
-  if (!region_->type().is_portable || snapshot_.is_current)
-    return false;
-  const auto state = serialize_state(self);
-  bool stays = false;
-  if (!state)
-    region_->drive(self.context(), [&](entity_core& core, time_point now) {
-      stays = core.cancel_passivation(key_, now);
-    });
-  if (stays && !std::exchange(has_warned_, true))
-    region_->warn(region_->label(key_) + state.error().text
-                  + "; the entity stays active, and cannot migrate");
-  return stays;
-}
-
-void entity_activation::passivate(caf::scheduled_actor& self, caf::mailbox_element& order) {
-  if (refuses_passivation(self))
-    return commit_turn(self.context());
-  caf::message last_message;
-  self.current_mailbox_element(&order);
-  if (self.has_behavior())
-    if (auto response = caf::behavior{self.bhvr_stack().back()}(order.content()))
-      last_message = std::move(*response);
-  expected<std::string> state;
-  if (!self.alive() && !self.fail_state())
-    state = std::string{};
-  else if (region_->type().is_portable)
-    state = serialize_state(self);
-  else if (has_read_)
-    state = serialize_last_message(region_->wire(), last_message);
-  else // It may not have read its predecessor's message.
-    state = snapshot_.bytes;
-  if (!state) {
-    region_->warn(region_->label(key_) + state.error().text);
-    return self.quit(to_caf(state.error()));
-  }
-  set_snapshot(std::move(*state));
-  commit_turn(self.context());
-  self.quit();
-}
-
-void entity_activation::ended(entity_body& body, const caf::error& reason) {
-  auto& self = body.as_actor();
-  const auto text = reason ? self.system().render(reason) : "it handles no such message";
-  if (has_read_ && !snapshot_.is_current)
-    region_->report_dropped_state(key_,
-                                  "it has failed, and restarts from an earlier state: " + text);
-  std::unique_lock guard{mutex_};
-  // The last turn has not finished, so nothing has the state that its responses speak of.
-  const bool has_failed_turn = is_in_turn_;
-  auto unfinished = std::exchange(responses_, {});
-  guard.unlock();
-  const error failure{errc::invalid_state, "the entity has failed: " + text};
-  for (auto& response : unfinished)
-    static_cast<held_response&>(*response.payload).abort(failure.text, self.context());
-  std::optional<std::string> state;
-  if (!snapshot_.is_recorded)
-    state = std::move(snapshot_.bytes);
-  const bool awaits_outcome =
-      !has_failed_turn && open_requests_ > 0 && region_->config().tracks_changes();
-  guard.lock();
-  is_closed_ = true;
-  std::vector<entity_response> marker;
-  if (awaits_outcome)
-    marker.push_back({std::make_unique<held_response>(shared_from_this(), nullptr)});
-  guard.unlock();
-  region_->decide([&](entity_core& core, time_point now) {
-    core.finish_turn(key_, std::move(state), std::exchange(marker, {}), now);
-  });
-  if (!awaits_outcome || !marker.empty())
-    settle_late_responses(has_failed_turn || awaits_outcome ? std::optional{failure} : std::nullopt,
-                          self.context());
-  close(drain_mailbox(self), text, self.context());
-}
-
-void entity_activation::failed_to_spawn(const std::string& exception, caf::execution_unit* ctx) {
-  const auto reason = "the constructor of its state has thrown: " + exception;
-  region_->warn(region_->label(key_) + reason);
-  close({}, reason, ctx);
-}
-
-void entity_activation::close(std::vector<entity_message> unread, const std::string& reason,
-                              caf::execution_unit* ctx) {
-  std::unique_lock guard{mutex_};
-  is_closed_ = true;
-  unread_.messages.insert(unread_.messages.begin(), std::make_move_iterator(unread.begin()),
-                          std::make_move_iterator(unread.end()));
-  if (!has_read_)
-    unread_.rejection = {errc::invalid_state,
-                         "the entity has terminated before its first message: " + reason};
-  guard.unlock();
-  region_->drive(ctx, [&](entity_core& core, time_point) { core.terminated(key_); });
-}
-
-entity_activation::unread_messages entity_activation::take_unread() {
-  const std::lock_guard guard{mutex_};
-  assert(is_closed_);
-  return std::exchange(unread_, {});
 }
 
 } // namespace caf_gossip

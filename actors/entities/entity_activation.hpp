@@ -1,14 +1,14 @@
-/// One activation of an entity: reports its state to the region, and holds each response until the
+/// One activation of an entity: reports its record to the region, and holds each response until the
 /// turn that produced it has ended and its state is known.
 ///
-/// Threads: the actor calls the `entity_home` functions, the region's executor `deliver` and
-/// `take_unread`, and any thread may respond to a delegated request. `mutex_` comes before the
-/// region's lock.
+/// Threads: the actor calls the `entity_home` functions, the region's executor the functions marked
+/// so, and any thread may respond to a delegated request. `mutex_` comes before the region's lock.
 ///
 /// Invariants:
 /// * The core gets no input from this activation after `terminated`.
 /// * A response reaches the core together with or after the state that it speaks of.
-/// * If a turn fails, the entity keeps the state from before that turn, if that is known.
+/// * The state, the reminders and the subscriptions that one turn changes are recorded together.
+/// * If a turn fails, the entity keeps the record from before that turn, if that is known.
 #pragma once
 
 #include <atomic>
@@ -23,8 +23,13 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/message.hpp>
 
+#include "actors/entities/activation_signals.hpp"
+#include "actors/entities/state_codec.hpp"
 #include "caf_gossip/entities.hpp"
+#include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
+#include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entity_info.hpp"
 
 namespace caf_gossip {
 
@@ -33,10 +38,6 @@ class shard_region;
 class entity_activation final : public entity_home,
                                 public std::enable_shared_from_this<entity_activation> {
 public:
-  /// Without a store or replicas, a state is serialized after each message only up to this size.
-  /// A larger state is serialized when it is passivated.
-  static constexpr std::size_t checked_bytes_max = 1024;
-
   /// The payload of every response that the core holds.
   class held_response final : public entity_payload {
   public:
@@ -59,18 +60,40 @@ public:
     std::optional<error> rejection;
   };
 
-  entity_activation(std::shared_ptr<shard_region> region, std::string key, std::string state);
+  entity_activation(std::shared_ptr<shard_region> region, std::string key, std::string record);
+
+  // -- for the actor ------------------------------------------------------------------------------
 
   [[nodiscard]] byte_buffer identity() const override { return {key_.begin(), key_.end()}; }
   expected<void> restore(entity_body& body) override;
   caf::invoke_message_result consume(entity_body& body, caf::mailbox_element& element) override;
   void ended(entity_body& body, const caf::error& reason) override;
   [[nodiscard]] caf::strong_actor_ptr durability_barrier(caf::actor_system& sys) override;
+  [[nodiscard]] caf::strong_actor_ptr type_handle() const override;
+  expected<void> set_subscribed(const std::string& topic, bool is_subscribed) override;
+  /// From any thread.
+  void missed(const caf::mailbox_element& element) override;
+
+  [[nodiscard]] const shard_region& region() const { return *region_; }
+  [[nodiscard]] const record_header& header() const { return header_; }
+  /// The change is recorded at the end of the turn.
+  [[nodiscard]] record_header& edit_header();
+  /// The present turn is rolled back when its handler has returned.
+  void fail_turn(error reason);
+
+  // -- for the executor ---------------------------------------------------------------------------
 
   void deliver(const caf::strong_actor_ptr& actor, entity_message message,
                caf::execution_unit* ctx);
+  void passivate(const caf::strong_actor_ptr& actor, const entity_action::passivate& action,
+                 caf::execution_unit* ctx);
+  /// These three terminate an activation that has no actor.
+  void execute_without_actor(entity_message command, caf::execution_unit* ctx);
+  void close_without_actor(caf::execution_unit* ctx);
   void failed_to_spawn(const std::string& exception, caf::execution_unit* ctx);
   [[nodiscard]] unread_messages take_unread();
+
+  // -- for any thread -----------------------------------------------------------------------------
 
   /// The entity has responded to a request, or an actor that it has delegated to.
   void respond(caf::mailbox_element_ptr element, bool is_barrier, caf::execution_unit* ctx);
@@ -78,39 +101,76 @@ public:
   void count_open_requests(int change) { open_requests_ += change; }
 
 private:
+  // entity_activation.cpp: turns and responses
+  [[nodiscard]] expected<void> load(entity_body& body, const entity_record& record);
   caf::invoke_message_result handle(entity_body& body, caf::mailbox_element& element);
   /// Serializes the state if that is due, and passes it on with the responses of this turn.
-  void finish_turn(caf::scheduled_actor& self);
-  /// The same for a state that is known.
+  void finish_turn(entity_body& body);
+  [[nodiscard]] expected<void> take_snapshot(entity_body& body);
+  /// The same for a record that is known.
   void commit_turn(caf::execution_unit* ctx);
+  [[nodiscard]] std::string encode(const typed_bytes& state);
+  /// Errors: limit_reached, if the entity or its shard could no longer migrate.
+  [[nodiscard]] expected<void> set_checked_snapshot(std::string bytes, caf::execution_unit* ctx);
   void set_snapshot(std::string bytes);
-  void passivate(caf::scheduled_actor& self, caf::mailbox_element& order);
+  /// Returns the snapshot unless the core has it, and assumes that the core gets it.
+  [[nodiscard]] std::optional<std::string> take_unrecorded();
+  void delete_record();
+  void settle_late_responses(const std::optional<error>& failure, caf::execution_unit* ctx);
+
+  // activation_reminders.cpp
+  caf::invoke_message_result on_wakeup(entity_body& body, caf::mailbox_element& signal);
+
+  // activation_commands.cpp
+  /// Returns whether the command has deleted the entity.
+  bool execute(caf::mailbox_element& command, bool is_active, caf::execution_unit* ctx);
+  [[nodiscard]] entity_info describe(bool is_active) const;
+
+  // activation_termination.cpp
+  void on_passivation(entity_body& body, passivation_mode mode);
   /// Returns true if the state cannot be serialized and the activation stays instead.
-  bool refuses_passivation(caf::scheduled_actor& self);
+  bool refuses_passivation(entity_body& body);
+  [[nodiscard]] expected<typed_bytes> last_state(entity_body& body, const caf::message& response);
+  void stop(entity_body& body);
+  [[nodiscard]] std::vector<entity_message> drain_mailbox(caf::scheduled_actor& self);
   void close(std::vector<entity_message> unread, const std::string& reason,
              caf::execution_unit* ctx);
-  void settle_late_responses(const std::optional<error>& failure, caf::execution_unit* ctx);
 
   const std::shared_ptr<shard_region> region_;
   const std::string key_;
   std::atomic<int> open_requests_ = 0;
+  /// A signal with `passivation_mode::drain` is on its way, or waits for responses.
+  std::atomic<bool> is_draining_ = false;
+  std::atomic<bool> leaves_messages_unread_ = false;
+  std::atomic<bool> is_forgotten_ = false;
+  /// It was deleted, so no message to it is missed.
+  std::atomic<bool> has_quit_ = false;
 
   // -- only for the actor -------------------------------------------------------------------------
 
-  /// The last state that was serialized.
+  /// The last record that was serialized.
   struct {
     std::string bytes;
+    /// Of the last record that the core or the store had.
+    state_type recorded_type;
     /// The core has it, or needs nothing.
     bool is_recorded = true;
     /// No handler has run since it was taken.
     bool is_current = true;
-    /// The core or the store has some state of this entity.
+    /// The core or the store has some record of this entity.
     bool exists = false;
   } snapshot_;
+  record_header header_;
+  /// Why the present turn, or the start, has failed.
+  std::unique_ptr<error> failure_;
   /// The predecessor's last message, until it is read. Urgent messages wait for that.
   const caf::mailbox_element* first_message_ = nullptr;
+  bool has_header_changed_ = false;
+  bool have_topics_changed_ = false;
   bool has_read_ = false;
-  bool is_passivating_ = false;
+  /// Its last message has not come through the region, which therefore takes it for idle.
+  bool has_own_activity_ = false;
+  bool owes_passivation_ = false;
   bool has_warned_ = false;
 
   // -- under the lock -----------------------------------------------------------------------------

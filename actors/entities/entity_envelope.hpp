@@ -51,6 +51,12 @@ public:
     return {std::move(self->header()), std::unique_ptr<entity_payload>{self}};
   }
 
+  /// Is it for the library, and not for the entity's handlers?
+  [[nodiscard]] bool is_command() const {
+    return values_.size() == 2 && values_.match_element<entity_command>(1);
+  }
+  [[nodiscard]] bool is_request() const override { return sender && mid.is_request(); }
+
   caf::type_erased_tuple& content() override { return *this; }
   const caf::type_erased_tuple& content() const override { return *this; }
   caf::message move_content_to_message() override { return copy_content_to_message(); }

@@ -42,6 +42,13 @@ struct extended_shard_message {
   shard_message message;
 };
 
+/// A message for an entity that the library handles, also if the state cannot be read. The response
+/// is the `entity_info` from before the command.
+struct entity_command {
+  /// Deletes the entity with its reminders and subscriptions, and responds when that is durable.
+  bool erase = false;
+};
+
 /// Hosts publish an `entity_stats` and a `host_profile` for each type, as maps under these keys.
 inline constexpr std::string_view entity_stats_key = "caf.census";
 inline constexpr std::string_view host_profile_key = "caf.hosts";
@@ -76,10 +83,18 @@ CAF_GOSSIP_FIELDS(entity_header, key, origin, number, deadline, may_be_seen)
 CAF_GOSSIP_FIELDS(message_recall, origin, number, shards)
 CAF_GOSSIP_FIELDS(recall_ack, number)
 CAF_GOSSIP_FIELDS(host_profile, key_type, store, store_identity, store_name)
-CAF_GOSSIP_FIELDS(entity_census, kind, member, running, states, slots, coming, going, waiting,
-                  refused, problem, has_run)
+CAF_GOSSIP_FIELDS(entity_command, erase)
 
 // These leave out the extensions.
+
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, entity_census& x) {
+  return inspect_fields(
+      f, "entity_census",
+      "kind, member, running, states, slots, coming, going, waiting, refused, problem, has_run",
+      x.kind, x.member, x.running, x.states, x.slots, x.coming, x.going, x.waiting, x.refused,
+      x.problem, x.has_run);
+}
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, entity_state& x) {

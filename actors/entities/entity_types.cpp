@@ -57,9 +57,10 @@ expected<void> check_entity_options(const config& node, const std::string& name,
   };
   if (name.empty() || !check_actor_name(name) || !check_actor_name(region_name(name)))
     return invalid("the name must have 1 to 242 bytes and no control characters");
-  if (options.idle.count() <= 0 || options.wait.count() <= 0
+  if (options.idle.count() <= 0 || options.wait.count() <= 0 || options.handoff_timeout.count() <= 0
       || (options.save_after.count() < 0 && options.save_after != entity_options::write_through))
-    return invalid("`idle` and `wait` must be 1ms or more, and `save_after` 0ms or more");
+    return invalid(
+        "`idle`, `wait` and `handoff_timeout` must be 1ms or more, and `save_after` 0ms or more");
   if (constexpr auto least = 2 * shard_placement::batch_bytes;
       type.make && node.actors_message_bytes_max < least)
     return invalid("a host needs a gossip.actors-message-bytes-max of " + std::to_string(least)
@@ -68,6 +69,9 @@ expected<void> check_entity_options(const config& node, const std::string& name,
     return invalid("`running_max` and `states_max` must be 1 or more");
   if (type.make && !type.is_portable && (options.copies > 0 || options.store))
     return invalid("`copies` and `store` need a state that has an `inspect`");
+  if (type.make && options.remember && options.store
+      && dynamic_cast<const conditional_store*>(options.store.get()) == nullptr)
+    return invalid("`remember` needs no store, or one that derives from conditional_store");
   return {};
 }
 

@@ -7,14 +7,18 @@
 #include <utility>
 #include <variant>
 
+#include <caf/actor_config.hpp>
 #include <caf/exit_reason.hpp>
+#include <caf/make_actor.hpp>
 #include <caf/message.hpp>
+#include <caf/monitorable_actor.hpp>
 #include <caf/scoped_execution_unit.hpp>
 #include <caf/sec.hpp>
 #include <caf/send.hpp>
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
+#include "actors/entities/activation_signals.hpp"
 #include "actors/entities/entity_activation.hpp"
 #include "actors/entities/entity_envelope.hpp"
 #include "actors/entities/entity_peers.hpp"
@@ -27,6 +31,7 @@
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/entities/entity_record.hpp"
 
 namespace caf_gossip {
 
@@ -42,9 +47,12 @@ entity_config entity_config_for(const config& node, const entity_options& option
   constexpr std::size_t overhead = shard_placement::batch_bytes + (std::size_t{64} << 10U);
   entity_config result{.idle = clamp_limit(options.idle),
                        .wait = clamp_limit(options.wait),
+                       .handoff_timeout = clamp_limit(options.handoff_timeout),
                        .replicas = options.copies,
                        .wait_for_replicas = options.wait_for_copies,
                        .stale_reads = options.stale_reads,
+                       .remember = options.remember,
+                       .checked_bytes_max = options.checked_bytes_max,
                        .running_max = options.running_max,
                        .states_max = options.states_max};
   if (is_host)
@@ -65,11 +73,33 @@ entity_config entity_config_for(const config& node, const entity_options& option
 
 std::uint64_t random_origin() {
   std::random_device device;
-  return std::uniform_int_distribution<std::uint64_t>{}(device);
+  return std::uniform_int_distribution<std::uint64_t>{1}(device);
 }
 
 caf::mailbox_element_ptr for_region(entity_message message) {
   return entity_envelope::address(entity_envelope::addressee::region, std::move(message));
+}
+
+/// As the last stage of a request, it makes the response pass through this node.
+class response_forwarder final : public caf::monitorable_actor {
+public:
+  explicit response_forwarder(caf::actor_config& cfg) : caf::monitorable_actor(cfg) {}
+
+  void enqueue(caf::mailbox_element_ptr response, caf::execution_unit* ctx) override {
+    answer_request(response->sender, response->mid, std::move(response->stages), nullptr,
+                   response->move_content_to_message(), ctx);
+  }
+};
+
+/// A client can get responses only from the members that it has connected to.
+void keep_response_route(actor_wire& wire, entity_envelope& message) {
+  const auto link = message.is_request() ? wire.find_link(message.sender->node()) : nullptr;
+  if (!link || !wire.is_client(*link))
+    return;
+  auto& sys = wire.system();
+  caf::actor_config cfg;
+  message.stages.push_back(caf::make_actor<response_forwarder, caf::strong_actor_ptr>(
+      sys.next_actor_id(), sys.node(), &sys, cfg));
 }
 
 } // namespace
@@ -81,6 +111,8 @@ shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind
       name_(std::move(name)),
       type_(std::move(type)),
       config_(entity_config_for(*module_.status(), options, type_.make != nullptr)),
+      has_virtual_clock_(is_deterministic(sys)),
+      subscriptions_(sys, *this),
       store_(options.store, name_),
       core_(std::make_unique<entity_core>(
           config_, policy_of(*module_.status(), options.needs_majority), random_origin())) {}
@@ -100,6 +132,7 @@ void shard_region::close() {
   const auto known = std::move(routes_);
   const auto entities = std::move(entities_);
   guard.unlock();
+  subscriptions_.close();
   for (const auto& entity : entities)
     if (entity.actor)
       caf::anon_send_exit(entity.actor, caf::exit_reason::kill);
@@ -111,6 +144,21 @@ actor_wire& shard_region::wire() const {
 
 time_point shard_region::now() const {
   return system_.clock().now();
+}
+
+duration shard_region::time_of_day() const {
+  constexpr std::chrono::years virtual_start{50};
+  return has_virtual_clock_ ? now().time_since_epoch() + virtual_start
+                            : std::chrono::system_clock::now().time_since_epoch();
+}
+
+caf::strong_actor_ptr shard_region::proxy() {
+  const std::lock_guard guard{mutex_};
+  return routes_ ? routes_->own.proxy : nullptr;
+}
+
+node_id shard_region::own_id() const {
+  return module_.status()->node_id;
 }
 
 // -- inputs ---------------------------------------------------------------------------------------
@@ -132,11 +180,25 @@ void shard_region::receive(caf::mailbox_element_ptr element, caf::execution_unit
   else
     message.payload =
         std::make_unique<entity_envelope>(std::move(element), message.header.may_be_seen);
+  // A tool that knows an id only as bytes sends a header without an origin or a number.
+  const bool is_new = message.header.origin == 0 && !message.header.is_inherited();
+  route(std::move(message), is_new, ctx);
+}
+
+void shard_region::send(std::string key, caf::mailbox_element_ptr element,
+                        caf::execution_unit* ctx) {
+  const bool is_seen = may_be_seen(*element);
+  route({{std::move(key), 0, 0, 0, is_seen},
+         std::make_unique<entity_envelope>(std::move(element), is_seen)},
+        true, ctx);
+}
+
+void shard_region::route(entity_message message, bool is_new, caf::execution_unit* ctx) {
   drive(ctx, [&](entity_core& core, time_point at) {
-    if (has_header)
-      core.receive(std::exchange(message, {}), at);
-    else
+    if (is_new)
       core.send(std::move(message.header.key), std::move(message.payload), at);
+    else
+      core.receive(std::exchange(message, {}), at);
   });
   if (message.payload)
     turn_back(*for_region(std::move(message)),
@@ -185,6 +247,7 @@ void shard_region::refresh(entity_view view, caf::execution_unit* ctx) {
   drive(ctx, [&](entity_core& core, time_point at) {
     routes_ = next;
     timers_.erase(timers_.begin(), timers_.upper_bound(at));
+    view.wall_offset = time_of_day() - now().time_since_epoch();
     core.set_view(view, at);
     core.tick(at);
   });
@@ -220,22 +283,77 @@ void shard_region::report_dropped_state(const std::string& key, const std::strin
     publish(entity_states_lost{{}, name_, {shard_of(key, shard_count)}, label(key) + reason});
 }
 
+void shard_region::report_load(const std::string& key, state_type stored,
+                               const expected<void>& result) {
+  if (result)
+    return reports_.clear_unreadable(key);
+  reports_.set_unreadable(key, result.error().text);
+  publish(entity_state_unreadable{
+      {}, name_, printed_id(key), stored.version, type_.state_version, result.error().text});
+}
+
+void shard_region::report_missed(const std::string& key, std::size_t count,
+                                 const std::string& text) {
+  caf::actor manager;
+  decide([&](const entity_core&, time_point) { manager = routes_->own.manager; });
+  const auto total = manager ? reports_.add_missed(count, now()) : std::nullopt;
+  if (!total)
+    return;
+  warn(label(key) + text + " (" + std::to_string(*total) + " so far for this type)");
+  caf::anon_send(manager, caf::timespan{(now() + region_reports::log_interval).time_since_epoch()},
+                 caf::update_atom::value);
+}
+
+void shard_region::note_serialized(std::size_t bytes) {
+  constexpr std::size_t costly_bytes = std::size_t{256} << 10U;
+  if (bytes >= costly_bytes && !config_.tracks_changes() && bytes <= config_.checked_bytes_max
+      && reports_.is_first_costly_state())
+    warn("entity type " + in_quotes(name_) + " serializes " + std::to_string(bytes)
+         + " bytes after each message; if that is too slow, set entity_options::checked_bytes_max");
+}
+
 void shard_region::warn(const std::string& text) const {
   publish(gossip_input_refused{{}, {}, name_, text});
 }
 
 std::string shard_region::label(const std::string& key) const {
+  return "entity " + name_ + " " + printed_id(key) + ": ";
+}
+
+std::string shard_region::printed_id(const std::string& key) const {
   std::string id;
   if (type_.print_key == nullptr || thrown_by([&] { id = type_.print_key(key); }))
     id = "?";
-  return "entity " + name_ + " " + printable(id) + ": ";
+  return printable(id);
 }
 
-bool shard_region::is_default_state(const std::string& bytes) {
+bool shard_region::learn_default_record(const std::string& bytes) {
   const std::lock_guard guard{mutex_};
-  if (!default_state_)
-    default_state_ = bytes;
-  return default_state_ == bytes;
+  if (!default_record_)
+    default_record_ = bytes;
+  return default_record_ == bytes;
+}
+
+bool shard_region::is_default_record(const std::string& bytes) {
+  const std::lock_guard guard{mutex_};
+  return default_record_ == bytes;
+}
+
+expected<void> shard_region::check_wakeups_supported() const {
+  if (config_.store != store_kind::unconditional)
+    return {};
+  return fail(errc::invalid_state, "the store cannot find entities that have to be activated; "
+                                   "derive it from conditional_store");
+}
+
+expected<void> shard_region::admit_subscription(std::size_t /*topics*/) {
+  return check_wakeups_supported();
+}
+
+local_keys shard_region::list_keys(shard_id first, const std::optional<std::string>& after,
+                                   std::size_t limit) {
+  const std::lock_guard guard{mutex_};
+  return core_ ? core_->list_keys(first, after, limit) : local_keys{};
 }
 
 std::optional<node_id> shard_region::owner(const std::string& key) {
@@ -249,7 +367,8 @@ entity_stats shard_region::stats() {
   are_stats_current_ = true;
   auto result = core_ ? core_->stats() : entity_stats{};
   result.kind = name_;
-  result.member = module_.status()->node_id;
+  result.member = own_id();
+  reports_.add_to(result);
   return result;
 }
 
@@ -327,6 +446,18 @@ void shard_region::run(entity_action::send_control& action, const action_context
 }
 
 void shard_region::run(entity_action::forward& action, const action_context& context) {
+  auto& envelope = static_cast<entity_envelope&>(*action.message.payload);
+  if (const auto gate =
+          envelope.is_command() ? context.to.gates.find(action.to.id) : context.to.gates.end();
+      gate != context.to.gates.end() && gate->second->revision == 0)
+    return decide([&](entity_core& core, time_point) {
+      core.reject(std::move(action.message),
+                  {errc::invalid_state, "the entity's owner " + in_quotes(action.to.id)
+                                            + " runs a release that cannot describe or delete "
+                                              "entities; upgrade it"});
+    });
+  if (action.message.header.is_inherited())
+    keep_response_route(wire(), envelope);
   if (const auto proxy = context.to.proxies.find(action.to.id); proxy != context.to.proxies.end())
     proxy->second->send(for_region(std::move(action.message)), context.unit,
                         context.to.own.proxy.get());
@@ -354,27 +485,58 @@ void shard_region::run(entity_action::reject& action, const action_context&) {
 
 // -- actions: activations -------------------------------------------------------------------------
 
-void shard_region::run(entity_action::activate& action, const action_context& context) {
+void shard_region::run(entity_action::activate& action, const action_context&) {
+  std::vector<std::string> topics;
+  if (wake_times_of(action.state).on_adoption())
+    topics = decode_record(action.state).value_or(entity_record{}).topics;
+  if (!topics.empty())
+    subscriptions_.adopt(action.key, std::move(topics));
+  else if (action.was_subscribed)
+    subscriptions_.set(action.key, {});
   entities_.resize(std::max(entities_.size(), std::size_t{action.index} + 1));
   auto& entity = entities_[action.index];
   assert(!entity.activation);
   entity.activation = std::make_shared<entity_activation>(shared_from_this(), std::move(action.key),
                                                           std::move(action.state));
-  if (const auto thrown = thrown_by([&] { entity.actor = type_.make(system_, entity.activation); }))
-    entity.activation->failed_to_spawn(*thrown, context.unit);
+}
+
+const shard_region::hosted_entity& shard_region::start(activation_index index,
+                                                       caf::execution_unit* ctx) {
+  auto& entity = entities_[index];
+  if (!std::exchange(entity.is_started, true))
+    if (const auto thrown =
+            thrown_by([&] { entity.actor = type_.make(system_, entity.activation); }))
+      entity.activation->failed_to_spawn(*thrown, ctx);
+  return entity;
 }
 
 void shard_region::run(entity_action::deliver& action, const action_context& context) {
-  const auto& [activation, actor] = entities_[action.index];
-  activation->deliver(actor, std::move(action.message), context.unit);
+  if (auto& entity = entities_[action.index];
+      !entity.is_started && static_cast<entity_envelope&>(*action.message.payload).is_command()) {
+    entity.is_started = true;
+    return entity.activation->execute_without_actor(std::move(action.message), context.unit);
+  }
+  const auto& entity = start(action.index, context.unit);
+  entity.activation->deliver(entity.actor, std::move(action.message), context.unit);
+}
+
+void shard_region::run(entity_action::wake& action, const action_context& context) {
+  if (const auto& actor = start(action.index, context.unit).actor)
+    actor->enqueue(nullptr, caf::make_message_id(),
+                   caf::make_message(wakeup_signal{action.now, action.attempt}), context.unit);
 }
 
 void shard_region::run(entity_action::passivate& action, const action_context& context) {
-  const auto priority =
-      action.at_once ? caf::message_priority::high : caf::message_priority::normal;
-  if (const auto& actor = entities_[action.index].actor)
-    actor->enqueue(nullptr, caf::make_message_id(priority), caf::make_message(entity_ends{}),
-                   context.unit);
+  auto& entity = entities_[action.index];
+  if (!std::exchange(entity.is_started, true))
+    entity.activation->close_without_actor(context.unit);
+  else if (entity.actor)
+    entity.activation->passivate(entity.actor, action, context.unit);
+}
+
+void shard_region::run(entity_action::release_shard& action, const action_context&) {
+  subscriptions_.release(action.shard, action.is_revoked);
+  reports_.release(action.shard);
 }
 
 void shard_region::run(entity_action::reap& action, const action_context&) {
@@ -433,6 +595,12 @@ void shard_region::run(entity_action::write& action, const action_context& conte
   submit(
       context, count, [this, writes = std::move(action.writes)] { return store_.write(writes); },
       &entity_core::written);
+}
+
+void shard_region::run(entity_action::poll& action, const action_context& context) {
+  submit(
+      context, action.query->limit, [this, query = action.query] { return store_.poll(*query); },
+      &entity_core::polled);
 }
 
 void shard_region::run(entity_action::unfence& action, const action_context& context) {

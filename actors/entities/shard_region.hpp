@@ -25,6 +25,8 @@
 #include <caf/fwd.hpp>
 
 #include "actors/directory/name_index.hpp"
+#include "actors/entities/entity_subscriptions.hpp"
+#include "actors/entities/region_reports.hpp"
 #include "actors/entities/storage_worker.hpp"
 #include "actors/messages.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
@@ -80,6 +82,8 @@ public:
 
   /// A message has come to the proxy.
   void receive(caf::mailbox_element_ptr element, caf::execution_unit* ctx);
+  /// Sends to an entity wherever it is. The first value of the element stands in for the id.
+  void send(std::string key, caf::mailbox_element_ptr element, caf::execution_unit* ctx);
   /// The proxy `origin` of another process recalls its messages.
   void recall(const message_recall& request, const caf::strong_actor_ptr& origin,
               caf::execution_unit* ctx);
@@ -93,13 +97,37 @@ public:
 
   /// An activation has terminated without its last state.
   void report_dropped_state(const std::string& key, const std::string& reason);
+  /// An activation has tried to read its record.
+  void report_load(const std::string& key, state_type stored, const expected<void>& result);
+  /// An activation has terminated without messages that were sent to it directly.
+  void report_missed(const std::string& key, std::size_t count, const std::string& text);
+  /// An activation has serialized this many bytes after a message.
+  void note_serialized(std::size_t bytes);
   /// Writes to the log.
   void warn(const std::string& text) const;
   /// Returns "entity TYPE ID: ", for messages.
   [[nodiscard]] std::string label(const std::string& key) const;
+  [[nodiscard]] std::string printed_id(const std::string& key) const;
   /// Do new activations of this type always start with these bytes, as far as this node has seen?
-  [[nodiscard]] bool is_default_state(const std::string& bytes);
+  /// The first one takes them as those of a new activation.
+  [[nodiscard]] bool learn_default_record(const std::string& bytes);
+  [[nodiscard]] bool is_default_record(const std::string& bytes);
+  /// Errors: invalid_state, if the store cannot find the entities that need a wakeup.
+  [[nodiscard]] expected<void> check_wakeups_supported() const;
+  /// `topics` includes the new one.
+  [[nodiscard]] expected<void> admit_subscription(std::size_t topics);
 
+  [[nodiscard]] local_keys list_keys(shard_id first, const std::optional<std::string>& after,
+                                     std::size_t limit);
+  /// Since 1970. It follows a virtual clock.
+  [[nodiscard]] duration time_of_day() const;
+  /// Empty after `close`.
+  [[nodiscard]] caf::strong_actor_ptr proxy();
+  [[nodiscard]] node_id own_id() const;
+  /// Only for the storage worker, except for its counters.
+  [[nodiscard]] store_adapter& store() { return store_; }
+  [[nodiscard]] entity_subscriptions& subscriptions() { return subscriptions_; }
+  [[nodiscard]] region_reports& reports() { return reports_; }
   [[nodiscard]] std::optional<node_id> owner(const std::string& key);
   /// After this call, the next input makes the manager call it again a moment later.
   [[nodiscard]] entity_stats stats();
@@ -119,8 +147,9 @@ private:
 
   struct hosted_entity {
     std::shared_ptr<entity_activation> activation;
-    /// Empty if the constructor of the state has thrown.
+    /// Spawned for the first message. Empty if the activation has terminated without it.
     caf::strong_actor_ptr actor;
+    bool is_started = false;
   };
 
   /// What an action needs besides itself.
@@ -136,6 +165,9 @@ private:
   /// Unlocks.
   void request_timers(std::unique_lock<std::mutex>& guard);
   void publish(cluster_event event) const;
+  /// Passes a message to the core, or rejects it after `close`.
+  void route(entity_message message, bool is_new, caf::execution_unit* ctx);
+  const hosted_entity& start(activation_index index, caf::execution_unit* ctx);
   /// Runs `call` on the storage worker, and passes its result to the core's `finish`.
   template <class Call, class Finish>
   void submit(const action_context& context, std::size_t keys, Call call, Finish finish);
@@ -146,12 +178,15 @@ private:
   void run(entity_action::reject& action, const action_context& context);
   void run(entity_action::activate& action, const action_context& context);
   void run(entity_action::deliver& action, const action_context& context);
+  void run(entity_action::wake& action, const action_context& context);
+  void run(entity_action::release_shard& action, const action_context& context);
   void run(entity_action::passivate& action, const action_context& context);
   void run(entity_action::reap& action, const action_context& context);
   void run(entity_action::respond& action, const action_context& context);
   void run(entity_action::load& action, const action_context& context);
   void run(entity_action::check& action, const action_context& context);
   void run(entity_action::write& action, const action_context& context);
+  void run(entity_action::poll& action, const action_context& context);
   void run(entity_action::unfence& action, const action_context& context);
   void run(entity_action::report_loss& action, const action_context& context);
   void run(entity_action::warn& action, const action_context& context);
@@ -162,6 +197,9 @@ private:
   const std::string name_;
   const entity_kind_type type_;
   const entity_config config_;
+  const bool has_virtual_clock_;
+  entity_subscriptions subscriptions_;
+  region_reports reports_;
 
   /// Only for the storage worker.
   store_adapter store_;
@@ -183,7 +221,7 @@ private:
   bool are_stats_current_ = true;
   /// Since the leave began.
   std::size_t states_dropped_ = 0;
-  std::optional<std::string> default_state_;
+  std::optional<std::string> default_record_;
   /// CAF's timers cannot be cancelled.
   std::set<time_point> timers_;
 };

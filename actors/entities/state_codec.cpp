@@ -1,6 +1,7 @@
 #include "actors/entities/state_codec.hpp"
 
 #include <cstddef>
+#include <utility>
 #include <vector>
 
 #include <caf/actor_system_config.hpp>
@@ -8,6 +9,7 @@
 
 #include "actors/links/content.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/entities.hpp"
 #include "caf_gossip/net/stack_end.hpp"
 
 namespace caf_gossip {
@@ -57,6 +59,20 @@ expected<void> load_state(const std::function<caf::error(caf::deserializer&)>& r
     return {};
   return fail(errc::invalid_argument, "a state of " + std::to_string(bytes.size())
                                           + " bytes is of another type: " + problem);
+}
+
+expected<typed_bytes> save_entity_state(entity_body& body, const entity_kind_type&) {
+  return save_state([&](caf::serializer& sink) { return body.as_actor().save_state(sink, 0); })
+      .map([](std::string&& bytes) {
+        return typed_bytes{{}, std::move(bytes)};
+      });
+}
+
+expected<void> load_entity_state(entity_body& body, const entity_kind_type&,
+                                 const entity_record& record) {
+  (void)thrown_by([&] { body.prepare_load(); }); // The load reports a faulty `inspect`.
+  return load_state([&](caf::deserializer& from) { return body.as_actor().load_state(from, 0); },
+                    record.state);
 }
 
 } // namespace caf_gossip

@@ -8,8 +8,22 @@
 #include <caf/fwd.hpp>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/entity_record.hpp"
 
 namespace caf_gossip {
+
+class entity_body;
+struct entity_kind_type;
+
+struct typed_bytes {
+  state_type type;
+  std::string bytes;
+};
+
+[[nodiscard]] expected<typed_bytes> save_entity_state(entity_body& body,
+                                                      const entity_kind_type& type);
+[[nodiscard]] expected<void> load_entity_state(entity_body& body, const entity_kind_type& type,
+                                               const entity_record& record);
 
 /// Errors: invalid_argument, with the cause.
 [[nodiscard]] expected<std::string>

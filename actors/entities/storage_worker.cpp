@@ -11,6 +11,7 @@
 #include "actors/messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/storage_queue.hpp"
 
 namespace caf_gossip {
@@ -50,9 +51,12 @@ expected<std::vector<Result>> call_store_for(std::size_t count, const Call& call
 
 } // namespace
 
+bool is_deterministic(const caf::actor_system& sys) {
+  return get_or(sys.config(), "scheduler.policy", caf::atom("")) == caf::atom("testing");
+}
+
 caf::actor spawn_storage_worker(caf::actor_system& sys) {
-  // Under the deterministic scheduler everything runs on one thread.
-  if (get_or(sys.config(), "scheduler.policy", caf::atom("")) == caf::atom("testing"))
+  if (is_deterministic(sys))
     return sys.spawn<storage_worker, caf::hidden>();
   return sys.spawn<storage_worker, caf::hidden + caf::detached>();
 }
@@ -90,6 +94,10 @@ expected<std::vector<write_tag>> store_adapter::check(const std::vector<std::str
                                    [&] { return conditional_->load_tags(type_, keys); });
 }
 
+expected<std::vector<wakeup>> store_adapter::poll(const wakeup_query& query) {
+  return call_store([&] { return conditional_->load_wakeups(type_, query); });
+}
+
 expected<void> store_adapter::unfence(const std::vector<shard_id>& shards) {
   return call_store([&] { return conditional_->unfence(type_, shards); });
 }
@@ -109,8 +117,8 @@ std::vector<write_result> store_adapter::write(std::span<const store_write> writ
 
 expected<void> store_adapter::save_all(std::span<const store_write> writes) {
   std::map<std::string, std::string> states;
-  for (const auto& write : writes)
-    states.emplace(write.key, write.state);
+  for (const auto& write : writes) // Nodes of 7245f65 may read these rows.
+    states.emplace(write.key, write.state.substr(plain_header_size(write.state)));
   return call_store([&] { return store_->save_all(type_, states); });
 }
 

@@ -19,6 +19,9 @@
 
 namespace caf_gossip {
 
+/// Does everything run on one thread, in virtual time?
+[[nodiscard]] bool is_deterministic(const caf::actor_system& sys);
+
 /// Spawns an actor that runs jobs in order, and may block.
 [[nodiscard]] caf::actor spawn_storage_worker(caf::actor_system& sys);
 
@@ -39,6 +42,7 @@ public:
   [[nodiscard]] std::vector<write_result> write(std::span<const store_write> writes);
   /// Writes in batches until all are done or the store fails.
   void write_finally(std::span<const store_write> writes);
+  [[nodiscard]] expected<std::vector<wakeup>> poll(const wakeup_query& query);
   [[nodiscard]] expected<void> unfence(const std::vector<shard_id>& shards);
 
 private:

@@ -5,9 +5,20 @@
 #include <chrono>
 #include <utility>
 
+#include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/state_lineage.hpp"
 
 namespace caf_gossip {
+
+namespace {
+
+error missed_migration() {
+  return {
+      errc::already_stopped,
+      "the entity was passivated for its migration, and its next owner cannot take the message"};
+}
+
+} // namespace
 
 activation_table::activation_table(const entity_config& config, shard_placement& placement,
                                    storage_queue& storage, entity_actions& actions,
@@ -17,6 +28,7 @@ activation_table::activation_table(const entity_config& config, shard_placement&
       storage_(storage),
       actions_(actions),
       replication_(config, placement, actions),
+      poller_(config, actions),
       random_(seed),
       shards_(config.shards) {}
 
@@ -24,6 +36,8 @@ activation_table::activation_table(const entity_config& config, shard_placement&
 
 void activation_table::receive(entity_message message, time_point now) {
   const auto shard = shard_of(message.header.key, config_.shards);
+  if (message.header.is_inherited())
+    return inherit(shard, std::move(message), now);
   const bool is_full = buffered() >= config_.buffered_max;
   const bool has_responses = replication_.has_responses(shard) || storage_.has_responses(shard);
   // A shard whose responses do not wait keeps running, however much is buffered for other shards.
@@ -40,10 +54,14 @@ void activation_table::receive(entity_message message, time_point now) {
   placement_.prioritize(shard);
 }
 
+bool activation_table::accepts_work(shard_id shard, time_point now) {
+  return placement_.is_running(shard) && shards_[shard].is_local
+         && (placement_.announce_use(shard, now)
+             || (config_.replicas > 0 && !config_.wait_for_replicas));
+}
+
 bool activation_table::try_deliver(shard_id shard, entity_message& message, time_point now) {
-  if (!placement_.is_running(shard) || !shards_[shard].is_local)
-    return false;
-  if (!placement_.announce_use(shard, now) && (config_.replicas == 0 || config_.wait_for_replicas))
+  if (!accepts_work(shard, now))
     return false;
   const auto& key = message.header.key;
   const auto found = shards_[shard].activations.find(key);
@@ -78,6 +96,49 @@ void activation_table::buffer(shard_id shard, std::list<buffered_message>::itera
   ++counters_.messages;
   next_expiry_ = std::min(next_expiry_, now + config_.wait);
   shards_[shard].messages.insert(before, {now + config_.wait, std::move(message)});
+}
+
+/// They were accepted before, so only the limit of the connection's bytes applies to them.
+void activation_table::inherit(shard_id shard, entity_message message, time_point now) {
+  if (shards_[shard].is_local) // Later messages of its sender may have been delivered.
+    return reject(std::move(message), missed_migration());
+  buffer(shard, shards_[shard].messages.end(), std::move(message), now);
+  placement_.prioritize(shard);
+}
+
+void activation_table::adopt_inherited(shard_id shard) {
+  const auto& content = placement_.content(shard);
+  auto& messages = shards_[shard].messages;
+  std::list<buffered_message> inherited;
+  for (auto next = messages.begin(); next != messages.end();) {
+    const auto entry = next++;
+    auto& header = entry->message.header;
+    if (!header.is_inherited())
+      continue;
+    if (std::exchange(header.number, content.version.epoch) == content.base.epoch) {
+      inherited.splice(inherited.end(), messages, entry);
+      continue;
+    }
+    reject(std::move(entry->message), missed_migration());
+    messages.erase(entry);
+    --counters_.messages;
+  }
+  messages.splice(messages.begin(), inherited);
+}
+
+void activation_table::pass_on_inherited(shard_id shard) {
+  const auto* heir = placement_.heir(shard);
+  if (heir != nullptr && placement_.is_wanted(shard))
+    return;
+  counters_.messages -= shards_[shard].messages.remove_if([&](buffered_message& entry) {
+    if (!entry.message.header.is_inherited())
+      return false;
+    if (heir != nullptr)
+      actions_.emplace_back(entity_action::forward{*heir, std::move(entry.message)});
+    else
+      reject(std::move(entry.message), missed_migration());
+    return true;
+  });
 }
 
 bool activation_table::has_messages_before(const message_recall& request) const {
@@ -139,6 +200,8 @@ void activation_table::record_state(shard_id shard, activation& source, std::str
   counters_.states += is_erased ? 0 : 1;
   counters_.states -= previous == nullptr ? 0 : 1;
   set_unrecorded(source, is_erased);
+  if (placement_.is_running(shard))
+    wakeups_.record({shard, key}, wake_times_of(state));
   if (is_erased)
     return placement_.erase_state(shard, key);
   state_lineage lineage;
@@ -159,6 +222,15 @@ void activation_table::record_state(shard_id shard, activation& source, std::str
   placement_.set_state(shard, key, std::move(state), std::move(lineage));
   if (config_.has_store())
     storage_.changed(shard, key, now);
+}
+
+bool activation_table::fits_into_shard(const std::string& key, std::size_t bytes) {
+  const auto shard = shard_of(key, config_.shards);
+  const auto* previous = placement_.find_state(shard, key);
+  const auto replaced = previous == nullptr ? 0 : previous->bytes.size();
+  return bytes <= replaced
+         || shard_placement::byte_size(placement_.content(shard).states) - replaced + bytes
+                <= config_.shard_bytes_max;
 }
 
 void activation_table::set_unrecorded(activation& target, bool is_unrecorded) {
@@ -191,14 +263,21 @@ void activation_table::respond(shard_id shard, const activation& source, entity_
 void activation_table::apply(storage_progress progress, time_point now) {
   for (const auto& key : progress.erased) {
     --counters_.states;
-    const auto& activations = shards_[shard_of(key, config_.shards)].activations;
+    const auto shard = shard_of(key, config_.shards);
+    const auto& activations = shards_[shard].activations;
     if (const auto found = activations.find(key); found != activations.end())
       set_unrecorded(*found->second, true);
+    else
+      unload_wakeup(shard, key, now);
+  }
+  for (const auto& key : progress.discarded) {
+    wakeups_.reload({shard_of(key, config_.shards), key});
+    poller_.rescan();
   }
   for (const auto& key : progress.fenced) {
     const auto target = find(key);
     target->is_fenced = true;
-    passivate(target, true, now);
+    passivate(target, phase::stopping, now);
   }
   for (auto& item : progress.loaded) {
     const auto& key = item.first;
@@ -250,8 +329,8 @@ activation_table::create(shard_id shard, const std::string& key, time_point now)
     free_indexes_.pop_back();
   }
   auto& loading = list_of(phase::loading);
-  const auto target =
-      loading.insert(loading.end(), {key, phase::loading, false, false, index, now + config_.wait});
+  const auto target = loading.insert(
+      loading.end(), {key, phase::loading, false, false, false, index, now + config_.wait});
   shards_[shard].activations.emplace(target->key, target);
   const auto* known = placement_.find_state(shard, key);
   set_unrecorded(*target, known == nullptr);
@@ -267,26 +346,49 @@ void activation_table::make_room(shard_id shard, time_point now) {
   if (!std::exchange(shards_[shard].is_crowded, true))
     crowded_.push_back(shard);
   if (!list_of(phase::active).empty()
-      && list_of(phase::passivating).size() + list_of(phase::terminated).size()
+      && list_of(phase::evicting).size() + list_of(phase::terminated).size()
              <= config_.running_max / share)
-    passivate(list_of(phase::active).begin(), false, now);
+    passivate(list_of(phase::active).begin(), phase::evicting, now);
 }
 
 void activation_table::start(activation_list::iterator target, std::string state, time_point now) {
   assert(target->is == phase::loading);
   enter(target, phase::active, now + config_.idle);
-  actions_.emplace_back(entity_action::activate{target->key, std::move(state), target->index});
+  const wakeup_schedule::entity id{shard_of(target->key, config_.shards), target->key};
+  const bool was_subscribed = wakeups_.stored(id) < first_reminder_time;
+  wakeups_.record(id, wake_times_of(state));
+  actions_.emplace_back(
+      entity_action::activate{target->key, std::move(state), target->index, was_subscribed});
+  if (target->wants_wake)
+    wake(target, now);
 }
 
-/// The activation gets half of the time that messages wait for its successor.
-void activation_table::passivate(activation_list::iterator target, bool at_once, time_point now) {
-  if (target->is != phase::active && (target->is != phase::passivating || !at_once))
+void activation_table::passivate(activation_list::iterator target, phase next, time_point now) {
+  if (target->is == phase::loading || target->is >= next)
     return;
+  auto mode = passivation_mode::drain;
+  duration limit{};
+  if (next == phase::idling) {
+    mode = passivation_mode::if_idle;
+  } else if (next == phase::evicting) {
+    limit = config_.wait / 2; // Half of the time that messages wait for its place.
+  } else if (next == phase::draining) {
+    limit = config_.wait / 10; // The other entities of its shard wait for it.
+  } else if (next == phase::finishing) {
+    limit = config_.handoff_timeout;
+    if (placement_.heir(shard_of(target->key, config_.shards)) != nullptr)
+      mode = passivation_mode::finish;
+  } else {
+    mode = passivation_mode::at_once;
+  }
+  const bool is_forgotten = next <= phase::evicting
+                            || (target->is == phase::evicting && !target->is_fenced
+                                && placement_.is_running(shard_of(target->key, config_.shards)));
   constexpr std::chrono::milliseconds mailbox_time{20};
-  enter(target, at_once ? phase::stopping : phase::passivating,
-        std::min<time_point>(now + config_.wait / 2,
-                             std::max<time_point>(hurry_at_, now + mailbox_time)));
-  actions_.emplace_back(entity_action::passivate{target->key, at_once, target->index});
+  enter(target, next,
+        std::min<time_point>(now + limit, std::max<time_point>(hurry_at_, now + mailbox_time)));
+  if (next != phase::finishing || mode == passivation_mode::finish)
+    actions_.emplace_back(entity_action::passivate{target->key, mode, is_forgotten, target->index});
 }
 
 bool activation_table::cancel_passivation(const std::string& key, time_point now) {
@@ -304,8 +406,9 @@ bool activation_table::cancel_passivation(const std::string& key, time_point now
 void activation_table::hurry_at(time_point when) {
   hurry_at_ = when;
   next_expiry_ = std::min(next_expiry_, when);
-  for (auto& target : list_of(phase::passivating))
-    target.deadline = std::min(target.deadline, when);
+  for (const auto timed : {phase::evicting, phase::draining, phase::finishing})
+    for (auto& target : list_of(timed))
+      target.deadline = std::min(target.deadline, when);
 }
 
 void activation_table::terminated(const std::string& key) {
@@ -320,12 +423,12 @@ void activation_table::reaped(const std::string& key, std::vector<entity_message
   const auto shard = shard_of(key, config_.shards);
   assert(find(key)->is == phase::terminated);
   const auto later_messages = shards_[shard].messages.begin();
-  for (auto& message : unread)
-    if (placement_.is_running(shard))
-      buffer(shard, later_messages, std::move(message), now);
-    else // Its origin may have sent later messages to the next owner.
-      reject(std::move(message),
-             {errc::already_stopped, "the entity was passivated for its migration"});
+  for (auto& message : unread) {
+    // Its origin may have recalled later messages already, so it must stay with the shard.
+    message.header.origin = 0;
+    message.header.number = placement_.content(shard).version.epoch;
+    buffer(shard, later_messages, std::move(message), now);
+  }
   remove(find(key), now);
 }
 
@@ -335,6 +438,8 @@ void activation_table::remove(activation_list::iterator target, time_point now) 
     storage_.deactivate(shard, target->key, now);
   set_unrecorded(*target, false);
   shards_[shard].activations.erase(target->key);
+  wakeups_.deactivated({shard, target->key});
+  unload_wakeup(shard, target->key, now);
   free_indexes_.push_back(target->index);
   list_of(target->is).erase(target);
   while (!crowded_.empty() && size() < config_.running_max) {
@@ -351,35 +456,49 @@ void activation_table::remove(activation_list::iterator target, time_point now) 
 
 // -- shards ---------------------------------------------------------------------------------------
 
-void activation_table::update_shard(shard_id shard, time_point now) {
+bool activation_table::update_shard(shard_id shard, time_point now) {
   auto& entry = shards_[shard];
   const bool is_draining = placement_.is_draining(shard);
   if (!is_draining && !placement_.is_running(shard))
-    return;
-  if (!std::exchange(entry.is_local, true)) {
-    counters_.states += placement_.content(shard).states.size();
-    if (config_.has_store())
-      storage_.adopt(shard, now);
-  }
+    return false;
+  const bool is_new_phase = !entry.is_local || (is_draining && entry.draining_since == never);
+  if (!std::exchange(entry.is_local, true))
+    adopt(shard, now);
   if (!is_draining) {
     replication_.release(shard, now);
-    return deliver_buffered(shard, now);
+    deliver_buffered(shard, now);
+    return is_new_phase;
   }
   const bool is_revoked = placement_.is_revoked(shard);
   if (config_.has_store()
       && (entry.draining_since == never || is_revoked || !placement_.has_hosts()))
     storage_.flush(shard, now);
   entry.draining_since = std::min(entry.draining_since, now);
+  wakeups_.release(shard);
+  poller_.release(shard);
   expire_responses(shard, now);
   std::vector<activation_list::iterator> loading;
   for (const auto& [key, target] : entry.activations) {
-    passivate(target, is_revoked, now);
+    passivate(target, is_revoked ? phase::stopping : phase::draining, now);
     if (target->is == phase::loading)
       loading.push_back(target);
   }
   for (const auto target : loading)
     remove(target, now);
   try_handoff(shard, now);
+  return is_new_phase;
+}
+
+void activation_table::adopt(shard_id shard, time_point now) {
+  const auto& states = placement_.content(shard).states;
+  counters_.states += states.size();
+  if (config_.has_store())
+    storage_.adopt(shard, now);
+  adopt_inherited(shard);
+  for (const auto& [key, state] : states)
+    if (const auto times = wake_times_of(state.bytes); times.stored() != no_wake)
+      wakeups_.adopt({shard, key}, times);
+  poller_.adopt(shard);
 }
 
 void activation_table::try_handoff(shard_id shard, time_point now) {
@@ -398,6 +517,8 @@ void activation_table::try_handoff(shard_id shard, time_point now) {
     return placement_.prioritize(shard);
   if (config_.has_store())
     storage_.release(shard);
+  pass_on_inherited(shard);
+  actions_.emplace_back(entity_action::release_shard{shard, placement_.is_revoked(shard)});
   entry.is_local = false;
   entry.draining_since = never;
   entry.activations.rehash(0);
@@ -411,10 +532,16 @@ void activation_table::tick(time_point now) {
   const auto is_due = [&](phase which) {
     return !list_of(which).empty() && list_of(which).front().deadline <= now;
   };
-  while (is_due(phase::active))
-    passivate(list_of(phase::active).begin(), false, now);
-  while (is_due(phase::passivating))
-    passivate(list_of(phase::passivating).begin(), true, now);
+  const auto advance = [&](phase from, phase to) {
+    while (is_due(from))
+      passivate(list_of(from).begin(), to, now);
+  };
+  last_tick_ = now;
+  wake_due_entities(now);
+  advance(phase::active, phase::idling);
+  advance(phase::evicting, phase::stopping);
+  advance(phase::draining, now >= hurry_at_ ? phase::stopping : phase::finishing);
+  advance(phase::finishing, phase::stopping);
   if (now >= next_expiry_)
     expire(now);
   while (is_due(phase::loading)) // Messages that still wait start another load.
@@ -433,17 +560,31 @@ void activation_table::expire(time_point now) {
   next_expiry_ = std::max<time_point>(next_expiry_, now + scan_interval);
 }
 
+/// A rebalance waits for a busy entity. Meanwhile requests fail, because their senders can repeat
+/// them. Other messages would be lost.
+bool activation_table::may_wait_longer(shard_id shard, const buffered_message& entry) const {
+  if (entry.is_extended || placement_.is_running(shard))
+    return false;
+  const bool is_inherited = entry.message.header.is_inherited();
+  return placement_.is_wanted(shard) ? is_inherited || !entry.message.payload->is_request()
+                                     : is_inherited && placement_.is_draining(shard);
+}
+
 time_point activation_table::expire_messages(shard_id shard, time_point now) {
   auto next = never;
   const auto& activations = shards_[shard].activations;
   counters_.messages -= shards_[shard].messages.remove_if([&](buffered_message& entry) {
+    if (entry.deadline <= now && may_wait_longer(shard, entry)) {
+      entry.is_extended = true;
+      entry.deadline += config_.handoff_timeout;
+    }
     if (entry.deadline > now) {
       next = std::min(next, entry.deadline);
       return false;
     }
     const auto found = activations.find(entry.message.header.key);
     std::string reason = "the entity has not migrated in time: a member does not respond, or an "
-                         "entity does not terminate";
+                         "entity of its shard is still busy";
     if (found != activations.end() && found->second->is == phase::loading)
       reason = "the entity was not loaded in time: " + storage_.delay_cause();
     else if (placement_.is_running(shard))
@@ -463,8 +604,9 @@ time_point activation_table::expire_responses(shard_id shard, time_point now) {
 }
 
 time_point activation_table::next_deadline() const {
-  auto next = next_expiry_;
-  for (const auto timed : {phase::loading, phase::active, phase::passivating})
+  auto next = std::min(next_expiry_, next_wakeup());
+  for (const auto timed :
+       {phase::loading, phase::active, phase::evicting, phase::draining, phase::finishing})
     if (const auto& list = lists_[static_cast<std::size_t>(timed)]; !list.empty())
       next = std::min(next, list.front().deadline);
   return next;
@@ -474,11 +616,37 @@ std::size_t activation_table::buffered() const {
   return counters_.messages + replication_.buffered_responses() + storage_.buffered_responses();
 }
 
+local_keys activation_table::list_keys(shard_id first, const std::optional<std::string>& after,
+                                       std::size_t limit) const {
+  local_keys result;
+  for (std::size_t index = 0; index < shards_.size(); ++index) {
+    const auto shard = static_cast<shard_id>(index);
+    result.shards[shard] = shards_[shard].is_local && !placement_.is_revoked(shard);
+    if (!result.shards[shard] || shard < first || result.keys.size() >= limit)
+      continue;
+    std::vector<std::string_view> keys;
+    for (const auto& [key, state] : placement_.content(shard).states)
+      if (!state.bytes.empty())
+        keys.emplace_back(key);
+    for (const auto& [key, target] : shards_[shard].activations)
+      if (target->is_unrecorded && !config_.has_store() && target->is != phase::terminated)
+        keys.push_back(key);
+    std::ranges::sort(keys);
+    for (const auto key : keys)
+      if ((shard > first || !after || key > *after) && result.keys.size() < limit)
+        result.keys.emplace_back(key);
+  }
+  return result;
+}
+
 void activation_table::add_to(entity_stats& stats) const {
   stats.running = size();
   stats.states = counters_.states;
   stats.waiting += buffered();
   stats.refused = counters_.rejected;
+  stats.unsaved = config_.has_store() ? counters_.states : 0;
+  stats.overdue_reminders = wakeups_.overdue(wall(last_tick_));
+  stats.problem = poller_.problem();
 }
 
 } // namespace caf_gossip

@@ -29,6 +29,21 @@ struct entity_census {
   std::string problem;
   /// It has run slots since a partition has last stopped it. A newcomer has not.
   bool has_run = false;
+  /// Changed states that the store does not have yet.
+  std::uint64_t unsaved = 0;
+  /// Entities whose state this host has failed to read.
+  std::uint64_t unreadable = 0;
+  /// Entities with a reminder that is more than 5 s late.
+  std::uint64_t overdue_reminders = 0;
+  /// Migrating shards, if none has finished for longer than `wait`.
+  std::uint64_t stalled_shards = 0;
+  /// Messages that reached an activation too late, and responses that it could not wait for.
+  std::uint64_t dropped = 0;
+  /// Since the start of the process.
+  std::uint64_t store_conflicts = 0;
+  std::uint64_t store_failures = 0;
+  /// About the longest call of the store in the last 10 s; 0 below one second.
+  std::uint64_t store_delay_ms = 0;
 
   friend bool operator==(const entity_census&, const entity_census&) = default;
 };

@@ -30,6 +30,17 @@ enum class loss_cause : std::uint8_t {
   write_conflict,
 };
 
+enum class passivation_mode : std::uint8_t {
+  /// Only if it has nothing to do, and has had no message of its own. Otherwise it calls
+  /// `cancel_passivation`.
+  if_idle,
+  /// After its mailbox, and the responses to its requests.
+  drain,
+  /// After the responses to its requests. It leaves the delivered messages unread.
+  finish,
+  at_once,
+};
+
 namespace entity_action {
 
 struct send_control {
@@ -60,6 +71,8 @@ struct activate {
   std::string key;
   std::string state;
   activation_index index = 0;
+  /// An earlier record that this member knew of may have had subscriptions.
+  bool was_subscribed = false;
 };
 
 struct deliver {
@@ -67,11 +80,29 @@ struct deliver {
   activation_index index = 0;
 };
 
-/// The activation is to terminate, after its pending work unless `at_once`.
+/// The activation is to run, and to fire the reminders that are due at `now`.
+struct wake {
+  std::string key;
+  wake_time now = 0;
+  /// For `due_reminder`.
+  unsigned attempt = 0;
+  activation_index index = 0;
+};
+
+/// The activation is to terminate. A later action may ask for a faster mode.
 struct passivate {
   std::string key;
-  bool at_once = false;
+  passivation_mode mode = passivation_mode::drain;
+  /// It is not reactivated: it has been idle, or its place is needed.
+  bool is_forgotten = false;
   activation_index index = 0;
+};
+
+/// A shard no longer runs here. Comes before its grant.
+struct release_shard {
+  shard_id shard = 0;
+  /// Another member may already run it.
+  bool is_revoked = false;
 };
 
 /// Follows the last `deliver` for a terminated activation. Call `reaped`.
@@ -102,6 +133,11 @@ struct write {
   bool is_final = false;
 };
 
+/// Call `polled`. The query is too large for this variant.
+struct poll {
+  std::shared_ptr<const wakeup_query> query;
+};
+
 /// Call `unfenced`.
 struct unfence {
   std::vector<shard_id> shards;
@@ -125,8 +161,9 @@ struct report_side {
   bool may_run = false;
 };
 
-using any = std::variant<send_control, forward, recall, reject, activate, deliver, passivate, reap,
-                         respond, load, check, write, unfence, report_loss, warn, report_side>;
+using any = std::variant<send_control, forward, recall, reject, activate, deliver, wake, passivate,
+                         release_shard, reap, respond, load, check, write, poll, unfence,
+                         report_loss, warn, report_side>;
 
 } // namespace entity_action
 

@@ -20,6 +20,7 @@ enum class store_kind : std::uint8_t { none = 0, unconditional = 1, conditional 
 struct entity_config {
   duration idle = std::chrono::minutes{2};
   duration wait = std::chrono::seconds{5};
+  duration handoff_timeout = std::chrono::minutes{1};
   /// Must be 0 in write-through mode.
   std::size_t replicas = 0;
   bool wait_for_replicas = true;
@@ -29,6 +30,8 @@ struct entity_config {
   /// The delay of write-behind. Nothing selects write-through, which needs a conditional store.
   std::optional<duration> save_after{};
   bool stale_reads = false;
+  bool remember = false;
+  std::size_t checked_bytes_max = std::numeric_limits<std::size_t>::max();
   std::size_t running_max = 100'000;
   std::size_t states_max = 10'000'000;
   /// Messages buffered at their origin; and messages and responses buffered at an owner.
@@ -43,6 +46,11 @@ struct entity_config {
   [[nodiscard]] bool waits_for_replicas() const { return replicas > 0 && wait_for_replicas; }
   /// Does the core need each change and each response of an activation?
   [[nodiscard]] bool tracks_changes() const { return has_store() || replicas > 0; }
+  /// Returns "STORE has failed: CAUSE", and names the store only once.
+  [[nodiscard]] std::string store_failure(const std::string& cause) const {
+    const auto name = store_name + ": ";
+    return store_name + " has failed: " + cause.substr(cause.starts_with(name) ? name.size() : 0);
+  }
 };
 
 } // namespace caf_gossip

@@ -1,6 +1,7 @@
 #include "caf_gossip/entities/entity_core.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <chrono>
 
 namespace caf_gossip {
@@ -30,11 +31,14 @@ entity_core::entity_core(entity_config config, partition_policy in_partition, st
       storage_(config_, placement_, actions_),
       table_(config_, placement_, storage_, actions_, seed),
       router_(seed, config_, placement_, table_, actions_),
-      partition_rule_(in_partition) {}
+      partition_rule_(in_partition) {
+  assert(seed != 0);
+}
 
 // -- members --------------------------------------------------------------------------------------
 
 void entity_core::set_view(const entity_view& view, time_point now) {
+  table_.set_clock(view.wall_offset);
   const auto& membership = *view.membership;
   const member_ref self{membership.self.id, membership.self.incarnation, {}};
   standing next{std::nullopt, view.living(), {}, standing_.may_run};
@@ -67,6 +71,8 @@ void entity_core::set_view(const entity_view& view, time_point now) {
     actions_.emplace_back(entity_action::report_side{standing_.may_run});
   if (previous.may_run != standing_.may_run || previous.living != standing_.living)
     placement_.set_members(standing_.living, standing_.self, standing_.may_run);
+  table_.rescan();
+  last_progress_ = now;
   router_.set_members(standing_.self, standing_.present, now);
   settle(now);
 }
@@ -179,6 +185,11 @@ void entity_core::unfenced(const expected<void>& result, time_point now) {
   settle(now);
 }
 
+void entity_core::polled(const expected<std::vector<wakeup>>& rows, time_point now) {
+  table_.polled(rows, now);
+  settle(now);
+}
+
 // -- time and queries -----------------------------------------------------------------------------
 
 void entity_core::tick(time_point now) {
@@ -190,10 +201,14 @@ void entity_core::tick(time_point now) {
 
 void entity_core::settle(time_point now) {
   for (auto shards = placement_.proceed(now); !shards.empty(); shards = placement_.proceed(now))
-    for (const auto shard : shards)
-      table_.update_shard(shard, now);
+    for (const auto shard : shards) {
+      if (table_.update_shard(shard, now))
+        last_progress_ = now;
+    }
+  last_input_ = now;
   storage_.unfence(placement_.take_unfence_requests());
   storage_.dispatch(now);
+  table_.poll(now);
 }
 
 time_point entity_core::next_deadline() const {
@@ -217,7 +232,11 @@ entity_stats entity_core::stats() const {
   placement_.add_to(result);
   table_.add_to(result);
   result.has_run = standing_.may_run && (has_run_ || placement_.runs_any());
-  result.problem = standing_.may_run ? storage_.problem() : stopped_error().text;
+  if (last_input_ > last_progress_ + config_.wait)
+    result.stalled_shards = result.coming.size() + result.going.size();
+  if (auto problem = standing_.may_run ? storage_.problem() : stopped_error().text;
+      !problem.empty())
+    result.problem = std::move(problem);
   return result;
 }
 

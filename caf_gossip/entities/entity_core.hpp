@@ -41,6 +41,8 @@ struct entity_view {
   bool is_joined = false;
   /// What the hosts report of themselves. Only a core that `is_stopped` reads it.
   std::vector<entity_stats> hosts{};
+  /// The time of day minus the monotonic time.
+  duration wall_offset{};
 
   /// Returns the reachable members that are alive and not leaving.
   [[nodiscard]] std::vector<placement_member> living() const;
@@ -48,7 +50,7 @@ struct entity_view {
 
 class entity_core {
 public:
-  /// No other process has the same `seed`.
+  /// No other process has the same `seed`, which is not 0.
   entity_core(entity_config config, partition_policy in_partition, std::uint64_t seed);
   entity_core(const entity_core&) = delete;
   entity_core& operator=(const entity_core&) = delete;
@@ -89,7 +91,12 @@ public:
   /// responses until all changes so far are as durable as the settings demand.
   void finish_turn(const std::string& key, std::optional<std::string> state,
                    std::vector<entity_response> responses, time_point now);
-  /// The activation cannot give up its state. Returns false if it has to terminate all the same.
+  /// Could the shard still migrate if the entity's record had this many bytes?
+  [[nodiscard]] bool fits_into_shard(const std::string& key, std::size_t bytes) {
+    return table_.fits_into_shard(key, bytes);
+  }
+  /// The activation is not idle, or cannot give up its state. Returns false if it has to terminate
+  /// all the same.
   [[nodiscard]] bool cancel_passivation(const std::string& key, time_point now);
   /// A `reap` action follows.
   void terminated(const std::string& key) { table_.terminated(key); }
@@ -102,6 +109,7 @@ public:
   void checked(const expected<std::vector<write_tag>>& tags, time_point now);
   void written(const std::vector<write_result>& results, time_point now);
   void unfenced(const expected<void>& result, time_point now);
+  void polled(const expected<std::vector<wakeup>>& rows, time_point now);
 
   // -- time, actions and queries ------------------------------------------------------------------
 
@@ -118,6 +126,12 @@ public:
   [[nodiscard]] bool is_stopped() const { return !standing_.may_run; }
   /// Waiting longer would not help a leaving node to lose less.
   [[nodiscard]] bool is_empty() const;
+  /// Returns up to `limit` ids from the shard `first` on, and in that shard from `after` on. With a
+  /// store these are only the ids with unsaved states.
+  [[nodiscard]] local_keys list_keys(shard_id first, const std::optional<std::string>& after,
+                                     std::size_t limit) const {
+    return table_.list_keys(first, after, limit);
+  }
   [[nodiscard]] entity_stats stats() const;
 
 private:
@@ -149,6 +163,9 @@ private:
   /// Since then the partition rule has let this side run.
   time_point allowed_since_ = never;
   time_point next_poll_ = never;
+  /// The last input, and the last one that has changed the view or the phase of a shard.
+  time_point last_input_{};
+  time_point last_progress_{};
 };
 
 } // namespace caf_gossip

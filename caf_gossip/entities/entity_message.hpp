@@ -14,6 +14,8 @@ namespace caf_gossip {
 class entity_payload {
 public:
   virtual ~entity_payload() = default;
+  /// Otherwise its sender does not learn when it is rejected.
+  [[nodiscard]] virtual bool is_request() const { return true; }
 };
 
 struct entity_header {
@@ -26,6 +28,10 @@ struct entity_header {
   std::int64_t deadline = 0;
   /// For the shell: another actor has delegated the message.
   bool may_be_seen = false;
+
+  /// An activation has terminated without reading the message, which now belongs to its shard. Such
+  /// a message has no origin, and `number` is the epoch of the shard that it was left in.
+  [[nodiscard]] bool is_inherited() const { return origin == 0 && number != 0; }
 };
 
 struct entity_message {

@@ -9,10 +9,14 @@ namespace caf_gossip {
 
 namespace {
 
-/// As the length of a container, the first five bytes make every reader of bare states fail.
-constexpr std::string_view record_magic{"\xff\xff\xff\xff\x7f\xc6gr"};
-/// The magic, the length of the header's body, and a checksum of that body.
-constexpr std::size_t record_prefix_bytes = record_magic.size() + 4 + 4;
+/// A record begins with a run of this byte, which is no valid length of a string or container. So a
+/// reader of bare states fails if its type has such a length within the run.
+constexpr char record_guard = '\xff';
+constexpr std::size_t record_guard_min = 4;
+/// The run of a record that must not be stripped grows with its state by up to this many bytes.
+constexpr std::size_t record_guard_extra_max = 256;
+/// Follows the run. Then come the length of the header's body, and a checksum of that body.
+constexpr std::string_view record_magic{"\x7f\xc6gr"};
 
 enum class header_format : std::uint8_t { plain = 0, full = 1 };
 
@@ -64,15 +68,21 @@ std::uint32_t header_checksum(std::string_view body) {
 
 /// Returns nothing for a bare state. The checksum tells a header from a state that begins alike.
 std::optional<std::string_view> header_body(std::string_view bytes) {
-  if (!bytes.starts_with(record_magic))
+  const auto run = std::min(bytes.find_first_not_of(record_guard), bytes.size());
+  header_reader reader{bytes.substr(run)};
+  if (run < record_guard_min || reader.take(record_magic.size()) != record_magic)
     return std::nullopt;
-  header_reader reader{bytes.substr(record_magic.size())};
   const auto length = reader.number<std::uint32_t>();
   const auto checksum = reader.number<std::uint32_t>();
   const auto body = reader.take(length);
   if (reader.has_failed() || body.empty() || checksum != header_checksum(body))
     return std::nullopt;
   return body;
+}
+
+/// `body` is a part of `bytes`.
+std::size_t header_size(std::string_view bytes, std::string_view body) {
+  return static_cast<std::size_t>(body.data() - bytes.data()) + body.size();
 }
 
 void append_full_header(std::string& bytes, const record_header& header) {
@@ -116,8 +126,10 @@ std::string encode_record(const record_header& header, std::string_view state) {
   if (!is_plain)
     append_full_header(body, header);
   std::string bytes;
-  bytes.reserve(record_prefix_bytes + body.size() + state.size());
-  bytes.append(record_magic);
+  const auto run =
+      record_guard_min + (is_plain ? 0 : std::min(state.size(), record_guard_extra_max));
+  bytes.reserve(run + record_magic.size() + 2 * sizeof(std::uint32_t) + body.size() + state.size());
+  bytes.append(run, record_guard).append(record_magic);
   append_number(bytes, static_cast<std::uint32_t>(body.size()));
   append_number(bytes, header_checksum(body));
   bytes.append(body).append(state);
@@ -127,7 +139,7 @@ std::string encode_record(const record_header& header, std::string_view state) {
 expected<entity_record> decode_record(std::string_view bytes) {
   entity_record record;
   const auto body = header_body(bytes);
-  record.state = bytes.substr(body ? record_prefix_bytes + body->size() : 0);
+  record.state = bytes.substr(body ? header_size(bytes, *body) : 0);
   if (!body)
     return record;
   header_reader reader{*body};
@@ -146,17 +158,19 @@ std::size_t plain_header_size(std::string_view bytes) {
   const auto body = header_body(bytes);
   if (!body || header_reader{*body}.number<header_format>() != header_format::plain)
     return 0;
-  const auto size = record_prefix_bytes + body->size();
+  const auto size = header_size(bytes, *body);
   return header_body(bytes.substr(size)) ? 0 : size;
 }
 
 wake_times wake_times_of(std::string_view bytes) {
-  header_reader reader{header_body(bytes).value_or("")};
+  const auto body = header_body(bytes).value_or("");
+  header_reader reader{body};
   if (reader.number<header_format>() != header_format::full)
     return {};
   (void)reader.number<std::uint64_t>();
   const auto flags = reader.number<std::uint8_t>();
-  return {reader.number<wake_time>(), flags != 0};
+  return {reader.number<wake_time>(), (flags & remembered_flag) != 0,
+          flags != 0 ? wake_on_adoption + header_checksum(body) : no_wake};
 }
 
 } // namespace caf_gossip

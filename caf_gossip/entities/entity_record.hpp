@@ -67,11 +67,14 @@ struct entity_record : record_header {
 struct wake_times {
   /// Of the earliest reminder.
   wake_time reminder = no_wake;
-  /// It is remembered or has subscriptions.
-  bool on_adoption = false;
+  bool is_remembered = false;
+  /// If it is remembered or has subscriptions: a checksum of the header, as a time before
+  /// `first_reminder_time`. So an owner can tell from the store's index that a record has changed.
+  wake_time adoption_mark = no_wake;
 
+  [[nodiscard]] bool on_adoption() const { return adoption_mark != no_wake; }
   /// The value of `store_write::wake_at`.
-  [[nodiscard]] wake_time stored() const { return on_adoption ? wake_on_adoption : reminder; }
+  [[nodiscard]] wake_time stored() const { return on_adoption() ? adoption_mark : reminder; }
 };
 
 /// Decodes no more than it needs.

@@ -1,6 +1,7 @@
 #include "caf_gossip/entities/shard_message.hpp"
 
 #include "caf_gossip/base/gossip/hashing.hpp"
+#include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 
 namespace caf_gossip {
@@ -17,25 +18,37 @@ state_lineage legacy_lineage(shard_version version, const std::string& bytes) {
           .is_acknowledged = true};
 }
 
-void add_legacy_lineages(entity_states& states) {
-  for (auto& [key, state] : states)
-    state.lineage = legacy_lineage(state.version, state.bytes);
+/// Calls `visit(version, bytes, lineage)`.
+template <class F>
+void for_each_state(shard_message& message, const F& visit) {
+  const auto visit_all = [&](entity_states& states) {
+    for (auto& [key, state] : states)
+      visit(state.version, state.bytes, state.lineage);
+  };
+  if (auto* grant = std::get_if<shard_grant>(&message)) {
+    for (auto& content : grant->contents)
+      visit_all(content.states);
+    for (auto& [shard, states] : grant->orphans)
+      visit_all(states);
+  } else if (auto* snapshots = std::get_if<shard_snapshots>(&message)) {
+    for (auto& content : snapshots->shards)
+      visit_all(content.states);
+  } else if (auto* change = std::get_if<shard_change>(&message); change && change->state) {
+    visit(change->version, *change->state, change->lineage);
+  }
 }
 
 } // namespace
 
+void strip_plain_headers(shard_message& message) {
+  for_each_state(message, [](shard_version, std::string& bytes, const state_lineage&) {
+    bytes.erase(0, plain_header_size(bytes));
+  });
+}
+
 void add_legacy_lineages(shard_message& message) {
-  if (auto* grant = std::get_if<shard_grant>(&message)) {
-    for (auto& content : grant->contents)
-      add_legacy_lineages(content.states);
-    for (auto& [shard, states] : grant->orphans)
-      add_legacy_lineages(states);
-  } else if (auto* snapshots = std::get_if<shard_snapshots>(&message)) {
-    for (auto& content : snapshots->shards)
-      add_legacy_lineages(content.states);
-  } else if (auto* change = std::get_if<shard_change>(&message); change && change->state) {
-    change->lineage = legacy_lineage(change->version, *change->state);
-  }
+  for_each_state(message, [](shard_version version, const std::string& bytes,
+                             state_lineage& lineage) { lineage = legacy_lineage(version, bytes); });
 }
 
 } // namespace caf_gossip

@@ -151,6 +151,9 @@ void for_each_extension(shard_message& message, const F& visit) {
   }
 }
 
+/// Removes the headers from plain records, so that a node of 7245f65 can read their states.
+void strip_plain_headers(shard_message& message);
+
 /// Gives a lineage to each state in a message without extensions. Such a state may replace only a
 /// row that was not written conditionally.
 void add_legacy_lineages(shard_message& message);

@@ -120,6 +120,12 @@ const member_ref* shard_placement::owner(shard_id shard) const {
   return view_.hosts.empty() ? nullptr : &view_.hosts[view_.owners[shard]].first;
 }
 
+const member_ref* shard_placement::heir(shard_id shard) const {
+  const auto* next = is_revoked(shard) ? nullptr : owner(shard);
+  const auto other = next == nullptr ? peers_.end() : peers_.find(next->id);
+  return other != peers_.end() && other->second.is_legacy ? nullptr : next;
+}
+
 shard_placement::peer* shard_placement::find_peer(const member_ref& member) {
   const auto found = peers_.find(member.id);
   return found != peers_.end() && found->second.member == member ? &found->second : nullptr;

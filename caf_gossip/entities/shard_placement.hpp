@@ -110,6 +110,10 @@ public:
 
   /// Returns the member that should own the shard; nullptr without hosts.
   [[nodiscard]] const member_ref* owner(shard_id shard) const;
+  /// Returns that owner if it can take inherited messages; otherwise nullptr.
+  [[nodiscard]] const member_ref* heir(shard_id shard) const;
+  /// Should this member own the shard?
+  [[nodiscard]] bool is_wanted(shard_id shard) const { return phases_.wanted[shard]; }
   [[nodiscard]] bool runs_any() const { return phases_.running.any(); }
   [[nodiscard]] bool has_hosts() const { return !view_.hosts.empty(); }
   [[nodiscard]] bool has_peers() const { return !peers_.empty(); }

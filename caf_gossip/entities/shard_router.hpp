@@ -1,10 +1,11 @@
 /// Sends this process's messages to the owners of their shards, in order.
 ///
-/// Messages are never forwarded a second time. A message is buffered where it arrives until its
-/// entity runs there. When another member should own the shard, this process recalls what the last
-/// owner still buffers, and holds new messages for that shard until the recall is acknowledged. So
-/// no message overtakes an earlier one of its sender, none is delivered twice, and a closed
-/// connection identifies the requests that will get no response.
+/// A message is buffered where it arrives until its entity runs there. Only the unread messages of
+/// a migrating activation are forwarded a second time, with their shard. When another member should
+/// own the shard, this process recalls what the last owner still buffers, and holds new messages
+/// for that shard until the recall is acknowledged. So no message overtakes an earlier one of its
+/// sender, none is delivered twice, and a closed connection identifies the requests that will get
+/// no response.
 ///
 /// Invariants: `recalling_` is a subset of `used_`, and each used shard has one destination.
 #pragma once

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cassert>
 
+#include "caf_gossip/entities/entity_record.hpp"
+
 namespace caf_gossip {
 
 namespace {
@@ -57,7 +59,7 @@ std::optional<std::string> storage_queue::activate(shard_id shard, const std::st
 
 void storage_queue::deactivate(shard_id shard, const std::string& key, time_point now) {
   auto& entry = entry_of(shard, key);
-  entry.second.is_active = entry.second.wants_load = false;
+  entry.second.is_active = entry.second.wants_load = entry.second.wants_check = false;
   reschedule(entry, now);
 }
 
@@ -88,6 +90,13 @@ void storage_queue::respond(shard_id shard, const std::string& key,
   reschedule(entry, now);
 }
 
+void storage_queue::verify(shard_id shard, const std::string& key, time_point now) {
+  auto& entry = entry_of(shard, key);
+  assert(entry.second.is_active && !entry.second.wants_load);
+  entry.second.wants_check = true;
+  reschedule(entry, now);
+}
+
 // -- rows -----------------------------------------------------------------------------------------
 
 void storage_queue::reschedule(row_entry& entry, time_point now) {
@@ -101,7 +110,7 @@ void storage_queue::reschedule(row_entry& entry, time_point now) {
   auto next = target.wants_load ? operation::load : operation::none;
   if (!is_saved && !target.has_conflict)
     next = operation::write;
-  else if (target.has_conflict || !target.responses.empty())
+  else if (target.has_conflict || target.wants_check || !target.responses.empty())
     next = operation::check;
   if (placement_.is_revoked(target.shard)) // The successor decides about these states.
     next = operation::none;
@@ -230,7 +239,7 @@ void storage_queue::write_finally(const std::vector<const entity_states*>& unsav
           found != shards_[shard].rows.end() && found->second.in_flight == operation::write;
       action.writes.push_back({key, state.bytes,
                                is_writing ? found->second.writing : state.lineage.stored,
-                               state.lineage.tag(), shard});
+                               state.lineage.tag(), shard, wake_times_of(state.bytes).stored()});
     }
   if (!action.writes.empty())
     actions_.emplace_back(std::move(action));
@@ -326,7 +335,12 @@ std::optional<store_write> storage_queue::next_write(row_entry& entry, time_poin
     target.position = rows.emplace(now + delay, &entry);
     return std::nullopt;
   }
-  store_write write{key, state->bytes, current.lineage.stored, state->lineage.tag(), target.shard};
+  store_write write{key,
+                    state->bytes,
+                    current.lineage.stored,
+                    state->lineage.tag(),
+                    target.shard,
+                    wake_times_of(state->bytes).stored()};
   begin_operation(entry, operation::write);
   target.writing = write.tag;
   if (state == &current) // Later changes set the time of the next write.
@@ -361,12 +375,10 @@ storage_progress storage_queue::finish_batch(operation kind, time_point now, con
 
 void storage_queue::record_error(operation kind, std::string text, time_point now) {
   auto& failed = queue_of(kind);
-  if (const auto name = config_.store_name + ": "; text.starts_with(name) && text != name)
-    text.erase(0, name.size()); // Every message names the store anyway.
   if (!text.empty() && failed.error.empty())
     actions_.emplace_back(entity_action::warn{
         (kind == operation::write ? "states stay in memory, because " : "entities wait, because ")
-        + config_.store_name + " has failed: " + text});
+        + config_.store_failure(text)});
   if (!text.empty() && config_.store == store_kind::conditional)
     failed.paused_until = now + store_retry;
   else if (!text.empty() && kind == operation::write)
@@ -408,6 +420,7 @@ void storage_queue::on_tag(row_entry& entry, write_tag tag, storage_progress& pr
   auto& [key, target] = entry;
   auto* state = placement_.find_state(target.shard, key);
   const bool had_conflict = std::exchange(target.has_conflict, false);
+  target.wants_check = false;
   if (!had_conflict && tag == target.stored)
     return release_responses(target, target.covered);
   if (had_conflict && state->lineage.descends_from(tag)) {
@@ -492,6 +505,7 @@ void storage_queue::discard(row_entry& entry, const error& failure, storage_prog
   release_responses(target, target.responses.size(), failure);
   target.write_due = never;
   target.staged = nullptr;
+  progress.discarded.push_back(key);
   if (placement_.find_state(target.shard, key) != nullptr) {
     placement_.erase_state(target.shard, key);
     progress.erased.push_back(key);
@@ -529,7 +543,7 @@ std::string storage_queue::problem() const {
     if (const auto& waiting = queues_[kind];
         !waiting.error.empty()
         && (!waiting.rows.empty() || batch_.kind == static_cast<operation>(kind)))
-      return config_.store_name + " has failed: " + waiting.error;
+      return config_.store_failure(waiting.error);
   return {};
 }
 

@@ -46,6 +46,8 @@ struct storage_progress {
   std::vector<std::pair<std::string, expected<std::string>>> loaded;
   /// Entities whose state was erased from memory, because it is saved or discarded.
   std::vector<std::string> erased;
+  /// Entities whose last record was dropped in favor of the store's.
+  std::vector<std::string> discarded;
   /// Entities whose activation has a state that the store will never accept.
   std::vector<std::string> fenced;
   /// Draining shards that may be ready for their handoff.
@@ -80,6 +82,8 @@ public:
   /// Buffers a response of an active entity until its changes so far are committed.
   void respond(shard_id shard, const std::string& key, std::unique_ptr<entity_payload> payload,
                time_point now);
+  /// Fences an active entity if another owner has changed its row.
+  void verify(shard_id shard, const std::string& key, time_point now);
 
   // -- shards -------------------------------------------------------------------------------------
 
@@ -138,6 +142,7 @@ private:
     shard_id shard = 0;
     bool is_active = false;
     bool wants_load = false;
+    bool wants_check = false;
     /// The last write had a conflict, and the row's tag has to be read.
     bool has_conflict = false;
     bool is_refused = false;

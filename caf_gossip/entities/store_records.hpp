@@ -44,8 +44,10 @@ using wake_time = std::int64_t;
 
 inline constexpr wake_time no_wake = std::numeric_limits<wake_time>::max();
 
-/// The entity has to be activated whenever its shard gets a new owner. All other times are later.
+/// The times from the first of these up to the second mean that the entity has to be activated
+/// whenever its shard gets a new owner. A store treats them like all others.
 inline constexpr wake_time wake_on_adoption = 0;
+inline constexpr wake_time first_reminder_time = wake_time{1} << 32U;
 
 /// A compare-and-set on the row of one entity.
 struct store_write {

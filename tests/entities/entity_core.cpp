@@ -236,18 +236,6 @@ BOOST_AUTO_TEST_CASE(confirms_a_read_with_the_replicas_unless_stale_reads_are_al
   }
 }
 
-BOOST_AUTO_TEST_CASE(hurries_an_entity_that_holds_up_its_move) {
-  show("ab", "ab", "a");
-  send('a', "anna", "1");
-  are_slow = true;
-  show("ab", "ab", "b");
-  send('a', "anna", "2");
-  pass(cfg.wait / 2 - 25ms);
-  BOOST_TEST(response.empty());
-  pass(25ms);
-  BOOST_TEST(response == "12");
-}
-
 BOOST_AUTO_TEST_CASE(ends_the_entity_that_was_idle_longest_to_make_room) {
   cfg.running_max = 2;
   cfg.states_max = 3;

@@ -151,6 +151,7 @@ BOOST_AUTO_TEST_CASE(bounds_what_waits_while_the_store_is_down_and_names_the_sto
   BOOST_TEST(core('a').stats().running == 1U, "the load is cancelled");
   is_store_down = false;
   pass(200ms);
+  pass(wakeup_poller::interval);
   BOOST_TEST(core('a').stats().problem.empty());
   send('a', "bert", "3");
   BOOST_TEST(response == "3");

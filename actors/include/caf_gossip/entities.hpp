@@ -5,6 +5,7 @@
 #include <concepts>
 #include <functional>
 #include <memory>
+#include <string>
 #include <type_traits>
 #include <utility>
 
@@ -43,6 +44,7 @@ public:
   virtual void prepare_load() {}
   /// See `entity_home`.
   [[nodiscard]] virtual caf::strong_actor_ptr durability_barrier() { return nullptr; }
+  [[nodiscard]] virtual entity_home* home() { return nullptr; }
 };
 
 /// What an entity needs of its node.
@@ -58,6 +60,14 @@ public:
   [[nodiscard]] virtual caf::strong_actor_ptr durability_barrier(caf::actor_system&) {
     return nullptr;
   }
+  /// Returns the handle of all entities of this type; nothing once the node has terminated.
+  [[nodiscard]] virtual caf::strong_actor_ptr type_handle() const { return nullptr; }
+  /// Changes the entity's record with the present turn.
+  virtual expected<void> set_subscribed(const std::string& /*topic*/, bool /*is_subscribed*/) {
+    return fail(errc::invalid_state, "this entity cannot have subscriptions");
+  }
+  /// A message has come for an activation that has terminated.
+  virtual void missed(const caf::mailbox_element&) {}
 };
 
 /// `Actor` is a `caf::stateful_actor`.
@@ -69,6 +79,13 @@ public:
 
   caf::invoke_message_result consume(caf::mailbox_element& what) override {
     return home_->consume(*this, what);
+  }
+
+  using Actor::enqueue;
+  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
+    if (this->getf(caf::abstract_actor::is_cleaned_up_flag))
+      home_->missed(*element);
+    Actor::enqueue(std::move(element), host);
   }
 
   bool cleanup(caf::error&& why, caf::execution_unit* host) override {
@@ -100,6 +117,7 @@ private:
     if constexpr (portable_state<std::remove_reference_t<decltype(Actor::state)>>)
       bit_vector_reset{}(this->state);
   }
+  entity_home* home() override { return home_.get(); }
   caf::strong_actor_ptr durability_barrier() override {
     return home_->durability_barrier(this->system());
   }

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <limits>
 #include <map>
@@ -56,6 +57,14 @@ struct entity_options {
   /// A response that follows no change is sent without asking the store or the replicas whether
   /// this node still owns the entity. That is faster, but may be stale after a partition or pause.
   bool stale_reads = false;
+  /// An entity that is active when it migrates, or when its host crashes, is reactivated on its new
+  /// owner. One that was passivated for being idle is not.
+  bool remember = false;
+  /// A rebalance waits at most this long for an entity that awaits responses.
+  std::chrono::milliseconds handoff_timeout{std::chrono::minutes{1}};
+  /// Without a store and replicas, a larger state is not serialized after each message, but only
+  /// for its passivation. That is faster, but a failure then rolls back more than one message.
+  std::size_t checked_bytes_max = std::numeric_limits<std::size_t>::max();
 };
 
 /// The last message of an entity that moves or is idle, if it has a handler for it. Where the state
@@ -100,6 +109,10 @@ struct entity_kind_type {
   std::string key_type{};
   /// Prints an identity that is given as bytes.
   std::string (*print_key)(const std::string&) = nullptr;
+  /// The state is portable, but what the handler of `entity_ends` returns takes its place.
+  bool may_use_last_message = false;
+  /// For reports of states that cannot be read.
+  std::uint32_t state_version = 0;
 };
 
 [[nodiscard]] std::string

@@ -241,10 +241,35 @@ BOOST_AUTO_TEST_CASE(fail_at_once_and_roll_back_if_their_state_cannot_be_written
   kill(world, listener);
 }
 
-BOOST_AUTO_TEST_CASE(stay_active_with_a_large_state_that_cannot_be_written) {
+BOOST_AUTO_TEST_CASE(check_a_large_state_after_each_message_too) {
   counting_actor role;
   auto listener = role.in(*nodes[0]);
-  host(0, {.idle = 1s});
+  host(0, {});
+  const auto events = nodes[0]->subscribed();
+  BOOST_TEST(ask(0, "anna", caf::add_atom::value, 600'000).value() == 1);
+  BOOST_TEST(has_logged(events, "checked_bytes_max"));
+  BOOST_TEST(ask(0, "anna", 4).value() == 5);
+  BOOST_TEST(mentions(ask(0, "anna", caf::join_atom::value, listener).text(), "actor handle"));
+  BOOST_TEST(ask(0, "anna", 0).value() == 5);
+  std::string neighbor = "0";
+  const auto shard = [](const std::string& id) {
+    const auto key = to_bytes(id).value();
+    return shard_of(std::string(key.begin(), key.end()), shard_count);
+  };
+  while (shard(neighbor) != shard("anna"))
+    neighbor = std::to_string(std::stoi(neighbor) + 1);
+  BOOST_TEST(
+      mentions(ask(0, neighbor, caf::add_atom::value, 600'000).text(), "its shard together"));
+  BOOST_TEST(ask(0, "anna", caf::add_atom::value, 0).value() == 6);
+  BOOST_TEST(ask(0, neighbor, caf::add_atom::value, 600'000).value() == 1);
+  BOOST_TEST(events.told<entity_states_lost>().empty());
+  kill(world, listener);
+}
+
+BOOST_AUTO_TEST_CASE(stay_active_with_an_unchecked_state_that_cannot_be_written) {
+  counting_actor role;
+  auto listener = role.in(*nodes[0]);
+  host(0, {.idle = 1s, .checked_bytes_max = 1024});
   const auto events = nodes[0]->subscribed();
   BOOST_TEST(ask(0, "anna", caf::add_atom::value, 2000).value() == 1);
   BOOST_TEST(ask(0, "anna", caf::join_atom::value, listener).value() == 2);

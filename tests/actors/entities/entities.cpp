@@ -441,11 +441,12 @@ BOOST_AUTO_TEST_CASE(let_others_answer_for_them) {
 BOOST_AUTO_TEST_CASE(that_wait_in_vain_end_with_their_state_and_fail_the_request) {
   counting_actor silent;
   auto other = silent.in(*nodes[0]);
-  run_on(0, {.idle = 1s});
+  run_on(0, {.running_max = 1});
   world.advance(1s);
   BOOST_TEST(add(0, "anna", 7) == 7);
   const auto asked = nodes[0]->ask<int>(users[0], std::string{"anna"}, other);
-  world.advance(3s);
+  caf::anon_send(users[0], "bert", 1); // It needs the place.
+  world.advance(2s);
   BOOST_TEST(!asked.arrived());
   world.advance(1s);
   BOOST_TEST(asked.text().find("has got the request") != std::string::npos);

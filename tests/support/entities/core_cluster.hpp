@@ -16,6 +16,9 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/entities/entity_core.hpp"
+#include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/reminder_rules.hpp"
+#include "simulator/wakeup_index.hpp"
 #include "tests/support/membership/seen_roster.hpp"
 
 namespace caf_gossip::test {
@@ -24,11 +27,14 @@ using namespace std::chrono_literals;
 
 struct text_payload final : entity_payload {
   explicit text_payload(std::string content) : text(std::move(content)) {}
+  /// A text that begins with '-' is a one-way message.
+  [[nodiscard]] bool is_request() const override { return !text.starts_with('-'); }
   std::string text;
 };
 
 /// An entity appends each message to its state, and responds with the state. An empty message only
 /// reads, "quit" deletes, and a message that ends in '!' responds through a durability barrier.
+/// "@N" sets a reminder that appends '*' in N ms, and "remember" and "subscribe" change the record.
 struct core_cluster {
   core_cluster() { cfg.shards = 16; }
 
@@ -41,6 +47,7 @@ struct core_cluster {
       for (const char member : members)
         view.reachable.push_back(
             {lettered(member), hosts.find(member) != std::string::npos, legacy.contains(member)});
+      view.wall_offset = wall_offset;
       core(name).set_view(view, now);
     }
     run();
@@ -86,6 +93,11 @@ struct core_cluster {
     run();
   }
 
+  [[nodiscard]] wake_time wall() const {
+    return std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch() + wall_offset)
+        .count();
+  }
+
   template <class Message>
   void lose() {
     is_lost = [](const shard_message& message) { return std::holds_alternative<Message>(message); };
@@ -93,13 +105,21 @@ struct core_cluster {
 
   entity_config cfg;
   time_point now{1h};
+  duration wall_offset = std::chrono::years{50};
   std::map<char, caf_gossip::entity_core> cores;
   /// Their control messages have no extensions.
   std::set<char> legacy;
   std::function<bool(const shard_message&)> is_lost;
-  /// Activations terminate only when they are hurried.
-  bool are_slow = false;
+  /// Activations ignore passivations in a slower mode.
+  passivation_mode slowest_passivation = passivation_mode::if_idle;
+  /// The activations of these members read no message.
+  std::set<char> blocked;
+  std::map<std::string, std::vector<entity_message>> mailboxes;
+  /// Reminders stay due.
+  bool ignores_wakeups = false;
+  std::vector<entity_action::wake> wakeups;
   std::map<char, std::map<std::string, std::string>> running;
+  std::map<char, std::map<std::string, record_header>> headers;
   std::map<char, std::map<activation_index, std::string>> indexes;
 
   std::map<std::string, stored_state> store;
@@ -113,6 +133,7 @@ struct core_cluster {
   std::vector<std::size_t> write_batches;
   std::size_t loads = 0;
   std::size_t checks = 0;
+  std::size_t polled_rows = 0;
   std::map<char, std::set<shard_id>> unfenced;
 
   /// The last one; "?" for a failure.
@@ -150,26 +171,52 @@ private:
     last_error = action.reason.text;
   }
   void execute(char at, entity_action::activate& action) {
-    running[at][action.key] = action.state;
+    const auto record = decode_record(action.state).value();
+    running[at][action.key] = record.state;
+    headers[at][action.key] = record;
     indexes[at][action.index] = action.key;
   }
   void execute(char at, entity_action::deliver& action) {
     const auto& key = action.message.header.key;
     BOOST_TEST(indexes[at][action.index] == key);
+    if (blocked.contains(at))
+      return mailboxes[key].push_back(std::move(action.message));
     const auto& text = static_cast<text_payload&>(*action.message.payload).text;
     auto& state = running[at].at(key);
-    state = text == "quit" ? "" : state + text;
+    auto& header = headers[at].at(key);
+    if (text.starts_with('@'))
+      (void)put_reminder(header, {"r", wall() + std::stol(text.substr(1))});
+    else if (text == "remember")
+      header.is_remembered = true;
+    else if (text == "subscribe")
+      header.topics = {"news"};
+    else
+      state = text == "quit" ? "" : state + text;
     std::vector<entity_response> held;
     held.push_back({std::make_unique<text_payload>(state), text.ends_with('!')});
-    core(at).finish_turn(key, text.empty() ? std::nullopt : std::optional{state}, std::move(held),
+    core(at).finish_turn(key,
+                         text.empty() ? std::nullopt : std::optional{encode_record(header, state)},
+                         std::move(held), now);
+  }
+  void execute(char at, entity_action::wake& action) {
+    wakeups.push_back(action);
+    auto& header = headers[at].at(action.key);
+    if (ignores_wakeups || !running[at].contains(action.key)
+        || due_reminder(header, action.now, action.attempt) == nullptr)
+      return;
+    advance_reminder(header, "r", action.now);
+    core(at).finish_turn(action.key, encode_record(header, running[at][action.key] += '*'), {},
                          now);
   }
   void execute(char at, entity_action::passivate& action) {
     BOOST_TEST(indexes[at][action.index] == action.key);
-    if ((!are_slow || action.at_once) && running[at].erase(action.key) > 0)
+    if (action.mode >= slowest_passivation && running[at].erase(action.key) > 0)
       core(at).terminated(action.key);
   }
-  void execute(char at, entity_action::reap& action) { core(at).reaped(action.key, {}, now); }
+  static void execute(char, entity_action::release_shard&) {}
+  void execute(char at, entity_action::reap& action) {
+    core(at).reaped(action.key, std::exchange(mailboxes[action.key], {}), now);
+  }
   void execute(char, entity_action::respond& action) {
     ++responses;
     response = action.failure ? "?" : static_cast<text_payload&>(*action.payload).text;
@@ -210,6 +257,15 @@ private:
       if (!action.is_final)
         core(at).written(results, now);
     });
+  }
+  /// It is never held back, so that tests can count the other calls.
+  void execute(char at, entity_action::poll& action) {
+    const auto rows = select_wakeups(store, *action.query, cfg.shards);
+    polled_rows += rows.size();
+    if (is_store_down)
+      core(at).polled(fail(errc::timeout, "is down"), now);
+    else
+      core(at).polled(rows, now);
   }
   void execute(char at, entity_action::unfence& action) {
     call_store(at, [=, this] {

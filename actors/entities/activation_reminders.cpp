@@ -1,0 +1,99 @@
+// How an `entity_activation` fires its reminders.
+#include <atomic>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include <caf/actor_config.hpp>
+#include <caf/detail/scope_guard.hpp>
+#include <caf/make_actor.hpp>
+#include <caf/monitorable_actor.hpp>
+#include <caf/sec.hpp>
+
+#include "actors/entities/activation_signals.hpp"
+#include "actors/entities/entity_activation.hpp"
+#include "actors/entities/reminder_codec.hpp"
+#include "actors/entities/shard_region.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/reminder_rules.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+/// Takes what the handler of a reminder returns, or CAF's error if there is no handler.
+class reminder_result final : public caf::monitorable_actor {
+public:
+  reminder_result(caf::actor_config& cfg, std::shared_ptr<shard_region> region, std::string key,
+                  std::string name)
+      : caf::monitorable_actor(cfg),
+        region_(std::move(region)),
+        key_(std::move(key)),
+        name_(std::move(name)) {}
+
+  void enqueue(caf::mailbox_element_ptr result, caf::execution_unit*) override {
+    if (!result->content().match_elements<caf::error>())
+      return;
+    const auto& failure = result->content().get_as<caf::error>(0);
+    is_unhandled = failure == caf::sec::unexpected_message;
+    warn(is_unhandled ? "stays due, because no handler matches its message"
+                      : "has fired, and its handler has failed: " + home_system().render(failure));
+  }
+  void warn(const std::string& text) const {
+    region_->warn(region_->label(key_) + "the reminder " + in_quotes(name_) + " " + text);
+  }
+
+  std::atomic<bool> is_unhandled = false;
+
+private:
+  const std::shared_ptr<shard_region> region_;
+  const std::string key_;
+  const std::string name_;
+};
+
+/// The actor must not keep a pointer to `element`, also if its handler throws.
+caf::invoke_message_result handle_in_place_of(entity_body& body, caf::mailbox_element& element,
+                                              caf::mailbox_element& original) {
+  const auto reset =
+      caf::detail::make_scope_guard([&] { body.as_actor().current_mailbox_element(&original); });
+  return body.handle(element);
+}
+
+} // namespace
+
+/// One turn fires one reminder. The core repeats the wakeup while the record stays due.
+caf::invoke_message_result entity_activation::on_wakeup(entity_body& body,
+                                                        caf::mailbox_element& signal) {
+  if (first_message_ != nullptr)
+    return caf::invoke_message_result::skipped;
+  has_read_ = true;
+  auto& self = body.as_actor();
+  const auto [now, attempt] = signal.content().get_as<wakeup_signal>(0);
+  const auto* due = is_draining_ ? nullptr : due_reminder(header_, now, attempt);
+  if (due == nullptr)
+    return caf::invoke_message_result::consumed;
+  const auto fired = *due;
+  auto& sys = self.system();
+  caf::actor_config cfg;
+  const auto sink = caf::make_actor<reminder_result, caf::strong_actor_ptr>(
+      sys.next_actor_id(), sys.node(), &sys, cfg, region_, key_, fired.name);
+  const auto& outcome = *static_cast<reminder_result*>(sink->get());
+  auto message = decode_reminder_message(sys, fired.message);
+  if (!message) {
+    outcome.warn("stays due, because " + message.error().text);
+    return caf::invoke_message_result::consumed;
+  }
+  advance_reminder(edit_header(), fired.name, now); // The handler may set it again.
+  auto element =
+      caf::make_mailbox_element(nullptr, caf::make_message_id(), {sink}, std::move(*message));
+  const auto result = handle_in_place_of(body, *element, signal);
+  if (result == caf::invoke_message_result::skipped || outcome.is_unhandled)
+    (void)put_reminder(edit_header(), fired);
+  else if (due_reminder(header_, now, 0) != nullptr)
+    self.enqueue(nullptr, caf::make_message_id(), caf::make_message(wakeup_signal{now, attempt}),
+                 nullptr);
+  return result;
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,24 @@
+/// What a region tells the actor of an activation. These messages never leave the process.
+#pragma once
+
+#include <caf/allowed_unsafe_message_type.hpp>
+
+#include "caf_gossip/entities/entity_action.hpp"
+#include "caf_gossip/entities/store_records.hpp"
+
+namespace caf_gossip {
+
+/// See `entity_action::wake`.
+struct wakeup_signal {
+  wake_time now = 0;
+  unsigned attempt = 0;
+};
+
+struct passivation_signal {
+  passivation_mode mode = passivation_mode::drain;
+};
+
+} // namespace caf_gossip
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::wakeup_signal)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::passivation_signal)

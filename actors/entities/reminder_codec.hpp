@@ -1,0 +1,23 @@
+/// The message of a reminder as bytes that any later process can read: the name of each value's
+/// type, and the value.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include <caf/fwd.hpp>
+#include <caf/message.hpp>
+
+#include "caf_gossip/base/errc.hpp"
+
+namespace caf_gossip {
+
+/// Errors: invalid_argument, for an unregistered type or an actor handle.
+[[nodiscard]] expected<std::string> encode_reminder_message(caf::actor_system& sys,
+                                                            const caf::message& message);
+
+/// Errors: invalid_argument, if this program lacks a type or has another structure for it.
+[[nodiscard]] expected<caf::message> decode_reminder_message(caf::actor_system& sys,
+                                                             std::string_view bytes);
+
+} // namespace caf_gossip

@@ -1,0 +1,37 @@
+/// How the reminders in an entity's record are set, cancelled and fired.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string_view>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/store_records.hpp"
+
+namespace caf_gossip {
+
+/// Of one entity. All its reminders are written with each change of its state.
+inline constexpr std::size_t reminders_max = 1024;
+inline constexpr std::size_t reminder_name_bytes_max = 256;
+inline constexpr std::size_t reminder_message_bytes_max = std::size_t{64} << 10U;
+
+/// Adds a reminder, or replaces the one with its name. Errors: invalid_argument, limit_reached.
+[[nodiscard]] expected<void> put_reminder(record_header& header, reminder_entry reminder);
+
+/// Returns whether there was such a reminder.
+bool remove_reminder(record_header& header, std::string_view name);
+
+/// Returns nullptr if there is none.
+[[nodiscard]] const reminder_entry* find_reminder(const record_header& header,
+                                                  std::string_view name);
+
+/// Returns the earliest reminder that is due; nullptr if there is none. Each further `attempt`
+/// chooses the next one, so that a reminder whose handler fails does not block the others.
+[[nodiscard]] const reminder_entry* due_reminder(const record_header& header, wake_time now,
+                                                 unsigned attempt);
+
+/// Removes a reminder that has fired, or moves a periodic one to its first time after `now`.
+void advance_reminder(record_header& header, std::string_view name, wake_time now);
+
+} // namespace caf_gossip

@@ -1,0 +1,104 @@
+/// When the entities of this member's running shards have to be activated without a message: for a
+/// reminder, because they are remembered, or to renew their subscriptions.
+///
+/// It only proposes. The activation decides from its record what is due, so a superfluous wakeup
+/// has no effect, and a wakeup is repeated until the record has changed.
+///
+/// Invariants:
+/// * An entity with a wake time has an entry while it is active or its record is in memory.
+/// * An entity that is only in the store has an entry if it is remembered or subscribed, or if its
+///   reminder is near. `wakeup_poller` finds the others in time.
+/// * An entry is queued exactly if it has a reminder or needs an activation.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/shard.hpp"
+#include "caf_gossip/entities/store_records.hpp"
+
+namespace caf_gossip {
+
+class wakeup_schedule {
+public:
+  /// The delay before a wakeup without effect is repeated. It doubles up to the maximum.
+  static constexpr std::chrono::milliseconds retry_min{1000};
+  static constexpr std::chrono::milliseconds retry_max{30'000};
+  /// A reminder counts as overdue this long after its time.
+  static constexpr std::chrono::milliseconds overdue_after{5000};
+
+  /// An entity in its shard.
+  using entity = std::pair<shard_id, std::string_view>;
+
+  /// A record has come with its shard.
+  void adopt(entity id, const wake_times& times);
+  /// The newest record of an active entity.
+  void record(entity id, const wake_times& times);
+  /// The store has this row, and this member has no other record of the entity.
+  void prefetch(entity id, wake_time stored);
+  /// The last record has been dropped in favor of the store's.
+  void reload(entity id);
+  /// The activation has terminated.
+  void deactivated(entity id);
+  /// The entity is only in the store now. Forgets a reminder that is later than `horizon`.
+  void unload(entity id, wake_time horizon);
+  void release(shard_id shard);
+
+  /// Returns the entity whose wakeup is due first. The schedule must not be empty. The key is valid
+  /// until its entry is erased.
+  [[nodiscard]] entity front() const;
+  /// Returns `no_wake` if nothing is queued.
+  [[nodiscard]] wake_time next_time() const;
+  /// The entity cannot get its wakeup yet.
+  void postpone(entity id, wake_time until);
+  /// The entity gets a wakeup. Returns how many it has had since its reminders last changed.
+  unsigned woken(entity id, wake_time now);
+
+  /// The value of `store_write::wake_at` that the entry was made from; `no_wake` without an entry.
+  [[nodiscard]] wake_time stored(entity id) const;
+  /// Entries from the store whose entities have not been activated yet.
+  [[nodiscard]] std::size_t prefetched() const { return prefetched_; }
+  /// Counts entities with an overdue reminder. Of a backlog it counts only the first few thousand.
+  [[nodiscard]] std::size_t overdue(wake_time now) const;
+  [[nodiscard]] std::size_t size() const { return entries_.size(); }
+
+private:
+  struct entry;
+  using entry_key = std::pair<shard_id, std::string>;
+  using queue = std::multimap<wake_time, const entry_key*>;
+
+  struct entry {
+    wake_times times;
+    wake_time not_before = 0;
+    queue::iterator position{};
+    std::uint16_t attempts = 0;
+    bool is_queued = false;
+    bool needs_activation = false;
+    bool is_prefetched = false;
+    /// Its reminder was overdue at a repeated wakeup.
+    bool is_stuck = false;
+  };
+
+  struct key_order {
+    using is_transparent = void;
+    bool operator()(const entity& left, const entity& right) const { return left < right; }
+  };
+  using entry_map = std::map<entry_key, entry, key_order>;
+
+  entry_map::iterator find_or_add(entity id);
+  void requeue(entry_map::iterator target);
+  entry_map::iterator erase(entry_map::iterator target);
+
+  entry_map entries_;
+  queue queue_;
+  std::size_t prefetched_ = 0;
+  std::size_t stuck_ = 0;
+};
+
+} // namespace caf_gossip

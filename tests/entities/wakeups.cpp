@@ -1,0 +1,166 @@
+// Activations without a message: for reminders, and for remembered and subscribed entities.
+#include <algorithm>
+#include <string>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/entities/entity_core.hpp"
+#include "caf_gossip/entities/entity_record.hpp"
+#include "tests/support/entities/core_cluster.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+struct stored_cluster : core_cluster {
+  stored_cluster() {
+    cfg.store = store_kind::conditional;
+    cfg.idle = 100ms;
+  }
+
+  /// As another owner would.
+  void write_row(const std::string& key, const record_header& header) {
+    store[key] = {encode_record(header, "x"), first_write_tag + ++rows_written};
+  }
+  [[nodiscard]] std::string state_of(const std::string& key) const {
+    return std::string{decode_record(store.at(key).state).value().state};
+  }
+
+  write_tag rows_written = 0;
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(wakeups, stored_cluster)
+
+BOOST_FIXTURE_TEST_CASE(fire_on_time_after_a_passivation_and_a_migration, core_cluster) {
+  cfg.idle = 100ms;
+  show("ab", "ab", "a");
+  send('a', "anna", "@1000");
+  pass(500ms);
+  show("ab", "ab", "b");
+  pass(475ms);
+  BOOST_TEST(running['b'].empty());
+  pass(25ms);
+  BOOST_TEST(running['b']["anna"] == "*");
+  pass(1min);
+  BOOST_TEST(wakeups.size() == 1U);
+  BOOST_TEST((core('b').next_deadline() == never));
+}
+
+BOOST_AUTO_TEST_CASE(are_read_from_the_store_only_shortly_before_their_time) {
+  show("a");
+  send('a', "anna", "@60000");
+  pass(55s);
+  BOOST_TEST(polled_rows == 0U);
+  pass(5s - 25ms);
+  BOOST_TEST((polled_rows > 0 && wakeups.empty()));
+  pass(25ms);
+  BOOST_TEST(state_of("anna") == "*");
+}
+
+BOOST_AUTO_TEST_CASE(fire_once_from_a_backlog_that_exceeds_all_limits) {
+  cfg.running_max = 500;
+  const auto count = activation_table::prefetched_max + 3 * wakeup_poller::page_rows;
+  for (std::size_t id = 0; id < count; ++id)
+    write_row(std::to_string(id), {{}, false, {{"r", wall() - 60'000}}});
+  show("a");
+  BOOST_TEST(polled_rows == activation_table::prefetched_max);
+  pass(25ms);
+  BOOST_TEST(core('a').stats().overdue_reminders > 0U);
+  pass(8s);
+  BOOST_TEST(wakeups.size() == count);
+  BOOST_TEST(
+      std::ranges::all_of(store, [&](const auto& row) { return state_of(row.first) == "x*"; }));
+  BOOST_TEST(core('a').stats().overdue_reminders == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(are_repeated_more_and_more_rarely_and_count_as_overdue) {
+  show("a");
+  ignores_wakeups = true;
+  send('a', "anna", "@0");
+  pass(2min);
+  BOOST_TEST(wakeups.size() == 8U); // after 0, 1, 3, 7, 15, 31, 61 and 91 s
+  BOOST_TEST(wakeups.back().attempt == 7U);
+  BOOST_TEST(core('a').stats().overdue_reminders == 1U);
+  ignores_wakeups = false;
+  pass(wakeup_schedule::retry_max);
+  BOOST_TEST(state_of("anna") == "*");
+  BOOST_TEST(core('a').stats().overdue_reminders == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(report_a_store_that_is_away_and_follow_its_return_soon) {
+  write_row("anna", {{}, false, {{"r", wall() + 10'000}}});
+  show("a");
+  is_store_down = true;
+  pass(1min);
+  BOOST_TEST(core('a').stats().problem == "the store has failed: is down");
+  BOOST_TEST(warnings.size() == 1U);
+  is_store_down = false;
+  pass(1100ms);
+  BOOST_TEST(state_of("anna") == "x*");
+  BOOST_TEST(core('a').stats().problem.empty());
+}
+
+BOOST_AUTO_TEST_CASE(fire_if_another_owner_has_set_them_while_the_entity_is_active) {
+  cfg.idle = 1h;
+  show("a");
+  send('a', "anna", "1");
+  write_row("anna", {{}, false, {{"r", wall() + 1000}}});
+  pass(3s);
+  BOOST_TEST(state_of("anna") == "x*");
+}
+
+BOOST_AUTO_TEST_CASE(fire_if_another_owner_has_set_them_for_a_passivated_subscriber) {
+  show("a");
+  send('a', "anna", "subscribe");
+  pass(2min);
+  BOOST_TEST(wakeups.empty());
+  write_row("anna", {{}, false, {{"r", wall() + 1000}}, {"news"}});
+  pass(wakeup_poller::rescan_interval + 2s);
+  BOOST_TEST(state_of("anna") == "x*");
+}
+
+BOOST_AUTO_TEST_CASE(come_once_on_each_new_owner_for_remembered_and_subscribed_entities) {
+  cfg.idle = 1h;
+  for (const auto kind : {store_kind::none, store_kind::conditional}) {
+    cfg.store = kind;
+    cores.clear();
+    wakeups.clear();
+    show("ab", "ab", "a");
+    send('a', "anna", "remember");
+    send('a', "bert", "subscribe");
+    send('a', "carl", "1");
+    show("ab", "ab", "b");
+    pass(100ms);
+    BOOST_TEST((running['b'].size() == 2U && !running['b'].contains("carl")));
+    pass(3min);
+    BOOST_TEST(wakeups.size() == 2U);
+    running.clear();
+  }
+}
+
+BOOST_AUTO_TEST_CASE(bring_a_remembered_entity_back_after_its_failure) {
+  cfg.idle = 1h;
+  show("a");
+  send('a', "anna", "remember");
+  running['a'].clear();
+  core('a').terminated("anna");
+  pass(100ms);
+  BOOST_TEST(running['a'].contains("anna"));
+}
+
+BOOST_FIXTURE_TEST_CASE(follow_a_step_of_the_time_of_day, core_cluster) {
+  show("a");
+  send('a', "anna", "@3600000");
+  pass(1s);
+  BOOST_TEST((core('a').next_deadline() <= now + 10s));
+  wall_offset += 1h;
+  show("a");
+  pass(25ms);
+  BOOST_TEST(running['a']["anna"] == "*");
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
