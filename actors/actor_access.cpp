@@ -16,6 +16,7 @@
 #include "actors/routing/job_queue.hpp"
 #include "actors/routing/router.hpp"
 #include "actors/singleton/singleton_manager.hpp"
+#include "actors/topics/topic_registry.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/messages.hpp"
 #include "caf_gossip/state/store/key.hpp"
@@ -106,6 +107,13 @@ expected<void> actor_access::monitor_node(const any_actor& who, const node_id& m
       caf::anon_send(directory(), monitor_member{member, who.get()});
     });
   });
+}
+
+expected<topic_handle> actor_access::topic(const std::string& name) const {
+  return directory_of(require_module(), owner())
+      .and_then([](auto* directory) { return directory->require_enabled(); })
+      .and_then([&] { return owner()->topics()->channel(name); })
+      .map([](auto channel) { return topic_handle{std::move(channel)}; });
 }
 
 expected<caf::actor> actor_access::router(const std::string& name, routing_policy how,
@@ -203,7 +211,14 @@ expected<node_id> actor_access::choose_member(routing_policy how) const {
 
 caf_gossip::actor_metrics actor_access::actor_metrics() const {
   const auto all = directory_of(require_module(), owner());
-  return all ? (*all)->metrics() : caf_gossip::actor_metrics{};
+  if (!all)
+    return {};
+  auto result = (*all)->metrics();
+  const auto& topics = owner()->topics()->counters();
+  result.entity_subscriptions = topics.entity_subscriptions;
+  result.client_subscriptions = topics.client_subscriptions;
+  result.subscriptions_refused = topics.subscriptions_refused;
+  return result;
 }
 
 expected<caf::strong_actor_ptr>

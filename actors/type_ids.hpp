@@ -7,6 +7,7 @@
 #include "actors/entities/entity_messages.hpp"
 #include "actors/messages.hpp"
 #include "caf_gossip/entity_info.hpp"
+#include "actors/topics/topic_messages.hpp"
 #include "caf_gossip/entity_options.hpp"
 
 CAF_BEGIN_TYPE_ID_BLOCK(caf_gossip, first_custom_type_id + 300)
@@ -142,6 +143,11 @@ CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::remove_voter_seat))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_state_unreadable))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_command))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_info))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::topic_publication))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::client_subscription))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::subscription_claim))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::subscription_backlog))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::subscription_grant))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip)
 

@@ -38,6 +38,8 @@ constexpr std::string_view gauges[] = {"members",
                                        "connections_open",
                                        "names",
                                        "clients",
+                                       "client_subscriptions",
+                                       "entity_subscriptions",
                                        "relayed_connections",
                                        "relay_circuits",
                                        "relay_bytes_in_flight"};

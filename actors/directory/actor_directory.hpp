@@ -78,6 +78,7 @@ public:
   /// Calls `then` when there is an actor with this name, or when `limit` has passed.
   void await(const std::string& name, duration limit, name_index::call then);
 
+  [[nodiscard]] bool is_client() const { return is_client_; }
   /// Has this node begun to leave? Its actors go on working.
   [[nodiscard]] bool is_leaving() const { return is_leaving_; }
 

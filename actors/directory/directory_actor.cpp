@@ -16,7 +16,11 @@
 #include "actors/error.hpp"
 #include "actors/links/relay/relay_router.hpp"
 #include "actors/links/relay/route_planner.hpp"
+#include "actors/module/module.hpp"
 #include "actors/notify.hpp"
+#include "actors/topics/topic_channel.hpp"
+#include "actors/topics/topic_messages.hpp"
+#include "actors/topics/topic_registry.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/base/time.hpp"
@@ -74,6 +78,18 @@ caf::result<spawned_at_gate> spawn_here(caf::event_based_actor* self, actor_dire
   return spawned_at_gate{number, std::move(interface)};
 }
 
+/// Makes this member the gateway of a client for one topic.
+expected<void> subscribe_client(caf::actor_system& sys, const client_subscription& request) {
+  const auto* module = cluster_module::of(sys);
+  if (module == nullptr)
+    return fail(errc::already_stopped, "this node is terminating");
+  if (!request.inbox || request.inbox->node() == sys.node())
+    return fail(errc::invalid_argument, "expected an actor of the client as the subscriber");
+  return module->topics()->channel(request.topic).and_then([&](const auto& channel) {
+    return channel->subscribe_client(request.inbox);
+  });
+}
+
 /// The actor that answers for its node, and spawns actors for others. Every member may use it.
 /// `follower` is the directory actor.
 caf::behavior gate(caf::event_based_actor* self, const std::weak_ptr<actor_directory>& directory,
@@ -88,6 +104,9 @@ caf::behavior gate(caf::event_based_actor* self, const std::weak_ptr<actor_direc
         if (const auto found = directory.lock())
           return spawn_here(self, *found, what);
         return to_caf({errc::already_stopped, "this node is ending"});
+      },
+      [self](const client_subscription& request) {
+        return to_result(subscribe_client(self->system(), request));
       },
   };
   return result.or_else(entity_handlers(self, directory));
@@ -138,8 +157,26 @@ void directory_actor::observe_links(const actor_directory::executor& post) {
     post([=, this] { guide_ ? guide_->receive(from, *what) : follower_->receive(from, *what); });
   };
   wire->observe(read, wake);
+  if (follower_)
+    observe_topics(post);
   start_relaying(post);
   wire->losses().on_first([this, post] { post([this] { report_losses(); }); });
+}
+
+void directory_actor::observe_topics(const actor_directory::executor& post) {
+  const auto ask = [this](const caf::strong_actor_ptr& gate, client_subscription subscription,
+                          const client_subscriptions::response_handler& handler) {
+    const auto finish = [this, handler](const expected<void>& result) {
+      handler(result);
+      tick();
+    };
+    request(caf::actor_cast<caf::actor>(gate), caf::infinite, std::move(subscription))
+        .then([finish] { finish({}); },
+              [finish](const caf::error& failure) { finish(tl::unexpected{from_caf(failure)}); });
+  };
+  const auto& topics = cluster_module::of(system())->topics();
+  subscriptions_.emplace(topics, context_.directory, ask);
+  topics->observe([post] { post([] {}); });
 }
 
 /// The first ones at once, and then once a second.
@@ -157,6 +194,7 @@ void directory_actor::on_exit() {
   gate_ = nullptr;
   guide_.reset();
   follower_.reset();
+  subscriptions_.reset();
   routes_.reset();
   context_ = {};
 }
@@ -195,7 +233,7 @@ directory_actor::behavior_type directory_actor::make_behavior() {
       [this](const directory_tick&) { tick(); },
       [this](const prepare_leave& what) { return prepare(what); },
       [this](const farewell& what) { return part(what); },
-      [&directory](const gossip_update& what) { directory.entry_changed(what); },
+      [this](const gossip_update& update) { follow(update); },
       [this](const member_status_changed& what) {
         follow(what);
         tick();
@@ -245,11 +283,19 @@ void directory_actor::follow(const member_status_changed& what) {
     started(); // this node has come back
 }
 
+void directory_actor::follow(const gossip_update& update) {
+  auto& directory = *context_.directory;
+  const auto gates = subscriptions_ ? directory.index().find(gate_name) : nullptr;
+  directory.entry_changed(update);
+  if (gates && gates != directory.index().find(gate_name))
+    tick();
+}
+
 void directory_actor::stopped() {
   self_.reset();
   context_.directory->finish_leave();
   for (const auto& who : context_.directory->monitors().ask(&member_runs::members))
-    follow({{}, who, member_status::up, member_status::removed, {}, false});
+    follow(member_status_changed{{}, who, member_status::up, member_status::removed, {}, false});
   context_.directory->node_stopped();
   context_.directory->let_go();
 }
@@ -380,7 +426,8 @@ void directory_actor::tick() {
     guide_->look();
   const auto next_look = follower_ ? follower_->look() : never;
   const auto next_poll = routes_ ? routes_->poll(clock().now()) : never;
-  wake_at(std::min({names.next_deadline(), next_look, next_poll}), directory_tick{});
+  const auto next_retry = subscriptions_ ? subscriptions_->poll(clock().now()) : never;
+  wake_at(std::min({names.next_deadline(), next_look, next_poll, next_retry}), directory_tick{});
 }
 
 // -- leaving without losing requests --------------------------------------------------------------

@@ -12,6 +12,7 @@
 #include "actors/actor_thread.hpp"
 #include "actors/clients/client_guide.hpp"
 #include "actors/clients/client_links.hpp"
+#include "actors/clients/client_subscriptions.hpp"
 #include "actors/directory/actor_directory.hpp"
 #include "actors/events/event_stream_actor.hpp"
 #include "actors/links/relay/route_supervisor.hpp"
@@ -42,11 +43,13 @@ protected:
 private:
   // -- this node ----------------------------------------------------------------------------------
   void observe_links(const actor_directory::executor& post);
+  void observe_topics(const actor_directory::executor& post);
   void open();
   void started();
 
   // -- members ------------------------------------------------------------------------------------
   void follow(const member_status_changed& what);
+  void follow(const gossip_update& update);
   void stopped();
 
   // -- connections --------------------------------------------------------------------------------
@@ -78,6 +81,8 @@ private:
   /// A node that reaches the actors of others has one of the two.
   std::optional<client_guide> guide_;
   std::optional<client_links> follower_;
+  /// Only on a client.
+  std::optional<client_subscriptions> subscriptions_;
   /// Empty if this node does not use relays.
   std::optional<route_supervisor> routes_;
   /// This node, while it runs.

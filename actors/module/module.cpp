@@ -28,6 +28,7 @@
 #include "actors/security/security_watch.hpp"
 #include "actors/seeds/seed_finder.hpp"
 #include "actors/topics/topic_group.hpp"
+#include "actors/topics/topic_registry.hpp"
 #include "caf_gossip/base/incarnation.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/net/asio_transport.hpp"
@@ -77,8 +78,9 @@ std::function<std::uint64_t()> incarnations(std::uint64_t last) {
 /// Has a name, so that the module finds it in the configuration again.
 struct topic_factory {
   caf::actor_system* system;
+  std::shared_ptr<topic_registry> topics;
 
-  caf::group_module* operator()() const { return new topic_module(*system); }
+  caf::group_module* operator()() const { return new topic_module(*system, topics); }
 };
 
 /// `keys` and `actors` may be null.
@@ -190,7 +192,8 @@ cluster_module::cluster_module(caf::actor_system& sys, module_factory made_by)
       factory_(std::move(made_by)),
       settings_(fail(errc::not_started, "the module is not initialized")),
       view_(std::make_shared<shared_view>()),
-      counter_(std::make_shared<actor_counter>()) {}
+      counter_(std::make_shared<actor_counter>()),
+      topics_(std::make_shared<topic_registry>(sys, random_bits())) {}
 
 cluster_module::~cluster_module() {
   if (configuration_ != nullptr)
@@ -221,7 +224,7 @@ void cluster_module::init(caf::actor_system_config& cfg) {
       });
   count_spawns_by_name(cfg, factory_name);
   configuration_ = &cfg;
-  cfg.group_module_factories.emplace_back(topic_factory{&system_});
+  cfg.group_module_factories.emplace_back(topic_factory{&system_, topics_});
   settings_ = check_nothing_lost(cfg).and_then([&] {
     return read_config(cfg).map_error([&](const error& why) { return with_line(cfg, why); });
   });
@@ -355,6 +358,7 @@ void cluster_module::report(const error& why) {
 
 void cluster_module::stop() {
   finish();
+  topics_->clear();
   if (admin_)
     admin_->server.reset();
   for (const auto& who : actors())
@@ -386,9 +390,7 @@ void cluster_module::dismiss_users() {
   const auto own = actors();
   if (directory_)
     directory_->dismiss(own);
-  if (const auto topics = system_.groups().get_module(topic_module_name))
-    if (const auto* ours = dynamic_cast<const topic_module*>(&*topics))
-      ours->dismiss_subscribers();
+  topics_->dismiss_subscribers();
   caf::scoped_actor self{system_, true};
   self->request(stream_, end_limit, dismiss_subscribers{own})
       .receive([]() {}, [](const caf::error&) {});

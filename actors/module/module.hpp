@@ -31,6 +31,8 @@
 
 namespace caf_gossip {
 
+class topic_registry;
+
 /// Makes the network of a node. The default makes an Asio transport.
 using transport_factory = std::function<std::shared_ptr<net::transport>(const config&)>;
 
@@ -106,6 +108,7 @@ public:
   /// Nothing when the configuration could not be read.
   [[nodiscard]] const std::shared_ptr<actor_directory>& directory() const { return directory_; }
   [[nodiscard]] const directory_actor_handle& directory_actor() const { return directory_actor_; }
+  [[nodiscard]] const std::shared_ptr<topic_registry>& topics() const { return topics_; }
   /// Its address is empty if the settings want none. Errors: why it could not be opened.
   [[nodiscard]] const expected<admin_endpoint>& admin() const { return admin_; }
 
@@ -140,6 +143,7 @@ private:
   std::shared_ptr<net::node_keys> keys_;
   std::shared_ptr<shared_view> view_;
   std::shared_ptr<actor_counter> counter_;
+  std::shared_ptr<topic_registry> topics_;
   std::shared_ptr<shared_gossiper> state_;
   std::shared_ptr<consensus_registry> consensus_;
   caf::group events_;

@@ -25,6 +25,7 @@
 #include "caf_gossip/routing.hpp"
 #include "caf_gossip/singleton.hpp"
 #include "caf_gossip/state_access.hpp"
+#include "caf_gossip/topic.hpp"
 
 namespace caf_gossip {
 
@@ -97,6 +98,10 @@ public:
   [[nodiscard]] expected<void> monitor_node(const any_actor& who, const node_id& member) const;
 
   // -- many actors, or one ------------------------------------------------------------------------
+
+  /// Returns a handle to publish and subscribe with. A topic needs no setup; its name has up to 245
+  /// printable bytes. Errors: invalid_argument.
+  [[nodiscard]] expected<topic_handle> topic(const std::string& name) const;
 
   /// Returns an actor that forwards messages to the actors with this name, wherever they are.
   /// Sender and request stay as they are, so the answer comes from who has got the message. While

@@ -100,6 +100,12 @@ struct actor_metrics {
   std::uint64_t relay_bytes_forwarded = 0;
   /// Forwarded bytes without an acknowledgment, which limit what the relay buffers (a gauge).
   std::uint64_t relay_bytes_in_flight = 0;
+  /// Subscriptions to topics of the entities that this host owns (a gauge).
+  std::uint64_t entity_subscriptions = 0;
+  /// Subscriptions of clients that this member is the gateway for (a gauge).
+  std::uint64_t client_subscriptions = 0;
+  /// How often a subscription of an entity or a client has hit a limit.
+  std::uint64_t subscriptions_refused = 0;
 
   friend bool operator==(const actor_metrics&, const actor_metrics&) = default;
 };
@@ -110,6 +116,7 @@ CAF_GOSSIP_FIELDS(node_down, member, why)
 CAF_GOSSIP_FIELDS(actor_metrics, names, connections_opened, connections_lost, messages_failed,
                   requests_failed, messages_refused, clients, clients_refused,
                   relayed_connections_opened, relayed_connections, relay_circuits,
-                  relay_bytes_forwarded, relay_bytes_in_flight)
+                  relay_bytes_forwarded, relay_bytes_in_flight, entity_subscriptions,
+                  client_subscriptions, subscriptions_refused)
 
 } // namespace caf_gossip

@@ -1,4 +1,4 @@
-// CAF groups whose members are on any node.
+// Publish/subscribe between members, by handles and by CAF groups.
 #include <string>
 #include <vector>
 
@@ -7,8 +7,12 @@
 #include <caf/group.hpp>
 #include <caf/group_manager.hpp>
 #include <caf/response_promise.hpp>
+#include <caf/scoped_actor.hpp>
+#include <caf/typed_event_based_actor.hpp>
 
 #include "actors/topics/topic_group.hpp"
+#include "actors/topics/topic_registry.hpp"
+#include "caf_gossip/topic.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -34,9 +38,70 @@ struct topic_fixture : reaching_nodes {
   }
 };
 
+using number_sink = caf::typed_actor<caf::reacts_to<int>>;
+
+number_sink::behavior_type typed_subscriber(number_sink::pointer self, const topic_handle& topic,
+                                            std::vector<int>* got) {
+  BOOST_TEST(topic.subscribe(self).has_value());
+  return {[got](int number) { got->push_back(number); }};
+}
+
 } // namespace
 
 BOOST_FIXTURE_TEST_SUITE(topics, topic_fixture)
+
+BOOST_AUTO_TEST_CASE(reach_typed_untyped_and_blocking_actors_and_group_members) {
+  const auto topic = facade(1).topic("orders").value();
+  BOOST_TEST(topic.name() == "orders");
+  std::vector<std::vector<int>> got(4);
+  auto typed = caf::actor_cast<caf::actor>(
+      nodes[1]->sys().spawn<caf::hidden>(typed_subscriber, topic, got.data()));
+  auto untyped = spawn_role(nodes[1]->sys(), [&](caf::event_based_actor*) {
+    return caf::behavior{[&](int number) { got[1].push_back(number); }};
+  });
+  BOOST_TEST(topic.subscribe(untyped).has_value());
+  BOOST_TEST(topic.subscribe(untyped).has_value());
+  const caf::scoped_actor blocking{nodes[1]->sys(), true};
+  BOOST_TEST(topic.subscribe(blocking).has_value());
+  auto member = subscriber(2, got[3]);
+  world.advance(1s);
+  facade(0).topic("orders")->publish(1);
+  publish(0, 2);
+  topic.publish(3);
+  world.settle();
+  while (blocking->has_next_message())
+    blocking->receive([&](int number) { got[2].push_back(number); });
+  for (const auto& numbers : got)
+    BOOST_TEST((numbers == std::vector{1, 2, 3}));
+  for (auto* actor : {&typed, &untyped, &member})
+    kill(world, *actor);
+}
+
+BOOST_AUTO_TEST_CASE(end_a_subscription_on_request_and_with_its_actor) {
+  counting_actor first;
+  counting_actor second;
+  auto leaver = first.in(*nodes[1]);
+  auto stayer = second.in(*nodes[1]);
+  BOOST_TEST(facade(1).topic("orders")->subscribe(leaver).has_value());
+  BOOST_TEST(facade(1).topic("orders")->subscribe(stayer).has_value());
+  world.advance(1s);
+  publish(0, 1);
+  BOOST_TEST(facade(1).topic("orders")->unsubscribe(leaver).has_value());
+  publish(0, 2);
+  BOOST_TEST(first.numbers == std::vector{1});
+  BOOST_TEST((second.numbers == std::vector{1, 2}));
+  kill(world, stayer);
+  world.advance(1s);
+  BOOST_TEST(!facade(0).find("caf.topic/orders"));
+  BOOST_TEST(nodes[1]->owner().topics()->channels().empty());
+  kill(world, leaver);
+}
+
+BOOST_AUTO_TEST_CASE(reject_invalid_arguments) {
+  BOOST_TEST(facade(0).topic("a\nb").error().code == errc::invalid_argument);
+  BOOST_TEST(facade(0).topic("a")->subscribe(caf::actor{}).error().code == errc::invalid_argument);
+  BOOST_TEST(world.add("without_actors").facade().topic("a").error().code == errc::disabled);
+}
 
 BOOST_AUTO_TEST_CASE(reach_all_subscribers_once_and_in_order) {
   std::vector<int> first;

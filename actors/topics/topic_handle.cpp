@@ -1,0 +1,30 @@
+#include "caf_gossip/topic.hpp"
+
+#include "actors/topics/topic_channel.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+
+namespace caf_gossip {
+
+const std::string& topic_handle::name() const {
+  return channel_->name();
+}
+
+void topic_handle::publish_message(const caf::message& content) const {
+  channel_->publish(nullptr, content, nullptr);
+}
+
+expected<void> topic_handle::set_subscribed(const any_actor& subscriber, bool /*is_self*/,
+                                            bool is_subscribed) const {
+  const auto invalid = [this](const std::string& text) {
+    return fail(errc::invalid_argument, "topic " + in_quotes(name()) + ": " + text);
+  };
+  const auto& actor = subscriber.get();
+  if (!actor)
+    return invalid("the subscriber is a null handle; expected an actor");
+  if (is_subscribed)
+    return channel_->subscribe(actor).map([](bool) {});
+  channel_->unsubscribe(actor.get());
+  return {};
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,120 @@
+#include "actors/topics/topic_registry.hpp"
+
+#include <utility>
+
+#include <caf/abstract_actor.hpp>
+
+#include "actors/directory/actor_directory.hpp"
+#include "actors/directory/published_actor.hpp"
+#include "actors/module/module.hpp"
+#include "actors/topics/topic_channel.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+
+namespace caf_gossip {
+
+expected<std::shared_ptr<topic_channel>> topic_registry::channel(const std::string& name) {
+  static_assert(topic_prefix.size() + 245 == 255);
+  if (!check_actor_name(relay_name(name)))
+    return fail(errc::invalid_argument,
+                "invalid topic name " + in_quotes(name)
+                    + "; expected up to 245 bytes without control characters");
+  const std::lock_guard guard{mutex_};
+  if (channels_.size() >= sweep_at_) {
+    std::erase_if(channels_, [](const auto& item) { return item.second.expired(); });
+    sweep_at_ = 2 * channels_.size() + 1;
+  }
+  auto& known = channels_[name];
+  auto result = known.lock();
+  if (!result)
+    known = result = std::make_shared<topic_channel>(shared_from_this(), name);
+  return result;
+}
+
+std::vector<std::shared_ptr<topic_channel>> topic_registry::channels() const {
+  std::vector<std::shared_ptr<topic_channel>> result;
+  const std::lock_guard guard{mutex_};
+  for (const auto& [name, known] : channels_)
+    if (auto alive = known.lock())
+      result.push_back(std::move(alive));
+  return result;
+}
+
+void topic_registry::dismiss_subscribers() const {
+  for (const auto& known : channels())
+    known->subscribers().dismiss();
+}
+
+void topic_registry::clear() const {
+  for (const auto& known : channels())
+    known->clear();
+}
+
+void topic_registry::observe(std::function<void()> observer) {
+  const std::lock_guard guard{mutex_};
+  observer_ = std::move(observer);
+}
+
+void topic_registry::notify_change() const {
+  std::unique_lock guard{mutex_};
+  const auto observer = observer_;
+  guard.unlock();
+  if (observer)
+    observer();
+}
+
+std::shared_ptr<actor_directory> topic_registry::directory() const {
+  const auto* module = cluster_module::of(system_);
+  return module == nullptr ? nullptr : module->directory();
+}
+
+// -- limits ---------------------------------------------------------------------------------------
+
+tl::unexpected<error> topic_registry::refuse(error reason) {
+  ++counters_.subscriptions_refused;
+  return tl::unexpected<error>{std::move(reason)};
+}
+
+/// Each relay takes a key of this node's state. Half of the keys stay free for other uses.
+expected<caf::strong_actor_ptr> topic_registry::open_sequenced_relay(const std::string& topic,
+                                                                     const std::string& role,
+                                                                     relay_handler handler) {
+  const auto* module = cluster_module::of(system_);
+  if (module == nullptr)
+    return fail(errc::already_stopped, "this program is terminating");
+  auto relay = make_topic_relay(system_, std::move(handler));
+  const auto count = ++sequenced_relays_;
+  relay->get()->attach_functor([self = shared_from_this()] { --self->sequenced_relays_; });
+  expected<void> listed;
+  if (const auto limit = module->status()->state_keys_max / 2; count > limit)
+    listed = fail(errc::limit_reached, "this member receives " + std::to_string(limit)
+                                           + " topics for entities and clients, which is half of "
+                                             "gossip.state-keys-max");
+  else
+    listed = module->directory()->publish(relay_name(topic), relay, {role});
+  if (listed)
+    return relay;
+  close_topic_relay(relay);
+  return refuse(listed.error());
+}
+
+expected<void> topic_registry::admit_client_subscription() {
+  if (counters_.client_subscriptions < limits_.client_subscriptions)
+    return {};
+  return refuse({errc::limit_reached, "the member has reached its limit of "
+                                          + std::to_string(limits_.client_subscriptions)
+                                          + " subscriptions of clients"});
+}
+
+expected<void> topic_registry::admit_entity_subscription(std::size_t topics) {
+  if (topics > limits_.topics_per_entity)
+    return refuse({errc::limit_reached, "an entity can subscribe to at most "
+                                            + std::to_string(limits_.topics_per_entity)
+                                            + " topics"});
+  if (counters_.entity_subscriptions >= limits_.entity_subscriptions)
+    return refuse({errc::limit_reached, "the host has reached its limit of "
+                                            + std::to_string(limits_.entity_subscriptions)
+                                            + " subscriptions of entities"});
+  return {};
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,97 @@
+/// The topics that one node uses, and the limits and counters that they share.
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include <caf/actor_control_block.hpp>
+#include <caf/fwd.hpp>
+
+#include "actors/topics/topic_relay.hpp"
+#include "caf_gossip/base/errc.hpp"
+
+namespace caf_gossip {
+
+class actor_directory;
+class topic_channel;
+
+struct topic_limits {
+  /// Their names are part of each write of the entity's state.
+  std::size_t topics_per_entity = 256;
+  /// On one host, of all types together. Migrating subscriptions are never rejected.
+  std::size_t entity_subscriptions = 1'000'000;
+  /// At one gateway, of all clients together.
+  std::size_t client_subscriptions = 65'536;
+};
+
+/// See `actor_metrics`.
+struct topic_counters {
+  std::atomic<std::uint64_t> entity_subscriptions{0};
+  std::atomic<std::uint64_t> client_subscriptions{0};
+  std::atomic<std::uint64_t> subscriptions_refused{0};
+};
+
+/// Thread-safe. `mutex_` is the innermost lock. A name has at most one channel at a time.
+class topic_registry : public std::enable_shared_from_this<topic_registry> {
+public:
+  /// No other process has the same `origin`.
+  topic_registry(caf::actor_system& sys, std::uint64_t origin) : system_(sys), origin_(origin) {}
+
+  /// Errors: invalid_argument.
+  [[nodiscard]] expected<std::shared_ptr<topic_channel>> channel(const std::string& name);
+  [[nodiscard]] std::vector<std::shared_ptr<topic_channel>> channels() const;
+
+  /// The program terminates (ending.hpp).
+  void dismiss_subscribers() const;
+  /// The module stops.
+  void clear() const;
+
+  /// `observer` is called in any thread when a topic may have gained its first subscriber on this
+  /// client, or lost its last one.
+  void observe(std::function<void()> observer);
+  void notify_change() const;
+
+  /// Publishes a relay for `role` (topic_relay.hpp). Errors: limit_reached, authority_conflict,
+  /// already_stopped.
+  [[nodiscard]] expected<caf::strong_actor_ptr>
+  open_sequenced_relay(const std::string& topic, const std::string& role, relay_handler handler);
+
+  /// These check the limits for one more subscription, and count a refusal. `topics` includes the
+  /// new one. Errors: limit_reached.
+  [[nodiscard]] expected<void> admit_client_subscription();
+  [[nodiscard]] expected<void> admit_entity_subscription(std::size_t topics);
+
+  /// Null if the module does not run, or its settings are invalid. Topics are local then.
+  [[nodiscard]] std::shared_ptr<actor_directory> directory() const;
+  [[nodiscard]] caf::actor_system& system() const { return system_; }
+  [[nodiscard]] std::uint64_t origin() const { return origin_; }
+  [[nodiscard]] std::uint64_t next_sequence() { return ++last_sequence_; }
+  [[nodiscard]] topic_counters& counters() { return counters_; }
+  /// Change them only before the first subscription.
+  [[nodiscard]] topic_limits& limits() { return limits_; }
+
+private:
+  [[nodiscard]] tl::unexpected<error> refuse(error reason);
+
+  caf::actor_system& system_;
+  const std::uint64_t origin_;
+  topic_limits limits_;
+  topic_counters counters_;
+  std::atomic<std::uint64_t> last_sequence_{0};
+  std::atomic<std::size_t> sequenced_relays_{0};
+
+  mutable std::mutex mutex_;
+  std::map<std::string, std::weak_ptr<topic_channel>> channels_;
+  /// At this size the expired entries are removed.
+  std::size_t sweep_at_ = 0;
+  std::function<void()> observer_;
+};
+
+} // namespace caf_gossip

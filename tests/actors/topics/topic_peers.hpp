@@ -1,0 +1,31 @@
+/// What tests of topics need: a publisher of 7245f65, and the expected numbers.
+#pragma once
+
+#include <cstddef>
+#include <numeric>
+#include <string>
+#include <vector>
+
+#include <caf/make_message.hpp>
+
+#include "actors/topics/topic_relay.hpp"
+#include "tests/actors/started_nodes.hpp"
+
+namespace caf_gossip::test {
+
+/// Sends the bare content to each relay of another node, as that release does.
+inline void publish_unsequenced(virtual_node& from, const std::string& topic, int number) {
+  const auto relays = from.owner().directory()->index().find(relay_name(topic));
+  for (const auto& relay : *relays)
+    if (!relay->local)
+      relay->handle()->enqueue(nullptr, caf::make_message_id(), caf::make_message(number), nullptr);
+}
+
+/// Returns 1, 2, ..., `last`.
+inline std::vector<int> numbers_up_to(int last) {
+  std::vector<int> result(static_cast<std::size_t>(last));
+  std::iota(result.begin(), result.end(), 1);
+  return result;
+}
+
+} // namespace caf_gossip::test
