@@ -6,8 +6,8 @@
 
 #include "actors/entities/entity_messages.hpp"
 #include "actors/messages.hpp"
-#include "caf_gossip/entity_info.hpp"
 #include "actors/topics/topic_messages.hpp"
+#include "caf_gossip/entity_info.hpp"
 #include "caf_gossip/entity_options.hpp"
 
 CAF_BEGIN_TYPE_ID_BLOCK(caf_gossip, first_custom_type_id + 300)

@@ -13,6 +13,7 @@
 #include <caf/send.hpp>
 
 #include "actors/entities/entity_types.hpp"
+#include "actors/entities/shard_region.hpp"
 #include "actors/error.hpp"
 #include "actors/links/relay/relay_router.hpp"
 #include "actors/links/relay/route_planner.hpp"
@@ -501,7 +502,9 @@ caf::result<void> directory_actor::prepare(const prepare_leave& what) {
 void directory_actor::hand_over_entities(std::chrono::milliseconds limit,
                                          const std::shared_ptr<void>& open) {
   for (const auto& kind : context_.directory->entities().all())
-    request(kind.manager, limit, hand_over{}).then([open] {}, [open](const caf::error&) {});
+    request(kind.manager, limit, hand_over{})
+        .then([open, region = kind.region] { region->subscriptions().delay_leave(open); },
+              [open](const caf::error&) {});
 }
 
 /// Only who has ended its actor lets others start theirs.

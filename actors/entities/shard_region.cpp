@@ -25,6 +25,7 @@
 #include "actors/error.hpp"
 #include "actors/module/module.hpp"
 #include "actors/passed_message.hpp"
+#include "actors/topics/topic_registry.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
@@ -346,8 +347,9 @@ expected<void> shard_region::check_wakeups_supported() const {
                                    "derive it from conditional_store");
 }
 
-expected<void> shard_region::admit_subscription(std::size_t /*topics*/) {
-  return check_wakeups_supported();
+expected<void> shard_region::admit_subscription(std::size_t topics) {
+  return check_wakeups_supported().and_then(
+      [&] { return module_.topics()->admit_entity_subscription(topics); });
 }
 
 local_keys shard_region::list_keys(shard_id first, const std::optional<std::string>& after,
