@@ -37,6 +37,8 @@ error from_caf(const caf::error& what) {
   if (what == caf::sec::request_receiver_down || what.category() == caf::atom("exit"))
     return {errc::not_started,
             what.context().empty() ? "the actor has terminated" : text_of(what.context())};
+  if (what == caf::sec::unknown_type && !what.context().empty())
+    return {errc::network_error, text_of(what.context())};
   return {errc::network_error, caf::to_string(what)};
 }
 

@@ -209,13 +209,14 @@ void write_end(actor_wire& own, member_link& to, std::uint64_t who, const caf::e
 } // namespace
 
 actor_wire::actor_wire(caf::actor_system& sys, std::shared_ptr<net::letter_network> network,
-                       std::size_t waiting_bytes_max, std::size_t clients_max)
+                       std::size_t waiting_bytes_max, std::size_t clients_max, node_id self)
     : system_(sys),
       network_(std::move(network)),
       waiting_bytes_max_(waiting_bytes_max),
       clients_max_(clients_max),
       exposed_(std::make_shared<exposed_actors>(sys)),
       relays_(std::make_unique<relay_router>(*this)),
+      types_(sys, std::move(self)),
       proxies_(sys, *this) {}
 
 actor_wire::~actor_wire() = default;
@@ -266,6 +267,7 @@ std::shared_ptr<net::letter_reader> actor_wire::come(const net::caller& guest,
   auto reader = std::make_shared<link_reader>(shared_from_this(), link);
   reader->reads(stream.get());
   if (has_place) {
+    link->peer_id(guest.who.id);
     link->connected(std::move(stream));
   } else {
     ++counters_.clients_refused;
@@ -324,6 +326,7 @@ void actor_wire::forget(const member_link& which) {
 
 void actor_wire::call(const member_ref& whom, const std::shared_ptr<member_link>& link,
                       std::function<void(const error&)> failed) {
+  link->peer_id(whom.id);
   const auto reader = std::make_shared<link_reader>(shared_from_this(), link);
   network_->connect(whom, reader, [link, reader, failed = std::move(failed)](auto opened) {
     if (!opened)
@@ -518,7 +521,7 @@ caf::error actor_wire::deliver(const wire::letter& what, const std::shared_ptr<m
   }
   auto& [id, sender, target, open, without_handle] = *to;
   const bool is_passed_on = !what.sender_node.empty();
-  auto message = read(what, *to);
+  auto message = read(what, *to, *from);
   if (!message)
     ++counters_.messages_refused;
   if (!message && !id.is_request() && !id.is_response()) {
@@ -587,7 +590,8 @@ std::optional<actor_wire::delivery> actor_wire::address(const wire::letter& what
   return result;
 }
 
-caf::expected<caf::message> actor_wire::read(const wire::letter& what, const delivery& to) {
+caf::expected<caf::message> actor_wire::read(const wire::letter& what, const delivery& to,
+                                             const member_link& from) {
   const auto& target = to.target;
   if (!what.is_whole())
     return to_caf({errc::limit_reached, "a message of " + std::to_string(what.bytes)
@@ -601,18 +605,30 @@ caf::expected<caf::message> actor_wire::read(const wire::letter& what, const del
   if (to.without_handle)
     return to_caf({errc::limit_reached, "this node has " + std::to_string(member_link::handles_max)
                                             + " handles of actors of the sender's node already"});
-  return decode(content_of(what));
+  message_types::trace types{types_};
+  auto content = decode(content_of(what), &types);
+  if (content && !types.contradicts(what.category))
+    return content;
+  return types.explain(content ? caf::error{} : content.error(), what.category, from.peer_id());
 }
 
-caf::error actor_wire::encode(const caf::type_erased_tuple& what, std::vector<char>& to) {
+caf::error actor_wire::encode(const caf::type_erased_tuple& what, std::vector<char>& to,
+                              std::uint64_t* fingerprint) {
   caf::scoped_execution_unit unit{&system_};
-  return save_content(unit, *exposed_, what, to);
+  message_types::trace types{types_};
+  if (const auto failure =
+          save_content(unit, *exposed_, what, to, fingerprint != nullptr ? &types : nullptr))
+    return types_.explain_unsent(failure);
+  if (fingerprint != nullptr)
+    *fingerprint = types.fingerprint();
+  return {};
 }
 
-caf::expected<caf::message> actor_wire::decode(std::span<const char> from) {
+caf::expected<caf::message> actor_wire::decode(std::span<const char> from,
+                                               message_types::trace* types) {
   caf::scoped_execution_unit unit{&system_};
   unit.proxy_registry_ptr(&proxies_);
-  auto result = load_content(unit, *exposed_, from);
+  auto result = load_content(unit, *exposed_, from, types);
   if (forget_refused_handles() && result)
     return to_caf({errc::limit_reached, "the message brings more handles than this node can hold"});
   return result;

@@ -25,6 +25,7 @@
 #include "actors/links/byte_count.hpp"
 #include "actors/links/exposed_actors.hpp"
 #include "actors/links/member_link.hpp"
+#include "actors/links/message_types.hpp"
 #include "actors/links/open_requests.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
 
@@ -96,7 +97,7 @@ public:
   /// Messages for one actor that it has not looked at, and those that wait for one connection, take
   /// at most `waiting_bytes_max`; see `byte_count::has_room`.
   actor_wire(caf::actor_system& sys, std::shared_ptr<net::letter_network> network,
-             std::size_t waiting_bytes_max, std::size_t clients_max = 0);
+             std::size_t waiting_bytes_max, std::size_t clients_max = 0, node_id self = {});
   ~actor_wire() override;
 
   /// Those that somebody still holds take at most `waiting_bytes_max`.
@@ -151,9 +152,12 @@ public:
   void give_up(const caf::mailbox_element& what, const caf::error& why);
   void connect(const std::shared_ptr<member_link>& link) const;
 
-  /// Writes a content for other nodes, and reads theirs (content.hpp).
-  caf::error encode(const caf::type_erased_tuple& what, std::vector<char>& to);
-  caf::expected<caf::message> decode(std::span<const char> from);
+  /// Writes a content for other nodes, and reads theirs (content.hpp). `fingerprint` gets that of
+  /// the content's types (message_types.hpp).
+  caf::error encode(const caf::type_erased_tuple& what, std::vector<char>& to,
+                    std::uint64_t* fingerprint = nullptr);
+  caf::expected<caf::message> decode(std::span<const char> from,
+                                     message_types::trace* types = nullptr);
 
   /// Does what a letter says. Returns the reason if it is a message without an answer that is lost.
   caf::error receive(const wire::letter& what, const std::shared_ptr<member_link>& from,
@@ -187,7 +191,8 @@ private:
                      caf::execution_unit& unit);
   /// Returns nothing if the message answers nothing.
   std::optional<delivery> address(const wire::letter& what, const caf::node_id& from);
-  caf::expected<caf::message> read(const wire::letter& what, const delivery& to);
+  caf::expected<caf::message> read(const wire::letter& what, const delivery& to,
+                                   const member_link& from);
   caf::error reason_in(const wire::letter& end);
   void watch(std::uint64_t whom, const std::shared_ptr<member_link>& from);
   void change_link(const wire::letter& what, const caf::node_id& from);
@@ -198,6 +203,7 @@ private:
   const std::size_t clients_max_;
   const std::shared_ptr<exposed_actors> exposed_;
   const std::unique_ptr<relay_router> relays_;
+  message_types types_;
   open_requests requests_;
   caf::proxy_registry proxies_;
   link_counters counters_;

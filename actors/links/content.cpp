@@ -24,6 +24,7 @@
 #include <caf/make_counted.hpp>
 #include <caf/sec.hpp>
 #include <caf/type_nr.hpp>
+#include <caf/uniform_type_info_map.hpp>
 
 #include "actors/links/exposed_actors.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
@@ -66,6 +67,23 @@ constexpr std::size_t elements_max(std::size_t bytes) {
   return 9 * bytes + (std::size_t{1} << 16U);
 }
 
+/// Appends to `names` unless it is null. Also checks nested messages, whose errors CAF forgets.
+caf::error name_types(const caf::uniform_type_info_map& types, const caf::type_erased_tuple& values,
+                      std::string* names) {
+  for (std::size_t at = 0; at < values.size(); ++at) {
+    const auto type = values.type(at);
+    const auto& name = types.portable_name(type);
+    if (name == types.default_type_name())
+      return caf::make_error(caf::sec::unknown_type, type.second ? type.second->name() : "");
+    if (type.first == caf::type_nr<caf::message>::value)
+      if (auto failed = name_types(types, values.get_as<caf::message>(at), nullptr))
+        return failed;
+    if (names != nullptr)
+      names->append(1, '+').append(name);
+  }
+  return {};
+}
+
 class content_writer final : public for_each_value<caf::serializer, content_writer> {
 public:
   content_writer(caf::execution_unit* unit, std::vector<char>& to, bool is_state = false)
@@ -77,16 +95,14 @@ public:
   [[nodiscard]] bool has_too_many_elements() const { return elements_ > elements_max(to_.size()); }
 
   /// Does what `caf::message::save` does, and gives handles their numbers.
-  caf::error message(const caf::type_erased_tuple& what, exposed_actors& own) {
-    const auto& types = context()->system().types();
+  caf::error message(const caf::type_erased_tuple& what, exposed_actors& own,
+                     message_types::trace* trace) {
+    trace_ = trace;
     std::string names{"@<>"};
-    for (std::size_t at = 0; at < what.size(); ++at) {
-      const auto type = what.type(at);
-      const auto& name = types.portable_name(type);
-      if (name == types.default_type_name())
-        return caf::make_error(caf::sec::unknown_type, type.second ? type.second->name() : "");
-      names.append(1, '+').append(name);
-    }
+    if (auto failed = name_types(context()->system().types(), what, &names))
+      return failed;
+    if (trace_ != nullptr)
+      trace_->add(names);
     put(std::uint16_t{0});
     put(names);
     for (std::size_t at = 0; at < what.size(); ++at) {
@@ -104,6 +120,8 @@ public:
     put(number);
     if (number == 0)
       put(name);
+    if (number == 0 && trace_ != nullptr)
+      trace_->add(name);
     return {};
   }
   caf::error end_object() override { return {}; }
@@ -189,6 +207,7 @@ private:
   }
 
   std::vector<char>& to_;
+  message_types::trace* trace_ = nullptr;
   const bool is_state_;
   std::size_t elements_ = 0;
   list_counts lists_;
@@ -258,7 +277,8 @@ public:
   [[nodiscard]] bool has_failed() const { return has_failed_; }
 
   /// Does what `caf::message::load` does, with fewer copies and allocations.
-  caf::expected<caf::message> message() {
+  caf::expected<caf::message> message(message_types::trace* trace) {
+    trace_ = trace;
     std::uint16_t number = 0;
     std::string_view names;
     if (!take(number) || (number == 0 && !take(names)))
@@ -267,6 +287,8 @@ public:
       return caf::message{};
     if (!names.starts_with("@<>+"))
       return caf::sec::unknown_type;
+    if (trace_ != nullptr)
+      trace_->add(names);
     caf::detail::dynamic_message_data::elements values;
     values.reserve(4);
     for (std::size_t at = names.find('+'); at < names.size();) {
@@ -292,6 +314,8 @@ public:
   caf::error begin_object(std::uint16_t& number, std::string& name) override {
     if (!take(number) || (number == 0 && !take(name)))
       return fail(caf::sec::end_of_stream);
+    if (number == 0 && trace_ != nullptr)
+      trace_->add(name);
     return steers_caf(name) ? fail(caf::sec::unknown_type) : enter();
   }
   caf::error end_object() override { return leave(); }
@@ -439,6 +463,7 @@ private:
   }
 
   exposed_actors* const own_;
+  message_types::trace* trace_ = nullptr;
   const bool is_state_;
   /// Numbers before the id of this node that it has not given away, and whether CAF had an actor
   /// with that id. Where the last one ends.
@@ -457,20 +482,23 @@ private:
 } // namespace
 
 caf::error save_content(caf::execution_unit& unit, exposed_actors& own,
-                        const caf::type_erased_tuple& what, std::vector<char>& to) {
+                        const caf::type_erased_tuple& what, std::vector<char>& to,
+                        message_types::trace* types) {
   caf::error result;
-  if (const auto thrown = thrown_by([&] { result = content_writer{&unit, to}.message(what, own); }))
+  if (const auto thrown = thrown_by([&] {
+        result = content_writer{&unit, to}.message(what, own, types);
+      }))
     return caf::make_error(caf::sec::invalid_argument,
                            "a value has thrown while it was written: " + *thrown);
   return result;
 }
 
 caf::expected<caf::message> load_content(caf::execution_unit& unit, exposed_actors& own,
-                                         std::span<const char> from) {
+                                         std::span<const char> from, message_types::trace* types) {
   content_reader source{&unit, &own, from};
   caf::expected<caf::message> result{caf::message{}};
   // Some types of CAF throw when they are not what they say.
-  if (thrown_by([&] { result = source.message(); })
+  if (thrown_by([&] { result = source.message(types); })
       || (result && (source.has_failed() || source.remaining() > 0)))
     return caf::sec::invalid_argument;
   return result;

@@ -17,22 +17,26 @@
 #include <caf/type_erased_tuple.hpp>
 
 #include "actors/links/list_counts.hpp"
+#include "actors/links/message_types.hpp"
 
 namespace caf_gossip {
 
 class exposed_actors;
 
 /// Replaces `to`. Handles of this node's actors get their numbers, which gives those away. Errors:
-/// CAF's own, such as `unknown_type` for a type without a name.
+/// CAF's own, such as `unknown_type` for a type without a name. `types` learns the message's types.
 [[nodiscard]] caf::error save_content(caf::execution_unit& unit, exposed_actors& own,
-                                      const caf::type_erased_tuple& what, std::vector<char>& to);
+                                      const caf::type_erased_tuple& what, std::vector<char>& to,
+                                      message_types::trace* types = nullptr);
 
 /// Reads bytes that may lie. An unknown number becomes an empty handle. Errors: `unknown_type`;
 /// others if the bytes are no message, nest too deep, name an actor of this node by its id, or hold
 /// what steers CAF itself (groups and its streams), or if CAF would change a bit vector
 /// (list_counts.hpp).
-[[nodiscard]] caf::expected<caf::message>
-load_content(caf::execution_unit& unit, exposed_actors& own, std::span<const char> from);
+[[nodiscard]] caf::expected<caf::message> load_content(caf::execution_unit& unit,
+                                                       exposed_actors& own,
+                                                       std::span<const char> from,
+                                                       message_types::trace* types = nullptr);
 
 enum class value_kind : std::uint8_t {
   /// CAF's own deserializer can read it. Any node may have written it, so reading has tight limits.

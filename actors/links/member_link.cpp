@@ -78,6 +78,16 @@ member_link::member_link(std::shared_ptr<actor_wire> wire, caf::node_id node)
       node_(std::move(node)),
       waiting_bytes_(std::make_shared<byte_count>(wire_->unsent())) {}
 
+node_id member_link::peer_id() const {
+  const std::lock_guard guard{mutex_};
+  return relay_identity_ ? relay_identity_->id : peer_id_;
+}
+
+void member_link::peer_id(const node_id& id) {
+  const std::lock_guard guard{mutex_};
+  peer_id_ = id;
+}
+
 caf::strong_actor_ptr member_link::handle_of(std::uint64_t who, const actor_interface& interface) {
   bool is_gone = false;
   {
@@ -169,12 +179,12 @@ void member_link::transmit(std::uint64_t target, const caf::mailbox_element& wha
   // Memory is kept for the next message. Saving a value may send another one.
   thread_local std::vector<char> kept;
   auto content = std::exchange(kept, {});
-  if (const auto failed = wire_->encode(what.content(), content))
+  wire::letter letter{wire::letter_kind::message, target};
+  if (const auto failed = wire_->encode(what.content(), content, &letter.category))
     return not_sent(target, what, failed);
   const auto number = note_request(target, what);
   if (!number)
     return refuse(what, to_caf(number.error()));
-  wire::letter letter{wire::letter_kind::message, target};
   letter.message_id = number->integer_value();
   letter.is_notice = is_farewell(target, what);
   letter.is_last = letter.is_notice || typeid(what) == typeid(trailing_message);

@@ -52,6 +52,10 @@ public:
   /// CAF's id of the member.
   [[nodiscard]] const caf::node_id& node() const { return node_; }
 
+  /// The member's id, for error messages. Empty until the first connection attempt.
+  [[nodiscard]] node_id peer_id() const;
+  void peer_id(const node_id& id);
+
   /// Returns the one handle of an actor there, which ends with the actor. It has ended already when
   /// the member is gone.
   caf::strong_actor_ptr handle_of(std::uint64_t who, const actor_interface& interface);
@@ -194,6 +198,7 @@ private:
   const std::shared_ptr<actor_wire> wire_;
   const caf::node_id node_;
   mutable std::mutex mutex_;
+  node_id peer_id_;
   state state_ = state::idle;
   bool has_sent_ = false;
   std::optional<caf::error> barred_;

@@ -300,7 +300,7 @@ void cluster_module::spawn_actors(const config& cfg) {
                              [view = view_] { return view->summary().self; }, keys_};
   if (cfg.actors_enabled && factory_.make_letters)
     wire = std::make_shared<actor_wire>(system_, factory_.make_letters(node),
-                                        cfg.network_bytes_max / 4, cfg.clients_max);
+                                        cfg.network_bytes_max / 4, cfg.clients_max, cfg.node_id);
   directory_ = std::make_shared<actor_directory>(system_, cfg.node_id, state_, wire);
   if (wire)
     secure_relaying(*wire, node, directory_);
