@@ -439,7 +439,7 @@ private:
     handle(self, key, entity);
     if (has_slow_entities && !is_checking_ && world_.random().below(400) == 0)
       entity.awaits_until = world_.now() + up_to(1500ms);
-    if (!entity.mailbox.empty() || entity.passivation)
+    if (!entity.mailbox.empty() || entity.passivation || entity.awaits_until > world_.now())
       later(self.number, std::max(up_to(1ms), entity.awaits_until - world_.now()),
             [=, this](part& same) { work(same, key); });
   }
@@ -611,8 +611,6 @@ private:
 
   void carry_out(part& self, const entity_action::passivate& step) {
     self.actors.at(step.key).passivation = step;
-    later(self.number, std::max(duration{}, self.actors.at(step.key).awaits_until - world_.now()),
-          [=, this](part& same) { work(same, step.key); });
     later(self.number, 2ms + up_to(3ms), [=, this](part& same) { work(same, step.key); });
   }
 

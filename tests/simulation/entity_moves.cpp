@@ -20,8 +20,13 @@ std::uint64_t losses_in(entity_schedule which, std::uint64_t seeds = 20) {
     BOOST_TEST(one.answered > 100U, "seed " << seed);
     sum.moves += one.moves;
     sum.losses += one.losses;
+    sum.reminders_fired += one.reminders_fired;
+    sum.resumed += one.resumed;
+    sum.inherited += one.inherited;
   }
   BOOST_TEST(sum.moves > 100U);
+  BOOST_TEST(sum.reminders_fired > 100U);
+  BOOST_TEST(sum.resumed + sum.inherited > 0U);
   return sum.losses;
 }
 

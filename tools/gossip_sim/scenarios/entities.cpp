@@ -11,6 +11,9 @@ void run_entity_schedule(test::simulator& world, const options&, outcome& result
   result.add("failed requests", static_cast<double>(totals.failed), "");
   result.add("fenced responses", static_cast<double>(totals.fenced), "");
   result.add("moves of entities", static_cast<double>(totals.moves), "");
+  result.add("fired reminders", static_cast<double>(totals.reminders_fired), "");
+  result.add("resumed entities", static_cast<double>(totals.resumed), "");
+  result.add("inherited requests", static_cast<double>(totals.inherited), "");
   result.add("entities that lost changes", static_cast<double>(totals.losses), "");
 }
 
