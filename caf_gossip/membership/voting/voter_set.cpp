@@ -237,9 +237,8 @@ void voter_set::propose(const view& members, time_point now) {
     next.generation = highest + 1;
   }
   std::erase_if(proposals_, [&](const auto& set) { return set.digest == next.digest; });
-  if (proposals_.size() == proposals_max)
-    proposals_.erase(proposals_.begin());
-  proposals_.push_back(std::move(next));
+  if (proposals_.size() < proposals_max)
+    proposals_.push_back(std::move(next));
 }
 
 /// A member without a vote runs an older release, or has only just joined.

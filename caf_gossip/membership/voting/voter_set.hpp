@@ -39,8 +39,9 @@ public:
   /// member, so that members which join together cost one proposal.
   static constexpr std::chrono::milliseconds settle{200};
   static constexpr std::chrono::milliseconds settle_per_member{2};
-  /// Beyond this number of open proposals the oldest one is dropped.
-  static constexpr std::size_t proposals_max = 16;
+  /// With this many open proposals a member agrees to no further view. It cannot drop one, because
+  /// another side may have committed it.
+  static constexpr std::size_t proposals_max = 256;
 
   /// Returns the vote to publish. Call it after each input, each change of the view or of a vote,
   /// and at `next_deadline`.

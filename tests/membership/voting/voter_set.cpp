@@ -172,6 +172,28 @@ BOOST_AUTO_TEST_CASE(refuses_to_write_off_unknown_addresses_in_an_incomplete_set
   BOOST_TEST(sut.running({"abx"}) == "abx");
 }
 
+BOOST_AUTO_TEST_CASE(keeps_its_oldest_open_proposal_at_the_limit) {
+  voting_nodes sut{"abc"};
+  auto& voters = sut.nodes['a'].voters;
+  // Member b never agrees, so each view stays an open proposal.
+  const auto vote_with = [&](const std::vector<std::uint16_t>& newcomers) {
+    caf_gossip::voter_set::view members{{letter_address('a'), {"a", std::nullopt}},
+                                        {letter_address('b'), {"b", sut.nodes['b'].published}},
+                                        {letter_address('c'), {"c", sut.nodes['c'].published}}};
+    for (const auto port : newcomers)
+      members[{"x", port}] = {"x", std::nullopt};
+    voters.update(members, sut.now += std::chrono::seconds{1});
+    return voters.update(members, sut.now += std::chrono::seconds{1});
+  };
+  const std::vector<std::uint16_t> first{1, 2, 3, 4};
+  const auto first_proposal = vote_with(first).proposal;
+  for (std::uint16_t more = 1; more < caf_gossip::voter_set::proposals_max + 5; ++more)
+    vote_with({1, 2, static_cast<std::uint16_t>(100 + more)});
+  BOOST_TEST(vote_with({1, 2}).proposal < first_proposal + caf_gossip::voter_set::proposals_max);
+  BOOST_TEST((vote_with({}).count == vote_count::blocked),
+             "three of seven, but half of the others");
+}
+
 // The partitions also interrupt proposals.
 BOOST_AUTO_TEST_CASE(never_runs_two_sides_while_partitions_shift_and_members_join) {
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
