@@ -4,7 +4,8 @@
 usage: check_snippets.py SOURCE_DIR BUILD_DIR WORK_DIR CXX CXX_FLAGS
 
 Each snippet is the main.cpp of a project whose CMakeLists.txt is that of the README. The program must end
-by itself with 0. That of the README also runs with the settings of the README.
+by itself with 0. That of the README also runs with the settings of the README. A snippet without `main`
+continues the program before it on its page, and is only compiled.
 """
 
 import pathlib
@@ -26,6 +27,18 @@ STORES = {
 
 def blocks(page, language):
     return [text for name, text in BLOCK.findall(page.read_text("utf-8")) if name == language]
+
+
+def programs(page):
+    found = []
+    for text in blocks(page, "cpp"):
+        if "int main(" in text:
+            found.append(text)
+        elif found:
+            found[-1] += text
+        else:
+            sys.exit(f"{page.name}: a snippet without main needs a program before it")
+    return found
 
 
 def run(*command, cwd=None):
@@ -94,7 +107,7 @@ def main(source, build_dir, work, cxx, flags):
     listing = blocks(readme, "cmake")[0]
     count = 0
     for page in [readme, *sorted((source / "docs").rglob("*.md"))]:
-        for text in blocks(page, "cpp"):
+        for text in programs(page):
             if "postgres_store.hpp" in text and not any(prefix.rglob("postgres_store.hpp")):
                 print(f"{page.name}: a snippet needs caf_gossip::postgres, which was not built")
                 continue
