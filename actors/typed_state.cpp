@@ -8,6 +8,7 @@
 #include <caf/sec.hpp>
 
 #include "actors/links/content.hpp"
+#include "actors/links/list_counts.hpp"
 
 namespace caf_gossip {
 
@@ -26,17 +27,22 @@ expected<byte_buffer> written_by(const std::function<caf::error(caf::serializer&
 }
 
 expected<void> read_by(const std::function<caf::error(caf::deserializer&)>& read,
-                       const byte_buffer& bytes) {
+                       const byte_buffer& bytes,
+                       const std::function<caf::error(caf::serializer&)>& write) {
   const auto refuse = [&](const std::string& why) {
     return fail(errc::invalid_argument,
                 "a value of " + std::to_string(bytes.size()) + " bytes is of another type: " + why);
   };
   try {
-    const auto left = load_value(read, {reinterpret_cast<const char*>(bytes.data()), bytes.size()});
+    list_counts lists;
+    const auto left = load_value(read, {reinterpret_cast<const char*>(bytes.data()), bytes.size()},
+                                 value_kind::gossiped, &lists);
     if (!left)
       return refuse(caf::actor_system_config::render(left.error()));
     if (*left > 0)
       return refuse(std::to_string(*left) + " bytes are left over");
+    if (write && has_refilled_bit_vector(lists, write))
+      return fail(errc::invalid_argument, refilled_bit_vector_text);
     return {};
   } catch (const std::exception& what) {
     return refuse(what.what());

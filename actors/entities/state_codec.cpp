@@ -1,12 +1,13 @@
 #include "actors/entities/state_codec.hpp"
 
+#include <cassert>
 #include <cstddef>
-#include <utility>
 #include <vector>
 
 #include <caf/actor_system_config.hpp>
 #include <caf/sec.hpp>
 
+#include "actors/entities/state_schema.hpp"
 #include "actors/links/content.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities.hpp"
@@ -21,12 +22,13 @@ constexpr std::size_t large_stack_bytes = 64 * state_writer_stack_bytes_max;
 
 } // namespace
 
-expected<std::string> save_state(const std::function<caf::error(caf::serializer&)>& write) {
+expected<std::string> save_state(const std::function<caf::error(caf::serializer&)>& write,
+                                 list_counts* lists) {
   std::vector<char> bytes;
   bytes.reserve(256); // Most states are small.
   caf::error failure;
   if (const auto thrown =
-          thrown_by([&] { failure = save_value(write, bytes, value_kind::entity_state); }))
+          thrown_by([&] { failure = save_value(write, bytes, value_kind::entity_state, lists); }))
     return fail(errc::invalid_argument, "the state's `inspect` has thrown: " + *thrown);
   if (failure == caf::sec::no_context)
     return fail(errc::invalid_argument,
@@ -39,13 +41,13 @@ expected<std::string> save_state(const std::function<caf::error(caf::serializer&
 }
 
 expected<void> load_state(const std::function<caf::error(caf::deserializer&)>& read,
-                          std::string_view bytes) {
+                          std::string_view bytes, list_counts* lists) {
   std::string problem;
   bool is_too_deep = false;
   const auto attempt = [&] {
     caf::expected<std::size_t> left{std::size_t{0}};
     const auto thrown =
-        thrown_by([&] { left = load_value(read, bytes, value_kind::entity_state); });
+        thrown_by([&] { left = load_value(read, bytes, value_kind::entity_state, lists); });
     is_too_deep = !left && left.error() == caf::sec::invalid_argument;
     problem = thrown      ? "its `inspect` has thrown: " + *thrown
               : !left     ? caf::actor_system_config::render(left.error())
@@ -61,18 +63,15 @@ expected<void> load_state(const std::function<caf::error(caf::deserializer&)>& r
                                           + " bytes is of another type: " + problem);
 }
 
-expected<typed_bytes> save_entity_state(entity_body& body, const entity_kind_type&) {
-  return save_state([&](caf::serializer& sink) { return body.as_actor().save_state(sink, 0); })
-      .map([](std::string&& bytes) {
-        return typed_bytes{{}, std::move(bytes)};
-      });
+expected<typed_bytes> save_entity_state(entity_body& body, const entity_kind_type& type) {
+  assert(type.schema);
+  return type.schema->save(body.state_address());
 }
 
-expected<void> load_entity_state(entity_body& body, const entity_kind_type&,
+expected<void> load_entity_state(entity_body& body, const entity_kind_type& type,
                                  const entity_record& record) {
-  (void)thrown_by([&] { body.prepare_load(); }); // The load reports a faulty `inspect`.
-  return load_state([&](caf::deserializer& from) { return body.as_actor().load_state(from, 0); },
-                    record.state);
+  assert(type.schema);
+  return type.schema->load(body.state_address(), record.type, record.state);
 }
 
 } // namespace caf_gossip

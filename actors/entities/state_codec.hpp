@@ -7,6 +7,7 @@
 
 #include <caf/fwd.hpp>
 
+#include "actors/links/list_counts.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 
@@ -20,6 +21,7 @@ struct typed_bytes {
   std::string bytes;
 };
 
+/// Both need a portable state, and have the errors of `state_schema`.
 [[nodiscard]] expected<typed_bytes> save_entity_state(entity_body& body,
                                                       const entity_kind_type& type);
 [[nodiscard]] expected<void> load_entity_state(entity_body& body, const entity_kind_type& type,
@@ -27,11 +29,11 @@ struct typed_bytes {
 
 /// Errors: invalid_argument, with the cause.
 [[nodiscard]] expected<std::string>
-save_state(const std::function<caf::error(caf::serializer&)>& write);
+save_state(const std::function<caf::error(caf::serializer&)>& write, list_counts* lists = nullptr);
 
 /// For a deeply nested state, `read` is called a second time, on a thread with a larger stack.
 /// Errors: invalid_argument, unless the bytes are exactly one state.
 [[nodiscard]] expected<void> load_state(const std::function<caf::error(caf::deserializer&)>& read,
-                                        std::string_view bytes);
+                                        std::string_view bytes, list_counts* lists = nullptr);
 
 } // namespace caf_gossip

@@ -131,14 +131,22 @@ public:
   /// the behavior of one, and `self` is a `caf::stateful_actor` whose state moves with it. Returns
   /// an `entities_handle`, which takes messages for all of them that begin with the identity. It is
   /// typed if `self` is. Errors: invalid_argument, already_started.
-  template <class Key, class Make>
-  requires(!std::is_same_v<Make, entity_options>)
+  template <class Key, entity_factory Make>
+  requires(!entities_made_by<Key, Make>::lacks_inspect)
       [[nodiscard]] auto entities(const std::string& kind, Make make,
                                   const entity_options& how = {}) {
-    using made = entities_made_by<Key, Make>;
-    return add_entities(kind, made::type(system(), std::move(make)), how).map([](const auto& door) {
-      return caf::actor_cast<typename made::handle>(door);
-    });
+    return host_entities<Key>(kind, std::move(make), how);
+  }
+  /// The same with a warning, which compilers would not give inside of an installed header.
+  template <class Key, entity_factory Make>
+  requires(entities_made_by<Key, Make>::lacks_inspect)
+      [[nodiscard,
+        deprecated("the state has no `inspect`, so it is lost at each passivation and "
+                   "migration; add one, or derive the state from "
+                   "caf_gossip::transient_state")]] auto entities(const std::string& kind,
+                                                                  Make make,
+                                                                  const entity_options& how = {}) {
+    return host_entities<Key>(kind, std::move(make), how);
   }
   /// Only talks to those that other members run. `Handle` is that of one entity. Errors:
   /// invalid_argument; wrong_interface, if hosts are known already.
@@ -189,6 +197,14 @@ private:
                                                    fenced_singleton_factory make,
                                                    const singleton_options& options,
                                                    bool needs_token);
+  template <class Key, class Make>
+  auto host_entities(const std::string& name, Make make, const entity_options& options) {
+    using made = entities_made_by<Key, Make>;
+    return made::type(system(), name, std::move(make), options)
+        .and_then(
+            [&](entity_kind_type&& type) { return add_entities(name, std::move(type), options); })
+        .map([](const auto& proxy) { return caf::actor_cast<typename made::handle>(proxy); });
+  }
   expected<caf::strong_actor_ptr> add_entities(const std::string& kind, entity_kind_type type,
                                                const entity_options& how);
   [[nodiscard]] expected<node_id> owner_of(const std::string& kind,

@@ -2,7 +2,7 @@
 /// entities.md.
 #pragma once
 
-#include <concepts>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -12,25 +12,22 @@
 #include <caf/actor_cast.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/behavior.hpp>
+#include <caf/detail/type_traits.hpp>
 #include <caf/event_based_actor.hpp>
 #include <caf/infer_handle.hpp>
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_actor.hpp>
+#include <caf/typed_event_based_actor.hpp>
 
-#include "caf_gossip/bit_vector_reset.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/entity_options.hpp"
+#include "caf_gossip/state_declaration.hpp"
+#include "caf_gossip/state_versions.hpp"
 #include "caf_gossip/typed_state.hpp"
 
 namespace caf_gossip {
 
 // -- for the templates of this library ------------------------------------------------------------
-
-/// Can CAF write and read the state of an actor?
-template <class State>
-concept portable_state = requires(caf::serializer& sink, State& state) {
-  { inspect(sink, state) } -> std::convertible_to<caf::error>;
-};
 
 /// What a node needs of an entity, whatever its type.
 class entity_body {
@@ -40,8 +37,8 @@ public:
   /// Does what any actor would do with the message.
   virtual caf::invoke_message_result handle(caf::mailbox_element& what) = 0;
   [[nodiscard]] virtual bool waits_for_answers() const = 0;
-  /// Is called before a state is loaded into the default-constructed one.
-  virtual void prepare_load() {}
+  /// The object that `entity_kind_type::schema` saves and loads.
+  [[nodiscard]] virtual void* state_address() { return nullptr; }
   /// See `entity_home`.
   [[nodiscard]] virtual caf::strong_actor_ptr durability_barrier() { return nullptr; }
   [[nodiscard]] virtual entity_home* home() { return nullptr; }
@@ -113,10 +110,7 @@ private:
   [[nodiscard]] bool waits_for_answers() const override {
     return !this->awaited_responses_.empty() || !this->multiplexed_responses_.empty();
   }
-  void prepare_load() override {
-    if constexpr (portable_state<std::remove_reference_t<decltype(Actor::state)>>)
-      bit_vector_reset{}(this->state);
-  }
+  void* state_address() override { return std::addressof(this->state); }
   entity_home* home() override { return home_.get(); }
   caf::strong_actor_ptr durability_barrier() override {
     return home_->durability_barrier(this->system());
@@ -131,27 +125,102 @@ private:
 template <class Behavior, class Actor, class Key>
 std::type_identity<Actor> actor_made_by(const std::function<Behavior(Actor*, Key)>&);
 
-template <class Key, class Make>
-struct entities_made_by {
-  using actor = typename decltype(actor_made_by(std::function{std::declval<Make>()}))::type;
-  using handle = entities_handle<Key, caf::infer_handle_from_class_t<actor>>;
+template <class Make>
+using factory_actor = typename decltype(actor_made_by(std::function{std::declval<Make>()}))::type;
 
-  static entity_kind_type type(caf::actor_system& in, Make make) {
+template <class Actor>
+using state_of_actor = std::remove_reference_t<decltype(Actor::state)>;
+
+/// The first rule that the arguments of `entities` break.
+enum class factory_fault : std::uint8_t { none, signature, state, key, key_parameter, result };
+
+template <class Key, class Make>
+constexpr factory_fault fault_of_factory() {
+  if constexpr (!requires { typename factory_actor<Make>; })
+    return factory_fault::signature;
+  else if constexpr (!requires { typename state_of_actor<factory_actor<Make>>; })
+    return factory_fault::state;
+  else if constexpr (!caf::detail::is_serializable<Key>::value
+                     || !std::is_default_constructible_v<Key>)
+    return factory_fault::key;
+  else if constexpr (!std::is_invocable_v<Make&, factory_actor<Make>*, Key&>)
+    return factory_fault::key_parameter;
+  else if constexpr (!std::is_invocable_r_v<typename factory_actor<Make>::behavior_type, Make&,
+                                            factory_actor<Make>*, Key&>)
+    return factory_fault::result;
+  else
+    return factory_fault::none;
+}
+
+/// Gives one error for a wrong use, and none that follow from it.
+template <class Key, class Make, factory_fault Fault = fault_of_factory<Key, Make>()>
+struct checked_factory {
+  using handle = caf::actor;
+  static constexpr bool lacks_inspect = false;
+
+  static expected<entity_kind_type> type(caf::actor_system&, const std::string&, Make,
+                                         const entity_options&) {
+    static_assert(Fault != factory_fault::signature,
+                  "an entity's factory has the two parameters (caf::stateful_actor<State>* self, "
+                  "const Key& id), and neither may be `auto`");
+    static_assert(Fault != factory_fault::state,
+                  "`self` of an entity's factory points to a caf::stateful_actor<State>, or is a "
+                  "Handle::stateful_pointer<State>");
+    static_assert(
+        Fault != factory_fault::key,
+        "an entity id needs a default constructor, and an `inspect` if it is a type of your own");
+    static_assert(
+        Fault != factory_fault::key_parameter,
+        "the second parameter of an entity's factory takes the id type Key of entities<Key>");
+    static_assert(Fault != factory_fault::result,
+                  "an entity's factory returns the entity's behavior: caf::behavior, or "
+                  "Handle::behavior_type");
+    return {};
+  }
+};
+
+template <class Key, class Make>
+struct checked_factory<Key, Make, factory_fault::none> {
+  using actor = factory_actor<Make>;
+  using handle = entities_handle<Key, caf::infer_handle_from_class_t<actor>>;
+  static constexpr bool lacks_inspect =
+      support_of_state<state_of_actor<actor>>() == state_support::missing;
+
+  static expected<entity_kind_type> type(caf::actor_system& in, const std::string& name, Make make,
+                                         const entity_options& options) {
     const auto spawn = [make = std::move(make)](caf::actor_system& sys,
                                                 std::shared_ptr<entity_home> home) {
       return caf::actor_cast<caf::strong_actor_ptr>(
           sys.spawn<entity<actor, Key, Make>, caf::hidden + caf::lazy_init>(make, std::move(home)));
     };
-    return {identity_in<Key>,
-            interface_of<handle>(in),
-            spawn,
-            portable_state<std::remove_reference_t<decltype(actor::state)>>,
-            key_type_of<Key>(),
-            print_key<Key>};
+    return declare_state<state_of_actor<actor>>({.key_of = identity_in<Key>,
+                                                 .interface = interface_of<handle>(in),
+                                                 .make = spawn,
+                                                 .key_type = key_type_of<Key>(),
+                                                 .print_key = print_key<Key>,
+                                                 .is_key = is_key_of<Key>},
+                                                name, options);
   }
 };
 
+template <class Key, class Make>
+struct entities_made_by<Key, Make, void> : checked_factory<Key, Make> {};
+
 // -- for entities ---------------------------------------------------------------------------------
+
+/// Returns the handle of all entities of this entity's type, as `entities` has returned it. A typed
+/// entity names the id type: `entities_handle_of<std::string>(self)`. The handle is empty if `self`
+/// is no entity, or its node has terminated.
+template <class Key = void, class Self>
+[[nodiscard]] auto entities_handle_of(Self* self) {
+  using own_handle = caf::infer_handle_from_class_t<Self>;
+  constexpr bool knows_key = !std::is_void_v<Key> || std::is_same_v<own_handle, caf::actor>;
+  static_assert(knows_key, "a typed entity names its id type: entities_handle_of<Key>(self)");
+  auto* body = dynamic_cast<entity_body*>(self);
+  return caf::actor_cast<
+      entities_handle<Key, std::conditional_t<knows_key, own_handle, caf::actor>>>(
+      body != nullptr ? body->home()->type_handle() : nullptr);
+}
 
 /// Lets an entity continue once its changes are durable, including those that the present handler
 /// makes later: `when_durable(self).then(on_success, on_error)`, or `.await(...)` to handle no

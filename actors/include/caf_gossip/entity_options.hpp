@@ -9,7 +9,10 @@
 #include <limits>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
+#include <type_traits>
+#include <vector>
 
 #include <caf/actor_control_block.hpp>
 #include <caf/deep_to_string.hpp>
@@ -22,6 +25,7 @@
 #include "caf_gossip/entity_store.hpp"
 #include "caf_gossip/fields.hpp"
 #include "caf_gossip/state/event.hpp"
+#include "caf_gossip/state_conversion.hpp"
 #include "caf_gossip/typed_state.hpp"
 
 namespace caf_gossip {
@@ -65,10 +69,18 @@ struct entity_options {
   /// Without a store and replicas, a larger state is not serialized after each message, but only
   /// for its passivation. That is faster, but a failure then rolls back more than one message.
   std::size_t checked_bytes_max = std::numeric_limits<std::size_t>::max();
+  /// The version of the state type. It is saved with each state. Raise it with each change of the
+  /// type, and add an upgrade.
+  std::uint32_t state_version = 0;
+  /// How to read the states of earlier versions: `upgrade(from, to, function)`.
+  std::vector<state_conversion> upgrades{};
+  /// Saves states in an earlier version where that loses nothing, so that hosts of that version can
+  /// still read them: `downgrade(from, to, function)`.
+  std::optional<state_conversion> downgrade{};
 };
 
 /// The last message of an entity that moves or is idle, if it has a handler for it. Where the state
-/// has no `inspect`, what that handler returns is the first message of its successor.
+/// is transient, what that handler returns is the first message of its successor.
 struct entity_ends {};
 
 CAF_GOSSIP_FIELDS(entity_ends)
@@ -95,6 +107,7 @@ using entities_handle = typename with_identity<Key, Handle>::type;
 // -- for the templates of this library ------------------------------------------------------------
 
 class entity_home;
+class state_schema;
 
 /// What a node has to know of one kind of entities.
 struct entity_kind_type {
@@ -113,6 +126,10 @@ struct entity_kind_type {
   bool may_use_last_message = false;
   /// For reports of states that cannot be read.
   std::uint32_t state_version = 0;
+  /// Saves and loads a portable state.
+  std::shared_ptr<const state_schema> schema{};
+  /// Are these bytes the serialized form of an identity?
+  bool (*is_key)(const std::string&) = nullptr;
 };
 
 [[nodiscard]] std::string
@@ -132,6 +149,11 @@ template <class Key>
   return key ? caf::deep_to_string(*key) : caf::deep_to_string(bytes);
 }
 
+template <class Key>
+[[nodiscard]] bool is_key_of(const std::string& bytes) {
+  return from_bytes<Key>({bytes.begin(), bytes.end()}).has_value();
+}
+
 [[nodiscard]] bool is_key_affected(const entity_states_lost& event, const byte_buffer& key);
 
 template <class Key>
@@ -143,9 +165,26 @@ template <class Key>
   return to_bytes(what.get_as<Key>(0));
 }
 
-/// Include <caf_gossip/entities.hpp> to use it.
-template <class Key, class Make>
-struct entities_made_by;
+/// Tells the two forms of `entities` apart, whose second template argument is a factory or a
+/// handle.
+template <class Make>
+concept entity_factory = !std::is_same_v<Make, entity_options> && !requires {
+  typename Make::signatures;
+};
+
+/// entities.hpp specializes it.
+template <class Key, class Make, class = void>
+struct entities_made_by {
+  using handle = caf::actor;
+  static constexpr bool lacks_inspect = false;
+
+  static expected<entity_kind_type> type(caf::actor_system&, const std::string&, Make,
+                                         const entity_options&) {
+    static_assert(std::is_void_v<Make>,
+                  "a node that hosts entities needs #include <caf_gossip/entities.hpp>");
+    return {};
+  }
+};
 
 // -- for subscribers of events --------------------------------------------------------------------
 

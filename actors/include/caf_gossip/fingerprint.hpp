@@ -94,13 +94,14 @@ public:
 
   template <class... Fields>
   caf::error operator()(Fields&&... fields) {
-    (visit(const_cast<std::remove_cvref_t<Fields>&>(fields)), ...);
+    (visit_field(const_cast<std::remove_cvref_t<Fields>&>(fields)), ...);
     return {};
   }
 
   template <class T>
   caf::error apply(T& field) {
-    return (*this)(field);
+    visit(field);
+    return {};
   }
 
   caf::error begin_object(std::uint16_t&, std::string&) override;
@@ -133,12 +134,16 @@ private:
   }
 
   template <class T>
+  void visit_field([[maybe_unused]] T& field) {
+    if constexpr (!caf::meta::is_annotation<T>::value
+                  && !caf::is_allowed_unsafe_message_type<T>::value)
+      visit(field);
+  }
+
+  template <class T>
   void visit([[maybe_unused]] T& field) {
     const auto open_lists = open_lists_;
-    if constexpr (caf::meta::is_annotation<T>::value
-                  || caf::is_allowed_unsafe_message_type<T>::value)
-      return;
-    else if constexpr (std::is_same_v<T, bool>)
+    if constexpr (std::is_same_v<T, bool>)
       add("bool");
     else if constexpr (std::is_same_v<T, char>) // Its sign depends on the platform.
       add("uint8");
@@ -146,7 +151,9 @@ private:
       visit_standard(&field, std::type_identity<T>{});
     else if constexpr (caf::detail::has_serialize<T>::value && !std::is_empty_v<T>)
       caf::detail::delegate_serialize(*this, field);
-    else if constexpr (caf::detail::is_inspectable<structure_inspector, T>::value)
+    // The braces exclude templates, over which a serializer prefers such an overload.
+    else if constexpr (caf::detail::is_inspectable<structure_inspector, T>::value
+                       && !requires(caf::serializer & sink) { inspect({sink}, field); })
       (void)inspect(*this, field);
     else if constexpr (caf::detail::is_inspectable<caf::serializer, T>::value)
       (void)caf::serializer::apply(field);

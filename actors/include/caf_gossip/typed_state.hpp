@@ -16,6 +16,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/fields.hpp"
+#include "caf_gossip/serializable.hpp"
 #include "caf_gossip/state/event.hpp"
 #include "caf_gossip/state/message.hpp"
 
@@ -25,9 +26,11 @@ namespace caf_gossip {
 [[nodiscard]] expected<byte_buffer>
 written_by(const std::function<caf::error(caf::serializer&)>& write);
 
-/// Calls `read` with a deserializer of `bytes`. Errors: those of `from_bytes`.
+/// Calls `read` with a deserializer of `bytes`. `write` saves the result, for a check of its
+/// bit vectors, and may be empty. Errors: those of `from_bytes`.
 [[nodiscard]] expected<void> read_by(const std::function<caf::error(caf::deserializer&)>& read,
-                                     const byte_buffer& bytes);
+                                     const byte_buffer& bytes,
+                                     const std::function<caf::error(caf::serializer&)>& write = {});
 
 /// Errors: invalid_argument, when the type's own inspect returns an error, and when the value holds
 /// the handle of an actor, which no other node could read.
@@ -36,11 +39,15 @@ template <class T>
   return written_by([&](caf::serializer& sink) { return sink(value); });
 }
 
-/// Errors: invalid_argument, when `bytes` are not exactly one T.
+/// Errors: invalid_argument, when `bytes` are not exactly one T, or CAF would change an empty
+/// `std::vector<bool>` in it (serialization.md).
 template <class T>
 [[nodiscard]] expected<T> from_bytes(const byte_buffer& bytes) {
   T result{};
-  auto done = read_by([&](caf::deserializer& source) { return source(result); }, bytes);
+  std::function<caf::error(caf::serializer&)> write;
+  if constexpr (serializable<T>)
+    write = [&](caf::serializer& sink) { return sink(result); };
+  auto done = read_by([&](caf::deserializer& source) { return source(result); }, bytes, write);
   if (!done)
     return tl::unexpected<error>{done.error()};
   return result;

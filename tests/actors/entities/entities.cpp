@@ -57,7 +57,7 @@ caf::behavior count_for(caf::stateful_actor<tally>* self, const std::string&) {
 }
 
 /// CAF cannot write it.
-struct notes {
+struct notes : transient_state {
   int total = 0;
 };
 
@@ -329,7 +329,7 @@ BOOST_AUTO_TEST_CASE(without_inspect_hand_over_a_message_of_their_own) {
 }
 
 BOOST_AUTO_TEST_CASE(may_hand_over_handles_of_actors) {
-  struct contact {
+  struct contact : transient_state {
     caf::actor whom;
   };
   counting_actor role;

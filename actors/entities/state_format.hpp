@@ -1,0 +1,44 @@
+/// Saves and loads the states of one C++ type. Whatever it saves, it loads exactly.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/fingerprint.hpp"
+#include "caf_gossip/state_class.hpp"
+
+namespace caf_gossip {
+
+/// Immutable, so any thread may use it. No function throws. All errors are invalid_argument.
+class state_format {
+public:
+  /// Constructs and inspects one state.
+  explicit state_format(const state_class& operations);
+
+  [[nodiscard]] const type_structure& structure() const { return structure_; }
+  [[nodiscard]] bool has_type_of(const state_format& other) const;
+  /// An unknown fingerprint fits every type.
+  [[nodiscard]] bool fits(std::uint64_t fingerprint) const;
+  /// Are these the bytes of equal states? With unordered containers, their order does not count.
+  [[nodiscard]] bool are_equal(std::string_view first, std::string_view second) const;
+
+  [[nodiscard]] expected<std::string> save(void* state) const;
+  /// `state` is newly constructed. After an error its value is unspecified.
+  [[nodiscard]] expected<void> load(void* state, std::string_view bytes) const;
+  [[nodiscard]] expected<std::shared_ptr<void>> load(std::string_view bytes) const;
+
+private:
+  /// Returns null for a type without a default constructor.
+  [[nodiscard]] expected<std::shared_ptr<void>> construct() const;
+  /// Returns false if CAF has refilled an empty bit vector.
+  [[nodiscard]] expected<bool> load_by_caf(void* state, std::string_view bytes) const;
+  [[nodiscard]] expected<void> load_with_bit_vectors(void* state, std::string_view bytes) const;
+
+  const state_class* operations_;
+  type_structure structure_;
+};
+
+} // namespace caf_gossip
