@@ -8,7 +8,7 @@
 #include <caf/send.hpp>
 
 #include "actors/clocks.hpp"
-#include "actors/entities/entity_messages.hpp"
+#include "actors/entities/published_stats.hpp"
 #include "actors/entities/shard_region.hpp"
 #include "actors/error.hpp"
 #include "actors/membership/membership_coordinator_actor.hpp"
@@ -187,14 +187,7 @@ expected<node_id> actor_access::owner_of(const std::string& kind,
 }
 
 expected<std::vector<entity_census>> actor_access::entities_of(std::string_view kind) const {
-  return get_merged_map_state(entity_stats_key).map([&](const merged_map& all) {
-    std::vector<entity_census> result;
-    for (const auto& [name, members] : all)
-      for (const auto& [member, said] : members)
-        if (auto one = from_bytes<entity_census>(said); one && (kind.empty() || name == kind))
-          result.push_back(std::move(*one));
-    return result;
-  });
+  return published_entity_stats(*this, kind);
 }
 
 expected<node_id> actor_access::choose_member(routing_policy how) const {

@@ -1,5 +1,6 @@
 #include "caf_gossip/cluster.hpp"
 
+#include <type_traits>
 #include <utility>
 
 #include <caf/actor.hpp>
@@ -50,6 +51,24 @@ template <class Message>
 expected<void> command(const expected<void>& loaded, caf::actor_system& sys,
                        const cluster_module* owner, Message what) {
   return loaded ? ask(sys, owner->membership(), command_limit, std::move(what), [] {}) : loaded;
+}
+
+/// The inspector responds within the request's timeout, and its error names the cause.
+template <class Response, class Request>
+expected<Response> ask_inspector(const expected<void>& loaded, caf::actor_system& sys,
+                                 const entity_inspector_handle& inspector, Request request) {
+  if (!loaded)
+    return tl::unexpected<error>{loaded.error()};
+  const auto limit = clamp_limit(request.timeout) + command_limit;
+  if constexpr (std::is_void_v<Response>) {
+    return ask(sys, inspector, limit, std::move(request), [] {});
+  } else {
+    Response result;
+    const auto take = [&](Response& response) { result = std::move(response); };
+    return ask(sys, inspector, limit, std::move(request), take).map([&] {
+      return std::move(result);
+    });
+  }
 }
 
 bool is_confirmed(const membership_snapshot& now) {
@@ -252,6 +271,22 @@ expected<net::transport_stats> cluster::network() const {
   return require_module().map([&] { return owner()->network()->stats(); });
 }
 
+// -- looking inside entities ----------------------------------------------------------------------
+
+expected<entity_key_page> cluster::list_entities(caf_gossip::list_entities request) const {
+  return ask_inspector<entity_key_page>(require_module(), system(), entity_inspector(),
+                                        std::move(request));
+}
+
+expected<entity_info> cluster::describe_entity(caf_gossip::describe_entity request) const {
+  return ask_inspector<entity_info>(require_module(), system(), entity_inspector(),
+                                    std::move(request));
+}
+
+expected<void> cluster::delete_entity(caf_gossip::delete_entity request) {
+  return ask_inspector<void>(require_module(), system(), entity_inspector(), std::move(request));
+}
+
 // -- actors ---------------------------------------------------------------------------------------
 
 caf::group cluster::events() const {
@@ -280,6 +315,13 @@ membership_coordinator_handle cluster::membership() const {
 
 event_stream_handle cluster::event_stream() const {
   return owner() == nullptr ? event_stream_handle{} : event_stream_handle{owner()->event_stream()};
+}
+
+entity_inspector_handle cluster::entity_inspector() const {
+  if (!require_module())
+    return {};
+  return caf::actor_cast<entity_inspector_handle>(
+      owner()->directory()->entities().inspector(system()));
 }
 
 } // namespace caf_gossip

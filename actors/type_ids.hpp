@@ -5,9 +5,11 @@
 #include <caf/type_id.hpp>
 
 #include "actors/entities/entity_messages.hpp"
+#include "actors/entities/inspection/inspection_messages.hpp"
 #include "actors/messages.hpp"
 #include "actors/topics/topic_messages.hpp"
 #include "caf_gossip/entity_info.hpp"
+#include "caf_gossip/entity_inspection.hpp"
 #include "caf_gossip/entity_options.hpp"
 
 CAF_BEGIN_TYPE_ID_BLOCK(caf_gossip, first_custom_type_id + 300)
@@ -148,6 +150,12 @@ CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::client_subscription))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::subscription_claim))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::subscription_backlog))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::subscription_grant))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::list_entities))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_key_page))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::describe_entity))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::delete_entity))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::key_batch_request))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::key_batch))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip)
 

@@ -16,23 +16,28 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/admin/diagnosis.hpp"
+#include "actors/admin/entity_json.hpp"
+#include "actors/admin/entity_metrics.hpp"
 #include "actors/admin/event_log.hpp"
 #include "actors/admin/metrics_text.hpp"
 #include "actors/admin/page.hpp"
 #include "actors/clocks.hpp"
+#include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
+#include "actors/entities/published_stats.hpp"
 #include "actors/lines/event_lines.hpp"
 #include "actors/lines/readable_value.hpp"
 #include "actors/messages.hpp"
+#include "actors/module/module.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/text/lines.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/entity_inspection.hpp"
 #include "caf_gossip/net/connect_time.hpp"
 #include "caf_gossip/net/text_file.hpp"
-#include "caf_gossip/net/transport.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "caf_gossip/views.hpp"
@@ -50,13 +55,14 @@ struct admin_context {
   const std::string token;
   const std::shared_ptr<shared_gossiper> state;
   const std::shared_ptr<actor_counter> counter;
+  const std::shared_ptr<actor_directory> directory;
   /// It holds this context.
   const net::http_server* server = nullptr;
   const std::shared_ptr<event_log> events =
       std::make_shared<event_log>(event_log::first_of_run(time_of_day()), cfg.tombstone_ttl);
   const std::shared_ptr<event_durations> durations = std::make_shared<event_durations>();
   /// When `doctor` was asked last.
-  net::transport_stats last_counted = {};
+  doctor_baseline last_counted = {};
 };
 
 struct admin_request {
@@ -98,6 +104,7 @@ unsigned status_of(errc code) {
   switch (code) {
     case errc::unknown_authority:
     case errc::state_not_found:
+    case errc::actor_not_found:
       return 404;
     case errc::invalid_argument:
     case errc::invalid_config:
@@ -187,6 +194,18 @@ std::string_view query_value(std::string_view target, std::string_view name) {
       return one.substr(name.size() + 1);
   }
   return {};
+}
+
+/// Returns a decoded value of the query. One that is too long for a URL comes as the body.
+std::string query_or_body(const net::http_request& request, std::string_view name) {
+  std::string value{query_value(request.target, name)};
+  std::ranges::replace(value, '+', ' ');
+  return value.empty() ? request.body : decode_url(value);
+}
+
+/// The hosts parse the id.
+entity_selector selected_entity(const admin_request& request) {
+  return {request.name, "", query_or_body(request.request, "id")};
 }
 
 http_response no_member(const std::string& id) {
@@ -295,27 +314,6 @@ http_response actors(admin_context& at, const admin_request&) {
   return json_answer(result);
 }
 
-http_response entities(admin_context& at, const admin_request&) {
-  const auto all = at.node.entities_of();
-  if (!all)
-    return refusal(all.error());
-  json result = json::array();
-  for (const auto& one : *all)
-    result.push_back({{"kind", one.kind},
-                      {"member", one.member},
-                      {"running", one.running},
-                      {"states", one.states},
-                      {"slots", one.slots},
-                      {"coming", one.coming.size()},
-                      {"going", one.going.size()},
-                      {"coming_slots", one.coming},
-                      {"going_slots", one.going},
-                      {"waiting", one.waiting},
-                      {"refused", one.refused},
-                      {"problem", one.problem}});
-  return json_answer(result);
-}
-
 http_response set_state(admin_context& at, const admin_request& what) {
   const auto& body = what.request.body;
   return done(at.node.set_state(what.name, byte_buffer{body.begin(), body.end()}));
@@ -323,6 +321,33 @@ http_response set_state(admin_context& at, const admin_request& what) {
 
 http_response remove_state(admin_context& at, const admin_request& what) {
   return done(at.node.remove_state(what.name));
+}
+
+// -- entities -------------------------------------------------------------------------------------
+
+http_response entities(admin_context& at, const admin_request&) {
+  const auto hosts = published_entity_stats(at.node, {});
+  return hosts ? json_answer(entity_hosts_json(*hosts)) : refusal(hosts.error());
+}
+
+http_response entity_ids(admin_context& at, const admin_request& request) {
+  list_entities query{request.name, "", query_or_body(request.request, "after")};
+  const auto limit = query_value(request.request.target, "limit");
+  const auto read = std::from_chars(limit.data(), limit.data() + limit.size(), query.page_size);
+  if (!limit.empty() && (read.ec != std::errc{} || read.ptr != limit.data() + limit.size()))
+    return problem(400, "limit must be 1 to " + std::to_string(list_entities::page_size_max));
+  const auto page = at.node.list_entities(std::move(query));
+  return page ? json_answer(entity_page_json(*page)) : refusal(page.error());
+}
+
+http_response show_entity(admin_context& at, const admin_request& request) {
+  const auto entity = selected_entity(request);
+  const auto info = at.node.describe_entity({entity});
+  return info ? json_answer(entity_info_json(entity, *info)) : refusal(info.error());
+}
+
+http_response remove_entity(admin_context& at, const admin_request& request) {
+  return done(at.node.delete_entity({selected_entity(request)}));
 }
 
 // -- events ---------------------------------------------------------------------------------------
@@ -480,7 +505,9 @@ http_response description(admin_context&, const admin_request&) {
 
 http_response metrics(admin_context& at, const admin_request&) {
   const process_counters more{at.counter->uncounted(), at.server->refused()};
-  return {200, "text/plain; version=0.0.4", metrics_text(at.node, more) + at.durations->text()};
+  return {200, "text/plain; version=0.0.4",
+          metrics_text(at.node, more) + at.durations->text()
+              + entity_metrics_text(at.node, at.directory->entities())};
 }
 
 http_response live(admin_context&, const admin_request&) {
@@ -507,6 +534,10 @@ constexpr admin_route routes[] = {
     {"DELETE", "/v1/state/", "key", answers::remove_state, "remove a key of this node"},
     {"GET", "/v1/actors", "", answers::actors, "which actors run where, by name"},
     {"GET", "/v1/entities", "", answers::entities, "how many entities run where, and what moves"},
+    {"GET", "/v1/entities/", "type", answers::entity_ids, "a page of the ids of an entity type"},
+    {"GET", "/v1/entity/", "type", answers::show_entity, "the entity that `?id=` names"},
+    {"DELETE", "/v1/entity/", "type", answers::remove_entity,
+     "delete the entity that `?id=` names"},
     {"GET", "/v1/events", "", answers::events, "events, as server-sent events"},
     {"GET", "/v1/blocked", "", answers::blocked, "members with which this node exchanges no state"},
     {"PUT", "/v1/blocked/", "id", answers::block, "exchange no state with a member"},
@@ -683,7 +714,8 @@ expected<admin_endpoint> open_admin_endpoint(caf::actor_system& sys, const confi
   if (!token)
     return tl::unexpected{token.error()};
   const auto at = std::make_shared<admin_context>(
-      admin_context{cluster::of(sys), cfg, *token, std::move(state), std::move(counter)});
+      admin_context{cluster::of(sys), cfg, *token, std::move(state), std::move(counter),
+                    cluster_module::of(sys)->directory()});
   auto server = std::make_unique<net::http_server>(
       [at](const net::http_request& what) { return answer_if_allowed(*at, what); },
       net::http_limits{}, is_health_check);

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <cstdlib>
 #include <map>
 #include <numeric>
 #include <utility>
 
 #include "actors/clocks.hpp"
+#include "actors/entities/published_stats.hpp"
 #include "actors/lines/event_lines.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/net/transport.hpp"
@@ -163,12 +165,46 @@ void check_limits(const cluster& node, const config& cfg, findings& to) {
          "check the load of this host; until it is better, the node suspects others later"});
 }
 
-void check_entity_hosts(const cluster& node, findings& to) {
-  for (const auto& host : node.entities_of().value_or(std::vector<entity_stats>{}))
-    if (!host.problem.empty())
-      to.push_back({without_controls("entity type " + host.kind + " on " + host.member + ": "
-                                     + host.problem),
-                    "see that host's log, and compare the hosts with `gossipctl entities`"});
+/// `before` is what the host had counted at the last look.
+void check_entity_host(const entity_stats& host, const entity_stats& before, findings& to) {
+  const auto report = [&](const std::string& text, const std::string& advice) {
+    to.push_back({without_controls("entity type " + host.kind + " on " + host.member + ": " + text),
+                  advice});
+  };
+  const auto report_count = [&](std::uint64_t count, const char* text, const char* advice) {
+    if (count > 0)
+      report(std::to_string(count) + " " + text, advice);
+  };
+  const auto growth = [&](std::uint64_t entity_stats::*counter) {
+    // A counter that has fallen belongs to a new process.
+    return host.*counter - (host.*counter >= before.*counter ? before.*counter : 0);
+  };
+  const auto unsaved =
+      host.unsaved > 0 ? "; " + std::to_string(host.unsaved) + " states are not saved" : "";
+  if (!host.problem.empty())
+    report(host.problem + unsaved,
+           "see that host's log, and compare the hosts with `gossipctl entities`");
+  else
+    report_count(growth(&entity_stats::store_failures),
+                 "store calls or rows have failed since the last look",
+                 "see that host's log, and the log of the database");
+  if (host.store_delay_ms > 0)
+    report("a call to the store takes " + std::to_string(host.store_delay_ms / 1000) + " s or more"
+               + unsaved,
+           "check the load and the locks of the database, and the network to it");
+  report_count(growth(&entity_stats::store_conflicts), "writes have conflicted since the last look",
+               "two hosts ran one entity, as after a pause or partition, or another program "
+               "writes to the store");
+  report_count(host.unreadable, "states cannot be read",
+               "that host's log names ids and versions; add an upgrade function, finish the "
+               "upgrade, or run `gossipctl entities delete`");
+  report_count(host.overdue_reminders, "reminders are overdue",
+               "check the store, the load of that host, and its log for entities that fail");
+  report_count(host.stalled_shards, "shards stand still",
+               "look for a member that does not respond, a handler that does not return, or a "
+               "shard that is too large to migrate");
+  report_count(growth(&entity_stats::dropped), "messages were dropped since the last look",
+               "that host's log says why; use requests where the sender has to know");
 }
 
 } // namespace
@@ -205,8 +241,19 @@ std::vector<finding> wrong_clocks(const membership_snapshot& now) {
   return result;
 }
 
+std::vector<finding> entity_findings(const std::vector<entity_stats>& hosts,
+                                     const std::vector<entity_stats>& before) {
+  std::map<std::pair<std::string, node_id>, entity_stats> earlier;
+  for (const auto& host : before)
+    earlier[{host.kind, host.member}] = host;
+  findings result;
+  for (const auto& host : hosts)
+    check_entity_host(host, earlier[{host.kind, host.member}], result);
+  return result;
+}
+
 std::vector<finding> diagnose(const cluster& node, const config& cfg, const event_log& events,
-                              net::transport_stats& before) {
+                              doctor_baseline& before) {
   findings result;
   const auto now = node.snapshot();
   if (auto hindrance = node.why_not_ready())
@@ -217,9 +264,11 @@ std::vector<finding> diagnose(const cluster& node, const config& cfg, const even
   check_deaths(node, events.lost(*now, time_of_day()), result);
   check_exclusions(node, result);
   if (const auto counted = node.network())
-    check_network(*counted, std::exchange(before, *counted), result);
+    check_network(*counted, std::exchange(before.network, *counted), result);
   check_limits(node, cfg, result);
-  check_entity_hosts(node, result);
+  const auto hosts = published_entity_stats(node, {}).value_or(std::vector<entity_stats>{});
+  const auto of_entities = entity_findings(hosts, std::exchange(before.entities, hosts));
+  result.insert(result.end(), of_entities.begin(), of_entities.end());
   return result;
 }
 

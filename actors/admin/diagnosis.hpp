@@ -7,6 +7,7 @@
 #include "actors/admin/event_log.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/net/transport.hpp"
 
 namespace caf_gossip {
@@ -16,14 +17,24 @@ struct finding {
   std::string advice;
 };
 
+/// The counters at the last diagnosis.
+struct doctor_baseline {
+  net::transport_stats network{};
+  std::vector<entity_stats> entities{};
+};
+
 /// Returns nothing when all is well. `before` has the counters of the last call, and gets those of
 /// now: what they have counted earlier is not told again.
 [[nodiscard]] std::vector<finding> diagnose(const cluster& node, const config& cfg,
-                                            const event_log& events, net::transport_stats& before);
+                                            const event_log& events, doctor_baseline& before);
 
 /// Returns which members are suspected, now or often, and whose name a stranger has.
 [[nodiscard]] std::vector<finding> told_by_events(const membership_snapshot& now,
                                                   const event_log& events);
+
+/// Returns what is wrong with the hosts of entities. Counters count from `before` on.
+[[nodiscard]] std::vector<finding> entity_findings(const std::vector<entity_stats>& hosts,
+                                                   const std::vector<entity_stats>& before);
 
 /// Returns which clocks differ, and whose is wrong.
 [[nodiscard]] std::vector<finding> wrong_clocks(const membership_snapshot& now);

@@ -4,7 +4,6 @@
 #include <array>
 #include <chrono>
 #include <map>
-#include <sstream>
 #include <string_view>
 #include <utility>
 
@@ -153,25 +152,6 @@ double seconds_between(unix_time begin, unix_time end) {
 }
 
 } // namespace
-
-void duration_histogram::add(double seconds) {
-  const auto bucket = std::lower_bound(bounds.begin(), bounds.end(), seconds) - bounds.begin();
-  ++counts_[static_cast<std::size_t>(bucket)];
-  sum_ += seconds;
-}
-
-std::string duration_histogram::text(const std::string& name, const std::string& help) const {
-  std::ostringstream out;
-  out << "# HELP " << name << ' ' << help << "\n# TYPE " << name << " histogram\n";
-  std::uint64_t total = 0;
-  for (std::size_t i = 0; i < bounds.size(); ++i)
-    out << name << "_bucket{le=\"" << bounds[i] << "\"} " << (total += counts_[i]) << '\n';
-  total += counts_.back();
-  out << name << "_bucket{le=\"+Inf\"} " << total << '\n'
-      << name << "_sum " << sum_ << '\n'
-      << name << "_count " << total << '\n';
-  return out.str();
-}
 
 void event_durations::add(const member_status_changed& what) {
   const auto& member = what.member.id;

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "actors/duration_histogram.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/membership/event.hpp"
@@ -21,21 +22,6 @@ struct process_counters {
 };
 
 [[nodiscard]] std::string metrics_text(const cluster& node, const process_counters& more);
-
-/// A histogram as Prometheus reads it.
-class duration_histogram {
-public:
-  /// Upper bounds of the buckets, in seconds. One more takes what is longer.
-  static constexpr std::array<double, 12> bounds{0.01, 0.025, 0.05, 0.1, 0.25, 0.5,
-                                                 1,    2.5,   5,    10,  30,   60};
-
-  void add(double seconds);
-  [[nodiscard]] std::string text(const std::string& name, const std::string& help) const;
-
-private:
-  std::array<std::uint64_t, bounds.size() + 1> counts_{};
-  double sum_ = 0;
-};
 
 /// How long it takes until a cluster notices and knows something, measured by its events.
 /// Thread-safe.
@@ -51,12 +37,15 @@ public:
   [[nodiscard]] std::string text() const;
 
 private:
+  static constexpr std::array<double, 12> bounds{0.01, 0.025, 0.05, 0.1, 0.25, 0.5,
+                                                 1,    2.5,   5,    10,  30,   60};
+
   mutable std::mutex mutex_;
   /// When the suspects were heard last.
   std::map<node_id, unix_time> silent_since_;
   std::optional<unix_time> changed_at_;
-  duration_histogram detection_;
-  duration_histogram dissemination_;
+  duration_histogram detection_{bounds};
+  duration_histogram dissemination_{bounds};
 };
 
 } // namespace caf_gossip

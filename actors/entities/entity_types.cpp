@@ -7,6 +7,7 @@
 
 #include <caf/actor_config.hpp>
 #include <caf/event_based_actor.hpp>
+#include <caf/exit_reason.hpp>
 #include <caf/make_actor.hpp>
 #include <caf/message_handler.hpp>
 #include <caf/monitorable_actor.hpp>
@@ -17,9 +18,12 @@
 #include "actors/entities/entity_messages.hpp"
 #include "actors/entities/entity_peers.hpp"
 #include "actors/entities/host_admission.hpp"
+#include "actors/entities/inspection/entity_inspector.hpp"
+#include "actors/entities/inspection/inspection_messages.hpp"
 #include "actors/entities/region_manager.hpp"
 #include "actors/entities/shard_region.hpp"
 #include "actors/entities/storage_worker.hpp"
+#include "actors/error.hpp"
 #include "actors/module/module.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -116,6 +120,20 @@ void receive_control(caf::event_based_actor* gate, const cluster& node, actor_di
                  gate->context());
 }
 
+/// Lets the region manager respond to the current request of the gate.
+template <class Request>
+caf::response_promise delegate_inspection(caf::event_based_actor* gate,
+                                          const std::weak_ptr<actor_directory>& directory,
+                                          const std::string& type, const Request& request) {
+  auto promise = gate->make_response_promise();
+  const auto found = directory.lock();
+  if (const auto manager = found ? found->entities().hosting_manager(type) : caf::actor{})
+    promise.delegate(manager, request);
+  else
+    promise.deliver(to_caf({errc::actor_not_found, "it does not host this type"}));
+  return promise;
+}
+
 } // namespace
 
 expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const std::string& name,
@@ -142,7 +160,7 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
   auto proxy = caf::make_actor<region_proxy, caf::strong_actor_ptr>(sys.next_actor_id(), sys.node(),
                                                                     &sys, cfg, region);
   const auto manager = sys.spawn<region_manager, caf::hidden + caf::lazy_init>(
-      region, proxy, profile_of(*region, options));
+      region, proxy, worker, profile_of(*region, options));
   region->open({proxy, manager, worker});
   // So `owner` knows the hosts at once.
   region->refresh(current_entity_view(cluster::of(sys), *module.directory(), name), nullptr);
@@ -158,6 +176,22 @@ std::shared_ptr<shard_region> entity_types::find(const std::string& name) const 
   const std::lock_guard guard{mutex_};
   const auto found = types_.find(name);
   return found == types_.end() ? nullptr : found->second.region;
+}
+
+caf::actor entity_types::hosting_manager(const std::string& name) const {
+  const std::lock_guard guard{mutex_};
+  const auto found = types_.find(name);
+  const bool is_hosted = found != types_.end() && found->second.region->type().make;
+  return is_hosted ? found->second.manager : caf::actor{};
+}
+
+caf::actor entity_types::inspector(caf::actor_system& sys) {
+  const std::lock_guard guard{mutex_};
+  if (auto* module = cluster_module::of(sys); module != nullptr && !inspector_ && !is_cleared_) {
+    inspector_ = spawn_entity_inspector(sys, module->directory());
+    module->add(inspector_);
+  }
+  return inspector_;
 }
 
 std::vector<entity_types::entry> entity_types::all() const {
@@ -186,8 +220,13 @@ expected<void> entity_types::finish_leave(caf::execution_unit* ctx) const {
 
 void entity_types::clear() {
   std::map<std::string, entry> released;
-  const std::lock_guard guard{mutex_};
+  std::unique_lock guard{mutex_};
   released.swap(types_);
+  is_cleared_ = true;
+  const auto inspector = std::exchange(inspector_, nullptr);
+  guard.unlock();
+  if (inspector)
+    caf::anon_send_exit(inspector, caf::exit_reason::user_shutdown);
 }
 
 caf::message_handler entity_handlers(caf::event_based_actor* gate,
@@ -224,7 +263,14 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate,
       [=](header_ref header, shard_claim& x) { receive_bare(header, std::move(x)); },
       [=](header_ref header, shard_grant& x) { receive_bare(header, std::move(x)); },
       [=](header_ref header, shard_snapshots& x) { receive_bare(header, std::move(x)); },
-      [=](header_ref header, const shard_echo& x) { receive_bare(header, x); }};
+      [=](header_ref header, const shard_echo& x) { receive_bare(header, x); },
+      [=](const key_batch_request& x) { return delegate_inspection(gate, directory, x.type, x); },
+      [=](const describe_entity& x) {
+        return delegate_inspection(gate, directory, x.entity.type, x);
+      },
+      [=](const delete_entity& x) {
+        return delegate_inspection(gate, directory, x.entity.type, x);
+      }};
 }
 
 } // namespace caf_gossip

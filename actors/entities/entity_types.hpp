@@ -34,6 +34,10 @@ public:
                                       entity_kind_type type, const entity_options& options);
   /// Returns nullptr if there is none.
   [[nodiscard]] std::shared_ptr<shard_region> find(const std::string& name) const;
+  /// Returns the manager of a type that this node hosts; otherwise nullptr.
+  [[nodiscard]] caf::actor hosting_manager(const std::string& name) const;
+  /// Spawns the inspector at the first call. Returns nullptr after `clear`.
+  [[nodiscard]] caf::actor inspector(caf::actor_system& sys);
   [[nodiscard]] std::vector<entry> all() const;
   /// The time for handing shards over has ended. Errors: invalid_state, with the number of states
   /// of each type that were neither handed over nor saved.
@@ -44,9 +48,11 @@ public:
 private:
   mutable std::mutex mutex_;
   std::map<std::string, entry> types_;
+  caf::actor inspector_;
+  bool is_cleared_ = false;
 };
 
-/// The handlers of a node's `caf.gate` for control messages about entities.
+/// The handlers of a node's `caf.gate` for control messages and inspections of entities.
 [[nodiscard]] caf::message_handler entity_handlers(caf::event_based_actor* gate,
                                                    const std::weak_ptr<actor_directory>& directory);
 

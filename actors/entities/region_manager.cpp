@@ -3,10 +3,12 @@
 #include <chrono>
 #include <utility>
 
+#include <caf/actor_cast.hpp>
+
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
-#include "actors/entities/entity_messages.hpp"
 #include "actors/entities/entity_peers.hpp"
+#include "actors/entities/published_stats.hpp"
 #include "actors/module/module.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/time.hpp"
@@ -18,16 +20,20 @@ namespace {
 constexpr std::chrono::milliseconds handoff_poll{5};
 /// A host's profile may arrive after its region, and no event announces it.
 constexpr std::chrono::milliseconds admission_poll{20};
+constexpr std::chrono::milliseconds stats_poll{500};
 
 } // namespace
 
 region_manager::region_manager(caf::actor_config& cfg, std::shared_ptr<shard_region> region,
-                               caf::strong_actor_ptr proxy, std::optional<host_profile> profile)
+                               caf::strong_actor_ptr proxy, caf::actor storage_worker,
+                               std::optional<host_profile> profile)
     : caf::event_based_actor(cfg),
       module_(*cluster_module::of(system())),
       node_(cluster::of(system())),
       region_(std::move(region)),
       proxy_(std::move(proxy)) {
+  inspection_.emplace(*this, region_, caf::actor_cast<caf::actor>(proxy_),
+                      std::move(storage_worker));
   if (profile)
     admission_.emplace(node_, *module_.directory(), region_->name(), std::move(*profile),
                        region_->type().interface);
@@ -36,6 +42,7 @@ region_manager::region_manager(caf::actor_config& cfg, std::shared_ptr<shard_reg
 void region_manager::on_exit() {
   std::exchange(region_, nullptr)->close();
   proxy_ = nullptr;
+  inspection_.reset();
   handoff_promises_.clear();
 }
 
@@ -64,6 +71,16 @@ caf::behavior region_manager::make_behavior() {
       [this](const hand_over&) { return begin_handoff(); },
       [this](caf::flush_atom) { poll_handoff(); },
       [this](caf::update_atom) { publish_stats(); },
+      [this](caf::get_atom) {
+        is_polling_stats_ = false;
+        publish_stats();
+      },
+      [this](const key_batch_request& request) {
+        publish_stats_soon();
+        return inspection_->handle(request);
+      },
+      [this](const describe_entity& request) { return inspection_->handle(request); },
+      [this](const delete_entity& request) { return inspection_->handle(request); },
   };
 }
 
@@ -112,9 +129,15 @@ void region_manager::publish_stats() {
   auto stats = region_->stats();
   if (admission_ && !admission_->problem().empty())
     stats.problem = admission_->problem();
-  auto bytes = to_bytes(stats).value_or(byte_buffer{});
-  if (node_.get_map_state(entity_stats_key, region_->name()).value_or(std::nullopt) != bytes)
-    (void)node_.set_map_state(entity_stats_key, region_->name(), std::move(bytes));
+  stats.refused += inspection_->rejected();
+  if (region_->store().monitor().add_to(stats, std::chrono::steady_clock::now()))
+    publish_stats_soon();
+  publish_entity_stats(node_, stats);
+}
+
+void region_manager::publish_stats_soon() {
+  if (!std::exchange(is_polling_stats_, true))
+    delayed_send(this, stats_poll, caf::get_atom::value);
 }
 
 } // namespace caf_gossip

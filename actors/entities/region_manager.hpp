@@ -11,6 +11,7 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/entities/host_admission.hpp"
+#include "actors/entities/inspection/host_inspection.hpp"
 #include "actors/entities/shard_region.hpp"
 #include "actors/error.hpp"
 #include "caf_gossip/cluster.hpp"
@@ -20,12 +21,14 @@ namespace caf_gossip {
 
 class cluster_module;
 
-/// Responds to `hand_over` when the region is empty. Closes the region when it terminates.
+/// Responds to `hand_over` when the region is empty, and to the requests of inspectors. Closes the
+/// region when it terminates.
 class region_manager final : public caf::event_based_actor {
 public:
   /// `profile` is set on hosts.
   region_manager(caf::actor_config& cfg, std::shared_ptr<shard_region> region,
-                 caf::strong_actor_ptr proxy, std::optional<host_profile> profile);
+                 caf::strong_actor_ptr proxy, caf::actor storage_worker,
+                 std::optional<host_profile> profile);
 
   void on_exit() override;
   [[nodiscard]] const char* name() const override { return "caf_gossip.region_manager"; }
@@ -41,6 +44,8 @@ private:
   caf::result<void> begin_handoff();
   void poll_handoff();
   void publish_stats();
+  /// For changes of the statistics that are no input of the region.
+  void publish_stats_soon();
 
   /// Lives as long as the scheduler.
   cluster_module& module_;
@@ -49,6 +54,9 @@ private:
   caf::strong_actor_ptr proxy_;
   std::optional<host_admission> admission_;
   bool is_polling_admission_ = false;
+  /// Empty only after `on_exit`.
+  std::optional<host_inspection> inspection_;
+  bool is_polling_stats_ = false;
   /// The incarnation of this node that leaves. The node may start again.
   std::optional<std::uint64_t> leaving_;
   std::vector<void_promise> handoff_promises_;

@@ -1,6 +1,7 @@
 #include "actors/entities/storage_worker.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <utility>
 
@@ -30,23 +31,13 @@ protected:
   }
 };
 
-/// Turns an exception of the store into an error.
-template <class Call>
-auto call_store(const Call& call) {
-  decltype(call()) result;
-  if (const auto thrown = thrown_by([&] { result = call(); }))
-    result = fail(errc::invalid_state, "the store has thrown: " + *thrown);
-  return result;
+template <class Result>
+bool has_call_failed(const expected<Result>& result) {
+  return !result;
 }
 
-/// The same for a call that must return one result for each of `count` keys.
-template <class Result, class Call>
-expected<std::vector<Result>> call_store_for(std::size_t count, const Call& call) {
-  auto results = call_store([&]() -> expected<std::vector<Result>> { return call(); });
-  if (results && results->size() != count)
-    return fail(errc::invalid_state, "the store returned " + std::to_string(results->size())
-                                         + " results for " + std::to_string(count) + " keys");
-  return results;
+bool has_call_failed(const expected<std::vector<write_result>>& results) {
+  return !results || std::ranges::count(*results, write_status::unknown, &write_result::status) > 0;
 }
 
 } // namespace
@@ -71,16 +62,40 @@ store_adapter::store_adapter(std::shared_ptr<entity_store> store, std::string ty
       conditional_(dynamic_cast<conditional_store*>(store_.get())),
       type_(std::move(type)) {}
 
+template <class Call>
+auto store_adapter::call_store(store_call kind, const Call& call) {
+  decltype(call()) result;
+  monitor_.begin_call(std::chrono::steady_clock::now());
+  if (const auto thrown = thrown_by([&] { result = call(); }))
+    result = fail(errc::invalid_state, "the store has thrown: " + *thrown);
+  monitor_.end_call(kind, has_call_failed(result), std::chrono::steady_clock::now());
+  return result;
+}
+
+template <class Result, class Call>
+expected<std::vector<Result>> store_adapter::call_store_for(store_call kind, std::size_t count,
+                                                            const Call& call) {
+  return call_store(kind, [&]() -> expected<std::vector<Result>> {
+    expected<std::vector<Result>> results = call();
+    if (results && results->size() != count)
+      return fail(errc::invalid_state, "the store returned " + std::to_string(results->size())
+                                           + " results for " + std::to_string(count) + " keys");
+    return results;
+  });
+}
+
 std::vector<expected<stored_state>> store_adapter::load(const std::vector<std::string>& keys) {
   std::vector<expected<stored_state>> results;
   results.reserve(keys.size());
   if (conditional_ == nullptr) {
     for (const auto& key : keys)
-      results.push_back(call_store([&] { return store_->load(type_, key); }).map([](auto&& state) {
-        return stored_state{std::forward<decltype(state)>(state)};
-      }));
-  } else if (auto rows = call_store_for<stored_state>(
-                 keys.size(), [&] { return conditional_->load_rows(type_, keys); })) {
+      results.push_back(
+          call_store(store_call::load, [&] {
+            return store_->load(type_, key);
+          }).map([](auto&& state) { return stored_state{std::forward<decltype(state)>(state)}; }));
+  } else if (auto rows = call_store_for<stored_state>(store_call::load, keys.size(), [&] {
+               return conditional_->load_rows(type_, keys);
+             })) {
     for (auto& row : *rows)
       results.emplace_back(std::move(row));
   } else {
@@ -90,22 +105,45 @@ std::vector<expected<stored_state>> store_adapter::load(const std::vector<std::s
 }
 
 expected<std::vector<write_tag>> store_adapter::check(const std::vector<std::string>& keys) {
-  return call_store_for<write_tag>(keys.size(),
+  return call_store_for<write_tag>(store_call::check, keys.size(),
                                    [&] { return conditional_->load_tags(type_, keys); });
 }
 
 expected<std::vector<wakeup>> store_adapter::poll(const wakeup_query& query) {
-  return call_store([&] { return conditional_->load_wakeups(type_, query); });
+  return call_store(store_call::wakeups, [&] { return conditional_->load_wakeups(type_, query); });
 }
 
 expected<void> store_adapter::unfence(const std::vector<shard_id>& shards) {
-  return call_store([&] { return conditional_->unfence(type_, shards); });
+  return call_store(store_call::other, [&] { return conditional_->unfence(type_, shards); });
+}
+
+expected<std::vector<std::string>> store_adapter::list_keys(const std::optional<std::string>& after,
+                                                            std::size_t limit) {
+  return call_store(store_call::list, [&] { return conditional_->list_keys(type_, after, limit); });
+}
+
+expected<std::vector<std::string>> store_adapter::unstored(const std::vector<std::string>& keys) {
+  const auto load_rows = [&] { return conditional_->load_rows(type_, keys); };
+  return call_store_for<stored_state>(store_call::list, keys.size(), load_rows)
+      .map([&](const std::vector<stored_state>& rows) {
+        std::vector<std::string> missing;
+        for (std::size_t index = 0; index < keys.size(); ++index)
+          if (rows[index].state.empty())
+            missing.push_back(keys[index]);
+        return missing;
+      });
 }
 
 std::vector<write_result> store_adapter::write(std::span<const store_write> writes) {
+  auto results = write_batch(writes);
+  monitor_.count_rows(results);
+  return results;
+}
+
+std::vector<write_result> store_adapter::write_batch(std::span<const store_write> writes) {
   if (conditional_ != nullptr) {
     auto results = call_store_for<write_result>(
-        writes.size(), [&] { return conditional_->write_rows(type_, writes); });
+        store_call::write, writes.size(), [&] { return conditional_->write_rows(type_, writes); });
     if (!results)
       return {writes.size(), {write_status::unknown, results.error().text}};
     return std::move(*results);
@@ -119,7 +157,7 @@ expected<void> store_adapter::save_all(std::span<const store_write> writes) {
   std::map<std::string, std::string> states;
   for (const auto& write : writes) // Nodes of 7245f65 may read these rows.
     states.emplace(write.key, write.state.substr(plain_header_size(write.state)));
-  return call_store([&] { return store_->save_all(type_, states); });
+  return call_store(store_call::write, [&] { return store_->save_all(type_, states); });
 }
 
 /// One error for a batch does not say whether the store is down or refuses one row. A row counts as

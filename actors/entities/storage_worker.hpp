@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -11,6 +12,7 @@
 #include <caf/actor.hpp>
 #include <caf/fwd.hpp>
 
+#include "actors/entities/store_monitor.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/conditional_store.hpp"
 #include "caf_gossip/entities/shard.hpp"
@@ -45,7 +47,25 @@ public:
   [[nodiscard]] expected<std::vector<wakeup>> poll(const wakeup_query& query);
   [[nodiscard]] expected<void> unfence(const std::vector<shard_id>& shards);
 
+  /// These two need a conditional store.
+  [[nodiscard]] expected<std::vector<std::string>>
+  list_keys(const std::optional<std::string>& after, std::size_t limit);
+  /// Returns those of the keys that have no stored state.
+  [[nodiscard]] expected<std::vector<std::string>> unstored(const std::vector<std::string>& keys);
+
+  /// For any thread.
+  [[nodiscard]] const store_monitor& monitor() const { return monitor_; }
+
 private:
+  /// Times and counts a call, and turns an exception of the store into an error.
+  template <class Call>
+  auto call_store(store_call kind, const Call& call);
+  /// The same for a call that must return one result for each of `count` keys.
+  template <class Result, class Call>
+  expected<std::vector<Result>> call_store_for(store_call kind, std::size_t count,
+                                               const Call& call);
+
+  [[nodiscard]] std::vector<write_result> write_batch(std::span<const store_write> writes);
   [[nodiscard]] expected<void> save_all(std::span<const store_write> writes);
   [[nodiscard]] std::vector<write_result> write_singly(std::span<const store_write> writes,
                                                        const error& batch_error);
@@ -56,6 +76,7 @@ private:
   const std::string type_;
   /// Where the next `write_singly` begins, so that refused rows cannot block the others for ever.
   std::size_t rotation_ = 0;
+  store_monitor monitor_;
 };
 
 } // namespace caf_gossip

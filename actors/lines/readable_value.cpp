@@ -11,6 +11,7 @@
 
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/entity_messages.hpp"
+#include "actors/entities/published_stats.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/state/store/map_codec.hpp"
@@ -130,6 +131,9 @@ std::string readable_value(const gossip_update& what) {
   if (what.key == entity_stats_key)
     if (const auto census = from_bytes<entity_census>(what.value))
       return std::to_string(census->running) + " entities run";
+  if (what.key == entity_health_key)
+    if (const auto text = health_text(what.value))
+      return without_controls(*text);
   if (what.key == host_profile_key || what.key == required_profile_key)
     if (const auto profile = from_bytes<host_profile>(what.value))
       return without_controls(

@@ -36,3 +36,17 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} gets messages that its keys do not fit"
           description: "A node has old keys, or a stranger knocks."
+      - alert: GossipStoreUnavailable
+        expr: increase(caf_gossip_store_failures_total[1m]) > 0 or caf_gossip_store_blocked_seconds > 5
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The store of the entities {{ $labels.type }} fails or hangs at {{ $labels.instance }}"
+          description: "`gossipctl doctor` names the database and its error."
+      - alert: GossipEntitiesUnhealthy
+        expr: caf_gossip_entities_problem + caf_gossip_entities_unreadable + caf_gossip_entities_overdue_reminders + caf_gossip_entities_stalled_shards > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The entities {{ $labels.type }} need attention at {{ $labels.instance }}"
+          description: "The host gets no shards, or has unreadable states, overdue reminders or stalled shards. `gossipctl doctor` says which."

@@ -12,7 +12,14 @@ tests:
       - {series: 'caf_gossip_members{job="c", instance="b", status="suspect"}', values: "0x8 1x12"}
       - {series: 'caf_gossip_membership_local_health{job="c", instance="a"}', values: "0x8 8x12"}
       - {series: 'caf_gossip_network_wrong_key_total{job="c", instance="a"}', values: "0x8 3x12"}
+      - {series: 'caf_gossip_store_failures_total{job="c", instance="a", type="user"}', values: "0x8 5+5x12"}
+      - {series: 'caf_gossip_entities_problem{job="c", instance="a", type="user"}', values: "0x20"}
+      - {series: 'caf_gossip_entities_unreadable{job="c", instance="a", type="user"}', values: "0x8 1x12"}
+      - {series: 'caf_gossip_entities_overdue_reminders{job="c", instance="a", type="user"}', values: "0x20"}
+      - {series: 'caf_gossip_entities_stalled_shards{job="c", instance="a", type="user"}', values: "0x20"}
     alert_rule_test:
+      - {eval_time: 2m, alertname: GossipStoreUnavailable}
+      - {eval_time: 2m, alertname: GossipEntitiesUnhealthy}
       - {eval_time: 2m, alertname: GossipNodeNotJoined}
       - {eval_time: 2m, alertname: GossipMemberSuspect}
       - {eval_time: 2m, alertname: GossipClusterSplit}
@@ -27,3 +34,5 @@ tests:
           - {labels: '{alertname="GossipClusterSplit"}', value: 1}
           - {labels: '{alertname="GossipNodeUnhealthy"}', value: 1}
           - {labels: '{alertname="GossipWrongKey"}', value: 1}
+          - {labels: '{alertname="GossipStoreUnavailable"}', value: 1}
+          - {labels: '{alertname="GossipEntitiesUnhealthy"}', value: 1}

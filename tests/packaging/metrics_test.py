@@ -19,7 +19,7 @@ def main():
         node = Node(sys.argv[1], "a", folder)
         metrics = node.read("/metrics")
         node.stop()
-    offered = set(re.findall(r"^(caf_gossip_\w+)", metrics, re.M))
+    offered = set(re.findall(r"^(?:# TYPE )?(caf_gossip_\w+)", metrics, re.M))
     for file in ("prometheus/alerts.yml", "grafana/dashboard.json"):
         text = (ROOT / "packaging" / file).read_text()
         unknown = set(re.findall(r"\bcaf_gossip_\w+", text)) - offered

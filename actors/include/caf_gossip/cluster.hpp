@@ -12,6 +12,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -22,6 +23,7 @@
 #include "caf_gossip/any_actor.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/consensus_handle.hpp"
+#include "caf_gossip/entity_inspection.hpp"
 #include "caf_gossip/event_selection.hpp"
 #include "caf_gossip/inspect.hpp"
 #include "caf_gossip/membership/event.hpp"
@@ -180,6 +182,42 @@ public:
   /// Errors: disabled.
   [[nodiscard]] expected<membership_metrics> metrics() const;
 
+  // -- looking inside entities --------------------------------------------------------------------
+  // They ask the hosts and wait; actors send entity_inspection.hpp to `entity_inspector()`. Any
+  // member or client may call them, also without a call of `entities`. Errors of all: disabled,
+  // actor_not_found (the type has no host), wrong_interface (another key type), wrong_protocol (a
+  // host of an earlier version), timeout, and the errors of the entity's owner or its store.
+
+  /// Returns a page of ids, in memory or in the store, in no useful order. Pass the page's `next`
+  /// until it is empty. An id that exists throughout appears, and twice if it is first saved
+  /// meanwhile. After an error the same cursor can be tried again. Errors: disabled, also for a
+  /// store that cannot list; invalid_argument for the cursor or the page size.
+  template <class Key>
+  [[nodiscard]] expected<entity_page<Key>>
+  list_entities(std::string type, std::string cursor = {},
+                std::uint32_t page_size = caf_gossip::list_entities::default_page_size) const {
+    return list_entities({std::move(type), key_type_of<Key>(), std::move(cursor), page_size})
+        .and_then([](const entity_key_page& page) { return page.decode<Key>(); });
+  }
+  /// Runs no code of the entity, and works for unreadable states.
+  template <class Key>
+  [[nodiscard]] expected<entity_info> describe_entity(std::string type,
+                                                      const std::type_identity_t<Key>& id) const {
+    return describe_entity({select_entity<Key>(std::move(type), id)});
+  }
+  /// Deletes the state, reminders and subscriptions, also if the state is unreadable. Returns when
+  /// that is durable. An unknown id is no error. After an error it may or may not be deleted.
+  template <class Key>
+  [[nodiscard]] expected<void> delete_entity(std::string type,
+                                             const std::type_identity_t<Key>& id) {
+    return delete_entity({select_entity<Key>(std::move(type), id)});
+  }
+
+  /// The same with the messages, for another timeout or for ids as text.
+  [[nodiscard]] expected<entity_key_page> list_entities(caf_gossip::list_entities request) const;
+  [[nodiscard]] expected<entity_info> describe_entity(caf_gossip::describe_entity request) const;
+  [[nodiscard]] expected<void> delete_entity(caf_gossip::delete_entity request);
+
   // -- actors -------------------------------------------------------------------------------------
 
   /// The group that carries the same events, for `self->join(...)`: from now on, without what was
@@ -203,6 +241,7 @@ public:
   [[nodiscard]] gossiper_handle gossiper() const;
   [[nodiscard]] membership_coordinator_handle membership() const;
   [[nodiscard]] event_stream_handle event_stream() const;
+  [[nodiscard]] entity_inspector_handle entity_inspector() const;
 
 private:
   friend class leave_on_return;

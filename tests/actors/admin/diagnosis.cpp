@@ -95,6 +95,37 @@ BOOST_AUTO_TEST_CASE(names_the_clocks_that_are_off) {
              == texts{"the clock of this host is 300 s behind those of most members"});
 }
 
+BOOST_AUTO_TEST_CASE(reports_conditions_of_entities_while_they_last_and_counters_once) {
+  entity_stats host;
+  host.kind = "user";
+  host.member = "a";
+  host.unsaved = 9;
+  BOOST_TEST(read(entity_findings({host}, {})) == texts{}, "write-behind always has some");
+  const auto before = host;
+  host.store_failures = 1;
+  host.store_conflicts = 2;
+  host.dropped = 3;
+  const std::string prefix = "entity type user on a: ";
+  BOOST_TEST(read(entity_findings({host}, {before}))
+             == (texts{prefix + "1 store calls or rows have failed since the last look",
+                       prefix + "2 writes have conflicted since the last look",
+                       prefix + "3 messages were dropped since the last look"}));
+  auto restarted = before;
+  restarted.dropped = 1;
+  BOOST_TEST(read(entity_findings({restarted}, {host}))
+             == texts{prefix + "1 messages were dropped since the last look"});
+  host.problem = "the database is away";
+  host.store_delay_ms = 4000;
+  host.unreadable = 5;
+  host.overdue_reminders = 6;
+  host.stalled_shards = 7;
+  BOOST_TEST(read(entity_findings({host}, {host}))
+             == (texts{prefix + "the database is away; 9 states are not saved",
+                       prefix + "a call to the store takes 4 s or more; 9 states are not saved",
+                       prefix + "5 states cannot be read", prefix + "6 reminders are overdue",
+                       prefix + "7 shards stand still"}));
+}
+
 BOOST_AUTO_TEST_CASE(knows_of_a_death_whose_event_is_forgotten) {
   event_log events;
   events.add({"", "b", "", member_status_changed{{}, {"b", 1, {"b", 1}}, suspect, dead, {}}});

@@ -1,0 +1,132 @@
+#include "actors/admin/entity_metrics.hpp"
+
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+
+#include "actors/entities/entity_types.hpp"
+#include "actors/entities/published_stats.hpp"
+#include "actors/entities/shard_region.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/cluster.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+struct entity_metric {
+  /// Counters end in "_total".
+  std::string_view name;
+  std::uint64_t entity_stats::*value;
+  std::string_view help;
+};
+
+constexpr entity_metric entity_metrics[] = {
+    {"activations", &entity_stats::running, "active entities"},
+    {"states", &entity_stats::states, "states in memory, without replicas"},
+    {"shards", &entity_stats::slots, "shards that this host runs"},
+    {"waiting", &entity_stats::waiting, "buffered messages and responses"},
+    {"unsaved", &entity_stats::unsaved, "states that the store does not have yet"},
+    {"unreadable", &entity_stats::unreadable, "entities whose state this host cannot read"},
+    {"overdue_reminders", &entity_stats::overdue_reminders, "reminders that are late"},
+    {"stalled_shards", &entity_stats::stalled_shards, "shards whose migration stands still"},
+    {"refused_total", &entity_stats::refused, "rejected messages"},
+    {"dropped_total", &entity_stats::dropped, "messages that were accepted and then dropped"},
+};
+
+/// By `write_status`.
+constexpr std::array<std::string_view, 4> write_outcomes{"done", "conflict", "refused", "unknown"};
+
+std::string type_label(const std::string& type) {
+  std::string label = "type=\"";
+  for (std::string_view rest = type; !rest.empty();) {
+    const auto begin = rest;
+    if (rest.front() == '"' || rest.front() == '\\')
+      label += '\\';
+    if (take_character(rest)) {
+      label += begin.substr(0, begin.size() - rest.size());
+    } else { // Prometheus would reject the whole scrape.
+      label += '?';
+      rest.remove_prefix(1);
+    }
+  }
+  return label + '"';
+}
+
+std::string store_labels(const std::string& type, std::string_view name, std::string_view value) {
+  return type_label(type).append(",").append(name).append("=\"").append(value).append("\"");
+}
+
+/// Writes one metric after the other.
+class family_writer {
+public:
+  void begin(std::string_view name, std::string_view help, std::string_view type = "gauge") {
+    name_ = "caf_gossip_" + std::string{name};
+    text_.append("# HELP ").append(name_).append(" ").append(help).append("\n# TYPE ");
+    text_.append(name_).append(" ").append(name.ends_with("_total") ? "counter" : type) += '\n';
+  }
+  template <class Number>
+  void add(const std::string& labels, Number value) {
+    text_.append(name_).append("{").append(labels).append("} ").append(std::to_string(value));
+    text_ += '\n';
+  }
+  void add(const std::string& labels, const duration_histogram& histogram) {
+    text_ += histogram.samples(name_, labels);
+  }
+  [[nodiscard]] const std::string& text() const { return text_; }
+
+private:
+  std::string name_;
+  std::string text_;
+};
+
+void write_store_metrics(family_writer& out, const std::vector<typed_store_metrics>& stores) {
+  const auto add_calls = [&](auto field) {
+    for (const auto& [type, metrics] : stores)
+      for (std::size_t call = 0; call < store_call_names.size(); ++call)
+        out.add(store_labels(type, "call", store_call_names[call]), metrics.by_call[call].*field);
+  };
+  out.begin("store_call_seconds", "latency of the calls to the store", "histogram");
+  add_calls(&store_metrics::calls::latency);
+  out.begin("store_failures_total", "calls that have failed, or whose outcome is unknown");
+  add_calls(&store_metrics::calls::failures);
+  out.begin("store_writes_total", "rows that were sent to the store, by outcome");
+  for (const auto& [type, metrics] : stores)
+    for (std::size_t outcome = 0; outcome < write_outcomes.size(); ++outcome)
+      out.add(store_labels(type, "outcome", write_outcomes[outcome]), metrics.rows[outcome]);
+  out.begin("store_blocked_seconds", "how long the call in progress has taken so far");
+  for (const auto& [type, metrics] : stores)
+    out.add(type_label(type), std::chrono::duration<double>{metrics.blocked_for}.count());
+}
+
+} // namespace
+
+std::string entity_metrics_text(const std::vector<entity_stats>& types,
+                                const std::vector<typed_store_metrics>& stores) {
+  family_writer out;
+  for (const auto& metric : entity_metrics) {
+    out.begin("entities_" + std::string{metric.name}, metric.help);
+    for (const auto& stats : types)
+      out.add(type_label(stats.kind), stats.*metric.value);
+  }
+  out.begin("entities_problem", "whether this host gets no shards, or its store fails");
+  for (const auto& stats : types)
+    out.add(type_label(stats.kind), stats.problem.empty() ? 0 : 1);
+  write_store_metrics(out, stores);
+  return out.text();
+}
+
+std::string entity_metrics_text(const cluster& node, const entity_types& types) {
+  auto hosted = published_entity_stats(node, {}).value_or(std::vector<entity_stats>{});
+  std::erase_if(hosted, [self = node.self().id](const auto& host) { return host.member != self; });
+  std::vector<typed_store_metrics> stores;
+  for (const auto& known : types.all())
+    if (auto& region = *known.region; region.config().has_store())
+      stores.push_back(
+          {region.name(), region.store().monitor().metrics(std::chrono::steady_clock::now())});
+  return entity_metrics_text(hosted, stores);
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,26 @@
+/// The metrics of the entity types that this node hosts, and of their stores, for Prometheus.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "actors/entities/store_monitor.hpp"
+#include "caf_gossip/entities/census.hpp"
+
+namespace caf_gossip {
+
+class cluster;
+class entity_types;
+
+struct typed_store_metrics {
+  std::string type;
+  store_metrics metrics;
+};
+
+/// Each sample has the label `type`. A metric without samples keeps its HELP and TYPE lines.
+[[nodiscard]] std::string entity_metrics_text(const std::vector<entity_stats>& types,
+                                              const std::vector<typed_store_metrics>& stores);
+/// The same for the types that this node hosts.
+[[nodiscard]] std::string entity_metrics_text(const cluster& node, const entity_types& types);
+
+} // namespace caf_gossip

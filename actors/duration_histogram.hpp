@@ -1,0 +1,30 @@
+/// A histogram of durations, as Prometheus reads it.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace caf_gossip {
+
+class duration_histogram {
+public:
+  /// `bounds` are the upper bounds of the buckets in seconds, and must outlive this object. One
+  /// more bucket takes longer durations.
+  explicit duration_histogram(std::span<const double> bounds)
+      : bounds_(bounds), counts_(bounds.size() + 1) {}
+
+  void add(double seconds);
+  /// Returns the samples without HELP and TYPE. `labels` is empty or like `a="1",b="2"`.
+  [[nodiscard]] std::string samples(const std::string& name, const std::string& labels) const;
+  /// Returns a whole metric without labels.
+  [[nodiscard]] std::string text(const std::string& name, const std::string& help) const;
+
+private:
+  std::span<const double> bounds_;
+  std::vector<std::uint64_t> counts_;
+  double sum_ = 0;
+};
+
+} // namespace caf_gossip

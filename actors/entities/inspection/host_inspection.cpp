@@ -1,0 +1,195 @@
+#include "actors/entities/inspection/host_inspection.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include <caf/event_based_actor.hpp>
+#include <caf/sec.hpp>
+
+#include "actors/entities/inspection/id_text.hpp"
+#include "actors/entities/storage_worker.hpp"
+#include "actors/error.hpp"
+#include "actors/messages.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/base/time.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+std::uint32_t keys_wanted(const key_batch_request& request) {
+  return std::clamp<std::uint32_t>(request.limit, 1, key_batch::keys_max);
+}
+
+/// Cuts `keys` to the bytes of a batch. Returns `key_batch::last`.
+std::optional<std::string> cut_to_batch(std::vector<std::string>& keys, std::size_t wanted) {
+  std::size_t count = 0;
+  for (std::size_t bytes = 0; count < keys.size(); ++count)
+    if (bytes += keys[count].size(); count > 0 && bytes > key_batch::key_bytes_max)
+      break;
+  if (count == keys.size() && count < wanted)
+    return std::nullopt;
+  keys.resize(std::min(count, wanted));
+  return keys.back();
+}
+
+} // namespace
+
+host_inspection::host_inspection(caf::event_based_actor& manager,
+                                 std::shared_ptr<shard_region> region, caf::actor proxy,
+                                 caf::actor storage_worker)
+    : manager_(manager),
+      region_(std::move(region)),
+      proxy_(std::move(proxy)),
+      storage_worker_(std::move(storage_worker)) {}
+
+expected<void> host_inspection::check_key_type(const std::string& key_type) const {
+  if (key_type.empty() || key_type == region_->type().key_type)
+    return {};
+  return fail(errc::wrong_interface,
+              "the key type is " + region_->type().key_type + ", not " + printable(key_type));
+}
+
+// -- one entity -----------------------------------------------------------------------------------
+
+expected<std::string> host_inspection::key_of(const entity_selector& entity) const {
+  if (!entity.id)
+    return fail(errc::invalid_argument, "the id cannot be serialized");
+  if (entity.key_type.empty())
+    return parse_entity_id(region_->type().key_type, *entity.id);
+  return check_key_type(entity.key_type).map([&] { return *entity.id; });
+}
+
+caf::response_promise host_inspection::send_command(const entity_selector& entity,
+                                                    entity_command command,
+                                                    std::chrono::milliseconds timeout) {
+  auto promise = manager_.make_response_promise();
+  auto key = key_of(entity);
+  if (!key) {
+    promise.deliver(to_caf(key.error()));
+    return promise;
+  }
+  // This drops the mark of `not_delivered`: the region has waited already, so nobody retries.
+  const auto on_error = [promise](const caf::error& failure) mutable {
+    promise.deliver(to_caf(failure == caf::sec::request_timeout
+                               ? error{errc::timeout, "the entity's owner did not respond in time"}
+                               : from_caf(failure)));
+  };
+  auto response = manager_.request(proxy_, std::max(clamp_limit(timeout), decltype(timeout){1}),
+                                   entity_header{std::move(*key)}, command);
+  response.then(
+      [promise, command](entity_info& info) mutable {
+        if (command.erase)
+          promise.deliver(caf::unit);
+        else
+          promise.deliver(std::move(info));
+      },
+      on_error);
+  return promise;
+}
+
+caf::response_promise host_inspection::handle(const describe_entity& request) {
+  return send_command(request.entity, {.erase = false}, request.timeout);
+}
+
+caf::response_promise host_inspection::handle(const delete_entity& request) {
+  return send_command(request.entity, {.erase = true}, request.timeout);
+}
+
+// -- listings -------------------------------------------------------------------------------------
+
+caf::response_promise host_inspection::handle(const key_batch_request& request) {
+  auto promise = manager_.make_response_promise();
+  if (const auto fits = check_key_type(request.key_type); !fits)
+    promise.deliver(to_caf(fits.error()));
+  else if (region_->config().store == store_kind::unconditional)
+    promise.deliver(to_caf({errc::disabled, "its store is a direct subclass of entity_store, which "
+                                            "cannot list keys; derive it from conditional_store"}));
+  else if (!request.position.is_in_store)
+    list_memory(request, promise);
+  else if (storage_worker_)
+    list_store(request, promise);
+  else // A rolling restart is adding the store, so the inspector may retry.
+    promise.deliver(to_caf({errc::not_started, "it has no store"}));
+  return promise;
+}
+
+void host_inspection::list_memory(const key_batch_request& request, caf::response_promise promise) {
+  auto local =
+      region_->list_keys(request.position.shard, request.position.after, keys_wanted(request));
+  const key_batch head{{},
+                       cut_to_batch(local.keys, keys_wanted(request)),
+                       shards_in(local.shards),
+                       region_->config().has_store()};
+  const auto finish = [this, head, with_texts = request.key_type.empty()](key_list keys) {
+    auto batch = head;
+    batch.entities = entries_for(std::move(keys), with_texts);
+    return batch;
+  };
+  if (!storage_worker_ || local.keys.empty())
+    return promise.deliver(finish(std::move(local.keys)));
+  query_store([keys = std::move(local.keys)](store_adapter& store) { return store.unstored(keys); },
+              std::move(promise), finish);
+}
+
+void host_inspection::list_store(const key_batch_request& request, caf::response_promise promise) {
+  const auto wanted = keys_wanted(request);
+  query_store(
+      [after = request.position.after, wanted](store_adapter& store) {
+        return store.list_keys(after, wanted);
+      },
+      std::move(promise),
+      [this, wanted, with_texts = request.key_type.empty()](key_list keys) {
+        // A store may return fewer keys than it has, so only an empty batch is the last.
+        auto last = cut_to_batch(keys, std::clamp<std::size_t>(keys.size(), 1, wanted));
+        return key_batch{entries_for(std::move(keys), with_texts), std::move(last), {}, true};
+      });
+}
+
+void host_inspection::query_store(std::function<expected<key_list>(store_adapter&)> job,
+                                  caf::response_promise promise,
+                                  std::function<key_batch(key_list)> finish) {
+  const auto& store_name = region_->config().store_name;
+  if (store_jobs_ >= store_jobs_max) {
+    ++rejected_;
+    return promise.deliver(to_caf({errc::limit_reached, std::to_string(store_jobs_max)
+                                                            + " listings wait for " + store_name}));
+  }
+  ++store_jobs_;
+  const auto keys = std::make_shared<expected<key_list>>();
+  const auto call = [keys, region = region_, job = std::move(job)] {
+    *keys = job(region->store());
+  };
+  manager_.request(storage_worker_, caf::infinite, directory_call{call})
+      .then(
+          [this, keys, promise, store_name, finish = std::move(finish)]() mutable {
+            --store_jobs_;
+            if (*keys)
+              return promise.deliver(finish(std::move(**keys)));
+            promise.deliver(
+                to_caf({errc::invalid_state, store_name + " has failed: " + keys->error().text}));
+          },
+          [this, promise](const caf::error& failure) mutable {
+            --store_jobs_;
+            promise.deliver(failure);
+          });
+}
+
+std::vector<listed_entity> host_inspection::entries_for(key_list keys, bool with_texts) const {
+  const auto& type = region_->type();
+  std::vector<listed_entity> entries;
+  entries.reserve(keys.size());
+  for (auto& key : keys) {
+    auto& entry = entries.emplace_back(listed_entity{std::move(key)});
+    if (with_texts)
+      entry.text = format_entity_id(type.key_type, entry.key);
+    if (entry.text.starts_with(hex_id_prefix) && type.print_key != nullptr)
+      (void)thrown_by([&] { entry.label = printable(type.print_key(entry.key)); });
+  }
+  return entries;
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,52 @@
+/// How hosts gossip their `entity_stats`.
+///
+/// Nodes of 7245f65 reject a value of `caf.census` with more fields than they know. So later fields
+/// travel under `caf.health`, as a map from names to numbers without the zeros. Readers skip names
+/// that they do not know, and a host without such numbers publishes nothing there.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/census.hpp"
+#include "caf_gossip/state/message.hpp"
+
+namespace caf_gossip {
+
+class state_access;
+
+inline constexpr std::string_view entity_health_key = "caf.health";
+
+struct health_field {
+  /// Travels, and is the name in `GET /v1/entities`.
+  std::string_view name;
+  std::uint64_t entity_stats::*value;
+};
+
+inline constexpr std::array<health_field, 8> health_fields{{
+    {"unsaved", &entity_stats::unsaved},
+    {"unreadable", &entity_stats::unreadable},
+    {"overdue_reminders", &entity_stats::overdue_reminders},
+    {"stalled_shards", &entity_stats::stalled_shards},
+    {"dropped", &entity_stats::dropped},
+    {"store_conflicts", &entity_stats::store_conflicts},
+    {"store_failures", &entity_stats::store_failures},
+    {"store_delay_ms", &entity_stats::store_delay_ms},
+}};
+
+/// Writes only the values that have changed.
+void publish_entity_stats(state_access& node, const entity_stats& stats);
+
+/// Returns the statistics of all hosts of `type`, or of all types if it is empty. Sorted by type
+/// and member. Errors: not_started.
+[[nodiscard]] expected<std::vector<entity_stats>> published_entity_stats(const state_access& node,
+                                                                         std::string_view type);
+
+/// Returns a value of `caf.health` as "name=number, ...". Errors: invalid_argument.
+[[nodiscard]] expected<std::string> health_text(const byte_buffer& value);
+
+} // namespace caf_gossip

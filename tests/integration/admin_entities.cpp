@@ -1,0 +1,228 @@
+// Operators and programs look inside entities that are stored in SQLite.
+#include <cstddef>
+#include <cstdint>
+#include <cstdio>
+#include <memory>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+
+#include <sys/wait.h>
+
+#include <boost/test/unit_test.hpp>
+#include <caf/scoped_actor.hpp>
+#include <caf/send.hpp>
+#include <nlohmann/json.hpp>
+
+#include "actors/entities/inspection/host_inspection.hpp"
+#include "caf_gossip/caf_error.hpp"
+#include "caf_gossip/entities.hpp"
+#include "caf_gossip/reminders.hpp"
+#include "caf_gossip/sqlite_store.hpp"
+#include "tests/integration/host.hpp"
+#include "tests/integration/nodes.hpp"
+#include "tests/support/conditional_stores.hpp"
+#include "tests/support/net/http_talk.hpp"
+#include "tests/support/sqlite_client.hpp"
+#include "tests/support/temporary_folder.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+using nlohmann::json;
+using seat_id = std::tuple<std::string, std::int16_t>;
+
+struct booking {
+  int total = 0;
+};
+
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, booking& x) {
+  return f(x.total);
+}
+
+template <class Key>
+caf::behavior make_booking(caf::stateful_actor<booking>* self, const Key&) {
+  return {[self](int amount) {
+    set_reminder(self, "expiry", 1h, 0);
+    return self->state.total += amount;
+  }};
+}
+
+struct administered_host {
+  administered_host() {
+    BOOST_REQUIRE(node.facade().start().has_value());
+    BOOST_REQUIRE(node.facade().await_joined(process_patience).has_value());
+  }
+
+  template <class Key>
+  caf::actor create(const std::string& type, const std::set<Key>& ids) {
+    auto handle = node.facade().entities<Key>(type, make_booking<Key>, {.store = store}).value();
+    caf::scoped_actor self{node.sys()};
+    for (const auto& id : ids)
+      self->request(handle, process_patience, id, 1)
+          .receive([](int) {},
+                   [](const caf::error& failure) { BOOST_FAIL(from_caf(failure).text); });
+    return handle;
+  }
+
+  [[nodiscard]] reply http(const std::string& request, const std::string& fields = "") const {
+    return talk_to(port_of(node.facade().admin_address().value()),
+                   request + " HTTP/1.1\r\nHost: localhost\r\n" + fields
+                       + "Connection: close\r\n\r\n");
+  }
+
+  temporary_folder folder;
+  std::shared_ptr<entity_store> store = value_or_throw(sqlite_store::open(folder.file("db")));
+  host node{
+      {{"node-id", caf::config_value{"host"}}, {"admin-address", caf::config_value{"127.0.0.1:0"}}},
+      true};
+};
+
+#ifdef CAF_GOSSIP_SERVICE_PROGRAM
+/// A gossipd that has joined, and gossipctl.
+class operator_console {
+public:
+  operator_console(const host& seed, bool with_actors)
+      : process_(CAF_GOSSIP_SERVICE_PROGRAM,
+                 {"--gossip.port=0", "--gossip.admin-address=unix:" + folder_.file("admin"),
+                  "--gossip.seeds=[\"" + seed.address() + "\"]",
+                  std::string{"--gossip.actors-enabled="} + (with_actors ? "true" : "false")}) {
+    run("wait --members 2");
+  }
+
+  std::string run(const std::string& arguments, int exit_code = 0) {
+    const auto command = std::string{CAF_GOSSIP_CONTROL_PROGRAM}
+                         + " -a unix:" + folder_.file("admin") + " " + arguments + " 2>&1";
+    auto* pipe = ::popen(command.c_str(), "r");
+    BOOST_REQUIRE(pipe != nullptr);
+    std::string output;
+    for (int c = std::fgetc(pipe); c != EOF; c = std::fgetc(pipe))
+      output += static_cast<char>(c);
+    const int status = ::pclose(pipe);
+    BOOST_TEST((exit_code < 0 || WEXITSTATUS(status) == exit_code), arguments << ": " << output);
+    return output;
+  }
+
+private:
+  temporary_folder folder_;
+  node_process process_;
+};
+#endif
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(admin_entities, administered_host)
+
+BOOST_AUTO_TEST_CASE(are_listed_described_and_deleted_by_blocking_calls) {
+  create<std::int64_t>("order", {-1, 2, 3});
+  auto facade = node.facade();
+  BOOST_TEST(value_or_throw(facade.describe_entity<std::int64_t>("order", 2)).owner == "host");
+  BOOST_TEST(error_text(facade.delete_entity<std::int64_t>("order", 2)) == "");
+  const auto page = value_or_throw(facade.list_entities<std::int64_t>("order"));
+  BOOST_TEST((std::set(page.ids.begin(), page.ids.end()) == std::set<std::int64_t>{-1, 3}));
+  BOOST_TEST(page.next == "");
+  BOOST_TEST(mentions(error_text(facade.delete_entity<int>("order", 3)), "int64, not int32"));
+}
+
+BOOST_AUTO_TEST_CASE(follow_the_rules_of_the_endpoint) {
+  create<std::string>("a/b", {"x y&z"});
+  const std::string target = " /v1/entity/a%2Fb?id=x+y%26z";
+  BOOST_TEST(http("DELETE" + target, "Origin: http://elsewhere\r\n").status == 403);
+  BOOST_TEST(http("POST" + target).status == 405);
+  BOOST_TEST(http("DELETE /v1/entity/a%2Fb").status == 400);
+  for (const auto* query : {"limit=x", "limit=0", "limit=10001", "after=x"})
+    BOOST_TEST(http("GET /v1/entities/a%2Fb?" + std::string{query}).status == 400, query);
+  BOOST_TEST(http("GET /v1/entities/unknown").status == 404);
+  BOOST_TEST(json::parse(http("GET /v1/entities/a%2Fb").body)
+             == json::parse(R"({"entities": [{"id": "x y&z"}], "next": null})"));
+  BOOST_TEST(json::parse(http("GET" + target).body)["exists"] == true);
+  BOOST_TEST(http("DELETE" + target).status == 204);
+  BOOST_TEST(json::parse(http("GET" + target).body)["exists"] == false);
+  BOOST_TEST(mentions(http("GET /metrics").body,
+                      "\ncaf_gossip_store_writes_total{type=\"a/b\",outcome=\"done\"} 2\n"));
+  BOOST_TEST(eventually([&] {
+    return mentions(http("GET /metrics").body, "\ncaf_gossip_entities_shards{type=\"a/b\"} 4096\n");
+  }));
+}
+
+BOOST_AUTO_TEST_CASE(show_a_locked_database_and_bound_the_listings_that_wait_for_it) {
+  const auto users = create<std::string>("user", {"anna"});
+  sqlite_client other{folder.file("db")};
+  other.run("BEGIN IMMEDIATE");
+  caf::anon_send(users, "anna", 1);
+  BOOST_TEST(eventually(
+      [&] {
+        const auto findings = http("GET /v1/doctor").body;
+        return mentions(findings, "s or more; 1 states are not saved");
+      },
+      process_patience));
+  std::string rejection;
+  caf::scoped_actor self{node.sys()};
+  const auto inspector = node.facade().entity_inspector();
+  BOOST_TEST(eventually(
+                 [&] {
+                   for (std::size_t count = 0; count < host_inspection::store_jobs_max; ++count)
+                     caf::anon_send(inspector, list_entities{"user", "string"});
+                   self->request(inspector, process_patience, list_entities{"user", "string"})
+                       .receive(
+                           [](const entity_key_page&) {},
+                           [&](const caf::error& failure) { rejection = from_caf(failure).text; });
+                   return mentions(rejection, "16 listings wait for SQLite");
+                 },
+                 process_patience),
+             rejection);
+  BOOST_TEST(eventually([&] { return node.facade().entities_of().value().at(0).refused > 0; }));
+  other.run("ROLLBACK");
+}
+
+#ifdef CAF_GOSSIP_SERVICE_PROGRAM
+BOOST_AUTO_TEST_CASE(are_reached_through_a_gossipd_that_knows_no_key_type) {
+  const std::string long_id(9000, 'x');
+  create<std::string>("user", {"anna", "-b", long_id});
+  create<std::int64_t>("order", {-7});
+  create<seat_id>("seat", {{"a", 2}});
+  operator_console console{node, true};
+  BOOST_TEST(console.run("entities list order") == "-7\n");
+  BOOST_TEST(console.run("entities list seat") == "hex:01610002\t(\"a\", 2)\n");
+  std::set<std::string> ids;
+  for (json page{{"next", ""}}; !page["next"].is_null();) {
+    page = json::parse(console.run("--json entities list user --limit 1 --after '"
+                                   + page["next"].get<std::string>() + "'"));
+    for (const auto& entity : page["entities"])
+      BOOST_TEST(ids.insert(entity["id"].get<std::string>()).second);
+  }
+  BOOST_TEST((ids == std::set<std::string>{"anna", "-b", long_id}));
+  BOOST_TEST(mentions(console.run("entities list user --limit 1"), "continue with --after s."));
+  const auto shown = console.run("entities show user anna");
+  BOOST_TEST((mentions(shown, " host\n") && mentions(shown, "\nexpiry  2")), shown);
+  const auto order = json::parse(console.run("entities show order -7 --json"));
+  BOOST_TEST((order["bytes"] == 4 && order["version"] == 0 && order["active"] == true), order);
+  BOOST_TEST(mentions(console.run("entities delete order seven", 1), "expected an integer"));
+  console.run("entities delete user", 2);
+  for (const auto& entity : words{"user -- -b", "user " + long_id, "seat hex:01610002"})
+    BOOST_TEST(console.run("entities delete " + entity) == "");
+  BOOST_TEST(console.run("entities list user") == "anna\n");
+  BOOST_TEST(console.run("entities list seat") == "");
+}
+
+BOOST_AUTO_TEST_CASE(are_diagnosed_by_a_gossipd_without_actors) {
+  BOOST_REQUIRE(store->save("user", select_entity<std::string>("", "anna").id.value(), "garbage"));
+  caf::anon_send(create<std::string>("user", {"bert"}), "anna", 1);
+  operator_console console{node, false};
+  BOOST_TEST(eventually([&] {
+    return mentions(console.run("doctor", -1), "user on host: 1 states cannot be read");
+  }));
+  BOOST_TEST(json::parse(console.run("entities --json")).at(0)["unreadable"] == 1);
+  BOOST_TEST(mentions(console.run("entities"), "waiting  refused  problem\n"));
+  BOOST_TEST(mentions(console.run("entities --wide"), "  unreadable  "));
+  BOOST_TEST(mentions(console.run("state get caf.health"), "unreadable=1"));
+  BOOST_TEST(mentions(console.run("entities list user", 1), "gossip.actors-enabled=true"));
+}
+#endif
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test

@@ -1,0 +1,102 @@
+#include "tools/gossipctl/entities.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <iostream>
+#include <stdexcept>
+#include <utility>
+
+#include <nlohmann/json.hpp>
+
+#include "tools/gossipctl/output.hpp"
+
+namespace caf_gossip::tools {
+
+using nlohmann::json;
+
+namespace {
+
+/// A value that would not fit into the head of a request travels as its body.
+std::string ask_with(const node& at, const char* method, const std::string& target,
+                     const std::string& value) {
+  constexpr std::size_t query_bytes_max = 4096;
+  const auto encoded = encode_url(value);
+  return encoded.size() <= query_bytes_max ? at.ask(method, target + encoded)
+                                           : at.ask(method, target, value);
+}
+
+std::string ask_about_entity(const node& at, const char* method,
+                             const entity_arguments& arguments) {
+  return ask_with(at, method, "/v1/entity/" + encode_url(arguments.type) + "?id=", arguments.id);
+}
+
+json fetch_page(const node& at, const std::string& type, const std::string& cursor,
+                std::size_t limit) {
+  return json::parse(ask_with(
+      at, "GET",
+      "/v1/entities/" + encode_url(type) + "?limit=" + std::to_string(limit) + "&after=", cursor));
+}
+
+void print_id(const json& entity) {
+  std::cout << text_of(entity.at("id"));
+  if (entity.contains("label"))
+    std::cout << '\t' << text_of(entity["label"]);
+  std::cout << '\n';
+}
+
+} // namespace
+
+void list_entities(const node& at, const entity_arguments& arguments) {
+  constexpr std::size_t page_size = 5000;
+  json collected = json::array();
+  auto cursor = arguments.after;
+  std::size_t count = 0;
+  do {
+    json page;
+    try {
+      page = fetch_page(at, arguments.type, cursor,
+                        arguments.limit == 0 ? page_size
+                                             : std::min(page_size, arguments.limit - count));
+    } catch (const std::runtime_error& failure) {
+      if (count == 0 || at.as_json)
+        throw;
+      throw std::runtime_error{failure.what()
+                               + ("\nthe list is incomplete; continue with --after " + cursor)};
+    }
+    for (auto& entity : page.at("entities")) {
+      ++count;
+      if (at.as_json)
+        collected.push_back(std::move(entity));
+      else
+        print_id(entity);
+    }
+    cursor = page["next"].is_string() ? page["next"].get<std::string>() : "";
+  } while (!cursor.empty() && (arguments.limit == 0 || count < arguments.limit));
+  if (at.as_json)
+    std::cout << json{{"entities", std::move(collected)},
+                      {"next", cursor.empty() ? json{} : json(cursor)}}
+                     .dump(2)
+              << '\n';
+  else if (!cursor.empty())
+    std::cerr << "gossipctl: more may follow; continue with --after " << cursor << '\n';
+}
+
+void show_entity(const node& at, const entity_arguments& arguments) {
+  const auto response = ask_about_entity(at, "GET", arguments);
+  if (at.as_json) {
+    std::cout << response;
+    return;
+  }
+  auto entity = json::parse(response);
+  const auto reminders = std::move(entity["reminders"]);
+  entity["reminders"] = reminders.size();
+  std::cout << fields(entity);
+  if (!reminders.empty())
+    std::cout << '\n' << table(for_people(reminders), {"name", "due", "period_ms"});
+}
+
+void delete_entity(const node& at, const entity_arguments& arguments) {
+  ask_about_entity(at, "DELETE", arguments);
+}
+
+} // namespace caf_gossip::tools
