@@ -23,6 +23,7 @@ endfunction()
 caf_gossip_example(least_loaded)
 caf_gossip_example(worker_pool)
 caf_gossip_example(sessions)
+caf_gossip_example(device_twins)
 find_package(SQLite3 REQUIRED)
 caf_gossip_example(bank)
 target_link_libraries(bank PRIVATE SQLite::SQLite3)
@@ -72,9 +73,11 @@ if(CAF_GOSSIP_TESTS AND CAF_GOSSIP_TOOLS)
 endif()
 
 if(CAF_GOSSIP_TESTS)
-  # The total of all accounts stays right although their hosts are killed.
+  # Each alarm fires once although hosts join, leave and are killed.
+  add_test(NAME examples.device_twins COMMAND device_twins)
+  # The total of all accounts stays right, and all orders expire, although their hosts are killed.
   add_test(NAME examples.bank COMMAND sh -c [[rm -f bank.db bank.db-wal bank.db-shm && exec "$0"]] $<TARGET_FILE:bank>)
-  set_tests_properties(examples.bank PROPERTIES LABELS integration TIMEOUT 300)
+  set_tests_properties(examples.device_twins examples.bank PROPERTIES LABELS integration TIMEOUT 300)
   if(TARGET caf_gossip_postgres)
     add_test(NAME examples.bank_on_postgres
              COMMAND "${PROJECT_SOURCE_DIR}/tests/support/postgres_server.py" $<TARGET_FILE:bank> --postgres={})

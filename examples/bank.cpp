@@ -1,4 +1,4 @@
-/// Transfers between durable account entities while their hosts are killed. Returns 0 if the total
+/// Transfers and expiring orders on durable accounts whose hosts are killed. Returns 0 if the total
 /// stays right. Uses the SQLite file bank.db, or PostgreSQL with --postgres="host=... dbname=...".
 #include <deque>
 #include <future>
@@ -12,20 +12,21 @@
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/postgres_store.hpp"
+#include "caf_gossip/reminders.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "examples/node_process.hpp"
 
 using namespace std::chrono_literals;
 using transfer_atom = caf::atom_constant<caf::atom("transfer")>;
 using deposit_atom = caf::atom_constant<caf::atom("deposit")>;
-
+using order_atom = caf::atom_constant<caf::atom("order")>;
 constexpr int account_count = 20;
 constexpr int opening_balance = 100;
+constexpr auto or_throw = [](const caf_gossip::error& x) { throw std::runtime_error{x.text}; };
 
 struct account {
   int balance = opening_balance;
-  // The amounts by transfer id, so that a retry changes nothing. A real bank would expire them.
-  std::map<std::uint64_t, int> debits, credits;
+  std::map<std::uint64_t, int> debits, credits; // by transaction, so that a retry changes nothing
 };
 
 template <class Inspector>
@@ -36,48 +37,44 @@ auto inspect(Inspector& f, account& x) {
 caf::behavior make_account(caf::stateful_actor<account>* self, int /*number*/) {
   const auto accounts = caf_gossip::cluster::of(self->system()).entities<int>("account").value();
   auto& state = self->state;
-  // Returns the amount that was moved, which is 0 if the balance was too low.
-  const auto transfer = [=, &state](transfer_atom, std::uint64_t id, int payee, int amount) {
+  const auto debit = [&state](std::uint64_t id, int amount) {
     if (state.debits.emplace(id, amount <= state.balance ? amount : 0).second)
       state.balance -= state.debits[id];
+    return state.debits[id]; // 0 if the balance was too low
+  };
+  const auto deposit = [&state](deposit_atom, std::uint64_t id, int amount) {
+    state.balance += state.credits.emplace(id, amount).second ? amount : 0;
+    return amount; // The library holds each response until the state is committed.
+  };
+  const auto transfer = [=](transfer_atom, std::uint64_t id, int payee, int amount) {
     auto promise = self->make_response_promise();
     const auto fail = [promise](const caf::error& reason) mutable { promise.deliver(reason); };
-    const auto pay = [=, debited = state.debits[id]] {
+    const auto pay = [=, debited = debit(id, amount)] {
       self->request(accounts, 10s, payee, deposit_atom::value, id, debited)
           .then([promise = promise](int credited) mutable { promise.deliver(credited); }, fail);
     };
-    // Without this wait, a crash could undo the debit after the payee has received the money.
-    caf_gossip::when_durable(self).then(pay, fail);
+    caf_gossip::when_durable(self).then(pay, fail); // so that no crash undoes a debit that is paid
     return promise;
   };
-  const auto deposit = [&state](deposit_atom, std::uint64_t id, int amount) {
-    if (state.credits.emplace(id, amount).second)
-      state.balance += amount;
-    return amount; // The library holds each response until the state is committed.
+  // An order reserves money until it expires. The reminder is committed together with the debit.
+  const auto order = [=](order_atom, std::uint64_t id, int amount) {
+    caf_gossip::set_reminder(self, std::to_string(id), 2s, deposit_atom{}, id, debit(id, amount));
+    return self->state.debits[id];
   };
-  return {transfer, deposit, [&state](caf::get_atom) { return state.balance; }};
+  return {transfer, deposit, order, [&state](caf::get_atom) { return state.balance; }};
 }
 
 /// A failed request may or may not have been applied. Ours are idempotent, so a retry is safe.
 template <class... Ts>
 int call(caf::actor_system& sys, const caf::actor& accounts, const Ts&... message) {
-  caf::scoped_actor self{sys};
-  caf::error last_error;
-  for (int attempt = 0, result = -1; attempt < 50; ++attempt) {
-    self->request(accounts, 15s, message...)
-        .receive([&](int x) { result = x; }, [&](caf::error& reason) { last_error = reason; });
-    if (result >= 0)
-      return result;
+  for (int attempt = 1;; ++attempt) {
+    const auto result = caf::make_function_view(accounts, caf::duration{15s})(message...);
+    if (result)
+      return result->template get_as<int>(0);
+    if (attempt == 50)
+      throw std::runtime_error{sys.render(result.error())};
     std::this_thread::sleep_for(100ms);
   }
-  throw std::runtime_error{sys.render(last_error)};
-}
-
-void run_teller(caf::actor_system& sys, const caf::actor& accounts) {
-  std::mt19937_64 random{std::random_device{}()};
-  const auto pick = [&] { return std::uniform_int_distribution{1, account_count}(random); };
-  for (int i = 0; i < 25; ++i)
-    call(sys, accounts, pick(), transfer_atom::value, std::uint64_t{random()}, pick(), pick());
 }
 
 int run_bank(caf::actor_system& sys, caf_gossip::cluster node, std::vector<std::string> options) {
@@ -90,11 +87,18 @@ int run_bank(caf::actor_system& sys, caf_gossip::cluster node, std::vector<std::
     if (!node.await_actors("caf.entities/account", 3, 30s))
       throw std::runtime_error{"a host has not joined: " + hosts.back().errors()};
   };
+  const auto run_teller = [&] {
+    std::mt19937_64 random{std::random_device{}()};
+    const auto pick = [&] { return std::uniform_int_distribution{1, account_count}(random); };
+    for (int i = 0; i < 25; ++i)
+      call(sys, accounts, pick(), transfer_atom::value, std::uint64_t{random()}, pick(), pick());
+    call(sys, accounts, pick(), order_atom::value, std::uint64_t{random()}, pick());
+  };
   for (int round = 0; round < 5; ++round) {
     start_hosts();
     std::vector<std::future<void>> tellers(8);
     for (auto& teller : tellers)
-      teller = std::async(std::launch::async, run_teller, std::ref(sys), accounts);
+      teller = std::async(std::launch::async, run_teller);
     tellers[0].wait_for(50ms);
     hosts.pop_front();
     for (auto& teller : tellers)
@@ -103,46 +107,43 @@ int run_bank(caf::actor_system& sys, caf_gossip::cluster node, std::vector<std::
   hosts.clear(); // Now only the database has the accounts.
   start_hosts();
   int total = 0;
-  for (int number = 1; number <= account_count; ++number)
-    total += call(sys, accounts, number, caf::get_atom::value);
-  std::cout << "1000 transfers while 5 hosts were killed, and then all: the total is " << total
-            << " of " << account_count * opening_balance << '\n';
+  for (int tries = 0; tries < 60 && total != account_count * opening_balance; ++tries) {
+    std::this_thread::sleep_for(500ms); // The last orders have not expired yet.
+    total = 0;
+    for (int number = 1; number <= account_count; ++number)
+      total += call(sys, accounts, number, caf::get_atom::value);
+  }
+  std::cout << "1000 transfers, 40 expired orders, 8 killed hosts: the total is " << total << '\n';
   return total == account_count * opening_balance ? 0 : 1;
 }
 
 std::shared_ptr<caf_gossip::entity_store> open_store(const std::string& postgres) {
-  const auto fail = [](const caf_gossip::error& reason) { throw std::runtime_error{reason.text}; };
   if (postgres.empty())
-    return caf_gossip::sqlite_store::open("bank.db").or_else(fail).value();
+    return caf_gossip::sqlite_store::open("bank.db").or_else(or_throw).value();
 #ifdef CAF_GOSSIP_WITH_POSTGRES
-  return caf_gossip::postgres_store::open(postgres).or_else(fail).value();
+  return caf_gossip::postgres_store::open(postgres).or_else(or_throw).value();
 #else
   throw std::runtime_error{"--postgres requires a build with libpq"};
 #endif
 }
 
-struct settings : caf::actor_system_config {
-  settings() { custom_options_.add<std::string>("global", "postgres", "connection string"); }
-};
-
 int main(int argc, char** argv) try {
-  settings cfg;
+  struct settings : caf::actor_system_config {
+    settings() { custom_options_.add<std::string>("global", "postgres", "connection string"); }
+  } cfg;
   cfg.set("scheduler.policy", caf::atom("sharing"));
   caf_gossip::load(cfg);
-  if (const auto parsed = caf_gossip::parse(cfg, argc, argv); !parsed)
-    throw std::runtime_error{parsed.error().text};
+  caf_gossip::parse(cfg, argc, argv).or_else(or_throw);
   if (cfg.cli_helptext_printed)
     return 0;
   const auto store = open_store(get_or(cfg, "postgres", ""));
   caf::actor_system sys{cfg};
   auto node = caf_gossip::cluster::of(sys);
-  if (const auto started = node.start(); !started)
-    throw std::runtime_error{started.error().text};
+  node.start().or_else(or_throw);
   if (get_or(cfg, "gossip.seeds", std::vector<std::string>{}).empty())
     return run_bank(sys, node, {argv + 1, argv + argc});
   node.entities<int>("account", make_account, {.store = store}).value();
   std::cin.get(); // A host runs until it is killed, or until the first process exits.
-  return 0;
 } catch (const std::exception& failure) {
   std::cerr << "bank: " << failure.what() << '\n';
   return 1;
