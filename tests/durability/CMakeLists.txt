@@ -16,6 +16,6 @@ set_tests_properties(durability.history PROPERTIES LABELS unit)
 # One cluster, because sanitized hosts are slow. .ci/run runs more faults on the release build.
 add_test(NAME durability.faults COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/durability_test.py"
                                         "$<TARGET_FILE:durability_node>" partition-5
-                                        --in-partition everybody --rate 40 ${options})
+                                        --in-partition everybody --rate 40 --reminders sqlite ${options})
 set_tests_properties(durability.faults PROPERTIES LABELS integration TIMEOUT 600 RUN_SERIAL ON
                                                   SKIP_REGULAR_EXPRESSION "skipped: ")

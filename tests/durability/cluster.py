@@ -19,6 +19,7 @@ HOSTS = (0, 1, 2, 3, 4)
 CLIENTS = (5, 6)
 PRIMARY, STANDBY = 7, 8
 PORT = 7946
+APPEND, READ = None, 0  # APPEND stands for a unique number
 PATIENCE = 90  # seconds; generous, because builds may be sanitized and the machine busy
 WAKE_UP = 2  # seconds in which a singleton may still run after its process was frozen
 
@@ -76,6 +77,10 @@ class Cluster(contextlib.ExitStack):
         super().__init__()
         self.directory, self.programs, self.types, self.in_partition = directory, list(programs), types, in_partition
         self.security = security
+        self.timed_types = []  # see alarms.py
+        self.firings = {}  # by (type, key): how many seconds late the reminder has fired
+        self.last_firing = 0
+        self.last_active = {}  # by (type, key): when a remembered entity has last reported
         self.nodes = {}
         self.requests = {}
         self.lease_ticks = collections.defaultdict(list)
@@ -104,7 +109,7 @@ class Cluster(contextlib.ExitStack):
 
     def _command(self, index):
         options = {
-            "types": json.dumps(self.types),
+            "types": json.dumps(self.types + self.timed_types),
             "sqlite": self.directory / "entities.db",
             "postgres": json.dumps(connection_string(*self.databases)),
             "gossip.node-id": f"n{index}",
@@ -158,10 +163,10 @@ class Cluster(contextlib.ExitStack):
         node.process.send_signal(signal.SIGCONT)
         self.freezes.append((node.name, node.frozen_since, time.monotonic() + WAKE_UP))
 
-    def request(self, index, entity_type, key, is_append):
-        """Returns the request; its result is filled in when it arrives."""
+    def request(self, index, entity_type, key, value):
+        """Returns the request; its result is filled in when it arrives. `value` may be APPEND or READ."""
         number = next(self._request_ids)
-        request = Request(index, entity_type, key, number if is_append else 0, time.monotonic())
+        request = Request(index, entity_type, key, number if value is APPEND else value, time.monotonic())
         if node := self.nodes.get(index):
             self.requests[number] = request
             node.send(f"{number} {entity_type} {key} {request.value}")
@@ -174,6 +179,11 @@ class Cluster(contextlib.ExitStack):
             self.reported_losses.add(event["type"])
         elif event["event"] == "lease":
             self.lease_ticks[event["name"]].append(LeaseTick(event["time"] / 1e9, node.name, event["token"]))
+        elif event["event"] == "fired":
+            self.firings[event["type"], event["key"]] = event["late"] / 1e9
+            self.last_firing = event["time"] / 1e9
+        elif event["event"] == "active":
+            self.last_active[event["type"], event["key"]] = event["time"] / 1e9
         else:
             request = self.requests[event["id"]]
             request.begin = event["begin"] / 1e9

@@ -4,6 +4,8 @@
 /// or reads the list if VALUE is 0. Prints results and events as JSON lines, with times in
 /// nanoseconds of the monotonic clock. At the end of its input it leaves the cluster.
 ///
+/// The types "*-alarms" and "*-remembered" have other entities, which take the same requests.
+///
 /// scripts/check_released compiles this file against the release 7245f65 too.
 #include <chrono>
 #include <cstdint>
@@ -21,6 +23,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 #include <caf/event_based_actor.hpp>
+#include <caf/message_handler.hpp>
 #include <caf/send.hpp>
 #include <caf/stateful_actor.hpp>
 
@@ -31,6 +34,9 @@
 
 #ifdef CAF_GOSSIP_WITH_POSTGRES
 #  include "caf_gossip/postgres_store.hpp"
+#endif
+#if __has_include("caf_gossip/reminders.hpp")
+#  include "caf_gossip/reminders.hpp"
 #endif
 
 namespace {
@@ -66,9 +72,12 @@ T checked(caf_gossip::expected<T> result) {
 
 // -- output ---------------------------------------------------------------------------------------
 
+std::int64_t monotonic_time() {
+  return std::chrono::nanoseconds{std::chrono::steady_clock::now().time_since_epoch()}.count();
+}
+
 std::string now() {
-  const std::chrono::nanoseconds time = std::chrono::steady_clock::now().time_since_epoch();
-  return std::to_string(time.count());
+  return std::to_string(monotonic_time());
 }
 
 std::string json_string(std::string text) {
@@ -91,6 +100,8 @@ void print(const std::string& event, const std::string& fields) {
 struct list_state {
   /// Separated by commas.
   std::string values;
+
+  void append(const std::string& value) { values += (values.empty() ? "" : ",") + value; }
 };
 
 template <class Inspector>
@@ -99,10 +110,10 @@ auto inspect(Inspector& f, list_state& x) {
 }
 
 caf::behavior make_list(caf::stateful_actor<list_state>* self, std::int32_t /*key*/) {
-  return {[&values = self->state.values](std::int32_t value) {
+  return {[&state = self->state](std::int32_t value) {
     if (value != 0)
-      values += (values.empty() ? "" : ",") + std::to_string(value);
-    return values;
+      state.append(std::to_string(value));
+    return state.values;
   }};
 }
 
@@ -126,6 +137,65 @@ caf::behavior make_requester(caf::event_based_actor* self, const regions& types)
             });
   }};
 }
+
+// -- reminders and remembered entities ------------------------------------------------------------
+
+#if __has_include("caf_gossip/reminders.hpp")
+
+std::string entity_fields(const std::string& type, std::int32_t key) {
+  return R"("type":)" + json_string(type) + R"(,"key":)" + std::to_string(key);
+}
+
+/// A positive value sets the reminder, in milliseconds from now, and a negative one cancels it. The
+/// list has the time of each firing.
+caf::behavior make_alarm(caf::stateful_actor<list_state>* self, const std::string& fields) {
+  const auto request = [self](std::int32_t value) {
+    if (value < 0)
+      caf_gossip::cancel_reminder(self, "alarm");
+    else if (value > 0 && self->state.values.empty()) // A retry must not set a second one.
+      caf_gossip::set_reminder(self, "alarm", value * 1ms, caf::tick_atom::value,
+                               monotonic_time() + std::int64_t{value} * 1'000'000);
+    return self->state.values;
+  };
+  const auto fire = [self, fields](caf::tick_atom, std::int64_t due) {
+    const auto time = monotonic_time();
+    self->state.append(std::to_string(time));
+    const auto event = fields + R"(,"late":)" + std::to_string(time - due);
+    caf_gossip::when_durable(self).then([event] { print("fired", event); }, [](caf::error&) {});
+  };
+  return {request, fire};
+}
+
+/// A list that reports twice a second that it is active, from a timer of its activation.
+caf::behavior make_remembered(caf::stateful_actor<list_state>* self, const std::string& fields) {
+  self->send(self, caf::tick_atom::value);
+  const caf::message_handler timer{[self, fields](caf::tick_atom tick) {
+    print("active", fields);
+    self->delayed_send(self, 500ms, tick);
+  }};
+  return timer.or_else(make_list(self, 0));
+}
+
+caf::actor add_timed_type(caf_gossip::cluster& node, const std::string& type,
+                          caf_gossip::entity_options options) {
+  options.remember = type.ends_with("-remembered");
+  if (options.remember)
+    options.idle = 1h; // Passivation would forget the entity, for example after a freeze.
+  const auto make = [type, factory = options.remember ? make_remembered : make_alarm](
+                        caf::stateful_actor<list_state>* self, std::int32_t key) {
+    return factory(self, entity_fields(type, key));
+  };
+  return checked(node.entities<std::int32_t>(type, make, options));
+}
+
+#else
+
+caf::actor add_timed_type(caf_gossip::cluster&, const std::string&,
+                          const caf_gossip::entity_options&) {
+  throw std::runtime_error{"this release has no reminders"};
+}
+
+#endif
 
 // -- leased singletons ----------------------------------------------------------------------------
 
@@ -170,15 +240,22 @@ store_ptr open_store(const std::string& type, const settings& cfg) {
 #endif
 }
 
-caf::actor add_type(caf_gossip::cluster& node, const std::string& type, const settings& cfg) {
+caf::actor add_type(caf_gossip::cluster& node, const std::string& type, const settings& cfg,
+                    std::map<std::string, store_ptr>& stores) {
   if (get_or(cfg, "gossip.mode", "member") == "client")
     return checked(node.entities<std::int32_t>(type));
   caf_gossip::entity_options options;
   // Short enough that some entities are passivated and reloaded during each fault.
   options.idle = 3s;
-  options.store = open_store(type, cfg);
-  options.copies = type.ends_with("replicas") ? 2 : 0;
+  const bool is_timed = type.ends_with("-alarms") || type.ends_with("-remembered");
+  const auto base = is_timed ? type.substr(0, type.rfind('-')) : type;
+  if (!stores.contains(base))
+    stores[base] = open_store(base, cfg);
+  options.store = stores[base];
+  options.copies = base.ends_with("replicas") ? 2 : 0;
   options.needs_majority = !options.store;
+  if (is_timed)
+    return add_timed_type(node, type, options);
   if (options.store && options.copies == 0)
     offer_singleton(node, type, options.store);
   return checked(node.entities<std::int32_t>(type, make_list, options));
@@ -203,10 +280,11 @@ int run(settings& cfg) {
   caf::actor_system sys{cfg};
   auto node = caf_gossip::cluster::of(sys);
   regions types;
+  std::map<std::string, store_ptr> stores;
   const auto subscriber = sys.spawn<caf::hidden>(make_loss_reporter, std::string{"states_lost"});
   node.subscribe<caf_gossip::entity_states_lost>(subscriber);
   for (const auto& type : cfg.types)
-    types[type] = add_type(node, type, cfg);
+    types[type] = add_type(node, type, cfg, stores);
   if (const auto started = node.start(); !started)
     throw std::runtime_error{started.error().text};
   const std::jthread reporter{report_members, node};

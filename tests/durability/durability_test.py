@@ -10,6 +10,7 @@ import sys
 import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+from alarms import REMINDER_TYPES
 from cluster import CLIENTS, HOSTS
 from credentials import SECURITY
 from faults import DATABASE_FAULTS, FAULTS, RELAYED_FAULTS, database_failover, kill_all
@@ -30,6 +31,7 @@ def parse_arguments():
     parser.add_argument("--in-partition", action="append", choices=STRATEGIES, help="only this value")
     parser.add_argument("--security", action="append", choices=SECURITY,
                         help="default: keyring; with --all, faults that need a relay run with each value")
+    parser.add_argument("--reminders", action="append", choices=REMINDER_TYPES, help="only in this configuration")
     parser.add_argument("--without-postgres", action="store_true", help="for a build without libpq")
     arguments = parser.parse_intermixed_args()
     if unknown := set(arguments.faults) - set(FAULTS):
@@ -49,9 +51,10 @@ def make_plans(arguments):
             types.remove("postgres")
         if fault is kill_all:
             types.remove("replicas")  # nothing but a store survives
+        reminders = tuple(name for name in arguments.reminders or REMINDER_TYPES if name in types)
         for security in arguments.security or (SECURITY if arguments.all and name in RELAYED_FAULTS else SECURITY[:1]):
             yield Plan(name, fault, strategy, types, [arguments.program] * len(HOSTS + CLIENTS), arguments.rate,
-                       with_standby=fault is database_failover, security=security)
+                       with_standby=fault is database_failover, security=security, reminders=reminders)
 
 
 def main():
@@ -69,6 +72,10 @@ def main():
           f"{sum(len(found.failed_present) for found in findings)} failed but present,",
           ", ".join(f"{sum(len(getattr(found, name)) for found in findings)} {name}"
                     for name in ("lost", "duplicated", "stale")))
+    alarms = [found for result in results for found in result.alarm_findings.values()]
+    print(f"{sum(found.acknowledged for found in alarms)} acknowledged reminders:",
+          ", ".join(f"{sum(len(getattr(found, name)) for found in alarms)} {name.replace('_', ' ')}"
+                    for name in ("never_fired", "fired_twice", "fired_after_cancel", "not_reactivated")))
     return 0 if results and passed == len(results) else 1
 
 

@@ -7,7 +7,7 @@ import signal
 import sqlite3
 import time
 
-from cluster import CLIENTS, HOSTS, PATIENCE, PRIMARY, STANDBY, Failure
+from cluster import APPEND, CLIENTS, HOSTS, PATIENCE, PRIMARY, STANDBY, Failure
 from history import OK
 
 LEFT, RIGHT = CLIENTS
@@ -164,7 +164,7 @@ def unknown_commit(run):
         run.network.filter(PRIMARY, "tcp sport 5432 tcp flags & psh == psh reject with tcp reset", hook="output")
         before = rows()
         for key in range(10):
-            run.cluster.request(LEFT, "postgres", key, is_append=True)
+            run.cluster.request(LEFT, "postgres", key, APPEND)
         time.sleep(1)
         confirmed += rows() != before
         if confirmed == required:

@@ -3,6 +3,7 @@
 
 import unittest
 
+from alarm_history import CANCEL, check_alarms
 from history import FAILED, NOT_DELIVERED, OK, LeaseTick, Request, check_leases, check_lists
 
 
@@ -74,6 +75,44 @@ class Lists(unittest.TestCase):
 
     def test_refuses_a_history_without_a_final_read(self):
         self.assertRaises(ValueError, check_lists, [append(1, 0, [1])])
+
+
+class Reminders(unittest.TestCase):
+    SET = append(2000, 0)  # due at second 2
+
+    def expect(self, history, *violations):
+        self.assertEqual(check_alarms(history).violations(), dict.fromkeys(violations, [0]))
+
+    def test_accepts_one_late_firing(self):
+        self.expect([self.SET, final([50e9]), final([50e9], 200)])
+
+    def test_finds_a_reminder_that_never_fires(self):
+        self.expect([self.SET, final([])], "never_fired")
+        self.expect([self.SET, append(CANCEL, 1, outcome=NOT_DELIVERED), final([])], "never_fired")
+
+    def test_finds_a_reminder_that_only_the_read_has_triggered(self):
+        self.expect([self.SET, final([100.5e9])], "never_fired")
+
+    def test_finds_a_firing_that_the_restart_loses(self):
+        self.expect([self.SET, final([2e9]), final([], 200)], "never_fired")
+
+    def test_finds_two_changes_of_the_state(self):
+        self.expect([self.SET, final([2e9, 3e9])], "fired_twice")
+        self.expect([self.SET, final([2e9]), final([150e9], 200)], "fired_twice")
+
+    def test_finds_a_firing_after_an_acknowledged_cancel(self):
+        self.expect([self.SET, append(CANCEL, 1), final([2e9])], "fired_after_cancel")
+
+    def test_a_cancel_may_come_too_late(self):
+        self.expect([self.SET, append(CANCEL, 3, [2e9]), final([2e9])])
+
+    def test_a_failed_request_may_apply_or_not(self):
+        for times in ([], [2e9]):
+            self.expect([append(2000, 0, outcome=FAILED), final(times)])
+            self.expect([self.SET, append(CANCEL, 1, outcome=FAILED), final(times)])
+
+    def test_finds_an_early_firing(self):
+        self.expect([self.SET, final([1.9e9])], "fired_early")
 
 
 def ticks(*rows):

@@ -41,8 +41,13 @@ def report(result, passed):
         print(f"  {name:16}{found.acknowledged:5} acknowledged {found.reads:5} reads {found.failed:5} failed "
               f"{len(found.failed_present):3} failed but present {len(found.lost):4} lost "
               f"{len(found.duplicated):2} duplicated {len(found.stale):3} stale")
-        for violation, examples in found.violations().items() if not passed else ():
-            print(f"    {len(examples)} {violation}, first: {examples[0]}")
+    for name, found in result.alarm_findings.items():
+        print(f"  {name:16}{found.acknowledged:5} acknowledged {found.fired:5} fired {found.cancelled:5} cancelled "
+              f"{len(found.never_fired):3} never fired {len(found.fired_twice):2} twice "
+              f"{len(found.fired_after_cancel):2} after a cancel {len(found.not_reactivated):2} not reactivated")
+    for name, found in (result.findings | result.alarm_findings).items() if not passed else ():
+        for violation, examples in found.violations().items():
+            print(f"  {name}: {len(examples)} {violation}, first: {examples[0]}")
     for problem in result.problems:
         print(f"  {problem}")
     if passed:

@@ -9,6 +9,7 @@ import tempfile
 import time
 import typing
 
+from alarms import Alarms, timed_types
 from cluster import CLIENTS, HOSTS, Cluster, Failure
 from history import check_leases, check_lists
 from workload import Workload
@@ -28,6 +29,7 @@ class Plan:
     rate: float  # requests per second
     with_standby: bool = False
     security: str = "keyring"
+    reminders: tuple = ()  # those of `types` that are also tested with reminders and remembered entities
     with_old_nodes: bool = False  # of 7245f65, which have no leases and report losses that did not happen
 
 
@@ -36,12 +38,14 @@ class Result:
     plan: Plan
     seconds: float
     findings: dict  # by entity type; empty if the run was aborted
-    problems: list  # all but the violations in `findings`
+    alarm_findings: dict  # the same for reminders
+    problems: list  # all but the violations in the findings
     notes: list
     directory: pathlib.Path  # has the logs and the history; removed if nothing was found
 
     def is_clean(self):
-        return not self.problems and not any(findings.violations() for findings in self.findings.values())
+        return not self.problems and not any(findings.violations()
+                                             for findings in (self.findings | self.alarm_findings).values())
 
 
 class Scenario:
@@ -51,6 +55,9 @@ class Scenario:
         self.plan, self.cluster = plan, cluster
         self.in_partition = plan.in_partition
         self.workload = Workload(cluster, plan.rate)
+        self.alarms = Alarms(cluster, self.workload)
+        self.timed_types = cluster.timed_types = timed_types(plan.reminders)
+        self.workload.send_alarm = self.alarms.send_next if self.timed_types else None
         self.stored_types = [name for name in plan.types if name != "replicas"]
         self.durable_since = -math.inf
         self.is_quiet = False
@@ -81,6 +88,7 @@ class Scenario:
         self.cluster.launch(self.plan.with_standby)
         self.cluster.callback(self.workload.stop)
         self._await_recovery()
+        self.alarms.activate_remembered()
         self.workload.start()
         time.sleep(LOAD_SECONDS)
         self.workload.burst()
@@ -95,8 +103,10 @@ class Scenario:
         self.reported_losses = set(self.cluster.reported_losses)  # before the restart, which loses `replicas`
         if self.stored_types:
             # A graceful leave would save what only the memory has.
-            self.cluster.kill(*HOSTS)
             self.cluster.types = self.stored_types
+            self.cluster.timed_types = timed_types(name for name in self.plan.reminders if name in self.stored_types)
+            self.alarms.set_many(10, 0.5, 4)
+            self.cluster.kill(*HOSTS)
             self.cluster.start(*HOSTS)
             self.cluster.await_members()
             self._read_all(self.stored_types)
@@ -118,6 +128,8 @@ class Scenario:
     def _read_all(self, types):
         for request in self.workload.sweep(CLIENTS, is_append=False, types=types):
             request.is_final = True
+        self.alarms.await_remembered()
+        self.alarms.read_all()
 
     def check(self):
         requests = self.cluster.requests.values()
@@ -134,7 +146,13 @@ class Scenario:
             self.notes.append(f"{len({tick.token for tick in ticks})} {name} leases")
             if violations := check_leases(ticks, self.cluster.freezes):
                 self.problems.append(f"singleton '{name}': {len(violations)} violations: {violations[0]}")
-        return findings
+        alarm_findings = self.alarms.check(self.timed_types)
+        for name, found in alarm_findings.items():
+            if not found.fired:
+                self.problems.append(f"{name}: no reminder has fired")
+        for name in self.reported_losses.intersection(self.timed_types):
+            self.problems.append(f"{name}: entity_states_lost was emitted")
+        return findings, alarm_findings
 
 
 def run_scenario(plan):
@@ -143,14 +161,15 @@ def run_scenario(plan):
     directory = pathlib.Path(tempfile.mkdtemp(prefix=f"durability-{plan.name}-{plan.in_partition}-"))
     cluster = Cluster(directory, plan.programs, plan.types, plan.in_partition, plan.security)
     scenario = Scenario(plan, cluster)
-    findings = {}
+    findings, alarm_findings = {}, {}
     try:
         with cluster:
             scenario.execute()
-        findings = scenario.check()
+        findings, alarm_findings = scenario.check()
     except (Failure, RuntimeError, subprocess.SubprocessError) as failure:
         scenario.problems.append(str(failure))
-    result = Result(plan, time.monotonic() - begin, findings, scenario.problems, scenario.notes, directory)
+    result = Result(plan, time.monotonic() - begin, findings, alarm_findings, scenario.problems, scenario.notes,
+                    directory)
     if result.is_clean():
         shutil.rmtree(directory)
     else:

@@ -6,12 +6,14 @@ import random
 import threading
 import time
 
-from cluster import CLIENTS, HOSTS, PATIENCE, Failure
+from cluster import APPEND, CLIENTS, HOSTS, PATIENCE, READ, Failure
 from history import OK
 
 KEYS = range(20)  # of each entity type
+ALARM_SHARE = 0.15  # how many reminders are set for each request to a list
 SWEEP_IN_FLIGHT = 40
 SWEEP_RETRY = 0.5  # seconds
+PROGRESS_PATIENCE = 10  # seconds; a long sweep may exceed PATIENCE while its requests succeed
 
 
 class Workload:
@@ -20,6 +22,7 @@ class Workload:
     def __init__(self, cluster, rate):
         self.cluster, self.rate = cluster, rate
         self.senders = HOSTS + CLIENTS * 5
+        self.send_alarm = None  # takes the sender
         self._stopped = threading.Event()
         self._thread = None
 
@@ -36,32 +39,40 @@ class Workload:
     def _send(self):
         while not self._stopped.wait(random.expovariate(self.rate)):
             self.cluster.request(random.choice(self.senders), random.choice(self.cluster.types), random.choice(KEYS),
-                                 random.random() < 0.5)
+                                 random.choice((APPEND, READ)))
+            if self.send_alarm and random.random() < ALARM_SHARE:
+                self.send_alarm(random.choice(self.senders))
 
     def burst(self):
         """Appends to every key without waiting, so that the next fault meets writes in flight."""
         for key, entity_type in itertools.product(KEYS, self.cluster.types):
-            self.cluster.request(random.choice(CLIENTS), entity_type, key, is_append=True)
+            self.cluster.request(random.choice(CLIENTS), entity_type, key, APPEND)
 
     def sweep(self, senders, is_append, types=None):
         """Each sender sends a request to each key, and new ones until one succeeds. Returns the successful ones."""
-        unsent = list(itertools.product(senders, types or self.cluster.types, KEYS))
+        return self.complete(list(itertools.product(senders, types or self.cluster.types, KEYS,
+                                                    [APPEND if is_append else READ])))
+
+    def complete(self, unsent):
+        """Sends each (sender, type, key, value) until it succeeds. Returns the successful requests."""
         in_flight, succeeded, last_failure = [], [], None
         deadline = time.monotonic() + PATIENCE
         while unsent or in_flight:
             self.cluster.check_processes()
             if time.monotonic() > deadline:
                 raise Failure(f"{len(unsent) + len(in_flight)} keys are unavailable after {PATIENCE} s: {last_failure}")
-            for request in [request for request in in_flight if request.end < math.inf]:
+            for request, arguments in [entry for entry in in_flight if entry[0].end < math.inf]:
                 if request.outcome == OK:
                     succeeded.append(request)
+                    deadline = max(deadline, time.monotonic() + PROGRESS_PATIENCE)
                 elif time.monotonic() > request.end + SWEEP_RETRY:
-                    unsent.insert(0, (request.node, request.type, request.key))
+                    unsent.insert(0, arguments)
                     last_failure = request
                 else:
                     continue
-                in_flight.remove(request)
+                in_flight.remove((request, arguments))
             while unsent and len(in_flight) < SWEEP_IN_FLIGHT:
-                in_flight.append(self.cluster.request(*unsent.pop(), is_append))
+                arguments = unsent.pop()
+                in_flight.append((self.cluster.request(*arguments), arguments))
             time.sleep(0.02)
         return succeeded
