@@ -15,6 +15,7 @@ from history import OK
 REMINDER_TYPES = ("sqlite", "postgres", "replicas")
 REMEMBERED_KEYS = range(8)
 DELAY_MAX = 8000  # milliseconds; longer than the idle time of an entity, and than the detection of a crash
+RESULT_WAIT = 15  # seconds, after which a request without a result has died with its sender
 SILENCE = 15  # seconds without a firing, after which the missing reports count as lost with their hosts
 
 
@@ -58,6 +59,8 @@ class Alarms:
     def read_all(self):
         """Waits until the reminders have fired, and then reads their entities."""
         requests = self._requests(self._types("-alarms"))
+        self.cluster.wait("all requests complete", lambda: all(
+            request.end < math.inf or time.monotonic() > request.begin + RESULT_WAIT for request in requests))
         due = {(request.type, request.key): request.end + request.value / 1000
                for request in requests if request.value > 0 and request.outcome == OK}
         expected = due.keys() - {(request.type, request.key) for request in requests
