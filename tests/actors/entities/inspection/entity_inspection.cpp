@@ -21,6 +21,7 @@
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/state/store/key.hpp"
+#include "caf_gossip/topic.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/table_store.hpp"
@@ -44,6 +45,10 @@ caf::behavior make_tally(caf::stateful_actor<tally>* self, const std::string&) {
   return {[self](int amount) { return self->state.total += amount; },
           [self](caf::tick_atom) {
             set_periodic_reminder(self, "rent", 10s, 100);
+            return self->state.total;
+          },
+          [self](caf::join_atom) {
+            BOOST_REQUIRE(cluster::of(self->system()).topic("bonus").value().subscribe(self));
             return self->state.total;
           }};
 }
@@ -243,7 +248,10 @@ BOOST_AUTO_TEST_CASE(does_not_skip_shards_that_no_host_runs) {
   world.advance(1s);
   const auto response = list();
   BOOST_TEST(mentions(response.text(), "no host runs shard 0"), response.text());
+  BOOST_TEST(sum(&entity_stats::stalled_shards) > 0U);
   world.wires->go_on();
+  BOOST_TEST(world.advance_until([&] { return sum(&entity_stats::stalled_shards) == 0; }));
+  BOOST_TEST(list_all(10).empty());
 }
 
 BOOST_AUTO_TEST_CASE(does_not_list_with_a_store_that_cannot) {
@@ -295,6 +303,42 @@ BOOST_AUTO_TEST_CASE(deletes_durably_with_the_reminders) {
   const auto failed = erase("anna");
   BOOST_TEST(mentions(failed.text(), "table 1"), failed.text());
   store->is_down = false;
+}
+
+BOOST_AUTO_TEST_CASE(ends_the_subscriptions_of_active_and_passivated_entities) {
+  host_on_two({.idle = 2s});
+  send("anna", caf::join_atom::value);
+  world.advance(3s);
+  send("bert", caf::join_atom::value);
+  for (const auto* id : {"anna", "bert"}) {
+    BOOST_TEST(describe(id).value().topics == std::vector<std::string>{"bonus"});
+    BOOST_TEST(erase(id).code() == errc::none);
+  }
+  facade(0).topic("bonus").value().publish(7);
+  world.advance(1s);
+  BOOST_TEST(list_all(10).empty());
+}
+
+BOOST_AUTO_TEST_CASE(does_not_bring_deleted_entities_back_after_a_crash) {
+  host_on_two({.copies = 1, .remember = true});
+  const auto kept = create(0, 10);
+  for (const auto& id : create(10, 10))
+    BOOST_TEST(erase(id).code() == errc::none);
+  BOOST_TEST(!describe("nobody").value().exists);
+  cut_off(1);
+  world.wires->silent.insert(nodes[1]->sys().node());
+  BOOST_REQUIRE(world.advance_until([&] { return facade(3).members().size() == 3; }));
+  BOOST_TEST((list_all(4) == kept));
+}
+
+BOOST_AUTO_TEST_CASE(reports_reminders_that_wait_for_the_store) {
+  host_on_two({.idle = 1s, .store = store});
+  send("anna", caf::tick_atom::value);
+  world.advance(9900ms);
+  store->is_down = true;
+  BOOST_TEST(world.advance_until([&] { return sum(&entity_stats::overdue_reminders) == 1; }, 20s));
+  store->is_down = false;
+  BOOST_TEST(world.advance_until([&] { return sum(&entity_stats::overdue_reminders) == 0; }));
 }
 
 BOOST_AUTO_TEST_CASE(reports_and_deletes_an_unreadable_state) {
