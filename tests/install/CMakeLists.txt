@@ -69,4 +69,10 @@ else()
                    "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}"
                    "${CMAKE_CURRENT_BINARY_DIR}/snippets" "${CMAKE_CXX_COMPILER}" "${flags}")
   set_tests_properties(install.snippets PROPERTIES LABELS integration TIMEOUT 900 COST 1000)
+  # What the compiler says to wrong uses of entities.
+  add_test(NAME install.diagnostics
+           COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_diagnostics.py"
+                   "${CMAKE_CXX_COMPILER}" "${PROJECT_SOURCE_DIR}"
+                   "${PROJECT_SOURCE_DIR}/actors/include")
+  set_tests_properties(install.diagnostics PROPERTIES LABELS integration TIMEOUT 600)
 endif()

@@ -1,0 +1,87 @@
+// Uses of entities for check_diagnostics.py. A comment "error: TEXT" or "warning: TEXT" expects
+// that diagnostic and no other. With WRONG_USES unset, the file has to compile.
+#include <map>
+#include <mutex>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include <caf_gossip/cluster.hpp>
+
+#ifndef MISSING_INCLUDE
+#  include <caf_gossip/entities.hpp>
+#endif
+
+#ifdef MISSING_INCLUDE
+
+void host(caf_gossip::cluster& node) {
+  (void)node.entities<int>("a", [](auto*, int) {}); // error: #include <caf_gossip/entities.hpp>
+}
+
+#else
+
+struct forgetful {
+  int total = 0;
+};
+
+struct cache : caf_gossip::transient_state {
+  std::mutex mutex;
+};
+
+struct stateless {};
+
+struct extended_map : std::map<int, int> {
+  int total = 0;
+};
+
+template <class State>
+caf::behavior make(caf::stateful_actor<State>*, int) {
+  return {[](int) {}};
+}
+
+using counter = caf::typed_actor<caf::replies_to<int>::with<int>>;
+
+#  ifndef WRONG_USES
+
+counter::behavior_type make_typed(counter::stateful_pointer<int> self, const std::string&) {
+  return {[self](int amount) {
+    return self->delegate(caf_gossip::entities_handle_of<std::string>(self), std::string{}, amount);
+  }};
+}
+
+void host(caf_gossip::cluster& node) {
+  (void)node.entities<std::string>("a", make_typed);
+  (void)node.entities<int>("a", make<cache>);
+  (void)node.entities<int>("a", make<stateless>);
+  (void)node.entities<int>("a", make<std::optional<std::map<int, std::string>>>);
+  (void)node.entities<int>("a", make<forgetful>);                // warning: transient_state
+  (void)node.entities<int>("a", make<std::vector<forgetful>>);   // warning: transient_state
+  (void)node.entities<int>("a", make<std::optional<forgetful>>); // warning: transient_state
+  (void)node.entities<int>("a", make<extended_map>);             // warning: transient_state
+  (void)node.entities<int>("a", make<std::span<int>>);           // warning: transient_state
+}
+
+#  else
+
+void host(caf_gossip::cluster& node) {
+  using caf_gossip::upgrade;
+  using actor = caf::stateful_actor<int>;
+  const auto with_auto = [](auto*, int) { return caf::behavior{}; };
+  const auto without_id = [](actor*) { return caf::behavior{}; };
+  const auto without_state = [](caf::event_based_actor*, int) { return caf::behavior{}; };
+  const auto without_result = [](actor*, int) {};
+  (void)node.entities<int>("a", with_auto);         // error: neither may be `auto`
+  (void)node.entities<int>("a", without_id);        // error: neither may be `auto`
+  (void)node.entities<int>("a", without_state);     // error: points to a caf::stateful_actor
+  (void)node.entities<int>("a", without_result);    // error: returns the entity's behavior
+  (void)node.entities<std::string>("a", make<int>); // error: takes the id type
+  (void)node.entities<forgetful>("a", make<int>);   // error: an entity id needs
+  (void)caf_gossip::entities_handle_of(counter::pointer{}); // error: names its id type
+  (void)upgrade(0, 1, [](auto old) { return old; });        // error: is not `auto`
+  (void)upgrade(0, 1, [](int& old) { return old; });        // error: by const reference
+  (void)upgrade(0, 1, [](forgetful) { return 0; });         // error: need an `inspect`
+}
+
+#  endif
+#endif
