@@ -278,8 +278,14 @@ private:
   void poll() {
     is_poll_scheduled_ = false;
     std::erase_if(polled_, [this](const std::string& name) { return !poll_topic(name); });
-    if (!leave_holds_.empty() && !is_awaiting_claims())
+    if (!leave_holds_.empty() && !is_awaiting_claims()) {
       leave_holds_.clear();
+    } else if (!leave_holds_.empty() && clock().now() >= last_progress_ + claim_patience) {
+      if (std::exchange(warned_progress_, last_progress_) != last_progress_)
+        region_->warn("this host leaves before the next owners have taken over all subscriptions; "
+                      "those entities miss the messages that are published until then");
+      leave_holds_.clear();
+    }
     if (!polled_.empty() || !leave_holds_.empty())
       schedule_poll();
   }
@@ -309,8 +315,7 @@ private:
 
   bool is_awaiting_claims() {
     const auto hosts = directory_->index().find(region_name(region_->name()));
-    return clock().now() < last_progress_ + claim_patience
-           && std::ranges::any_of(*hosts, [](const auto& host) { return !host->local; })
+    return std::ranges::any_of(*hosts, [](const auto& host) { return !host->local; })
            && std::ranges::any_of(polled_, [this](const std::string& name) {
                 return topics_.at(name).feed.has_released();
               });
@@ -328,7 +333,10 @@ private:
   std::set<std::string> polled_;
   bool is_poll_scheduled_ = false;
   std::vector<std::shared_ptr<void>> leave_holds_;
+  /// The last release or claim.
   time_point last_progress_{};
+  /// A leave has several rounds, and warns once.
+  time_point warned_progress_{};
 };
 
 void entity_subscriptions::adopt(const std::string& key, std::vector<std::string> topics) {

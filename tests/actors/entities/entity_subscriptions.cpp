@@ -201,6 +201,25 @@ BOOST_AUTO_TEST_CASE(lose_nothing_that_the_leaving_host_has_published) {
   BOOST_TEST(stopped.code() == errc::none);
 }
 
+BOOST_AUTO_TEST_CASE(delay_a_leave_only_for_a_while_and_warn) {
+  const auto store = std::make_shared<table_store>();
+  options.store = store;
+  start({1, 2});
+  const auto events = nodes[1]->subscribed();
+  store->is_down = true; // The next owner cannot find the subscribers.
+  const auto stopped = nodes[1]->stop();
+  world.advance(1s);
+  BOOST_TEST(!stopped.arrived());
+  BOOST_TEST(world.advance_until([&] { return stopped.arrived(); }, 1500ms));
+  BOOST_TEST(std::ranges::any_of(events.told<gossip_input_refused>(), [](const auto& event) {
+    return event.reason.find("taken over all subscriptions") != std::string::npos;
+  }));
+  store->is_down = false;
+  BOOST_REQUIRE(world.advance_until([&] { return subscriptions_at(2) == entity_count; }, 30s));
+  world.advance(1s);
+  expect_recovery();
+}
+
 BOOST_AUTO_TEST_CASE(survive_a_crash_with_replicas) {
   options.copies = 1;
   start({1, 2, 3});

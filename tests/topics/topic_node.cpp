@@ -1,0 +1,174 @@
+/// A member or client of topics_test.py. It responds to each line of its input with one line.
+///
+/// scripts/check_released compiles this file against the release 7245f65 too, which has only
+/// groups.
+#include <atomic>
+#include <chrono>
+#include <iostream>
+#include <map>
+#include <sstream>
+#include <stdexcept>
+#include <string>
+#include <thread>
+#include <type_traits>
+#include <utility>
+
+#include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
+#include <caf/event_based_actor.hpp>
+#include <caf/group.hpp>
+#include <caf/group_manager.hpp>
+#include <caf/scoped_actor.hpp>
+#include <caf/send.hpp>
+#include <caf/stateful_actor.hpp>
+
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/entities.hpp"
+
+namespace {
+
+using namespace std::chrono_literals;
+
+template <class T>
+T checked(caf_gossip::expected<T> result) {
+  if (!result)
+    throw std::runtime_error{result.error().text};
+  if constexpr (!std::is_void_v<T>)
+    return std::move(*result);
+}
+
+struct tally {
+  int count = 0;
+  int last = 0;
+  /// Duplicates, and messages that were overtaken.
+  int disorder = 0;
+};
+
+template <class Inspector>
+auto inspect(Inspector& f, tally& x) {
+  return f(x.count, x.last, x.disorder);
+}
+
+struct tallies {
+  std::map<std::string, tally> by_stream;
+};
+
+template <class Inspector>
+auto inspect(Inspector& f, tallies& x) {
+  return f(x.by_stream);
+}
+
+caf::behavior count_messages(caf::stateful_actor<tallies>* self) {
+  return {[self](const std::string& stream, int number) {
+            auto& seen = self->state.by_stream[stream];
+            ++seen.count;
+            seen.disorder += number <= std::exchange(seen.last, number) ? 1 : 0;
+          },
+          [self](const std::string& stream) {
+            const auto& seen = self->state.by_stream[stream];
+            return std::to_string(seen.count) + ',' + std::to_string(seen.last) + ','
+                   + std::to_string(seen.disorder) + ' ';
+          }};
+}
+
+caf::behavior make_actor(caf::stateful_actor<tallies>* self, const caf::group& topic) {
+  self->join(topic);
+  return count_messages(self);
+}
+
+caf::behavior make_entity(caf::stateful_actor<tallies>* self, int /*id*/) {
+#if __has_include("caf_gossip/topic.hpp")
+  checked(checked(caf_gossip::cluster::of(self->system()).topic("numbers")).subscribe(self));
+#endif
+  return count_messages(self);
+}
+
+class topic_node {
+public:
+  explicit topic_node(caf::actor_system& sys)
+      : node_(caf_gossip::cluster::of(sys)),
+        topic_(sys.groups().get("cluster", "numbers").value()),
+        self_(sys) {}
+
+  std::string run(const std::string& line) {
+    std::string command;
+    std::string stream;
+    int count = 0;
+    std::istringstream{line} >> command >> stream >> count;
+    std::string result;
+    if (command == "start") {
+      checked(node_.start());
+      checked(node_.await_joined(60s));
+      result = to_string(node_.self().address);
+    } else if (command == "host") {
+      checked(node_.entities<int>("listener", make_entity, {.wait = 30s, .copies = 1}));
+    } else if (command == "join") {
+      subscriber_ = self_->system().spawn<caf::hidden>(make_actor, topic_);
+    } else if (command == "publish") {
+      publish(stream, count);
+    } else if (command == "halt") {
+      publisher_ = {};
+      result = std::to_string(published_);
+    } else if (command == "actor") {
+      result = ask(subscriber_, stream);
+    } else if (command == "entities") {
+      const auto entities = checked(node_.entities<int>("listener"));
+      for (int id = 0; id < count; ++id)
+        result += ask(entities, id, stream);
+    } else if (command == "owned") {
+      for (const auto& host : checked(node_.entities_of("listener")))
+        result += host.member == node_.self().id ? std::to_string(host.running) : "";
+    } else if (command == "members") {
+      for (const auto& member : node_.members())
+        result += member.id + ' ';
+    } else if (command == "stop") {
+      checked(node_.stop());
+    }
+    return result;
+  }
+
+private:
+  void publish(const std::string& stream, int per_second) {
+    publisher_ = {};
+    published_ = 0;
+    publisher_ = std::jthread{[this, stream, per_second](const std::stop_token& stop) {
+      for (; !stop.stop_requested(); std::this_thread::sleep_for(1'000'000us / per_second))
+        caf::anon_send(topic_, stream, ++published_);
+    }};
+  }
+
+  template <class... Values>
+  std::string ask(const caf::actor& receiver, const Values&... values) {
+    std::string result = "failed ";
+    self_->request(receiver, 60s, values...)
+        .receive([&](std::string& response) { result = std::move(response); },
+                 [&](const caf::error& failure) {
+                   std::cerr << "topic_node: " << self_->system().render(failure) << '\n';
+                 });
+    return result;
+  }
+
+  caf_gossip::cluster node_;
+  caf::group topic_;
+  caf::scoped_actor self_;
+  caf::actor subscriber_;
+  std::atomic<int> published_ = 0;
+  std::jthread publisher_;
+};
+
+} // namespace
+
+int main(int argc, char** argv) try {
+  caf::actor_system_config cfg;
+  cfg.set("scheduler.policy", caf::atom("sharing"));
+  cfg.set("scheduler.max-threads", 2);
+  caf_gossip::load(cfg);
+  checked(caf_gossip::parse(cfg, argc, argv));
+  caf::actor_system sys{cfg};
+  topic_node node{sys};
+  for (std::string line; std::getline(std::cin, line);)
+    std::cout << node.run(line) << std::endl;
+} catch (const std::exception& failure) {
+  std::cerr << "topic_node: " << failure.what() << '\n';
+  return 2;
+}

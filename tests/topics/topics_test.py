@@ -1,0 +1,166 @@
+#!/usr/bin/env python3
+"""Runs topics on real processes: subscribed entities migrate, and a client loses its gateway.
+
+With --old it checks instead that nodes of 7245f65 and of today exchange topic messages.
+"""
+import argparse
+import collections
+import contextlib
+import json
+import subprocess
+import sys
+import time
+
+PATIENCE = 90
+Tally = collections.namedtuple("Tally", "count last disorder")
+
+
+class Node:
+    def __init__(self, cleanup, program, name, seeds, *options):
+        self.name = name
+        self.process = cleanup.enter_context(subprocess.Popen(
+            [program, f"--gossip.node-id={name}", "--gossip.bind-address=127.0.0.1", "--gossip.port=0",
+             f"--gossip.seeds={json.dumps([seed.address for seed in seeds])}", "--gossip.leave-timeout=20s", *options],
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
+        cleanup.callback(self.process.kill)
+        self.address = self("start")
+
+    def __call__(self, command):
+        print(command, file=self.process.stdin, flush=True)
+        response = self.process.stdout.readline()
+        require(response, f"{self.name} has exited during `{command}`")
+        return response.strip()
+
+    def tallies(self, command):
+        """Repeats the command while requests fail, as they do when a host is killed."""
+        deadline = time.monotonic() + PATIENCE
+        while "failed" in (response := self(command)):
+            require(time.monotonic() < deadline, f"`{command}` keeps failing")
+        return [Tally(*map(int, fields.split(","))) for fields in response.split()]
+
+
+def require(condition, text):
+    if not condition:
+        sys.exit(f"topics_test: {text}")
+
+
+def wait_until(condition, text):
+    deadline = time.monotonic() + PATIENCE
+    while not condition():
+        require(time.monotonic() < deadline, f"timed out until {text}")
+        time.sleep(0.1)
+
+
+def await_flow(read, stream):
+    """Waits until each subscriber gets another message of a running stream."""
+    before = read(stream)
+    wait_until(lambda: all(now.last > then.last for now, then in zip(read(stream), before)), f"{stream} flows")
+
+
+def probe(publisher, read, rate):
+    """Waits until the publisher knows all subscribers."""
+    stream = f"probe-{publisher.name}"
+    publisher(f"publish {stream} {rate}")
+    await_flow(read, stream)
+    publisher("halt")
+
+
+def finish(publisher, read, stream, may_lose=False):
+    await_flow(read, stream)
+    published = int(publisher("halt"))
+    wait_until(lambda: all(tally.last == published for tally in read(stream)), f"the end of {stream} has arrived")
+    tallies = read(stream)
+    expected = published * len(tallies)
+    lost, disorder = expected - sum(tally.count for tally in tallies), sum(tally.disorder for tally in tallies)
+    print(f"{stream}: {expected} deliveries expected, {lost} lost, {disorder} duplicated or reordered", flush=True)
+    require(disorder == 0 and (may_lose or lost == 0), f"{stream} has failed")
+
+
+def check_migration(cleanup, program, entities, rate):
+    first = Node(cleanup, program, "publisher", [])
+    client = Node(cleanup, program, "client", [first], "--gossip.mode=client")
+
+    def add_host(name):
+        host = Node(cleanup, program, name, [first])
+        host("host")
+        return host
+
+    def read(stream):
+        return first.tallies(f"entities {stream} {entities}")
+
+    hosts = [add_host("host-0")]
+    publishers = {first: "join-and-leave", client: "join-and-leave-from-client"}
+    for publisher, stream in publishers.items():
+        probe(publisher, read, rate)
+        publisher(f"publish {stream} {rate}")
+    for name in ("host-1", "host-2", "host-3"):
+        hosts.append(add_host(name))
+        wait_until(lambda: int(hosts[-1]("owned") or 0) > 0, f"{name} has entities")
+        if len(hosts) > 2:
+            hosts.pop(0)("stop")
+    for publisher, stream in publishers.items():
+        finish(publisher, read, stream)
+    first(f"publish crash {rate}")
+    await_flow(read, "crash")
+    hosts.pop(0).process.kill()
+    finish(first, read, "crash", may_lose=True)
+
+
+def check_gateway(cleanup, program, rate):
+    """The publisher accepts no clients, so each member that is killed is the gateway."""
+    publisher = Node(cleanup, program, "publisher", [], "--gossip.clients-max=0")
+    members = [Node(cleanup, program, "member-0", [publisher])]
+    client = Node(cleanup, program, "client", members, "--gossip.mode=client")
+    client("join")
+
+    def read(stream):
+        return client.tallies(f"actor {stream}")
+
+    probe(publisher, read, rate)
+    publisher(f"publish gateway-killed {rate}")
+    for name in ("member-1", "member-2"):
+        members.append(Node(cleanup, program, name, [publisher]))
+        wait_until(lambda: name in client("members").split(), f"the client knows {name}")
+        members.pop(0).process.kill()
+        await_flow(read, "gateway-killed")
+    finish(publisher, read, "gateway-killed", may_lose=True)
+
+
+def check_releases(cleanup, program, old_program, entities, rate):
+    old = Node(cleanup, old_program, "old", [])
+    new = Node(cleanup, program, "new", [old])
+    old_client = Node(cleanup, old_program, "old-client", [old], "--gossip.mode=client")
+    new_client = Node(cleanup, program, "new-client", [old], "--gossip.mode=client")
+    new("host")
+    subscribers = (old, new, new_client)
+    for node in subscribers:
+        node("join")
+
+    def read(stream):
+        actors = [node.tallies(f"actor {stream}")[0] for node in subscribers]
+        return actors + new.tallies(f"entities {stream} {entities}")
+
+    for publisher in (old, new, old_client, new_client):
+        probe(publisher, read, rate)
+        publisher(f"publish from-{publisher.name} {rate}")
+        finish(publisher, read, f"from-{publisher.name}")
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("program", help="topic_node")
+    parser.add_argument("--old", help="topic_node, built against 7245f65")
+    parser.add_argument("--entities", type=int, default=20)
+    parser.add_argument("--rate", type=int, default=10, help="messages a second of each publisher")
+    arguments = parser.parse_args()
+    if arguments.old:
+        with contextlib.ExitStack() as cleanup:
+            return check_releases(cleanup, arguments.program, arguments.old, arguments.entities, arguments.rate)
+    with contextlib.ExitStack() as cleanup:
+        check_migration(cleanup, arguments.program, arguments.entities, arguments.rate)
+    with contextlib.ExitStack() as cleanup:
+        check_gateway(cleanup, arguments.program, arguments.rate)
+
+
+if __name__ == "__main__":
+    main()
