@@ -164,18 +164,18 @@ private:
 
   template <class T>
   void visit_uninspectable(T& field) {
-    if constexpr (std::is_array_v<T>) {
+    constexpr bool is_unordered = requires {
+      typename T::hasher;
+    };
+    result_.has_unordered_containers |= is_unordered;
+    if constexpr (std::is_array_v<T>)
       describe_group<std::remove_extent_t<T>>("array" + std::to_string(std::extent_v<T>));
-    } else if constexpr (caf::detail::is_iterable<T>::value) {
-      result_.has_unordered_containers |= requires {
-        typename T::hasher;
-      };
+    else if constexpr (caf::detail::is_iterable<T>::value)
       describe_group<typename T::value_type>("list");
-    } else if constexpr (requires(caf::serializer & sink) { sink.apply(field); }) {
+    else if constexpr (requires(caf::serializer & sink) { sink.apply(field); })
       (void)caf::serializer::apply(field);
-    } else { // The function of the enclosing type converts it.
+    else // The function of the enclosing type converts it.
       add("unknown");
-    }
   }
 
   void visit_standard(void*, std::type_identity<caf::group>) { add_handle("group"); }

@@ -33,12 +33,11 @@ enum class state_support : std::uint8_t {
 
 template <class State>
 constexpr state_support support_of_state() {
-  if constexpr (std::derived_from<State, transient_state>)
+  if constexpr (std::derived_from<
+                    State, transient_state> || (std::is_empty_v<State> && !has_inspect<State>))
     return state_support::transient;
   else if constexpr (has_inspect<State> && !is_instance_of<State, std::optional>)
     return state_support::inspected;
-  else if constexpr (std::is_empty_v<State>)
-    return state_support::transient;
   else
     return serializable<State> ? state_support::plain : state_support::missing;
 }
