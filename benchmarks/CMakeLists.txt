@@ -53,6 +53,9 @@ if(TARGET caf_gossip_postgres)
   find_package(PostgreSQL REQUIRED)
   caf_gossip_benchmark(durable_writes SOURCES entities/durable_writes.cpp
                        LIBRARIES caf_gossip_postgres PostgreSQL::PostgreSQL)
+  find_package(SQLite3 REQUIRED)
+  caf_gossip_benchmark(reminders SOURCES entities/reminders.cpp
+                       LIBRARIES caf_gossip_postgres SQLite::SQLite3)
 endif()
 if(CAF_GOSSIP_EXAMPLES)
   caf_gossip_benchmark(entities SOURCES entities/entities.cpp

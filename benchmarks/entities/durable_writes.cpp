@@ -22,11 +22,11 @@
 #include <vector>
 
 #include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
 #include <caf/event_based_actor.hpp>
 #include <caf/stateful_actor.hpp>
 #include <libpq-fe.h>
 
+#include "benchmarks/entities/shared.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/postgres_store.hpp"
@@ -34,22 +34,12 @@
 namespace {
 
 using namespace std::chrono_literals;
+using namespace entity_benchmark;
 using std::chrono::steady_clock;
 
 constexpr int entity_count = 1000;
 constexpr std::size_t state_bytes = 100;
 constexpr auto turn = 500ms;
-
-template <class T>
-T checked(caf_gossip::expected<T> result) {
-  if (!result)
-    throw std::runtime_error{result.error().text};
-  return *std::move(result);
-}
-
-double seconds_since(steady_clock::time_point begin) {
-  return std::chrono::duration<double>(steady_clock::now() - begin).count();
-}
 
 double quantile(std::vector<double> values, double fraction) {
   std::sort(values.begin(), values.end());
@@ -178,14 +168,6 @@ private:
   measurement result_;
 };
 
-struct settings : caf::actor_system_config {
-  explicit settings(const std::vector<std::string>& seeds) {
-    caf_gossip::load(*this);
-    set("scheduler.policy", caf::atom("sharing"));
-    set("gossip.seeds", seeds);
-  }
-};
-
 /// A member with two entity types, `plain` without a store and `durable` with one.
 struct member {
   /// Hosts the entities if it has a store. Otherwise it only sends requests.
@@ -196,8 +178,7 @@ struct member {
                           : node.entities<std::int32_t>("plain"));
     durable = checked(store ? node.entities<std::int32_t>("durable", make_counter, {.store = store})
                             : node.entities<std::int32_t>("durable"));
-    if (const auto joined = node.start().and_then([&] { return node.await_joined(30s); }); !joined)
-      throw std::runtime_error{joined.error().text};
+    start_and_join(node);
   }
 
   measurement run(const load& plan) {
