@@ -20,6 +20,7 @@
 #include "actors/entities/host_admission.hpp"
 #include "actors/entities/inspection/entity_inspector.hpp"
 #include "actors/entities/inspection/inspection_messages.hpp"
+#include "actors/entities/key_type_check.hpp"
 #include "actors/entities/region_manager.hpp"
 #include "actors/entities/shard_region.hpp"
 #include "actors/entities/storage_worker.hpp"
@@ -102,6 +103,17 @@ std::optional<host_profile> profile_of(const shard_region& region, const entity_
                       printable(region.config().store_name)};
 }
 
+std::shared_ptr<key_type_check> store_check_of(const shard_region& region,
+                                               const entity_options& options,
+                                               const caf::actor& worker) {
+  auto store = std::dynamic_pointer_cast<conditional_store>(options.store);
+  if (!store || !region.type().make)
+    return nullptr;
+  return std::make_shared<key_type_check>(
+      std::move(store), host_key_type{region.name(), region.type().key_type, region.type().is_key},
+      worker);
+}
+
 void receive_control(caf::event_based_actor* gate, const cluster& node, actor_directory& directory,
                      const control_header& header, shard_message message) {
   if (const auto region = directory.entities().find(header.type))
@@ -160,7 +172,8 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
   auto proxy = caf::make_actor<region_proxy, caf::strong_actor_ptr>(sys.next_actor_id(), sys.node(),
                                                                     &sys, cfg, region);
   const auto manager = sys.spawn<region_manager, caf::hidden + caf::lazy_init>(
-      region, proxy, worker, profile_of(*region, options));
+      region, proxy, worker, profile_of(*region, options),
+      store_check_of(*region, options, worker));
   region->open({proxy, manager, worker});
   // So `owner` knows the hosts at once.
   region->refresh(current_entity_view(cluster::of(sys), *module.directory(), name), nullptr);

@@ -1,5 +1,6 @@
 #include "actors/entities/host_admission.hpp"
 
+#include <algorithm>
 #include <map>
 #include <vector>
 
@@ -26,14 +27,14 @@ std::map<node_id, host_profile> published_profiles(const cluster& node, std::str
 
 } // namespace
 
-bool host_admission::update(entity_view& view, const caf::strong_actor_ptr& region,
-                            bool is_leaving) {
+bool host_admission::update(entity_view& view, const caf::strong_actor_ptr& region, bool is_leaving,
+                            caf::event_based_actor& manager) {
   const bool is_complete = compare_profiles(view);
   const auto name = region_name(type_);
   if (is_excluded_ || is_leaving || view.membership->mode == node_mode::stopped) {
     if (std::exchange(is_published_, false))
       (void)directory_.withdraw(name, region);
-  } else if (view.is_joined && (is_published_ || is_complete)) {
+  } else if (view.is_joined && (is_published_ || (is_complete && fits_store(view, manager)))) {
     const auto published = publish_profile(host_profile_key, profile_).and_then([&] {
       return directory_.publish(name, region, interface_);
     });
@@ -73,6 +74,19 @@ bool host_admission::compare_profiles(entity_view& view) {
       entry.is_host = known != profiles.end() && hosts_agree(profile_, known->second);
     }
   return is_complete;
+}
+
+/// A host records its key type only after the other hosts have accepted it. Another host with the
+/// same profile has done this check already, so a database that is away does not delay a handoff.
+bool host_admission::fits_store(const entity_view& view, caf::event_based_actor& manager) {
+  const auto agrees = [&](const placement_member& entry) {
+    return entry.is_host && !entry.is_legacy && entry.member.id != view.membership->self.id;
+  };
+  if (!store_check_ || std::ranges::any_of(view.reachable, agrees))
+    return true;
+  auto status = store_check_->poll(manager);
+  problem_ = std::move(status.problem);
+  return status.is_verified;
 }
 
 void host_admission::follow_reference(const profiled_host& reference) {

@@ -26,7 +26,8 @@ constexpr std::chrono::milliseconds stats_poll{500};
 
 region_manager::region_manager(caf::actor_config& cfg, std::shared_ptr<shard_region> region,
                                caf::strong_actor_ptr proxy, caf::actor storage_worker,
-                               std::optional<host_profile> profile)
+                               std::optional<host_profile> profile,
+                               std::shared_ptr<key_type_check> store_check)
     : caf::event_based_actor(cfg),
       module_(*cluster_module::of(system())),
       node_(cluster::of(system())),
@@ -36,7 +37,7 @@ region_manager::region_manager(caf::actor_config& cfg, std::shared_ptr<shard_reg
                       std::move(storage_worker));
   if (profile)
     admission_.emplace(node_, *module_.directory(), region_->name(), std::move(*profile),
-                       region_->type().interface);
+                       region_->type().interface, std::move(store_check));
 }
 
 void region_manager::on_exit() {
@@ -94,7 +95,7 @@ void region_manager::refresh() {
   auto view = current_entity_view(node_, *module_.directory(), region_->name());
   if (admission_) {
     const auto previous_problem = admission_->problem();
-    if (!admission_->update(view, proxy_, is_leaving())
+    if (!admission_->update(view, proxy_, is_leaving(), *this)
         && !std::exchange(is_polling_admission_, true))
       delayed_send(this, admission_poll, caf::join_atom::value);
     if (const auto& problem = admission_->problem();

@@ -28,7 +28,7 @@ public:
   /// `profile` is set on hosts.
   region_manager(caf::actor_config& cfg, std::shared_ptr<shard_region> region,
                  caf::strong_actor_ptr proxy, caf::actor storage_worker,
-                 std::optional<host_profile> profile);
+                 std::optional<host_profile> profile, std::shared_ptr<key_type_check> store_check);
 
   void on_exit() override;
   [[nodiscard]] const char* name() const override { return "caf_gossip.region_manager"; }

@@ -124,7 +124,7 @@ double set_and_fire(const store_ptr& store, std::int32_t count) {
   host member{"fire-" + std::to_string(count), store};
   fired = 0;
   const auto before = cpu_seconds();
-  const caf::timestamp due = system_clock::now() + count * 200us;
+  const caf::timestamp due = system_clock::now() + 500ms + count * 200us;
   member.ask_each(0, count, due);
   const auto pending = count - fired;
   while (fired < count) {

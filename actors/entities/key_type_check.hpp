@@ -1,0 +1,65 @@
+/// Compares the key type of a host with the key type of the rows in its store.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include <caf/actor.hpp>
+#include <caf/fwd.hpp>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/base/time.hpp"
+#include "caf_gossip/conditional_store.hpp"
+
+namespace caf_gossip {
+
+struct host_key_type {
+  std::string entity_type;
+  std::string key_type;
+  /// Are these bytes a serialized key?
+  bool (*is_key)(const std::string&) = nullptr;
+};
+
+/// This many stored keys are parsed before a key type is recorded.
+inline constexpr std::size_t parsed_keys_max = 4096;
+
+/// Records the key type if the store has none and its keys parse. Blocks. Errors: wrong_interface
+/// for another key type, and those of the store.
+[[nodiscard]] expected<void> verify_key_type(conditional_store& store, const host_key_type& host);
+
+/// Runs `verify_key_type` on the storage worker until it succeeds, so an operator's correction and
+/// a database that returns need no restart. Thread-safe; `mutex_` is a leaf lock.
+///
+/// Invariants: at most one job is queued or running, and none after the success.
+class key_type_check : public std::enable_shared_from_this<key_type_check> {
+public:
+  static constexpr std::chrono::seconds retry_interval{1};
+
+  struct status {
+    bool is_verified = false;
+    /// Empty before the first result.
+    std::string problem;
+  };
+
+  key_type_check(std::shared_ptr<conditional_store> store, host_key_type host, caf::actor worker);
+
+  /// Starts a job if one is due. `manager` gets a tick after it, and when the next one is due.
+  status poll(caf::event_based_actor& manager);
+
+private:
+  void run(const caf::actor& manager);
+
+  const std::shared_ptr<conditional_store> store_;
+  const host_key_type host_;
+  const caf::actor worker_;
+
+  std::mutex mutex_;
+  status status_;
+  /// `never` while a job is queued or running, and after the success.
+  time_point next_attempt_ = time_point::min();
+};
+
+} // namespace caf_gossip
