@@ -1,5 +1,7 @@
 // How an `entity_activation` fires its reminders.
+#include <algorithm>
 #include <atomic>
+#include <chrono>
 #include <memory>
 #include <string>
 #include <utility>
@@ -69,11 +71,18 @@ caf::invoke_message_result entity_activation::on_wakeup(entity_body& body,
     return caf::invoke_message_result::skipped;
   has_read_ = true;
   auto& self = body.as_actor();
-  const auto [now, attempt] = signal.content().get_as<wakeup_signal>(0);
+  const auto wakeup = signal.content().get_as<wakeup_signal>(0);
+  const auto attempt = wakeup.attempt;
+  // The signal may have waited in the mailbox.
+  const auto now = std::max<wake_time>(
+      wakeup.now, std::chrono::floor<std::chrono::milliseconds>(region_->time_of_day()).count());
   const auto* due = is_draining_ ? nullptr : due_reminder(header_, now, attempt);
   if (due == nullptr)
     return caf::invoke_message_result::consumed;
   const auto fired = *due;
+  if (const auto next = next_reminder_time(header_, now); next != no_wake)
+    region_->drive(self.context(),
+                   [&](entity_core& core, time_point) { core.expect_reminder(key_, next); });
   auto& sys = self.system();
   caf::actor_config cfg;
   const auto sink = caf::make_actor<reminder_result, caf::strong_actor_ptr>(

@@ -66,7 +66,7 @@ void entity_activation::on_passivation(entity_body& body, passivation_mode mode)
   else if (mode == passivation_mode::drain && is_busy)
     owes_passivation_ = true;
   else if (!refuses_passivation(body))
-    return stop(body);
+    return stop(body, mode);
   finish_turn(body);
 }
 
@@ -105,7 +105,7 @@ expected<typed_bytes> entity_activation::last_state(entity_body& body,
   return typed_bytes{{}, {bytes.begin(), bytes.end()}};
 }
 
-void entity_activation::stop(entity_body& body) {
+void entity_activation::stop(entity_body& body, passivation_mode mode) {
   auto& self = body.as_actor();
   if (body.waits_for_answers())
     region_->report_missed(key_, 1,
@@ -119,6 +119,8 @@ void entity_activation::stop(entity_body& body) {
   const bool is_unremembered = is_forgotten_ && header_.is_remembered;
   if (is_unremembered)
     edit_header().is_remembered = false;
+  if (is_unremembered && mode != passivation_mode::if_idle)
+    region_->report_missed(key_, 0, "it is no longer remembered, because running_max is reached");
   if (!self.alive() && !self.fail_state()) {
     delete_record();
   } else if (const auto state =
@@ -130,6 +132,7 @@ void entity_activation::stop(entity_body& body) {
     region_->warn(region_->label(key_) + state.error().text);
     return self.quit(to_caf(state.error()));
   }
+  has_read_ |= !is_forgotten_; // Its messages migrate, also if its factory has taken all the time.
   commit_turn(self.context());
   self.quit();
 }

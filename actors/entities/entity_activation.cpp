@@ -200,6 +200,7 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
     const std::lock_guard guard{mutex_};
     is_in_turn_ = true;
   }
+  const bool is_first_turn = !std::exchange(has_consumed_, true);
   auto result = caf::invoke_message_result::consumed;
   if (!is_delivered && content.match_elements<passivation_signal>()) {
     self.current_mailbox_element(&element);
@@ -216,7 +217,12 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
       first_message_ = nullptr;
       self.get_urgent_queue().flush_cache();
     }
-    finish_turn(body);
+    // CAF offers a skipped message again after each other one.
+    if (result == caf::invoke_message_result::skipped && !is_first_turn && !has_header_changed_
+        && !failure_ && self.alive())
+      commit_turn(self.context());
+    else
+      finish_turn(body);
   }
   // Messages that have waited for a response come first, and those that it has sent to itself.
   if (!body.waits_for_answers() && std::exchange(owes_passivation_, false))

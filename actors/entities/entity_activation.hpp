@@ -76,6 +76,7 @@ public:
 
   [[nodiscard]] const shard_region& region() const { return *region_; }
   [[nodiscard]] const record_header& header() const { return header_; }
+  [[nodiscard]] bool is_in_factory() const { return !has_consumed_; }
   /// The change is recorded at the end of the turn.
   [[nodiscard]] record_header& edit_header();
   /// The present turn is rolled back when its handler has returned.
@@ -131,7 +132,7 @@ private:
   /// Returns true if the state cannot be serialized and the activation stays instead.
   bool refuses_passivation(entity_body& body);
   [[nodiscard]] expected<typed_bytes> last_state(entity_body& body, const caf::message& response);
-  void stop(entity_body& body);
+  void stop(entity_body& body, passivation_mode mode);
   [[nodiscard]] std::vector<entity_message> drain_mailbox(caf::scheduled_actor& self);
   void close(std::vector<entity_message> unread, const std::string& reason,
              caf::execution_unit* ctx);
@@ -167,6 +168,8 @@ private:
   const caf::mailbox_element* first_message_ = nullptr;
   bool has_header_changed_ = false;
   bool have_topics_changed_ = false;
+  bool has_consumed_ = false;
+  /// It has been able to take a message, so a successor may be too.
   bool has_read_ = false;
   /// Its last message has not come through the region, which therefore takes it for idle.
   bool has_own_activity_ = false;

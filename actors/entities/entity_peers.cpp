@@ -9,7 +9,6 @@
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/entity_messages.hpp"
-#include "actors/passed_message.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/cluster.hpp"
 
@@ -41,17 +40,14 @@ void send_control(const listed_actor& gate, const std::string& type,
   const auto bare = [&](auto& alternative) {
     return caf::make_message(header, std::move(alternative));
   };
-  // The inherited messages of a shard must arrive before it.
-  const bool is_grant = std::holds_alternative<shard_grant>(action.message);
   if (gate.revision == 0)
     strip_plain_headers(action.message);
-  auto content = gate.revision == 0
-                     ? std::visit(bare, action.message)
-                     : caf::make_message(header, extended_shard_message{std::move(action.message)});
-  if (is_grant)
-    gate.handle()->enqueue(trailing_message::make(nullptr, std::move(content)), ctx);
-  else
-    gate.handle()->enqueue(nullptr, caf::make_message_id(), std::move(content), ctx);
+  gate.handle()->enqueue(
+      nullptr, caf::make_message_id(),
+      gate.revision == 0
+          ? std::visit(bare, action.message)
+          : caf::make_message(header, extended_shard_message{std::move(action.message)}),
+      ctx);
 }
 
 } // namespace caf_gossip

@@ -41,12 +41,16 @@ void set_reminder_message(caf::scheduled_actor* self, const std::string& name,
     return activation->fail_turn({bytes.error().code, "cannot set the reminder " + in_quotes(name)
                                                           + ": " + bytes.error().text});
   constexpr std::chrono::milliseconds delay_max = std::chrono::years{8000};
-  if (is_relative)
+  const auto period_ms = period ? period->count() : 0;
+  // Otherwise the activation for a reminder would postpone it each time.
+  if (const auto* known = find_reminder(activation->header(), name);
+      known != nullptr && is_relative && known->period == period_ms && activation->is_in_factory())
+    due = std::chrono::milliseconds{known->due};
+  else if (is_relative)
     due = std::chrono::ceil<std::chrono::milliseconds>(region.time_of_day())
           + std::clamp(due, -delay_max, delay_max);
-  if (const auto added =
-          put_reminder(activation->edit_header(),
-                       {name, due.count(), period ? period->count() : 0, std::move(*bytes)});
+  if (const auto added = put_reminder(activation->edit_header(),
+                                      {name, due.count(), period_ms, std::move(*bytes)});
       !added)
     activation->fail_turn(added.error());
 }

@@ -300,7 +300,8 @@ void shard_region::report_missed(const std::string& key, std::size_t count,
   const auto total = manager ? reports_.add_missed(count, now()) : std::nullopt;
   if (!total)
     return;
-  warn(label(key) + text + " (" + std::to_string(*total) + " so far for this type)");
+  warn(label(key) + text
+       + (count == 0 ? "" : " (" + std::to_string(*total) + " so far for this type)"));
   caf::anon_send(manager, caf::timespan{(now() + region_reports::log_interval).time_since_epoch()},
                  caf::update_atom::value);
 }

@@ -12,6 +12,9 @@ namespace caf_gossip {
 
 namespace {
 
+/// The origin of the table's recalls, and their number for shard 0. The router counts from 1.
+constexpr std::uint64_t receipt_mark = std::uint64_t{1} << 63U;
+
 error missed_migration() {
   return {
       errc::already_stopped,
@@ -126,19 +129,39 @@ void activation_table::adopt_inherited(shard_id shard) {
   messages.splice(messages.begin(), inherited);
 }
 
-void activation_table::pass_on_inherited(shard_id shard) {
+/// A grant could overtake a long message, but a recall does not.
+bool activation_table::pass_on_inherited(shard_id shard, time_point now) {
   const auto* heir = placement_.heir(shard);
   if (heir != nullptr && placement_.is_wanted(shard))
-    return;
-  counters_.messages -= shards_[shard].messages.remove_if([&](buffered_message& entry) {
-    if (!entry.message.header.is_inherited())
+    return true;
+  auto& entry = shards_[shard];
+  const auto count = entry.messages.remove_if([&](buffered_message& buffered) {
+    if (!buffered.message.header.is_inherited())
       return false;
     if (heir != nullptr)
-      actions_.emplace_back(entity_action::forward{*heir, std::move(entry.message)});
+      actions_.emplace_back(entity_action::forward{*heir, std::move(buffered.message)});
     else
-      reject(std::move(entry.message), missed_migration());
+      reject(std::move(buffered.message), missed_migration());
     return true;
   });
+  counters_.messages -= count;
+  if (count > 0 && heir != nullptr) {
+    actions_.emplace_back(entity_action::recall{*heir, {receipt_mark, receipt_mark | shard, {}}});
+    entry.receipt_deadline = now + config_.wait / 2;
+  }
+  if (now >= entry.receipt_deadline || heir == nullptr)
+    return true;
+  next_expiry_ = std::min(next_expiry_, entry.receipt_deadline);
+  return false;
+}
+
+bool activation_table::inherited_received(std::uint64_t number, time_point now) {
+  if (number < receipt_mark || number - receipt_mark >= shards_.size())
+    return false;
+  const auto shard = static_cast<shard_id>(number - receipt_mark);
+  shards_[shard].receipt_deadline = {};
+  try_handoff(shard, now);
+  return true;
 }
 
 bool activation_table::has_messages_before(const message_recall& request) const {
@@ -271,7 +294,7 @@ void activation_table::apply(storage_progress progress, time_point now) {
       unload_wakeup(shard, key, now);
   }
   for (const auto& key : progress.discarded) {
-    wakeups_.reload({shard_of(key, config_.shards), key});
+    wakeups_.discarded({shard_of(key, config_.shards), key}, wall(now));
     poller_.rescan();
   }
   for (const auto& key : progress.fenced) {
@@ -359,7 +382,7 @@ void activation_table::start(activation_list::iterator target, std::string state
   wakeups_.record(id, wake_times_of(state));
   actions_.emplace_back(
       entity_action::activate{target->key, std::move(state), target->index, was_subscribed});
-  if (target->wants_wake)
+  if (target->wants_wake && wakeups_.stored(id) != no_wake)
     wake(target, now);
 }
 
@@ -515,9 +538,10 @@ void activation_table::try_handoff(shard_id shard, time_point now) {
   if (!placement_.is_replicated(shard, placement_.content(shard).version.changes)
       && !placement_.is_revoked(shard) && placement_.has_hosts())
     return placement_.prioritize(shard);
+  if (!pass_on_inherited(shard, now))
+    return;
   if (config_.has_store())
     storage_.release(shard);
-  pass_on_inherited(shard);
   actions_.emplace_back(entity_action::release_shard{shard, placement_.is_revoked(shard)});
   entry.is_local = false;
   entry.draining_since = never;

@@ -67,6 +67,9 @@ public:
   /// Is a message of that origin with a lower number buffered here?
   [[nodiscard]] bool has_messages_before(const message_recall& request) const;
   void reject(entity_message message, error reason);
+  /// Returns false unless the recall with this number was the table's: its acknowledgment says that
+  /// the inherited messages of a shard have arrived.
+  bool inherited_received(std::uint64_t number, time_point now);
 
   void finish_turn(const std::string& key, std::optional<std::string> state,
                    std::vector<entity_response> responses, time_point now);
@@ -77,6 +80,7 @@ public:
 
   /// `offset` is the time of day minus the monotonic time.
   void set_clock(duration offset) { wall_offset_ = offset; }
+  void expect_reminder(const std::string& key, wake_time due);
   void rescan() { poller_.rescan(); }
   /// Requests the next page of wakeups from the store if that is due.
   void poll(time_point now);
@@ -144,6 +148,8 @@ private:
     /// It is in `crowded_`.
     bool is_crowded = false;
     time_point draining_since = never;
+    /// Its inherited messages may be in transit until then.
+    time_point receipt_deadline{};
   };
 
   struct counters {
@@ -162,7 +168,8 @@ private:
   void inherit(shard_id shard, entity_message message, time_point now);
   /// Moves the inherited messages of a shard that has arrived to the front, or rejects them.
   void adopt_inherited(shard_id shard);
-  void pass_on_inherited(shard_id shard);
+  /// Returns whether the shard can follow its inherited messages now.
+  bool pass_on_inherited(shard_id shard, time_point now);
   [[nodiscard]] bool may_wait_longer(shard_id shard, const buffered_message& entry) const;
   void expire(time_point now);
   time_point expire_messages(shard_id shard, time_point now);

@@ -77,6 +77,10 @@ void activation_table::wake(activation_list::iterator target, time_point now) {
   actions_.emplace_back(entity_action::wake{target->key, wall(now), attempt, target->index});
 }
 
+void activation_table::expect_reminder(const std::string& key, wake_time due) {
+  wakeups_.retry_by({shard_of(key, config_.shards), key}, due);
+}
+
 void activation_table::unload_wakeup(shard_id shard, const std::string& key, time_point now) {
   if (config_.store == store_kind::conditional && wakeups_.size() > 0
       && placement_.find_state(shard, key) == nullptr)

@@ -139,7 +139,8 @@ std::optional<std::vector<entity_message>> entity_core::recall(const message_rec
 }
 
 void entity_core::recall_acknowledged(std::uint64_t number, time_point now) {
-  router_.recall_acknowledged(number, now);
+  if (!table_.inherited_received(number, now))
+    router_.recall_acknowledged(number, now);
   settle(now);
 }
 

@@ -95,6 +95,8 @@ public:
   [[nodiscard]] bool fits_into_shard(const std::string& key, std::size_t bytes) {
     return table_.fits_into_shard(key, bytes);
   }
+  /// An earlier reminder of the entity may stay due, and must not delay the one at this time.
+  void expect_reminder(const std::string& key, wake_time due) { table_.expect_reminder(key, due); }
   /// The activation is not idle, or cannot give up its state. Returns false if it has to terminate
   /// all the same.
   [[nodiscard]] bool cancel_passivation(const std::string& key, time_point now);

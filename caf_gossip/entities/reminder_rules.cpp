@@ -15,6 +15,8 @@ namespace {
 
 /// The end of the year 9999. Sums of two such times do not overflow.
 constexpr wake_time last_reminder_time = 253'402'300'799'999;
+/// Less than the delay of a repeated wakeup, so such a reminder has not been tried yet.
+constexpr wake_time fresh_reminder_age = 500;
 
 } // namespace
 
@@ -57,7 +59,20 @@ const reminder_entry* due_reminder(const record_header& header, wake_time now, u
     if (header.reminders[index].due <= now)
       due.emplace_back(header.reminders[index].due, index);
   std::ranges::sort(due);
-  return due.empty() ? nullptr : &header.reminders[due[attempt % due.size()].second];
+  if (due.empty())
+    return nullptr;
+  const auto fresh = std::ranges::find_if(
+      due, [now](const auto& entry) { return entry.first > now - fresh_reminder_age; });
+  const auto& chosen = attempt > 0 && fresh != due.end() ? *fresh : due[attempt % due.size()];
+  return &header.reminders[chosen.second];
+}
+
+wake_time next_reminder_time(const record_header& header, wake_time now) {
+  auto next = no_wake;
+  for (const auto& reminder : header.reminders)
+    if (reminder.due > now)
+      next = std::min(next, reminder.due);
+  return next;
 }
 
 void advance_reminder(record_header& header, std::string_view name, wake_time now) {

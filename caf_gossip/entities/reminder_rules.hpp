@@ -27,9 +27,13 @@ bool remove_reminder(record_header& header, std::string_view name);
                                                   std::string_view name);
 
 /// Returns the earliest reminder that is due; nullptr if there is none. Each further `attempt`
-/// chooses the next one, so that a reminder whose handler fails does not block the others.
+/// chooses one that has only just become due, or else the next one. So a reminder that stays due
+/// does not block the others.
 [[nodiscard]] const reminder_entry* due_reminder(const record_header& header, wake_time now,
                                                  unsigned attempt);
+
+/// Returns the first time after `now` at which a reminder is due; `no_wake` if there is none.
+[[nodiscard]] wake_time next_reminder_time(const record_header& header, wake_time now);
 
 /// Removes a reminder that has fired, or moves a periodic one to its first time after `now`.
 void advance_reminder(record_header& header, std::string_view name, wake_time now);

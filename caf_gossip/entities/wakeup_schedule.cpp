@@ -16,7 +16,7 @@ void set_counted_flag(bool& flag, bool value, std::size_t& count) {
 
 void wakeup_schedule::adopt(entity id, const wake_times& times) {
   record(id, times);
-  reload(id);
+  reactivate(id);
 }
 
 void wakeup_schedule::record(entity id, const wake_times& times) {
@@ -46,7 +46,7 @@ void wakeup_schedule::prefetch(entity id, wake_time stored) {
   requeue(target);
 }
 
-void wakeup_schedule::reload(entity id) {
+void wakeup_schedule::reactivate(entity id) {
   if (const auto target = entries_.find(id);
       target != entries_.end() && target->second.times.on_adoption()) {
     target->second.needs_activation = true;
@@ -54,10 +54,18 @@ void wakeup_schedule::reload(entity id) {
   }
 }
 
+void wakeup_schedule::discarded(entity id, wake_time now) {
+  if (const auto target = entries_.find(id); target != entries_.end()) {
+    target->second.held_until = now + retry_min.count();
+    target->second.needs_activation |= target->second.times.on_adoption();
+    requeue(target);
+  }
+}
+
 void wakeup_schedule::deactivated(entity id) {
   if (const auto target = entries_.find(id);
       target != entries_.end() && target->second.times.is_remembered)
-    reload(id);
+    reactivate(id);
 }
 
 void wakeup_schedule::unload(entity id, wake_time horizon) {
@@ -87,6 +95,11 @@ void wakeup_schedule::postpone(entity id, wake_time until) {
   assert(target != entries_.end());
   target->second.not_before = until;
   requeue(target);
+}
+
+void wakeup_schedule::retry_by(entity id, wake_time limit) {
+  if (const auto target = entries_.find(id); target != entries_.end())
+    postpone(id, std::min(target->second.not_before, limit));
 }
 
 unsigned wakeup_schedule::woken(entity id, wake_time now) {
@@ -142,7 +155,8 @@ void wakeup_schedule::requeue(entry_map::iterator target) {
   const auto due = known.needs_activation ? wake_on_adoption : known.times.reminder;
   known.is_queued = due != no_wake;
   if (known.is_queued)
-    known.position = queue_.emplace(std::max(due, known.not_before), &target->first);
+    known.position =
+        queue_.emplace(std::max({due, known.not_before, known.held_until}), &target->first);
 }
 
 wakeup_schedule::entry_map::iterator wakeup_schedule::erase(entry_map::iterator target) {

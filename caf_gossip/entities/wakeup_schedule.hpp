@@ -42,8 +42,9 @@ public:
   void record(entity id, const wake_times& times);
   /// The store has this row, and this member has no other record of the entity.
   void prefetch(entity id, wake_time stored);
-  /// The last record has been dropped in favor of the store's.
-  void reload(entity id);
+  /// The last record has been dropped in favor of the store's. The store may refuse the next one
+  /// too, so the next wakeup waits for `retry_min`.
+  void discarded(entity id, wake_time now);
   /// The activation has terminated.
   void deactivated(entity id);
   /// The entity is only in the store now. Forgets a reminder that is later than `horizon`.
@@ -57,6 +58,7 @@ public:
   [[nodiscard]] wake_time next_time() const;
   /// The entity cannot get its wakeup yet.
   void postpone(entity id, wake_time until);
+  void retry_by(entity id, wake_time limit);
   /// The entity gets a wakeup. Returns how many it has had since its reminders last changed.
   unsigned woken(entity id, wake_time now);
 
@@ -76,6 +78,8 @@ private:
   struct entry {
     wake_times times;
     wake_time not_before = 0;
+    /// Unlike `not_before`, it outlasts a change of the record.
+    wake_time held_until = 0;
     queue::iterator position{};
     std::uint16_t attempts = 0;
     bool is_queued = false;
@@ -91,6 +95,7 @@ private:
   };
   using entry_map = std::map<entry_key, entry, key_order>;
 
+  void reactivate(entity id);
   entry_map::iterator find_or_add(entity id);
   void requeue(entry_map::iterator target);
   entry_map::iterator erase(entry_map::iterator target);

@@ -109,11 +109,13 @@ BOOST_AUTO_TEST_CASE(fire_missed_periods_once_and_keep_their_phase) {
 }
 
 BOOST_AUTO_TEST_CASE(offer_another_due_reminder_with_each_attempt) {
-  const record_header header{{}, false, {{"b", noon + 1}, {"a", noon}, {"later", noon + 9}}};
+  const record_header header{{}, false, {{"b", noon + 1}, {"a", noon}, {"later", noon + 9000}}};
   std::string names;
   for (unsigned attempt = 0; attempt < 3; ++attempt)
-    names += due_reminder(header, noon + 1, attempt)->name;
+    names += due_reminder(header, noon + 1000, attempt)->name;
   BOOST_TEST(names == "aba");
+  BOOST_TEST(next_reminder_time(header, noon + 1000) == noon + 9000);
+  BOOST_TEST(due_reminder(header, noon + 9000, 3)->name == "later");
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -150,6 +150,22 @@ BOOST_AUTO_TEST_CASE(bring_a_remembered_entity_back_after_its_failure) {
   BOOST_TEST(running['a'].contains("anna"));
 }
 
+BOOST_AUTO_TEST_CASE(do_not_bring_back_a_remembered_entity_whose_first_row_was_refused) {
+  show("a");
+  refused_keys = {"anna"};
+  send('a', "anna", "remember");
+  pass(10s);
+  BOOST_TEST(wakeups.empty());
+}
+
+BOOST_AUTO_TEST_CASE(come_once_a_second_while_the_store_refuses_their_change) {
+  write_row("anna", {{}, false, {{"r", wall()}}, {"news"}});
+  refused_keys = {"anna"};
+  show("a");
+  pass(10s);
+  BOOST_TEST((wakeups.size() >= 5 && wakeups.size() <= 11), wakeups.size());
+}
+
 BOOST_FIXTURE_TEST_CASE(follow_a_step_of_the_time_of_day, core_cluster) {
   show("a");
   send('a', "anna", "@3600000");

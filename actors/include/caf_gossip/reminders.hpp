@@ -4,9 +4,10 @@
 /// atomically with the change of the state in the same handler. It activates the entity, and is
 /// delivered again until a handler for its message has returned and that change is kept.
 ///
-/// Call these functions in an entity's factory or handlers. If a reminder cannot be set, the
-/// present message fails as a whole: its change is rolled back, and its requester gets the error.
-/// An actor that is no entity quits with an error.
+/// Call these functions in an entity's factory or handlers. In the factory, which runs at each
+/// activation, a delay or an unchanged period does not move a reminder that exists. If a reminder
+/// cannot be set, the present message fails as a whole: its change is rolled back, and its
+/// requester gets the error. An actor that is no entity quits with an error.
 #pragma once
 
 #include <chrono>

@@ -1,6 +1,7 @@
 /// Reminders, remembered entities, and what a migration does with an entity's work.
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <map>
 #include <memory>
 #include <stdexcept>
@@ -44,6 +45,7 @@ struct observations {
   std::map<std::string, int> activations;
   /// The digit 9 throws this many times.
   int failures_left = 0;
+  std::function<void(caf::event_based_actor*)> in_factory;
 };
 
 using std::chrono::milliseconds;
@@ -57,6 +59,7 @@ caf::behavior device_behavior(caf::stateful_actor<device>* self, observations& s
           throw std::runtime_error{"broken"};
         return log;
       },
+      [&log](int digit, const std::string&) { return log += std::to_string(digit); },
       [&log](caf::get_atom) { return log; },
       [self](caf::put_atom, const std::string& name, int delay, int digit) {
         set_reminder(self, name, milliseconds{delay}, digit);
@@ -113,6 +116,8 @@ struct device_nodes : reaching_nodes {
   void host(std::size_t node, const entity_options& options = {}) {
     const auto make = [seen = seen](caf::stateful_actor<device>* self, const std::string& id) {
       ++seen->activations[id];
+      if (seen->in_factory)
+        seen->in_factory(self);
       return device_behavior(self, *seen);
     };
     devices[node] = facade(node).entities<std::string>("device", make, options).value();
@@ -249,6 +254,41 @@ BOOST_AUTO_TEST_CASE(keep_and_report_a_reminder_without_a_handler) {
   BOOST_TEST(ask(0, "anna", caf::delete_atom::value, "r").value() == "2");
 }
 
+BOOST_AUTO_TEST_CASE(fire_on_time_beside_a_reminder_that_stays_due) {
+  host(0);
+  seen->failures_left = 1000;
+  remind("anna", "fails", 100, 9);
+  world.advance(2min);
+  BOOST_TEST(ask(0, "anna", caf::put_atom::value, 2000).value() == "set");
+  world.advance(31s); // The owner learns of it with the next attempt.
+  const auto before = log_of(0, "anna").size();
+  world.advance(20s);
+  BOOST_TEST(log_of(0, "anna").size() == before + 10);
+}
+
+BOOST_AUTO_TEST_CASE(fire_a_reminder_that_their_factory_sets_at_each_activation) {
+  seen->in_factory = [](caf::event_based_actor* self) { set_periodic_reminder(self, "r", 10s, 1); };
+  host(0, {.idle = 1s});
+  BOOST_TEST(log_of(0, "anna").empty());
+  world.advance(35s);
+  BOOST_TEST(log_of(0, "anna") == "111");
+}
+
+BOOST_AUTO_TEST_CASE(take_their_messages_along_if_they_migrate_before_the_first_one) {
+  auto service = slow_service(3s);
+  seen->in_factory = [&](caf::event_based_actor* self) {
+    if (&self->system() == &nodes[0]->sys())
+      self->request(service, caf::infinite, caf::get_atom::value).await([](int) {});
+  };
+  host(0);
+  for (int id = 0; id < 30; ++id)
+    caf::anon_send(devices[0], std::to_string(id), 1);
+  host(1);
+  world.advance(5s);
+  BOOST_TEST(count_logs(0, "1") == 30);
+  kill(world, service);
+}
+
 BOOST_AUTO_TEST_CASE(fail_and_roll_back_a_message_whose_reminder_cannot_be_set) {
   host(0);
   BOOST_TEST(mentions(ask(0, "anna", caf::put_atom::value, "handle").text(), "actor handle"));
@@ -346,6 +386,22 @@ BOOST_AUTO_TEST_CASE(finish_their_calls_in_a_rebalance_and_take_unread_messages_
     BOOST_TEST(unread[id].value() == "512");
   }
   BOOST_TEST(count_logs(1, "5123") == 30);
+  kill(world, service);
+}
+
+BOOST_AUTO_TEST_CASE(migrate_only_after_their_long_unread_messages) {
+  auto service = slow_service(2s);
+  host(0);
+  for (int id = 0; id < 30; ++id) {
+    caf::anon_send(devices[0], std::to_string(id), service);
+    nodes[0]->ask<std::string>(devices[0], std::to_string(id), 1, std::string(100'000, 'x'));
+  }
+  host(1);
+  world.wires->holds_long = true;
+  world.advance(2s);
+  world.wires->go_on();
+  world.advance(1s);
+  BOOST_TEST(count_logs(0, "51") == 30);
   kill(world, service);
 }
 
