@@ -62,7 +62,18 @@ caf::invoke_message_result handle_in_place_of(entity_body& body, caf::mailbox_el
   return body.handle(element);
 }
 
+wake_time wake_time_now(const shard_region& region) {
+  return std::chrono::floor<std::chrono::milliseconds>(region.time_of_day()).count();
+}
+
 } // namespace
+
+void entity_activation::announce_next_reminder(caf::execution_unit* ctx) {
+  const auto now = wake_time_now(*region_);
+  if (const auto next = next_reminder_time(header_, now);
+      next != no_wake && due_reminder(header_, now, 0) != nullptr)
+    region_->drive(ctx, [&](entity_core& core, time_point) { core.expect_reminder(key_, next); });
+}
 
 /// One turn fires one reminder. The core repeats the wakeup while the record stays due.
 caf::invoke_message_result entity_activation::on_wakeup(entity_body& body,
@@ -74,15 +85,12 @@ caf::invoke_message_result entity_activation::on_wakeup(entity_body& body,
   const auto wakeup = signal.content().get_as<wakeup_signal>(0);
   const auto attempt = wakeup.attempt;
   // The signal may have waited in the mailbox.
-  const auto now = std::max<wake_time>(
-      wakeup.now, std::chrono::floor<std::chrono::milliseconds>(region_->time_of_day()).count());
+  const auto now = std::max(wakeup.now, wake_time_now(*region_));
   const auto* due = is_draining_ ? nullptr : due_reminder(header_, now, attempt);
   if (due == nullptr)
     return caf::invoke_message_result::consumed;
   const auto fired = *due;
-  if (const auto next = next_reminder_time(header_, now); next != no_wake)
-    region_->drive(self.context(),
-                   [&](entity_core& core, time_point) { core.expect_reminder(key_, next); });
+  announce_next_reminder(self.context());
   auto& sys = self.system();
   caf::actor_config cfg;
   const auto sink = caf::make_actor<reminder_result, caf::strong_actor_ptr>(

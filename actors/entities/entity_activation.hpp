@@ -79,6 +79,9 @@ public:
   [[nodiscard]] bool is_in_factory() const { return !has_consumed_; }
   /// The change is recorded at the end of the turn.
   [[nodiscard]] record_header& edit_header();
+  /// The core knows only the earliest reminder. While that stays due, it has to be told of the
+  /// next.
+  void announce_next_reminder(caf::execution_unit* ctx);
   /// The present turn is rolled back when its handler has returned.
   void fail_turn(error reason);
 

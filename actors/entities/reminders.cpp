@@ -52,7 +52,8 @@ void set_reminder_message(caf::scheduled_actor* self, const std::string& name,
   if (const auto added = put_reminder(activation->edit_header(),
                                       {name, due.count(), period_ms, std::move(*bytes)});
       !added)
-    activation->fail_turn(added.error());
+    return activation->fail_turn(added.error());
+  activation->announce_next_reminder(self->context());
 }
 
 bool cancel_reminder(caf::scheduled_actor* self, const std::string& name) {

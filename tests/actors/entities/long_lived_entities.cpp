@@ -260,10 +260,8 @@ BOOST_AUTO_TEST_CASE(fire_on_time_beside_a_reminder_that_stays_due) {
   remind("anna", "fails", 100, 9);
   world.advance(2min);
   BOOST_TEST(ask(0, "anna", caf::put_atom::value, 2000).value() == "set");
-  world.advance(31s); // The owner learns of it with the next attempt.
-  const auto before = log_of(0, "anna").size();
-  world.advance(20s);
-  BOOST_TEST(log_of(0, "anna").size() == before + 10);
+  world.advance(21s);
+  BOOST_TEST(log_of(0, "anna") == std::string(10, '1'));
 }
 
 BOOST_AUTO_TEST_CASE(fire_a_reminder_that_their_factory_sets_at_each_activation) {
