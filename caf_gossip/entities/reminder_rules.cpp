@@ -61,8 +61,9 @@ const reminder_entry* due_reminder(const record_header& header, wake_time now, u
   std::ranges::sort(due);
   if (due.empty())
     return nullptr;
-  const auto fresh = std::ranges::find_if(
-      due, [now](const auto& entry) { return entry.first > now - fresh_reminder_age; });
+  const auto fresh = std::find_if(due.begin() + 1, due.end(), [now](const auto& entry) {
+    return entry.first > now - fresh_reminder_age;
+  });
   const auto& chosen = attempt > 0 && fresh != due.end() ? *fresh : due[attempt % due.size()];
   return &header.reminders[chosen.second];
 }

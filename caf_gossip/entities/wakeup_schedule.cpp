@@ -108,7 +108,9 @@ unsigned wakeup_schedule::woken(entity id, wake_time now) {
     return 0;
   auto& known = target->second;
   const bool is_for_reminder = known.times.reminder <= now;
-  if (now > known.not_before + retry_max.count()) // The last wakeup has had its effect.
+  // The last wakeup has had its effect, or had another cause.
+  if (std::exchange(known.was_for_reminder, is_for_reminder) != is_for_reminder
+      || now > known.not_before + retry_max.count())
     known.attempts = 0;
   const unsigned attempt = known.attempts++;
   constexpr unsigned doublings_max = 8;

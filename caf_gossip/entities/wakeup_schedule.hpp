@@ -84,6 +84,7 @@ private:
     std::uint16_t attempts = 0;
     bool is_queued = false;
     bool needs_activation = false;
+    bool was_for_reminder = false;
     bool is_prefetched = false;
     /// Its reminder was overdue at a repeated wakeup.
     bool is_stuck = false;
