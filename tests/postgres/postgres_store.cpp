@@ -282,6 +282,14 @@ BOOST_AUTO_TEST_CASE(a_lease_does_not_wait_behind_batches_and_the_pool_is_bounde
   BOOST_TEST(server.sql("SELECT count(*) " + sessions) == "3");
 }
 
+BOOST_AUTO_TEST_CASE(an_operator_changes_the_key_type_as_documented) {
+  const auto store = open();
+  BOOST_TEST(store->record_key_type("user", "int32").value() == "int32");
+  server.sql("INSERT INTO caf_gossip_key_types VALUES ('user', 'string') ON CONFLICT (type) DO "
+             "UPDATE SET key_type = excluded.key_type");
+  BOOST_CHECK(store->load_key_type("user").value() == "string");
+}
+
 BOOST_AUTO_TEST_CASE(refuses_bad_options_and_a_newer_format) {
   const auto target = server.connection_string();
   BOOST_TEST(mentions(error_text(try_open(target, 1)), "connections_max must be at least 2"));

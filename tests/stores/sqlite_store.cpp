@@ -222,6 +222,17 @@ BOOST_AUTO_TEST_CASE(the_identity_belongs_to_the_file_and_not_to_its_path_or_con
              != as_conditional(store_type::open(":memory:"))->identity());
 }
 
+BOOST_AUTO_TEST_CASE(an_operator_changes_the_key_type_as_documented) {
+  for (const std::string encoding : {"UTF-8", "UTF-16le"}) {
+    path = folder.file(encoding);
+    sqlite_client sql{path, encoding};
+    BOOST_TEST(open()->record_key_type("user", "int32").value() == "int32");
+    const std::string name = encoding == "UTF-8" ? "CAST('user' AS BLOB)" : "x'75736572'";
+    BOOST_TEST(sql.run("REPLACE INTO caf_gossip_key_types VALUES (" + name + ", 'string')") == "");
+    BOOST_CHECK(open()->load_key_type("user").value() == "string");
+  }
+}
+
 BOOST_AUTO_TEST_CASE(refuses_a_newer_format) {
   (void)open();
   sqlite_client{path}.run("UPDATE caf_gossip_meta SET format = 4");
