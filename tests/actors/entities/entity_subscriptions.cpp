@@ -12,6 +12,7 @@
 #include <caf/group.hpp>
 #include <caf/group_manager.hpp>
 
+#include "actors/error.hpp"
 #include "actors/topics/topic_registry.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/topic.hpp"
