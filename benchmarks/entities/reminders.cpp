@@ -13,7 +13,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
-#include <cstdlib>
 #include <ctime>
 #include <exception>
 #include <filesystem>
@@ -206,7 +205,7 @@ struct scratch_directory {
 } // namespace
 
 int main(int argc, char** argv) try {
-  const int count = argc == 2 || argc == 3 ? std::atoi(argv[1]) : 0;
+  const int count = argc == 2 || argc == 3 ? std::stoi(argv[1]) : 0;
   if (count < 100 || count > 1'000'000)
     throw std::runtime_error{
         "usage: bench_reminders COUNT [CONNECTION_STRING]; COUNT is from 100 to 1000000"};
