@@ -59,6 +59,8 @@ failure_kind classify(const PGresult* response) {
   const auto code = error_field(response, PG_DIAG_SQLSTATE);
   if (code.empty() || code.starts_with("08") || code.starts_with("57P") || code == "25006")
     return failure_kind::connection;
+  if (code == "26000" || code == "42P05") // The session no longer matches `prepared_`.
+    return failure_kind::connection;
   if (code == "42P01")
     return failure_kind::outdated_schema;
   // A row security policy rejects a row with the code of a missing privilege.

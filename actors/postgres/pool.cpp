@@ -9,7 +9,7 @@ namespace caf_gossip::postgres {
 
 namespace {
 
-/// A migration reads the whole table.
+/// A migration rewrites the whole table.
 constexpr std::chrono::minutes migration_time{5};
 
 } // namespace
@@ -71,9 +71,12 @@ result<void> pool::initialize() {
     auto found = read_identity(database, deadline);
     if (!found && found.error().kind == failure_kind::outdated_schema) {
       deadline += migration_time;
-      found = upgrade_tables(database, deadline).and_then([&] {
-        return read_identity(database, deadline);
-      });
+      const auto upgraded = upgrade_tables(database, deadline);
+      // Under repeatable read, the upgrade fails if another node has completed it meanwhile.
+      if (upgraded || upgraded.error().kind != failure_kind::connection)
+        found = read_identity(database, deadline);
+      if (!found && !upgraded)
+        found = tl::unexpected<failure>{upgraded.error()};
     }
     return found
         .and_then([&](const std::string& id) {

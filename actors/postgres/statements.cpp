@@ -36,7 +36,7 @@ constexpr const char* keys_sql = R"(
 SELECT pg_is_in_recovery(), s.key FROM (SELECT) AS always LEFT JOIN (
   SELECT key, key_hash FROM caf_gossip_states
   WHERE type = $1::bytea AND key_hash > CASE WHEN $2::boolean THEN sha256($3::bytea) ELSE '' END
-    AND octet_length(state) > 0
+    AND is_live
   ORDER BY key_hash LIMIT $4::bigint) s ON true
 ORDER BY s.key_hash)";
 

@@ -105,9 +105,11 @@ INSERT INTO caf_gossip_leases VALUES ('singleton', 'a', 8, '-infinity');
 CREATE ROLE guest LOGIN; GRANT SELECT ON caf_gossip_meta TO guest)");
   BOOST_TEST(mentions(error_text(try_open(server.connection_string("user=guest"))), "owner"));
   const auto id = server.sql("SELECT id FROM caf_gossip_meta");
+  server.sql("ALTER ROLE postgres SET default_transaction_isolation = 'repeatable read'");
   const auto store = conformance::in_parallel(5, [&](auto) { return open(); }).front();
   BOOST_TEST(store->identity() == "postgres:" + id);
   BOOST_CHECK((load_row(*store, "anna") == stored_state{"old", 10}));
+  BOOST_TEST(store->list_keys("user", std::nullopt, 9).value() == std::vector<std::string>{"anna"});
   BOOST_CHECK(store->acquire_lease("singleton", "b", 1h).value() == 9U);
   BOOST_TEST(store->load_wakeups("user", conformance::any_wakeup()).value().empty());
   BOOST_CHECK(write_row(*store, {"anna", "new", 10, 11, 7, 5}).status == write_status::done);
@@ -123,6 +125,14 @@ BOOST_AUTO_TEST_CASE(prepares_statements_on_a_direct_connection_unless_told_not_
     BOOST_TEST(mentions(write_row(*preparing, {"a", "1", no_row, 10}).reason, ": 1 prepared"));
     BOOST_TEST(mentions(write_row(*plain, {"a", "1", no_row, 10}).reason, ": 0 prepared"));
   }
+}
+
+BOOST_AUTO_TEST_CASE(reconnects_when_its_prepared_statements_are_gone) {
+  const auto store = open();
+  BOOST_CHECK(load_row(*store, "a") == stored_state{});
+  on_write("EXECUTE 'DEALLOCATE ALL'");
+  BOOST_CHECK(write_row(*store, {"a", "1", no_row, 10}).status == write_status::done);
+  BOOST_TEST(load_row(*store, "a").state == "1");
 }
 
 BOOST_AUTO_TEST_CASE(plans_from_a_tiny_table_read_few_rows_of_a_large_one) {
@@ -143,7 +153,8 @@ BOOST_AUTO_TEST_CASE(plans_from_a_tiny_table_read_few_rows_of_a_large_one) {
   };
   use_each_statement();
   server.sql("INSERT INTO caf_gossip_states SELECT 'user', sha256(int4send(n)), int4send(n), 0, "
-             "10, 0, '1', CASE WHEN n % 2 = 0 THEN n END FROM generate_series(1, 10000) n");
+             "10, 0, CASE WHEN n < 5 THEN '1'::bytea ELSE '' END, CASE WHEN n % 2 = 0 THEN n END "
+             "FROM generate_series(1, 10000) n");
   use_each_statement();
   store.reset(); // A session reports its statistics when it ends.
   server.await("SELECT n_tup_upd = 2 AND n_tup_ins > 10000 FROM pg_stat_user_tables WHERE "
