@@ -69,7 +69,12 @@ client_subscriptions::~client_subscriptions() {
 }
 
 time_point client_subscriptions::poll(time_point now) {
+  // Each poll visits all topics, and each change of a topic causes a poll.
+  constexpr std::size_t topics_per_millisecond = 64;
+  if (now < next_scan_)
+    return next_scan_;
   update_topics(now);
+  next_scan_ = now + std::chrono::milliseconds{sessions_.size() / topics_per_millisecond};
   if (sessions_.empty())
     return never;
   const auto gates = directory_->index().find(gate_name);

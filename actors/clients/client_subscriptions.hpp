@@ -79,6 +79,7 @@ private:
   const std::shared_ptr<actor_directory> directory_;
   const requester request_;
   std::map<std::string, session> sessions_;
+  time_point next_scan_{};
 };
 
 } // namespace caf_gossip

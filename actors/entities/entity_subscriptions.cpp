@@ -50,17 +50,8 @@ constexpr auto claim_patience = 3 * subscription_feed::settle_time;
 
 using shared_element = std::shared_ptr<caf::mailbox_element>;
 
-/// A published message on its way to one entity. The original counts against the relay's limit of
-/// unread bytes until all entities have handled it.
-class topic_delivery final : public passed_message {
-public:
-  topic_delivery(caf::strong_actor_ptr from, caf::message content, shared_element original)
-      : passed_message(std::move(from), caf::make_message_id(), std::move(content), false),
-        original_(std::move(original)) {}
-
-private:
-  const shared_element original_;
-};
+/// For each entity, the bytes from other nodes that it has not handled yet.
+using unread_bytes = std::map<std::string, std::shared_ptr<byte_count>>;
 
 /// Copies the values, because a handler may change a concatenated message in place.
 caf::message with_id_placeholder(const caf::message& content) {
@@ -76,20 +67,30 @@ caf::message with_id_placeholder(const caf::message& content) {
 class feed_output final : public subscription_feed::output {
 public:
   feed_output(shard_region& region, actor_directory& directory, const std::string& topic,
-              caf::execution_unit* ctx, shared_element original = nullptr)
-      : region_(region),
-        directory_(directory),
-        topic_(topic),
-        ctx_(ctx),
-        original_(std::move(original)) {}
+              caf::execution_unit* ctx)
+      : region_(region), directory_(directory), topic_(topic), ctx_(ctx) {}
+
+  /// The deliveries are of a message from another node. An entity that is too far behind misses it.
+  void count_as_unread(unread_bytes& unread, std::size_t bytes) {
+    unread_ = &unread;
+    bytes_ = bytes;
+  }
 
   void deliver(const std::string& key, const topic_publication& publication) override {
+    std::shared_ptr<byte_count> unread;
+    if (unread_ != nullptr) {
+      auto& known = (*unread_)[key];
+      unread = known ? known : (known = std::make_shared<byte_count>());
+      if (!unread->has_room(directory_.wire()->waiting_bytes_max()))
+        return report_loss(1, "a subscriber does not keep up");
+    }
     auto& content = addressed_[publication.content.cvals().get()];
     if (content.empty())
       content = with_id_placeholder(publication.content);
-    region_.send(
-        key, caf::mailbox_element_ptr{new topic_delivery{publication.sender, content, original_}},
-        ctx_);
+    region_.send(key,
+                 caf::mailbox_element_ptr{new counted_message(
+                     publication.sender, caf::make_message_id(), content, false, {unread, bytes_})},
+                 ctx_);
   }
 
   void send(relay_id to, subscription_feed::handover_message message) override {
@@ -101,8 +102,15 @@ public:
       else
         return caf::make_message(std::move(alternative));
     };
-    if (relay != relays->end())
-      (*relay)->handle()->enqueue(nullptr, caf::make_message_id(), std::visit(wrap, message), ctx_);
+    if (relay == relays->end())
+      return;
+    // A grant follows the messages that this host has forwarded to the entities.
+    const bool is_grant = std::holds_alternative<subscription_grant>(message);
+    auto content = std::visit(wrap, message);
+    (*relay)->send(is_grant ? trailing_message::make(nullptr, std::move(content))
+                            : caf::make_mailbox_element(nullptr, caf::make_message_id(), {},
+                                                        std::move(content)),
+                   ctx_, nullptr);
   }
 
   void report_loss(std::uint64_t count, const std::string& reason) override {
@@ -117,7 +125,8 @@ private:
   actor_directory& directory_;
   const std::string& topic_;
   caf::execution_unit* const ctx_;
-  const shared_element original_;
+  unread_bytes* unread_ = nullptr;
+  std::size_t bytes_ = 0;
   /// All entities share one copy of each message. The originals outlive this object.
   std::map<const void*, caf::message> addressed_;
 };
@@ -156,8 +165,10 @@ public:
     const std::set wanted(names.begin(), names.end());
     const auto previous = std::exchange(entities[key], wanted);
     registry_->counters().entity_subscriptions += wanted.size() - previous.size();
-    if (wanted.empty())
+    if (wanted.empty()) {
       entities.erase(key);
+      unread_.erase(key);
+    }
     for (const auto& name : previous)
       if (!wanted.contains(name))
         use(name).remove(key);
@@ -177,6 +188,7 @@ public:
       return;
     for (const auto& [key, names] : released.mapped()) {
       registry_->counters().entity_subscriptions -= names.size();
+      unread_.erase(key);
       last_progress_ = clock().now();
       for (const auto& name : names) {
         if (is_lost)
@@ -248,7 +260,7 @@ private:
     auto& feed = found->second.feed;
     const auto& content = element->content();
     const auto now = clock().now();
-    feed_output out{*region_, *directory_, name, context(), element};
+    feed_output out{*region_, *directory_, name, context()};
     if (content.match_elements<subscription_claim>()) {
       last_progress_ = now;
       feed.receive(content.get_as<subscription_claim>(0), out);
@@ -258,9 +270,20 @@ private:
       feed.receive(content.get_as<subscription_grant>(0), now, out);
     } else {
       const auto publication = publication_in(*element);
-      feed.receive(publication, received_bytes(*element) + byte_count::overhead,
-                   has_unknown_relay(name, publication), now, out);
+      auto bytes = received_bytes(*element);
+      if (bytes > 0)
+        out.count_as_unread(unread_, bytes);
+      else if (feed.is_handing_over())
+        bytes = serialized_size(publication.content);
+      feed.receive(publication, bytes + byte_count::overhead,
+                   feed.has_cuts() && has_unknown_relay(name, publication), now, out);
     }
+  }
+
+  std::size_t serialized_size(const caf::message& content) const {
+    std::vector<char> bytes;
+    (void)directory_->wire()->encode(content, bytes); // Sending it reports a failure.
+    return bytes.size();
   }
 
   bool has_unknown_relay(const std::string& name, const topic_publication& publication) const {
@@ -328,6 +351,7 @@ private:
   const std::string role_;
   /// The topics of each subscribed entity.
   std::map<shard_id, std::map<std::string, std::set<std::string>>> shards_;
+  unread_bytes unread_;
   std::map<std::string, topic_state> topics_;
   /// The topics that hand over, lack a relay, or have no subscriber.
   std::set<std::string> polled_;

@@ -77,7 +77,7 @@ void subscription_feed::receive(const topic_publication& publication, std::size_
   for (const auto& [key, known_cut] : active_)
     if (const auto limit = known_cut.lock(); !limit || is_above(limit->watermarks, publication))
       out.deliver(key, publication);
-  if (publication.sequence == 0 && !pending_.empty())
+  if (publication.sequence == 0 && (!pending_.empty() || !released_.empty()))
     out.report_loss(1, "its publisher runs an earlier release, and a subscribed entity migrates");
   if (publication.sequence == 0 || (pending_.empty() && released_.empty()))
     return;
@@ -117,6 +117,9 @@ void subscription_feed::expire(time_point now, output& out) {
 // -- the former owner -----------------------------------------------------------------------------
 
 void subscription_feed::receive(const subscription_claim& claim, output& out) {
+  if (const auto last = last_grants_.find(claim.claimant);
+      last != last_grants_.end() && last->second.claim == claim.number)
+    return out.send(claim.claimant, last->second);
   subscription_grant grant{claim.number, self_, {}, {}, watermarks_.snapshot()};
   std::map<std::shared_ptr<const cut>, released_subscribers> groups;
   auto first = log_end();
@@ -138,6 +141,8 @@ void subscription_feed::receive(const subscription_claim& claim, output& out) {
   for (auto position = std::max(first, log_start_); position < log_end(); ++position)
     out.send(claim.claimant, subscription_backlog{claim.number, self_, position,
                                                   log_[position - log_start_].publication});
+  if (!grant.released.empty())
+    last_grants_[claim.claimant] = grant;
   out.send(claim.claimant, std::move(grant));
 }
 
@@ -145,6 +150,7 @@ void subscription_feed::receive(const subscription_claim& claim, output& out) {
 
 void subscription_feed::poll(const std::set<relay_id>& hosts, time_point now, output& out) {
   expire(now, out);
+  std::erase_if(last_grants_, [&](const auto& item) { return !hosts.contains(item.first); });
   if (!claim_)
     begin_claim(hosts, now);
   if (!claim_)

@@ -17,7 +17,7 @@
 /// Invariants:
 /// * An entity is never both active and pending. It can be both released and pending.
 /// * At most one claim is open, and its keys have `is_claimed` for as long as they are pending.
-/// * The backlog of a release is granted at most once.
+/// * The backlog of a release is granted to at most one claim.
 #pragma once
 
 #include <chrono>
@@ -99,6 +99,8 @@ public:
     return claim_ || !pending_.empty() || !released_.empty() || !log_.empty();
   }
   [[nodiscard]] bool has_released() const;
+  /// If not, `has_unknown_relay` does not matter.
+  [[nodiscard]] bool has_cuts() const { return !cuts_.empty(); }
   [[nodiscard]] bool empty() const { return active_.empty() && !is_handing_over(); }
 
 private:
@@ -180,6 +182,8 @@ private:
   std::uint64_t log_start_ = 0;
   std::size_t log_bytes_ = 0;
   publisher_watermarks watermarks_;
+  /// For each listed host, the last grant that has released entities to it. It may have been lost.
+  std::map<relay_id, subscription_grant> last_grants_;
   std::optional<open_claim> claim_;
   std::uint64_t last_claim_ = 0;
 };

@@ -65,6 +65,9 @@ struct listening_entities : reaching_nodes {
         [=](caf::put_atom) { return to_result(node.topic("news")->subscribe(caf::actor{self})); },
         [=](caf::open_atom) { self->join(self->system().groups().get("cluster", "news").value()); },
         [=](caf::get_atom) { return self->state.count; },
+        [=](const caf::actor& silent) {
+          self->request(silent, caf::infinite, "wait").await([](int) {}, [](const caf::error&) {});
+        },
         [=](caf::delete_atom) { self->quit(); },
     };
   }
@@ -314,6 +317,22 @@ BOOST_AUTO_TEST_CASE(are_limited_for_each_entity_and_host) {
   BOOST_TEST(join("2", "news").text().find("limit of 3 subscriptions") != std::string::npos);
   BOOST_TEST(join("0", "news").code() == errc::none, "an existing subscription needs no room");
   BOOST_TEST(facade(1).actor_metrics().subscriptions_refused == 2U);
+}
+
+BOOST_AUTO_TEST_CASE(skip_only_the_subscriber_that_does_not_keep_up) {
+  add({{"actors-enabled", caf::config_value{true}},
+       {"network-bytes-max", caf::config_value{1 << 20}}});
+  start({4}, 2);
+  counting_actor never_responds;
+  auto silent = never_responds.in(*nodes[4]);
+  caf::anon_send(facade(4).entities<std::string>("listener").value(), "0", silent);
+  world.settle();
+  while (published < 1100) // A quarter of the bytes above may wait, and each counts 256 more.
+    publish();
+  BOOST_TEST(got["0"].empty());
+  BOOST_TEST((got["1"] == numbers_up_to(published)));
+  BOOST_TEST(facade(4).actor_metrics().messages_failed > 0U);
+  kill(world, silent);
 }
 
 BOOST_AUTO_TEST_CASE(say_when_the_host_has_too_many_topics_and_recover) {

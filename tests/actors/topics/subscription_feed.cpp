@@ -213,6 +213,18 @@ BOOST_AUTO_TEST_CASE(repeat_a_lost_claim) {
   BOOST_TEST(got["x"] == sequences{1});
 }
 
+BOOST_AUTO_TEST_CASE(repeat_a_lost_grant) {
+  at(1).subscribe("x");
+  migrate(1, 2);
+  publish(1);
+  poll(caf_gossip::subscription_feed::settle_time);
+  pass_one({2, 1});
+  queues[{1, 2}].pop_back();
+  publish(2);
+  settle();
+  BOOST_TEST((got["x"] == sequences{1, 2}));
+}
+
 BOOST_AUTO_TEST_CASE(split_large_claims) {
   const std::string padding(caf_gossip::subscription_feed::claim_bytes_max, '.');
   for (const auto* key : {"a", "b"}) {
@@ -245,7 +257,7 @@ BOOST_AUTO_TEST_CASE(deliver_unsequenced_messages_only_to_active_entities) {
   settle();
   publish(0);
   BOOST_TEST(got["x"].size() == 2U);
-  BOOST_TEST(lost == 1U);
+  BOOST_TEST(lost == 2U, "both owners count it");
 }
 
 BOOST_AUTO_TEST_CASE(forget_the_publisher_that_was_silent_for_longest) {
