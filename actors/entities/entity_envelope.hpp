@@ -51,8 +51,7 @@ public:
     return {std::move(self->header()), std::unique_ptr<entity_payload>{self}};
   }
 
-  /// Is it for the library, and not for the entity's handlers?
-  [[nodiscard]] bool is_command() const {
+  [[nodiscard]] bool is_command() const override {
     return values_.size() == 2 && values_.match_element<entity_command>(1);
   }
   [[nodiscard]] bool is_request() const override { return sender && mid.is_request(); }

@@ -515,7 +515,7 @@ const shard_region::hosted_entity& shard_region::start(activation_index index,
 
 void shard_region::run(entity_action::deliver& action, const action_context& context) {
   if (auto& entity = entities_[action.index];
-      !entity.is_started && static_cast<entity_envelope&>(*action.message.payload).is_command()) {
+      !entity.is_started && action.message.payload->is_command()) {
     entity.is_started = true;
     return entity.activation->execute_without_actor(std::move(action.message), context.unit);
   }

@@ -69,22 +69,25 @@ bool activation_table::try_deliver(shard_id shard, entity_message& message, time
   const auto& key = message.header.key;
   const auto found = shards_[shard].activations.find(key);
   const bool is_new = found == shards_[shard].activations.end();
+  const bool is_command = message.payload->is_command();
   if (const auto kept = counters_.states + counters_.unrecorded;
-      is_new && kept >= config_.states_max && placement_.find_state(shard, key) == nullptr) {
+      is_new && !is_command && kept >= config_.states_max
+      && placement_.find_state(shard, key) == nullptr) {
     reject(std::move(message),
            {errc::limit_reached, "the owner accepts no new entity, because it has "
                                      + std::to_string(kept) + " states; states_max is "
                                      + std::to_string(config_.states_max)});
     return true;
   }
-  if (is_new && size() >= config_.running_max) {
+  if (is_new && !is_command && size() >= config_.running_max) {
     make_room(shard, now);
     return false;
   }
   const auto target = is_new ? create(shard, key, now) : found->second;
   if (target->is != phase::active)
     return false;
-  enter(target, phase::active, now + config_.idle);
+  if (!is_command)
+    enter(target, phase::active, now + config_.idle);
   actions_.emplace_back(entity_action::deliver{std::move(message), target->index});
   return true;
 }

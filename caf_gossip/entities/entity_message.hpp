@@ -16,6 +16,8 @@ public:
   virtual ~entity_payload() = default;
   /// Otherwise its sender does not learn when it is rejected.
   [[nodiscard]] virtual bool is_request() const { return true; }
+  /// A command is for the library. It is no activity of its entity, and displaces no other entity.
+  [[nodiscard]] virtual bool is_command() const { return false; }
 };
 
 struct entity_header {

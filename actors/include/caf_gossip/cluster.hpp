@@ -197,7 +197,7 @@ public:
   list_entities(std::string type, std::string cursor = {},
                 std::uint32_t page_size = caf_gossip::list_entities::default_page_size) const {
     return list_entities({std::move(type), key_type_of<Key>(), std::move(cursor), page_size})
-        .and_then([](const entity_key_page& page) { return page.decode<Key>(); });
+        .map([](const entity_key_page& page) { return page.decode<Key>(); });
   }
   /// Runs no code of the entity, and works for unreadable states.
   template <class Key>

@@ -85,23 +85,23 @@ struct entity_page {
   std::vector<Key> ids;
   /// The cursor of the next page; empty after the last page. Any page may be short or empty.
   std::string next;
+  /// Stored keys that are no `Key`, such as those of an earlier key type. `gossipctl` can delete
+  /// them.
+  std::vector<std::string> foreign_keys{};
 };
 
 struct entity_key_page {
   std::vector<listed_entity> entities;
   std::string next;
 
-  /// Errors: invalid_argument, if the store has a row whose key is no `Key`.
   template <class Key>
-  [[nodiscard]] expected<entity_page<Key>> decode() const {
+  [[nodiscard]] entity_page<Key> decode() const {
     entity_page<Key> page{{}, next};
     for (const auto& entity : entities) {
-      auto id = from_bytes<Key>({entity.key.begin(), entity.key.end()});
-      if (!id)
-        return fail(errc::invalid_argument, "an entity id has another key type; `gossipctl "
-                                            "entities list` shows it with hex: ("
-                                                + id.error().text + ")");
-      page.ids.push_back(std::move(*id));
+      if (auto id = from_bytes<Key>({entity.key.begin(), entity.key.end()}))
+        page.ids.push_back(std::move(*id));
+      else
+        page.foreign_keys.push_back(entity.key);
     }
     return page;
   }

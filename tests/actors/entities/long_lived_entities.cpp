@@ -345,6 +345,8 @@ BOOST_AUTO_TEST_CASE(log_a_timer_that_outlives_its_activation) {
   BOOST_TEST(!has_logged(events, "a timer"));
   world.advance(2s);
   BOOST_TEST(has_logged(events, "entity device \"anna\": a timer or a direct message"));
+  world.advance(2s);
+  BOOST_TEST(facade(0).entities_of("device").value().at(0).dropped == 1U);
 }
 
 BOOST_AUTO_TEST_CASE(survive_the_unwanted_result_of_a_one_way_message) {

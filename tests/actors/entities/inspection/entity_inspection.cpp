@@ -111,7 +111,7 @@ struct inspected_nodes : reaching_nodes {
     do {
       const auto response = list(page.next, page_size);
       BOOST_REQUIRE_MESSAGE(response.code() == errc::none, response.text());
-      page = response.value().decode<std::string>().value();
+      page = response.value().decode<std::string>();
       BOOST_TEST(page.ids.size() <= page_size);
       ids.insert(page.ids.begin(), page.ids.end());
       between_pages();
@@ -239,7 +239,20 @@ BOOST_AUTO_TEST_CASE(says_why_a_list_would_be_incomplete) {
   world.wires->go_on();
   BOOST_TEST(list_all(1000).size() == 10U);
   store->rows["\xff"] = {"state", first_write_tag};
-  BOOST_TEST(!list().value().decode<std::string>().has_value(), "the key of no string");
+  const auto page = list().value().decode<std::string>();
+  BOOST_TEST((page.ids.size() == 10U && page.foreign_keys == std::vector<std::string>{"\xff"}));
+}
+
+BOOST_AUTO_TEST_CASE(describes_without_passivating_an_entity_or_keeping_it_active) {
+  host(0, {.idle = 3s, .running_max = 1, .states_max = 1});
+  world.advance(1s);
+  create(0, 1);
+  world.advance(1s);
+  BOOST_TEST(!describe("other").value().exists);
+  BOOST_TEST(erase("other").code() == errc::none);
+  BOOST_TEST(describe("0").value().is_active);
+  world.advance(2500ms);
+  BOOST_TEST(!describe("0").value().is_active);
 }
 
 BOOST_AUTO_TEST_CASE(does_not_skip_shards_that_no_host_runs) {
