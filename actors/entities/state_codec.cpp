@@ -2,15 +2,20 @@
 
 #include <cassert>
 #include <cstddef>
+#include <cstdint>
+#include <string>
 #include <vector>
 
 #include <caf/actor_system_config.hpp>
+#include <caf/scoped_execution_unit.hpp>
 #include <caf/sec.hpp>
+#include <caf/serializer.hpp>
 
 #include "actors/entities/state_schema.hpp"
 #include "actors/links/content.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities.hpp"
+#include "caf_gossip/for_each_value.hpp"
 #include "caf_gossip/net/stack_end.hpp"
 
 namespace caf_gossip {
@@ -19,6 +24,42 @@ namespace {
 
 /// 64 times what the writer may use. Only the pages that are touched take memory.
 constexpr std::size_t large_stack_bytes = 64 * state_writer_stack_bytes_max;
+
+/// Without a context, CAF writes nothing for a `caf::message` and reports no error. That includes
+/// the context of a `caf::error`. With one, it begins an object.
+class message_finder final : public for_each_value<caf::serializer, message_finder> {
+public:
+  using for_each_value::for_each_value;
+
+  caf::error begin_object(std::uint16_t&, std::string& types) override {
+    has_found_ |= types != "@<>";
+    return has_found_ ? caf::error{caf::sec::no_context} : caf::error{};
+  }
+  caf::error end_object() override { return {}; }
+  caf::error begin_sequence(std::size_t&) override { return {}; }
+  caf::error end_sequence() override { return {}; }
+  caf::error apply_raw(std::size_t, void*) override { return {}; }
+
+  template <class T>
+  caf::error pass_on(T&) {
+    return {};
+  }
+
+  [[nodiscard]] bool has_found() const { return has_found_; }
+
+private:
+  bool has_found_ = false;
+};
+
+bool holds_message(caf::actor_system& sys, const state_schema& schema, void* state) {
+  const auto& structure = schema.structure();
+  if (!structure.has_handles && !structure.has_hidden_types && structure.fingerprint != 0)
+    return false;
+  caf::scoped_execution_unit unit{&sys};
+  message_finder finder{&unit};
+  (void)thrown_by([&] { (void)schema.write(finder, state); });
+  return finder.has_found();
+}
 
 } // namespace
 
@@ -65,7 +106,12 @@ expected<void> load_state(const std::function<caf::error(caf::deserializer&)>& r
 
 expected<typed_bytes> save_entity_state(entity_body& body, const entity_kind_type& type) {
   assert(type.schema);
-  return type.schema->save(body.state_address());
+  auto saved = type.schema->save(body.state_address());
+  if (saved && holds_message(body.as_actor().system(), *type.schema, body.state_address()))
+    return fail(errc::invalid_argument,
+                "the state cannot be serialized, because it holds a caf::message, or a caf::error "
+                "with a context; keep its values or its text instead");
+  return saved;
 }
 
 expected<void> load_entity_state(entity_body& body, const entity_kind_type& type,

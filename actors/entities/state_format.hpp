@@ -12,7 +12,7 @@
 
 namespace caf_gossip {
 
-/// Immutable, so any thread may use it. No function throws. All errors are invalid_argument.
+/// Immutable, so any thread may use it. Only `write` throws. All errors are invalid_argument.
 class state_format {
 public:
   /// Constructs and inspects one state.
@@ -25,6 +25,10 @@ public:
   /// Are these the bytes of equal states? With unordered containers, their order does not count.
   [[nodiscard]] bool are_equal(std::string_view first, std::string_view second) const;
 
+  /// Lets any serializer see the state. It may throw.
+  caf::error write(caf::serializer& sink, void* state) const {
+    return operations_->write(sink, state);
+  }
   [[nodiscard]] expected<std::string> save(void* state) const;
   /// `state` is newly constructed. After an error its value is unspecified.
   [[nodiscard]] expected<void> load(void* state, std::string_view bytes) const;

@@ -18,7 +18,7 @@
 
 namespace caf_gossip {
 
-/// Immutable, so any thread may use it. No function throws.
+/// Immutable, so any thread may use it. Only `write` throws.
 ///
 /// Invariants:
 /// * Each upgrade raises the version, and leads to the present type or to another upgrade.
@@ -32,6 +32,7 @@ public:
   [[nodiscard]] state_type type() const { return {version_, format_.structure().fingerprint}; }
   [[nodiscard]] const type_structure& structure() const { return format_.structure(); }
 
+  caf::error write(caf::serializer& sink, void* state) const { return format_.write(sink, state); }
   /// Errors: invalid_argument.
   [[nodiscard]] expected<typed_bytes> save(void* state) const;
   /// `state` is newly constructed. Errors: invalid_argument, with both versions and the remedy.

@@ -47,6 +47,8 @@ struct type_structure {
   bool has_unordered_containers = false;
   /// Actor handles, groups or messages, which only an actor system can serialize.
   bool has_handles = false;
+  /// Some function may hide the types of its fields.
+  bool has_hidden_types = false;
 };
 
 /// The name of one of CAF's primitive types.
@@ -143,6 +145,11 @@ private:
   template <class T>
   void visit([[maybe_unused]] T& field) {
     const auto open_lists = open_lists_;
+    constexpr bool hides_types =
+        caf::detail::has_serialize<T>::value || requires(caf::serializer & sink) {
+      inspect({sink}, field);
+    };
+    result_.has_hidden_types |= hides_types;
     if constexpr (std::is_same_v<T, bool>)
       add("bool");
     else if constexpr (std::is_same_v<T, char>) // Its sign depends on the platform.

@@ -40,6 +40,16 @@ void serialize(Processor& processor, legacy& x, unsigned) {
   processor& x.total;
 }
 
+struct outcome {
+  caf::error failure;
+  caf::message pending;
+};
+
+template <class Inspector>
+auto inspect(Inspector& f, outcome& x) {
+  return f(x.failure, x.pending);
+}
+
 /// It has no default constructor, so it has no fingerprint.
 struct attached {
   explicit attached(caf::event_based_actor*) {}
@@ -162,6 +172,22 @@ BOOST_AUTO_TEST_CASE(a_dropped_state_is_logged_once_unless_it_is_transient) {
   BOOST_REQUIRE(warnings.size() == 2U);
   BOOST_TEST((warnings[0].what == "forgetful" && mentions(warnings[0].reason, "no `inspect`")));
   BOOST_TEST((warnings[1].what == "handles" && mentions(warnings[1].reason, "actor handles")));
+}
+
+BOOST_AUTO_TEST_CASE(a_message_that_caf_would_drop_fails_its_request) {
+  const auto make = [](caf::stateful_actor<outcome>* self, const std::string&) -> caf::behavior {
+    return {[&state = self->state](int amount) {
+      state.failure = amount == 1 ? caf::make_error(caf::sec::runtime_error, "text")
+                                  : caf::error{caf::sec::runtime_error};
+      state.pending = amount == 2 ? caf::make_message(amount) : caf::message{};
+      return amount;
+    }};
+  };
+  const auto all = facade(0).entities<std::string>("outcome", make).value();
+  world.advance(1s);
+  BOOST_TEST(mentions(add(0, all, 1).text(), "holds a caf::message"));
+  BOOST_TEST(mentions(add(0, all, 2).text(), "holds a caf::message"));
+  BOOST_TEST(add(0, all, 3).value() == 3);
 }
 
 BOOST_AUTO_TEST_CASE(versions_that_cannot_work_are_refused) {
