@@ -36,7 +36,8 @@ public:
 
   /// Deeper lists are empty, which ends the recursion of a type.
   static constexpr std::size_t depth_max = 6;
-  /// Later lists and optionals are empty, which ends any other recursion.
+  /// After this many lists, later ones are empty. After this many numbers, later ones are 0 and
+  /// optionals are empty. That ends any other recursion.
   static constexpr std::size_t samples_max = 256;
 
   caf::error begin_object(std::uint16_t& number, std::string& name) override {
@@ -46,7 +47,7 @@ public:
   }
   caf::error end_object() override { return {}; }
   caf::error begin_sequence(std::size_t& size) override {
-    size = ++depth_ <= depth_max && take_sample() ? 1 : 0;
+    size = ++depth_ <= depth_max && lists_++ < samples_max ? 1 : 0;
     return add("list(");
   }
   caf::error end_sequence() override {
@@ -60,12 +61,10 @@ public:
 
   template <class T>
   caf::error pass_on(T& value) {
-    if constexpr (std::is_same_v<T, std::uint8_t>) // also the flag of an optional
-      value = take_sample() ? 1 : 0;
-    else if constexpr (std::is_same_v<T, std::uint64_t>) // also the kind of a node id: none
-      value = static_cast<std::uint64_t>(caf::atom(""));
-    else if constexpr (std::is_arithmetic_v<T>)
-      value = 1;
+    if constexpr (std::is_same_v<T, std::uint64_t>) // also the kind of a node id: none
+      value = take_sample() ? static_cast<std::uint64_t>(caf::atom("")) : 0;
+    else if constexpr (std::is_arithmetic_v<T>) // also the flag of an optional
+      value = take_sample() ? T{1} : T{0};
     else
       value = {};
     // The sign of `char` depends on the platform.
@@ -85,6 +84,7 @@ private:
   }
 
   std::size_t depth_ = 0;
+  std::size_t lists_ = 0;
   std::size_t samples_ = 0;
 };
 
@@ -152,13 +152,16 @@ std::uint64_t fingerprint_of(caf::type_erased_value& value, caf::actor_system& s
   caf::proxy_registry proxies{sys, backend};
   caf::scoped_execution_unit unit{&sys};
   unit.proxy_registry_ptr(&proxies);
-  structure_inspector saved{&unit};
-  (void)thrown_by([&] { (void)value.save(saved); });
+  caf::type_erased_value_ptr original;
+  (void)thrown_by([&] { original = value.copy(); });
   sample_source source{&unit};
   caf::error failure;
   const bool has_failed = thrown_by([&] { failure = value.load(source); }) || failure;
-  return hash_description(has_failed ? source.description + saved.description()
-                                     : source.description);
+  // Only if needed, because a program may never save a default-constructed value.
+  structure_inspector saved{&unit};
+  if (has_failed && original)
+    (void)thrown_by([&] { (void)original->save(saved); });
+  return hash_description(source.description + saved.description());
 }
 
 } // namespace caf_gossip

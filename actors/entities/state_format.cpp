@@ -39,10 +39,14 @@ bool state_format::fits(std::uint64_t fingerprint) const {
   return fingerprint == structure_.fingerprint || fingerprint == 0 || structure_.fingerprint == 0;
 }
 
-bool state_format::are_equal(std::string_view first, std::string_view second) const {
-  return first == second
-         || (structure_.has_unordered_containers
-             && byte_histogram(first) == byte_histogram(second));
+bool state_format::are_equal(std::string_view converted, std::string_view original) const {
+  // Each load reorders an unordered container. A conversion has loaded it once for each upgrade.
+  const std::size_t reloads_max = structure_.has_unordered_containers ? 4 : 0;
+  expected<std::string> reordered{std::string{original}};
+  for (std::size_t reloads = 0; reordered && *reordered != converted && reloads < reloads_max;
+       ++reloads)
+    reordered = load(*reordered).and_then([&](const auto& copy) { return save(copy.get()); });
+  return reordered && *reordered == converted;
 }
 
 expected<std::string> state_format::save(void* state) const {
@@ -107,7 +111,11 @@ expected<void> state_format::load_with_bit_vectors(void* state, std::string_view
   const auto saved = load_state(read, bytes).and_then([&] {
     return save_state([&](caf::serializer& sink) { return operations_->write(sink, state); });
   });
-  if (!saved || !are_equal(*saved, bytes))
+  const bool is_exact =
+      saved
+      && (structure_.has_unordered_containers ? byte_histogram(*saved) == byte_histogram(bytes)
+                                              : *saved == bytes);
+  if (!is_exact)
     return fail(errc::invalid_argument, refilled_bit_vector_text);
   return {};
 }

@@ -22,8 +22,8 @@ public:
   [[nodiscard]] bool has_type_of(const state_format& other) const;
   /// An unknown fingerprint fits every type.
   [[nodiscard]] bool fits(std::uint64_t fingerprint) const;
-  /// Are these the bytes of equal states? With unordered containers, their order does not count.
-  [[nodiscard]] bool are_equal(std::string_view first, std::string_view second) const;
+  /// Are these the bytes of equal states? It may miss that for unordered containers.
+  [[nodiscard]] bool are_equal(std::string_view converted, std::string_view original) const;
 
   /// Lets any serializer see the state. It may throw.
   caf::error write(caf::serializer& sink, void* state) const {

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "caf_gossip/base/text/thrown.hpp"
 
@@ -111,14 +112,26 @@ const state_schema::step* state_schema::upgrade_after(const step& previous) cons
   return next == upgrades_.end() ? nullptr : &*next;
 }
 
-expected<const state_schema::step*> state_schema::first_upgrade(state_type stored) const {
+expected<const state_schema::step*> state_schema::first_upgrade(state_type stored,
+                                                                std::string_view bytes) const {
   const step* misfit = nullptr;
+  std::vector<const step*> fitting;
   for (const auto& candidate : upgrades_) {
     if (candidate.conversion.from != stored.version)
       continue;
     if (candidate.source.fits(stored.fingerprint))
-      return &candidate;
-    misfit = &candidate;
+      fitting.push_back(&candidate);
+    else
+      misfit = &candidate;
+  }
+  if (fitting.size() == 1)
+    return fitting.front();
+  if (!fitting.empty()) { // Without a fingerprint, only the bytes can tell.
+    std::erase_if(fitting, [&](const step* candidate) { return !candidate->source.load(bytes); });
+    if (fitting.size() == 1)
+      return fitting.front();
+    return schema_error("it has no fingerprint, and its bytes fit " + std::to_string(fitting.size())
+                        + " of the upgrades from its version; expected exactly one");
   }
   if (misfit == nullptr)
     return schema_error("add an upgrade from version " + std::to_string(stored.version)
@@ -164,7 +177,7 @@ expected<void> state_schema::load(void* state, state_type stored, std::string_vi
     loaded = schema_error("a newer program wrote it; run that program on this host");
   else if (stored.version < version_)
     loaded =
-        first_upgrade(stored)
+        first_upgrade(stored, bytes)
             .and_then([&](const step* first) { return apply_upgrades(*first, std::string{bytes}); })
             .and_then([&](const std::string& upgraded) { return format_.load(state, upgraded); });
   else if (!format_.fits(stored.fingerprint))

@@ -58,7 +58,8 @@ private:
   [[nodiscard]] expected<void> check_downgrade(const step& downgrade) const;
   /// Returns the upgrade that takes the result of `previous`, or null.
   [[nodiscard]] const step* upgrade_after(const step& previous) const;
-  [[nodiscard]] expected<const step*> first_upgrade(state_type stored) const;
+  [[nodiscard]] expected<const step*> first_upgrade(state_type stored,
+                                                    std::string_view bytes) const;
   /// Returns the bytes of the present version.
   [[nodiscard]] expected<std::string> apply_upgrades(const step& first, std::string bytes) const;
 

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <stdexcept>
@@ -61,6 +62,33 @@ template <class Processor, int Size>
 void serialize(Processor& processor, hand_written<Size>& x, unsigned) {
   processor& x.numbers;
   processor& x.last;
+}
+
+/// Only a load makes it fit for saving.
+struct lazy_blob {
+  std::shared_ptr<int> content;
+};
+
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, lazy_blob& x) {
+  if (Inspector::writes_state)
+    x.content = std::make_shared<int>();
+  return f(*x.content);
+}
+
+/// It counts its children itself, and ignores errors.
+struct counted_tree {
+  std::vector<counted_tree> children;
+};
+
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, counted_tree& x) {
+  auto count = static_cast<std::uint32_t>(x.children.size());
+  (void)f(count);
+  x.children.resize(count);
+  for (auto& child : x.children)
+    (void)f(child);
+  return typename Inspector::result_type();
 }
 
 struct unconstructible {
@@ -129,6 +157,13 @@ BOOST_AUTO_TEST_CASE(of_an_erased_value_sees_element_types_too) {
                               erased_fingerprint<tree>()};
   BOOST_TEST(fingerprints.size() == 7U);
   BOOST_TEST(erased_fingerprint<hand_written<0>>() == erased_fingerprint<hand_written<3>>());
+}
+
+BOOST_AUTO_TEST_CASE(of_an_erased_value_copes_with_unusual_types) {
+  using key = std::array<std::uint8_t, 256>;
+  BOOST_TEST(erased_fingerprint<lazy_blob>() != erased_fingerprint<counted_tree>());
+  BOOST_TEST((erased_fingerprint<product<key, std::vector<int>>>())
+             != (erased_fingerprint<product<key, std::vector<float>>>()));
 }
 
 BOOST_AUTO_TEST_CASE(agrees_with_the_bytes_of_both_optionals) {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <type_traits>
 #include <vector>
 
 #include <caf_gossip/cluster.hpp>
@@ -35,6 +36,22 @@ struct extended_map : std::map<int, int> {
   int total = 0;
 };
 
+struct handmade {
+  caf::error save(caf::serializer&);
+  caf::error load(caf::deserializer&);
+};
+
+template <class Inspector>
+caf::error inspect(Inspector& f, handmade& x) {
+  if constexpr (std::is_same_v<Inspector, caf::serializer>)
+    return x.save(f);
+  else
+    return x.load(f);
+}
+
+template <>
+inline constexpr bool caf_gossip::is_opaque_state<handmade> = true;
+
 template <class State>
 caf::behavior make(caf::stateful_actor<State>*, int) {
   return {[](int) {}};
@@ -53,6 +70,8 @@ counter::behavior_type make_typed(counter::stateful_pointer<int> self, const std
 void host(caf_gossip::cluster& node) {
   (void)node.entities<std::string>("a", make_typed);
   (void)node.entities<int>("a", make<cache>);
+  (void)node.entities<int>("a", make<handmade>);
+  (void)node.entities<int>("a", make<std::vector<caf::optional<forgetful>>>); // warning: transient
   (void)node.entities<int>("a", make<stateless>);
   (void)node.entities<int>("a", make<std::optional<std::map<int, std::string>>>);
   (void)node.entities<int>("a", make<forgetful>);                // warning: transient_state

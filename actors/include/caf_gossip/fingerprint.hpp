@@ -123,7 +123,8 @@ private:
 
   template <class T>
   caf::error pass_on(T&) {
-    add(primitive_name<T>());
+    // A `char` arrives as either of the two, depending on the platform.
+    add(std::is_same_v<T, std::int8_t> ? "uint8" : primitive_name<T>());
     return {};
   }
 
@@ -152,8 +153,6 @@ private:
     result_.has_hidden_types |= hides_types;
     if constexpr (std::is_same_v<T, bool>)
       add("bool");
-    else if constexpr (std::is_same_v<T, char>) // Its sign depends on the platform.
-      add("uint8");
     else if constexpr (requires { visit_standard(&field, std::type_identity<T>{}); })
       visit_standard(&field, std::type_identity<T>{});
     else if constexpr (caf::detail::has_serialize<T>::value && !std::is_empty_v<T>)

@@ -13,6 +13,7 @@
 #include <caf/deserializer.hpp>
 #include <caf/detail/type_traits.hpp>
 #include <caf/error.hpp>
+#include <caf/fwd.hpp>
 #include <caf/serializer.hpp>
 
 namespace caf_gossip {
@@ -27,6 +28,11 @@ template <class T>
 concept has_inspect = requires(caf::serializer& sink, T& value) {
   { inspect(sink, value) } -> std::convertible_to<caf::error>;
 };
+
+/// CAF's `inspect` for its optional and its variant claims to take any element.
+template <class T>
+concept has_own_inspect =
+    !is_instance_of<T, caf::optional> && !is_instance_of<T, caf::variant> && has_inspect<T>;
 
 /// CAF loads it by clearing it and inserting the elements.
 template <class T>
@@ -43,7 +49,7 @@ struct serializable_trait
     : std::bool_constant<std::is_arithmetic_v<T> || std::is_enum_v<T> || std::is_empty_v<T>> {};
 
 template <class T>
-concept serializable = serializable_trait<std::remove_const_t<T>>::value || has_inspect<
+concept serializable = serializable_trait<std::remove_const_t<T>>::value || has_own_inspect<
     std::remove_const_t<T>> || caf::detail::has_serialize<std::remove_const_t<T>>::value;
 
 /// CAF constructs an element before it loads it.
@@ -58,6 +64,13 @@ struct serializable_trait<Container<Arguments...>>
 
 template <class T>
 struct serializable_trait<std::optional<T>> : std::bool_constant<serializable_element<T>> {};
+
+template <class T>
+struct serializable_trait<caf::optional<T>> : std::bool_constant<serializable_element<T>> {};
+
+template <class... Alternatives>
+struct serializable_trait<caf::variant<Alternatives...>>
+    : std::bool_constant<(serializable_element<Alternatives> && ...)> {};
 
 template <class T, std::size_t Size>
 struct serializable_trait<std::array<T, Size>> : std::bool_constant<serializable<T>> {};

@@ -17,6 +17,11 @@
 
 namespace caf_gossip {
 
+/// Specialize it as true for a state whose `inspect` takes only `caf::serializer` and
+/// `caf::deserializer`, or cannot save default-constructed elements. That state has no fingerprint.
+template <class State>
+inline constexpr bool is_opaque_state = false;
+
 struct state_class {
   const std::type_info* type = nullptr;
   type_structure (*describe)() = nullptr;
@@ -49,8 +54,22 @@ std::shared_ptr<void> construct_state() {
 }
 
 template <class State>
+concept takes_any_inspector =
+    !is_opaque_state<State> && !requires(caf::deserializer & source, State& state) {
+  inspect({source}, state);
+};
+
+template <class State>
+type_structure describe_state() {
+  if constexpr (is_opaque_state<State>)
+    return {};
+  else
+    return structure_of<State>();
+}
+
+template <class State>
 caf::error read_bit_vectors(caf::deserializer& source, void* address) {
-  if constexpr (requires(State & state) { inspect({source}, state); }) {
+  if constexpr (!takes_any_inspector<State>) {
     return inspect_state<State>(source, address);
   } else {
     bit_vector_reader reader{source};
@@ -60,7 +79,7 @@ caf::error read_bit_vectors(caf::deserializer& source, void* address) {
 
 template <class State>
 inline constexpr state_class class_of_state{&typeid(State),
-                                            structure_of<State>,
+                                            describe_state<State>,
                                             construct_state<State>,
                                             inspect_state<State, caf::serializer>,
                                             inspect_state<State, caf::deserializer>,

@@ -132,6 +132,9 @@ BOOST_AUTO_TEST_CASE(chooses_among_the_upgrades_of_one_version_by_fingerprint) {
   options.upgrades.push_back(upgrade(0, 1, [](float) { return cents{250}; }));
   BOOST_TEST(loaded<wallet>(saved(2.5F), options).value().first == 250);
   BOOST_TEST(loaded<wallet>(saved(euros{1}), options).value().first == 100);
+  BOOST_TEST(fails_with(loaded<wallet>({{}, saved(2.5F).bytes}, options), "fit 2 of the upgrades"));
+  options.upgrades.push_back(upgrade(0, 1, [](double) { return cents{7}; }));
+  BOOST_TEST(loaded<wallet>({{}, saved(2.5).bytes}, options).value().first == 7);
 }
 
 BOOST_AUTO_TEST_CASE(refuses_a_state_that_nothing_fits_and_names_both_versions) {
@@ -182,6 +185,20 @@ BOOST_AUTO_TEST_CASE(downgrades_an_unordered_container) {
                            .downgrade = downgrade(1, 0, copy)})
                  .type.version
              == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(sees_a_lost_value_beside_an_unordered_container) {
+  using table = std::unordered_map<int, int>;
+  using limited = std::pair<table, int>;
+  const entity_options options{
+      .state_version = 1,
+      .upgrades = {upgrade(0, 1,
+                           [](const table& old) {
+                             return limited{old, 1};
+                           })},
+      .downgrade = downgrade(1, 0, [](const limited& state) { return state.first; })};
+  BOOST_TEST(saved(limited{{{1, 2}, {3, 4}}, 1}, options).type.version == 0U);
+  BOOST_TEST(saved(limited{{{1, 2}, {3, 4}}, 256}, options).type.version == 1U);
 }
 
 BOOST_AUTO_TEST_CASE(refuses_conversions_that_do_not_fit_together) {
