@@ -1,6 +1,8 @@
 /// What a region tells the actor of an activation. These messages never leave the process.
 #pragma once
 
+#include <string>
+
 #include <caf/allowed_unsafe_message_type.hpp>
 
 #include "caf_gossip/entities/entity_action.hpp"
@@ -18,7 +20,13 @@ struct passivation_signal {
   passivation_mode mode = passivation_mode::drain;
 };
 
+/// Stands in for the entity id in a message that has come through a subscription.
+struct publication_mark {
+  std::string topic;
+};
+
 } // namespace caf_gossip
 
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::publication_mark)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::wakeup_signal)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::passivation_signal)

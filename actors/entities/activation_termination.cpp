@@ -1,4 +1,5 @@
 // How an `entity_activation` is passivated, and what remains of it.
+#include <algorithm>
 #include <cassert>
 #include <iterator>
 #include <memory>
@@ -197,6 +198,26 @@ void entity_activation::ended(entity_body& body, const caf::error& reason) {
   close(drain_mailbox(self), failure_ ? failure_->text : text, self.context());
 }
 
+bool entity_activation::is_unsubscribed(const entity_message& message) const {
+  const auto* topic = static_cast<const entity_envelope&>(*message.payload).topic();
+  return topic != nullptr && std::ranges::find(header_.topics, *topic) == header_.topics.end();
+}
+
+/// A publication that was under way must not bring a deleted entity back.
+bool entity_activation::close_if_unsubscribed(const entity_message& message,
+                                              caf::execution_unit* ctx) {
+  if (static_cast<const entity_envelope&>(*message.payload).topic() == nullptr)
+    return false;
+  const auto record = decode_record(snapshot_.bytes);
+  if (record)
+    header_ = *record;
+  if (!record || !is_unsubscribed(message))
+    return false;
+  has_quit_ = true;
+  close_without_actor(ctx);
+  return true;
+}
+
 void entity_activation::close_without_actor(caf::execution_unit* ctx) {
   has_read_ = true; // A successor can take the messages that come meanwhile.
   close({}, {}, ctx);
@@ -226,6 +247,8 @@ void entity_activation::close(std::vector<entity_message> unread, const std::str
 entity_activation::unread_messages entity_activation::take_unread() {
   const std::lock_guard guard{mutex_};
   assert(is_closed_);
+  if (has_quit_)
+    std::erase_if(unread_.messages, [this](const auto& unread) { return is_unsubscribed(unread); });
   return std::exchange(unread_, {});
 }
 

@@ -91,8 +91,10 @@ public:
                caf::execution_unit* ctx);
   void passivate(const caf::strong_actor_ptr& actor, const entity_action::passivate& action,
                  caf::execution_unit* ctx);
-  /// These three terminate an activation that has no actor.
+  /// These four terminate an activation that has no actor.
   void execute_without_actor(entity_message command, caf::execution_unit* ctx);
+  /// Returns false, and does nothing, unless the entity has no subscription for this publication.
+  bool close_if_unsubscribed(const entity_message& message, caf::execution_unit* ctx);
   void close_without_actor(caf::execution_unit* ctx);
   void failed_to_spawn(const std::string& exception, caf::execution_unit* ctx);
   [[nodiscard]] unread_messages take_unread();
@@ -135,6 +137,7 @@ private:
   /// Returns true if the state cannot be serialized and the activation stays instead.
   bool refuses_passivation(entity_body& body);
   [[nodiscard]] expected<typed_bytes> last_state(entity_body& body, const caf::message& response);
+  [[nodiscard]] bool is_unsubscribed(const entity_message& message) const;
   void stop(entity_body& body, passivation_mode mode);
   [[nodiscard]] std::vector<entity_message> drain_mailbox(caf::scheduled_actor& self);
   void close(std::vector<entity_message> unread, const std::string& reason,
@@ -147,7 +150,7 @@ private:
   std::atomic<bool> is_draining_ = false;
   std::atomic<bool> leaves_messages_unread_ = false;
   std::atomic<bool> is_forgotten_ = false;
-  /// It was deleted, so no message to it is missed.
+  /// It was deleted or has never run, so no message to it is missed, and `header_` is final.
   std::atomic<bool> has_quit_ = false;
 
   // -- only for the actor -------------------------------------------------------------------------

@@ -14,6 +14,7 @@
 #include <caf/type_erased_tuple.hpp>
 #include <caf/type_nr.hpp>
 
+#include "actors/entities/activation_signals.hpp"
 #include "actors/entities/entity_messages.hpp"
 #include "actors/passed_message.hpp"
 #include "actors/type_ids.hpp"
@@ -53,6 +54,11 @@ public:
 
   [[nodiscard]] bool is_command() const override {
     return values_.size() == 2 && values_.match_element<entity_command>(1);
+  }
+  /// Returns nullptr unless it has come through a subscription on this host.
+  [[nodiscard]] const std::string* topic() const {
+    return values_.match_element<publication_mark>(0) ? &values_.get_as<publication_mark>(0).topic
+                                                      : nullptr;
   }
   [[nodiscard]] bool is_request() const override { return sender && mid.is_request(); }
 

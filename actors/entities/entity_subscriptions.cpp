@@ -21,6 +21,7 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
+#include "actors/entities/activation_signals.hpp"
 #include "actors/entities/shard_region.hpp"
 #include "actors/links/byte_count.hpp"
 #include "actors/messages.hpp"
@@ -54,9 +55,9 @@ using shared_element = std::shared_ptr<caf::mailbox_element>;
 using unread_bytes = std::map<std::string, std::shared_ptr<byte_count>>;
 
 /// Copies the values, because a handler may change a concatenated message in place.
-caf::message with_id_placeholder(const caf::message& content) {
+caf::message with_publication_mark(const std::string& topic, const caf::message& content) {
   caf::detail::dynamic_message_data::elements values;
-  values.push_back(caf::make_type_erased_value<bool>(false));
+  values.push_back(caf::make_type_erased_value<publication_mark>(publication_mark{topic}));
   for (std::size_t at = 0; at < content.size(); ++at)
     values.push_back(content.copy(at));
   return caf::message{caf::detail::message_data::cow_ptr{
@@ -86,7 +87,7 @@ public:
     }
     auto& content = addressed_[publication.content.cvals().get()];
     if (content.empty())
-      content = with_id_placeholder(publication.content);
+      content = with_publication_mark(topic_, publication.content);
     region_.send(key,
                  caf::mailbox_element_ptr{new counted_message(
                      publication.sender, caf::make_message_id(), content, false, {unread, bytes_})},

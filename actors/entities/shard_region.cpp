@@ -514,10 +514,13 @@ const shard_region::hosted_entity& shard_region::start(activation_index index,
 }
 
 void shard_region::run(entity_action::deliver& action, const action_context& context) {
-  if (auto& entity = entities_[action.index];
-      !entity.is_started && action.message.payload->is_command()) {
-    entity.is_started = true;
-    return entity.activation->execute_without_actor(std::move(action.message), context.unit);
+  if (auto& unstarted = entities_[action.index]; !unstarted.is_started) {
+    unstarted.is_started = true;
+    if (action.message.payload->is_command())
+      return unstarted.activation->execute_without_actor(std::move(action.message), context.unit);
+    if (unstarted.activation->close_if_unsubscribed(action.message, context.unit))
+      return;
+    unstarted.is_started = false;
   }
   const auto& entity = start(action.index, context.unit);
   entity.activation->deliver(entity.actor, std::move(action.message), context.unit);

@@ -277,6 +277,17 @@ BOOST_AUTO_TEST_CASE(end_on_request_and_with_the_entity) {
   BOOST_TEST(nodes[0]->owner().directory()->index().find("caf.topic/news")->empty());
 }
 
+BOOST_AUTO_TEST_CASE(do_not_bring_a_deleted_entity_back_with_messages_under_way) {
+  start({1}, 1);
+  const auto listeners = facade(1).entities<std::string>("listener").value();
+  for (int number = 1; number <= 5; ++number)
+    facade(1).topic("news")->publish(number);
+  caf::anon_send(listeners, "0", caf::delete_atom::value); // It overtakes them.
+  world.advance(2s);
+  BOOST_TEST(got.empty());
+  BOOST_TEST(facade(1).entities_of("listener").value().at(0).running == 0U);
+}
+
 BOOST_AUTO_TEST_CASE(work_from_the_factory_of_a_typed_entity) {
   const auto all = facade(1).entities<std::string>("typed", make_typed_listener, {.idle = 100ms});
   world.advance(1s);
