@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 
+#include <caf/deserializer.hpp>
 #include <caf/serializer.hpp>
 
 #include "caf_gossip/base/text/thrown.hpp"
@@ -17,14 +18,22 @@ namespace caf_gossip {
 
 namespace {
 
-/// Writes the names of the types that it is given, instead of their values.
-class type_tracer final : public for_each_value<caf::serializer, type_tracer> {
+/// Notes the names of the types that it is given. As a deserializer it gives the first few lists
+/// one element each, and leaves all values as they are.
+template <class Inspector>
+class type_tracer final : public for_each_value<Inspector, type_tracer<Inspector>> {
 public:
-  using for_each_value::for_each_value;
+  using for_each_value<Inspector, type_tracer>::for_each_value;
 
   caf::error begin_object(std::uint16_t&, std::string&) override { return add("object"); }
   caf::error end_object() override { return {}; }
-  caf::error begin_sequence(std::size_t&) override { return add("list"); }
+  caf::error begin_sequence(std::size_t& size) override {
+    constexpr std::size_t filled_max = 16; // A type may be recursive.
+    if constexpr (Inspector::writes_state)
+      size = lists < filled_max ? 1 : 0;
+    ++lists;
+    return add("list");
+  }
   caf::error end_sequence() override { return {}; }
   caf::error apply_raw(std::size_t, void*) override { return add("bytes"); }
 
@@ -34,6 +43,7 @@ public:
   }
 
   std::string names;
+  std::size_t lists = 0;
 
 private:
   caf::error add(const std::string& name) {
@@ -46,10 +56,15 @@ private:
 
 } // namespace
 
-std::string describe_key_type(const std::function<caf::error(caf::serializer&)>& write) {
-  type_tracer tracer;
-  (void)thrown_by([&] { (void)write(tracer); }); // Every host gets equally far.
-  return tracer.names.empty() ? "empty" : tracer.names;
+std::string describe_key_type(const std::function<caf::error(caf::serializer&)>& write,
+                              const std::function<caf::error(caf::deserializer&)>& read) {
+  type_tracer<caf::serializer> writer;
+  (void)thrown_by([&] { (void)write(writer); }); // Every host gets equally far.
+  if (writer.lists == 0)
+    return writer.names.empty() ? "empty" : writer.names;
+  type_tracer<caf::deserializer> reader; // An empty list does not show the type of its elements.
+  (void)thrown_by([&] { (void)read(reader); });
+  return writer.names + " (" + reader.names + ")";
 }
 
 bool is_key_affected(const entity_states_lost& event, const byte_buffer& key) {

@@ -133,13 +133,17 @@ struct entity_kind_type {
 };
 
 [[nodiscard]] std::string
-describe_key_type(const std::function<caf::error(caf::serializer&)>& write);
+describe_key_type(const std::function<caf::error(caf::serializer&)>& write,
+ const std::function<caf::error(caf::deserializer&)>& read);
 
 template <class Key>
 [[nodiscard]] std::string key_type_of() {
   return describe_key_type([](caf::serializer& sink) {
     Key key{};
     return sink(key);
+  }, [](caf::deserializer& source) {
+    Key key{};
+    return source(key);
   });
 }
 

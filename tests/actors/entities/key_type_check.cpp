@@ -3,8 +3,10 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include <boost/test/unit_test.hpp>
 
@@ -86,6 +88,11 @@ BOOST_AUTO_TEST_CASE(parses_the_stored_keys_if_no_key_type_is_recorded) {
   BOOST_TEST(!store->key_type);
   BOOST_TEST(nodes[1]->ask<int>(host<int>(1), 7, 1).value() == 6);
   BOOST_CHECK(store->key_type == "int32");
+}
+
+BOOST_AUTO_TEST_CASE(tells_containers_apart_by_their_elements) {
+  BOOST_TEST(key_type_of<std::vector<std::int32_t>>() == "list (list+int32)");
+  BOOST_TEST(key_type_of<std::vector<std::int64_t>>() == "list (list+int64)");
 }
 
 BOOST_AUTO_TEST_CASE(parses_a_limited_number_of_keys) {
