@@ -134,17 +134,19 @@ struct entity_kind_type {
 
 [[nodiscard]] std::string
 describe_key_type(const std::function<caf::error(caf::serializer&)>& write,
- const std::function<caf::error(caf::deserializer&)>& read);
+                  const std::function<caf::error(caf::deserializer&)>& read);
 
 template <class Key>
 [[nodiscard]] std::string key_type_of() {
-  return describe_key_type([](caf::serializer& sink) {
-    Key key{};
-    return sink(key);
-  }, [](caf::deserializer& source) {
-    Key key{};
-    return source(key);
-  });
+  return describe_key_type(
+      [](caf::serializer& sink) {
+        Key key{};
+        return sink(key);
+      },
+      [](caf::deserializer& source) {
+        Key key{};
+        return source(key);
+      });
 }
 
 template <class Key>
