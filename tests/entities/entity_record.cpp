@@ -29,9 +29,9 @@ std::string to_hex(const std::string& bytes) {
 
 } // namespace
 
-BOOST_AUTO_TEST_SUITE(entity_records)
+BOOST_AUTO_TEST_SUITE(entity_record)
 
-BOOST_AUTO_TEST_CASE(have_a_fixed_format) {
+BOOST_AUTO_TEST_CASE(has_a_fixed_format) {
   const record_header full{{2, 7}, true, {{"r", noon, 5, "m"}}, {"t"}};
   const std::string plain_bytes = "ffffffff7fc6677209000000b8a01cb20007000000000000006162";
   const std::string full_bytes =
@@ -46,7 +46,7 @@ BOOST_AUTO_TEST_CASE(have_a_fixed_format) {
   BOOST_TEST(record.state == "ab");
 }
 
-BOOST_AUTO_TEST_CASE(read_a_bare_state_as_version_0_even_if_it_begins_like_a_header) {
+BOOST_AUTO_TEST_CASE(reads_a_bare_state_as_version_0_even_if_it_begins_like_a_header) {
   auto bytes = encode_record({{3, 7}}, "ab");
   bytes[bytes.size() - 4] ^= 1;
   for (const auto& bare : {std::string{"ab"}, std::string(100, '\xff'), bytes}) {
@@ -55,14 +55,14 @@ BOOST_AUTO_TEST_CASE(read_a_bare_state_as_version_0_even_if_it_begins_like_a_hea
   }
 }
 
-BOOST_AUTO_TEST_CASE(keep_a_state_that_is_itself_a_record) {
+BOOST_AUTO_TEST_CASE(keeps_a_state_that_is_itself_a_record) {
   const auto inner = encode_record({{3, 7}}, "ab");
   const auto bytes = encode_record({}, inner);
   BOOST_TEST(decode_record(bytes).value().state == inner);
   BOOST_TEST(plain_header_size(bytes) == 0U);
 }
 
-BOOST_AUTO_TEST_CASE(can_lose_their_header_only_if_it_is_plain) {
+BOOST_AUTO_TEST_CASE(can_lose_its_header_only_if_that_is_plain) {
   const auto plain = encode_record({{0, 7}}, "ab");
   BOOST_TEST(plain.substr(plain_header_size(plain)) == "ab");
   for (const auto& header :
@@ -72,7 +72,7 @@ BOOST_AUTO_TEST_CASE(can_lose_their_header_only_if_it_is_plain) {
   BOOST_TEST(encode_record({{0, 7}}, "").empty());
 }
 
-BOOST_AUTO_TEST_CASE(tell_when_they_need_a_wakeup) {
+BOOST_AUTO_TEST_CASE(tells_when_it_needs_a_wakeup) {
   record_header header{{}, false, {{"late", noon + 5}, {"early", noon}}};
   BOOST_TEST(wake_times_of(encode_record(header, "ab")).stored() == noon);
   header.topics = {"t"};
@@ -83,7 +83,7 @@ BOOST_AUTO_TEST_CASE(tell_when_they_need_a_wakeup) {
   BOOST_TEST(wake_times_of(encode_record({{1, 7}}, "ab")).stored() == no_wake);
 }
 
-BOOST_AUTO_TEST_CASE(have_limits_for_reminders) {
+BOOST_AUTO_TEST_CASE(has_limits_for_reminders) {
   record_header header;
   const auto code = [&](const reminder_entry& reminder) {
     const auto result = put_reminder(header, reminder);
@@ -101,14 +101,14 @@ BOOST_AUTO_TEST_CASE(have_limits_for_reminders) {
   BOOST_TEST(find_reminder(header, "7")->due == first_reminder_time);
 }
 
-BOOST_AUTO_TEST_CASE(fire_missed_periods_once_and_keep_their_phase) {
+BOOST_AUTO_TEST_CASE(fires_missed_periods_once_and_keeps_their_phase) {
   record_header header{{}, false, {{"r", noon, 1000}}};
   BOOST_TEST(due_reminder(header, noon - 1, 0) == nullptr);
   advance_reminder(header, "r", noon + 5300);
   BOOST_TEST(header.reminders.at(0).due == noon + 6000);
 }
 
-BOOST_AUTO_TEST_CASE(offer_another_due_reminder_with_each_attempt) {
+BOOST_AUTO_TEST_CASE(offers_another_due_reminder_with_each_attempt) {
   const record_header header{{}, false, {{"b", noon + 1}, {"a", noon}, {"later", noon + 9000}}};
   std::string names;
   for (unsigned attempt = 0; attempt < 3; ++attempt)

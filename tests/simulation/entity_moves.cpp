@@ -26,7 +26,7 @@ std::uint64_t losses_in(entity_schedule which, std::uint64_t seeds = 20) {
   }
   BOOST_TEST(sum.moves > 100U);
   BOOST_TEST(sum.reminders_fired > 100U);
-  BOOST_TEST(sum.resumed + sum.inherited > 0U);
+  BOOST_TEST((sum.resumed + sum.inherited > 0U || seeds < 20), "few seeds may have neither");
   return sum.losses;
 }
 

@@ -406,7 +406,7 @@ BOOST_AUTO_TEST_CASE(migrate_only_after_their_long_unread_messages) {
 }
 
 BOOST_AUTO_TEST_CASE(log_a_call_that_outlasts_the_handoff_timeout) {
-  auto service = slow_service(1h);
+  auto service = slow_service(30s);
   host(0, {.handoff_timeout = 10s});
   const auto events = nodes[0]->subscribed();
   for (int id = 0; id < 30; ++id) {
@@ -419,6 +419,7 @@ BOOST_AUTO_TEST_CASE(log_a_call_that_outlasts_the_handoff_timeout) {
   for (int id = 0; id < 30; ++id)
     if (facade(0).owner("device", std::to_string(id)) == facade(1).self().id)
       BOOST_TEST(log_of(0, std::to_string(id)) == "1");
+  world.advance(20s); // The others get their responses.
   kill(world, service);
 }
 
