@@ -284,6 +284,10 @@ expected<void> entity_activation::set_subscribed(const std::string& topic, bool 
 void entity_activation::finish_turn(entity_body& body) {
   auto& self = body.as_actor();
   if (!failure_ && !self.alive() && !self.fail_state()) {
+    if (has_pending_barrier())
+      region_->report_missed(key_, 1,
+                             "quit() has dropped a continuation of when_durable; call quit() in "
+                             "that continuation");
     delete_record(); // `quit()` deletes the entity.
   } else if (const auto taken = failure_ ? tl::unexpected<error>{*failure_} : take_snapshot(body);
              !taken) {
@@ -291,6 +295,13 @@ void entity_activation::finish_turn(entity_body& body) {
     return self.quit(to_caf(taken.error())); // `ended` fails the responses of this turn.
   }
   commit_turn(self.context());
+}
+
+bool entity_activation::has_pending_barrier() {
+  const std::lock_guard guard{mutex_};
+  return std::ranges::any_of(responses_, [](const entity_response& response) {
+    return response.is_barrier && static_cast<held_response&>(*response.payload).is_continuation();
+  });
 }
 
 expected<void> entity_activation::take_snapshot(entity_body& body) {

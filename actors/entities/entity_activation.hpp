@@ -46,6 +46,8 @@ public:
         : source_(std::move(source)), element_(std::move(element)) {}
 
     void complete(const std::optional<error>& failure, caf::execution_unit* ctx);
+    /// The other barriers are the responses to deletions.
+    [[nodiscard]] bool is_continuation() const { return element_ && element_->content().empty(); }
     /// The turn that produced it has failed.
     void abort(const std::string& reason, caf::execution_unit* ctx);
 
@@ -112,6 +114,8 @@ private:
   caf::invoke_message_result handle(entity_body& body, caf::mailbox_element& element);
   /// Serializes the state if that is due, and passes it on with the responses of this turn.
   void finish_turn(entity_body& body);
+  /// Has the present turn called `when_durable`?
+  [[nodiscard]] bool has_pending_barrier();
   [[nodiscard]] expected<void> take_snapshot(entity_body& body);
   /// The same for a record that is known.
   void commit_turn(caf::execution_unit* ctx);

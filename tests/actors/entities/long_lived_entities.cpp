@@ -349,6 +349,18 @@ BOOST_AUTO_TEST_CASE(log_a_timer_that_outlives_its_activation) {
   BOOST_TEST(facade(0).entities_of("device").value().at(0).dropped == 1U);
 }
 
+BOOST_AUTO_TEST_CASE(log_a_continuation_that_they_drop_by_quitting) {
+  host(0);
+  const auto events = nodes[0]->subscribed();
+  caf::anon_send(devices[0], "anna", caf::delete_atom::value);
+  world.advance(2s);
+  BOOST_TEST(!has_logged(events, "when_durable"));
+  seen->in_factory = [](caf::event_based_actor* self) { when_durable(self).then([] {}); };
+  caf::anon_send(devices[0], "anna", caf::delete_atom::value);
+  world.advance(1s);
+  BOOST_TEST(has_logged(events, "quit() has dropped a continuation of when_durable"));
+}
+
 BOOST_AUTO_TEST_CASE(survive_the_unwanted_result_of_a_one_way_message) {
   host(0);
   auto sender = spawn_role(nodes[0]->sys(), [this](caf::event_based_actor* self) {
