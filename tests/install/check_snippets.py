@@ -32,7 +32,7 @@ def blocks(page, language):
 def programs(page):
     found = []
     for text in blocks(page, "cpp"):
-        if "int main(" in text:
+        if "int main(" in text or "CAF_MAIN(" in text:
             found.append(text)
         elif found:
             found[-1] += text
