@@ -25,6 +25,8 @@ void shard_placement::send_grants(peer& to) {
   if (to.pending_claims.empty() || !view_.may_run
       || !std::ranges::includes(to.known_members, view_.hashes))
     return;
+  // If an owner crashes, its successor must know the replicas, which may have only just joined.
+  const bool may_confirm = config_.replicas == 0 || to.known_members.size() == view_.hashes.size();
   const auto is_window_full = [&] { return to.granted_bytes >= window_batches * batch_bytes; };
   const bool was_window_full = is_window_full();
   shard_grant grant;
@@ -40,7 +42,8 @@ void shard_placement::send_grants(peer& to) {
     const auto newest = shards_[shard].newest;
     const bool is_unused = shards_[shard].is_newest_unused;
     if (phases_.unfencing[shard]
-        || (is_from_owner ? !confirm_owner(to, claim) : !release_to(to, shard) || is_window_full()))
+        || (is_from_owner ? !may_confirm || !confirm_owner(to, claim)
+                          : !release_to(to, shard) || is_window_full()))
       return false;
     // A large shard travels alone, because its message may be refused.
     if (!is_from_owner && byte_size(content(shard).states) >= batch_bytes)

@@ -208,6 +208,24 @@ BOOST_AUTO_TEST_CASE(answers_when_a_lost_change_was_repeated) {
   BOOST_TEST(response == "1");
 }
 
+BOOST_AUTO_TEST_CASE(keeps_its_replica_until_it_knows_the_member_that_replaces_it) {
+  cfg.replicas = 1;
+  show("ab");
+  std::vector<std::string> keys;
+  for (int id = 0; id < 40; ++id)
+    send('a', keys.emplace_back(std::to_string(id)), "1");
+  show("ac", "abc",
+       "abc"); // Member c has joined through a, which crashes before b has heard of it.
+  cores.erase('a');
+  is_lost = [](const shard_message&) { return true; };
+  show("b", "b", "b");
+  for (const auto& key : keys) {
+    send('b', key, "2");
+    BOOST_TEST(response == "12", key);
+  }
+  BOOST_TEST(losses.empty());
+}
+
 BOOST_AUTO_TEST_CASE(never_calls_a_change_safe_that_no_copy_has) {
   cfg.replicas = 1;
   cfg.buffered_max = 2;
