@@ -41,10 +41,15 @@ expected<std::string> encode_reminder_message(caf::actor_system& sys, const caf:
       return fail(errc::invalid_argument,
                   "the type " + in_quotes(caf::detail::pretty_type_name(*type.second))
                       + " is not registered; call add_message_type for it on every host");
-    auto bytes = save_state([&](caf::serializer& sink) { return message.save(index, sink); });
+    const auto write = [&](caf::serializer& sink) { return message.save(index, sink); };
+    auto bytes = save_state(write);
     if (!bytes)
       return fail(errc::invalid_argument,
                   "its message is stored like a state, and " + bytes.error().text);
+    if (holds_message(sys, write))
+      return fail(errc::invalid_argument,
+                  "its message holds a caf::message, or a caf::error with a context, which cannot "
+                  "be stored; pass its values or its text instead");
     values.emplace_back(name, registered_fingerprint(sys, name), std::move(*bytes));
   }
   return save_state([&](caf::serializer& sink) { return sink(values); });

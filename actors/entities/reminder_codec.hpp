@@ -12,7 +12,7 @@
 
 namespace caf_gossip {
 
-/// Errors: invalid_argument, for an unregistered type or an actor handle.
+/// Errors: invalid_argument, for an unregistered type, an actor handle or a nested message.
 [[nodiscard]] expected<std::string> encode_reminder_message(caf::actor_system& sys,
                                                             const caf::message& message);
 

@@ -51,17 +51,20 @@ private:
   bool has_found_ = false;
 };
 
-bool holds_message(caf::actor_system& sys, const state_schema& schema, void* state) {
+bool may_hold_message(const state_schema& schema) {
   const auto& structure = schema.structure();
-  if (!structure.has_handles && !structure.has_hidden_types && structure.fingerprint != 0)
-    return false;
-  caf::scoped_execution_unit unit{&sys};
-  message_finder finder{&unit};
-  (void)thrown_by([&] { (void)schema.write(finder, state); });
-  return finder.has_found();
+  return structure.has_handles || structure.has_hidden_types || structure.fingerprint == 0;
 }
 
 } // namespace
+
+bool holds_message(caf::actor_system& sys,
+                   const std::function<caf::error(caf::serializer&)>& write) {
+  caf::scoped_execution_unit unit{&sys};
+  message_finder finder{&unit};
+  (void)thrown_by([&] { (void)write(finder); });
+  return finder.has_found();
+}
 
 expected<std::string> save_state(const std::function<caf::error(caf::serializer&)>& write,
                                  list_counts* lists) {
@@ -107,7 +110,10 @@ expected<void> load_state(const std::function<caf::error(caf::deserializer&)>& r
 expected<typed_bytes> save_entity_state(entity_body& body, const entity_kind_type& type) {
   assert(type.schema);
   auto saved = type.schema->save(body.state_address());
-  if (saved && holds_message(body.as_actor().system(), *type.schema, body.state_address()))
+  const auto write = [&](caf::serializer& sink) {
+    return type.schema->write(sink, body.state_address());
+  };
+  if (saved && may_hold_message(*type.schema) && holds_message(body.as_actor().system(), write))
     return fail(errc::invalid_argument,
                 "the state cannot be serialized, because it holds a caf::message, or a caf::error "
                 "with a context; keep its values or its text instead");

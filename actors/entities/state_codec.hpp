@@ -31,6 +31,10 @@ struct typed_bytes {
 [[nodiscard]] expected<std::string>
 save_state(const std::function<caf::error(caf::serializer&)>& write, list_counts* lists = nullptr);
 
+/// Whether `write` writes a `caf::message` or an error's context, which `save_state` would omit.
+[[nodiscard]] bool holds_message(caf::actor_system& sys,
+                                 const std::function<caf::error(caf::serializer&)>& write);
+
 /// For a deeply nested state, `read` is called a second time, on a thread with a larger stack.
 /// Errors: invalid_argument, unless the bytes are exactly one state.
 [[nodiscard]] expected<void> load_state(const std::function<caf::error(caf::deserializer&)>& read,

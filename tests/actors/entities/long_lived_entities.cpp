@@ -11,6 +11,7 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/send.hpp>
 
+#include "actors/entities/reminder_codec.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "tests/actors/started_nodes.hpp"
@@ -75,6 +76,8 @@ caf::behavior device_behavior(caf::stateful_actor<device>* self, observations& s
           set_reminder(self, "r", 1s, caf::actor{self});
         else if (kind == "type")
           set_reminder(self, "r", 1s, unregistered{});
+        else if (kind == "context")
+          set_reminder(self, "r", 1s, 1, caf::make_error(caf::sec::runtime_error, "cause"));
         else if (kind == "unhandled")
           set_reminder(self, "r", 1s, 0.5);
         else
@@ -291,8 +294,19 @@ BOOST_AUTO_TEST_CASE(fail_and_roll_back_a_message_whose_reminder_cannot_be_set) 
   host(0);
   BOOST_TEST(mentions(ask(0, "anna", caf::put_atom::value, "handle").text(), "actor handle"));
   BOOST_TEST(mentions(ask(0, "anna", caf::put_atom::value, "type").text(), "add_message_type"));
+  BOOST_TEST(mentions(ask(0, "anna", caf::put_atom::value, "context").text(), "with a context"));
   BOOST_TEST(mentions(ask(0, "anna", caf::put_atom::value, 0).text(), "period must be 1ms"));
   BOOST_TEST(log_of(0, "anna").empty());
+}
+
+BOOST_AUTO_TEST_CASE(store_the_message_of_a_reminder_in_a_fixed_format) {
+  using namespace std::string_literals;
+  const auto no_fingerprint = std::string(8, '\0');
+  const auto stored =
+      "\2\4@i32"s + no_fingerprint + "\4\0\0\0\7\4@str"s + no_fingerprint + "\3\2ok";
+  auto& sys = nodes[0]->sys();
+  BOOST_TEST(encode_reminder_message(sys, caf::make_message(7, "ok")).value() == stored);
+  BOOST_TEST(to_string(decode_reminder_message(sys, stored).value()) == R"((7, "ok"))");
 }
 
 BOOST_AUTO_TEST_CASE(get_no_reminders_from_a_store_that_cannot_find_them) {
