@@ -19,7 +19,7 @@ namespace caf_gossip {
 namespace {
 
 /// Notes the names of the types that it is given. As a deserializer it gives the first few lists
-/// one element each, and leaves all values as they are.
+/// one element each, and zero for every value, because `inspect` may branch on what it has read.
 template <class Inspector>
 class type_tracer final : public for_each_value<Inspector, type_tracer<Inspector>> {
 public:
@@ -35,10 +35,16 @@ public:
     return add("list");
   }
   caf::error end_sequence() override { return {}; }
-  caf::error apply_raw(std::size_t, void*) override { return add("bytes"); }
+  caf::error apply_raw(std::size_t size, void* bytes) override {
+    if constexpr (Inspector::writes_state)
+      std::fill_n(static_cast<char*>(bytes), size, '\0');
+    return add("bytes");
+  }
 
   template <class T>
-  caf::error pass_on(T&) {
+  caf::error pass_on([[maybe_unused]] T& value) {
+    if constexpr (Inspector::writes_state)
+      value = T{};
     return add(primitive_name<T>());
   }
 

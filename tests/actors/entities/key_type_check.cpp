@@ -95,6 +95,20 @@ BOOST_AUTO_TEST_CASE(tells_containers_apart_by_their_elements) {
   BOOST_TEST(key_type_of<std::vector<std::int64_t>>() == "list (list+int64)");
 }
 
+BOOST_AUTO_TEST_CASE(does_not_depend_on_the_variables_that_a_key_is_read_into) {
+  const auto describe = [](bool is_flag_set, char marker) {
+    std::vector<std::int32_t> parts;
+    return describe_key_type([&](caf::serializer& sink) { return sink(parts); },
+                             [&](caf::deserializer& source) {
+                               (void)source(is_flag_set);
+                               (void)source.apply_raw(1, &marker);
+                               return is_flag_set || marker != 0 ? source(parts) : caf::error{};
+                             });
+  };
+  BOOST_TEST(describe(true, 0) == describe(false, 0));
+  BOOST_TEST(describe(false, 1) == describe(false, 0));
+}
+
 BOOST_AUTO_TEST_CASE(parses_a_limited_number_of_keys) {
   const host_key_type numbers{"tally", "digits", [](const std::string& key) { return key != "x"; }};
   store->rows["x"] = {"state", 1};
