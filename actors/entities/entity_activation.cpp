@@ -273,7 +273,7 @@ expected<void> entity_activation::set_subscribed(const std::string& topic, bool 
     return {};
   if (!is_subscribed)
     std::erase(edit_header().topics, topic);
-  else if (auto admitted = region_->admit_subscription(header_.topics.size() + 1); !admitted)
+  else if (auto admitted = region_->admit_subscription(topic, header_.topics.size() + 1); !admitted)
     return admitted;
   else
     edit_header().topics.push_back(topic);

@@ -143,7 +143,7 @@ public:
         region_(std::move(region)),
         registry_(module.topics()),
         directory_(module.directory()),
-        role_("entities/" + region_->name()) {}
+        role_(entity_relay_role(region_->name())) {}
 
   caf::behavior make_behavior() override {
     return {[](const directory_call& job) { job.what(); }, [this](caf::tick_atom) { poll(); }};
@@ -348,7 +348,6 @@ private:
   std::shared_ptr<shard_region> region_;
   const std::shared_ptr<topic_registry> registry_;
   std::shared_ptr<actor_directory> directory_;
-  /// The interface of this type's relays on all hosts.
   const std::string role_;
   /// The topics of each subscribed entity.
   std::map<shard_id, std::map<std::string, std::set<std::string>>> shards_;

@@ -23,6 +23,11 @@ namespace caf_gossip {
 
 class shard_region;
 
+/// The interface of the relays of an entity type on all hosts.
+[[nodiscard]] inline std::string entity_relay_role(const std::string& type) {
+  return "entities/" + type;
+}
+
 class entity_subscriptions {
 public:
   entity_subscriptions(caf::actor_system& sys, shard_region& region)

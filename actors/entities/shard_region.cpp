@@ -348,9 +348,10 @@ expected<void> shard_region::check_wakeups_supported() const {
                                    "derive it from conditional_store");
 }
 
-expected<void> shard_region::admit_subscription(std::size_t topics) {
-  return check_wakeups_supported().and_then(
-      [&] { return module_.topics()->admit_entity_subscription(topics); });
+expected<void> shard_region::admit_subscription(const std::string& topic, std::size_t topics) {
+  return check_wakeups_supported().and_then([&] {
+    return module_.topics()->admit_entity_subscription(topic, entity_relay_role(name_), topics);
+  });
 }
 
 local_keys shard_region::list_keys(shard_id first, const std::optional<std::string>& after,

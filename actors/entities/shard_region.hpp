@@ -115,7 +115,7 @@ public:
   /// Errors: invalid_state, if the store cannot find the entities that need a wakeup.
   [[nodiscard]] expected<void> check_wakeups_supported() const;
   /// `topics` includes the new one.
-  [[nodiscard]] expected<void> admit_subscription(std::size_t topics);
+  [[nodiscard]] expected<void> admit_subscription(const std::string& topic, std::size_t topics);
 
   [[nodiscard]] local_keys list_keys(shard_id first, const std::optional<std::string>& after,
                                      std::size_t limit);

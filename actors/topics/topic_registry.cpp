@@ -1,5 +1,6 @@
 #include "actors/topics/topic_registry.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <caf/abstract_actor.hpp>
@@ -75,6 +76,17 @@ tl::unexpected<error> topic_registry::refuse(error reason) {
 }
 
 /// Each relay takes a key of this node's state. Half of the keys stay free for other uses.
+expected<void> topic_registry::check_relay_count(std::size_t count) const {
+  const auto* module = cluster_module::of(system_);
+  if (module == nullptr)
+    return fail(errc::already_stopped, "this program is terminating");
+  if (const auto limit = module->status()->state_keys_max / 2; count > limit)
+    return fail(errc::limit_reached, "this member receives " + std::to_string(limit)
+                                         + " topics for entities and clients, which is half of "
+                                           "gossip.state-keys-max");
+  return {};
+}
+
 expected<caf::strong_actor_ptr> topic_registry::open_sequenced_relay(const std::string& topic,
                                                                      const std::string& role,
                                                                      relay_handler handler) {
@@ -84,13 +96,8 @@ expected<caf::strong_actor_ptr> topic_registry::open_sequenced_relay(const std::
   auto relay = make_topic_relay(system_, std::move(handler));
   const auto count = ++sequenced_relays_;
   relay->get()->attach_functor([self = shared_from_this()] { --self->sequenced_relays_; });
-  expected<void> listed;
-  if (const auto limit = module->status()->state_keys_max / 2; count > limit)
-    listed = fail(errc::limit_reached, "this member receives " + std::to_string(limit)
-                                           + " topics for entities and clients, which is half of "
-                                             "gossip.state-keys-max");
-  else
-    listed = module->directory()->publish(relay_name(topic), relay, {role});
+  const auto listed = check_relay_count(count).and_then(
+      [&] { return module->directory()->publish(relay_name(topic), relay, {role}); });
   if (listed)
     return relay;
   close_topic_relay(relay);
@@ -105,7 +112,9 @@ expected<void> topic_registry::admit_client_subscription() {
                                           + " subscriptions of clients"});
 }
 
-expected<void> topic_registry::admit_entity_subscription(std::size_t topics) {
+expected<void> topic_registry::admit_entity_subscription(const std::string& topic,
+                                                         const std::string& role,
+                                                         std::size_t topics) {
   if (topics > limits_.topics_per_entity)
     return refuse({errc::limit_reached, "an entity can subscribe to at most "
                                             + std::to_string(limits_.topics_per_entity)
@@ -114,7 +123,18 @@ expected<void> topic_registry::admit_entity_subscription(std::size_t topics) {
     return refuse({errc::limit_reached, "the host has reached its limit of "
                                             + std::to_string(limits_.entity_subscriptions)
                                             + " subscriptions of entities"});
-  return {};
+  const auto has_room = check_relay_count(sequenced_relays_ + 1);
+  if (has_room || has_sequenced_relay(topic, role))
+    return {};
+  return refuse(has_room.error());
+}
+
+bool topic_registry::has_sequenced_relay(const std::string& topic, const std::string& role) const {
+  const auto actors = directory();
+  return actors
+         && std::ranges::any_of(*actors->index().find(relay_name(topic)), [&](const auto& relay) {
+              return relay->local && relay->interface.contains(role);
+            });
 }
 
 } // namespace caf_gossip

@@ -66,7 +66,8 @@ public:
   /// These check the limits for one more subscription, and count a refusal. `topics` includes the
   /// new one. Errors: limit_reached.
   [[nodiscard]] expected<void> admit_client_subscription();
-  [[nodiscard]] expected<void> admit_entity_subscription(std::size_t topics);
+  [[nodiscard]] expected<void>
+  admit_entity_subscription(const std::string& topic, const std::string& role, std::size_t topics);
 
   /// Null if the module does not run, or its settings are invalid. Topics are local then.
   [[nodiscard]] std::shared_ptr<actor_directory> directory() const;
@@ -79,6 +80,8 @@ public:
 
 private:
   [[nodiscard]] tl::unexpected<error> refuse(error reason);
+  [[nodiscard]] expected<void> check_relay_count(std::size_t count) const;
+  [[nodiscard]] bool has_sequenced_relay(const std::string& topic, const std::string& role) const;
 
   caf::actor_system& system_;
   const std::uint64_t origin_;

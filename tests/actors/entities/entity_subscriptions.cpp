@@ -346,14 +346,29 @@ BOOST_AUTO_TEST_CASE(skip_only_the_subscriber_that_does_not_keep_up) {
   kill(world, silent);
 }
 
-BOOST_AUTO_TEST_CASE(say_when_the_host_has_too_many_topics_and_recover) {
+BOOST_AUTO_TEST_CASE(are_refused_for_a_new_topic_when_the_host_has_too_many) {
+  add({{"actors-enabled", caf::config_value{true}}, {"state-keys-max", caf::config_value{16}}});
+  start({4}, 1);
+  for (int topic = 1; topic < 8; ++topic)
+    BOOST_REQUIRE(ask("0", caf::join_atom::value, std::to_string(topic)).code() == errc::none);
+  const auto refused = ask("0", caf::join_atom::value, "8");
+  BOOST_TEST(refused.code() == errc::limit_reached);
+  BOOST_TEST(mentions(refused.text(), "state-keys-max"));
+  BOOST_TEST(facade(4).actor_metrics().subscriptions_refused == 1U);
+  BOOST_TEST(ask("1", caf::join_atom::value, "news").code() == errc::none);
+  BOOST_TEST(subscriptions_at(4) == 9U);
+}
+
+BOOST_AUTO_TEST_CASE(say_when_a_migration_brings_too_many_topics_and_recover) {
   add({{"actors-enabled", caf::config_value{true}}, {"state-keys-max", caf::config_value{16}}});
   const auto events = nodes[4]->subscribed();
-  start({4}, 0);
+  start({1}, 1);
   for (int topic = 0; topic < 8; ++topic)
     BOOST_REQUIRE(ask("0", caf::join_atom::value, std::to_string(topic)).code() == errc::none);
-  BOOST_REQUIRE(ask("0", caf::join_atom::value, "news").code() == errc::none);
-  world.advance(3s);
+  host(4);
+  world.advance(1s);
+  const auto stopped = nodes[1]->stop();
+  world.advance(5s);
   BOOST_REQUIRE(events.told<gossip_input_refused>().size() == 1U);
   BOOST_TEST(events.told<gossip_input_refused>()[0].what == "topic news");
   BOOST_REQUIRE(ask("0", caf::leave_atom::value, "0").code() == errc::none);
