@@ -652,8 +652,7 @@ private:
 
   void carry_out(part& self, const entity_action::poll& step) {
     call_store(
-        self, 2ms, [=, this] { return store.poll(*step.query, cfg_.shards); },
-        &entity_core::polled);
+        self, 2ms, [=, this] { return store.poll(*step.query); }, &entity_core::polled);
   }
 
   void carry_out(part&, const entity_action::unfence&) { report("no member needs unfenced rows"); }

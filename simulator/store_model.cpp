@@ -1,10 +1,10 @@
 #include "simulator/store_model.hpp"
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 
 #include "caf_gossip/base/time.hpp"
-#include "simulator/wakeup_index.hpp"
 
 namespace caf_gossip::test {
 
@@ -16,7 +16,7 @@ std::vector<expected<stored_state>> store_model::load(const std::vector<std::str
   std::vector<expected<stored_state>> results(keys.size(), fail(errc::timeout, "no response"));
   if (!is_conditional_ || !happens(50))
     for (std::size_t index = 0; index < keys.size(); ++index)
-      results[index] = (*rows_)[keys[index]];
+      results[index] = table_->rows[keys[index]];
   return results;
 }
 
@@ -26,21 +26,22 @@ expected<std::vector<write_tag>> store_model::check(const std::vector<std::strin
   std::vector<write_tag> tags;
   tags.reserve(keys.size());
   for (const auto& key : keys)
-    tags.push_back((*rows_)[key].tag);
+    tags.push_back(table_->rows[key].tag);
   return tags;
 }
 
-expected<std::vector<wakeup>> store_model::poll(const wakeup_query& query, std::size_t shards) {
+expected<std::vector<wakeup>> store_model::poll(const wakeup_query& query) {
   if (happens(50))
     return fail(errc::timeout, "no response");
-  return select_wakeups(*rows_, query, shards);
+  return table_->wakeups.select(query);
 }
 
-write_status store_model::apply(rows& table, const store_write& write, bool is_conditional) {
-  auto& row = table[write.key];
+write_status store_model::apply(database& table, const store_write& write, bool is_conditional) {
+  auto& row = table.rows[write.key];
   if (is_conditional && row.tag != write.expected_tag)
     return row.tag == write.tag ? write_status::done : write_status::conflict;
   row = {write.state, write.tag};
+  table.wakeups.apply(write);
   return write_status::done;
 }
 
@@ -50,10 +51,10 @@ std::vector<write_result> store_model::write(const std::vector<store_write>& wri
     for (std::size_t index = 0; index < writes.size(); ++index)
       results[index] = is_conditional_ && has_hard_faults && happens(200)
                            ? write_result{write_status::refused, "violates a constraint"}
-                           : write_result{apply(*rows_, writes[index], is_conditional_)};
+                           : write_result{apply(*table_, writes[index], is_conditional_)};
     return results;
   }
-  const auto commit = [table = rows_, writes, is_conditional = is_conditional_] {
+  const auto commit = [table = table_, writes, is_conditional = is_conditional_] {
     for (const auto& write : writes)
       apply(*table, write, is_conditional);
   };

@@ -1,7 +1,6 @@
 /// A database for simulated entities, whose writes may be late, refused, or of unknown outcome.
 #pragma once
 
-#include <cstddef>
 #include <map>
 #include <memory>
 #include <string>
@@ -10,6 +9,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "simulator/simulator.hpp"
+#include "simulator/wakeup_index.hpp"
 
 namespace caf_gossip::test {
 
@@ -22,7 +22,7 @@ public:
   [[nodiscard]] std::vector<expected<stored_state>> load(const std::vector<std::string>& keys);
   [[nodiscard]] expected<std::vector<write_tag>> check(const std::vector<std::string>& keys);
   [[nodiscard]] std::vector<write_result> write(const std::vector<store_write>& writes);
-  [[nodiscard]] expected<std::vector<wakeup>> poll(const wakeup_query& query, std::size_t shards);
+  [[nodiscard]] expected<std::vector<wakeup>> poll(const wakeup_query& query);
 
   /// Otherwise every call succeeds.
   bool has_faults = true;
@@ -31,15 +31,18 @@ public:
   bool has_hard_faults = true;
 
 private:
-  using rows = std::map<std::string, stored_state>;
+  struct database {
+    std::map<std::string, stored_state> rows;
+    wakeup_index wakeups;
+  };
 
   [[nodiscard]] bool happens(unsigned one_in);
-  static write_status apply(rows& table, const store_write& write, bool is_conditional);
+  static write_status apply(database& table, const store_write& write, bool is_conditional);
 
   simulator& world_;
   const bool is_conditional_;
   /// Late writes may outlive this object.
-  const std::shared_ptr<rows> rows_ = std::make_shared<rows>();
+  const std::shared_ptr<database> table_ = std::make_shared<database>();
 };
 
 } // namespace caf_gossip::test

@@ -20,7 +20,10 @@ struct stored_cluster : core_cluster {
 
   /// As another owner would.
   void write_row(const std::string& key, const record_header& header) {
-    store[key] = {encode_record(header, "x"), first_write_tag + ++rows_written};
+    const auto record = encode_record(header, "x");
+    store[key] = {record, first_write_tag + ++rows_written};
+    wake_times.apply({key, record, no_row, store[key].tag, shard_of(key, cfg.shards),
+                      wake_times_of(record).stored()});
   }
   [[nodiscard]] std::string state_of(const std::string& key) const {
     return std::string{decode_record(store.at(key).state).value().state};

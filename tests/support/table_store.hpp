@@ -1,20 +1,19 @@
 /// A conditional store in memory, for tests in virtual time.
 #pragma once
 
-#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <map>
 #include <optional>
 #include <span>
 #include <string>
-#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/conditional_store.hpp"
 #include "caf_gossip/entities/store_records.hpp"
+#include "simulator/wakeup_index.hpp"
 
 namespace caf_gossip::test {
 
@@ -42,7 +41,7 @@ struct table_store final : conditional_store {
       auto& row = rows[write.key];
       if (row.tag == write.expected_tag) {
         row = {write.state, write.tag};
-        last_writes[write.key] = write;
+        wakeups.apply(write);
       }
       results.push_back({row.tag == write.tag ? write_status::done : write_status::conflict});
     }
@@ -52,14 +51,7 @@ struct table_store final : conditional_store {
                                              const wakeup_query& query) override {
     if (is_down)
       return fail(errc::unreachable, "no route");
-    std::vector<wakeup> page;
-    for (const auto& [key, write] : last_writes)
-      if (write.wake_at != no_wake && write.wake_at <= query.until && query.shards[write.shard]
-          && std::tuple{write.wake_at, std::optional{key}} > std::tie(query.from, query.after_key))
-        page.push_back({write.wake_at, key});
-    std::ranges::stable_sort(page, {}, &wakeup::wake_at);
-    page.resize(std::min(page.size(), query.limit));
-    return page;
+    return wakeups.select(query);
   }
   expected<std::vector<std::string>> list_keys(const std::string&,
                                                const std::optional<std::string>& after,
@@ -91,7 +83,7 @@ struct table_store final : conditional_store {
 
   std::string name;
   std::map<std::string, stored_state> rows;
-  std::map<std::string, store_write> last_writes;
+  wakeup_index wakeups;
   std::optional<std::string> key_type;
   bool is_down = false;
 };

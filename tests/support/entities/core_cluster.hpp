@@ -123,6 +123,7 @@ struct core_cluster {
   std::map<char, std::map<activation_index, std::string>> indexes;
 
   std::map<std::string, stored_state> store;
+  wakeup_index wake_times;
   /// The store calls of these members wait for `release_call`.
   std::set<char> slow_stores;
   std::map<char, std::deque<std::function<void()>>> held_calls;
@@ -260,7 +261,7 @@ private:
   }
   /// It is never held back, so that tests can count the other calls.
   void execute(char at, entity_action::poll& action) {
-    const auto rows = select_wakeups(store, *action.query, cfg.shards);
+    const auto rows = wake_times.select(*action.query);
     polled_rows += rows.size();
     if (is_store_down)
       core(at).polled(fail(errc::timeout, "is down"), now);
@@ -289,6 +290,7 @@ private:
         cfg.store == store_kind::conditional && tag != write.expected_tag && tag != write.tag)
       return {write_status::conflict};
     store[write.key] = {write.state, write.tag};
+    wake_times.apply(write);
     return loses_results ? write_result{write_status::unknown, "connection closed"}
                          : write_result{write_status::done};
   }
