@@ -13,7 +13,7 @@ import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 from cluster import CLIENTS, HOSTS
-from faults import FAILOVER_TIME, FAULTS, between, frozen, lasting
+from faults import FAILOVER_TIME, FAULTS, await_requests_since, between, frozen, lasting
 from history import OK
 from runner import argument_parser, report, require_namespaces, run_all
 from scenario import Plan
@@ -86,11 +86,10 @@ def freeze_old_host(run):
 def break_link_to_old_host(run):
     """An old host accepts no relayed connection, so requests may fail until the repair. Nothing may be lost."""
     run.network.block(between([0], [1]))
-    time.sleep(FAILOVER_TIME)
-    begin = time.monotonic()
-    time.sleep(8)
-    requests = [request for request in list(run.cluster.requests.values()) if request.begin >= begin]
-    run.cluster.wait("all requests complete", lambda: all(request.end < float("inf") for request in requests))
+    begin = time.monotonic() + FAILOVER_TIME
+    run.cluster.wait("the workload has sent requests for 8 s after the failover time",
+                     lambda: any(request.begin >= begin + 8 for request in list(run.cluster.requests.values())))
+    requests = await_requests_since(run, begin)
     failed = [request for request in requests if request.outcome != OK]
     run.notes.append(f"{len(failed)} of {len(requests)} requests failed, to the types "
                      f"{sorted({request.type for request in failed})}")

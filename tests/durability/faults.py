@@ -115,6 +115,13 @@ def one_way(run):
     run.network.block()
 
 
+def await_requests_since(run, begin):
+    """Returns the requests that have begun so far, as soon as all of them are complete."""
+    requests = [request for request in list(run.cluster.requests.values()) if begin <= request.begin]
+    run.cluster.wait("all requests complete", lambda: all(request.end < float("inf") for request in requests))
+    return requests
+
+
 def partial_partition(run, routes):
     """Every pair of hosts is connected directly or through a third one, so all keys must stay available."""
     run.network.block(routes)
@@ -123,9 +130,7 @@ def partial_partition(run, routes):
     with lasting(8):
         run.workload.sweep(HOSTS + CLIENTS, is_append=True)
     end = time.monotonic()
-    requests = [request for request in list(run.cluster.requests.values()) if begin <= request.begin]
-    run.cluster.wait("all requests complete", lambda: all(request.end < float("inf") for request in requests))
-    failed = [request for request in requests if request.outcome != OK]
+    failed = [request for request in await_requests_since(run, begin) if request.outcome != OK]
     late = [request for request in failed if begin + FAILOVER_TIME <= request.begin <= end]
     run.notes.append(f"last failed request began after {max((r.begin - begin for r in failed), default=0):.1f} s")
     if late:

@@ -2,14 +2,12 @@
 ///
 /// scripts/check_released compiles this file against the release 7245f65 too, which has only
 /// groups.
-#include <atomic>
 #include <chrono>
 #include <iostream>
 #include <map>
 #include <sstream>
 #include <stdexcept>
 #include <string>
-#include <thread>
 #include <type_traits>
 #include <utility>
 
@@ -83,6 +81,21 @@ caf::behavior make_entity(caf::stateful_actor<tallies>* self, int /*id*/) {
   return count_messages(self);
 }
 
+/// Publishes 1, 2, 3 and so on until it is closed, and then responds with the last number.
+caf::behavior make_publisher(caf::stateful_actor<int>* self, const caf::group& topic,
+                             const std::string& stream, std::chrono::microseconds interval) {
+  self->state = 0;
+  self->send(self, caf::tick_atom::value);
+  return {[=](caf::tick_atom) {
+            caf::anon_send(topic, stream, ++self->state);
+            self->delayed_send(self, interval, caf::tick_atom::value);
+          },
+          [self](caf::close_atom) {
+            self->quit();
+            return std::to_string(self->state);
+          }};
+}
+
 class topic_node {
 public:
   explicit topic_node(caf::actor_system& sys)
@@ -107,8 +120,7 @@ public:
     } else if (command == "publish") {
       publish(stream, count);
     } else if (command == "halt") {
-      publisher_ = {};
-      result = std::to_string(published_);
+      result = ask(std::exchange(publisher_, nullptr), caf::close_atom::value);
     } else if (command == "actor") {
       result = ask(subscriber_, stream);
     } else if (command == "entities") {
@@ -129,12 +141,8 @@ public:
 
 private:
   void publish(const std::string& stream, int per_second) {
-    publisher_ = {};
-    published_ = 0;
-    publisher_ = std::jthread{[this, stream, per_second](const std::stop_token& stop) {
-      for (; !stop.stop_requested(); std::this_thread::sleep_for(1'000'000us / per_second))
-        caf::anon_send(topic_, stream, ++published_);
-    }};
+    publisher_ = self_->system().spawn<caf::hidden>(make_publisher, topic_, stream,
+                                                    1'000'000us / per_second);
   }
 
   template <class... Values>
@@ -152,8 +160,7 @@ private:
   caf::group topic_;
   caf::scoped_actor self_;
   caf::actor subscriber_;
-  std::atomic<int> published_ = 0;
-  std::jthread publisher_;
+  caf::actor publisher_;
 };
 
 } // namespace
