@@ -590,11 +590,11 @@ std::optional<actor_wire::delivery> actor_wire::address(const wire::letter& what
   return result;
 }
 
-caf::expected<caf::message> actor_wire::read(const wire::letter& what, const delivery& to,
+caf::expected<caf::message> actor_wire::read(const wire::letter& envelope, const delivery& to,
                                              const member_link& from) {
   const auto& target = to.target;
-  if (!what.is_whole())
-    return to_caf({errc::limit_reached, "a message of " + std::to_string(what.bytes)
+  if (!envelope.is_whole())
+    return to_caf({errc::limit_reached, "a message of " + std::to_string(envelope.bytes)
                                             + " bytes is too long for this node"});
   if (!target.who)
     return caf::error{caf::sec::request_receiver_down};
@@ -606,18 +606,18 @@ caf::expected<caf::message> actor_wire::read(const wire::letter& what, const del
     return to_caf({errc::limit_reached, "this node has " + std::to_string(member_link::handles_max)
                                             + " handles of actors of the sender's node already"});
   message_types::trace types{types_};
-  auto content = decode(content_of(what), &types);
-  if (content && !types.contradicts(what.category))
+  auto content = decode(content_of(envelope), &types);
+  if (content && !types.contradicts(envelope.category))
     return content;
-  return types.explain(content ? caf::error{} : content.error(), what.category, from.peer_id());
+  return types.explain(content ? caf::error{} : content.error(), envelope.category, from.peer_id());
 }
 
-caf::error actor_wire::encode(const caf::type_erased_tuple& what, std::vector<char>& to,
+caf::error actor_wire::encode(const caf::type_erased_tuple& content, std::vector<char>& to,
                               std::uint64_t* fingerprint) {
   caf::scoped_execution_unit unit{&system_};
   message_types::trace types{types_};
   if (const auto failure =
-          save_content(unit, *exposed_, what, to, fingerprint != nullptr ? &types : nullptr))
+          save_content(unit, *exposed_, content, to, fingerprint != nullptr ? &types : nullptr))
     return types_.explain_unsent(failure);
   if (fingerprint != nullptr)
     *fingerprint = types.fingerprint();

@@ -154,7 +154,7 @@ public:
 
   /// Writes a content for other nodes, and reads theirs (content.hpp). `fingerprint` gets that of
   /// the content's types (message_types.hpp).
-  caf::error encode(const caf::type_erased_tuple& what, std::vector<char>& to,
+  caf::error encode(const caf::type_erased_tuple& content, std::vector<char>& to,
                     std::uint64_t* fingerprint = nullptr);
   caf::expected<caf::message> decode(std::span<const char> from,
                                      message_types::trace* types = nullptr);
@@ -191,7 +191,7 @@ private:
                      caf::execution_unit& unit);
   /// Returns nothing if the message answers nothing.
   std::optional<delivery> address(const wire::letter& what, const caf::node_id& from);
-  caf::expected<caf::message> read(const wire::letter& what, const delivery& to,
+  caf::expected<caf::message> read(const wire::letter& envelope, const delivery& to,
                                    const member_link& from);
   caf::error reason_in(const wire::letter& end);
   void watch(std::uint64_t whom, const std::shared_ptr<member_link>& from);

@@ -95,19 +95,19 @@ public:
   [[nodiscard]] bool has_too_many_elements() const { return elements_ > elements_max(to_.size()); }
 
   /// Does what `caf::message::save` does, and gives handles their numbers.
-  caf::error message(const caf::type_erased_tuple& what, exposed_actors& own,
+  caf::error message(const caf::type_erased_tuple& values, exposed_actors& own,
                      message_types::trace* trace) {
     trace_ = trace;
     std::string names{"@<>"};
-    if (auto failed = name_types(context()->system().types(), what, &names))
+    if (auto failed = name_types(context()->system().types(), values, &names))
       return failed;
     if (trace_ != nullptr)
       trace_->add(names);
     put(std::uint16_t{0});
     put(names);
-    for (std::size_t at = 0; at < what.size(); ++at) {
+    for (std::size_t at = 0; at < values.size(); ++at) {
       last_ = {};
-      if (auto failed = what.save(at, *this))
+      if (auto failed = values.save(at, *this))
         return failed;
     }
     for (const auto& [id, end] : before_nodes_)
@@ -482,11 +482,11 @@ private:
 } // namespace
 
 caf::error save_content(caf::execution_unit& unit, exposed_actors& own,
-                        const caf::type_erased_tuple& what, std::vector<char>& to,
+                        const caf::type_erased_tuple& values, std::vector<char>& to,
                         message_types::trace* types) {
   caf::error result;
   if (const auto thrown = thrown_by([&] {
-        result = content_writer{&unit, to}.message(what, own, types);
+        result = content_writer{&unit, to}.message(values, own, types);
       }))
     return caf::make_error(caf::sec::invalid_argument,
                            "a value has thrown while it was written: " + *thrown);

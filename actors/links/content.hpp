@@ -26,7 +26,7 @@ class exposed_actors;
 /// Replaces `to`. Handles of this node's actors get their numbers, which gives those away. Errors:
 /// CAF's own, such as `unknown_type` for a type without a name. `types` learns the message's types.
 [[nodiscard]] caf::error save_content(caf::execution_unit& unit, exposed_actors& own,
-                                      const caf::type_erased_tuple& what, std::vector<char>& to,
+                                      const caf::type_erased_tuple& values, std::vector<char>& to,
                                       message_types::trace* types = nullptr);
 
 /// Reads bytes that may lie. An unknown number becomes an empty handle. Errors: `unknown_type`;

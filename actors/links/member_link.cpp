@@ -172,38 +172,38 @@ std::size_t member_link::size_of(const caf::mailbox_element& what) {
   return content.size();
 }
 
-void member_link::transmit(std::uint64_t target, const caf::mailbox_element& what,
+void member_link::transmit(std::uint64_t target, const caf::mailbox_element& element,
                            caf::execution_unit* ctx) {
   auto& sys = wire_->system();
   const bool is_own_unit = ctx != nullptr && &ctx->system() == &sys;
   // Memory is kept for the next message. Saving a value may send another one.
   thread_local std::vector<char> kept;
   auto content = std::exchange(kept, {});
-  wire::letter letter{wire::letter_kind::message, target};
-  if (const auto failed = wire_->encode(what.content(), content, &letter.category))
-    return not_sent(target, what, failed);
-  const auto number = note_request(target, what);
+  wire::letter envelope{wire::letter_kind::message, target};
+  if (const auto failed = wire_->encode(element.content(), content, &envelope.category))
+    return not_sent(target, element, failed);
+  const auto number = note_request(target, element);
   if (!number)
-    return refuse(what, to_caf(number.error()));
-  letter.message_id = number->integer_value();
-  letter.is_notice = is_farewell(target, what);
-  letter.is_last = letter.is_notice || typeid(what) == typeid(trailing_message);
-  const bool passes_through = *number != what.mid;
-  const auto& sender = what.sender;
+    return refuse(element, to_caf(number.error()));
+  envelope.message_id = number->integer_value();
+  envelope.is_notice = is_farewell(target, element);
+  envelope.is_last = envelope.is_notice || typeid(element) == typeid(trailing_message);
+  const bool passes_through = *number != element.mid;
+  const auto& sender = element.sender;
   node_bytes other_node{};
   if (sender && sender->node() == sys.node()) {
-    letter.sender = wire_->exposed().give(sender);
+    envelope.sender = wire_->exposed().give(sender);
   } else if (passes_through) {
-    letter.sender = actor_wire::gate_number; // The answer comes to this node first.
+    envelope.sender = actor_wire::gate_number; // The answer comes to this node first.
   } else if (sender) {
     other_node = bytes_of(sender->node());
-    letter.sender = sender->id();
-    letter.sender_node = other_node;
+    envelope.sender = sender->id();
+    envelope.sender_node = other_node;
   }
   const auto stream = first_stream();
   expected<bool> sent = tl::unexpected<error>{error{errc::send_failed, "the connection has ended"}};
   if (stream)
-    sent = stream->send(letter, content);
+    sent = stream->send(envelope, content);
   if (sent && *sent)
     flush_soon(stream, is_own_unit ? ctx : nullptr);
   // The end of the connection may have failed the request before.
@@ -211,7 +211,7 @@ void member_link::transmit(std::uint64_t target, const caf::mailbox_element& wha
   if (open)
     answered(*open);
   if (!sent && (open || !passes_through))
-    not_sent(target, what, to_caf(sent.error()));
+    not_sent(target, element, to_caf(sent.error()));
   if (content.capacity() <= kept_bytes_max)
     kept = std::move(content);
 }

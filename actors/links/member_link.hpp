@@ -186,7 +186,8 @@ private:
   [[nodiscard]] std::size_t size_of(const caf::mailbox_element& what);
   /// Tells whoever waits for an answer.
   void not_sent(std::uint64_t target, const caf::mailbox_element& what, const caf::error& why);
-  void transmit(std::uint64_t target, const caf::mailbox_element& what, caf::execution_unit* ctx);
+  void transmit(std::uint64_t target, const caf::mailbox_element& element,
+                caf::execution_unit* ctx);
   expected<caf::message_id> note_request(std::uint64_t target, const caf::mailbox_element& what);
   void connect(std::unique_lock<std::mutex>& guard);
   void send_waiting(const std::shared_ptr<net::letter_stream>& over);

@@ -128,7 +128,7 @@ bool relay_router::relay(const wire::letter& msg, const link_ptr& from, const ho
                            msg.content, hop, next_hop);
 }
 
-bool relay_router::take_offer(const wire::letter& msg, const link_ptr& from, const hop_ptr& hop) {
+bool relay_router::handle_offer(const wire::letter& msg, const link_ptr& from, const hop_ptr& hop) {
   const auto wanted = route_in(msg, *from);
   const auto peer = wanted ? link_to(wanted->origin) : nullptr;
   if (!peer || peer == from || !is_same_incarnation(wanted->target, cfg_.self()))
@@ -206,7 +206,7 @@ void relay_router::receive(const wire::letter& msg, const link_ptr& from,
       if (!cfg_.is_enabled && frame.value == 0)
         send_frame(*direct, {relay_frame_type::heartbeat, 0, 1});
     } else if (!(frame.type == relay_frame_type::open ? relay(msg, from, direct)
-                                                      : take_offer(msg, from, direct))) {
+                                                      : handle_offer(msg, from, direct))) {
       send_frame(*direct, {relay_frame_type::close, frame.circuit});
     }
     return;

@@ -108,7 +108,8 @@ private:
 
   /// A relay handles open, and a target handles offer. The caller sends close after an error.
   [[nodiscard]] bool relay(const wire::letter& msg, const link_ptr& from, const hop_ptr& hop);
-  [[nodiscard]] bool take_offer(const wire::letter& msg, const link_ptr& from, const hop_ptr& hop);
+  [[nodiscard]] bool handle_offer(const wire::letter& msg, const link_ptr& from,
+                                  const hop_ptr& hop);
   /// Handles a frame of a circuit that ends at this node.
   void receive_at_end(const wire::letter& msg, const stream_ptr& stream, const receiver& deliver);
   void admit(relayed_stream& stream, const member_link& origin);
