@@ -9,8 +9,7 @@ namespace caf_gossip::test {
 
 namespace {
 
-/// Returns how many entities have lost answered changes.
-std::uint64_t losses_in(entity_schedule which, std::uint64_t seeds = 20) {
+entity_totals totals_of(entity_schedule which, std::uint64_t seeds = 20) {
   entity_totals sum;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     simulator nodes{seed};
@@ -26,8 +25,13 @@ std::uint64_t losses_in(entity_schedule which, std::uint64_t seeds = 20) {
   }
   BOOST_TEST(sum.moves > 100U);
   BOOST_TEST(sum.reminders_fired > 100U);
-  BOOST_TEST((sum.resumed + sum.inherited > 0U || seeds < 20), "few seeds may have neither");
-  return sum.losses;
+  BOOST_TEST((sum.resumed > 0U || seeds < 20), "few seeds may resume no entity");
+  return sum;
+}
+
+/// Returns how many entities have lost answered changes.
+std::uint64_t losses_in(entity_schedule which, std::uint64_t seeds = 20) {
+  return totals_of(which, seeds).losses;
 }
 
 } // namespace
@@ -35,7 +39,9 @@ std::uint64_t losses_in(entity_schedule which, std::uint64_t seeds = 20) {
 BOOST_AUTO_TEST_SUITE(entity_moves)
 
 BOOST_AUTO_TEST_CASE(three_join_at_once_and_two_leave_at_once) {
-  BOOST_TEST(losses_in(entity_schedule::orderly) == 0U);
+  const auto totals = totals_of(entity_schedule::orderly);
+  BOOST_TEST(totals.losses == 0U);
+  BOOST_TEST(totals.inherited > 0U);
 }
 
 BOOST_AUTO_TEST_CASE(copies_survive_the_death_of_one_member) {
