@@ -34,14 +34,14 @@ expected<void> read_by(const std::function<caf::error(caf::deserializer&)>& read
                 "a value of " + std::to_string(bytes.size()) + " bytes is of another type: " + why);
   };
   try {
-    list_counts lists;
+    value_trace trace;
     const auto left = load_value(read, {reinterpret_cast<const char*>(bytes.data()), bytes.size()},
-                                 value_kind::gossiped, &lists);
+                                 value_kind::gossiped, &trace);
     if (!left)
       return refuse(caf::actor_system_config::render(left.error()));
     if (*left > 0)
       return refuse(std::to_string(*left) + " bytes are left over");
-    if (write && has_refilled_bit_vector(lists, write))
+    if (write && has_refilled_bit_vector(trace.lists, write))
       return fail(errc::invalid_argument, refilled_bit_vector_text);
     return {};
   } catch (const std::exception& what) {

@@ -96,8 +96,14 @@ expected<typed_bytes> entity_activation::last_state(entity_body& body,
     return decode_record(snapshot_.bytes).map([](const entity_record& record) {
       return typed_bytes{record.type, std::string{record.state}};
     });
-  if (type.is_portable && (!type.may_use_last_message || response.empty()))
-    return save_entity_state(body, type);
+  if (type.is_portable && (!type.may_use_last_message || response.empty())) {
+    auto saved = save_entity_state(body, type);
+    if (saved || !type.may_use_last_message || !holds_handle_or_message(body, type))
+      return saved;
+    region_->warn(region_->label(key_)
+                  + "the state is dropped, because it holds actor handles or messages; keep names "
+                    "instead, or derive the state from caf_gossip::transient_state");
+  }
   std::vector<char> bytes;
   if (!response.empty())
     if (const auto failure = region_->wire().encode(response, bytes))
@@ -170,8 +176,8 @@ void entity_activation::ended(entity_body& body, const caf::error& reason) {
   auto& self = body.as_actor();
   const auto text = reason ? self.system().render(reason) : "it handles no such message";
   if (has_read_ && !snapshot_.is_current)
-    region_->report_dropped_state(key_,
-                                  "it has failed, and restarts from an earlier state: " + text);
+    region_->report_dropped_states({key_},
+                                   "it has failed, and restarts from an earlier state: " + text);
   std::unique_lock guard{mutex_};
   // The last turn has not finished, so nothing has the state that its responses speak of.
   const bool has_failed_turn = is_in_turn_;

@@ -153,7 +153,7 @@ expected<void> entity_activation::load(entity_body& body, const entity_record& r
   auto& self = body.as_actor();
   const auto& type = region_->type();
   header_ = record;
-  if (!type.is_portable && record.state.empty())
+  if ((!type.is_portable || type.may_use_last_message) && record.state.empty())
     return {};
   const bool may_be_message =
       !type.is_portable || (type.may_use_last_message && record.type == state_type{});

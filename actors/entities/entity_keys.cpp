@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <type_traits>
 
 #include <caf/deserializer.hpp>
 #include <caf/serializer.hpp>
@@ -11,12 +12,24 @@
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entity_options.hpp"
-#include "caf_gossip/fingerprint.hpp"
 #include "caf_gossip/for_each_value.hpp"
 
 namespace caf_gossip {
 
 namespace {
+
+/// The name of one of CAF's primitive types.
+template <class T>
+std::string primitive_name() {
+  if constexpr (std::is_integral_v<T>)
+    return (std::is_signed_v<T> ? "int" : "uint") + std::to_string(8 * sizeof(T));
+  else if constexpr (std::is_floating_point_v<T>)
+    return "float" + std::to_string(8 * sizeof(T));
+  else if constexpr (std::is_same_v<T, std::string>)
+    return "string";
+  else
+    return "u" + std::to_string(8 * sizeof(typename T::value_type)) + "string";
+}
 
 /// Notes the names of the types that it is given. As a deserializer it gives the first few lists
 /// one element each, and zero for every value, because `inspect` may branch on what it has read.

@@ -15,7 +15,6 @@
 
 #include "actors/entities/state_codec.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/fingerprint.hpp"
 
 namespace caf_gossip {
 
@@ -23,12 +22,6 @@ namespace {
 
 /// The registered name of a value's type, its fingerprint, and the value's bytes.
 using named_values = std::vector<std::tuple<std::string, std::uint64_t, std::string>>;
-
-/// Returns 0 for CAF's own types, which do not change.
-std::uint64_t registered_fingerprint(caf::actor_system& sys, const std::string& name) {
-  const auto sample = name.starts_with('@') ? nullptr : sys.types().make_value(name);
-  return sample && sample->type().first == 0 ? fingerprint_of(*sample, sys) : 0;
-}
 
 } // namespace
 
@@ -42,17 +35,19 @@ expected<std::string> encode_reminder_message(caf::actor_system& sys, const caf:
                   "the type " + in_quotes(caf::detail::pretty_type_name(*type.second))
                       + " is not registered; call add_message_type for it on every host");
     const auto write = [&](caf::serializer& sink) { return message.save(index, sink); };
-    auto bytes = save_state(write);
-    if (!bytes)
+    auto saved = save_state(write);
+    if (!saved)
       return fail(errc::invalid_argument,
-                  "its message is stored like a state, and " + bytes.error().text);
+                  "its message is stored like a state, and " + saved.error().text);
     if (holds_message(sys, write))
       return fail(errc::invalid_argument,
                   "its message holds a caf::message, or a caf::error with a context, which cannot "
                   "be stored; pass its values or its text instead");
-    values.emplace_back(name, registered_fingerprint(sys, name), std::move(*bytes));
+    // CAF's own types do not change.
+    values.emplace_back(name, type.first == 0 ? saved->fingerprint : 0, std::move(saved->bytes));
   }
-  return save_state([&](caf::serializer& sink) { return sink(values); });
+  return save_state([&](caf::serializer& sink) { return sink(values); })
+      .map([](saved_value&& saved) { return std::move(saved.bytes); });
 }
 
 expected<caf::message> decode_reminder_message(caf::actor_system& sys, std::string_view bytes) {
@@ -67,8 +62,9 @@ expected<caf::message> decode_reminder_message(caf::actor_system& sys, std::stri
       return fail(errc::invalid_argument,
                   "the type " + in_quotes(name)
                       + " of its message is not registered; call add_message_type for it");
-    if (fingerprint != registered_fingerprint(sys, name)
-        || !load_state([&](caf::deserializer& from) { return value->load(from); }, value_bytes))
+    if (!load_exactly([&](caf::deserializer& source) { return value->load(source); },
+                      [&](caf::serializer& sink) { return value->save(sink); }, value_bytes,
+                      fingerprint))
       return fail(errc::invalid_argument,
                   "the type " + in_quotes(name) + " of its message has changed since it was set");
     message->append(std::move(value));

@@ -274,14 +274,20 @@ std::size_t shard_region::finish_leave(caf::execution_unit* ctx) {
 
 // -- reports and queries --------------------------------------------------------------------------
 
-void shard_region::report_dropped_state(const std::string& key, const std::string& reason) {
+void shard_region::report_dropped_states(const std::vector<std::string>& keys,
+                                         const std::string& reason) {
+  assert(!keys.empty());
   bool is_open = false;
   decide([&](entity_core&, time_point) {
     is_open = true;
-    ++states_dropped_;
+    states_dropped_ += keys.size();
   });
+  entity_states_lost event{{}, name_, {}, label(keys.front()) + reason};
+  for (const auto& key : keys)
+    if (const auto shard = shard_of(key, shard_count); std::ranges::count(event.slots, shard) == 0)
+      event.slots.push_back(shard);
   if (is_open)
-    publish(entity_states_lost{{}, name_, {shard_of(key, shard_count)}, label(key) + reason});
+    publish(std::move(event));
 }
 
 void shard_region::report_load(const std::string& key, state_type stored,
@@ -445,8 +451,14 @@ void shard_region::request_timers(std::unique_lock<std::mutex>& guard) {
 // -- actions: messages ----------------------------------------------------------------------------
 
 void shard_region::run(entity_action::send_control& action, const action_context& context) {
-  if (const auto gate = context.to.gates.find(action.to.id); gate != context.to.gates.end())
-    send_control(*gate->second, name_, std::move(action), context.unit);
+  const auto gate = context.to.gates.find(action.to.id);
+  if (gate == context.to.gates.end())
+    return;
+  if (gate->second->revision == 0 && type_.may_use_last_message)
+    if (const auto keys = remove_typed_states(action.message); !keys.empty())
+      report_dropped_states(keys,
+                            "its new host runs 7245f65, which keeps no state without `inspect`");
+  send_control(*gate->second, name_, std::move(action), context.unit);
 }
 
 void shard_region::run(entity_action::forward& action, const action_context& context) {

@@ -96,7 +96,7 @@ public:
   [[nodiscard]] std::size_t finish_leave(caf::execution_unit* ctx);
 
   /// An activation has terminated without its last state.
-  void report_dropped_state(const std::string& key, const std::string& reason);
+  void report_dropped_states(const std::vector<std::string>& keys, const std::string& reason);
   /// An activation has tried to read its record.
   void report_load(const std::string& key, state_type stored, const expected<void>& result);
   /// An activation has terminated without messages that were sent to it directly.

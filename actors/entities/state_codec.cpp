@@ -51,28 +51,27 @@ private:
   bool has_found_ = false;
 };
 
-bool may_hold_message(const state_schema& schema) {
-  const auto& structure = schema.structure();
-  return structure.has_handles || structure.has_hidden_types || structure.fingerprint == 0;
+value_writer writer_of(entity_body& body, const entity_kind_type& type) {
+  assert(type.schema);
+  return [&](caf::serializer& sink) { return type.schema->write(sink, body.state_address()); };
 }
 
 } // namespace
 
-bool holds_message(caf::actor_system& sys,
-                   const std::function<caf::error(caf::serializer&)>& write) {
+bool holds_message(caf::actor_system& sys, const value_writer& write) {
   caf::scoped_execution_unit unit{&sys};
   message_finder finder{&unit};
   (void)thrown_by([&] { (void)write(finder); });
   return finder.has_found();
 }
 
-expected<std::string> save_state(const std::function<caf::error(caf::serializer&)>& write,
-                                 list_counts* lists) {
+expected<saved_value> save_state(const value_writer& write) {
+  value_trace trace;
   std::vector<char> bytes;
   bytes.reserve(256); // Most states are small.
   caf::error failure;
   if (const auto thrown =
-          thrown_by([&] { failure = save_value(write, bytes, value_kind::entity_state, lists); }))
+          thrown_by([&] { failure = save_value(write, bytes, value_kind::entity_state, &trace); }))
     return fail(errc::invalid_argument, "the state's `inspect` has thrown: " + *thrown);
   if (failure == caf::sec::no_context)
     return fail(errc::invalid_argument,
@@ -81,17 +80,18 @@ expected<std::string> save_state(const std::function<caf::error(caf::serializer&
   if (failure)
     return fail(errc::invalid_argument,
                 "the state cannot be serialized: " + caf::actor_system_config::render(failure));
-  return std::string(bytes.begin(), bytes.end());
+  return saved_value{{bytes.begin(), bytes.end()},
+                     trace.fingerprint.value(),
+                     trace.lists.may_have_empty_bit_vector()};
 }
 
-expected<void> load_state(const std::function<caf::error(caf::deserializer&)>& read,
-                          std::string_view bytes, list_counts* lists) {
+expected<void> load_state(const value_reader& read, std::string_view bytes, value_trace* trace) {
   std::string problem;
   bool is_too_deep = false;
   const auto attempt = [&] {
     caf::expected<std::size_t> left{std::size_t{0}};
     const auto thrown =
-        thrown_by([&] { left = load_value(read, bytes, value_kind::entity_state, lists); });
+        thrown_by([&] { left = load_value(read, bytes, value_kind::entity_state, trace); });
     is_too_deep = !left && left.error() == caf::sec::invalid_argument;
     problem = thrown      ? "its `inspect` has thrown: " + *thrown
               : !left     ? caf::actor_system_config::render(left.error())
@@ -107,13 +107,35 @@ expected<void> load_state(const std::function<caf::error(caf::deserializer&)>& r
                                           + " bytes is of another type: " + problem);
 }
 
+expected<void> load_exactly(const value_reader& read, const value_writer& write,
+                            std::string_view bytes, std::uint64_t fingerprint) {
+  value_trace trace;
+  if (auto loaded = load_state(read, bytes, &trace); !loaded)
+    return loaded;
+  // An `inspect` may read a value as another type than it writes it.
+  if (fingerprint_builder::is_known(fingerprint) && fingerprint != trace.fingerprint.value()
+      && fingerprint != save_state(write).value_or(saved_value{}).fingerprint)
+    return fail(errc::invalid_argument, "its fingerprint shows that its fields had other types");
+  bool is_refilled = false;
+  // The next save reports an `inspect` that throws.
+  (void)thrown_by([&] { is_refilled = has_refilled_bit_vector(trace.lists, write); });
+  if (is_refilled)
+    return fail(errc::invalid_argument, refilled_bit_vector_text);
+  return {};
+}
+
+bool holds_handle_or_message(entity_body& body, const entity_kind_type& type) {
+  const auto write = writer_of(body, type);
+  message_finder without_context;
+  caf::error failure;
+  (void)thrown_by([&] { failure = write(without_context); });
+  return failure == caf::sec::no_context || holds_message(body.as_actor().system(), write);
+}
+
 expected<typed_bytes> save_entity_state(entity_body& body, const entity_kind_type& type) {
   assert(type.schema);
   auto saved = type.schema->save(body.state_address());
-  const auto write = [&](caf::serializer& sink) {
-    return type.schema->write(sink, body.state_address());
-  };
-  if (saved && may_hold_message(*type.schema) && holds_message(body.as_actor().system(), write))
+  if (saved && holds_message(body.as_actor().system(), writer_of(body, type)))
     return fail(errc::invalid_argument,
                 "the state cannot be serialized, because it holds a caf::message, or a caf::error "
                 "with a context; keep its values or its text instead");

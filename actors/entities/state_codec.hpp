@@ -1,13 +1,13 @@
 /// The state of an entity as bytes and back. Whatever can be written can be read, exactly.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
 
 #include <caf/fwd.hpp>
 
-#include "actors/links/list_counts.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 
@@ -15,6 +15,7 @@ namespace caf_gossip {
 
 class entity_body;
 struct entity_kind_type;
+struct value_trace;
 
 struct typed_bytes {
   state_type type;
@@ -27,17 +28,32 @@ struct typed_bytes {
 [[nodiscard]] expected<void> load_entity_state(entity_body& body, const entity_kind_type& type,
                                                const entity_record& record);
 
+/// Whether the state holds an actor handle or a message, and so cannot be saved.
+[[nodiscard]] bool holds_handle_or_message(entity_body& body, const entity_kind_type& type);
+
+using value_writer = std::function<caf::error(caf::serializer&)>;
+using value_reader = std::function<caf::error(caf::deserializer&)>;
+
+struct saved_value {
+  std::string bytes;
+  std::uint64_t fingerprint = 0;
+  bool may_have_empty_bit_vector = false;
+};
+
 /// Errors: invalid_argument, with the cause.
-[[nodiscard]] expected<std::string>
-save_state(const std::function<caf::error(caf::serializer&)>& write, list_counts* lists = nullptr);
+[[nodiscard]] expected<saved_value> save_state(const value_writer& write);
 
 /// Whether `write` writes a `caf::message` or an error's context, which `save_state` would omit.
-[[nodiscard]] bool holds_message(caf::actor_system& sys,
-                                 const std::function<caf::error(caf::serializer&)>& write);
+[[nodiscard]] bool holds_message(caf::actor_system& sys, const value_writer& write);
 
 /// For a deeply nested state, `read` is called a second time, on a thread with a larger stack.
 /// Errors: invalid_argument, unless the bytes are exactly one state.
-[[nodiscard]] expected<void> load_state(const std::function<caf::error(caf::deserializer&)>& read,
-                                        std::string_view bytes, list_counts* lists = nullptr);
+[[nodiscard]] expected<void> load_state(const value_reader& read, std::string_view bytes,
+                                        value_trace* trace = nullptr);
+
+/// Also fails if the value has another known fingerprint, or CAF has refilled an empty bit vector.
+/// `write` saves the loaded value.
+[[nodiscard]] expected<void> load_exactly(const value_reader& read, const value_writer& write,
+                                          std::string_view bytes, std::uint64_t fingerprint);
 
 } // namespace caf_gossip

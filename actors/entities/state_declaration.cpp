@@ -20,14 +20,13 @@ namespace caf_gossip {
 namespace {
 
 /// At the declaration the node may not have started, and so have no log yet.
-void warn_at_first_activation(entity_kind_type& type, const std::string& name,
-                              const std::string& cause) {
+void warn_at_first_activation(entity_kind_type& type, const std::string& name) {
   const gossip_input_refused warning{
       {},
       {},
       name,
-      "the state of these entities is lost at each passivation and migration, because " + cause
-          + ", or derive the state from caf_gossip::transient_state"};
+      "the state of these entities is lost at each passivation and migration, because it has no "
+      "`inspect`; add one, or derive the state from caf_gossip::transient_state"};
   type.make = [make = std::move(type.make), has_warned = std::make_shared<std::atomic<bool>>(),
                warning](caf::actor_system& sys, std::shared_ptr<entity_home> home) {
     if (!has_warned->exchange(true))
@@ -49,13 +48,9 @@ expected<entity_kind_type> declare_state(entity_kind_type type, const std::strin
     auto schema = state_schema::make(*state, options);
     if (!schema)
       return invalid(schema.error().text);
-    if (support == state_support::plain && schema->structure().has_handles)
-      warn_at_first_activation(type, name,
-                               "it holds actor handles or messages; keep names instead");
-    else
-      type.schema = std::make_shared<const state_schema>(std::move(*schema));
+    type.schema = std::make_shared<const state_schema>(std::move(*schema));
   } else if (support == state_support::missing) {
-    warn_at_first_activation(type, name, "it has no `inspect`; add one");
+    warn_at_first_activation(type, name);
   }
   if (!type.schema && (options.state_version > 0 || !options.upgrades.empty() || options.downgrade))
     return invalid(

@@ -2,13 +2,14 @@
 
 #include <algorithm>
 #include <cassert>
-#include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "actors/links/fingerprint.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 
 namespace caf_gossip {
@@ -17,13 +18,6 @@ namespace {
 
 auto schema_error(std::string text) {
   return fail(errc::invalid_argument, std::move(text));
-}
-
-/// The structure of a large type would drown the rest of a message.
-std::string abridged(const type_structure& structure) {
-  constexpr std::size_t bytes_max = 200;
-  const auto& text = structure.description;
-  return "`" + text.substr(0, bytes_max) + (text.size() > bytes_max ? "...`" : "`");
 }
 
 } // namespace
@@ -64,8 +58,7 @@ expected<void> state_schema::check_upgrade(const step& upgrade) const {
     return schema_error(upgrade.name() + " needs an upgrade from version " + std::to_string(to)
                         + " that takes its result type");
   const auto reads_the_same = [&](const step& other) {
-    return other.conversion.from == from
-           && other.source.structure().fingerprint == upgrade.source.structure().fingerprint;
+    return other.conversion.from == from && other.source.has_type_of(upgrade.source);
   };
   if (std::ranges::count_if(upgrades_, reads_the_same) > 1)
     return schema_error("two upgrades take the same states of version " + std::to_string(from)
@@ -94,14 +87,14 @@ std::string state_schema::step::name() const {
          + std::to_string(conversion.to);
 }
 
-expected<std::string> state_schema::step::apply(void* state) const {
+expected<saved_value> state_schema::step::apply(void* state) const {
   expected<std::shared_ptr<void>> converted;
   if (const auto thrown = thrown_by([&] { converted = conversion.convert(state); }))
     return schema_error(name() + " has thrown: " + *thrown);
-  auto bytes = converted.and_then([&](const auto& result) { return target.save(result.get()); });
-  if (!bytes)
-    return schema_error(name() + " has failed: " + bytes.error().text);
-  return bytes;
+  auto saved = converted.and_then([&](const auto& result) { return target.save(result.get()); });
+  if (!saved)
+    return schema_error(name() + " has failed: " + saved.error().text);
+  return saved;
 }
 
 const state_schema::step* state_schema::upgrade_after(const step& previous) const {
@@ -112,79 +105,69 @@ const state_schema::step* state_schema::upgrade_after(const step& previous) cons
   return next == upgrades_.end() ? nullptr : &*next;
 }
 
-expected<const state_schema::step*> state_schema::first_upgrade(state_type stored,
-                                                                std::string_view bytes) const {
-  const step* misfit = nullptr;
+expected<const state_schema::step*> state_schema::first_upgrade(std::uint32_t version,
+                                                                const saved_value& state) const {
   std::vector<const step*> fitting;
-  for (const auto& candidate : upgrades_) {
-    if (candidate.conversion.from != stored.version)
-      continue;
-    if (candidate.source.fits(stored.fingerprint))
+  for (const auto& candidate : upgrades_)
+    if (candidate.conversion.from == version)
       fitting.push_back(&candidate);
-    else
-      misfit = &candidate;
-  }
-  if (fitting.size() == 1)
-    return fitting.front();
-  if (!fitting.empty()) { // Without a fingerprint, only the bytes can tell.
-    std::erase_if(fitting, [&](const step* candidate) { return !candidate->source.load(bytes); });
-    if (fitting.size() == 1)
-      return fitting.front();
-    return schema_error("it has no fingerprint, and its bytes fit " + std::to_string(fitting.size())
-                        + " of the upgrades from its version; expected exactly one");
-  }
-  if (misfit == nullptr)
-    return schema_error("add an upgrade from version " + std::to_string(stored.version)
+  if (fitting.empty())
+    return schema_error("add an upgrade from version " + std::to_string(version)
                         + " to `upgrades`");
-  return schema_error(
-      misfit->name() + " takes " + abridged(misfit->source.structure())
-      + ", but the state has another fingerprint; give the upgrade the type that wrote the state");
+  if (fitting.size() > 1)
+    std::erase_if(fitting, [&](const step* candidate) {
+      return !candidate->source.load(state.bytes, state.fingerprint);
+    });
+  // Types with one fingerprint read the same values.
+  if (fitting.size() == 1 || (!fitting.empty() && fingerprint_builder::is_known(state.fingerprint)))
+    return fitting.front();
+  return schema_error("its bytes fit " + std::to_string(fitting.size())
+                      + " of the upgrades from its version; expected exactly one");
 }
 
-expected<std::string> state_schema::apply_upgrades(const step& first, std::string bytes) const {
+expected<saved_value> state_schema::apply_upgrades(const step& first, saved_value state) const {
   for (const auto* next = &first; next != nullptr; next = upgrade_after(*next)) {
-    const auto state = next->source.load(bytes);
-    if (!state)
-      return schema_error(next->name() + " cannot read it: " + state.error().text);
-    auto upgraded = next->apply(state->get());
+    const auto loaded = next->source.load(state.bytes, state.fingerprint);
+    if (!loaded)
+      return schema_error(next->name() + " cannot read it: " + loaded.error().text
+                          + "; give the upgrade the type that wrote the state");
+    auto upgraded = next->apply(loaded->get());
     if (!upgraded)
       return upgraded;
-    bytes = std::move(*upgraded);
+    state = std::move(*upgraded);
     assert(next->conversion.to == version_ || upgrade_after(*next) != nullptr);
   }
-  return bytes;
+  return state;
 }
 
 // -- states ---------------------------------------------------------------------------------------
 
 expected<typed_bytes> state_schema::save(void* state) const {
-  return format_.save(state).map([&](std::string&& bytes) -> typed_bytes {
-    // No bytes would stand for a deleted entity.
-    if (auto earlier = downgrade_ ? downgrade_->apply(state).value_or("") : ""; !earlier.empty())
+  return format_.save(state).map([&](saved_value&& present) -> typed_bytes {
+    auto earlier = downgrade_ ? downgrade_->apply(state).value_or(saved_value{}) : saved_value{};
+    if (!earlier.bytes.empty()) // No bytes would stand for a deleted entity.
       if (const auto restored = apply_upgrades(*upgrade_after(*downgrade_), earlier);
-          restored && format_.are_equal(*restored, bytes))
-        return {{downgrade_->conversion.to, downgrade_->target.structure().fingerprint},
-                std::move(earlier)};
-    return {type(), std::move(bytes)};
+          restored && format_.are_equal(restored->bytes, present.bytes))
+        return {{downgrade_->conversion.to, earlier.fingerprint}, std::move(earlier.bytes)};
+    return {{version_, present.fingerprint}, std::move(present.bytes)};
   });
 }
 
 expected<void> state_schema::load(void* state, state_type stored, std::string_view bytes) const {
-  constexpr auto remedy =
-      "; after a change of the type, raise `state_version` and add an upgrade from the old type";
   expected<void> loaded;
-  if (stored.version > version_)
+  if (stored.version > version_) {
     loaded = schema_error("a newer program wrote it; run that program on this host");
-  else if (stored.version < version_)
-    loaded =
-        first_upgrade(stored, bytes)
-            .and_then([&](const step* first) { return apply_upgrades(*first, std::string{bytes}); })
-            .and_then([&](const std::string& upgraded) { return format_.load(state, upgraded); });
-  else if (!format_.fits(stored.fingerprint))
-    loaded = schema_error("its fingerprint is not that of this host's type " + abridged(structure())
-                          + remedy);
-  else if (loaded = format_.load(state, bytes); !loaded && stored.fingerprint == 0)
-    loaded.error().text += remedy;
+  } else if (stored.version < version_) {
+    const saved_value earlier{std::string{bytes}, stored.fingerprint};
+    loaded = first_upgrade(stored.version, earlier)
+                 .and_then([&](const step* first) { return apply_upgrades(*first, earlier); })
+                 .and_then([&](const saved_value& upgraded) {
+                   return format_.load(state, upgraded.bytes, upgraded.fingerprint);
+                 });
+  } else if (loaded = format_.load(state, bytes, stored.fingerprint); !loaded) {
+    loaded.error().text +=
+        "; after a change of the type, raise `state_version` and add an upgrade from the old type";
+  }
   if (loaded)
     return {};
   return schema_error("the state of version " + std::to_string(stored.version)

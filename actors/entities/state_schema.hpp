@@ -29,9 +29,6 @@ public:
   [[nodiscard]] static expected<state_schema> make(const state_class& state,
                                                    const entity_options& options);
 
-  [[nodiscard]] state_type type() const { return {version_, format_.structure().fingerprint}; }
-  [[nodiscard]] const type_structure& structure() const { return format_.structure(); }
-
   caf::error write(caf::serializer& sink, void* state) const { return format_.write(sink, state); }
   /// Errors: invalid_argument.
   [[nodiscard]] expected<typed_bytes> save(void* state) const;
@@ -45,7 +42,7 @@ private:
 
     [[nodiscard]] std::string name() const;
     /// Converts a state, and saves the result.
-    [[nodiscard]] expected<std::string> apply(void* state) const;
+    [[nodiscard]] expected<saved_value> apply(void* state) const;
 
     state_conversion conversion;
     state_format source;
@@ -58,10 +55,10 @@ private:
   [[nodiscard]] expected<void> check_downgrade(const step& downgrade) const;
   /// Returns the upgrade that takes the result of `previous`, or null.
   [[nodiscard]] const step* upgrade_after(const step& previous) const;
-  [[nodiscard]] expected<const step*> first_upgrade(state_type stored,
-                                                    std::string_view bytes) const;
-  /// Returns the bytes of the present version.
-  [[nodiscard]] expected<std::string> apply_upgrades(const step& first, std::string bytes) const;
+  [[nodiscard]] expected<const step*> first_upgrade(std::uint32_t version,
+                                                    const saved_value& state) const;
+  /// Returns the state in the present version.
+  [[nodiscard]] expected<saved_value> apply_upgrades(const step& first, saved_value state) const;
 
   std::uint32_t version_;
   state_format format_;

@@ -607,6 +607,11 @@ caf::expected<caf::message> actor_wire::read(const wire::letter& envelope, const
                                             + " handles of actors of the sender's node already"});
   message_types::trace types{types_};
   auto content = decode(content_of(envelope), &types);
+  if (content && types.contradicts(envelope.category)) {
+    // An `inspect` may read a value as another type than it writes it.
+    caf::scoped_execution_unit unit{&system_};
+    types.set_fingerprint(fingerprint_of(unit, *content));
+  }
   if (content && !types.contradicts(envelope.category))
     return content;
   return types.explain(content ? caf::error{} : content.error(), envelope.category, from.peer_id());

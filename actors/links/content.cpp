@@ -92,6 +92,7 @@ public:
   }
 
   [[nodiscard]] const list_counts& lists() const { return lists_; }
+  [[nodiscard]] const fingerprint_builder& fingerprint() const { return fingerprint_; }
   [[nodiscard]] bool has_too_many_elements() const { return elements_ > elements_max(to_.size()); }
 
   /// Does what `caf::message::save` does, and gives handles their numbers.
@@ -110,6 +111,8 @@ public:
       if (auto failed = values.save(at, *this))
         return failed;
     }
+    if (trace_ != nullptr)
+      trace_->set_fingerprint(fingerprint_.value());
     for (const auto& [id, end] : before_nodes_)
       if (begins_with_node({to_.data() + end, to_.size() - end}, own))
         std::ranges::copy(bytes_for(own.number_for(id)), to_.data() + end - sizeof id);
@@ -117,6 +120,7 @@ public:
   }
 
   caf::error begin_object(std::uint16_t& number, std::string& name) override {
+    fingerprint_.add_message();
     put(number);
     if (number == 0)
       put(name);
@@ -128,6 +132,7 @@ public:
   caf::error begin_sequence(std::size_t& size) override {
     put_length(size);
     lists_.begin(size);
+    fingerprint_.add_list();
     if (!is_state_)
       return {};
     elements_ += size;
@@ -143,6 +148,7 @@ public:
   }
   caf::error apply_raw(std::size_t size, void* from) override {
     lists_.raw_block();
+    fingerprint_.add_bytes(size);
     to_.insert(to_.end(), static_cast<char*>(from), static_cast<char*>(from) + size);
     return {};
   }
@@ -150,12 +156,18 @@ public:
 private:
   friend class for_each_value<caf::serializer, content_writer>;
 
+  template <class T>
+  caf::error pass_on(T& value) {
+    fingerprint_.add_value<T>();
+    return write(value);
+  }
+
   struct written_number {
     std::uint64_t what = 0;
     std::size_t end = 0;
   };
 
-  caf::error pass_on(std::uint64_t& what) {
+  caf::error write(std::uint64_t& what) {
     constexpr auto kind_of_node = static_cast<std::uint64_t>(caf::node_id::default_data::class_id);
     if (what == kind_of_node && last_.end == to_.size())
       before_nodes_.push_back(last_);
@@ -165,7 +177,7 @@ private:
   }
 
   /// CAF's text depends on the locale.
-  caf::error pass_on(long double& number) {
+  caf::error write(long double& number) {
     if (!is_state_)
       return caf::binary_serializer{context(), to_}.apply(number);
     std::array<char, 64> text{};
@@ -174,7 +186,7 @@ private:
   }
 
   template <class T>
-  caf::error pass_on(T& what) {
+  caf::error write(T& what) {
     if constexpr (plain_number<T> || std::is_same_v<T, std::string>) {
       put(what);
       return {};
@@ -211,6 +223,7 @@ private:
   const bool is_state_;
   std::size_t elements_ = 0;
   list_counts lists_;
+  fingerprint_builder fingerprint_;
   const std::uintptr_t bottom_ = stack_position();
   written_number last_;
   std::vector<written_number> before_nodes_;
@@ -273,8 +286,10 @@ public:
 
   [[nodiscard]] std::size_t remaining() const { return rest_.size(); }
   [[nodiscard]] const list_counts& lists() const { return lists_; }
+  [[nodiscard]] const fingerprint_builder& fingerprint() const { return fingerprint_; }
   /// Also if CAF has forgotten the error.
-  [[nodiscard]] bool has_failed() const { return has_failed_; }
+  [[nodiscard]] bool has_failed() const { return failure_ != caf::sec::none; }
+  [[nodiscard]] bool has_run_out() const { return failure_ == caf::sec::end_of_stream; }
 
   /// Does what `caf::message::load` does, with fewer copies and allocations.
   caf::expected<caf::message> message(message_types::trace* trace) {
@@ -312,6 +327,7 @@ public:
   }
 
   caf::error begin_object(std::uint16_t& number, std::string& name) override {
+    fingerprint_.add_message();
     if (!take(number) || (number == 0 && !take(name)))
       return fail(caf::sec::end_of_stream);
     if (number == 0 && trace_ != nullptr)
@@ -326,6 +342,7 @@ public:
       return fail(caf::sec::end_of_stream);
     elements_left_ -= size;
     lists_.begin(size);
+    fingerprint_.add_list();
     return enter();
   }
   caf::error end_sequence() override {
@@ -335,6 +352,7 @@ public:
 
   caf::error apply_raw(std::size_t size, void* to) override {
     lists_.raw_block();
+    fingerprint_.add_bytes(size);
     return take_raw(size, to) ? caf::error{} : fail(caf::sec::end_of_stream);
   }
 
@@ -351,7 +369,13 @@ private:
     return {};
   }
 
-  caf::error pass_on(std::uint64_t& to) {
+  template <class T>
+  caf::error pass_on(T& value) {
+    fingerprint_.add_value<T>();
+    return read(value);
+  }
+
+  caf::error read(std::uint64_t& to) {
     if (!take(to))
       return fail(caf::sec::end_of_stream);
     if (own_ == nullptr || !begins_with_node(rest_, *own_))
@@ -366,7 +390,7 @@ private:
   }
 
   /// CAF reads neither infinity nor NaN. It remains the fallback for a text in another locale.
-  caf::error pass_on(long double& to) {
+  caf::error read(long double& to) {
     static const auto c_locale = ::newlocale(LC_ALL_MASK, "C", nullptr);
     const auto before = rest_;
     if (std::string text; is_state_ && c_locale != nullptr && take(text)) {
@@ -376,11 +400,11 @@ private:
         return {};
     }
     rest_ = before;
-    return pass_on<long double>(to);
+    return read<long double>(to);
   }
 
   template <class T>
-  caf::error pass_on(T& to) {
+  caf::error read(T& to) {
     if constexpr (plain_number<T> || std::is_same_v<T, std::string>) {
       return take(to) ? caf::error{} : fail(caf::sec::end_of_stream);
     } else {
@@ -458,7 +482,7 @@ private:
   }
 
   caf::error fail(caf::sec why) {
-    has_failed_ = true;
+    failure_ = why;
     return why;
   }
 
@@ -472,11 +496,12 @@ private:
   std::string_view rest_;
   std::size_t elements_left_;
   list_counts lists_;
+  fingerprint_builder fingerprint_;
   const std::uintptr_t bottom_ = stack_position();
   /// How much stack was used when each open level inside of the message began.
   std::array<std::uint32_t, depth_max - 1> levels_{};
   std::size_t depth_ = 0;
-  bool has_failed_ = false;
+  caf::sec failure_ = caf::sec::none;
 };
 
 } // namespace
@@ -498,18 +523,31 @@ caf::expected<caf::message> load_content(caf::execution_unit& unit, exposed_acto
   content_reader source{&unit, &own, from};
   caf::expected<caf::message> result{caf::message{}};
   // Some types of CAF throw when they are not what they say.
-  if (thrown_by([&] { result = source.message(types); })
-      || (result && (source.has_failed() || source.remaining() > 0)))
+  if (thrown_by([&] { result = source.message(types); }))
+    return caf::sec::invalid_argument;
+  if (types != nullptr && (result || source.has_run_out()))
+    types->set_fingerprint(source.fingerprint().value());
+  if (result && (source.has_failed() || source.remaining() > 0))
     return caf::sec::invalid_argument;
   return result;
 }
 
+std::uint64_t fingerprint_of(caf::execution_unit& unit, const caf::type_erased_tuple& values) {
+  std::vector<char> bytes;
+  content_writer sink{&unit, bytes};
+  (void)thrown_by([&] {
+    for (std::size_t at = 0; at < values.size(); ++at)
+      (void)values.save(at, sink);
+  });
+  return sink.fingerprint().value();
+}
+
 caf::error save_value(const std::function<caf::error(caf::serializer&)>& write,
-                      std::vector<char>& to, value_kind kind, list_counts* lists) {
+                      std::vector<char>& to, value_kind kind, value_trace* trace) {
   content_writer sink{nullptr, to, kind == value_kind::entity_state};
   auto failed = write(sink);
-  if (lists != nullptr)
-    *lists = sink.lists();
+  if (trace != nullptr)
+    *trace = {sink.lists(), sink.fingerprint()};
   if (!failed && sink.has_too_many_elements())
     return caf::make_error(caf::sec::invalid_argument,
                            "its lists have more than 65536 elements that take no bytes");
@@ -518,12 +556,12 @@ caf::error save_value(const std::function<caf::error(caf::serializer&)>& write,
 
 caf::expected<std::size_t> load_value(const std::function<caf::error(caf::deserializer&)>& read,
                                       std::span<const char> from, value_kind kind,
-                                      list_counts* lists) {
+                                      value_trace* trace) {
   content_reader source{nullptr, nullptr, from, kind == value_kind::entity_state};
   if (auto failed = read(source))
     return failed;
-  if (lists != nullptr)
-    *lists = source.lists();
+  if (trace != nullptr)
+    *trace = {source.lists(), source.fingerprint()};
   return source.remaining();
 }
 

@@ -16,6 +16,7 @@
 #include <caf/message.hpp>
 #include <caf/type_erased_tuple.hpp>
 
+#include "actors/links/fingerprint.hpp"
 #include "actors/links/list_counts.hpp"
 #include "actors/links/message_types.hpp"
 
@@ -38,11 +39,21 @@ class exposed_actors;
                                                        std::span<const char> from,
                                                        message_types::trace* types = nullptr);
 
+/// Returns the fingerprint that `save_content` would give.
+[[nodiscard]] std::uint64_t fingerprint_of(caf::execution_unit& unit,
+                                           const caf::type_erased_tuple& values);
+
 enum class value_kind : std::uint8_t {
   /// CAF's own deserializer can read it. Any node may have written it, so reading has tight limits.
   gossiped,
   /// Keeps every number exactly. The writer refuses what a reader with enough stack could not read.
   entity_state,
+};
+
+/// What a writer or reader has seen of a value.
+struct value_trace {
+  list_counts lists;
+  fingerprint_builder fingerprint;
 };
 
 /// How much stack writing the state of an entity may use.
@@ -51,12 +62,12 @@ inline constexpr std::size_t state_writer_stack_bytes_max = std::size_t{4} << 20
 /// The same for a value, which can hold neither handles nor messages (`no_context`).
 [[nodiscard]] caf::error save_value(const std::function<caf::error(caf::serializer&)>& write,
                                     std::vector<char>& to, value_kind kind = value_kind::gossiped,
-                                    list_counts* lists = nullptr);
+                                    value_trace* trace = nullptr);
 
 /// Returns how many bytes are left over.
 [[nodiscard]] caf::expected<std::size_t>
 load_value(const std::function<caf::error(caf::deserializer&)>& read, std::span<const char> from,
-           value_kind kind = value_kind::gossiped, list_counts* lists = nullptr);
+           value_kind kind = value_kind::gossiped, value_trace* trace = nullptr);
 
 /// Has a load given elements to a `std::vector<bool>` that was empty? `write` saves the result.
 [[nodiscard]] bool

@@ -12,13 +12,9 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/message.hpp>
 #include <caf/sec.hpp>
-#include <caf/type_erased_value.hpp>
 
-#include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/base/text/printable.hpp"
-#include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/caf_error.hpp"
-#include "caf_gossip/fingerprint.hpp"
 
 namespace caf_gossip {
 
@@ -50,22 +46,11 @@ std::string text_in(const caf::error& failure) {
   return context.match_elements<std::string>() ? context.get_as<std::string>(0) : "";
 }
 
-/// Returns 1 if the type's constructor throws.
-std::uint64_t compute_fingerprint(caf::actor_system& sys, std::string_view name) {
-  std::uint64_t fingerprint = 0;
-  (void)thrown_by([&] {
-    fingerprint =
-        fingerprint_of(*sys.config().value_factories_by_name.at(std::string{name})(), sys);
-  });
-  return std::max<std::uint64_t>(fingerprint, 1);
-}
-
 } // namespace
 
-message_types::message_types(caf::actor_system& sys, node_id self)
-    : system_(sys), self_(std::move(self)) {
+message_types::message_types(caf::actor_system& sys, node_id self) : self_(std::move(self)) {
   for (const auto& [name, factory] : sys.config().value_factories_by_name)
-    fingerprints_.try_emplace(name, 0);
+    registered_.insert(name);
 }
 
 caf::error message_types::explain_unsent(const caf::error& failure) const {
@@ -88,21 +73,15 @@ void message_types::trace::add(std::string_view names) {
 }
 
 void message_types::trace::add_type(std::string_view name) {
-  const auto known = types_.fingerprints_.find(name);
-  if (known == types_.fingerprints_.end()) {
+  const auto known = types_.registered_.find(name);
+  if (known == types_.registered_.end()) {
     if (unregistered_.empty())
       unregistered_ = quoted_type(name);
     return;
   }
-  auto fingerprint = known->second.load(std::memory_order_relaxed);
-  if (fingerprint == 0) {
-    fingerprint = compute_fingerprint(types_.system_, name);
-    known->second.store(fingerprint, std::memory_order_relaxed);
-  }
-  fingerprint_ = std::max<std::uint64_t>(mix(fingerprint_, fingerprint), 1);
   if (name_count_ < names_.size()
       && std::ranges::count(std::span{names_}.first(name_count_), name) == 0)
-    names_.at(name_count_++) = known->first;
+    names_.at(name_count_++) = *known;
 }
 
 std::string message_types::trace::subject() const {

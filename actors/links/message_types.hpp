@@ -3,23 +3,22 @@
 #pragma once
 
 #include <array>
-#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <unordered_map>
+#include <unordered_set>
 
 #include <caf/error.hpp>
 #include <caf/fwd.hpp>
 
+#include "actors/links/fingerprint.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 
 namespace caf_gossip {
 
 /// The types that the program has registered. The types of CAF and of this library do not count:
-/// they stay compatible between releases. Thread-safe without locks; the table is immutable, and
-/// threads that compute a fingerprint at once store the same value.
+/// they stay compatible between releases. Immutable, so any thread may use it.
 class message_types {
 public:
   /// `self` names this node in errors.
@@ -31,17 +30,19 @@ public:
     /// An error names at most this many types.
     static constexpr std::size_t named_max = 3;
 
-    explicit trace(message_types& types) : types_(types) {}
+    explicit trace(const message_types& types) : types_(types) {}
 
     /// Takes the list with which a message begins, such as "@<>+@i32+order".
     void add(std::string_view names);
 
-    /// Covers the structures of these types in their order; 0 if there are none.
-    [[nodiscard]] std::uint64_t fingerprint() const { return fingerprint_; }
+    /// Not after a failure that says nothing about the fields.
+    void set_fingerprint(std::uint64_t fingerprint) { fingerprint_ = fingerprint; }
+    /// 0 for a message without a registered type.
+    [[nodiscard]] std::uint64_t fingerprint() const { return name_count_ > 0 ? fingerprint_ : 0; }
 
     /// `sent` is the sender's fingerprint; nodes of 7245f65 send 0.
     [[nodiscard]] bool contradicts(std::uint64_t sent) const {
-      return sent != 0 && fingerprint_ != 0 && sent != fingerprint_;
+      return fingerprint_builder::is_known(sent) && fingerprint() != 0 && sent != fingerprint_;
     }
 
     /// Returns the error for a message that contradicts `sent`, or whose reading has failed.
@@ -52,7 +53,7 @@ public:
     void add_type(std::string_view name);
     [[nodiscard]] std::string subject() const;
 
-    message_types& types_;
+    const message_types& types_;
     std::uint64_t fingerprint_ = 0;
     /// Keys of the table. The last one only shows that there are more.
     std::array<std::string_view, named_max + 1> names_{};
@@ -64,11 +65,9 @@ public:
   [[nodiscard]] caf::error explain_unsent(const caf::error& failure) const;
 
 private:
-  caf::actor_system& system_;
   const node_id self_;
-  /// 0 until a type's first use, because computing a fingerprint runs the program's code. The keys
-  /// refer to the configuration of the actor system.
-  std::unordered_map<std::string_view, std::atomic<std::uint64_t>> fingerprints_;
+  /// They refer to the configuration of the actor system.
+  std::unordered_set<std::string_view> registered_;
 };
 
 } // namespace caf_gossip

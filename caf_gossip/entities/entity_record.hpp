@@ -15,7 +15,7 @@ namespace caf_gossip {
 
 struct state_type {
   std::uint32_t version = 0;
-  /// A hash of the serialized structure; 0 = unknown.
+  /// A hash of the types of the serialized values; 0 = unknown.
   std::uint64_t fingerprint = 0;
 
   friend bool operator==(const state_type&, const state_type&) = default;

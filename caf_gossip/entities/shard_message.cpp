@@ -46,6 +46,25 @@ void strip_plain_headers(shard_message& message) {
   });
 }
 
+std::vector<std::string> remove_typed_states(shard_message& message) {
+  std::vector<std::string> keys;
+  const auto remove_from = [&](entity_states& states) {
+    std::erase_if(states, [&](const auto& entry) {
+      const bool is_typed = plain_header_size(entry.second.bytes) > 0;
+      if (is_typed)
+        keys.push_back(entry.first);
+      return is_typed;
+    });
+  };
+  if (auto* grant = std::get_if<shard_grant>(&message)) {
+    for (auto& content : grant->contents)
+      remove_from(content.states);
+    for (auto& [shard, states] : grant->orphans)
+      remove_from(states);
+  }
+  return keys;
+}
+
 void add_legacy_lineages(shard_message& message) {
   for_each_state(message, [](shard_version version, const std::string& bytes,
                              state_lineage& lineage) { lineage = legacy_lineage(version, bytes); });

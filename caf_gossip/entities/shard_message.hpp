@@ -154,6 +154,10 @@ void for_each_extension(shard_message& message, const F& visit) {
 /// Removes the headers from plain records, so that a node of 7245f65 can read their states.
 void strip_plain_headers(shard_message& message);
 
+/// Removes the plain records that have a fingerprint from a grant, and returns their keys. For a
+/// state type that a node of 7245f65 treats as transient: it would fail all requests for them.
+[[nodiscard]] std::vector<std::string> remove_typed_states(shard_message& message);
+
 /// Gives a lineage to each state in a message without extensions. Such a state may replace only a
 /// row that was not written conditionally.
 void add_legacy_lineages(shard_message& message);

@@ -43,14 +43,11 @@ struct handmade {
 
 template <class Inspector>
 caf::error inspect(Inspector& f, handmade& x) {
-  if constexpr (std::is_same_v<Inspector, caf::serializer>)
-    return x.save(f);
-  else
+  if constexpr (std::is_same_v<Inspector, caf::deserializer>)
     return x.load(f);
+  else
+    return x.save(f);
 }
-
-template <>
-inline constexpr bool caf_gossip::is_opaque_state<handmade> = true;
 
 template <class State>
 caf::behavior make(caf::stateful_actor<State>*, int) {

@@ -1,10 +1,12 @@
 /// Loads empty bit vectors correctly. For the templates of this library.
 #pragma once
 
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <string>
 #include <type_traits>
+#include <utility>
 #include <vector>
 
 #include <caf/data_processor.hpp>
@@ -66,6 +68,44 @@ private:
   }
 
   caf::deserializer& source_;
+};
+
+/// These two initialize members in unevaluated expressions.
+template <std::size_t Index>
+struct any_member {
+  template <class T>
+  operator T() const;
+};
+
+template <class Member>
+struct exact_member {
+  template <std::same_as<Member> T>
+  operator T() const;
+};
+
+template <class State, class Member, std::size_t... Before>
+concept accepts_member = requires {
+  State{any_member<Before>{}..., exact_member<Member>{}};
+};
+
+/// A member such as `std::any` accepts every type.
+template <class State, std::size_t... Before>
+constexpr bool has_bit_vector_after(std::index_sequence<Before...>) {
+  constexpr bool accepts_bit_vector = accepts_member<State, std::vector<bool>, Before...>;
+  return accepts_bit_vector && !accepts_member<State, std::index_sequence<>, Before...>;
+}
+
+template <class State, std::size_t... Positions>
+constexpr bool has_bit_vector_at(std::index_sequence<Positions...>) {
+  return (has_bit_vector_after<State>(std::make_index_sequence<Positions>{}) || ...);
+}
+
+/// An aggregate with a template `inspect`, and a bit vector among its first 32 members. Other
+/// states never meet the reader, because their `inspect` may exist for CAF's inspectors only.
+template <class State>
+concept needs_bit_vector_reader = std::is_aggregate_v<State> && has_bit_vector_at<State>(
+    std::make_index_sequence<32>{}) && !requires(caf::deserializer & source, State& state) {
+  inspect({source}, state);
 };
 
 } // namespace caf_gossip

@@ -47,7 +47,8 @@ typename Inspector::result_type inspect(Inspector& f, nothing&) {
 
 template <class T>
 expected<std::string> save(T value) {
-  return save_state([&](caf::serializer& sink) { return sink(value); });
+  return save_state([&](caf::serializer& sink) { return sink(value); })
+      .map([](const saved_value& saved) { return saved.bytes; });
 }
 
 } // namespace
@@ -58,7 +59,7 @@ BOOST_AUTO_TEST_CASE(reads_a_state_that_is_too_deep_for_the_stack_of_its_thread)
   const auto bytes = save_state([](caf::serializer& sink) { return write_chain(sink, 5000); });
   chain result;
   BOOST_REQUIRE(load_state([&](caf::deserializer& source) { return read_chain(source, result, 0); },
-                           bytes.value())
+                           bytes.value().bytes)
                     .has_value());
   BOOST_TEST(result.depth == 5000U);
 }

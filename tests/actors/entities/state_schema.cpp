@@ -1,12 +1,15 @@
 // Versions, fingerprints and conversions of states, and states that CAF alone would change.
 #include "actors/entities/state_schema.hpp"
 
+#include <any>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <stdexcept>
 #include <string>
 #include <tuple>
+#include <type_traits>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -78,6 +81,46 @@ caf::error inspect(caf::deserializer& f, opaque_switches& x) {
   return f(x.bits);
 }
 
+/// Only a load makes it fit for saving.
+struct lazy_blob {
+  std::shared_ptr<int> content;
+};
+
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, lazy_blob& x) {
+  if (Inspector::writes_state)
+    x.content = std::make_shared<int>();
+  return f(*x.content);
+}
+
+/// Its `inspect` exists for CAF's two inspectors only, as one in a source file does.
+struct two_inspectors {
+  std::vector<lazy_blob> blobs;
+  std::any accepts_a_bit_vector{};
+};
+
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, two_inspectors& x) {
+  static_assert(
+      std::is_same_v<Inspector, caf::serializer> || std::is_same_v<Inspector, caf::deserializer>);
+  return f(x.blobs);
+}
+
+struct reads_signed {
+  std::uint32_t number = 0;
+};
+
+caf::error inspect(caf::serializer& f, reads_signed& x) {
+  return f(x.number);
+}
+
+caf::error inspect(caf::deserializer& f, reads_signed& x) {
+  std::int32_t number = 0;
+  auto failure = f(number);
+  x.number = static_cast<std::uint32_t>(number);
+  return failure;
+}
+
 template <class State>
 caf_gossip::state_schema schema_of(const entity_options& options = {}) {
   return caf_gossip::state_schema::make(class_of_state<State>, options).value();
@@ -121,14 +164,15 @@ BOOST_AUTO_TEST_CASE(upgrades_through_a_chain_or_directly) {
   BOOST_TEST((loaded<wallet>(saved(euros{5}), options) == expected_wallet));
   BOOST_TEST((loaded<wallet>(saved(cents{500}, {.state_version = 1}), options) == expected_wallet));
   BOOST_TEST((loaded<wallet>({{}, saved(euros{5}).bytes}, options) == expected_wallet));
-  BOOST_TEST((saved(expected_wallet, options).type == state_type{2, fingerprint_of<wallet>()}));
+  BOOST_TEST(saved(expected_wallet, options).type.version == 2U);
   options.upgrades[0] = upgrade(0, 2, [](const euros& amount) { return wallet{amount, "DEM"}; });
   BOOST_TEST(loaded<wallet>(saved(euros{5}), options).value().second == "DEM");
 }
 
 BOOST_AUTO_TEST_CASE(chooses_among_the_upgrades_of_one_version_by_fingerprint) {
   auto options = wallet_versions();
-  BOOST_TEST(fails_with(loaded<wallet>(saved(2.5F), options), "0 to 1 takes `int32`, but"));
+  BOOST_TEST(
+      fails_with(loaded<wallet>(saved(2.5F), options), "0 to 1 cannot read it: its fingerprint"));
   options.upgrades.push_back(upgrade(0, 1, [](float) { return cents{250}; }));
   BOOST_TEST(loaded<wallet>(saved(2.5F), options).value().first == 250);
   BOOST_TEST(loaded<wallet>(saved(euros{1}), options).value().first == 100);
@@ -143,7 +187,7 @@ BOOST_AUTO_TEST_CASE(refuses_a_state_that_nothing_fits_and_names_both_versions) 
   BOOST_TEST(fails_with(loaded<euros>(saved(euros{5}), {.state_version = 1}),
                         "add an upgrade from version 0"));
   BOOST_TEST(fails_with(loaded<float>(saved(euros{5})), "fingerprint"));
-  BOOST_TEST(fails_with(loaded<std::vector<float>>(saved(std::vector<int>{})), "fingerprint"));
+  BOOST_TEST(fails_with(loaded<std::vector<float>>(saved(std::vector{1})), "fingerprint"));
   BOOST_TEST(fails_with(loaded<cents>({{}, saved(euros{5}).bytes}), "raise `state_version`"));
   BOOST_TEST(fails_with(loaded<wallet>({{}, "x"}, wallet_versions()), "0 to 1 cannot read it"));
 }
@@ -221,7 +265,7 @@ BOOST_AUTO_TEST_CASE(refuses_conversions_that_do_not_fit_together) {
   BOOST_TEST(make({last}, downgrade(2, 1, amount)).has_value());
 }
 
-BOOST_AUTO_TEST_CASE(restores_empty_bit_vectors_at_any_depth) {
+BOOST_AUTO_TEST_CASE(restores_the_empty_bit_vectors_of_an_aggregate) {
   const switches off{{}};
   const panel state{off, {off, {}, off}, {{1, off}, {2, {{false}}}, {3, off}}, off, off, off};
   const auto stored = saved(state);
@@ -234,7 +278,6 @@ BOOST_AUTO_TEST_CASE(restores_empty_bit_vectors_at_any_depth) {
   BOOST_TEST(caf::get<switches>(again.variant).bits.empty());
   BOOST_TEST(again.loads == 1);
   BOOST_TEST(loaded<panel>(saved(panel{})).value().loads == 1);
-  BOOST_TEST(loaded<std::vector<switches>>(saved(std::vector{off})).value().at(0).bits.empty());
 }
 
 BOOST_AUTO_TEST_CASE(refuses_an_empty_bit_vector_that_it_cannot_restore) {
@@ -249,7 +292,24 @@ BOOST_AUTO_TEST_CASE(refuses_an_empty_bit_vector_that_it_cannot_restore) {
   BOOST_TEST(fails_with(from_bytes<state_with_list>(bytes), "an empty default"));
 }
 
+BOOST_AUTO_TEST_CASE(inspects_only_real_values_with_the_inspectors_of_caf) {
+  const two_inspectors state{{{std::make_shared<int>(7)}}};
+  BOOST_TEST(*loaded<two_inspectors>(saved(state)).value().blobs.at(0).content == 7);
+}
+
+BOOST_AUTO_TEST_CASE(accepts_an_inspect_that_reads_another_type_than_it_writes) {
+  BOOST_TEST(loaded<reads_signed>(saved(reads_signed{7})).value().number == 7U);
+}
+
+BOOST_AUTO_TEST_CASE(ignores_a_fingerprint_of_another_algorithm) {
+  auto stored = saved(euros{5});
+  stored.type.fingerprint = 10199952752331406254U;
+  BOOST_TEST(loaded<euros>(stored).value() == 5);
+}
+
 BOOST_AUTO_TEST_CASE(keeps_standard_optionals) {
+  BOOST_TEST((to_bytes(std::optional{5}).value() == to_bytes(caf::optional<int>{5}).value()));
+  BOOST_TEST((to_bytes(std::optional<int>{}).value() == to_bytes(caf::optional<int>{}).value()));
   using nested = std::map<int, std::optional<std::optional<std::vector<std::optional<int>>>>>;
   nested state;
   state[1];

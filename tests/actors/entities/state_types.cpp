@@ -50,7 +50,7 @@ auto inspect(Inspector& f, outcome& x) {
   return f(x.failure, x.pending);
 }
 
-/// It has no default constructor, so it has no fingerprint.
+/// It has no default constructor.
 struct attached {
   explicit attached(caf::event_based_actor*) {}
   int total = 0;
@@ -156,7 +156,7 @@ BOOST_AUTO_TEST_CASE(a_last_message_still_replaces_a_plain_state) {
   BOOST_TEST(total_after_passivation("number", make) == 51);
 }
 
-BOOST_AUTO_TEST_CASE(a_dropped_state_is_logged_once_unless_it_is_transient) {
+BOOST_AUTO_TEST_CASE(a_dropped_state_is_logged_unless_it_is_transient) {
   const auto with_handles = [](caf::stateful_actor<std::vector<caf::actor>>* self,
                                const std::string&) {
     return caf::behavior{[self](int amount) {
@@ -171,7 +171,8 @@ BOOST_AUTO_TEST_CASE(a_dropped_state_is_logged_once_unless_it_is_transient) {
   const auto warnings = events.told<gossip_input_refused>();
   BOOST_REQUIRE(warnings.size() == 2U);
   BOOST_TEST((warnings[0].what == "forgetful" && mentions(warnings[0].reason, "no `inspect`")));
-  BOOST_TEST((warnings[1].what == "handles" && mentions(warnings[1].reason, "actor handles")));
+  BOOST_TEST(
+      (warnings[1].what == "handles" && mentions(warnings[1].reason, "holds actor handles")));
 }
 
 BOOST_AUTO_TEST_CASE(a_message_that_caf_would_drop_fails_its_request) {

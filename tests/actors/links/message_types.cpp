@@ -15,6 +15,7 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/links/actor_wire.hpp"
+#include "actors/links/fingerprint.hpp"
 #include "actors/links/node_identity.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "tests/actors/started_nodes.hpp"
@@ -31,6 +32,19 @@ struct order {
 template <class Inspector, class First, class Second>
 typename Inspector::result_type inspect(Inspector& f, order<First, Second>& x) {
   return f(x.first, x.second);
+}
+
+/// It has the bytes of `order<std::int32_t, std::int64_t>`, but reads them as other types.
+struct unsigned_order : order<std::int32_t, std::int64_t> {};
+
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, unsigned_order& x) {
+  if constexpr (Inspector::writes_state) {
+    std::uint32_t ignored = 0;
+    return f(ignored, x.second);
+  } else {
+    return f(x.first, x.second);
+  }
 }
 
 } // namespace shop
@@ -141,6 +155,11 @@ BOOST_AUTO_TEST_CASE(that_are_equal_arrive_with_and_without_a_fingerprint) {
   BOOST_TEST(received == 2);
 }
 
+BOOST_AUTO_TEST_CASE(that_read_another_type_than_they_write_arrive) {
+  start<shop::unsigned_order>();
+  BOOST_TEST(request(first_order{}) == "");
+}
+
 BOOST_AUTO_TEST_CASE(with_swapped_fields_are_not_misread) {
   start<swapped_order>();
   check_refusal("its fields differ");
@@ -220,7 +239,8 @@ BOOST_AUTO_TEST_CASE(are_named_up_to_a_limit) {
   caf_gossip::message_types::trace trace{types};
   for (const auto* number : {"1", "1", "2", "3", "4"})
     trace.add("@<>+" + (number + long_name));
-  const auto text = from_caf(trace.explain({}, 1, long_name)).text;
+  trace.set_fingerprint(1);
+  const auto text = from_caf(trace.explain({}, fingerprint_builder{}.value(), long_name)).text;
   BOOST_TEST((mentions(text, "or '3x") && mentions(text, "or another from")), text);
   BOOST_TEST(text.size() < 990U, "it must fit into the notice about lost messages");
 }
