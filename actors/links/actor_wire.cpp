@@ -1,9 +1,6 @@
 #include "actors/links/actor_wire.hpp"
 
 #include <algorithm>
-#include <chrono>
-#include <map>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -11,14 +8,12 @@
 #include <caf/default_attachable.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/make_actor.hpp>
-#include <caf/resumable.hpp>
-#include <caf/scheduler/abstract_coordinator.hpp>
 #include <caf/scoped_execution_unit.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/actor_thread.hpp"
 #include "actors/error.hpp"
 #include "actors/links/content.hpp"
+#include "actors/links/inline_dispatcher.hpp"
 #include "actors/links/relay/relay_frame.hpp"
 #include "actors/links/relay/relay_router.hpp"
 #include "actors/passed_message.hpp"
@@ -28,110 +23,6 @@
 namespace caf_gossip {
 
 namespace {
-
-/// Actors that have got messages. They run in the reading thread for a moment, and then in those of
-/// CAF. Most answers take less time than to wake another thread.
-class woken_actors final : public net::letter_work {
-public:
-  explicit woken_actors(caf::actor_system& sys) : system_(sys) {}
-  ~woken_actors() override { give_away(); }
-
-  void add(caf::resumable* job) {
-    const std::lock_guard guard{mutex_};
-    if (is_given_away_)
-      system_.scheduler().enqueue(job);
-    else
-      jobs_.push_back(job);
-  }
-
-  void run() override;
-
-  void give_away() override {
-    const std::lock_guard guard{mutex_};
-    is_given_away_ = true;
-    while (begun_ < jobs_.size())
-      system_.scheduler().enqueue(jobs_[begun_++]);
-  }
-
-private:
-  /// Returns the next one, and how many wait behind it.
-  std::pair<caf::resumable*, std::size_t> take() {
-    const std::lock_guard guard{mutex_};
-    auto* const job = begun_ < jobs_.size() ? jobs_[begun_++] : nullptr;
-    return {job, jobs_.size() - begun_};
-  }
-
-  caf::actor_system& system_;
-  std::mutex mutex_;
-  std::vector<caf::resumable*> jobs_;
-  std::size_t begun_ = 0;
-  bool is_given_away_ = false;
-};
-
-/// What actors run with in a reading thread. An actor remembers it after its turn, and CAF uses it
-/// for a promise that is delivered later, in whichever thread.
-class reader_unit final : public caf::execution_unit {
-public:
-  using caf::execution_unit::execution_unit;
-
-  void exec_later(caf::resumable* job) override {
-    if (std::this_thread::get_id() == thread_ && next_ != nullptr)
-      next_->add(job);
-    else
-      system().scheduler().enqueue(job);
-  }
-
-  /// `next` gets those that the actor wakes, and the actor if it has more to do.
-  static void run(caf::actor_system& sys, caf::resumable* job, woken_actors& next) {
-    thread_local std::map<caf::actor_system*, reader_unit> units; // Tests have several systems.
-    auto& own = units.try_emplace(&sys, &sys).first->second;
-    own.next_ = &next;
-    if (run_for_a_while(*job, own))
-      next.add(job);
-    own.next_ = nullptr;
-  }
-
-private:
-  const std::thread::id thread_ = std::this_thread::get_id();
-  woken_actors* next_ = nullptr;
-};
-
-void woken_actors::run() {
-  constexpr std::chrono::microseconds moment{500};
-  constexpr std::chrono::microseconds behind_others{100}; // They could run side by side.
-  if (system_.scheduler().num_workers() <= 1)             // Then actors run one by one.
-    return give_away();
-  const auto end = std::chrono::steady_clock::now() + moment;
-  auto last_start = end;
-  std::size_t peers = 0; // that were woken together with the last one, and still wait
-  for (auto next = take(); next.first != nullptr; next = take()) {
-    const auto now = std::chrono::steady_clock::now();
-    if (peers-- == 0) {
-      peers = next.second;
-      last_start = std::min(end, now + behind_others);
-    }
-    if (now < last_start)
-      reader_unit::run(system_, next.first, *this);
-    else
-      system_.scheduler().enqueue(next.first);
-  }
-}
-
-/// Collects actors that have got messages, until everything that has arrived is in their mailboxes.
-class arrivals final : public caf::execution_unit {
-public:
-  using caf::execution_unit::execution_unit;
-
-  void exec_later(caf::resumable* job) override {
-    if (!woken_)
-      woken_ = std::make_unique<woken_actors>(system());
-    woken_->add(job);
-  }
-  [[nodiscard]] std::unique_ptr<woken_actors> take() { return std::move(woken_); }
-
-private:
-  std::unique_ptr<woken_actors> woken_;
-};
 
 class link_reader final : public net::letter_reader {
 public:
@@ -180,7 +71,7 @@ private:
   const std::shared_ptr<actor_wire> wire_;
   const std::shared_ptr<member_link> link_;
   const net::letter_stream* stream_ = nullptr;
-  arrivals unit_;
+  inline_dispatcher unit_;
   /// Messages of this turn.
   std::uint64_t lost_ = 0;
   caf::error why_lost_;

@@ -10,7 +10,6 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/make_actor.hpp>
-#include <caf/resumable.hpp>
 #include <caf/scoped_execution_unit.hpp>
 #include <caf/sec.hpp>
 #include <caf/system_messages.hpp>
@@ -18,6 +17,7 @@
 #include "actors/ending.hpp"
 #include "actors/error.hpp"
 #include "actors/links/actor_wire.hpp"
+#include "actors/links/flush_soon.hpp"
 #include "actors/links/relay/relay_router.hpp"
 #include "actors/links/relay/relayed_stream.hpp"
 #include "actors/messages.hpp"
@@ -29,29 +29,6 @@ namespace {
 
 /// A thread that has sent a longer message gives its memory back.
 constexpr std::size_t kept_bytes_max = std::size_t{4} << 20U;
-
-/// Writes what an actor has sent when its turn is over.
-class flush_job final : public caf::resumable, public caf::ref_counted {
-public:
-  explicit flush_job(std::shared_ptr<net::letter_stream> which) : stream_(std::move(which)) {}
-
-  resume_result resume(caf::execution_unit*, std::size_t) override {
-    stream_->flush();
-    return awaiting_message;
-  }
-  void intrusive_ptr_add_ref_impl() override { ref(); }
-  void intrusive_ptr_release_impl() override { deref(); }
-
-private:
-  const std::shared_ptr<net::letter_stream> stream_;
-};
-
-void flush_soon(const std::shared_ptr<net::letter_stream>& stream, caf::execution_unit* ctx) {
-  if (ctx == nullptr)
-    stream->flush();
-  else
-    ctx->exec_later(new flush_job(stream)); // which owns it from now on
-}
 
 caf::error connection_ended() {
   return caf::make_error(caf::sec::request_receiver_down,
