@@ -1,0 +1,101 @@
+/// The phases in which a node drains its actors before it leaves the cluster.
+///
+/// The shell calls `next_step` until it returns nothing, and carries out each step. For everything
+/// in a step that completes later, it calls `add_task` before the next `next_step`, and `complete`
+/// or `unacknowledged` in any later call. A phase ends when it has no pending task, or at its
+/// deadline.
+///
+/// | phase | steps | why here |
+/// |---|---|---|
+/// | migrating | hand_over_entities | Peers can still send to the entities while they move. |
+/// | draining | end_migration, drain_peers, hand_over_entities | Requests get responses. |
+/// | stopping | stop_singletons, hand_over_entities | No request to a singleton is in flight. |
+/// | flushing | drain_peers | Messages that were sent meanwhile arrive. |
+/// | awaiting_responses | await_responses | The actors above may have sent requests. |
+///
+/// Threads: one at a time. There are no locks.
+///
+/// Invariants:
+/// 1. Phases and their steps come in the order of the table, each once, and then `finish`.
+/// 2. All pending tasks belong to the current phase, and expire at its deadline at the latest.
+/// 3. `finish` is due `limit + singleton_time_min` after `begin` at the latest.
+/// 4. An idle machine has no task and no deadline.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+
+#include "caf_gossip/base/time.hpp"
+
+namespace caf_gossip {
+
+enum class shutdown_phase : std::uint8_t {
+  idle,
+  migrating,
+  draining,
+  stopping,
+  flushing,
+  awaiting_responses,
+};
+
+enum class shutdown_step : std::uint8_t {
+  /// One task for each entity type, until its region holds no entity and no message.
+  hand_over_entities,
+  /// Entities that have not migrated yet terminate now. No task.
+  end_migration,
+  /// Refuse new connections, withdraw the published actors, and send a drain request to each
+  /// connected peer. One task for each peer, until it acknowledges. The acknowledgement shows that
+  /// the peer has no request in flight to this node, and that all earlier messages have arrived.
+  drain_peers,
+  /// One task for each singleton, until its actor has terminated.
+  stop_singletons,
+  /// Send no more requests. One task, until those in flight have completed.
+  await_responses,
+  /// The node may leave. The machine is idle again.
+  finish,
+};
+
+class graceful_shutdown {
+public:
+  using task_id = std::uint64_t;
+
+  /// A peer that does not acknowledge a drain request learns from gossip that the actors are
+  /// withdrawn. It gets this long for its in-flight requests.
+  static constexpr std::chrono::milliseconds unacknowledged_grace{500};
+  /// Singletons get this long to terminate, even if earlier phases have used up the limit.
+  static constexpr std::chrono::milliseconds singleton_time_min{500};
+
+  /// A shutdown that is in progress starts over, because the node may have restarted.
+  void begin(std::chrono::milliseconds limit, time_point now);
+
+  /// Returns nothing while the phase waits, and when the machine is idle.
+  [[nodiscard]] std::optional<shutdown_step> next_step(time_point now);
+
+  /// Adds a task to the current phase. The machine must not be idle. No id is used twice.
+  [[nodiscard]] task_id add_task();
+  /// Both ignore a task that is not pending, such as one of an earlier phase.
+  void complete(task_id task);
+  /// The drain request has failed, but its peer may still have requests in flight.
+  void unacknowledged(task_id task, time_point now);
+
+  /// When `next_step` has to be called without another input. Valid after it has returned nothing.
+  [[nodiscard]] time_point next_deadline() const;
+  [[nodiscard]] shutdown_phase phase() const { return phase_; }
+
+private:
+  void enter(shutdown_phase phase, time_point now);
+  [[nodiscard]] bool holds_invariants() const;
+
+  shutdown_phase phase_ = shutdown_phase::idle;
+  std::size_t steps_taken_ = 0;
+  time_point deadline_ = never;
+  time_point phase_deadline_ = never;
+  /// With the time at which each task expires.
+  std::map<task_id, time_point> pending_;
+  task_id last_task_ = 0;
+};
+
+} // namespace caf_gossip
