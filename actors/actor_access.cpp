@@ -1,5 +1,7 @@
 #include "caf_gossip/actor_access.hpp"
 
+#include <algorithm>
+#include <cstdint>
 #include <variant>
 
 #include <caf/actor_config.hpp>
@@ -11,6 +13,7 @@
 #include "actors/entities/published_stats.hpp"
 #include "actors/entities/shard_region.hpp"
 #include "actors/error.hpp"
+#include "actors/links/relay/relay_router.hpp"
 #include "actors/membership/membership_coordinator_actor.hpp"
 #include "actors/module/module.hpp"
 #include "actors/routing/job_queue.hpp"
@@ -28,6 +31,30 @@ namespace {
 /// Returns the directory. Errors: those of `loaded`.
 expected<actor_directory*> directory_of(const expected<void>& loaded, cluster_module* owner) {
   return loaded.map([&] { return owner->directory().get(); });
+}
+
+actor_metrics metrics_of(actor_directory& directory) {
+  const auto& wire = directory.wire();
+  if (!wire)
+    return {};
+  const auto& seen = wire->counters();
+  const auto& relays = wire->relays();
+  const auto active = std::ranges::count(relays.streams(), relayed_stream::state::active,
+                                         &relayed_stream::current_state);
+  const auto circuits = relays.circuit_stats();
+  return {directory.index().size(),
+          seen.opened,
+          seen.lost,
+          seen.messages_failed,
+          seen.requests_failed,
+          seen.messages_refused,
+          wire->clients().size(),
+          seen.clients_refused,
+          relays.opened(),
+          static_cast<std::uint64_t>(active),
+          circuits.circuits,
+          circuits.forwarded_bytes,
+          circuits.unacknowledged_bytes};
 }
 
 } // namespace
@@ -73,8 +100,7 @@ actor_access::wait_for_actor(std::string_view name, const actor_interface& inter
   };
   if (owner()->directory()->index().wait_until(is_there, deadline_after(limit)))
     return found;
-  return fail(errc::timeout,
-              "no actor was published as " + in_quotes(name) + " within " + rough(limit));
+  return tl::unexpected<error>{owner()->directory()->not_published(errc::timeout, name, limit)};
 }
 
 expected<void> actor_access::await_actors(std::string_view name, std::size_t count,
@@ -83,6 +109,8 @@ expected<void> actor_access::await_actors(std::string_view name, std::size_t cou
     const auto& index = all->index();
     if (index.wait_until([&] { return index.find(name)->size() >= count; }, deadline_after(limit)))
       return {};
+    if (all->is_closed())
+      return tl::unexpected<error>{all->not_published(errc::timeout, name, limit)};
     return fail(errc::timeout, std::to_string(index.find(name)->size()) + " of "
                                    + std::to_string(count) + " actors are published as "
                                    + in_quotes(name) + " after " + rough(limit));
@@ -150,8 +178,8 @@ expected<caf::actor> actor_access::add_singleton(const std::string& name,
       .map([&](caf::actor proxy) {
         if (options.needs_majority)
           caf::anon_send(owner()->membership(), enable_voting_atom::value);
-        owner()->add(
-            system().spawn<singleton_manager, caf::hidden>(name, std::move(make), options));
+        owner()->add(system().spawn<singleton_manager, caf::hidden>(
+            name, std::move(make), options, *owner()->status(), owner()->event_stream()));
         return proxy;
       });
 }
@@ -165,14 +193,14 @@ expected<caf::strong_actor_ptr> actor_access::add_entities(const std::string& ki
     return all->require_enabled()
         .and_then(
             [&] { return type.make ? all->require_member("run entities") : expected<void>{}; })
-        .and_then([&] { return all->entities().add(system(), kind, std::move(type), how); });
+        .and_then([&] { return owner()->entities().add(system(), kind, std::move(type), how); });
   });
 }
 
 expected<node_id> actor_access::owner_of(const std::string& kind,
                                          const caf::message& letter) const {
-  return directory_of(require_module(), owner()).and_then([&](auto* all) -> expected<node_id> {
-    const auto known = all->entities().find(kind);
+  return require_module().and_then([&]() -> expected<node_id> {
+    const auto known = owner()->entities().find(kind);
     if (!known)
       return fail(errc::actor_not_found,
                   "this node has not called `entities` for " + in_quotes(kind));
@@ -198,7 +226,9 @@ expected<node_id> actor_access::choose_member(routing_policy how) const {
         if (all->empty())
           return fail(errc::not_started, "no member can be reached yet");
         chooser sut{std::move(how), owner()->state()};
-        return sut.choose(*all, caf::make_message()).member.id;
+        return sut.choose(*all, caf::make_message()).map([](const auto* chosen) {
+          return chosen->member.id;
+        });
       });
 }
 
@@ -206,7 +236,7 @@ caf_gossip::actor_metrics actor_access::actor_metrics() const {
   const auto all = directory_of(require_module(), owner());
   if (!all)
     return {};
-  auto result = (*all)->metrics();
+  auto result = metrics_of(**all);
   const auto& topics = owner()->topics()->counters();
   result.entity_subscriptions = topics.entity_subscriptions;
   result.client_subscriptions = topics.client_subscriptions;

@@ -20,7 +20,6 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/resumable.hpp>
 
-#include "actors/state/shared_gossiper.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/net/transport.hpp"
 
@@ -133,24 +132,6 @@ private:
   const std::shared_ptr<actor_thread> thread_;
   /// The message that CAF's clock will bring.
   time_point armed_ = never;
-};
-
-/// The same for actors that use the store in all that they do. The others of the thread go on while
-/// somebody copies much of it.
-template <class Base>
-class in_turn : public apart<Base> {
-public:
-  in_turn(caf::actor_config& cfg, std::shared_ptr<actor_thread> thread,
-          std::shared_ptr<const shared_gossiper> state)
-      : apart<Base>(cfg, std::move(thread)), state_(std::move(state)) {}
-
-  caf::resumable::resume_result resume(caf::execution_unit* ctx, std::size_t messages) override {
-    const auto turn = state_->take_turn();
-    return turn ? apart<Base>::resume(ctx, messages) : caf::resumable::resume_later;
-  }
-
-private:
-  const std::shared_ptr<const shared_gossiper> state_;
 };
 
 } // namespace caf_gossip

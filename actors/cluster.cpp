@@ -11,6 +11,7 @@
 #include <caf/send.hpp>
 
 #include "actors/clocks.hpp"
+#include "actors/compat.hpp"
 #include "actors/error.hpp"
 #include "actors/messages.hpp"
 #include "actors/module/module.hpp"
@@ -69,6 +70,14 @@ expected<Response> ask_inspector(const expected<void>& loaded, caf::actor_system
       return std::move(result);
     });
   }
+}
+
+/// `members` is empty until the first topology, which is published after `topology-emit-interval`.
+void publish_first_topology(const cluster_module& module, std::chrono::milliseconds limit) {
+  if (!module.view()->applied().members.empty())
+    return;
+  compat::tell(module.membership(), flush_topology_atom::value);
+  module.view()->wait_for_topology(limit);
 }
 
 bool is_confirmed(const membership_snapshot& now) {
@@ -133,8 +142,10 @@ expected<void> cluster::await_joined(std::chrono::milliseconds limit) const {
     return loaded;
   const auto deadline = deadline_after(limit);
   if (owner()->view()->wait([](const auto& now) { return now.joined; }, limit)) {
-    if (shared()->wait_until([this] { return is_joined(); }, time_until(deadline)))
+    if (shared()->wait_until([this] { return is_joined(); }, time_until(deadline))) {
+      publish_first_topology(*owner(), time_until(deadline));
       return {};
+    }
     const auto why_not = why_not_ready();
     return fail(errc::timeout, (why_not ? why_not->what : "this node has joined just now")
                                    + (limit.count() > 0 ? " after " + rough(limit) : ""));
@@ -320,8 +331,7 @@ event_stream_handle cluster::event_stream() const {
 entity_inspector_handle cluster::entity_inspector() const {
   if (!require_module())
     return {};
-  return caf::actor_cast<entity_inspector_handle>(
-      owner()->directory()->entities().inspector(system()));
+  return caf::actor_cast<entity_inspector_handle>(owner()->entities().inspector(system()));
 }
 
 } // namespace caf_gossip

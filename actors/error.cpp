@@ -1,19 +1,31 @@
 #include "actors/error.hpp"
 
 #include <caf/abstract_actor.hpp>
+#include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 #include <caf/deep_to_string.hpp>
 #include <caf/message.hpp>
 #include <caf/sec.hpp>
 
+#include "caf_gossip/base/text/thrown.hpp"
+
 namespace caf_gossip {
 
 namespace {
 
+/// Printing calls the user's `inspect` functions and error renderers.
+template <class Print>
+std::string printed_by(Print print) {
+  std::string text;
+  if (const auto thrown = thrown_by([&] { text = print(); }))
+    return "an error whose printing has thrown: " + *thrown;
+  return text;
+}
+
 std::string text_of(const caf::message& context) {
   if (context.size() > 0 && context.match_element<std::string>(0))
     return context.get_as<std::string>(0);
-  return context.empty() ? std::string{} : caf::to_string(context);
+  return context.empty() ? std::string{} : printed_by([&] { return caf::to_string(context); });
 }
 
 /// Stands in the context of an error behind its text.
@@ -39,7 +51,7 @@ error from_caf(const caf::error& what) {
             what.context().empty() ? "the actor has terminated" : text_of(what.context())};
   if (what == caf::sec::unknown_type && !what.context().empty())
     return {errc::network_error, text_of(what.context())};
-  return {errc::network_error, caf::to_string(what)};
+  return {errc::network_error, printed_by([&] { return caf::to_string(what); })};
 }
 
 bool not_delivered(const caf::error& what) {
@@ -73,6 +85,10 @@ void fail_request(const caf::strong_actor_ptr& asker, caf::message_id request,
                   const caf::error& why, caf::execution_unit* ctx) {
   if (asker && request.is_request())
     asker->enqueue(nullptr, request.response_id(), caf::make_message(why), ctx);
+}
+
+std::string render_error(const caf::actor_system& sys, const caf::error& reason) {
+  return printed_by([&] { return sys.render(reason); });
 }
 
 void add_error_rendering(caf::actor_system_config& cfg) {

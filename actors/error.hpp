@@ -2,6 +2,7 @@
 /// and how CAF prints these.
 #pragma once
 
+#include <string>
 #include <type_traits>
 #include <utility>
 
@@ -44,6 +45,9 @@ inline void fulfil(void_promise& answer) {
 /// requests.
 void fail_request(const caf::strong_actor_ptr& asker, caf::message_id request,
                   const caf::error& why, caf::execution_unit* ctx = nullptr);
+
+/// Like `sys.render`, but a renderer of the user may throw.
+[[nodiscard]] std::string render_error(const caf::actor_system& sys, const caf::error& reason);
 
 /// Lets the actor system render our errors readably. Called by `load`.
 void add_error_rendering(caf::actor_system_config& cfg);

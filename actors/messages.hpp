@@ -143,7 +143,7 @@ struct dismiss_subscribers {
 
 // -- to the directory of actors -----------------------------------------------------------------
 
-/// Something to be done in the directory actor.
+/// A call that its receiver runs, in order with its other messages.
 struct directory_call {
   std::function<void()> what;
 };

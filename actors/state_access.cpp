@@ -116,6 +116,12 @@ expected<merged_map> state_access::get_merged_map_state(std::string_view key) co
   });
 }
 
+expected<merged_map> state_access::get_merged_map_state(std::string_view key,
+                                                        std::string_view map_key) const {
+  return read(require_module(), shared(),
+              [&](const gossiper& core) { return core.get_merged_map(key, map_key); });
+}
+
 // -- blocking -------------------------------------------------------------------------------------
 
 expected<std::vector<node_id>> state_access::get_blocked_members() const {

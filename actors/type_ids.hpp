@@ -4,10 +4,10 @@
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/type_id.hpp>
 
-#include "actors/entities/entity_messages.hpp"
-#include "actors/entities/inspection/inspection_messages.hpp"
 #include "actors/messages.hpp"
-#include "actors/topics/topic_messages.hpp"
+#include "actors/messages/entity_messages.hpp"
+#include "actors/messages/inspection_messages.hpp"
+#include "actors/messages/topic_messages.hpp"
 #include "caf_gossip/entity_info.hpp"
 #include "caf_gossip/entity_inspection.hpp"
 #include "caf_gossip/entity_options.hpp"

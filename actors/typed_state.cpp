@@ -1,6 +1,5 @@
 #include "caf_gossip/typed_state.hpp"
 
-#include <exception>
 #include <string>
 #include <vector>
 
@@ -9,13 +8,16 @@
 
 #include "actors/links/content.hpp"
 #include "actors/links/list_counts.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
 
 namespace caf_gossip {
 
 expected<byte_buffer> written_by(const std::function<caf::error(caf::serializer&)>& write) {
   std::vector<char> bytes;
   bytes.reserve(256); // Most values are short.
-  const auto why = save_value(write, bytes);
+  caf::error why;
+  if (const auto thrown = thrown_by([&] { why = save_value(write, bytes); }))
+    return fail(errc::invalid_argument, "the value has thrown while it was written: " + *thrown);
   if (why && why == caf::sec::no_context)
     return fail(errc::invalid_argument,
                 "the value holds the handle of an actor, which other nodes cannot read; publish "
@@ -33,7 +35,7 @@ expected<void> read_by(const std::function<caf::error(caf::deserializer&)>& read
     return fail(errc::invalid_argument,
                 "a value of " + std::to_string(bytes.size()) + " bytes is of another type: " + why);
   };
-  try {
+  const auto load = [&]() -> expected<void> {
     value_trace trace;
     const auto left = load_value(read, {reinterpret_cast<const char*>(bytes.data()), bytes.size()},
                                  value_kind::gossiped, &trace);
@@ -44,9 +46,11 @@ expected<void> read_by(const std::function<caf::error(caf::deserializer&)>& read
     if (write && has_refilled_bit_vector(trace.lists, write))
       return fail(errc::invalid_argument, refilled_bit_vector_text);
     return {};
-  } catch (const std::exception& what) {
-    return refuse(what.what());
-  }
+  };
+  expected<void> result;
+  if (const auto thrown = thrown_by([&] { result = load(); }))
+    return refuse(*thrown);
+  return result;
 }
 
 } // namespace caf_gossip

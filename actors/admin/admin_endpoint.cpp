@@ -22,13 +22,11 @@
 #include "actors/admin/metrics_text.hpp"
 #include "actors/admin/page.hpp"
 #include "actors/clocks.hpp"
-#include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/published_stats.hpp"
 #include "actors/lines/event_lines.hpp"
 #include "actors/lines/readable_value.hpp"
 #include "actors/messages.hpp"
-#include "actors/module/module.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/config/settings.hpp"
@@ -55,7 +53,7 @@ struct admin_context {
   const std::string token;
   const std::shared_ptr<shared_gossiper> state;
   const std::shared_ptr<actor_counter> counter;
-  const std::shared_ptr<actor_directory> directory;
+  const std::shared_ptr<const entity_types> entities;
   /// It holds this context.
   const net::http_server* server = nullptr;
   const std::shared_ptr<event_log> events =
@@ -507,7 +505,7 @@ http_response metrics(admin_context& at, const admin_request&) {
   const process_counters more{at.counter->uncounted(), at.server->refused()};
   return {200, "text/plain; version=0.0.4",
           metrics_text(at.node, more) + at.durations->text()
-              + entity_metrics_text(at.node, at.directory->entities())};
+              + entity_metrics_text(at.node, *at.entities)};
 }
 
 http_response live(admin_context&, const admin_request&) {
@@ -708,14 +706,14 @@ std::span<const admin_route> admin_routes() {
 
 expected<admin_endpoint> open_admin_endpoint(caf::actor_system& sys, const config& cfg,
                                              std::shared_ptr<shared_gossiper> state,
-                                             std::shared_ptr<actor_counter> counter) {
+                                             std::shared_ptr<actor_counter> counter,
+                                             std::shared_ptr<const entity_types> entities) {
   const auto token =
       cfg.admin_token_file.empty() ? std::string{} : read_token(cfg.admin_token_file);
   if (!token)
     return tl::unexpected{token.error()};
-  const auto at = std::make_shared<admin_context>(
-      admin_context{cluster::of(sys), cfg, *token, std::move(state), std::move(counter),
-                    cluster_module::of(sys)->directory()});
+  const auto at = std::make_shared<admin_context>(admin_context{
+      cluster::of(sys), cfg, *token, std::move(state), std::move(counter), std::move(entities)});
   auto server = std::make_unique<net::http_server>(
       [at](const net::http_request& what) { return answer_if_allowed(*at, what); },
       net::http_limits{}, is_health_check);

@@ -9,6 +9,7 @@
 #include <caf/actor.hpp>
 #include <caf/event_based_actor.hpp>
 
+#include "actors/entities/entity_types.hpp"
 #include "actors/state/actor_counter.hpp"
 #include "actors/state/shared_gossiper.hpp"
 #include "caf_gossip/base/config/config.hpp"
@@ -48,9 +49,9 @@ struct admin_endpoint {
 };
 
 /// Errors: invalid_config, network_error.
-[[nodiscard]] expected<admin_endpoint> open_admin_endpoint(caf::actor_system& sys,
-                                                           const config& cfg,
-                                                           std::shared_ptr<shared_gossiper> state,
-                                                           std::shared_ptr<actor_counter> counter);
+[[nodiscard]] expected<admin_endpoint>
+open_admin_endpoint(caf::actor_system& sys, const config& cfg,
+                    std::shared_ptr<shared_gossiper> state, std::shared_ptr<actor_counter> counter,
+                    std::shared_ptr<const entity_types> entities);
 
 } // namespace caf_gossip

@@ -17,7 +17,7 @@
 #include <caf/fwd.hpp>
 
 #include "actors/directory/name_index.hpp"
-#include "actors/topics/topic_messages.hpp"
+#include "actors/messages/topic_messages.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/net/letter_stream.hpp"

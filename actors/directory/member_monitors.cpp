@@ -3,28 +3,18 @@
 #include <string>
 #include <utility>
 
-#include <caf/actor.hpp>
-#include <caf/actor_cast.hpp>
-#include <caf/send.hpp>
-
+#include "actors/compat.hpp"
 #include "actors/ending.hpp"
 #include "actors/type_ids.hpp"
 
 namespace caf_gossip {
 
-namespace {
-
-void tell(const caf::strong_actor_ptr& who, node_down what) {
-  caf::anon_send(caf::actor_cast<caf::actor>(who), std::move(what));
-}
-
-} // namespace
-
 expected<void> member_monitors::check(const caf::strong_actor_ptr& who) {
   if (!who)
     return fail(errc::invalid_argument, "there is no actor that could be told");
   const std::lock_guard guard{mutex_};
-  std::erase_if(monitors_, [](const auto& item) { return has_ended(*item.second->get()); });
+  if (monitors_.size() >= monitors_max)
+    std::erase_if(monitors_, [](const auto& item) { return has_ended(*item.second->get()); });
   if (monitors_.size() < monitors_max)
     return {};
   return fail(errc::limit_reached, "there are " + std::to_string(monitors_max)
@@ -36,7 +26,7 @@ expected<void> member_monitors::monitor(const node_id& member, const caf::strong
     return allowed;
   const std::lock_guard guard{mutex_};
   if (!runs_.member(member)) {
-    tell(who, {{member, 0, {}}, {}});
+    compat::tell(who, node_down{{member, 0, {}}, {}});
     return {};
   }
   monitors_.emplace(member, who);
@@ -50,7 +40,7 @@ void member_monitors::follow(const member_status_changed& what) {
     return;
   const auto [first, last] = monitors_.equal_range(what.member.id);
   for (auto i = first; i != last; ++i)
-    tell(i->second, {what.member, what.why});
+    compat::tell(i->second, node_down{what.member, what.why});
   monitors_.erase(first, last);
 }
 

@@ -1,23 +1,15 @@
 #include "actors/directory/name_index.hpp"
 
-#include <algorithm>
+#include <cassert>
 #include <utility>
 
-#include <caf/actor.hpp>
-#include <caf/actor_cast.hpp>
-#include <caf/send.hpp>
-
+#include "actors/compat.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 
 namespace caf_gossip {
 
 namespace {
-
-template <class Message>
-void tell(const caf::strong_actor_ptr& who, Message what) {
-  caf::anon_send(caf::actor_cast<caf::actor>(who), std::move(what));
-}
 
 actor_up up(const listed_actor& what) {
   return {what.name, what.member, what.handle()};
@@ -51,18 +43,19 @@ void name_index::add(const listed_actor_ptr& what) {
   std::vector<call> calls;
   {
     const std::lock_guard guard{mutex_};
-    auto& listing = names_[what->name];
-    auto next = std::make_shared<actor_listing>(listing ? *listing : actor_listing{});
-    next->insert(what->local ? next->begin() : next->end(), what);
-    listing = std::move(next);
-    ++changes_;
-    const auto [first, last] = watchers_.equal_range(what->name);
-    for (auto i = first; i != last; ++i)
-      tell(i->second, up(*what));
-    const auto waiting = waiters_.equal_range(what->name);
-    for (auto i = waiting.first; i != waiting.second; ++i)
-      calls.push_back(std::move(i->second.then));
-    waiters_.erase(waiting.first, waiting.second);
+    const auto number = static_cast<std::int64_t>(++changes_);
+    const auto rank = what->local ? -number : number;
+    auto& entry = names_[what->name];
+    entry.actors.emplace(rank, what);
+    entry.ranks.emplace(what.get(), rank);
+    entry.listing = nullptr;
+    for (auto i = watchers_.lower_bound({what->name, {}});
+         i != watchers_.end() && i->first.first == what->name; ++i)
+      compat::tell(i->second, up(*what));
+    for (auto i = waiters_.lower_bound({what->name, 0});
+         i != waiters_.end() && i->first.first == what->name;)
+      calls.push_back(take_waiter(i++));
+    assert(holds_invariants() && entry.actors.size() == entry.ranks.size());
   }
   changed_.notify_all();
   for (const auto& then : calls)
@@ -75,17 +68,18 @@ void name_index::remove(const listed_actor_ptr& what, actor_down_cause why) {
     const auto found = names_.find(what->name);
     if (found == names_.end())
       return;
-    auto next = std::make_shared<actor_listing>(*found->second);
-    if (std::erase(*next, what) == 0)
+    auto& entry = found->second;
+    const auto rank = entry.ranks.extract(what.get());
+    if (!rank)
       return;
-    if (next->empty())
+    entry.actors.erase(rank.mapped());
+    entry.listing = nullptr;
+    if (entry.actors.empty())
       names_.erase(found);
-    else
-      found->second = std::move(next);
     ++changes_;
-    const auto [first, last] = watchers_.equal_range(what->name);
-    for (auto i = first; i != last; ++i)
-      tell(i->second, actor_down{what->name, what->member, what->handle(), why});
+    for (auto i = watchers_.lower_bound({what->name, {}});
+         i != watchers_.end() && i->first.first == what->name; ++i)
+      compat::tell(i->second, actor_down{what->name, what->member, what->handle(), why});
   }
   changed_.notify_all();
 }
@@ -93,35 +87,56 @@ void name_index::remove(const listed_actor_ptr& what, actor_down_cause why) {
 std::shared_ptr<const actor_listing> name_index::find(std::string_view name) const {
   const std::lock_guard guard{mutex_};
   const auto found = names_.find(name);
-  return found == names_.end() ? nobody() : found->second;
+  if (found == names_.end())
+    return nobody();
+  const auto& entry = found->second;
+  if (!entry.listing) {
+    actor_listing listing;
+    listing.reserve(entry.actors.size());
+    for (const auto& [rank, listed] : entry.actors)
+      listing.push_back(listed);
+    entry.listing = std::make_shared<const actor_listing>(std::move(listing));
+  }
+  return entry.listing;
 }
 
 expected<void> name_index::watch(const std::string& name, const caf::strong_actor_ptr& who) {
+  const watcher_key address{who->id(), who->node()};
   const std::lock_guard guard{mutex_};
-  const auto [first, last] = watchers_.equal_range(name);
-  if (std::any_of(first, last, [&](const auto& item) { return item.second == who; }))
+  if (watchers_.contains({name, address}))
     return {};
   if (watchers_.size() >= watchers_max)
     return fail(errc::limit_reached, "there are " + std::to_string(watchers_max)
                                          + " watchers of names; no more are "
                                            "allowed");
-  watchers_.emplace(name, who);
+  watchers_.emplace(std::pair{name, address}, who);
+  watched_.emplace(address, name);
+  assert(holds_invariants());
   if (const auto found = names_.find(name); found != names_.end())
-    for (const auto& one : *found->second)
-      tell(who, up(*one));
+    for (const auto& [rank, listed] : found->second.actors)
+      compat::tell(who, up(*listed));
   return {};
 }
 
 void name_index::unwatch(const caf::actor_addr& who) {
+  if (!who)
+    return;
+  const watcher_key address{who.id(), who.node()};
+  caf::strong_actor_ptr released; // Its destruction calls `unwatch` again.
   const std::lock_guard guard{mutex_};
-  std::erase_if(watchers_, [&](const auto& item) { return who == item.second; });
+  const auto [first, last] = watched_.equal_range(address);
+  for (auto i = first; i != last; ++i)
+    released = std::move(watchers_.extract({i->second, address}).mapped());
+  watched_.erase(first, last);
+  assert(holds_invariants());
 }
 
 std::vector<caf::strong_actor_ptr> name_index::release_watchers() {
   std::vector<caf::strong_actor_ptr> result;
   const std::lock_guard guard{mutex_};
-  for (auto& [name, who] : std::exchange(watchers_, {}))
-    result.push_back(std::move(who));
+  for (auto& [key, watcher] : std::exchange(watchers_, {}))
+    result.push_back(std::move(watcher));
+  watched_.clear();
   return result;
 }
 
@@ -133,40 +148,60 @@ void name_index::close() {
     const std::lock_guard guard{mutex_};
     gone.swap(names_);
     waiting.swap(waiters_);
+    deadlines_.clear();
     is_closed_ = true;
     ++changes_;
   }
   changed_.notify_all();
 }
 
+bool name_index::holds_invariants() const {
+  return watched_.size() == watchers_.size() && deadlines_.size() == waiters_.size();
+}
+
 // -- those who wait -------------------------------------------------------------------------------
 
 bool name_index::await(const std::string& name, time_point deadline, call then) {
-  {
-    const std::lock_guard guard{mutex_};
-    if (!names_.contains(name)) {
-      if (!is_closed_)
-        waiters_.emplace(name, waiter{deadline, std::move(then)});
-      return true;
-    }
+  std::unique_lock guard{mutex_};
+  if (const bool is_listed = names_.contains(name); is_listed || are_waits_cancelled_) {
+    guard.unlock();
+    then(is_listed);
+    return false;
   }
-  then(true);
-  return false;
+  if (is_closed_)
+    return false;
+  const waiter_key key{name, ++last_waiter_};
+  waiters_.emplace(key, waiter{deadline, std::move(then)});
+  const auto position = deadlines_.emplace(deadline, key).first;
+  assert(holds_invariants());
+  return position == deadlines_.begin();
+}
+
+name_index::call name_index::take_waiter(std::map<waiter_key, waiter>::iterator position) {
+  auto removed = waiters_.extract(position);
+  deadlines_.erase({removed.mapped().deadline, removed.key()});
+  return std::move(removed.mapped().then);
 }
 
 void name_index::expire(time_point now) {
   std::vector<call> calls;
   {
     const std::lock_guard guard{mutex_};
-    std::erase_if(waiters_, [&](auto& item) {
-      const bool is_late = item.second.deadline <= now;
-      if (is_late)
-        calls.push_back(std::move(item.second.then));
-      return is_late;
-    });
+    while (!deadlines_.empty() && deadlines_.begin()->first <= now)
+      calls.push_back(take_waiter(waiters_.find(deadlines_.begin()->second)));
+    assert(holds_invariants());
   }
   for (const auto& then : calls)
     then(false);
+}
+
+void name_index::cancel_waits() {
+  {
+    const std::lock_guard guard{mutex_};
+    are_waits_cancelled_ = true;
+  }
+  changed_.notify_all();
+  expire(never);
 }
 
 bool name_index::has_room_for_waiter() const {
@@ -176,10 +211,7 @@ bool name_index::has_room_for_waiter() const {
 
 time_point name_index::next_deadline() const {
   const std::lock_guard guard{mutex_};
-  auto result = never;
-  for (const auto& [name, one] : waiters_)
-    result = std::min(result, one.deadline);
-  return result;
+  return deadlines_.empty() ? never : deadlines_.begin()->first;
 }
 
 bool name_index::wait_until(const std::function<bool()>& done,
@@ -191,7 +223,8 @@ bool name_index::wait_until(const std::function<bool()>& done,
     if (done())
       return true;
     guard.lock();
-    if (!changed_.wait_until(guard, deadline, [&] { return changes_ != seen; })) {
+    const auto is_woken = [&] { return changes_ != seen || are_waits_cancelled_; };
+    if (!changed_.wait_until(guard, deadline, is_woken) || are_waits_cancelled_) {
       guard.unlock();
       return done();
     }

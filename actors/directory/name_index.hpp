@@ -4,17 +4,21 @@
 #include <chrono>
 #include <condition_variable>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include <caf/actor_addr.hpp>
 #include <caf/actor_control_block.hpp>
+#include <caf/node_id.hpp>
 
 #include "actors/links/member_link.hpp"
 #include "caf_gossip/actor_directory.hpp"
@@ -58,7 +62,13 @@ using listed_actor_ptr = std::shared_ptr<const listed_actor>;
 
 using actor_listing = std::vector<listed_actor_ptr>;
 
-/// Thread-safe. Nothing but messages is sent under the lock, and nobody is called.
+/// Each change takes logarithmic time, plus a message to each watcher of its name.
+///
+/// Threads: any. Under `mutex_` it makes proxies and sends messages to watchers, so the locks of
+/// the connections come after it. Waiters are called without it.
+///
+/// Invariants: no name has an empty entry. No waiter waits for a name that has an entry. `watched_`
+/// mirrors `watchers_`, and `deadlines_` mirrors `waiters_`.
 class name_index {
 public:
   /// All watchers of names together.
@@ -78,6 +88,8 @@ public:
   void unwatch(const caf::actor_addr& who);
   /// Forgets all watchers, and returns them.
   std::vector<caf::strong_actor_ptr> release_watchers();
+  /// Ends all present and later waits as if their time were over.
+  void cancel_waits();
   /// Forgets everything, and from now on those who come to wait.
   void close();
 
@@ -85,14 +97,15 @@ public:
   using call = std::function<void(bool is_listed)>;
 
   /// Calls `then` once: at once if there is an actor with this name, or else from `add` or
-  /// `expire`. Returns false if it was called at once.
+  /// `expire`. Returns whether `next_deadline` has become earlier.
   bool await(const std::string& name, time_point deadline, call then);
   void expire(time_point now);
   [[nodiscard]] bool has_room_for_waiter() const;
   /// When the next of them has waited for too long; `never` when nobody waits.
   [[nodiscard]] time_point next_deadline() const;
 
-  /// Waits until `done`, which is called under no lock, at once and after every change.
+  /// Waits until `done`, which is called under no lock, at once and after every change. Gives up
+  /// after `cancel_waits`.
   bool wait_until(const std::function<bool()>& done,
                   std::chrono::steady_clock::time_point deadline) const;
 
@@ -100,6 +113,19 @@ public:
   [[nodiscard]] std::size_t size() const;
 
 private:
+  struct named_actors {
+    /// By rank: local actors are negative, the newest first, and remote ones follow in order.
+    std::map<std::int64_t, listed_actor_ptr> actors;
+    std::unordered_map<const listed_actor*, std::int64_t> ranks;
+    /// Null after a change, until the next `find`.
+    mutable std::shared_ptr<const actor_listing> listing;
+  };
+
+  /// The id and the node of an actor. The default sorts first.
+  using watcher_key = std::pair<caf::actor_id, caf::node_id>;
+  /// A name, and a number that keeps the order of arrival.
+  using waiter_key = std::pair<std::string, std::uint64_t>;
+
   struct waiter {
     time_point deadline{};
     call then;
@@ -112,14 +138,22 @@ private:
     }
   };
 
+  /// The caller of these two holds the lock.
+  [[nodiscard]] call take_waiter(std::map<waiter_key, waiter>::iterator position);
+  [[nodiscard]] bool holds_invariants() const;
+
   mutable std::mutex mutex_;
   mutable std::condition_variable changed_;
-  std::unordered_map<std::string, std::shared_ptr<const actor_listing>, text_hash, std::equal_to<>>
-      names_;
-  std::multimap<std::string, caf::strong_actor_ptr, std::less<>> watchers_;
-  std::multimap<std::string, waiter> waiters_;
+  std::unordered_map<std::string, named_actors, text_hash, std::equal_to<>> names_;
+  /// By name and actor.
+  std::map<std::pair<std::string, watcher_key>, caf::strong_actor_ptr> watchers_;
+  std::multimap<watcher_key, std::string> watched_;
+  std::map<waiter_key, waiter> waiters_;
+  std::set<std::pair<time_point, waiter_key>> deadlines_;
+  bool are_waits_cancelled_ = false;
   bool is_closed_ = false;
   std::uint64_t changes_ = 0;
+  std::uint64_t last_waiter_ = 0;
 };
 
 } // namespace caf_gossip

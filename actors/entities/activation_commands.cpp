@@ -7,8 +7,8 @@
 
 #include "actors/entities/entity_activation.hpp"
 #include "actors/entities/entity_envelope.hpp"
-#include "actors/entities/entity_messages.hpp"
 #include "actors/entities/shard_region.hpp"
+#include "actors/messages/entity_messages.hpp"
 #include "actors/type_ids.hpp"
 
 namespace caf_gossip {

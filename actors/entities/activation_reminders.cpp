@@ -16,6 +16,7 @@
 #include "actors/entities/entity_activation.hpp"
 #include "actors/entities/reminder_codec.hpp"
 #include "actors/entities/shard_region.hpp"
+#include "actors/error.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/reminder_rules.hpp"
@@ -39,8 +40,9 @@ public:
       return;
     const auto& failure = result->content().get_as<caf::error>(0);
     is_unhandled = failure == caf::sec::unexpected_message;
-    warn(is_unhandled ? "stays due, because no handler matches its message"
-                      : "has fired, and its handler has failed: " + home_system().render(failure));
+    warn(is_unhandled
+             ? "stays due, because no handler matches its message"
+             : "has fired, and its handler has failed: " + render_error(home_system(), failure));
   }
   void warn(const std::string& text) const {
     region_->warn(region_->label(key_) + "the reminder " + in_quotes(name_) + " " + text);

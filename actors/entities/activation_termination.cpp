@@ -174,7 +174,7 @@ void entity_activation::missed(const caf::mailbox_element& element) {
 
 void entity_activation::ended(entity_body& body, const caf::error& reason) {
   auto& self = body.as_actor();
-  const auto text = reason ? self.system().render(reason) : "it handles no such message";
+  const auto text = reason ? render_error(self.system(), reason) : "it handles no such message";
   if (has_read_ && !snapshot_.is_current)
     region_->report_dropped_states({key_},
                                    "it has failed, and restarts from an earlier state: " + text);

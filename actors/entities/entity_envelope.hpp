@@ -15,7 +15,7 @@
 #include <caf/type_nr.hpp>
 
 #include "actors/entities/activation_signals.hpp"
-#include "actors/entities/entity_messages.hpp"
+#include "actors/messages/entity_messages.hpp"
 #include "actors/passed_message.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/entities/entity_message.hpp"

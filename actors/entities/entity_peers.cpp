@@ -8,7 +8,7 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
-#include "actors/entities/entity_messages.hpp"
+#include "actors/messages/entity_messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/cluster.hpp"
 

@@ -22,14 +22,14 @@
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/activation_signals.hpp"
+#include "actors/entities/entity_services.hpp"
 #include "actors/entities/shard_region.hpp"
 #include "actors/links/byte_count.hpp"
 #include "actors/messages.hpp"
-#include "actors/module/module.hpp"
+#include "actors/messages/topic_messages.hpp"
 #include "actors/notify.hpp"
 #include "actors/passed_message.hpp"
 #include "actors/topics/subscription_feed.hpp"
-#include "actors/topics/topic_messages.hpp"
 #include "actors/topics/topic_registry.hpp"
 #include "actors/topics/topic_relay.hpp"
 #include "actors/type_ids.hpp"
@@ -138,7 +138,8 @@ private:
 /// released, in that topic's feed.
 class entity_subscriptions::worker final : public caf::event_based_actor {
 public:
-  worker(caf::actor_config& cfg, std::shared_ptr<shard_region> region, const cluster_module& module)
+  worker(caf::actor_config& cfg, std::shared_ptr<shard_region> region,
+         const entity_services& module)
       : caf::event_based_actor(cfg),
         region_(std::move(region)),
         registry_(module.topics()),
@@ -393,7 +394,7 @@ void entity_subscriptions::close() {
 void entity_subscriptions::post(bool may_spawn, std::function<void(worker&)> job) {
   const std::lock_guard guard{mutex_};
   if (!worker_ && may_spawn && !is_closed_)
-    if (auto* module = cluster_module::of(system_)) {
+    if (auto* module = entity_services::of(system_)) {
       worker_ = system_.spawn<worker, caf::hidden>(region_.shared_from_this(), *module);
       module->add(worker_);
     }

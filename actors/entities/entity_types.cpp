@@ -15,17 +15,17 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
-#include "actors/entities/entity_messages.hpp"
 #include "actors/entities/entity_peers.hpp"
+#include "actors/entities/entity_services.hpp"
 #include "actors/entities/host_admission.hpp"
 #include "actors/entities/inspection/entity_inspector.hpp"
-#include "actors/entities/inspection/inspection_messages.hpp"
 #include "actors/entities/key_type_check.hpp"
 #include "actors/entities/region_manager.hpp"
 #include "actors/entities/shard_region.hpp"
 #include "actors/entities/storage_worker.hpp"
 #include "actors/error.hpp"
-#include "actors/module/module.hpp"
+#include "actors/messages/entity_messages.hpp"
+#include "actors/messages/inspection_messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/time.hpp"
@@ -82,10 +82,11 @@ expected<void> check_entity_options(const config& node, const std::string& name,
 
 /// A node that only sends must fit the hosts that it knows.
 expected<void> check_against_hosts(caf::actor_system& sys, actor_directory& directory,
-                                   const std::string& name, const entity_kind_type& type) {
+                                   const entity_types& types, const std::string& name,
+                                   const entity_kind_type& type) {
   if (type.make || directory.index().find(region_name(name))->empty())
     return {};
-  const auto known = directory.entities().find(name);
+  const auto known = types.find(name);
   const bool is_checked =
       type.key_type.empty() || (known && known->type().key_type == type.key_type);
   return directory.find(region_name(name), type.interface).and_then([&](const auto&) {
@@ -114,12 +115,14 @@ std::shared_ptr<key_type_check> store_check_of(const shard_region& region,
       worker);
 }
 
-void receive_control(caf::event_based_actor* gate, const cluster& node, actor_directory& directory,
-                     const control_header& header, shard_message message) {
-  if (const auto region = directory.entities().find(header.type))
+void receive_control(caf::event_based_actor* gate, const cluster& node,
+                     const entity_services& services, const control_header& header,
+                     shard_message message) {
+  if (const auto region = services.entities().find(header.type))
     return region->drive(gate->context(), [&](entity_core& core, time_point now) {
       core.receive(header.from, std::move(message), now);
     });
+  auto& directory = *services.directory();
   const auto view = current_entity_view(node, directory, header.type);
   const auto gates = directory.index().find(gate_name);
   const auto sender = std::ranges::find_if(
@@ -134,11 +137,10 @@ void receive_control(caf::event_based_actor* gate, const cluster& node, actor_di
 
 /// Lets the region manager respond to the current request of the gate.
 template <class Request>
-caf::response_promise delegate_inspection(caf::event_based_actor* gate,
-                                          const std::weak_ptr<actor_directory>& directory,
-                                          const std::string& type, const Request& request) {
+caf::response_promise delegate_inspection(caf::event_based_actor* gate, const std::string& type,
+                                          const Request& request) {
   auto promise = gate->make_response_promise();
-  const auto found = directory.lock();
+  const auto* found = entity_services::of(gate->system());
   if (const auto manager = found ? found->entities().hosting_manager(type) : caf::actor{})
     promise.delegate(manager, request);
   else
@@ -151,9 +153,9 @@ caf::response_promise delegate_inspection(caf::event_based_actor* gate,
 expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const std::string& name,
                                                   entity_kind_type type,
                                                   const entity_options& options) {
-  auto& module = *cluster_module::of(sys);
+  auto& module = *entity_services::of(sys);
   if (const auto valid = check_entity_options(*module.status(), name, type, options).and_then([&] {
-        return check_against_hosts(sys, *module.directory(), name, type);
+        return check_against_hosts(sys, *module.directory(), *this, name, type);
       });
       !valid)
     return tl::unexpected<error>{valid.error()};
@@ -200,7 +202,7 @@ caf::actor entity_types::hosting_manager(const std::string& name) const {
 
 caf::actor entity_types::inspector(caf::actor_system& sys) {
   const std::lock_guard guard{mutex_};
-  if (auto* module = cluster_module::of(sys); module != nullptr && !inspector_ && !is_cleared_) {
+  if (auto* module = entity_services::of(sys); module != nullptr && !inspector_ && !is_cleared_) {
     inspector_ = spawn_entity_inspector(sys, module->directory());
     module->add(inspector_);
   }
@@ -242,20 +244,19 @@ void entity_types::clear() {
     caf::anon_send_exit(inspector, caf::exit_reason::user_shutdown);
 }
 
-caf::message_handler entity_handlers(caf::event_based_actor* gate,
-                                     const std::weak_ptr<actor_directory>& directory) {
+caf::message_handler entity_handlers(caf::event_based_actor* gate) {
   const auto receive = [=](const control_header& header, shard_message message) {
     const auto node = cluster::of(gate->system());
     // If the module runs now, `node` has found it too.
-    if (const auto found = directory.lock(); found && cluster_module::of(gate->system()) != nullptr)
+    if (const auto* found = entity_services::of(gate->system()))
       receive_control(gate, node, *found, header, std::move(message));
   };
   const auto receive_bare = [receive](const control_header& header, shard_message message) {
     add_legacy_lineages(message);
     receive(header, std::move(message));
   };
-  const auto region_of = [directory](const control_header& header) {
-    const auto found = directory.lock();
+  const auto region_of = [gate](const control_header& header) {
+    const auto* found = entity_services::of(gate->system());
     return found ? found->entities().find(header.type) : nullptr;
   };
   using header_ref = const control_header&;
@@ -277,13 +278,9 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate,
       [=](header_ref header, shard_grant& x) { receive_bare(header, std::move(x)); },
       [=](header_ref header, shard_snapshots& x) { receive_bare(header, std::move(x)); },
       [=](header_ref header, const shard_echo& x) { receive_bare(header, x); },
-      [=](const key_batch_request& x) { return delegate_inspection(gate, directory, x.type, x); },
-      [=](const describe_entity& x) {
-        return delegate_inspection(gate, directory, x.entity.type, x);
-      },
-      [=](const delete_entity& x) {
-        return delegate_inspection(gate, directory, x.entity.type, x);
-      }};
+      [=](const key_batch_request& x) { return delegate_inspection(gate, x.type, x); },
+      [=](const describe_entity& x) { return delegate_inspection(gate, x.entity.type, x); },
+      [=](const delete_entity& x) { return delegate_inspection(gate, x.entity.type, x); }};
 }
 
 } // namespace caf_gossip

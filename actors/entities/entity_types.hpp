@@ -15,7 +15,6 @@
 
 namespace caf_gossip {
 
-class actor_directory;
 class shard_region;
 
 /// Thread-safe.
@@ -53,7 +52,6 @@ private:
 };
 
 /// The handlers of a node's `caf.gate` for control messages and inspections of entities.
-[[nodiscard]] caf::message_handler entity_handlers(caf::event_based_actor* gate,
-                                                   const std::weak_ptr<actor_directory>& directory);
+[[nodiscard]] caf::message_handler entity_handlers(caf::event_based_actor* gate);
 
 } // namespace caf_gossip

@@ -6,7 +6,7 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
-#include "actors/entities/entity_messages.hpp"
+#include "actors/messages/entity_messages.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/typed_state.hpp"
 
@@ -17,7 +17,7 @@ namespace {
 std::map<node_id, host_profile> published_profiles(const cluster& node, std::string_view key,
                                                    const std::string& type) {
   std::map<node_id, host_profile> profiles;
-  if (const auto types = node.get_merged_map_state(key))
+  if (const auto types = node.get_merged_map_state(key, type))
     if (const auto members = types->find(type); members != types->end())
       for (const auto& [member, bytes] : members->second)
         if (auto profile = from_bytes<host_profile>(bytes))

@@ -88,7 +88,7 @@ void key_type_check::run(const caf::actor& manager) {
   status result{verified.has_value(), verified ? "" : verified.error().text};
   if (!verified && verified.error().code != errc::wrong_interface)
     result.problem = "this host gets no shards until it can read the key type from "
-                     + printable(store_->description()) + ": " + result.problem;
+                     + printable(describe_store(*store_)) + ": " + result.problem;
   {
     const std::lock_guard guard{mutex_};
     assert(next_attempt_ == never);

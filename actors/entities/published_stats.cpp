@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "actors/entities/entity_messages.hpp"
+#include "actors/messages/entity_messages.hpp"
 #include "caf_gossip/state_access.hpp"
 #include "caf_gossip/typed_state.hpp"
 
@@ -44,12 +44,15 @@ void publish_entity_stats(state_access& node, const entity_stats& stats) {
 
 expected<std::vector<entity_stats>> published_entity_stats(const state_access& node,
                                                            std::string_view type) {
-  auto health = node.get_merged_map_state(entity_health_key).value_or(merged_map{});
-  return node.get_merged_map_state(entity_stats_key).map([&](const merged_map& types) {
+  const auto read = [&](std::string_view key) {
+    return type.empty() ? node.get_merged_map_state(key) : node.get_merged_map_state(key, type);
+  };
+  auto health = read(entity_health_key).value_or(merged_map{});
+  return read(entity_stats_key).map([&](const merged_map& types) {
     std::vector<entity_stats> result;
     for (const auto& [name, hosts] : types)
       for (const auto& [host, bytes] : hosts)
-        if (auto stats = from_bytes<entity_stats>(bytes); stats && (type.empty() || name == type)) {
+        if (auto stats = from_bytes<entity_stats>(bytes)) {
           if (const auto found = health[name].find(host); found != health[name].end())
             add_health(*stats, found->second);
           result.push_back(std::move(*stats));

@@ -8,10 +8,11 @@
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/entity_peers.hpp"
+#include "actors/entities/entity_services.hpp"
 #include "actors/entities/published_stats.hpp"
-#include "actors/module/module.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/cluster.hpp"
 
 namespace caf_gossip {
 
@@ -29,7 +30,7 @@ region_manager::region_manager(caf::actor_config& cfg, std::shared_ptr<shard_reg
                                std::optional<host_profile> profile,
                                std::shared_ptr<key_type_check> store_check)
     : caf::event_based_actor(cfg),
-      module_(*cluster_module::of(system())),
+      module_(*entity_services::of(system())),
       node_(cluster::of(system())),
       region_(std::move(region)),
       proxy_(std::move(proxy)) {
@@ -86,7 +87,7 @@ caf::behavior region_manager::make_behavior() {
 }
 
 bool region_manager::has_module_stopped() const {
-  return cluster_module::of(system()) == nullptr;
+  return entity_services::of(system()) == nullptr;
 }
 
 void region_manager::refresh() {

@@ -19,7 +19,7 @@
 
 namespace caf_gossip {
 
-class cluster_module;
+class entity_services;
 
 /// Responds to `hand_over` when the region is empty, and to the requests of inspectors. Closes the
 /// region when it terminates.
@@ -48,7 +48,7 @@ private:
   void publish_stats_soon();
 
   /// Lives as long as the scheduler.
-  cluster_module& module_;
+  entity_services& module_;
   cluster node_;
   std::shared_ptr<shard_region> region_;
   caf::strong_actor_ptr proxy_;

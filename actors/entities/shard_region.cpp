@@ -22,8 +22,8 @@
 #include "actors/entities/entity_activation.hpp"
 #include "actors/entities/entity_envelope.hpp"
 #include "actors/entities/entity_peers.hpp"
+#include "actors/entities/entity_services.hpp"
 #include "actors/error.hpp"
-#include "actors/module/module.hpp"
 #include "actors/passed_message.hpp"
 #include "actors/topics/topic_registry.hpp"
 #include "actors/type_ids.hpp"
@@ -108,7 +108,7 @@ void keep_response_route(actor_wire& wire, entity_envelope& message) {
 shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind_type type,
                            const entity_options& options)
     : system_(sys),
-      module_(*cluster_module::of(sys)),
+      module_(*entity_services::of(sys)),
       name_(std::move(name)),
       type_(std::move(type)),
       config_(entity_config_for(*module_.status(), options, type_.make != nullptr)),
@@ -384,7 +384,7 @@ entity_stats shard_region::stats() {
 
 void shard_region::publish(cluster_event event) const {
   // An activation may outlive the module.
-  if (const auto* module = cluster_module::of(system_))
+  if (const auto* module = entity_services::of(system_))
     caf::anon_send(module->event_stream(), publish_events{{std::move(event)}});
 }
 

@@ -35,7 +35,7 @@
 namespace caf_gossip {
 
 class actor_wire;
-class cluster_module;
+class entity_services;
 class entity_activation;
 
 class shard_region final : public std::enable_shared_from_this<shard_region> {
@@ -193,7 +193,7 @@ private:
   void run(entity_action::report_side& action, const action_context& context);
 
   caf::actor_system& system_;
-  cluster_module& module_;
+  entity_services& module_;
   const std::string name_;
   const entity_kind_type type_;
   const entity_config config_;

@@ -8,9 +8,9 @@
 #include <caf/actor_system.hpp>
 #include <caf/send.hpp>
 
+#include "actors/entities/entity_services.hpp"
 #include "actors/entities/state_schema.hpp"
 #include "actors/messages.hpp"
-#include "actors/module/module.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/state/event.hpp"
@@ -30,7 +30,7 @@ void warn_at_first_activation(entity_kind_type& type, const std::string& name) {
   type.make = [make = std::move(type.make), has_warned = std::make_shared<std::atomic<bool>>(),
                warning](caf::actor_system& sys, std::shared_ptr<entity_home> home) {
     if (!has_warned->exchange(true))
-      if (const auto* module = cluster_module::of(sys))
+      if (const auto* module = entity_services::of(sys))
         caf::anon_send(module->event_stream(), publish_events{{warning}});
     return make(sys, std::move(home));
   };

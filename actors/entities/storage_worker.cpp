@@ -42,6 +42,12 @@ bool has_call_failed(const expected<std::vector<write_result>>& results) {
 
 } // namespace
 
+std::string describe_store(const conditional_store& store) {
+  std::string description = "the store";
+  (void)thrown_by([&] { description = store.description(); });
+  return description;
+}
+
 bool is_deterministic(const caf::actor_system& sys) {
   return get_or(sys.config(), "scheduler.policy", caf::atom("")) == caf::atom("testing");
 }

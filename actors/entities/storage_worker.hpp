@@ -79,4 +79,7 @@ private:
   store_monitor monitor_;
 };
 
+/// Returns the store's description, or a general one if that throws.
+[[nodiscard]] std::string describe_store(const conditional_store& store);
+
 } // namespace caf_gossip

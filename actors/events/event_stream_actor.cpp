@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <set>
 #include <type_traits>
 #include <utility>
 #include <variant>
@@ -12,6 +13,7 @@
 #include "actors/clocks.hpp"
 #include "actors/ending.hpp"
 #include "actors/error.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/state/store/key.hpp"
 
 namespace caf_gossip {
@@ -86,6 +88,7 @@ event_stream_actor::behavior_type event_stream_actor::make_behavior() {
       },
       [this](const subscribe_decoded_state& what) { (void)add(what.what, what.decode); },
       [this](const dismiss_subscribers& what) { dismiss_all(what.except); },
+      [](const directory_call& call) { call.what(); },
   };
 }
 
@@ -248,7 +251,9 @@ expected<void> event_stream_actor::add_state(const subscribe_state& what, update
 
 void event_stream_actor::send_update(const gossip_update& what, const caf::actor_addr& to,
                                      update_decoder decode) const {
-  const auto message = decode == nullptr ? caf::make_message(what) : decode(what);
+  caf::message message;
+  // `decode` constructs and moves a value of the user's type.
+  (void)thrown_by([&] { message = decode == nullptr ? caf::make_message(what) : decode(what); });
   if (!message.empty())
     caf::anon_send(caf::actor_cast<caf::actor>(to), message);
   else if (state_)
@@ -288,8 +293,9 @@ void event_stream_actor::remove_state(const caf::actor_addr& who) {
 
 void event_stream_actor::dismiss_all(const std::vector<caf::strong_actor_ptr>& except) {
   is_dismissed_ = true;
+  const std::set spared(except.begin(), except.end());
   for (auto& [address, one] : subscribers_)
-    if (std::find(except.begin(), except.end(), one.who) == except.end())
+    if (!spared.contains(one.who))
       dismiss_one(one);
 }
 

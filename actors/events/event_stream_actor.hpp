@@ -29,10 +29,9 @@ namespace caf_gossip {
 inline constexpr std::size_t events_kept_max = 256;
 
 /// The handle of users, and what the actors of this library publish.
-using event_stream_actor_handle =
-    event_stream_handle::extend<caf::reacts_to<publish_events>,
-                                caf::reacts_to<subscribe_decoded_state>,
-                                caf::replies_to<dismiss_subscribers>::with<void>>;
+using event_stream_actor_handle = event_stream_handle::extend<
+    caf::reacts_to<publish_events>, caf::reacts_to<subscribe_decoded_state>,
+    caf::reacts_to<directory_call>, caf::replies_to<dismiss_subscribers>::with<void>>;
 
 class event_stream_actor : public apart<event_stream_actor_handle::base> {
 public:

@@ -10,8 +10,8 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/directory/published_actor.hpp"
-#include "actors/entities/entity_messages.hpp"
 #include "actors/entities/published_stats.hpp"
+#include "actors/messages/entity_messages.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/state/store/map_codec.hpp"

@@ -4,7 +4,6 @@
 
 #include "actors/clocks.hpp"
 #include "actors/error.hpp"
-#include "actors/module/options.hpp"
 #include "actors/notify.hpp"
 #include "actors/transport/transport_actor.hpp"
 #include "caf_gossip/base/config/settings.hpp"
@@ -46,6 +45,11 @@ void membership_coordinator_actor::drive() {
   (void)drive([](membership_coordinator&, time_point) { return expected<void>{}; });
 }
 
+void membership_coordinator_actor::drive_after(void (membership_coordinator::*input)(time_point)) {
+  (core_.*input)(clock().now());
+  drive();
+}
+
 membership_coordinator_actor::behavior_type membership_coordinator_actor::make_behavior() {
   return {
       [this](const start_membership& what) { return start(what); },
@@ -76,7 +80,7 @@ membership_coordinator_actor::behavior_type membership_coordinator_actor::make_b
       },
       [this](const change_setting& what) {
         return drive([&](auto& core, time_point now) {
-          return with_setting(core.settings(), what.name, what.value)
+          return context_.with_setting(core.settings(), what.name, what.value)
               .and_then([&](const auto& wanted) { return core.change_settings(wanted, now); });
         });
       },
@@ -100,10 +104,8 @@ membership_coordinator_actor::behavior_type membership_coordinator_actor::make_b
       [this](const frames_arrived&) { drive(); },
       [this](const run_round&) { drive(); },
       [this](const core_tick&) { drive(); },
-      [this](enable_voting_atom) {
-        core_.enable_voting(clock().now());
-        drive();
-      },
+      [this](enable_voting_atom) { drive_after(&membership_coordinator::enable_voting); },
+      [this](flush_topology_atom) { drive_after(&membership_coordinator::flush_topology); },
       [this](const remove_voter_seat& msg) { return remove_voter(msg.address); },
   };
 }

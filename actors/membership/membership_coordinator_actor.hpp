@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <string_view>
 #include <vector>
 
 #include <caf/atom.hpp>
@@ -22,6 +23,8 @@ namespace caf_gossip {
 
 /// Calls `membership_coordinator::enable_voting`.
 using enable_voting_atom = caf::atom_constant<caf::atom("voting")>;
+/// Calls `membership_coordinator::flush_topology`.
+using flush_topology_atom = caf::atom_constant<caf::atom("topology")>;
 
 /// The handle of users, and what the actors of this library send.
 using membership_actor_handle = membership_coordinator_handle::extend<
@@ -30,7 +33,8 @@ using membership_actor_handle = membership_coordinator_handle::extend<
     caf::replies_to<leave_cluster>::with<leave_finished>, caf::reacts_to<seeds_looked_up>,
     caf::replies_to<follow_guide>::with<void>, caf::reacts_to<client_refused>,
     caf::reacts_to<frames_arrived>, caf::reacts_to<run_round>, caf::reacts_to<core_tick>,
-    caf::reacts_to<enable_voting_atom>, caf::replies_to<remove_voter_seat>::with<void>>;
+    caf::reacts_to<enable_voting_atom>, caf::reacts_to<flush_topology_atom>,
+    caf::replies_to<remove_voter_seat>::with<void>>;
 
 struct membership_context {
   std::shared_ptr<net::transport> network;
@@ -38,6 +42,8 @@ struct membership_context {
   std::shared_ptr<shared_gossiper> state;
   event_stream_actor_handle events;
   std::shared_ptr<shared_view> view;
+  /// Returns the settings with another value, which is written as on the command line.
+  expected<config> (*with_setting)(config, std::string_view name, std::string_view value) = nullptr;
   std::shared_ptr<actor_thread> thread = nullptr;
 };
 
@@ -55,6 +61,7 @@ private:
   template <class Input>
   caf::result<void> drive(Input&& input);
   void drive();
+  void drive_after(void (membership_coordinator::*input)(time_point));
   void carry_out(node_outcome what);
   caf::result<void> start(const start_membership& what);
   caf::result<void> shut_down();

@@ -61,6 +61,8 @@ void shared_view::learn(membership_event& what) {
   if (const auto* changed = std::get_if<topology_updated>(&what))
     if (auto done = view_.apply(changed->update, changed->stamp.observed_at); !done)
       what = topology_apply_failed{changed->stamp, done.error().text};
+  if (view_.applied() == 1)
+    changed_.notify_all();
 }
 
 expected<void> shared_view::apply(const topology& update, unix_time at) {
@@ -76,6 +78,10 @@ std::string shared_view::last_refusal() const {
 topology shared_view::applied() const {
   const std::lock_guard guard{mutex_};
   return view_.current();
+}
+
+void shared_view::wait_for_topology(std::chrono::milliseconds limit) const {
+  (void)wait([this](const auto& summary) { return view_.applied() > 0 || !summary.joined; }, limit);
 }
 
 bool shared_view::wait(const std::function<bool(const membership_snapshot&)>& done,

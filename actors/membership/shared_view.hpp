@@ -56,6 +56,9 @@ public:
   /// Returns the applied topology.
   [[nodiscard]] topology applied() const;
 
+  /// Waits until a topology is applied, or the node is no longer joined.
+  void wait_for_topology(std::chrono::milliseconds limit) const;
+
   /// Waits until the summary fulfils `done`. Returns whether it did within `limit`.
   bool wait(const std::function<bool(const membership_snapshot&)>& done,
             std::chrono::milliseconds limit) const;

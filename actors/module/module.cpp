@@ -17,14 +17,17 @@
 #include <caf/send.hpp>
 
 #include "actors/clocks.hpp"
+#include "actors/compat.hpp"
 #include "actors/consensus/consensus_actor.hpp"
-#include "actors/directory/directory_actor.hpp"
+#include "actors/ending.hpp"
 #include "actors/error.hpp"
 #include "actors/links/actor_wire.hpp"
 #include "actors/links/node_identity.hpp"
 #include "actors/links/relay/relay_router.hpp"
 #include "actors/log/event_writer.hpp"
 #include "actors/module/options.hpp"
+#include "actors/module/spawn_counting.hpp"
+#include "actors/node/directory_actor.hpp"
 #include "actors/security/security_watch.hpp"
 #include "actors/seeds/seed_finder.hpp"
 #include "actors/topics/topic_group.hpp"
@@ -38,8 +41,6 @@
 namespace caf_gossip {
 
 namespace {
-
-const caf::atom_value settings_key = caf::atom("gossip");
 
 /// The group that carries this node's events.
 constexpr const char* events_group = "caf_gossip.events";
@@ -111,6 +112,17 @@ void secure_relaying(actor_wire& wire, const letters_context& node,
     const auto member = found ? found->monitors().ask(lookup) : std::nullopt;
     return member ? member->address : authority{};
   });
+}
+
+/// The exit signal takes the way through the event stream, so that it follows the `shutdown` event
+/// for each subscription that the actor has made before.
+actor_directory::terminator terminator_through(const event_stream_actor_handle& stream) {
+  return [weak = caf::actor_cast<caf::weak_actor_ptr>(stream)](const caf::strong_actor_ptr& actor) {
+    if (const auto alive = weak.lock(); alive && !has_ended(*alive->get()))
+      compat::tell(alive, directory_call{[actor] { dismiss(actor); }});
+    else
+      dismiss(actor);
+  };
 }
 
 } // namespace
@@ -204,9 +216,7 @@ cluster_module::~cluster_module() {
 }
 
 cluster_module* cluster_module::of(caf::actor_system& sys) {
-  const auto entry = sys.runtime_settings().get(settings_key);
-  const auto* pointer = caf::get_if<void*>(&entry);
-  return pointer == nullptr ? nullptr : static_cast<cluster_module*>(*pointer);
+  return static_cast<cluster_module*>(entity_services::of(sys));
 }
 
 void cluster_module::init(caf::actor_system_config& cfg) {
@@ -258,7 +268,8 @@ void cluster_module::open_keys() {
 }
 
 void cluster_module::start() {
-  system_.runtime_settings().set(settings_key, static_cast<void*>(this));
+  system_.runtime_settings().set(runtime_key,
+                                 static_cast<void*>(static_cast<entity_services*>(this)));
   events_ = system_.groups().get_local(events_group);
   if (settings_)
     state_ = std::make_shared<shared_gossiper>(
@@ -287,7 +298,7 @@ void cluster_module::spawn_actors(const config& cfg) {
   network_->run_in(node_thread_);
   transport_ = system_.spawn<transport_actor, caf::hidden>(network_, node_thread_);
   membership_ = system_.spawn<membership_coordinator_actor, caf::hidden>(
-      membership_context{network_, state_, stream_, view_, node_thread_});
+      membership_context{network_, state_, stream_, view_, with_setting, node_thread_});
   const auto last = saved_ ? saved_->last() : saved_node{};
   caf::actor finder;
   if (auto sources = seed_sources(cfg); !sources.empty()) {
@@ -301,11 +312,13 @@ void cluster_module::spawn_actors(const config& cfg) {
   if (cfg.actors_enabled && factory_.make_letters)
     wire = std::make_shared<actor_wire>(system_, factory_.make_letters(node),
                                         cfg.network_bytes_max / 4, cfg.clients_max, cfg.node_id);
-  directory_ = std::make_shared<actor_directory>(system_, cfg.node_id, state_, wire);
+  directory_ =
+      std::make_shared<actor_directory>(cfg.node_id, state_, wire, terminator_through(stream_));
+  topics_->attach(directory_, cfg.state_keys_max);
   if (wire)
     secure_relaying(*wire, node, directory_);
   directory_actor_ = system_.spawn<class directory_actor, caf::hidden>(
-      directory_context{cfg, directory_, state_, stream_, view_,
+      directory_context{cfg, directory_, entities_, topics_, state_, stream_, view_,
                         caf::actor_cast<caf::actor>(membership_), node_thread_});
   gossiper_ = system_.spawn<gossiper_actor, caf::hidden>(
       gossiper_context{cfg, network_, transport_, membership_, std::move(finder), stream_,
@@ -325,7 +338,7 @@ void cluster_module::spawn_actors(const config& cfg) {
 }
 
 void cluster_module::open_admin(const config& cfg) {
-  admin_ = open_admin_endpoint(system_, cfg, state_, counter_);
+  admin_ = open_admin_endpoint(system_, cfg, state_, counter_, entities_);
   if (!admin_)
     return report(admin_.error());
   add_listener(std::exchange(admin_->keeper, nullptr));
@@ -378,7 +391,8 @@ void cluster_module::stop() {
        {std::exchange(node_thread_, nullptr), std::exchange(events_thread_, nullptr)})
     if (thread)
       thread->stop();
-  system_.runtime_settings().erase(settings_key);
+  topics_->detach();
+  system_.runtime_settings().erase(runtime_key);
 }
 
 void cluster_module::finish() {
@@ -388,11 +402,17 @@ void cluster_module::finish() {
 
 void cluster_module::dismiss_users() {
   const auto own = actors();
+  compat::tell(stream_, dismiss_subscribers{own});
   if (directory_)
-    directory_->dismiss(own);
-  topics_->dismiss_subscribers();
+    directory_->close(own);
+  const auto terminate = terminator_through(stream_);
+  for (const auto& subscriber : topics_->subscribers())
+    terminate(subscriber);
+  // Their regions fail the requests that are buffered for entities.
+  for (const auto& type : entities_->all())
+    compat::send_exit(type.manager);
   caf::scoped_actor self{system_, true};
-  self->request(stream_, end_limit, dismiss_subscribers{own})
+  self->request(stream_, end_limit, directory_call{[] {}}) // It has sent all exit signals then.
       .receive([]() {}, [](const caf::error&) {});
 }
 

@@ -17,12 +17,14 @@
 #include "actors/admin/admin_endpoint.hpp"
 #include "actors/consensus/consensus_registry.hpp"
 #include "actors/directory/actor_directory.hpp"
+#include "actors/entities/entity_services.hpp"
+#include "actors/entities/entity_types.hpp"
 #include "actors/events/event_stream_actor.hpp"
+#include "actors/gossiper/gossiper_actor.hpp"
 #include "actors/membership/membership_coordinator_actor.hpp"
 #include "actors/membership/shared_view.hpp"
 #include "actors/saved_state/saved_state.hpp"
 #include "actors/state/actor_counter.hpp"
-#include "actors/state/gossiper_actor.hpp"
 #include "actors/state/shared_gossiper.hpp"
 #include "actors/transport/transport_actor.hpp"
 #include "caf_gossip/base/config/config.hpp"
@@ -69,7 +71,7 @@ void load(caf::actor_system_config& cfg, transport_factory make_transport,
 
 /// Owns the actors of this library. They are hidden: they do not keep the system alive, and end
 /// with it. Nothing here throws; what goes wrong is kept as `status`.
-class cluster_module final : public caf::actor_system::module {
+class cluster_module final : public caf::actor_system::module, public entity_services {
 public:
   cluster_module(caf::actor_system& sys, module_factory made_by);
   ~cluster_module() override;
@@ -92,11 +94,11 @@ public:
   // -- for the facade -----------------------------------------------------------------------------
 
   /// Errors: invalid_config, when the configuration could not be read; nothing runs then.
-  [[nodiscard]] const expected<config>& status() const { return settings_; }
+  [[nodiscard]] const expected<config>& status() const override { return settings_; }
   [[nodiscard]] const caf::group& events() const { return events_; }
   [[nodiscard]] const gossiper_actor_handle& gossiper() const { return gossiper_; }
   [[nodiscard]] const membership_actor_handle& membership() const { return membership_; }
-  [[nodiscard]] const event_stream_actor_handle& event_stream() const { return stream_; }
+  [[nodiscard]] const event_stream_actor_handle& event_stream() const override { return stream_; }
   /// Nothing when the configuration could not be read.
   [[nodiscard]] const std::shared_ptr<net::transport>& network() const { return network_; }
   [[nodiscard]] const std::shared_ptr<shared_view>& view() const { return view_; }
@@ -106,9 +108,12 @@ public:
   /// Nothing when the configuration could not be read.
   [[nodiscard]] const std::shared_ptr<consensus_registry>& consensus() const { return consensus_; }
   /// Nothing when the configuration could not be read.
-  [[nodiscard]] const std::shared_ptr<actor_directory>& directory() const { return directory_; }
+  [[nodiscard]] const std::shared_ptr<actor_directory>& directory() const override {
+    return directory_;
+  }
   [[nodiscard]] const directory_actor_handle& directory_actor() const { return directory_actor_; }
-  [[nodiscard]] const std::shared_ptr<topic_registry>& topics() const { return topics_; }
+  [[nodiscard]] const std::shared_ptr<topic_registry>& topics() const override { return topics_; }
+  [[nodiscard]] entity_types& entities() const override { return *entities_; }
   /// Its address is empty if the settings want none. Errors: why it could not be opened.
   [[nodiscard]] const expected<admin_endpoint>& admin() const { return admin_; }
 
@@ -116,7 +121,7 @@ public:
   [[nodiscard]] expected<void> reload_keys() const;
 
   /// Ends an actor with the module.
-  void add(caf::actor who);
+  void add(caf::actor who) override;
   /// All actors of this library, in the order in which they end.
   [[nodiscard]] std::vector<caf::strong_actor_ptr> actors() const;
 
@@ -144,6 +149,7 @@ private:
   std::shared_ptr<shared_view> view_;
   std::shared_ptr<actor_counter> counter_;
   std::shared_ptr<topic_registry> topics_;
+  const std::shared_ptr<entity_types> entities_ = std::make_shared<entity_types>();
   std::shared_ptr<shared_gossiper> state_;
   std::shared_ptr<consensus_registry> consensus_;
   caf::group events_;

@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/typed_state.hpp"
 
 namespace caf_gossip {
@@ -28,15 +29,19 @@ overloaded(Visitors...) -> overloaded<Visitors...>;
 chooser::chooser(routing_policy how, std::shared_ptr<shared_gossiper> state)
     : how_(std::move(how)), state_(std::move(state)), turn_(std::random_device{}()) {}
 
-const listed_actor& chooser::choose(const actor_listing& from,
-                                    const caf::type_erased_tuple& message) {
+expected<const listed_actor*> chooser::choose(const actor_listing& from,
+                                              const caf::type_erased_tuple& message) {
   if (from.size() == 1)
-    return *from.front();
+    return from.front().get();
+  std::uint64_t key = 0;
+  if (const auto* policy = std::get_if<route::by_key>(&how_))
+    if (const auto thrown = thrown_by([&] { key = policy->key(message); }))
+      return fail(errc::invalid_argument, "the key function of the router has thrown: " + *thrown);
   const auto hash_of = [](const listed_actor_ptr& one) { return one->hash; };
   const auto position = std::visit(
       overloaded{
           [&](const route::random&) { return random(from.size()); },
-          [&](const route::by_key& how) { return rendezvous(how.key(message), from, hash_of); },
+          [&](const route::by_key&) { return rendezvous(key, from, hash_of); },
           [&](const route::least_loaded&) {
             const auto one = random(from.size());
             const auto other = (one + 1 + random(from.size() - 1)) % from.size();
@@ -45,7 +50,7 @@ const listed_actor& chooser::choose(const actor_listing& from,
           [&](const auto&) { return next() % from.size(); },
       },
       how_);
-  return *from[position];
+  return from[position].get();
 }
 
 double chooser::load_of(const node_id& member) {

@@ -12,6 +12,7 @@
 
 #include "actors/directory/name_index.hpp"
 #include "actors/state/shared_gossiper.hpp"
+#include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/routing.hpp"
 
@@ -41,8 +42,9 @@ public:
 
   [[nodiscard]] bool is_broadcast() const { return std::holds_alternative<route::broadcast>(how_); }
 
-  /// `from` must not be empty.
-  const listed_actor& choose(const actor_listing& from, const caf::type_erased_tuple& message);
+  /// `from` must not be empty. Errors: invalid_argument, when the key function throws.
+  expected<const listed_actor*> choose(const actor_listing& from,
+                                       const caf::type_erased_tuple& message);
 
 private:
   std::size_t next() { return turn_.fetch_add(1, std::memory_order_relaxed); }

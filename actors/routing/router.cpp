@@ -4,7 +4,6 @@
 
 #include "actors/error.hpp"
 #include "actors/passed_message.hpp"
-#include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/store/key.hpp"
 
@@ -35,8 +34,10 @@ void router::enqueue(caf::mailbox_element_ptr what, caf::execution_unit* ctx) {
 void router::forward(const actor_listing& to, caf::mailbox_element_ptr what,
                      caf::execution_unit* ctx) {
   if (!chooser_.is_broadcast()) {
-    const auto& chosen = chooser_.choose(to, what->content());
-    return chosen.send(std::move(what), ctx, ctrl());
+    const auto chosen = chooser_.choose(to, what->content());
+    if (!chosen)
+      return directory_->wire()->give_up(*what, to_caf(chosen.error()));
+    return (*chosen)->send(std::move(what), ctx, ctrl());
   }
   const auto content = what->copy_content_to_message();
   // Where one of them refuses it, the others have it all the same.
@@ -80,15 +81,14 @@ void router::wake() {
     return; // the other call goes on with what has changed
   while (!waiting_.empty()) {
     const auto all = directory_->index().find(name_);
-    if (all->empty() && waiting_.front().deadline > state_->now())
+    if (all->empty() && !directory_->is_closed() && waiting_.front().deadline > state_->now())
       break;
     auto next = std::move(waiting_.front().what);
     waiting_.pop_front();
     guard.unlock(); // the policy may call code of the application
     if (all->empty())
       directory_->wire()->give_up(
-          *next, to_caf({errc::actor_not_found, "no actor was published as " + in_quotes(name_)
-                                                    + " within " + rough(limits_.wait)}));
+          *next, to_caf(directory_->not_published(errc::actor_not_found, name_, limits_.wait)));
     else
       forward(*all, std::move(next), nullptr);
     guard.lock();

@@ -54,7 +54,7 @@ void lease_client::call(std::function<result()> request, caf::actor manager, cal
               done = std::move(done)] {
     result outcome;
     if (const auto thrown = thrown_by([&] { outcome = request(); }))
-      outcome = fail(errc::invalid_state, store->description() + " has thrown: " + *thrown);
+      outcome = fail(errc::invalid_state, describe_store(*store) + " has thrown: " + *thrown);
     caf::anon_send(manager, directory_call{[done, outcome] { done(outcome); }});
   };
   caf::anon_send(worker_, directory_call{std::move(job)});

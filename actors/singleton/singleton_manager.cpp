@@ -9,7 +9,6 @@
 
 #include "actors/directory/published_actor.hpp"
 #include "actors/messages.hpp"
-#include "actors/module/module.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 
@@ -46,13 +45,15 @@ expected<void> check_lease_options(const singleton_options& options, bool needs_
 }
 
 singleton_manager::singleton_manager(caf::actor_config& cfg, std::string name,
-                                     fenced_singleton_factory make, const singleton_options& how)
+                                     fenced_singleton_factory make, const singleton_options& how,
+                                     const caf_gossip::config& settings,
+                                     event_stream_actor_handle events)
     : caf::event_based_actor(cfg),
       node_(cluster::of(system())),
-      stream_(cluster_module::of(system())->event_stream()),
+      stream_(std::move(events)),
       name_(std::move(name)),
       make_(std::move(make)),
-      rule_(how.settle, policy_of(*cluster_module::of(system())->status(), how.needs_majority)),
+      rule_(how.settle, policy_of(settings, how.needs_majority)),
       lease_duration_(how.lease_duration),
       lease_(how.store ? how.lease_duration : lease_rule::duration_min) {
   if (auto store = std::dynamic_pointer_cast<conditional_store>(how.store))
@@ -199,7 +200,9 @@ void singleton_manager::report(std::string reason) {
 
 void singleton_manager::run() {
   // A factory that throws is asked again, like one that returns nothing.
-  (void)thrown_by([this] { running_ = make_(system(), lease_.token()); });
+  const auto thrown = thrown_by([this] { running_ = make_(system(), lease_.token()); });
+  if (std::exchange(thrown_, thrown) != thrown && thrown)
+    report("the factory has thrown: " + *thrown);
   if (!running_)
     return rule_.failed(clock().now());
   if (store_)

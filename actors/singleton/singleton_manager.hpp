@@ -15,6 +15,7 @@
 #include "actors/error.hpp"
 #include "actors/events/event_stream_actor.hpp"
 #include "actors/singleton/lease_client.hpp"
+#include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/membership/lease_rule.hpp"
 #include "caf_gossip/membership/singleton_rule.hpp"
@@ -29,7 +30,8 @@ namespace caf_gossip {
 class singleton_manager : public caf::event_based_actor {
 public:
   singleton_manager(caf::actor_config& cfg, std::string name, fenced_singleton_factory make,
-                    const singleton_options& how);
+                    const singleton_options& how, const caf_gossip::config& settings,
+                    event_stream_actor_handle events);
 
   void on_exit() override;
   [[nodiscard]] const char* name() const override { return "caf_gossip.singleton_manager"; }
@@ -65,6 +67,8 @@ private:
   bool is_store_failing_ = false;
   /// The last signal that the running actor has got under a lease.
   lease_rule::actor_order signalled_ = lease_rule::actor_order::none;
+  /// What the factory has thrown last. A repetition is not reported.
+  std::optional<std::string> thrown_;
   bool is_offering_ = false;
   bool is_published_ = false;
   caf::actor running_;

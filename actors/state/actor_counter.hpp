@@ -54,8 +54,4 @@ private:
   std::string complaint_;
 };
 
-/// Lets the actors that are spawned by name in systems of this configuration be counted, all but
-/// the factory `except`. Harmless when repeated. A system without the module counts nothing.
-void count_spawns_by_name(caf::actor_system_config& cfg, const std::string& except);
-
 } // namespace caf_gossip

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <map>
 
-#include "actors/topics/topic_messages.hpp"
+#include "actors/messages/topic_messages.hpp"
 
 namespace caf_gossip {
 

@@ -33,8 +33,8 @@
 #include <variant>
 #include <vector>
 
+#include "actors/messages/topic_messages.hpp"
 #include "actors/topics/publisher_watermarks.hpp"
-#include "actors/topics/topic_messages.hpp"
 #include "caf_gossip/base/time.hpp"
 
 namespace caf_gossip {

@@ -7,7 +7,7 @@
 #include <caf/message.hpp>
 
 #include "actors/directory/actor_directory.hpp"
-#include "actors/topics/topic_messages.hpp"
+#include "actors/messages/topic_messages.hpp"
 #include "actors/topics/topic_registry.hpp"
 #include "actors/topics/topic_relay.hpp"
 #include "actors/type_ids.hpp"

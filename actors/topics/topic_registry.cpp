@@ -7,7 +7,6 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
-#include "actors/module/module.hpp"
 #include "actors/topics/topic_channel.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
@@ -40,9 +39,17 @@ std::vector<std::shared_ptr<topic_channel>> topic_registry::channels() const {
   return result;
 }
 
-void topic_registry::dismiss_subscribers() const {
+void topic_registry::attach(std::weak_ptr<actor_directory> directory, std::size_t state_keys_max) {
+  const std::lock_guard guard{mutex_};
+  directory_ = std::move(directory);
+  state_keys_max_ = state_keys_max;
+}
+
+std::vector<caf::strong_actor_ptr> topic_registry::subscribers() const {
+  std::vector<caf::strong_actor_ptr> actors;
   for (const auto& known : channels())
-    known->subscribers().dismiss();
+    known->subscribers().append_to(actors);
+  return actors;
 }
 
 void topic_registry::clear() const {
@@ -64,8 +71,8 @@ void topic_registry::notify_change() const {
 }
 
 std::shared_ptr<actor_directory> topic_registry::directory() const {
-  const auto* module = cluster_module::of(system_);
-  return module == nullptr ? nullptr : module->directory();
+  const std::lock_guard guard{mutex_};
+  return directory_.lock();
 }
 
 // -- limits ---------------------------------------------------------------------------------------
@@ -77,10 +84,10 @@ tl::unexpected<error> topic_registry::refuse(error reason) {
 
 /// Each relay takes a key of this node's state. Half of the keys stay free for other uses.
 expected<void> topic_registry::check_relay_count(std::size_t count) const {
-  const auto* module = cluster_module::of(system_);
-  if (module == nullptr)
+  const std::lock_guard guard{mutex_};
+  if (directory_.expired())
     return fail(errc::already_stopped, "this program is terminating");
-  if (const auto limit = module->status()->state_keys_max / 2; count > limit)
+  if (const auto limit = state_keys_max_ / 2; count > limit)
     return fail(errc::limit_reached, "this member receives " + std::to_string(limit)
                                          + " topics for entities and clients, which is half of "
                                            "gossip.state-keys-max");
@@ -90,14 +97,14 @@ expected<void> topic_registry::check_relay_count(std::size_t count) const {
 expected<caf::strong_actor_ptr> topic_registry::open_sequenced_relay(const std::string& topic,
                                                                      const std::string& role,
                                                                      relay_handler handler) {
-  const auto* module = cluster_module::of(system_);
-  if (module == nullptr)
+  const auto actors = directory();
+  if (!actors)
     return fail(errc::already_stopped, "this program is terminating");
   auto relay = make_topic_relay(system_, std::move(handler));
   const auto count = ++sequenced_relays_;
   relay->get()->attach_functor([self = shared_from_this()] { --self->sequenced_relays_; });
   const auto listed = check_relay_count(count).and_then(
-      [&] { return module->directory()->publish(relay_name(topic), relay, {role}); });
+      [&] { return actors->publish(relay_name(topic), relay, {role}); });
   if (listed)
     return relay;
   close_topic_relay(relay);

@@ -48,8 +48,11 @@ public:
   [[nodiscard]] expected<std::shared_ptr<topic_channel>> channel(const std::string& name);
   [[nodiscard]] std::vector<std::shared_ptr<topic_channel>> channels() const;
 
-  /// The program terminates (ending.hpp).
-  void dismiss_subscribers() const;
+  /// Connects the topics to other nodes, until `detach`.
+  void attach(std::weak_ptr<actor_directory> directory, std::size_t state_keys_max);
+  void detach() { attach({}, 0); }
+  /// The local subscribers of all topics.
+  [[nodiscard]] std::vector<caf::strong_actor_ptr> subscribers() const;
   /// The module stops.
   void clear() const;
 
@@ -95,6 +98,8 @@ private:
   /// At this size the expired entries are removed.
   std::size_t sweep_at_ = 0;
   std::function<void()> observer_;
+  std::weak_ptr<actor_directory> directory_;
+  std::size_t state_keys_max_ = 0;
 };
 
 } // namespace caf_gossip

@@ -17,7 +17,7 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/message.hpp>
 
-#include "actors/topics/topic_messages.hpp"
+#include "actors/messages/topic_messages.hpp"
 
 namespace caf_gossip {
 

@@ -4,7 +4,6 @@
 
 #include <caf/message.hpp>
 
-#include "actors/ending.hpp"
 #include "actors/links/actor_wire.hpp"
 
 namespace caf_gossip {
@@ -54,10 +53,10 @@ topic_subscribers::subscriber_list topic_subscribers::snapshot() const {
   return snapshot_;
 }
 
-void topic_subscribers::dismiss() const {
+void topic_subscribers::append_to(std::vector<caf::strong_actor_ptr>& actors) const {
   const auto list = snapshot();
   for (const auto& entry : *list)
-    caf_gossip::dismiss(entry.actor);
+    actors.push_back(entry.actor);
 }
 
 void topic_subscribers::send(const caf::strong_actor_ptr& sender, const caf::message& content,

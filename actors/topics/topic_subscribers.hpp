@@ -27,8 +27,7 @@ public:
   std::size_t clear();
   [[nodiscard]] bool empty() const;
 
-  /// The program terminates (ending.hpp).
-  void dismiss() const;
+  void append_to(std::vector<caf::strong_actor_ptr>& actors) const;
 
   void send(const caf::strong_actor_ptr& sender, const caf::message& content,
             caf::execution_unit* ctx) const;

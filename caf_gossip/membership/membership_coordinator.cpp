@@ -206,6 +206,13 @@ void membership_coordinator::enable_voting(time_point now) {
   parts_->voting.enable();
 }
 
+void membership_coordinator::flush_topology(time_point now) {
+  if (!proceed(now))
+    return;
+  parts_->topology_window.shorten(node_.now);
+  publish_topology();
+}
+
 expected<void> membership_coordinator::join_through(const authority& who, time_point now) {
   if (auto member = proceed_as_member(now); !member)
     return member;

@@ -90,6 +90,9 @@ public:
   /// Makes the members agree on who counts for the majority, as `in-partition=majority` does.
   void enable_voting(time_point now);
 
+  /// Publishes a pending topology update now, without waiting for `topology-emit-interval`.
+  void flush_topology(time_point now);
+
   /// Asks the node at this authority to let this node in, and joins the two clusters that way if
   /// they never knew each other. A `join_refused` tells when that node refuses or does not answer.
   /// Errors: not_started, limit_reached, invalid_state (client, this node itself, or this node is

@@ -309,6 +309,17 @@ expected<merged_map> gossiper::get_merged_map(std::string_view key) const {
   });
 }
 
+expected<merged_map> gossiper::get_merged_map(std::string_view key,
+                                              std::string_view map_key) const {
+  return require_running().map([&] {
+    merged_map result;
+    for (const auto& id : node_.store.members())
+      if (auto value = node_.store.get_map_entry(id, key, map_key))
+        result[std::string{map_key}].emplace(id, std::move(*value));
+    return result;
+  });
+}
+
 std::vector<member_values> gossiper::values_of_active(const std::vector<std::string>& keys) const {
   std::vector<member_values> result;
   for (const auto& id : node_.store.members()) {

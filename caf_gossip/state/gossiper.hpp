@@ -148,6 +148,9 @@ public:
   /// Returns the keys within a map of this node, sorted.
   [[nodiscard]] expected<std::vector<std::string>> get_map_keys(std::string_view key) const;
   [[nodiscard]] expected<merged_map> get_merged_map(std::string_view key) const;
+  /// The same for one key within the map. Its cost does not depend on the size of the map.
+  [[nodiscard]] expected<merged_map> get_merged_map(std::string_view key,
+                                                    std::string_view map_key) const;
   /// Returns the values of all members that are not blocked, this node included, under some keys.
   [[nodiscard]] std::vector<member_values>
   values_of_active(const std::vector<std::string>& keys) const;

@@ -130,6 +130,19 @@ BOOST_AUTO_TEST_CASE(three_systems_in_one_process_become_one_cluster) {
   BOOST_TEST(others.back()->facade().members().empty());
 }
 
+BOOST_AUTO_TEST_CASE(members_are_known_when_await_joined_returns) {
+  const options::value_type slow{"topology-emit-interval", span(10s)};
+  host seed{{{"node-id", caf::config_value{"a"}}, slow}, true};
+  BOOST_REQUIRE(seed.facade().start().has_value());
+  BOOST_REQUIRE(seed.facade().await_joined(patience).has_value());
+  BOOST_TEST(ids_of(seed.facade().members()) == std::vector<std::string>{"a"});
+  host client{{{"seeds", list({seed.address()})}, {"mode", caf::config_value{"client"}}, slow},
+              true};
+  BOOST_REQUIRE(client.facade().start().has_value());
+  BOOST_REQUIRE(client.facade().await_joined(patience).has_value());
+  BOOST_TEST(ids_of(client.facade().members()) == std::vector<std::string>{"a"});
+}
+
 // S1.2.5
 BOOST_AUTO_TEST_CASE(a_node_is_a_gossiper_for_those_who_know_only_the_interface) { // S2.1.1
   host node;

@@ -1,10 +1,13 @@
 // How programs end: when `main` returns, nothing that belongs to the cluster keeps them running.
+#include <atomic>
 #include <chrono>
 #include <functional>
 #include <future>
+#include <memory>
 #include <stdexcept>
 #include <string>
 #include <thread>
+#include <utility>
 
 #include <signal.h>
 #include <unistd.h>
@@ -14,7 +17,9 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "caf_gossip/entities.hpp"
 #include "caf_gossip/leaving.hpp"
+#include "caf_gossip/messages.hpp"
 #include "tests/integration/host.hpp"
 
 namespace caf_gossip::test {
@@ -61,13 +66,59 @@ void blocking_watcher(caf::blocking_actor* self, const cluster& node) {
   self->receive([](const shutdown&) {});
 }
 
+/// Subscribes to `shutdown`, and gives the library three more reasons to terminate it.
+caf::behavior subscriber_and_watcher(caf::event_based_actor* self, const cluster& node,
+                                     std::promise<void>* ready,
+                                     const std::shared_ptr<std::promise<bool>>& got_shutdown) {
+  node.subscribe<shutdown>(self);
+  (void)node.watch("nobody", self);
+  (void)cluster{node}.publish("subscriber", caf::actor{self});
+  (void)node.topic("orders").value().subscribe(self);
+  const auto has_seen = std::make_shared<bool>();
+  self->attach_functor([=] { got_shutdown->set_value(*has_seen); });
+  ready->set_value();
+  return {[=](const shutdown&) { *has_seen = true; }};
+}
+
+/// The actor system waits for it until its request has failed.
+void requester(caf::event_based_actor* self, const caf::actor& receiver, const caf::message& msg,
+               const std::shared_ptr<std::promise<void>>& sent) {
+  self->request(receiver, caf::infinite, msg).then([] {}, [](const caf::error&) {});
+  sent->set_value();
+}
+
+/// Its request's timeout keeps it alive until the scheduler stops, after the module.
+class sends_on_exit final : public caf::event_based_actor {
+public:
+  sends_on_exit(caf::actor_config& cfg, caf::actor server, caf::actor log,
+                std::atomic<int>* progress)
+      : caf::event_based_actor(cfg),
+        server_(std::move(server)),
+        log_(std::move(log)),
+        progress_(progress) {}
+
+  caf::behavior make_behavior() override {
+    request(server_, 3600s, hello).then([this](const std::string&) { ++*progress_; });
+    return {[](int) {}};
+  }
+
+  void on_exit() override {
+    send(std::exchange(log_, nullptr), hello);
+    ++*progress_;
+  }
+
+private:
+  caf::actor server_;
+  caf::actor log_;
+  std::atomic<int>* progress_;
+};
+
 /// What stands in `main` behind the actor system.
 using program = std::function<void(caf::actor_system&, cluster&)>;
 
 /// Runs it many times, each with an actor system of its own. A `main` that hangs fails the test,
 /// and its thread stays behind.
-void check_ends(const program& what, bool is_started = true) {
-  constexpr int runs = 84; // more than 500 ends of the six programs
+void check_ends(const program& what, bool is_started = true, int runs = 84) {
   for (int i = 0; i < runs; ++i) {
     std::packaged_task<void()> main{[=] {
       host one{{}, true};
@@ -139,6 +190,77 @@ BOOST_AUTO_TEST_CASE(all_that_has_to_do_with_the_cluster_ends_when_main_returns)
   check_ends(spawn_all);
   // As after an error before the start.
   check_ends(spawn_all, false);
+}
+
+BOOST_AUTO_TEST_CASE(a_subscriber_gets_the_shutdown_before_any_exit_signal) {
+  const program subscribe = [](auto& sys, auto& node) {
+    const auto got_shutdown = std::make_shared<std::promise<bool>>();
+    std::promise<void> ready;
+    {
+      const leave_on_return leaving{sys};
+      sys.spawn(subscriber_and_watcher, node, &ready, got_shutdown);
+      ready.get_future().wait();
+    }
+    if (!got_shutdown->get_future().get())
+      throw std::runtime_error{"the exit signal has overtaken the shutdown"};
+  };
+  check_ends(subscribe, true, 20);
+  check_ends(subscribe, false, 20);
+}
+
+BOOST_AUTO_TEST_CASE(requests_that_wait_for_a_receiver_fail_when_main_returns) {
+  const program wait_everywhere = [](caf::actor_system& sys, cluster& node) {
+    const auto router = node.router("nobody", route::round_robin{}, {.wait = 1h}).value();
+    const auto carts = node.entities<std::string>("cart", {.wait = 1h}).value();
+    const auto directory = caf::actor_cast<caf::actor>(node.directory());
+    const auto request_all = [&] {
+      for (const auto& [receiver, msg] :
+           {std::pair{router, caf::make_message(1)}, std::pair{carts, caf::make_message(hello, 1)},
+            std::pair{directory, caf::make_message(await_actor{"nobody", {}, 1h})}}) {
+        const auto sent = std::make_shared<std::promise<void>>();
+        sys.spawn(requester, receiver, msg, sent);
+        sent->get_future().wait();
+      }
+    };
+    {
+      const leave_on_return leaving{sys};
+      request_all();
+      sys.spawn([](caf::blocking_actor*, const cluster& in) { (void)in.await("nobody", 1h); },
+                node);
+    }
+    request_all();
+  };
+  check_ends(wait_everywhere, true, 6);
+  check_ends(wait_everywhere, false, 2);
+}
+
+// The address sanitizer reports a failure: an actor keeps the execution unit of its last turn.
+BOOST_AUTO_TEST_CASE(an_actor_that_has_run_on_a_reader_thread_may_send_after_the_module_stops) {
+  host server{{}, true};
+  BOOST_REQUIRE(server.facade().start().has_value());
+  const auto slow_greeter = [](caf::event_based_actor*, int pause_ms) -> caf::behavior {
+    return {[=](const std::string& name) {
+      std::this_thread::sleep_for(std::chrono::milliseconds{pause_ms}); // The requester is idle.
+      return name;
+    }};
+  };
+  BOOST_REQUIRE(
+      server.facade().publish("greeter", server.sys().spawn<caf::hidden>(slow_greeter, 20)));
+  std::atomic<int> progress = 0;
+  host client{{{"seeds", list({server.address()})}}, true};
+  {
+    const leave_on_return leaving{client.sys()};
+    BOOST_REQUIRE(client.facade().start().has_value());
+    const auto remote = client.facade().await("greeter", patience).value();
+    const auto log = [](caf::event_based_actor*, int) -> caf::behavior {
+      return {[](const std::string&) {}};
+    };
+    client.sys().spawn<sends_on_exit, caf::hidden>(remote, client.sys().spawn<caf::hidden>(log, 0),
+                                                   &progress);
+    BOOST_REQUIRE(eventually([&] { return progress == 1; }));
+  }
+  (void)client.end();
+  BOOST_TEST(progress == 2);
 }
 
 BOOST_AUTO_TEST_CASE(a_leave_that_has_begun_is_finished_when_main_returns) {

@@ -18,10 +18,10 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
-#include "actors/entities/inspection/inspection_messages.hpp"
 #include "actors/entities/inspection/page_builder.hpp"
 #include "actors/error.hpp"
 #include "actors/messages.hpp"
+#include "actors/messages/inspection_messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/time.hpp"

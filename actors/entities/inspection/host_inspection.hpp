@@ -13,9 +13,9 @@
 #include <caf/fwd.hpp>
 #include <caf/response_promise.hpp>
 
-#include "actors/entities/entity_messages.hpp"
-#include "actors/entities/inspection/inspection_messages.hpp"
 #include "actors/entities/shard_region.hpp"
+#include "actors/messages/entity_messages.hpp"
+#include "actors/messages/inspection_messages.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entity_inspection.hpp"
 

@@ -103,8 +103,8 @@ public:
   // -- waiting ------------------------------------------------------------------------------------
 
   /// Waits until this node is up, and has the roster, the state of all members of the moment in
-  /// which it came, and their actors for `find`. Errors: timeout, saying what is missing, and why a
-  /// seed has refused this node.
+  /// which it came, and their actors for `find`. `members` lists them then. Errors: timeout, saying
+  /// what is missing, and why a seed has refused this node.
   [[nodiscard]] expected<void> await_joined(std::chrono::milliseconds limit) const;
 
   /// Waits until every peer has this node's view of who is in, and everything that this node has

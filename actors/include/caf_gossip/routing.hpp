@@ -34,7 +34,8 @@ struct least_loaded {
 /// Messages with the same key go to the same actor. When an actor goes, only its keys move
 /// (Thaler, Ravishankar: highest random weight).
 struct by_key {
-  /// Calculates the key of a message. It is called in the thread of the sender.
+  /// Calculates the key of a message. It is called in the thread of the sender, or of the
+  /// connection that brought the message. If it throws, the message fails as `not_delivered`.
   std::function<std::uint64_t(const caf::type_erased_tuple&)> key;
 };
 

@@ -61,6 +61,9 @@ public:
                                                      std::string_view key) const;
   /// The maps of all members under a key as one: by key within the map, then by member.
   [[nodiscard]] expected<merged_map> get_merged_map_state(std::string_view key) const;
+  /// The same for one key within the map. Its cost does not depend on the size of the map.
+  [[nodiscard]] expected<merged_map> get_merged_map_state(std::string_view key,
+                                                          std::string_view map_key) const;
 
   // -- values of any type -------------------------------------------------------------------------
 

@@ -32,7 +32,7 @@ written_by(const std::function<caf::error(caf::serializer&)>& write);
                                      const byte_buffer& bytes,
                                      const std::function<caf::error(caf::serializer&)>& write = {});
 
-/// Errors: invalid_argument, when the type's own inspect returns an error, and when the value holds
+/// Errors: invalid_argument, when the type's own inspect fails or throws, and when the value holds
 /// the handle of an actor, which no other node could read.
 template <class T>
 [[nodiscard]] expected<byte_buffer> to_bytes(const T& value) {

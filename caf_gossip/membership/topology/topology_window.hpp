@@ -24,6 +24,12 @@ public:
   /// A member has gone without leaving a trace in the table.
   void lost(const member_ref& who, time_point now);
 
+  /// Makes an open window end now.
+  void shorten(time_point now) {
+    if (deadline_ != never)
+      deadline_ = now;
+  }
+
   /// Closes the window if its time has come. Returns the update, or nothing when the window is
   /// still open or nothing has changed.
   std::optional<topology> close(const member_table& table, std::vector<node_id> blocked,

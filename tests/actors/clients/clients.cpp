@@ -257,8 +257,8 @@ BOOST_AUTO_TEST_CASE(lose_no_request_when_members_leave) {
 }
 
 BOOST_AUTO_TEST_CASE(choose_no_actor_whose_name_comes_after_the_farewell_of_its_member) {
-  client->owner().directory()->part_from(nodes[other]->sys().node(), actor_down_cause::withdrawn,
-                                         {});
+  client->owner().directory()->remote().drain(nodes[other]->sys().node(),
+                                              actor_down_cause::withdrawn, {});
   BOOST_REQUIRE(facade(other).publish("late", spawn_role(nodes[other]->sys(), slow_echo)));
   BOOST_REQUIRE(hears_of(other));
   BOOST_TEST(!front().find("late"));

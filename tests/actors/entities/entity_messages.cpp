@@ -1,4 +1,4 @@
-#include "actors/entities/entity_messages.hpp"
+#include "actors/messages/entity_messages.hpp"
 
 #include <cstdint>
 #include <string>

@@ -18,6 +18,7 @@
 #include "caf_gossip/topic.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/actors/topics/topic_peers.hpp"
+#include "tests/support/conditional_stores.hpp"
 #include "tests/support/table_store.hpp"
 
 namespace caf_gossip::test {

@@ -8,6 +8,7 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/ending.hpp"
+#include "actors/node/directory_actor.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -207,7 +208,7 @@ BOOST_AUTO_TEST_CASE(that_are_monitored_connect_again_after_a_long_break) {
 
 BOOST_AUTO_TEST_CASE(of_ended_actors_do_not_pile_up_without_a_connection) {
   const auto directory = nodes[2]->owner().directory();
-  const auto link = directory->link_to(facade(0).self().id);
+  const auto link = directory->remote().link_to(facade(0).self().id);
   for (std::uint64_t who = 100; who < 2100; ++who) // as if a third node had brought them
     (void)link->handle_of(who, {});
   world.advance(1s);
@@ -216,9 +217,9 @@ BOOST_AUTO_TEST_CASE(of_ended_actors_do_not_pile_up_without_a_connection) {
 
 BOOST_AUTO_TEST_CASE(of_a_successor_wait_until_its_predecessor_is_gone) {
   auto caller = facade(1).self();
-  BOOST_TEST(nodes[0]->owner().directory()->let_in({caller}).has_value());
+  BOOST_TEST(admit_peer(*nodes[0]->owner().directory(), {caller}).has_value());
   ++caller.incarnation;
-  const auto refused = nodes[0]->owner().directory()->let_in({caller});
+  const auto refused = admit_peer(*nodes[0]->owner().directory(), {caller});
   BOOST_TEST((!refused && refused.error().code == errc::stale_incarnation));
 }
 
@@ -270,7 +271,7 @@ BOOST_AUTO_TEST_CASE(of_an_actor_that_does_not_keep_up_refuse_messages) {
 }
 
 BOOST_AUTO_TEST_CASE(that_have_no_room_at_the_receiver_fail_the_request_of_their_actor) {
-  const auto link = nodes[0]->owner().directory()->link_to(facade(1).self().id);
+  const auto link = nodes[0]->owner().directory()->remote().link_to(facade(1).self().id);
   for (std::size_t i = 0; i < member_link::handles_max; ++i)
     link->add_handle();
   BOOST_TEST(nodes[1]->ask<int>(board.known, 1).code() == errc::limit_reached);
@@ -280,7 +281,7 @@ BOOST_AUTO_TEST_CASE(that_have_no_room_at_the_receiver_fail_the_request_of_their
 
 BOOST_AUTO_TEST_CASE(give_the_places_of_old_requests_to_new_ones) {
   const auto directory = nodes[1]->owner().directory();
-  const auto link = directory->link_to(facade(0).self().id);
+  const auto link = directory->remote().link_to(facade(0).self().id);
   const auto now = nodes[1]->sys().clock().now();
   while (directory->wire()->requests().add({nullptr, {}, {}, link, 0, false, false, now})) {
   }
@@ -447,7 +448,7 @@ BOOST_AUTO_TEST_CASE(of_somebody_who_is_no_member_fail_each_time) {
     news.key = actors_key;
     news.map_key = std::to_string(number);
     news.value = to_bytes(published_actor{"ghost", number, {}}).value();
-    nodes[2]->owner().directory()->entry_changed(news);
+    nodes[2]->owner().directory()->remote().entry_changed(news);
     caf::anon_send(router, 1);
     world.advance(11s);
     BOOST_TEST(!facade(2).find("ghost"));

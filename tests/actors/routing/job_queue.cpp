@@ -242,7 +242,7 @@ BOOST_AUTO_TEST_CASE(fails_its_jobs_when_the_program_ends) {
   hire(1);
   const auto sut = router(route::idle{});
   give(sut, {1, 2});
-  nodes[0]->owner().directory()->dismiss({});
+  nodes[0]->owner().directory()->close({});
   give(sut, {3, 4});
   BOOST_TEST(fate[1] == "unknown");
   for (const int job : {2, 3, 4})

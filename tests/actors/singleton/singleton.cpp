@@ -136,9 +136,11 @@ BOOST_AUTO_TEST_CASE(is_started_again_when_its_factory_throws) {
       throw std::runtime_error{"no database"};
     return starts_on(0)(sys);
   };
+  const auto events = nodes[0]->subscribed();
   proxies.push_back(facade(0).singleton("leader", make, {}).value());
   world.advance(5s);
   BOOST_TEST(calls == 2);
+  BOOST_TEST(events.told<gossip_input_refused>().at(0).reason.ends_with("thrown: no database"));
   BOOST_TEST(seen->running == std::multiset<std::size_t>{0});
 }
 

@@ -65,6 +65,14 @@ BOOST_AUTO_TEST_CASE(several_changes_are_one_update) { // S3.4.3
   BOOST_TEST(sut.next_deadline() == never);
 }
 
+BOOST_AUTO_TEST_CASE(a_shortened_window_closes_at_once) {
+  change(named("a", up));
+  sut.shorten(now);
+  BOOST_TEST(close()->joined.size() == 1U);
+  sut.shorten(now);
+  BOOST_TEST((sut.next_deadline() == never));
+}
+
 BOOST_AUTO_TEST_CASE(who_comes_and_goes_within_a_window_is_not_mentioned) { // S3.4.3
   change(named("a", up));
   change(named("a", removed));

@@ -15,9 +15,9 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/directory/published_actor.hpp"
-#include "actors/entities/entity_messages.hpp"
-#include "actors/entities/inspection/inspection_messages.hpp"
 #include "actors/entities/published_stats.hpp"
+#include "actors/messages/entity_messages.hpp"
+#include "actors/messages/inspection_messages.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/state/store/key.hpp"

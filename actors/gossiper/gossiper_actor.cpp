@@ -1,4 +1,4 @@
-#include "actors/state/gossiper_actor.hpp"
+#include "actors/gossiper/gossiper_actor.hpp"
 
 #include <string>
 #include <utility>

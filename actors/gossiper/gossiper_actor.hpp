@@ -27,6 +27,7 @@
 #include "actors/events/event_stream_actor.hpp"
 #include "actors/membership/membership_coordinator_actor.hpp"
 #include "actors/state/actor_counter.hpp"
+#include "actors/state/in_turn.hpp"
 #include "actors/state/shared_gossiper.hpp"
 #include "actors/transport/transport_actor.hpp"
 #include "actors/type_ids.hpp"

@@ -1,8 +1,7 @@
-/// Follows the members for the directory, opens connections, and lets time pass for those who wait.
+/// Follows the members for the directory, opens connections, and runs the timers of the directory,
+/// of clients, of relays and of the graceful shutdown.
 #pragma once
 
-#include <chrono>
-#include <functional>
 #include <memory>
 #include <optional>
 
@@ -14,9 +13,14 @@
 #include "actors/clients/client_links.hpp"
 #include "actors/clients/client_subscriptions.hpp"
 #include "actors/directory/actor_directory.hpp"
+#include "actors/entities/entity_types.hpp"
 #include "actors/events/event_stream_actor.hpp"
 #include "actors/links/relay/route_supervisor.hpp"
 #include "actors/membership/shared_view.hpp"
+#include "actors/node/remote_spawner.hpp"
+#include "actors/shutdown/shutdown_driver.hpp"
+#include "actors/state/in_turn.hpp"
+#include "actors/topics/topic_registry.hpp"
 #include "caf_gossip/base/config/config.hpp"
 
 namespace caf_gossip {
@@ -24,12 +28,19 @@ namespace caf_gossip {
 struct directory_context {
   config cfg;
   std::shared_ptr<actor_directory> directory;
+  std::shared_ptr<entity_types> entities;
+  std::shared_ptr<topic_registry> topics;
   std::shared_ptr<shared_gossiper> state;
   event_stream_actor_handle events;
   std::shared_ptr<const shared_view> view;
   caf::actor membership;
   std::shared_ptr<actor_thread> thread = nullptr;
 };
+
+/// May this node or client connect? Any thread may call it. Errors: already_stopped while this node
+/// drains, authority_conflict for a client with the id of a member, invalid_state on a client,
+/// stale_incarnation while an earlier incarnation of the peer counts as the member.
+[[nodiscard]] expected<void> admit_peer(actor_directory& directory, const net::caller& peer);
 
 class directory_actor : public in_turn<directory_actor_handle::base> {
 public:
@@ -58,18 +69,10 @@ private:
   [[nodiscard]] std::optional<member_ref> member_at(const caf::node_id& node) const;
   void retry(const std::shared_ptr<member_link>& link, time_point give_up_at, const error& why);
 
-  // -- leaving ------------------------------------------------------------------------------------
-  /// Returns something to keep. `then` is called in this actor when nobody keeps it any more, or at
-  /// the deadline.
-  std::shared_ptr<void> until_released(std::function<void()> then);
-  std::shared_ptr<void> until_released(std::function<void()> then, time_point deadline);
-  /// This node leaves.
-  caf::result<void> prepare(const prepare_leave& what);
-  void hand_over_singletons(const std::shared_ptr<void>& open);
-  void hand_over_entities(std::chrono::milliseconds limit, const std::shared_ptr<void>& open);
-  void say_farewell(std::chrono::milliseconds limit, const std::shared_ptr<void>& open);
+  // -- graceful shutdown --------------------------------------------------------------------------
+  caf::result<void> begin_shutdown(const prepare_leave& request);
   /// The node of the sender leaves.
-  caf::result<void> part(const farewell& what);
+  caf::result<void> on_drain_request();
 
   caf::result<caf::strong_actor_ptr> await(const await_actor& what);
   caf::result<caf::strong_actor_ptr> spawn(const spawn_on_member& what);
@@ -77,7 +80,10 @@ private:
   void report_losses();
 
   directory_context context_;
+  /// These three are empty on a node without remote actors.
   caf::strong_actor_ptr gate_;
+  std::shared_ptr<remote_spawner> spawner_;
+  std::optional<shutdown_driver> shutdown_;
   /// A node that reaches the actors of others has one of the two.
   std::optional<client_guide> guide_;
   std::optional<client_links> follower_;

@@ -1,29 +1,22 @@
-#include "actors/directory/directory_actor.hpp"
+#include "actors/node/directory_actor.hpp"
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <utility>
 
 #include <caf/actor_cast.hpp>
 #include <caf/actor_config.hpp>
-#include <caf/actor_system_config.hpp>
-#include <caf/event_based_actor.hpp>
-#include <caf/message_handler.hpp>
-#include <caf/sec.hpp>
 #include <caf/send.hpp>
 
-#include "actors/entities/entity_types.hpp"
-#include "actors/entities/shard_region.hpp"
+#include "actors/compat.hpp"
 #include "actors/error.hpp"
+#include "actors/links/node_identity.hpp"
 #include "actors/links/relay/relay_router.hpp"
 #include "actors/links/relay/route_planner.hpp"
-#include "actors/module/module.hpp"
+#include "actors/messages/topic_messages.hpp"
+#include "actors/node/node_service.hpp"
 #include "actors/notify.hpp"
-#include "actors/topics/topic_channel.hpp"
-#include "actors/topics/topic_messages.hpp"
-#include "actors/topics/topic_registry.hpp"
-#include "caf_gossip/base/text/rough_time.hpp"
-#include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/store/key.hpp"
 
@@ -53,87 +46,47 @@ expected<void> check_guide(const config& cfg) {
                                   + std::to_string(note_bytes_max(cfg)) + " or more");
 }
 
-/// Spawns an actor for another node.
-caf::result<spawned_at_gate> spawn_here(caf::event_based_actor* self, actor_directory& directory,
-                                        spawn_at_gate& what) {
-  const auto& types = self->system().config().actor_factories;
-  const auto type = types.find(what.type);
-  if (type == types.end())
-    return to_caf({errc::invalid_argument,
-                   in_quotes(what.type) + " is no type of actors that this node has registered"});
-  caf::actor_config cfg{self->context()};
-  caf::actor_factory_result result;
-  if (const auto thrown = thrown_by([&] { result = type->second(cfg, what.arguments); }))
-    return to_caf({errc::invalid_argument,
-                   "the constructor of " + in_quotes(what.type) + " has thrown: " + *thrown});
-  auto& [made, interface] = result;
-  if (!made)
-    return to_caf({errc::invalid_argument, in_quotes(what.type) + " does not take the arguments "
-                                               + caf::to_string(what.arguments)});
-  const auto number = directory.host(made);
-  if (!what.name.empty())
-    if (auto published = directory.publish(what.name, made, interface); !published) {
-      caf::anon_send_exit(made, caf::exit_reason::kill);
-      return to_caf(published.error());
-    }
-  return spawned_at_gate{number, std::move(interface)};
-}
-
-/// Makes this member the gateway of a client for one topic.
-expected<void> subscribe_client(caf::actor_system& sys, const client_subscription& request) {
-  const auto* module = cluster_module::of(sys);
-  if (module == nullptr)
-    return fail(errc::already_stopped, "this node is terminating");
-  if (!request.inbox || request.inbox->node() == sys.node())
-    return fail(errc::invalid_argument, "expected an actor of the client as the subscriber");
-  return module->topics()->channel(request.topic).and_then([&](const auto& channel) {
-    return channel->subscribe_client(request.inbox);
-  });
-}
-
-/// The actor that answers for its node, and spawns actors for others. Every member may use it.
-/// `follower` is the directory actor.
-caf::behavior gate(caf::event_based_actor* self, const std::weak_ptr<actor_directory>& directory,
-                   const caf::weak_actor_ptr& follower) {
-  caf::message_handler result{
-      [self, follower](const farewell& what) -> caf::result<void> {
-        if (const auto to = follower.lock())
-          return self->delegate(caf::actor_cast<directory_actor_handle>(to), what);
-        return {};
-      },
-      [self, directory](spawn_at_gate& what) -> caf::result<spawned_at_gate> {
-        if (const auto found = directory.lock())
-          return spawn_here(self, *found, what);
-        return to_caf({errc::already_stopped, "this node is ending"});
-      },
-      [self](const client_subscription& request) {
-        return to_result(subscribe_client(self->system(), request));
-      },
-  };
-  return result.or_else(entity_handlers(self, directory));
+expected<void> admit_if_alive(const std::weak_ptr<actor_directory>& directory,
+                              const net::caller& peer) {
+  const auto found = directory.lock();
+  return found ? admit_peer(*found, peer) : fail(errc::already_stopped, "this node is ending");
 }
 
 } // namespace
+
+expected<void> admit_peer(actor_directory& directory, const net::caller& peer) {
+  if (auto member = directory.require_member("be called"); !member)
+    return member;
+  const auto may_call = [&](auto& runs) { return runs.may_call(peer.who, peer.is_client); };
+  if (auto allowed = directory.monitors().ask(may_call); !allowed)
+    return allowed;
+  if (directory.is_leaving())
+    return fail(errc::already_stopped, "this node leaves its cluster");
+  return {};
+}
 
 directory_actor::directory_actor(caf::actor_config& cfg, directory_context context)
     : in_turn(cfg, context.thread, context.state), context_(std::move(context)) {
   set_default_handler(caf::drop);
   const auto post = poster(ctrl());
   context_.directory->run_in(post);
-  if (context_.directory->wire())
-    observe_links(post);
-  if (const auto& wire = context_.directory->wire())
-    wire->start(
-        [this, post](const std::shared_ptr<member_link>& link) {
-          post([this, link] { connect(link, clock().now() + connect_limit); });
-        },
-        [directory = std::weak_ptr{context_.directory},
-         guides = check_guide(context_.cfg)](const net::caller& guest) {
-          if (guest.is_client && !guides)
-            return guides;
-          const auto found = directory.lock();
-          return found ? found->let_in(guest) : fail(errc::already_stopped, "this node is ending");
-        });
+  auto& directory = *context_.directory;
+  const auto& wire = directory.wire();
+  if (!wire)
+    return;
+  observe_links(post);
+  spawner_ = std::make_shared<remote_spawner>(context_.directory);
+  shutdown_.emplace(shutdown_driver::dependencies{*this, *wire, directory.local(),
+                                                  directory.remote(), *context_.entities, post,
+                                                  directory.is_client()});
+  wire->start(
+      [this, post](const std::shared_ptr<member_link>& link) {
+        post([this, link] { connect(link, clock().now() + connect_limit); });
+      },
+      [weak = std::weak_ptr{context_.directory},
+       guides = check_guide(context_.cfg)](const net::caller& guest) {
+        return guest.is_client && !guides ? guides : admit_if_alive(weak, guest);
+      });
 }
 
 /// `tick` follows all that is posted.
@@ -175,7 +128,7 @@ void directory_actor::observe_topics(const actor_directory::executor& post) {
         .then([finish] { finish({}); },
               [finish](const caf::error& failure) { finish(tl::unexpected{from_caf(failure)}); });
   };
-  const auto& topics = cluster_module::of(system())->topics();
+  const auto& topics = context_.topics;
   subscriptions_.emplace(topics, context_.directory, ask);
   topics->observe([post] { post([] {}); });
 }
@@ -189,9 +142,14 @@ void directory_actor::report_losses() {
 }
 
 void directory_actor::on_exit() {
+  context_.entities->clear();
+  context_.directory->remote().clear();
+  if (spawner_)
+    spawner_->terminate_all();
   context_.directory->clear();
   if (gate_)
-    caf::anon_send_exit(gate_, caf::exit_reason::user_shutdown);
+    compat::send_exit(gate_);
+  shutdown_.reset();
   gate_ = nullptr;
   guide_.reset();
   follower_.reset();
@@ -232,8 +190,8 @@ directory_actor::behavior_type directory_actor::make_behavior() {
         tick();
       },
       [this](const directory_tick&) { tick(); },
-      [this](const prepare_leave& what) { return prepare(what); },
-      [this](const farewell& what) { return part(what); },
+      [this](const prepare_leave& what) { return begin_shutdown(what); },
+      [this](const farewell&) { return on_drain_request(); },
       [this](const gossip_update& update) { follow(update); },
       [this](const member_status_changed& what) {
         follow(what);
@@ -250,8 +208,7 @@ directory_actor::behavior_type directory_actor::make_behavior() {
 
 void directory_actor::open() {
   auto& directory = *context_.directory;
-  gate_ = caf::actor_cast<caf::strong_actor_ptr>(system().spawn<caf::hidden>(
-      gate, std::weak_ptr<actor_directory>{context_.directory}, caf::weak_actor_ptr{ctrl()}));
+  gate_ = spawn_node_service(system(), {spawner_, context_.topics, caf::weak_actor_ptr{ctrl()}});
   directory.wire()->exposed().give(gate_, actor_wire::gate_number);
   (void)directory.publish(gate_name, gate_, {});
 }
@@ -262,14 +219,14 @@ void directory_actor::started() {
   if (self.incarnation == 0)
     return;
   self_ = self;
-  context_.directory->node_started(self);
+  context_.directory->on_node_started(self);
 }
 
 // -- members --------------------------------------------------------------------------------------
 
 void directory_actor::follow(const member_status_changed& what) {
   const auto& who = what.member;
-  if (!context_.directory->follow(what))
+  if (!context_.directory->remote().member_changed(what))
     return;
   if (is_final(what.to)) {
     if (follower_)
@@ -278,7 +235,8 @@ void directory_actor::follow(const member_status_changed& what) {
       guide_->tell_death(who.id);
     return;
   }
-  if (const auto link = follower_ ? context_.directory->meet(who.id, who.incarnation) : nullptr)
+  if (const auto link =
+          follower_ ? context_.directory->remote().add_peer(who.id, who.incarnation) : nullptr)
     follower_->add(who.id, link);
   if (self_ && who.id == self_->id && who.incarnation > self_->incarnation)
     started(); // this node has come back
@@ -287,18 +245,18 @@ void directory_actor::follow(const member_status_changed& what) {
 void directory_actor::follow(const gossip_update& update) {
   auto& directory = *context_.directory;
   const auto gates = subscriptions_ ? directory.index().find(gate_name) : nullptr;
-  directory.entry_changed(update);
+  directory.remote().entry_changed(update);
   if (gates && gates != directory.index().find(gate_name))
     tick();
 }
 
 void directory_actor::stopped() {
   self_.reset();
-  context_.directory->finish_leave();
+  context_.directory->local().end_drain();
   for (const auto& who : context_.directory->monitors().ask(&member_runs::members))
     follow(member_status_changed{{}, who, member_status::up, member_status::removed, {}, false});
-  context_.directory->node_stopped();
-  context_.directory->let_go();
+  context_.directory->remote().clear();
+  context_.directory->local().park();
 }
 
 // -- connections ----------------------------------------------------------------------------------
@@ -306,8 +264,7 @@ void directory_actor::stopped() {
 void directory_actor::start_relaying(const actor_directory::executor& post) {
   const auto& wire = context_.directory->wire();
   const auto admit = [directory = std::weak_ptr{context_.directory}](const net::caller& caller) {
-    const auto found = directory.lock();
-    return found ? found->let_in(caller) : fail(errc::already_stopped, "this node is ending");
+    return admit_if_alive(directory, caller);
   };
   const auto dial = [this, post](const std::shared_ptr<member_link>& link) {
     post([this, link] { routes_->dial(link); });
@@ -323,7 +280,7 @@ void directory_actor::start_relaying(const actor_directory::executor& post) {
       context_.directory->wire()->call(*member, link, [](const error&) {});
   };
   routes_.emplace(wire, call, [this](const std::shared_ptr<member_link>& link) {
-    context_.directory->part_from(link->node(), actor_down_cause::withdrawn, {});
+    context_.directory->remote().drain(link->node(), actor_down_cause::withdrawn, {});
   });
 }
 
@@ -350,7 +307,7 @@ void directory_actor::retry(const std::shared_ptr<member_link>& link, time_point
   if (!link->is_connecting())
     return;                              // the member has called meanwhile, or is gone
   if (why.code == errc::already_stopped) // the member leaves
-    return context_.directory->part_from(link->node(), actor_down_cause::withdrawn, {});
+    return context_.directory->remote().drain(link->node(), actor_down_cause::withdrawn, {});
   const auto whom = member_at(link->node());
   const bool is_refused = follower_ && whom && is_refusal_of_client(why.code);
   if (is_refused && why.code == errc::disabled) // as long as it runs
@@ -369,7 +326,7 @@ void directory_actor::retry(const std::shared_ptr<member_link>& link, time_point
     return link->not_connected(
         to_caf({why.code, "the member at " + to_string(whom->address)
                               + " is up, but its actors cannot be reached: " + why.text}));
-  context_.directory->give_up(*link);
+  context_.directory->remote().abandon(*link);
 }
 
 // -- those who wait -------------------------------------------------------------------------------
@@ -390,8 +347,7 @@ caf::result<caf::strong_actor_ptr> directory_actor::await(const await_actor& wha
     else if (is_listed)
       answer.deliver(to_caf(now.error()));
     else
-      answer.deliver(to_caf({errc::timeout, "no actor was published as " + in_quotes(what.name)
-                                                + " within " + rough(what.limit)}));
+      answer.deliver(to_caf(directory.not_published(errc::timeout, what.name, what.limit)));
   };
   // Whoever publishes the actor calls this.
   directory.await(what.name, clamp_limit(what.limit),
@@ -403,7 +359,7 @@ caf::result<caf::strong_actor_ptr> directory_actor::await(const await_actor& wha
 
 caf::result<caf::strong_actor_ptr> directory_actor::spawn(const spawn_on_member& what) {
   const bool is_here = self_ && what.member == self_->id;
-  const auto link = context_.directory->link_to(what.member);
+  const auto link = context_.directory->remote().link_to(what.member);
   if (!is_here && !link)
     return to_caf({errc::unknown_authority,
                    "no member with the id " + in_quotes(what.member) + " can be reached"});
@@ -421,6 +377,7 @@ caf::result<caf::strong_actor_ptr> directory_actor::spawn(const spawn_on_member&
 }
 
 void directory_actor::tick() {
+  const auto next_step = shutdown_ ? shutdown_->poll() : never;
   auto& names = context_.directory->index();
   names.expire(clock().now());
   if (guide_)
@@ -428,121 +385,28 @@ void directory_actor::tick() {
   const auto next_look = follower_ ? follower_->look() : never;
   const auto next_poll = routes_ ? routes_->poll(clock().now()) : never;
   const auto next_retry = subscriptions_ ? subscriptions_->poll(clock().now()) : never;
-  wake_at(std::min({names.next_deadline(), next_look, next_poll, next_retry}), directory_tick{});
+  wake_at(std::min({names.next_deadline(), next_look, next_poll, next_retry, next_step}),
+          directory_tick{});
 }
 
-// -- leaving without losing requests --------------------------------------------------------------
+// -- graceful shutdown ----------------------------------------------------------------------------
 
-// It asks each node that uses its actors to send no more requests, and to say when all answers have
-// come. Those choose other actors meanwhile. Then its singletons end, so that the next member can
-// run them, and its own requests to others get their answers.
-
-namespace {
-
-/// A node that does not answer learns from the state that the actors are withdrawn. It gets this
-/// long for the answers that it waits for.
-constexpr std::chrono::milliseconds silent_guest_limit{500};
-
-/// Singletons get at least this long to end.
-constexpr std::chrono::milliseconds singleton_limit{500};
-
-} // namespace
-
-std::shared_ptr<void> directory_actor::until_released(std::function<void()> then) {
-  return {nullptr, [post = poster(ctrl()), then = std::move(then)](void*) { post(then); }};
-}
-
-std::shared_ptr<void> directory_actor::until_released(std::function<void()> then,
-                                                      time_point deadline) {
-  const auto once = [what = std::make_shared<std::function<void()>>(std::move(then))] {
-    if (const auto call = std::exchange(*what, nullptr))
-      call();
-  };
-  scheduled_send(this, deadline, directory_call{once});
-  return until_released(once);
-}
-
-caf::result<void> directory_actor::prepare(const prepare_leave& what) {
-  if (!context_.directory->wire())
+caf::result<void> directory_actor::begin_shutdown(const prepare_leave& request) {
+  if (!shutdown_)
     return {};
-  auto answer = make_response_promise<void>();
-  const auto deadline = clock().now() + what.limit;
-  const auto outcome = std::make_shared<expected<void>>();
-  const auto end_own_requests = [=, this] {
-    const auto done = [answer, outcome]() mutable {
-      if (*outcome)
-        fulfil(answer);
-      else
-        answer.deliver(to_caf(outcome->error()));
-    };
-    context_.directory->part_from({}, actor_down_cause::member_gone,
-                                  until_released(done, deadline));
-  };
-  // Once more, for what was sent and who was called meanwhile.
-  const auto end_messages = [=, this] {
-    say_farewell(what.limit, until_released(end_own_requests, deadline));
-  };
-  const auto end_singletons = [=, this] {
-    const auto limit = std::max(deadline, clock().now() + singleton_limit);
-    const auto open = until_released(end_messages, limit);
-    hand_over_singletons(open);
-    hand_over_entities(what.limit, open); // The last letters go back to their senders.
-  };
-  const auto end_requests = [=, this] {
-    *outcome = context_.directory->entities().finish_leave(context());
-    const auto open = until_released(end_singletons, deadline);
-    say_farewell(what.limit, open);
-    hand_over_entities(what.limit, open); // Those that have not moved in time end at once.
-  };
-  // Others can still send to the entities while these move.
-  hand_over_entities(what.limit, until_released(end_requests, deadline));
-  return answer;
+  auto promise = make_response_promise<void>();
+  shutdown_->begin(request.limit, promise);
+  tick();
+  return promise;
 }
 
-void directory_actor::hand_over_entities(std::chrono::milliseconds limit,
-                                         const std::shared_ptr<void>& open) {
-  for (const auto& kind : context_.directory->entities().all())
-    request(kind.manager, limit, hand_over{})
-        .then([open, region = kind.region] { region->subscriptions().delay_leave(open); },
-              [open](const caf::error&) {});
-}
-
-/// Only who has ended its actor lets others start theirs.
-void directory_actor::hand_over_singletons(const std::shared_ptr<void>& open) {
-  for (const auto& manager : context_.directory->singleton_managers())
-    request(caf::actor_cast<caf::actor>(manager), caf::infinite, hand_over{})
-        .then(
-            [=, this] {
-              (void)open;
-              if (context_.directory->is_leaving()) // and has not started again meanwhile
-                context_.directory->withdraw_elsewhere(
-                    [&](const listed_actor& one) { return one.local == manager; });
-            },
-            [open](const caf::error&) {});
-}
-
-/// Its answer shows, too, that all earlier messages have arrived.
-void directory_actor::say_farewell(std::chrono::milliseconds limit,
-                                   const std::shared_ptr<void>& open) {
-  for (const auto& to : context_.directory->begin_leave())
-    request(caf::actor_cast<caf::actor>(to->handle_of(actor_wire::gate_number, {})), limit,
-            farewell{})
-        .then([open] {},
-              [=, this](const caf::error& why) {
-                if (why != caf::sec::request_receiver_down
-                    && from_caf(why).code != errc::send_failed)
-                  delayed_send(this, silent_guest_limit, directory_call{[open] {}});
-              });
-}
-
-caf::result<void> directory_actor::part(const farewell&) {
-  if (!current_sender())
+caf::result<void> directory_actor::on_drain_request() {
+  if (!shutdown_ || !current_sender())
     return {};
-  const auto leaver = current_sender()->node(); // the promise takes the sender
-  auto answer = make_response_promise<void>();
-  context_.directory->part_from(leaver, actor_down_cause::withdrawn,
-                                until_released([answer]() mutable { fulfil(answer); }));
-  return answer;
+  const auto peer = current_sender()->node(); // The promise takes the sender.
+  auto promise = make_response_promise<void>();
+  shutdown_->on_drain_request(peer, promise);
+  return promise;
 }
 
 } // namespace caf_gossip

@@ -1,0 +1,243 @@
+#include "actors/directory/local_registry.hpp"
+
+#include <cassert>
+#include <chrono>
+#include <iterator>
+
+#include <caf/abstract_actor.hpp>
+
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/state/store/key.hpp"
+#include "caf_gossip/typed_state.hpp"
+
+namespace caf_gossip {
+
+local_registry::local_registry(const node_id& self, std::shared_ptr<name_index> index,
+                               std::shared_ptr<shared_gossiper> state,
+                               std::shared_ptr<actor_wire> wire)
+    : index_(std::move(index)),
+      state_(std::move(state)),
+      wire_(std::move(wire)),
+      self_{self, 0, {}} {}
+
+expected<void> local_registry::publish(const std::string& name, const caf::strong_actor_ptr& actor,
+                                       const actor_interface& interface) {
+  assert(wire_ && post_ && actor);
+  published_actor entry{name, wire_->exposed().give(actor), interface};
+  if (name == gate_name)
+    entry.reason = remoting_revision;
+  std::unique_lock guard{mutex_};
+  const auto [known, is_new] = keys_.try_emplace({actor->id(), name});
+  if (!is_new)
+    return {};
+  const auto key = known->second = take_key();
+  guard.unlock();
+  auto written = write(key, entry);
+  guard.lock();
+  if (!written) {
+    keys_.erase({actor->id(), name});
+    free_keys_.push_back(key);
+    return written;
+  }
+  const auto listed = make_listed(name, self_, entry.id, interface, actor, nullptr);
+  assert(!published_.contains(key));
+  published_.emplace(key, publication{std::move(entry), listed});
+  guard.unlock();
+  index_->add(listed);
+  watch_exit(actor);
+  return {};
+}
+
+/// A removed key stays in the state for half a minute, so short-lived actors reuse keys.
+std::string local_registry::take_key() {
+  constexpr std::size_t resting_keys = 64;
+  if (free_keys_.size() <= resting_keys)
+    return std::to_string(++last_key_);
+  auto key = std::move(free_keys_.front());
+  free_keys_.pop_front();
+  return key;
+}
+
+/// A node that is not running writes its entries when it starts.
+expected<void> local_registry::write(const std::string& key, const published_actor& entry) {
+  auto bytes = to_bytes(entry);
+  if (!bytes)
+    return tl::unexpected<error>{bytes.error()};
+  return state_->with([&](gossiper& core, time_point now) -> expected<void> {
+    if (!core.require_running() || is_draining_)
+      return {};
+    return core.set_entry(map_entry_key(actors_key, key), std::move(*bytes), now);
+  });
+}
+
+expected<void> local_registry::withdraw(std::string_view name, const caf::strong_actor_ptr& actor) {
+  std::unique_lock guard{mutex_};
+  const auto was_parked = std::erase_if(parked_, [&](const parked_actor& parked) {
+    return parked.name == name && parked.actor.get() == actor.get();
+  });
+  const auto known = actor ? keys_.find({actor->id(), std::string{name}}) : keys_.end();
+  const auto found = known == keys_.end() ? published_.end() : published_.find(known->second);
+  if (found == published_.end() || found->second.listed->local != actor) {
+    if (was_parked > 0)
+      return {};
+    return fail(errc::actor_not_found,
+                "this node has not published that actor as " + in_quotes(name));
+  }
+  const auto removed = published_.extract(found);
+  keys_.erase(known);
+  if (const auto previous = withdrawn_.extract(actor->id()))
+    free_keys_.push_back(previous.mapped().first);
+  withdrawn_.emplace(actor->id(), std::pair{removed.key(), removed.mapped().entry});
+  guard.unlock();
+  index_->remove(removed.mapped().listed, actor_down_cause::withdrawn);
+  state_->with([&](gossiper& core, time_point now) {
+    (void)core.remove_entry(map_entry_key(actors_key, removed.key()), now);
+  });
+  return {};
+}
+
+void local_registry::release(const std::string& name, caf::actor_id actor) {
+  std::unique_lock guard{mutex_};
+  const auto known = keys_.find({actor, name});
+  if (known == keys_.end())
+    return;
+  const auto removed = published_.extract(known->second);
+  if (!removed)
+    return; // `publish` is writing it.
+  keys_.erase(known);
+  guard.unlock();
+  index_->remove(removed.mapped().listed, actor_down_cause::withdrawn);
+  wire_->exposed().forget(actor);
+}
+
+std::vector<caf::strong_actor_ptr> local_registry::with_prefix(std::string_view prefix) const {
+  std::vector<caf::strong_actor_ptr> actors;
+  const std::lock_guard guard{mutex_};
+  for (const auto& [key, known] : published_)
+    if (known.entry.name.starts_with(prefix))
+      actors.push_back(known.listed->local);
+  return actors;
+}
+
+void local_registry::watch_exit(const caf::strong_actor_ptr& actor) {
+  const auto id = actor->id();
+  if (const std::lock_guard guard{mutex_}; !watched_.insert(id).second)
+    return;
+  actor->get()->attach_functor([weak = weak_from_this(), id](const caf::error& reason) {
+    if (const auto self = weak.lock())
+      self->post_([=] { self->on_actor_exit(id, reason); });
+  });
+}
+
+/// The entries carry the exit reason for a while, for peers that have no connection.
+void local_registry::on_actor_exit(caf::actor_id id, const caf::error& reason) {
+  constexpr std::chrono::seconds exit_entry_ttl{10};
+  std::map<std::string, publication> removed;
+  std::unique_lock guard{mutex_};
+  watched_.erase(id);
+  for (auto name = keys_.lower_bound({id, {}}); name != keys_.end() && name->first.first == id;) {
+    const bool was_listed = removed.insert(published_.extract(name->second)).inserted;
+    name = was_listed ? keys_.erase(name) : std::next(name); // Otherwise `publish` is writing it.
+  }
+  if (auto unnamed = withdrawn_.extract(id))
+    removed.emplace(unnamed.mapped().first, publication{std::move(unnamed.mapped().second), {}});
+  assert(published_.size() <= keys_.size());
+  guard.unlock();
+  for (auto& [key, known] : removed) {
+    if (known.listed)
+      index_->remove(known.listed, actor_down_cause::ended);
+    known.entry.has_ended = true;
+    known.entry.reason = reason ? reason.code() : 0;
+    known.entry.category = reason ? reason.category() : caf::atom_value{};
+    if (const auto bytes = to_bytes(known.entry))
+      state_->with([&, stored = map_entry_key(actors_key, key)](gossiper& core, time_point now) {
+        (void)core.set_entry(stored, *bytes, now, exit_entry_ttl);
+      });
+    const std::lock_guard again{mutex_};
+    free_keys_.push_back(key);
+  }
+}
+
+// -- the life of the node -------------------------------------------------------------------------
+
+std::vector<local_registry::parked_actor> local_registry::on_node_started(const member_ref& self) {
+  std::map<std::string, published_actor> entries;
+  std::unique_lock guard{mutex_};
+  self_ = self;
+  auto parked = std::exchange(parked_, {});
+  for (const auto& [key, known] : published_)
+    entries.emplace(key, known.entry);
+  guard.unlock();
+  for (const auto& item : entries)
+    if (const auto written = write(item.first, item.second); !written)
+      state_->with([&](gossiper& core, time_point now) {
+        core.report("actor " + item.second.name,
+                    "other nodes do not find it: " + written.error().text, now);
+      });
+  return parked;
+}
+
+void local_registry::hide_from_peers(const std::function<bool(const listed_actor&)>& is_selected) {
+  std::vector<std::string> keys;
+  std::unique_lock guard{mutex_};
+  for (const auto& [key, known] : published_)
+    if (is_selected(*known.listed))
+      keys.push_back(map_entry_key(actors_key, key));
+  guard.unlock();
+  state_->with([&](gossiper& core, time_point now) {
+    for (const auto& key : keys)
+      (void)core.remove_entry(key, now);
+  });
+}
+
+void local_registry::park() {
+  std::vector<std::pair<std::string, caf::actor_id>> names;
+  std::vector<caf::actor_id> unnamed;
+  std::unique_lock guard{mutex_};
+  for (const auto& [key, known] : published_) {
+    const auto& actor = known.listed->local;
+    if (is_own_name(known.entry.name)
+        || !actor->get()->getf(caf::abstract_actor::is_registered_flag))
+      continue;
+    parked_.push_back({known.entry.name, caf::weak_actor_ptr{actor.get()}, known.entry.interface});
+    names.emplace_back(known.entry.name, actor->id());
+  }
+  for (const auto& [id, last] : withdrawn_)
+    if (const auto name = keys_.lower_bound({id, {}});
+        name == keys_.end() || name->first.first != id)
+      unnamed.push_back(id);
+  guard.unlock();
+  for (const auto& [name, id] : names)
+    release(name, id);
+  for (const auto id : unnamed)
+    wire_->exposed().forget(id);
+}
+
+std::vector<caf::strong_actor_ptr> local_registry::release_user_actors() {
+  std::vector<caf::strong_actor_ptr> actors;
+  std::vector<std::pair<std::string, caf::actor_id>> names;
+  std::unique_lock guard{mutex_};
+  for (const auto& [key, known] : published_)
+    if (!is_own_name(known.entry.name)) {
+      names.emplace_back(known.entry.name, known.listed->local->id());
+      actors.push_back(known.listed->local);
+    }
+  for (const auto& parked : std::exchange(parked_, {}))
+    if (auto actor = parked.actor.lock())
+      actors.push_back(std::move(actor));
+  guard.unlock();
+  for (const auto& [name, id] : names)
+    release(name, id);
+  return actors;
+}
+
+void local_registry::clear() {
+  decltype(published_) released; // Actors may terminate when they are released.
+  const std::lock_guard guard{mutex_};
+  released.swap(published_);
+  withdrawn_.clear();
+  parked_.clear();
+  keys_.clear();
+}
+
+} // namespace caf_gossip
