@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/compat.hpp"
+#include "actors/links/remote_actor.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 
@@ -27,7 +28,7 @@ void listed_actor::send(caf::mailbox_element_ptr what, caf::execution_unit* ctx,
   if (local)
     return local->enqueue(std::move(what), ctx);
   const auto to = link->handle_of(id, {}); // Nobody asks it for its interface.
-  static_cast<remote_actor*>(to->get())->enqueue_for(chooser, std::move(what), ctx);
+  remote_actor::of(to).enqueue_for(chooser, std::move(what), ctx);
 }
 
 listed_actor_ptr make_listed(std::string name, member_ref member, std::uint64_t id,

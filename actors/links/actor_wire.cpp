@@ -8,14 +8,13 @@
 #include <caf/default_attachable.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/make_actor.hpp>
-#include <caf/scoped_execution_unit.hpp>
 #include <caf/sec.hpp>
 
 #include "actors/error.hpp"
-#include "actors/links/content.hpp"
 #include "actors/links/inline_dispatcher.hpp"
 #include "actors/links/relay/relay_frame.hpp"
 #include "actors/links/relay/relay_router.hpp"
+#include "actors/links/remote_actor.hpp"
 #include "actors/passed_message.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/caf_error.hpp"
@@ -100,15 +99,22 @@ void write_end(actor_wire& own, member_link& to, std::uint64_t who, const caf::e
 } // namespace
 
 actor_wire::actor_wire(caf::actor_system& sys, std::shared_ptr<net::letter_network> network,
-                       std::size_t waiting_bytes_max, std::size_t clients_max, node_id self)
+                       std::size_t waiting_bytes_max, std::size_t clients_max, node_id self,
+                       std::size_t message_bytes_max)
     : system_(sys),
       network_(std::move(network)),
       waiting_bytes_max_(waiting_bytes_max),
-      clients_max_(clients_max),
       exposed_(std::make_shared<exposed_actors>(sys)),
       relays_(std::make_unique<relay_router>(*this)),
-      types_(sys, std::move(self)),
-      proxies_(sys, *this) {}
+      peers_(clients_max,
+             [this](const caf::node_id& node) {
+               return std::make_shared<member_link>(shared_from_this(), node);
+             }),
+      proxies_(sys, [this](const caf::node_id& node,
+                           std::uint64_t number) { return make_proxy(node, number); }),
+      codec_(sys, *exposed_, proxies_, std::move(self), message_bytes_max),
+      receiver_({*exposed_, requests_, proxies_, peers_, codec_, counters_, lost_},
+                waiting_bytes_max) {}
 
 actor_wire::~actor_wire() = default;
 
@@ -145,16 +151,11 @@ std::shared_ptr<net::letter_reader> actor_wire::come(const net::caller& guest,
     return known.who.id == guest.who.id
            && (!guest.is_client || known.who.incarnation <= guest.who.incarnation);
   });
-  const auto node = caf_node_of(guest.who.id);
-  auto link = std::make_shared<member_link>(shared_from_this(), node);
-  std::unique_lock guard{mutex_};
   // Another client may have been faster since this one was checked.
-  const bool has_place = !guest.is_client || check_place(guest.who);
-  if (has_place)
-    link = links_.try_emplace(node, link).first->second;
-  if (has_place && guest.is_client)
-    clients_.insert_or_assign(node, guest);
-  guard.unlock();
+  auto link = peers_.admit(guest);
+  const bool has_place = link != nullptr;
+  if (!has_place)
+    link = std::make_shared<member_link>(shared_from_this(), caf_node_of(guest.who.id));
   auto reader = std::make_shared<link_reader>(shared_from_this(), link);
   reader->reads(stream.get());
   if (has_place) {
@@ -165,15 +166,6 @@ std::shared_ptr<net::letter_reader> actor_wire::come(const net::caller& guest,
     stream->close("there is no place for this client");
   }
   return reader;
-}
-
-std::vector<std::shared_ptr<member_link>> actor_wire::links() const {
-  std::vector<std::shared_ptr<member_link>> result;
-  const std::lock_guard guard{mutex_};
-  result.reserve(links_.size());
-  for (const auto& [node, link] : links_)
-    result.push_back(link);
-  return result;
 }
 
 void actor_wire::connect_again() {
@@ -190,31 +182,6 @@ void actor_wire::stop() {
   proxies_.clear();
 }
 
-std::shared_ptr<member_link> actor_wire::link_to(const caf::node_id& node) {
-  const std::lock_guard guard{mutex_};
-  auto& link = links_[node];
-  if (!link)
-    link = std::make_shared<member_link>(shared_from_this(), node);
-  return link;
-}
-
-std::shared_ptr<member_link> actor_wire::find_link(const caf::node_id& node) const {
-  const std::lock_guard guard{mutex_};
-  const auto found = links_.find(node);
-  return found == links_.end() ? nullptr : found->second;
-}
-
-void actor_wire::forget(const member_link& which) {
-  std::shared_ptr<member_link> gone;
-  const std::lock_guard guard{mutex_};
-  if (const auto found = links_.find(which.node());
-      found != links_.end() && found->second.get() == &which) {
-    gone = std::move(found->second);
-    links_.erase(found);
-    clients_.erase(which.node());
-  }
-}
-
 void actor_wire::call(const member_ref& whom, const std::shared_ptr<member_link>& link,
                       std::function<void(const error&)> failed) {
   link->peer_id(whom.id);
@@ -227,44 +194,24 @@ void actor_wire::call(const member_ref& whom, const std::shared_ptr<member_link>
   });
 }
 
-std::vector<caf::strong_actor_ptr> actor_wire::handles_of(const caf::node_id& node) const {
-  return proxies_.get_all(node);
-}
-
 void actor_wire::connect(const std::shared_ptr<member_link>& link) const {
   if (connect_)
     connect_(link);
 }
 
-caf::strong_actor_ptr actor_wire::make_proxy(caf::node_id node, caf::actor_id who) {
-  if (!node && who == 0) // an empty handle
+caf::strong_actor_ptr actor_wire::make_proxy(const caf::node_id& node, std::uint64_t number) {
+  if (!node || node == exposed_->wire_node() || number == 0)
     return nullptr;
-  const bool is_remote = node && node != system_.node() && who != 0;
-  const auto link = is_remote ? link_to(node) : nullptr;
-  if (!link || !link->has_room_for_handle()) {
-    if (link)
-      link->use(); // which shows whose actors have ended
-    const std::lock_guard guard{mutex_};
-    refused_.emplace_back(std::move(node), who);
+  const auto peer = link_to(node);
+  if (!peer->has_room_for_handle()) {
+    peer->use(); // The connection shows which of its actors have terminated.
     return nullptr;
   }
   caf::actor_config cfg;
-  auto result =
-      caf::make_actor<remote_actor, caf::strong_actor_ptr>(who, node, &system_, cfg, link);
-  link->write(wire::letter{wire::letter_kind::watch, who});
-  return result;
-}
-
-/// CAF keeps a place for each of them.
-bool actor_wire::forget_refused_handles() {
-  std::vector<std::pair<caf::node_id, caf::actor_id>> refused;
-  {
-    const std::lock_guard guard{mutex_};
-    refused.swap(refused_);
-  }
-  for (const auto& [node, who] : refused)
-    proxies_.erase(node, who);
-  return !refused.empty();
+  auto proxy =
+      caf::make_actor<remote_actor, caf::strong_actor_ptr>(number, node, &system_, cfg, peer);
+  peer->write(wire::letter{wire::letter_kind::watch, number});
+  return proxy;
 }
 
 void actor_wire::give_up(const caf::mailbox_element& what, const caf::error& why) {
@@ -282,46 +229,16 @@ expected<void> actor_wire::check_caller(const net::caller& guest) const {
         errc::not_authentic,
         "the caller has not signed with a key that may come; it needs gossip.security-trust as the "
         "members have it, and with listed a line in their gossip.security-nodes-file");
-  if (!guest.is_client)
-    return {};
-  const std::lock_guard guard{mutex_};
-  return check_place(guest.who);
-}
-
-expected<void> actor_wire::check_place(const member_ref& client) const {
-  const auto known = clients_.find(caf_node_of(client.id));
-  if (known == clients_.end() && clients_.size() >= clients_max_)
-    return fail(errc::limit_reached, "the member has as many clients as its gossip.clients-max = "
-                                         + std::to_string(clients_max_) + " allows");
-  if (known != clients_.end() && known->second.who.incarnation > client.incarnation)
-    return fail(errc::authority_conflict, "a newer client has the same gossip.node-id");
-  return {};
+  return guest.is_client ? peers_.check_client(guest.who) : expected<void>{};
 }
 
 std::vector<std::shared_ptr<member_link>> actor_wire::clients() const {
-  std::vector<std::shared_ptr<member_link>> result;
-  const std::lock_guard guard{mutex_};
-  result.reserve(clients_.size());
-  for (const auto& [node, guest] : clients_)
-    result.push_back(links_.at(node));
-  return result;
-}
-
-bool actor_wire::is_client(const member_link& which) const {
-  const std::lock_guard guard{mutex_};
-  return clients_.contains(which.node()) && links_.at(which.node()).get() == &which;
+  return peers_.clients([](const net::caller&) { return true; });
 }
 
 void actor_wire::dismiss_clients(const std::function<bool(const net::caller&)>& is_meant) {
-  std::vector<std::shared_ptr<member_link>> meant;
-  {
-    const std::lock_guard guard{mutex_};
-    for (const auto& [node, guest] : clients_)
-      if (is_meant(guest))
-        meant.push_back(links_.at(node));
-  }
-  for (const auto& link : meant)
-    link->close();
+  for (const auto& client : peers_.clients(is_meant))
+    client->close();
 }
 
 /// Its sender would wait for ever if a note was only dropped.
@@ -360,7 +277,7 @@ caf::error actor_wire::receive(const wire::letter& what, const std::shared_ptr<m
       else if (what.target == losses_number)
         take_losses(what);
       else
-        return deliver(what, from, unit);
+        return receiver_.deliver(what, *from, unit);
       break;
     case wire::letter_kind::watch:
       watch(what.target, from);
@@ -391,7 +308,7 @@ void actor_wire::watch(std::uint64_t whom, const std::shared_ptr<member_link>& f
 
 void actor_wire::change_link(const wire::letter& what, const caf::node_id& from) {
   const auto target = exposed_->find(what.target).who;
-  const auto other = proxies_.get_or_put(from, what.sender);
+  const auto other = proxies_.find_or_create(from, what.sender);
   if (!target || !other)
     return;
   const auto linked = target->get()->address();
@@ -400,134 +317,6 @@ void actor_wire::change_link(const wire::letter& what, const caf::node_id& from)
   else
     other->get()->detach(
         caf::default_attachable::observe_token{linked, caf::default_attachable::link});
-}
-
-caf::error actor_wire::deliver(const wire::letter& what, const std::shared_ptr<member_link>& from,
-                               caf::execution_unit& unit) {
-  auto to = address(what, from->node());
-  (void)forget_refused_handles();
-  if (!to) {
-    ++counters_.messages_refused;
-    return {};
-  }
-  auto& [id, sender, target, open, without_handle] = *to;
-  const bool is_passed_on = !what.sender_node.empty();
-  auto message = read(what, *to, *from);
-  if (!message)
-    ++counters_.messages_refused;
-  if (!message && !id.is_request() && !id.is_response()) {
-    lost_.add(from_caf(message.error()).text);
-    return message.error();
-  }
-  if (!message && id.is_request()) {
-    const auto why = is_passed_on ? message.error() : as_not_delivered(message.error());
-    if (const auto back = without_handle ? find_link(without_handle) : nullptr)
-      back->write_failure(what.sender, id.response_id(), why);
-    fail_request(sender, id, why, &unit);
-    return {};
-  }
-  // Whoever waits has to learn that the answer was no good.
-  auto content = message ? std::move(*message) : caf::make_message(message.error());
-  // An actor that answers has seen the request, even if it hands on the error of one of its own.
-  if (open && id.is_response() && (what.sender != 0 || open->may_be_seen))
-    content = as_delivered(std::move(content));
-  if (open && id.is_response() && !open->stages.empty()) {
-    answer_request(open->asker, open->id, std::move(open->stages), nullptr, std::move(content),
-                   &unit);
-  } else if (target.waiting) {
-    caf::mailbox_element_ptr counted{new counted_message(
-        std::move(sender), id, std::move(content), is_passed_on, {target.waiting, what.bytes})};
-    if (open)
-      counted->stages = std::move(open->stages);
-    target.who->enqueue(std::move(counted), &unit);
-  } else {
-    target.who->enqueue(caf::make_mailbox_element(std::move(sender), id, {}, std::move(content)),
-                        &unit);
-  }
-  return {};
-}
-
-std::optional<actor_wire::delivery> actor_wire::address(const wire::letter& what,
-                                                        const caf::node_id& from) {
-  delivery result{caf::message_id{what.message_id}, nullptr, {}, std::nullopt, {}};
-  // The others would make CAF take the content for that of a stream.
-  result.id = result.id.with_category(result.id.category() & 1U);
-  const auto node = what.sender_node.empty() ? from : node_from(what.sender_node);
-  const bool is_ours = node == system_.node();
-  if (is_ours)
-    result.sender = exposed_->find(what.sender).who;
-  else if (node && what.sender != 0) {
-    result.sender = proxies_.get_or_put(node, what.sender);
-    if (!result.sender && !result.id.is_response())
-      result.without_handle = node;
-  }
-  // An answer, or a request that has come back to this node.
-  if (result.id.is_response() || (is_ours && result.id.is_request())) {
-    result.open = requests_.take(result.id);
-    if (!result.open)
-      return std::nullopt;
-    result.open->over->answered(*result.open);
-  }
-  if (result.id.is_response()) {
-    result.target.who = result.open->asker;
-    result.id = result.open->id.response_id();
-  } else {
-    result.target = exposed_->find(what.target);
-    if (result.open) {
-      result.id = result.open->id;
-      result.sender = result.open->asker;
-    }
-  }
-  return result;
-}
-
-caf::expected<caf::message> actor_wire::read(const wire::letter& envelope, const delivery& to,
-                                             const member_link& from) {
-  const auto& target = to.target;
-  if (!envelope.is_whole())
-    return to_caf({errc::limit_reached, "a message of " + std::to_string(envelope.bytes)
-                                            + " bytes is too long for this node"});
-  if (!target.who)
-    return caf::error{caf::sec::request_receiver_down};
-  if (target.waiting && !target.waiting->has_room(waiting_bytes_max_))
-    return to_caf({errc::limit_reached,
-                   "the actor does not keep up: " + std::to_string(target.waiting->bytes())
-                       + " bytes of messages wait for it"});
-  if (to.without_handle)
-    return to_caf({errc::limit_reached, "this node has " + std::to_string(member_link::handles_max)
-                                            + " handles of actors of the sender's node already"});
-  message_types::trace types{types_};
-  auto content = decode(content_of(envelope), &types);
-  if (content && types.contradicts(envelope.category)) {
-    // An `inspect` may read a value as another type than it writes it.
-    caf::scoped_execution_unit unit{&system_};
-    types.set_fingerprint(fingerprint_of(unit, *content));
-  }
-  if (content && !types.contradicts(envelope.category))
-    return content;
-  return types.explain(content ? caf::error{} : content.error(), envelope.category, from.peer_id());
-}
-
-caf::error actor_wire::encode(const caf::type_erased_tuple& content, std::vector<char>& to,
-                              std::uint64_t* fingerprint) {
-  caf::scoped_execution_unit unit{&system_};
-  message_types::trace types{types_};
-  if (const auto failure =
-          save_content(unit, *exposed_, content, to, fingerprint != nullptr ? &types : nullptr))
-    return types_.explain_unsent(failure);
-  if (fingerprint != nullptr)
-    *fingerprint = types.fingerprint();
-  return {};
-}
-
-caf::expected<caf::message> actor_wire::decode(std::span<const char> from,
-                                               message_types::trace* types) {
-  caf::scoped_execution_unit unit{&system_};
-  unit.proxy_registry_ptr(&proxies_);
-  auto result = load_content(unit, *exposed_, from, types);
-  if (forget_refused_handles() && result)
-    return to_caf({errc::limit_reached, "the message brings more handles than this node can hold"});
-  return result;
 }
 
 } // namespace caf_gossip

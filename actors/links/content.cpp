@@ -27,7 +27,10 @@
 #include <caf/uniform_type_info_map.hpp>
 
 #include "actors/links/exposed_actors.hpp"
+#include "actors/links/handle_probe.hpp"
+#include "actors/links/node_identity.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/for_each_value.hpp"
 #include "caf_gossip/net/stack_end.hpp"
 
@@ -50,11 +53,26 @@ std::array<char, Size> in_other_order(std::array<char, Size> bytes) {
   return bytes;
 }
 
-/// CAF writes a handle as the id of the actor and then that of its node, and tells nobody. So a
-/// number is taken for an actor if the id of this node follows it in the same value of a message.
-bool begins_with_node(std::string_view bytes, const exposed_actors& own) {
-  const auto& node = own.node();
-  return bytes.starts_with({reinterpret_cast<const char*>(node.data()), node.size()});
+/// A number is a candidate for the handle of a local actor (handle_probe.hpp) if the id of this
+/// node follows it, with any process id.
+bool begins_with_node(std::string_view bytes, const node_bytes& own) {
+  const std::string_view node{reinterpret_cast<const char*>(own.data()), own.size()};
+  return bytes.size() >= node.size() && bytes.starts_with(node.substr(0, node_process_offset))
+         && bytes.substr(node_host_offset).starts_with(node.substr(node_host_offset));
+}
+
+std::uint64_t number_at(std::span<const char> bytes, std::size_t offset) {
+  number_bytes<std::uint64_t> number{};
+  std::ranges::copy(bytes.subspan(offset, number.size()), number.begin());
+  return std::bit_cast<std::uint64_t>(in_other_order(number));
+}
+
+void put_handle(std::span<char> bytes, std::size_t offset, std::uint64_t number,
+                const node_bytes& node) {
+  const auto digits = in_other_order(std::bit_cast<number_bytes<std::uint64_t>>(number));
+  const auto handle = bytes.subspan(offset, digits.size() + node.size());
+  std::ranges::copy(std::bit_cast<std::array<char, sizeof node>>(node),
+                    std::ranges::copy(digits, handle.begin()).out);
 }
 
 std::uintptr_t stack_position() {
@@ -86,8 +104,9 @@ caf::error name_types(const caf::uniform_type_info_map& types, const caf::type_e
 
 class content_writer final : public for_each_value<caf::serializer, content_writer> {
 public:
-  content_writer(caf::execution_unit* unit, std::vector<char>& to, bool is_state = false)
-      : for_each_value(unit), to_(to), is_state_(is_state) {
+  content_writer(caf::execution_unit* unit, std::vector<char>& to, bool is_state = false,
+                 std::size_t bytes_max = SIZE_MAX)
+      : for_each_value(unit), to_(to), is_state_(is_state), bytes_max_(bytes_max) {
     to_.clear();
   }
 
@@ -95,9 +114,15 @@ public:
   [[nodiscard]] const fingerprint_builder& fingerprint() const { return fingerprint_; }
   [[nodiscard]] bool has_too_many_elements() const { return elements_ > elements_max(to_.size()); }
 
-  /// Does what `caf::message::save` does, and gives handles their numbers.
-  caf::error message(const caf::type_erased_tuple& values, exposed_actors& own,
-                     message_types::trace* trace) {
+  /// Also if CAF has forgotten the error.
+  [[nodiscard]] bool is_too_long() const { return is_too_long_ || to_.size() > bytes_max_; }
+  /// The offsets of the numbers that a node id follows.
+  [[nodiscard]] const std::vector<std::size_t>& numbers_before_nodes() const {
+    return before_nodes_;
+  }
+
+  /// Does what `caf::message::save` does.
+  caf::error message(const caf::type_erased_tuple& values, message_types::trace* trace) {
     trace_ = trace;
     std::string names{"@<>"};
     if (auto failed = name_types(context()->system().types(), values, &names))
@@ -107,15 +132,12 @@ public:
     put(std::uint16_t{0});
     put(names);
     for (std::size_t at = 0; at < values.size(); ++at) {
-      last_ = {};
+      number_end_ = 0;
       if (auto failed = values.save(at, *this))
         return failed;
     }
     if (trace_ != nullptr)
       trace_->set_fingerprint(fingerprint_.value());
-    for (const auto& [id, end] : before_nodes_)
-      if (begins_with_node({to_.data() + end, to_.size() - end}, own))
-        std::ranges::copy(bytes_for(own.number_for(id)), to_.data() + end - sizeof id);
     return {};
   }
 
@@ -149,6 +171,8 @@ public:
   caf::error apply_raw(std::size_t size, void* from) override {
     lists_.raw_block();
     fingerprint_.add_bytes(size);
+    if (!has_room_for(size))
+      return caf::sec::end_of_stream;
     to_.insert(to_.end(), static_cast<char*>(from), static_cast<char*>(from) + size);
     return {};
   }
@@ -159,20 +183,23 @@ private:
   template <class T>
   caf::error pass_on(T& value) {
     fingerprint_.add_value<T>();
-    return write(value);
+    std::size_t bytes_min = 1;
+    if constexpr (!std::is_arithmetic_v<T>)
+      bytes_min += value.size();
+    return has_room_for(bytes_min) ? write(value) : caf::sec::end_of_stream;
   }
 
-  struct written_number {
-    std::uint64_t what = 0;
-    std::size_t end = 0;
-  };
+  bool has_room_for(std::size_t bytes) {
+    is_too_long_ |= to_.size() + bytes > bytes_max_;
+    return !is_too_long_;
+  }
 
   caf::error write(std::uint64_t& what) {
     constexpr auto kind_of_node = static_cast<std::uint64_t>(caf::node_id::default_data::class_id);
-    if (what == kind_of_node && last_.end == to_.size())
-      before_nodes_.push_back(last_);
+    if (what == kind_of_node && number_end_ > 0 && number_end_ == to_.size())
+      before_nodes_.push_back(number_end_ - sizeof what);
     put(what);
-    last_ = {what, to_.size()};
+    number_end_ = to_.size();
     return {};
   }
 
@@ -221,12 +248,15 @@ private:
   std::vector<char>& to_;
   message_types::trace* trace_ = nullptr;
   const bool is_state_;
+  const std::size_t bytes_max_;
+  bool is_too_long_ = false;
   std::size_t elements_ = 0;
   list_counts lists_;
   fingerprint_builder fingerprint_;
   const std::uintptr_t bottom_ = stack_position();
-  written_number last_;
-  std::vector<written_number> before_nodes_;
+  /// Of the last `uint64_t` in the present value of a message.
+  std::size_t number_end_ = 0;
+  std::vector<std::size_t> before_nodes_;
 };
 
 bool has_refilled(caf::execution_unit* unit, const list_counts& loaded,
@@ -275,11 +305,20 @@ public:
   /// Of one list. CAF takes the memory for a list of bytes before it reads them.
   static constexpr std::size_t elements_beyond_bytes_max = std::size_t{1} << 24U;
 
-  /// Both are null for a value.
-  content_reader(caf::execution_unit* unit, exposed_actors* own, std::span<const char> from,
+  /// What to do at a candidate for the handle of a local actor, from the offset `begin` on: try it
+  /// with `probe`, or without one stop reading.
+  struct candidate_rule {
+    const node_bytes* own = nullptr;
+    std::size_t begin = 0;
+    handle_probe* probe = nullptr;
+  };
+
+  /// A value has no unit and no candidates.
+  content_reader(caf::execution_unit* unit, candidate_rule candidates, std::span<const char> from,
                  bool is_state = false)
       : for_each_value(unit),
-        own_(own),
+        candidates_(candidates),
+        size_(from.size()),
         is_state_(is_state),
         rest_(from.data(), from.size()),
         elements_left_(elements_max(from.size())) {}
@@ -289,6 +328,7 @@ public:
   [[nodiscard]] const fingerprint_builder& fingerprint() const { return fingerprint_; }
   /// Also if CAF has forgotten the error.
   [[nodiscard]] bool has_failed() const { return failure_ != caf::sec::none; }
+  [[nodiscard]] bool has_stopped_at_candidate() const { return has_stopped_; }
   [[nodiscard]] bool has_run_out() const { return failure_ == caf::sec::end_of_stream; }
 
   /// Does what `caf::message::load` does, with fewer copies and allocations.
@@ -313,15 +353,8 @@ public:
         return caf::make_error(caf::sec::unknown_type, std::string{name});
       if (auto failed = load(*values.back(), name))
         return failed;
-      if (!unknown_.empty() && last_unknown_ == rest_.data()) // The node is the next value.
-        unknown_.pop_back();
-      last_unknown_ = nullptr;
       at = end;
     }
-    // Once more, because CAF may have learned such an id while this was read.
-    for (const auto& [id, was_actor] : unknown_)
-      if (was_actor || is_actor(id))
-        return caf::make_error(caf::sec::invalid_argument, "it names an actor without its number");
     return caf::message{caf::detail::message_data::cow_ptr{
         caf::make_counted<caf::detail::dynamic_message_data>(std::move(values))}};
   }
@@ -378,14 +411,25 @@ private:
   caf::error read(std::uint64_t& to) {
     if (!take(to))
       return fail(caf::sec::end_of_stream);
-    if (own_ == nullptr || !begins_with_node(rest_, *own_))
+    const auto offset = size_ - rest_.size() - sizeof to;
+    if (candidates_.own == nullptr || offset < candidates_.begin
+        || !begins_with_node(rest_, *candidates_.own))
       return {};
-    if (const auto id = own_->id_for(to)) {
-      to = *id;
-    } else {
-      unknown_.emplace_back(to, is_actor(to));
-      last_unknown_ = rest_.data();
+    if (candidates_.probe != nullptr) {
+      probed_process_ = {rest_.data() + node_process_offset,
+                         candidates_.probe->add_candidate(offset)};
+      return {};
     }
+    has_stopped_ = true;
+    rest_ = {}; // CAF may ignore the error.
+    return fail(caf::sec::invalid_argument);
+  }
+
+  caf::error read(std::uint32_t& to) {
+    const bool is_probed = rest_.data() == probed_process_.first;
+    if (!take(to))
+      return fail(caf::sec::end_of_stream);
+    to = is_probed ? probed_process_.second : to;
     return {};
   }
 
@@ -415,10 +459,6 @@ private:
       rest_.remove_prefix(rest_.size() - source.remaining());
       return {};
     }
-  }
-
-  [[nodiscard]] bool is_actor(caf::actor_id who) {
-    return context()->system().registry().get(who) != nullptr;
   }
 
   bool take_raw(std::size_t size, void* to) {
@@ -486,13 +526,13 @@ private:
     return why;
   }
 
-  exposed_actors* const own_;
+  const candidate_rule candidates_;
+  const std::size_t size_;
   message_types::trace* trace_ = nullptr;
   const bool is_state_;
-  /// Numbers before the id of this node that it has not given away, and whether CAF had an actor
-  /// with that id. Where the last one ends.
-  std::vector<std::pair<std::uint64_t, bool>> unknown_;
-  const char* last_unknown_ = nullptr;
+  /// The place of the process id behind the last candidate, and its replacement.
+  std::pair<const char*, std::uint32_t> probed_process_{};
+  bool has_stopped_ = false;
   std::string_view rest_;
   std::size_t elements_left_;
   list_counts lists_;
@@ -504,32 +544,81 @@ private:
   caf::sec failure_ = caf::sec::none;
 };
 
-} // namespace
-
-caf::error save_content(caf::execution_unit& unit, exposed_actors& own,
-                        const caf::type_erased_tuple& values, std::vector<char>& to,
-                        message_types::trace* types) {
-  caf::error result;
-  if (const auto thrown = thrown_by([&] {
-        result = content_writer{&unit, to}.message(values, own, types);
-      }))
-    return caf::make_error(caf::sec::invalid_argument,
-                           "a value has thrown while it was written: " + *thrown);
-  return result;
-}
-
-caf::expected<caf::message> load_content(caf::execution_unit& unit, exposed_actors& own,
-                                         std::span<const char> from, message_types::trace* types) {
-  content_reader source{&unit, &own, from};
+caf::expected<caf::message> read_whole(content_reader& source, message_types::trace* types) {
   caf::expected<caf::message> result{caf::message{}};
   // Some types of CAF throw when they are not what they say.
-  if (thrown_by([&] { result = source.message(types); }))
+  if (thrown_by([&] { result = source.message(types); }) || source.has_stopped_at_candidate())
     return caf::sec::invalid_argument;
   if (types != nullptr && (result || source.has_run_out()))
     types->set_fingerprint(source.fingerprint().value());
   if (result && (source.has_failed() || source.remaining() > 0))
     return caf::sec::invalid_argument;
   return result;
+}
+
+/// Tries all candidates, as far as the message can be loaded. A load callback may reject a replaced
+/// node id, so each further round leaves the candidates alone that were tried before.
+void try_candidates(handle_probe& probe, const node_bytes& own, std::span<const char> bytes) {
+  for (bool is_done = false; !is_done;) {
+    const auto begin = probe.tried_until();
+    content_reader source{&probe.unit(), {&own, begin, &probe}, bytes};
+    is_done = read_whole(source, nullptr) || probe.tried_until() == begin;
+  }
+}
+
+/// Gives the handles of local actors their numbers. `offsets` are those of possible candidates.
+void export_handles(caf::actor_system& sys, exposed_actors& own, std::vector<std::size_t> offsets,
+                    std::span<char> bytes) {
+  const auto wire_node = bytes_of(own.wire_node());
+  std::erase_if(offsets, [&](std::size_t offset) {
+    const auto behind = bytes.subspan(offset + sizeof(std::uint64_t));
+    return !begins_with_node({behind.data(), behind.size()}, own.node())
+           || (wire_node == own.node() && !sys.registry().get(number_at(bytes, offset)));
+  });
+  if (offsets.empty())
+    return;
+  handle_probe probe{sys};
+  try_candidates(probe, own.node(), bytes);
+  for (const auto offset : offsets) // Behind a value that only its receiver can load, guess.
+    if (offset >= probe.tried_until() || std::ranges::binary_search(probe.handles(), offset))
+      put_handle(bytes, offset, own.number_for(number_at(bytes, offset)), wire_node);
+}
+
+} // namespace
+
+caf::error save_content(caf::execution_unit& unit, exposed_actors& own,
+                        const caf::type_erased_tuple& values, std::vector<char>& to,
+                        message_types::trace* types, std::size_t bytes_max) {
+  content_writer sink{&unit, to, false, bytes_max};
+  caf::error result;
+  if (const auto thrown = thrown_by([&] { result = sink.message(values, types); }))
+    return caf::make_error(caf::sec::invalid_argument,
+                           "a value has thrown while it was written: " + *thrown);
+  if (sink.is_too_long())
+    return to_caf({errc::limit_reached, "a message has more than " + std::to_string(bytes_max)
+                                            + " bytes, which is gossip.actors-message-bytes-max"});
+  if (!result && !sink.numbers_before_nodes().empty())
+    export_handles(unit.system(), own, sink.numbers_before_nodes(), to);
+  return result;
+}
+
+caf::expected<caf::message> load_content(caf::execution_unit& unit, exposed_actors& own,
+                                         std::span<const char> from, message_types::trace* types) {
+  content_reader source{&unit, {&own.node()}, from};
+  if (auto result = read_whole(source, types); !source.has_stopped_at_candidate())
+    return result;
+  handle_probe probe{unit.system()};
+  try_candidates(probe, own.node(), from);
+  std::vector<char> imported{from.begin(), from.end()};
+  for (const auto offset : probe.handles()) {
+    const auto number = number_at(from, offset);
+    const auto id = own.id_for(number);
+    if (!id && unit.system().registry().get(number))
+      return caf::make_error(caf::sec::invalid_argument, "it names an actor without its number");
+    put_handle(imported, offset, id.value_or(0), own.node());
+  }
+  content_reader again{&unit, {&own.node(), probe.tried_until()}, imported};
+  return read_whole(again, types);
 }
 
 std::uint64_t fingerprint_of(caf::execution_unit& unit, const caf::type_erased_tuple& values) {
@@ -557,7 +646,7 @@ caf::error save_value(const std::function<caf::error(caf::serializer&)>& write,
 caf::expected<std::size_t> load_value(const std::function<caf::error(caf::deserializer&)>& read,
                                       std::span<const char> from, value_kind kind,
                                       value_trace* trace) {
-  content_reader source{nullptr, nullptr, from, kind == value_kind::entity_state};
+  content_reader source{nullptr, {}, from, kind == value_kind::entity_state};
   if (auto failed = read(source))
     return failed;
   if (trace != nullptr)

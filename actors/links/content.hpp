@@ -25,10 +25,12 @@ namespace caf_gossip {
 class exposed_actors;
 
 /// Replaces `to`. Handles of this node's actors get their numbers, which gives those away. Errors:
-/// CAF's own, such as `unknown_type` for a type without a name. `types` learns the message's types.
+/// CAF's own, such as `unknown_type` for a type without a name; limit_reached as soon as the bytes
+/// exceed `bytes_max`. `types` learns the message's types.
 [[nodiscard]] caf::error save_content(caf::execution_unit& unit, exposed_actors& own,
                                       const caf::type_erased_tuple& values, std::vector<char>& to,
-                                      message_types::trace* types = nullptr);
+                                      message_types::trace* types = nullptr,
+                                      std::size_t bytes_max = SIZE_MAX);
 
 /// Reads bytes that may lie. An unknown number becomes an empty handle. Errors: `unknown_type`;
 /// others if the bytes are no message, nest too deep, name an actor of this node by its id, or hold

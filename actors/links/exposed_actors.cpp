@@ -5,44 +5,55 @@
 #include <caf/actor_registry.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/exit_reason.hpp>
-#include <caf/monitorable_actor.hpp>
+
+#include "caf_gossip/base/gossip/hashing.hpp"
 
 namespace caf_gossip {
 
-exposed_actors::exposed_actors(caf::actor_system& sys) : system_(sys), own_(bytes_of(sys.node())) {}
+exposed_actors::exposed_actors(caf::actor_system& sys)
+    : system_(sys), own_(bytes_of(sys.node())), wire_node_(wire_node_of(sys.node())) {}
+
+caf::actor_id exposed_actors::key_of(const caf::strong_actor_ptr& actor) const {
+  if (actor->node() == system_.node())
+    return actor->id();
+  return mix(std::hash<caf::node_id>{}(actor->node()), actor->id()) | std::uint64_t{1} << 63U;
+}
 
 std::uint64_t exposed_actors::give(const caf::strong_actor_ptr& who, std::uint64_t number) {
   if (!who)
     return 0;
-  {
-    const std::lock_guard guard{mutex_};
-    const auto [known, is_new] = numbers_.try_emplace(who->id(), number);
-    if (!is_new)
-      return known->second;
-    if (number == 0)
-      known->second = number = secrets_.at(who->id()) | secret_bit;
-    by_number_.insert_or_assign(number, entry{who, std::make_shared<byte_count>(unread_), {}});
-  }
-  // Called at once if it has ended.
-  who->get()->attach_functor([weak = weak_from_this(), id = who->id()](const caf::error& why) {
-    if (const auto self = weak.lock())
-      self->ended(id, why);
-  });
-  return number;
+  const auto reserved = reserve(who, number, false);
+  if (reserved.is_new)
+    observe_exit(who);
+  return reserved.number;
 }
 
-std::uint64_t exposed_actors::give_linked(const caf::strong_actor_ptr& who) {
-  const auto number = give(who);
-  std::unique_lock guard{mutex_};
-  if (const auto known = by_number_.find(number); known != by_number_.end()) {
-    known->second.is_linked = true;
-    return number;
-  }
-  guard.unlock();
-  const auto why = static_cast<caf::monitorable_actor*>(who->get())->fail_state();
-  guard.lock();
-  keep_reason(number, why);
-  return number;
+exposed_actors::reservation exposed_actors::reserve_linked(const caf::strong_actor_ptr& actor) {
+  return reserve(actor, 0, true);
+}
+
+exposed_actors::reservation exposed_actors::reserve(const caf::strong_actor_ptr& actor,
+                                                    std::uint64_t number, bool is_linked) {
+  const auto key = key_of(actor);
+  const std::lock_guard guard{mutex_};
+  const auto [known, is_new] = numbers_.try_emplace(key, number);
+  if (is_new && number == 0)
+    known->second = secrets_.at(key) | secret_bit;
+  if (is_new)
+    by_number_.insert_or_assign(known->second,
+                                entry{actor, std::make_shared<byte_count>(unread_), {}});
+  if (is_linked)
+    by_number_.at(known->second).is_linked = true;
+  return {known->second, is_new};
+}
+
+void exposed_actors::observe_exit(const caf::strong_actor_ptr& actor) {
+  // Called at once if the actor has terminated.
+  actor->get()->attach_functor(
+      [weak = weak_from_this(), key = key_of(actor)](const caf::error& reason) {
+        if (const auto self = weak.lock())
+          self->ended(key, reason);
+      });
 }
 
 /// A context may hold handles, and so keep actors alive.
@@ -139,8 +150,9 @@ std::optional<caf::actor_id> exposed_actors::id_for(std::uint64_t number) {
   const auto who = (number & secret_bit) == 0 ? nullptr : find(number).who;
   if (!who)
     return std::nullopt;
-  system_.registry().put(who->id(), who);
-  return who->id();
+  const auto key = key_of(who);
+  system_.registry().put(key, who);
+  return key;
 }
 
 } // namespace caf_gossip

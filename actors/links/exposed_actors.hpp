@@ -16,6 +16,7 @@
 
 #include <caf/actor_control_block.hpp>
 #include <caf/fwd.hpp>
+#include <caf/node_id.hpp>
 
 #include "actors/links/byte_count.hpp"
 #include "actors/links/node_identity.hpp"
@@ -23,7 +24,7 @@
 
 namespace caf_gossip {
 
-/// Thread-safe.
+/// Thread-safe. Its mutex is a leaf.
 class exposed_actors : public std::enable_shared_from_this<exposed_actors> {
 public:
   explicit exposed_actors(caf::actor_system& sys);
@@ -49,9 +50,15 @@ public:
   /// Returns the number of an actor, which is found until it ends. 0 for none. `number` is one that
   /// all nodes know; 0 = a secret one, which stays the same after the end of the actor.
   std::uint64_t give(const caf::strong_actor_ptr& who, std::uint64_t number = 0);
-  /// The same for one that is linked to an actor of another node, which may ask for its end only
-  /// afterwards.
-  std::uint64_t give_linked(const caf::strong_actor_ptr& who);
+  /// The first half of `give`, for an actor that is linked to an actor of another node, which may
+  /// ask for the exit reason only after the exit. It takes no lock of CAF.
+  struct reservation {
+    std::uint64_t number = 0;
+    /// The caller must call `observe_exit`, now or later.
+    bool is_new = false;
+  };
+  [[nodiscard]] reservation reserve_linked(const caf::strong_actor_ptr& actor);
+  void observe_exit(const caf::strong_actor_ptr& actor);
   /// Returns why such an actor has ended; `unknown` for others, and after `reasons_max` more.
   [[nodiscard]] caf::error reason_of(std::uint64_t number) const;
   static constexpr std::size_t reasons_max = 65'536;
@@ -74,8 +81,10 @@ public:
   [[nodiscard]] std::uint64_t number_for(caf::actor_id who);
   /// Returns the id under which CAF now finds the actor with this secret number, if there is one.
   [[nodiscard]] std::optional<caf::actor_id> id_for(std::uint64_t number);
-  /// How the node of such a handle is written. It stands behind the number.
+  /// The node id in the handles of local actors, as CAF writes it.
   [[nodiscard]] const node_bytes& node() const { return own_; }
+  /// The node id with which these handles travel (node_identity.hpp).
+  [[nodiscard]] const caf::node_id& wire_node() const { return wire_node_; }
 
   [[nodiscard]] std::size_t size() const;
 
@@ -83,6 +92,10 @@ private:
   /// Neither 0 nor a number that all nodes know has it.
   static constexpr std::uint64_t secret_bit = 2;
 
+  /// The id of a local actor. The ids of the middleman's proxies are not unique, so they are
+  /// hashed.
+  [[nodiscard]] caf::actor_id key_of(const caf::strong_actor_ptr& actor) const;
+  reservation reserve(const caf::strong_actor_ptr& actor, std::uint64_t number, bool is_linked);
   void ended(caf::actor_id who, const caf::error& why);
   entry take(caf::actor_id who, std::uint64_t& number, const caf::error* why = nullptr);
   /// The caller holds the lock.
@@ -90,6 +103,7 @@ private:
 
   caf::actor_system& system_;
   const node_bytes own_;
+  const caf::node_id wire_node_;
   const load unread_ = std::make_shared<byte_count>();
   report tell_;
   mutable std::mutex mutex_;

@@ -1,50 +1,48 @@
-/// The way from this node to the actors of one other member.
+/// Sends the remote messages for one peer, and drives its `peer_lifecycle`.
 ///
-/// The first message opens the connection, which all handles share; until it is there, messages
-/// wait in order. When the member is gone, all its handles end at once and every open request
-/// fails.
+/// The first message opens the connection, which all proxies share; until then messages are
+/// buffered in order. When the peer is gone, all its proxies terminate and all requests to it fail.
 #pragma once
 
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <functional>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <set>
 #include <span>
-#include <string>
-#include <utility>
 #include <vector>
 
 #include <caf/actor_control_block.hpp>
-#include <caf/actor_proxy.hpp>
 #include <caf/fwd.hpp>
 #include <caf/mailbox_element.hpp>
 #include <caf/node_id.hpp>
 
 #include "actors/links/byte_count.hpp"
+#include "actors/links/link_updates.hpp"
 #include "actors/links/open_requests.hpp"
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
+#include "caf_gossip/planes/peer_lifecycle.hpp"
 
 namespace caf_gossip {
 
 class actor_wire;
 class remote_actor;
 
-/// Thread-safe.
+/// Thread-safe: senders, reader threads and the directory call it. `mutex_` is held only around a
+/// decision; serializing, writing and failing requests happen without it.
+///
+/// Invariant: `streams_` is empty exactly if `lifecycle_` has no connection.
 class member_link : public std::enable_shared_from_this<member_link> {
 public:
-  /// Handles of actors there that others may bring to this node.
+  /// Proxies of the peer's actors that messages may bring to this node.
   static constexpr std::size_t handles_max = std::size_t{1} << 18U;
-  /// Calls of `part` that wait. Each of the two nodes needs one; more are let go at once.
+  /// Drain tokens that are held. Each of the two nodes needs one; more are released at once.
   static constexpr std::size_t farewells_max = 16;
-  /// So many messages that have waited for the connection leave before streams are read again.
+  /// So many buffered messages are flushed before the connections are read again.
   static constexpr std::size_t sent_at_once = 1024;
 
   member_link(std::shared_ptr<actor_wire> wire, caf::node_id node);
@@ -56,73 +54,74 @@ public:
   [[nodiscard]] node_id peer_id() const;
   void peer_id(const node_id& id);
 
-  /// Returns the one handle of an actor there, which ends with the actor. It has ended already when
-  /// the member is gone.
-  caf::strong_actor_ptr handle_of(std::uint64_t who, const actor_interface& interface);
+  /// Returns the one proxy of a remote actor. If the peer is gone, the proxy has terminated.
+  caf::strong_actor_ptr handle_of(std::uint64_t number, const actor_interface& interface);
 
-  /// Passes a message on, or lets it wait. `chooser` may be nullptr. It gets the message back if
-  /// the member leaves or is gone before the message was sent, and must choose another actor then.
-  void send(const remote_actor& to, caf::mailbox_element_ptr what, caf::execution_unit* ctx,
-            caf::actor_control_block* chooser = nullptr);
+  /// Transmits or buffers a message. If the peer leaves or is gone before the message is sent,
+  /// `router` gets it back and must choose another actor.
+  void send(const remote_actor& target, caf::mailbox_element_ptr message, caf::execution_unit* ctx,
+            caf::actor_control_block* router = nullptr);
 
-  /// Somebody wants to know when actors there end, which needs a connection.
+  /// Connects, because a monitor or link needs the peer's exit signals.
   void use();
-  /// Links a local actor with one there, or no longer. Returns at once.
-  void link_later(std::uint64_t there, caf::strong_actor_ptr here, bool on);
+  /// Links or unlinks two actors. It takes no lock of CAF, and sends the update later, but before
+  /// the exit signal of `local`.
+  void update_link(std::uint64_t remote, caf::strong_actor_ptr local, bool is_linked);
 
-  /// Writes a letter if there is a connection. The end of an actor overtakes no message.
-  void write(wire::letter what, std::vector<char> content = {});
-  /// The same for a note (actors/clients/notes.hpp). It arrives, or the connection ends.
-  void write_note(std::span<const std::uint8_t> what);
-  /// Fails a request of an actor there.
-  void write_failure(std::uint64_t asker, caf::message_id answer, const caf::error& why);
-  /// Tells the member that so many of its messages without an answer have reached nobody here.
-  void write_losses(std::uint64_t count, const caf::error& why);
+  /// Sends a signal if there is a connection. An exit signal overtakes no message.
+  void write(wire::letter signal, std::vector<char> content = {});
+  /// The same for a client sync message (actors/clients/notes.hpp). It arrives, or the connection
+  /// closes.
+  void write_note(std::span<const std::uint8_t> note);
+  /// Fails a request of a remote actor.
+  void write_failure(std::uint64_t requester, caf::message_id response, const caf::error& reason);
+  /// Reports to the peer that so many of its one-way messages were not delivered.
+  void write_losses(std::uint64_t count, const caf::error& reason);
 
-  // -- what becomes of the connection -------------------------------------------------------------
+  // -- events of the lifecycle --------------------------------------------------------------------
 
-  /// There is a stream. Both sides may open one at the same time; this node writes to the first.
+  /// Both nodes may open a connection at the same time; this node writes to the first.
   void connected(std::shared_ptr<net::letter_stream> stream);
-  /// This stream has ended, or all if it is none: open requests fail. The next message connects
-  /// again. A client is gone then, because nobody calls it.
-  void lost(const net::letter_stream* which = nullptr);
+  /// This connection has broken, or any if it is null. All connections close, and the requests in
+  /// flight fail. The next message connects again. A client is gone, because it cannot be dialed.
+  void lost(const net::letter_stream* broken = nullptr);
   /// Removes a relayed stream that has handed its traffic over to `successor`. No request fails.
   /// Returns false, and changes nothing, while buffered messages are still being sent.
   [[nodiscard]] bool retire(const net::letter_stream& stream, const net::letter_stream& successor);
-  /// Ends the connection if the other end has signed with a key that counts no longer.
+  /// Closes the connection if the peer's signing key is no longer trusted.
   void drop_untrusted();
-  /// No connection came about: waiting messages fail. The next message tries again.
-  void not_connected(const caf::error& why);
-  /// One of the two nodes leaves: sends no more requests, and keeps `open` until those that were
-  /// sent are answered or have failed.
-  void part(std::shared_ptr<void> open);
-  /// An actor has ended.
-  void ended(std::uint64_t who, const caf::error& reason);
-  /// The state says so. A stream tells of it behind the last messages of the actor, so this counts
-  /// when there is none.
-  void said_to_have_ended(std::uint64_t who, const caf::error& reason);
-  /// Others shall be chosen instead of an actor. Gives back what waits for it.
-  void withdrawn(std::uint64_t who);
-  /// No message can ever get there; all fail with this error.
-  void bar(caf::error why);
-  /// The member is gone.
+  /// The connection attempt has failed, and so do the buffered messages. The next one tries again.
+  void not_connected(const caf::error& reason);
+  /// One of the two nodes leaves. Sends no new requests, and holds `token` until the requests in
+  /// flight have completed.
+  void part(std::shared_ptr<void> token);
+  /// A remote actor has terminated.
+  void ended(std::uint64_t number, const caf::error& reason);
+  /// Gossip reports that a remote actor has terminated. With a connection this only records
+  /// `reason`, because the exit signal arrives in order, behind the actor's last messages.
+  void said_to_have_ended(std::uint64_t number, const caf::error& reason);
+  /// An actor is no longer published. Returns its buffered messages to their routers.
+  void withdrawn(std::uint64_t target);
+  /// No message can ever reach the peer; all fail with `reason`.
+  void bar(const caf::error& reason);
+  /// The peer is gone.
   void close();
 
-  /// An answer has come, or the request has failed.
-  void answered(const open_requests::request& which);
-  /// `asker` waits for no answer of that actor any more.
-  void abandon(const caf::actor_control_block* asker, std::uint64_t target);
+  /// A request has got its response, or has failed.
+  void answered(const open_requests::request& request);
+  /// `requester` no longer waits for responses of `target`.
+  void abandon(const caf::actor_control_block* requester, std::uint64_t target);
 
-  /// Each handle counts itself.
+  /// Each proxy counts itself.
   void add_handle();
   void remove_handle() { --handles_; }
   [[nodiscard]] bool has_room_for_handle() const { return handles_ < handles_max; }
 
-  /// Is there a connection, or do messages wait for one?
+  /// Is there a connection, or a buffered message?
   [[nodiscard]] bool is_in_use() const;
-  /// Has any handle monitors or links?
+  /// Has any proxy monitors or links?
   [[nodiscard]] bool is_monitored() const;
-  /// Has an actor ever sent something over it?
+  /// Has an actor ever sent a message to the peer?
   [[nodiscard]] bool has_sent() const;
   [[nodiscard]] bool is_connecting() const;
   [[nodiscard]] bool is_connected() const;
@@ -147,127 +146,62 @@ public:
   [[nodiscard]] unsigned silent_ticks() const { return silent_ticks_; }
 
 private:
-  enum class state : std::uint8_t { idle, connecting, connected, parting, closed };
-
-  struct waiting_message {
+  struct buffered_message {
     std::uint64_t target = 0;
-    caf::mailbox_element_ptr what;
-    caf::strong_actor_ptr chooser;
+    caf::mailbox_element_ptr message;
+    caf::strong_actor_ptr router;
     counted_bytes size;
-    /// Stands in place of a message, for something that must not overtake those before it.
-    std::function<void()> instead = nullptr;
+    /// Stands in place of a message, for an action that must not overtake the buffer.
+    std::function<void()> deferred = nullptr;
   };
+  using lifecycle = peer_lifecycle<buffered_message>;
 
-  /// Links and their ends on the way to the other node.
-  struct link_changes {
-    struct change {
-      std::uint64_t there = 0;
-      caf::strong_actor_ptr here;
-      bool on = false;
-    };
-    /// For a moment, under the lock of the link.
-    std::vector<change> asked;
-    /// Keeps their order, and guards what follows.
-    std::mutex writing;
-    /// Until there is a connection, by the numbers there and here. At most `handles_max`.
-    std::map<std::pair<std::uint64_t, std::uint64_t>, bool> unsent;
-  };
+  void buffer_or_send(const remote_actor& target, caf::mailbox_element_ptr message,
+                      caf::execution_unit* ctx, caf::actor_control_block* router);
+  /// Carries out any decision but `buffer`.
+  void carry_out(send_decision decision, std::uint64_t target, caf::mailbox_element_ptr message,
+                 caf::execution_unit* ctx, caf::actor_control_block* router);
+  /// A flush names its stream: on a later one, its batch would fall behind newer messages.
+  void transmit(std::uint64_t target, const caf::mailbox_element& message, caf::execution_unit* ctx,
+                std::shared_ptr<net::letter_stream> stream = nullptr);
+  /// Returns the id that the message travels with.
+  expected<caf::message_id> track_request(std::uint64_t target,
+                                          const caf::mailbox_element& message);
+  void flush_buffer(const std::shared_ptr<net::letter_stream>& stream);
+  /// Returns whether `action` waits for a flush. The caller holds the lock.
+  bool defer(std::function<void()> action);
+  void send_link_updates(net::letter_stream& stream);
 
-  /// Lets `what` wait while this catches up, and returns whether it does. The caller holds the
-  /// lock.
-  bool put_off(std::function<void()> what);
-  /// Keeps `open` until no request is.
-  void hold(std::shared_ptr<void> open);
-  void give_back(std::deque<waiting_message> all);
-  void refuse(const std::deque<waiting_message>& all, const caf::error& why);
-  static void write(net::letter_stream& over, wire::letter what, std::vector<char> content);
-  /// `again` are handles whose links an earlier connection may have lost.
-  void write_links(const std::vector<caf::strong_actor_ptr>& again = {});
-  [[nodiscard]] std::size_t size_of(const caf::mailbox_element& what);
-  /// Tells whoever waits for an answer.
-  void not_sent(std::uint64_t target, const caf::mailbox_element& what, const caf::error& why);
-  void transmit(std::uint64_t target, const caf::mailbox_element& element,
-                caf::execution_unit* ctx);
-  expected<caf::message_id> note_request(std::uint64_t target, const caf::mailbox_element& what);
-  void connect(std::unique_lock<std::mutex>& guard);
-  void send_waiting(const std::shared_ptr<net::letter_stream>& over);
-  void refuse(const caf::mailbox_element& what, const caf::error& why);
-  void give_back(caf::mailbox_element_ptr what, const caf::strong_actor_ptr& chooser);
-  void fail(const std::vector<open_requests::request>& which, const caf::error& why);
-  void release_parted();
+  /// Also fails the peer's request if the message is its response.
+  void reject(std::uint64_t target, const caf::mailbox_element& message, const caf::error& reason);
+  void reject(const lifecycle::entries& messages, const caf::error& reason);
+  void requeue(caf::mailbox_element_ptr message, const caf::strong_actor_ptr& router);
+  void requeue(lifecycle::entries messages);
+  void fail(const std::vector<open_requests::request>& requests, const caf::error& reason);
+
+  /// Keeps `token` until no request is in flight.
+  void hold_until_drained(std::shared_ptr<void> token);
+  void release_if_drained();
+  /// After a connection loss. Returns whether any proxy remains.
+  bool release_unused_proxies();
 
   const std::shared_ptr<actor_wire> wire_;
   const caf::node_id node_;
+  const std::shared_ptr<byte_count> buffered_bytes_;
+  link_updates link_updates_{handles_max};
+  std::atomic<unsigned> silent_ticks_{0};
+  std::atomic<std::size_t> in_flight_{0};
+  std::atomic<std::size_t> handles_{0};
+
   mutable std::mutex mutex_;
+  lifecycle lifecycle_;
   node_id peer_id_;
-  state state_ = state::idle;
   bool has_sent_ = false;
-  std::optional<caf::error> barred_;
-  std::deque<waiting_message> waiting_;
-  const std::shared_ptr<byte_count> waiting_bytes_;
-  /// There is a stream, but what has waited for it has not left yet.
-  bool is_catching_up_ = false;
+  caf::error block_reason_;
   std::vector<std::shared_ptr<net::letter_stream>> streams_;
   std::optional<member_ref> relay_identity_;
-  std::atomic<unsigned> silent_ticks_{0};
-  std::atomic<std::size_t> open_{0};
-  std::atomic<std::size_t> handles_{0};
   /// Both nodes may leave at once.
-  std::vector<std::shared_ptr<void>> parted_;
-  link_changes links_;
-};
-
-/// The handle of an actor there.
-///
-/// It needs no connection before it is used, and requests to it do not wait for an answer that
-/// cannot come any more. It has no mailbox: who sends to it passes the message on itself.
-class remote_actor final : public caf::actor_proxy {
-public:
-  remote_actor(caf::actor_config& cfg, std::shared_ptr<member_link> link);
-  ~remote_actor() override { link_->remove_handle(); }
-
-  void enqueue(caf::mailbox_element_ptr what, caf::execution_unit* ctx) override;
-  /// The same for a message that `chooser` has sent here, see `member_link::send`.
-  void enqueue_for(caf::actor_control_block* chooser, caf::mailbox_element_ptr what,
-                   caf::execution_unit* ctx) {
-    was_used_.store(true, std::memory_order_relaxed);
-    link_->send(*this, std::move(what), ctx, chooser);
-  }
-
-  /// Somebody wants to know when it ends, so this node has to ask for that.
-  void attach(caf::attachable_ptr what) override;
-  /// `who` ends with the remote actor, and the other way round.
-  bool add_backlink(caf::abstract_actor* who) override;
-  bool remove_backlink(caf::abstract_actor* who) override;
-  void kill_proxy(caf::execution_unit* ctx, caf::error reason) override;
-  /// Its connection has broken, and the reason of its end may be lost with that.
-  void cut_off() { was_cut_off_ = true; }
-  /// The reason of its end that the state has named; nothing if it has named none.
-  void said_end(caf::error reason);
-  [[nodiscard]] std::optional<caf::error> said_end() const;
-
-  [[nodiscard]] bool was_used() const { return was_used_; }
-  /// Has it monitors or links? These do not hold it.
-  [[nodiscard]] bool is_monitored();
-  /// The actors of this node that are linked to it.
-  [[nodiscard]] std::vector<caf::strong_actor_ptr> linked() const;
-
-  /// What is known of it when somebody has published it.
-  void learn(const actor_interface& interface);
-  [[nodiscard]] std::set<std::string> message_types() const override;
-  [[nodiscard]] const char* name() const override { return "caf_gossip.remote_actor"; }
-
-private:
-  /// The other node learns by itself that a linked actor has ended, which is forgotten here.
-  [[nodiscard]] bool is_told_anyway(const caf::mailbox_element& what);
-
-  const std::shared_ptr<member_link> link_;
-  std::atomic<bool> was_used_{false};
-  std::atomic<bool> was_cut_off_{false};
-  mutable std::mutex own_mutex_;
-  actor_interface interface_;
-  std::optional<caf::error> said_end_;
-  std::map<caf::actor_id, caf::weak_actor_ptr> linked_;
+  std::vector<std::shared_ptr<void>> drain_tokens_;
 };
 
 } // namespace caf_gossip

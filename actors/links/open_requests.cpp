@@ -1,9 +1,12 @@
 #include "actors/links/open_requests.hpp"
 
+#include <algorithm>
+#include <cassert>
 #include <chrono>
 #include <utility>
 
 #include "actors/ending.hpp"
+#include "caf_gossip/base/gossip/hashing.hpp"
 
 namespace caf_gossip {
 
@@ -15,6 +18,10 @@ constexpr std::uint64_t place_mask = (std::uint64_t{1} << place_bits) - 1;
 static_assert(open_requests::size_max == place_mask + 1);
 
 } // namespace
+
+std::size_t open_requests::target_hash::operator()(const target_key& key) const noexcept {
+  return mix(reinterpret_cast<std::uintptr_t>(key.first), key.second);
+}
 
 std::optional<caf::message_id> open_requests::add(request what) {
   const std::lock_guard guard{mutex_};
@@ -29,7 +36,12 @@ std::optional<caf::message_id> open_requests::add(request what) {
   const auto category = what.id.category();
   const auto secret = numbers_.next() | std::uint64_t{1} << place_bits; // never 0
   const auto number = ((secret & ~place_mask) | at) & caf::message_id::request_id_mask;
-  places_[at] = {number, std::move(what)};
+  auto& newest =
+      newest_by_target_.try_emplace({what.over.get(), what.target}, no_place).first->second;
+  places_[at] = {number, std::move(what), no_place, newest};
+  if (newest != no_place)
+    places_[newest].previous = at;
+  newest = at;
   return caf::message_id{number}.with_category(category);
 }
 
@@ -39,8 +51,23 @@ std::optional<open_requests::request> open_requests::take(caf::message_id number
   const std::lock_guard guard{mutex_};
   if (wanted == 0 || at >= places_.size() || places_[at].number != wanted)
     return std::nullopt;
-  free_.push_back(static_cast<std::uint32_t>(at));
-  return std::exchange(places_[at], {}).what;
+  return vacate(static_cast<std::uint32_t>(at));
+}
+
+open_requests::request open_requests::vacate(std::uint32_t index) {
+  auto vacated = std::exchange(places_[index], {});
+  assert(vacated.number != 0);
+  const target_key key{vacated.what.over.get(), vacated.what.target};
+  if (vacated.next != no_place)
+    places_[vacated.next].previous = vacated.previous;
+  if (vacated.previous != no_place)
+    places_[vacated.previous].next = vacated.next;
+  else if (vacated.next != no_place)
+    newest_by_target_.at(key) = vacated.next;
+  else
+    newest_by_target_.erase(key);
+  free_.push_back(index);
+  return std::move(vacated.what);
 }
 
 template <class Predicate>
@@ -48,20 +75,28 @@ std::vector<open_requests::request> open_requests::take_if(const Predicate& is_m
   std::vector<request> result;
   const std::lock_guard guard{mutex_};
   for (std::size_t at = 0; at < places_.size(); ++at)
-    if (places_[at].number != 0 && is_meant(places_[at].what)) {
-      free_.push_back(static_cast<std::uint32_t>(at));
-      result.push_back(std::exchange(places_[at], {}).what);
-    }
+    if (places_[at].number != 0 && is_meant(places_[at].what))
+      result.push_back(vacate(static_cast<std::uint32_t>(at)));
   return result;
 }
 
 std::vector<open_requests::request> open_requests::take_all(const member_link* over,
                                                             std::optional<std::uint64_t> target,
                                                             const caf::actor_control_block* asker) {
-  return take_if([&](const request& one) {
-    return one.over.get() == over && (!target || one.target == *target)
-           && (asker == nullptr || one.asker == asker);
-  });
+  const auto is_selected = [&](const request& candidate) {
+    return candidate.over.get() == over && (asker == nullptr || candidate.asker == asker);
+  };
+  if (!target)
+    return take_if(is_selected);
+  std::vector<request> result;
+  const std::lock_guard guard{mutex_};
+  const auto newest = newest_by_target_.find({over, *target});
+  for (auto next = newest == newest_by_target_.end() ? no_place : newest->second; next != no_place;)
+    if (const auto index = std::exchange(next, places_[next].next);
+        is_selected(places_[index].what))
+      result.push_back(vacate(index));
+  std::reverse(result.begin(), result.end());
+  return result;
 }
 
 std::vector<open_requests::request> open_requests::take_of_ended(const member_link* over) {
@@ -77,6 +112,27 @@ std::vector<open_requests::request> open_requests::take_stale(time_point now) {
     next_sweep_ = now + std::chrono::seconds{1};
   }
   return take_if([&](const request& one) { return one.sent_at + std::chrono::minutes{1} <= now; });
+}
+
+void open_requests::add_returned(caf::message_id number, const request& returned) {
+  if (!returned.stages.empty()) // They would keep their actors alive.
+    return;
+  const std::lock_guard guard{mutex_};
+  returned_order_.push_back(number.request_id().integer_value());
+  returned_[returned_order_.back()] = {caf::weak_actor_ptr{returned.asker.get()}, returned.id};
+  if (returned_order_.size() > returned_max) {
+    returned_.erase(returned_order_.front());
+    returned_order_.pop_front();
+  }
+}
+
+std::optional<open_requests::request> open_requests::find_returned(caf::message_id number) {
+  const std::lock_guard guard{mutex_};
+  const auto known = returned_.find(number.request_id().integer_value());
+  auto asker = known == returned_.end() ? nullptr : known->second.first.lock();
+  if (!asker)
+    return std::nullopt;
+  return request{std::move(asker), known->second.second, {}, nullptr, 0, true};
 }
 
 } // namespace caf_gossip

@@ -7,9 +7,12 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include <caf/actor_control_block.hpp>
@@ -23,10 +26,15 @@ namespace caf_gossip {
 
 class member_link;
 
-/// Thread-safe.
+/// Thread-safe. Its mutex is a leaf.
+///
+/// Invariant: each occupied place is in the list of its target, so the exit of an actor costs time
+/// in proportion to the requests to that actor.
 class open_requests {
 public:
   static constexpr std::size_t size_max = std::size_t{1} << 20U;
+  /// Returned requests that are remembered. A further copy of an older one gets no response.
+  static constexpr std::size_t returned_max = 4096;
 
   struct request {
     /// Often nothing else keeps an actor alive that waits for its answer.
@@ -56,12 +64,30 @@ public:
   /// looks at all places, so it does nothing for a second afterwards.
   std::vector<request> take_stale(time_point now);
 
+  /// A request has come back to an actor of this node. After a broadcast further copies and
+  /// responses follow, and the first response counts.
+  void add_returned(caf::message_id number, const request& returned);
+  /// The result has no peer, because it does not count as in flight.
+  [[nodiscard]] std::optional<request> find_returned(caf::message_id number);
+
 private:
+  static constexpr std::uint32_t no_place = UINT32_MAX;
+
   struct place {
     std::uint64_t number = 0;
     request what;
+    /// Among the requests to the same target.
+    std::uint32_t previous = no_place;
+    std::uint32_t next = no_place;
   };
 
+  using target_key = std::pair<const member_link*, std::uint64_t>;
+  struct target_hash {
+    std::size_t operator()(const target_key& key) const noexcept;
+  };
+
+  /// The caller holds the lock.
+  request vacate(std::uint32_t index);
   template <class Predicate>
   std::vector<request> take_if(const Predicate& is_meant);
 
@@ -69,6 +95,10 @@ private:
   net::secret_numbers numbers_;
   std::vector<place> places_;
   std::vector<std::uint32_t> free_;
+  std::unordered_map<target_key, std::uint32_t, target_hash> newest_by_target_;
+  std::unordered_map<std::uint64_t, std::pair<caf::weak_actor_ptr, caf::message_id>> returned_;
+  /// The oldest first.
+  std::deque<std::uint64_t> returned_order_;
   time_point next_sweep_{};
 };
 

@@ -125,6 +125,12 @@ actor_directory::terminator terminator_through(const event_stream_actor_handle& 
   };
 }
 
+/// Only the middleman can meet a member of another cluster, which may have the same id.
+std::string_view node_id_scope(const caf::actor_system& sys, const config& cfg) {
+  const bool is_needed = sys.has_middleman() && cfg.cluster_name != config{}.cluster_name;
+  return is_needed ? cfg.cluster_name : std::string_view{};
+}
+
 } // namespace
 
 net::transport_config network_settings(const config& cfg) {
@@ -247,7 +253,7 @@ void cluster_module::init(caf::actor_system_config& cfg) {
   if (settings_ && saved_)
     open_keys();
   if (settings_ && settings_->actors_enabled && factory_.make_letters)
-    set_node_id(system_, settings_->node_id);
+    set_node_id(system_, settings_->node_id, node_id_scope(system_, *settings_));
 }
 
 void cluster_module::recall_last_run() {
@@ -311,7 +317,7 @@ void cluster_module::spawn_actors(const config& cfg) {
                              [view = view_] { return view->summary().self; }, keys_};
   if (cfg.actors_enabled && factory_.make_letters)
     wire = std::make_shared<actor_wire>(system_, factory_.make_letters(node),
-                                        cfg.network_bytes_max / 4, cfg.clients_max, cfg.node_id);
+                                        cfg.network_bytes_max / 4, cfg.clients_max, cfg.node_id, cfg.actors_message_bytes_max);
   directory_ =
       std::make_shared<actor_directory>(cfg.node_id, state_, wire, terminator_through(stream_));
   topics_->attach(directory_, cfg.state_keys_max);

@@ -42,11 +42,13 @@ struct letter {
   std::uint8_t reason = 0;
   std::uint64_t category = 0;
 
-  // These two are for the stream that writes it, and do not travel.
+  // These three are for the stream that writes it, and do not travel.
   /// It overtakes no letter.
   bool is_last = false;
   /// It is short, and somebody would wait for ever without it. A full stream has room for such.
   bool is_notice = false;
+  /// Any actor may have sent it, so it keeps its order with all letters to its target.
+  bool is_anonymous = false;
 
   [[nodiscard]] bool is_whole() const { return bytes == content.size(); }
 };

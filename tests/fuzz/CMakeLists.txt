@@ -4,7 +4,7 @@ find_package(nlohmann_json 3 REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 list(FILTER sources EXCLUDE REGEX "/(fuzzer|replay)\\.cpp$")
 # The rest of their layer takes long to compile.
-set(actor_sources error.cpp links/content.cpp links/exposed_actors.cpp
+set(actor_sources error.cpp links/content.cpp links/exposed_actors.cpp links/handle_probe.cpp
                   links/message_types.cpp links/node_identity.cpp saved_state/saved_node.cpp)
 list(TRANSFORM actor_sources PREPEND "${PROJECT_SOURCE_DIR}/actors/")
 add_library(caf_gossip_fuzz_targets STATIC ${sources} ${actor_sources})

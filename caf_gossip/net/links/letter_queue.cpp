@@ -45,17 +45,19 @@ expected<void> letter_queue::add(wire::letter what, std::span<const std::uint8_t
   const auto size = is_short ? wire::aligned_size(packed.size()) : content.size() + envelope_bytes;
   if (auto place = take_place(size, what.is_notice); !place)
     return place;
-  const pair between{what.sender, what.target};
+  const auto between = lane_for(what);
+  const bool waits_for_senders = !between.second && has_sender_lanes(what.target);
   if (is_short && (what.is_last || what.kind == wire::letter_kind::ended)) {
     append_behind_lanes(what, packed);
-  } else if (is_short && (lanes_.empty() || !lanes_.contains(between))) {
+  } else if (is_short && !waits_for_senders && !lanes_.contains(between)) {
     append(packed);
   } else {
     const auto [at, is_new] = lanes_.try_emplace(between);
     if (is_new) {
       at->second.number = ++last_lane_;
       at->second.after_batches = batches_taken_ + batches_.size();
-      unstarted_.push_back(at);
+      if (!waits_for_senders)
+        unstarted_.push_back(at);
     }
     wire::bytes node{what.sender_node.begin(), what.sender_node.end()};
     what.content = {};
@@ -64,6 +66,17 @@ expected<void> letter_queue::add(wire::letter what, std::span<const std::uint8_t
     content.clear();
   }
   return {};
+}
+
+letter_queue::pair letter_queue::lane_for(const wire::letter& envelope) const {
+  const pair shared{envelope.target, std::nullopt};
+  return envelope.is_anonymous || lanes_.contains(shared) ? shared
+                                                          : pair{envelope.target, envelope.sender};
+}
+
+bool letter_queue::has_sender_lanes(std::uint64_t target) const {
+  const auto first = lanes_.lower_bound({target, std::uint64_t{0}});
+  return first != lanes_.end() && first->first.first == target;
 }
 
 expected<void> letter_queue::take_place(std::size_t bytes, bool is_notice) {
@@ -116,7 +129,7 @@ void letter_queue::append_behind_lanes(const wire::letter& what,
                                        std::span<const std::uint8_t> packed) {
   const auto follower = std::make_shared<const wire::bytes>(packed.begin(), packed.end());
   for (auto& [between, one] : lanes_)
-    if (what.is_last || between.first == what.target)
+    if (what.is_last || between.second.value_or(what.target) == what.target)
       one.letters.back().followers.push_back(follower);
   if (follower.use_count() == 1)
     append(packed);
@@ -208,10 +221,13 @@ void letter_queue::end_letter(lanes::iterator of, std::size_t bytes) {
       append(*follower);
   letters.pop_front();
   std::erase(started_, of);
-  if (letters.empty())
-    lanes_.erase(of);
-  else
-    unstarted_.push_back(of);
+  if (!letters.empty())
+    return unstarted_.push_back(of);
+  const auto target = of->first.first;
+  lanes_.erase(of);
+  if (const auto shared = lanes_.find({target, std::nullopt});
+      shared != lanes_.end() && !has_sender_lanes(target))
+    unstarted_.push_back(shared);
 }
 
 } // namespace caf_gossip::net

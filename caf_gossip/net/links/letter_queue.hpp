@@ -1,7 +1,9 @@
 /// The letters that wait for one stream: how many may wait, and in which order they are written.
 ///
 /// Short letters go in batches. A long one has a lane, in which the later letters of its pair wait
-/// behind it, and its pieces take turns with the batches.
+/// behind it, and its pieces take turns with the batches. An anonymous letter waits for all lanes
+/// to its target, in a *shared lane*, which takes all later letters to that target until it is
+/// empty.
 #pragma once
 
 #include <atomic>
@@ -10,6 +12,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -59,8 +62,8 @@ public:
   [[nodiscard]] std::size_t bytes() const { return waiting_; }
 
 private:
-  /// Sender and target.
-  using pair = std::pair<std::uint64_t, std::uint64_t>;
+  /// The target, and the sender. A shared lane has none, so it is the first lane of its target.
+  using pair = std::pair<std::uint64_t, std::optional<std::uint64_t>>;
 
   /// A letter that has to wait for its pieces, or for those of the one before it.
   struct waiting_letter {
@@ -86,6 +89,8 @@ private:
   expected<void> take_place(std::size_t bytes, bool is_notice);
   void give_back_place(std::size_t bytes);
   void append(std::span<const std::uint8_t> letter);
+  [[nodiscard]] pair lane_for(const wire::letter& envelope) const;
+  [[nodiscard]] bool has_sender_lanes(std::uint64_t target) const;
   void append_behind_lanes(const wire::letter& what, std::span<const std::uint8_t> packed);
   void reuse(link_record& written);
   bool start_lanes();

@@ -52,7 +52,7 @@ BOOST_AUTO_TEST_CASE(holds_so_many_handles_of_one_member_and_forgets_the_others)
   BOOST_TEST(!has_ended(*held.back()->get()));
   for (std::uint64_t more = 1; more <= 10; ++more)
     BOOST_TEST(has_ended(*link->handle_of(member_link::handles_max + more, {})->get()));
-  BOOST_TEST(sut->proxies().count_proxies(other) == held.size());
+  BOOST_TEST(sut->proxies().count(other) == held.size());
   sut->proxies().erase(other, 1);
   held.erase(held.begin());
   BOOST_TEST(!has_ended(*link->handle_of(member_link::handles_max + 1, {})->get()));
@@ -63,7 +63,7 @@ BOOST_AUTO_TEST_CASE(keeps_so_many_changes_of_links_until_there_is_a_connection)
   auto one = role.in(*nodes[0]);
   const auto link = sut->link_to(caf_node_of("other"));
   for (std::uint64_t there = 0; there <= member_link::handles_max; ++there) {
-    link->link_later(there, caf::actor_cast<caf::strong_actor_ptr>(one), false);
+    link->update_link(there, caf::actor_cast<caf::strong_actor_ptr>(one), false);
     if (there % 1024 == 0)
       world.settle();
   }
@@ -170,7 +170,9 @@ BOOST_AUTO_TEST_CASE(keeps_the_reasons_of_so_many_linked_actors) {
   auto& sys = nodes[0]->sys();
   for (std::size_t i = 0; i <= caf_gossip::exposed_actors::reasons_max; ++i) {
     const caf::scoped_actor one{sys, true};
-    numbers.push_back(sut->exposed().give_linked(caf::actor_cast<caf::strong_actor_ptr>(one)));
+    const auto actor = caf::actor_cast<caf::strong_actor_ptr>(one);
+    numbers.push_back(sut->exposed().reserve_linked(actor).number);
+    sut->exposed().observe_exit(actor);
   }
   BOOST_TEST((sut->exposed().reason_of(numbers[0]) == caf::exit_reason::unknown));
   BOOST_TEST((sut->exposed().reason_of(numbers[1]) != caf::exit_reason::unknown));

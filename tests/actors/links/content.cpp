@@ -248,6 +248,21 @@ BOOST_AUTO_TEST_CASE(that_throws_while_it_is_written_is_an_error) {
   BOOST_TEST(from_caf(why).text.find("not now") != std::string::npos);
 }
 
+BOOST_AUTO_TEST_CASE(that_is_too_long_is_refused_before_it_is_written_whole) {
+  const std::string text(100'000, 'x');
+  for (const auto& message : {caf::make_message(text), caf::make_message(table(100'000, {true})),
+                              caf::make_message(caf::make_message(text), 1)}) {
+    std::vector<char> bytes;
+    BOOST_REQUIRE(!save_content(unit, own, message, bytes));
+    const auto size = bytes.size();
+    BOOST_TEST(!save_content(unit, own, message, bytes, nullptr, size));
+    BOOST_TEST(!!save_content(unit, own, message, bytes, nullptr, size - 1));
+    const auto failure = from_caf(save_content(unit, own, message, bytes, nullptr, 1000));
+    BOOST_TEST((failure.code == errc::limit_reached));
+    BOOST_TEST(bytes.size() < 1100U);
+  }
+}
+
 BOOST_AUTO_TEST_CASE(that_caf_would_change_is_refused) {
   std::vector<switches> value(2);
   value[0].bits = {false, true};

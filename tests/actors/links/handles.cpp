@@ -190,6 +190,70 @@ BOOST_AUTO_TEST_CASE(end_a_link_also_while_there_is_no_connection) {
   BOOST_TEST(!has_ended(*at_b.operator->()));
 }
 
+BOOST_AUTO_TEST_CASE(end_a_link_before_the_exit_that_follows) {
+  const auto remote = found("board");
+  const auto linked = spawn_role(nodes[2]->sys(), [&](caf::event_based_actor* self) {
+    self->link_to(remote);
+    return caf::behavior{[self, remote](int) {
+      self->unlink_from(remote);
+      self->quit(caf::exit_reason::user_shutdown);
+    }};
+  });
+  world.advance(1s);
+  caf::anon_send(linked, 1);
+  world.advance(1s);
+  BOOST_TEST(has_ended(*linked.operator->()));
+  BOOST_TEST(!has_ended(*at_b.operator->()));
+}
+
+BOOST_AUTO_TEST_CASE(bring_each_copy_of_a_broadcast_back_and_the_first_response_counts) {
+  std::vector<caf::response_promise> promises;
+  std::vector<caf::actor> workers;
+  while (workers.size() < 2) {
+    workers.push_back(spawn_role(nodes[2]->sys(), [&](caf::event_based_actor* self) {
+      return caf::behavior{
+          [&promises, self](int) { return promises.emplace_back(self->make_response_promise()); }};
+    }));
+    BOOST_REQUIRE(facade(2).publish("worker", workers.back()).has_value());
+  }
+  world.advance(1s);
+  BOOST_REQUIRE(
+      facade(1).publish("all", facade(1).router("worker", route::broadcast{}).value()).has_value());
+  world.advance(1s);
+  const auto response = nodes[2]->ask<int>(found("all"), 1);
+  BOOST_REQUIRE(promises.size() == 2U);
+  promises[1].deliver(7);
+  world.settle();
+  BOOST_TEST(response.value() == 7);
+  BOOST_TEST(facade(2).actor_metrics().messages_refused == 0U);
+  promises.clear();
+  for (auto& worker : workers)
+    kill(world, worker);
+}
+
+BOOST_AUTO_TEST_CASE(bring_a_copy_of_a_broadcast_back_after_the_response) {
+  counting_actor role;
+  auto worker = role.in(*nodes[2]);
+  caf::strong_actor_ptr requester;
+  caf::message_id request;
+  auto delayer = spawn_role(nodes[1]->sys(), [&](caf::event_based_actor* self) {
+    return caf::behavior{[&, self](const caf::actor& target) {
+      board.known = target;
+      requester = self->current_sender();
+      request = self->current_message_id();
+      return 5;
+    }};
+  });
+  BOOST_REQUIRE(facade(1).publish("delayer", delayer).has_value());
+  world.advance(1s);
+  BOOST_TEST(nodes[2]->ask<int>(found("delayer"), worker).value() == 5);
+  board.known->enqueue(std::exchange(requester, nullptr), request, caf::make_message(3), nullptr);
+  world.settle();
+  BOOST_TEST(role.numbers == std::vector{3});
+  kill(world, worker);
+  kill(world, delayer);
+}
+
 BOOST_AUTO_TEST_CASE(that_are_monitored_connect_again_after_a_long_break) {
   counting_actor role;
   auto nameless = role.in(*nodes[1]);
@@ -212,7 +276,7 @@ BOOST_AUTO_TEST_CASE(of_ended_actors_do_not_pile_up_without_a_connection) {
   for (std::uint64_t who = 100; who < 2100; ++who) // as if a third node had brought them
     (void)link->handle_of(who, {});
   world.advance(1s);
-  BOOST_TEST(directory->wire()->proxies().count_proxies(link->node()) < 10U);
+  BOOST_TEST(directory->wire()->proxies().count(link->node()) < 10U);
 }
 
 BOOST_AUTO_TEST_CASE(of_a_successor_wait_until_its_predecessor_is_gone) {

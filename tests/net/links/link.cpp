@@ -102,6 +102,7 @@ struct pair_of_links {
                              std::uint64_t number, std::size_t bytes) {
     wire::letter what{wire::letter_kind::message, target};
     what.sender = sender;
+    what.is_anonymous = sender == 0;
     what.message_id = number;
     std::vector<char> content(bytes, 'x');
     auto result = over.send(what, content);
@@ -157,6 +158,23 @@ BOOST_AUTO_TEST_CASE(lets_no_long_letter_overtake_short_ones_of_its_pair) {
     BOOST_REQUIRE(send(*from, 1, 2, i, i == count ? 100'000 : 100).has_value());
   to->start(reader);
   BOOST_TEST(std::ranges::is_sorted(reader->wait_for(count), {}, &received::number));
+}
+
+BOOST_AUTO_TEST_CASE(keeps_an_anonymous_letter_in_order_with_all_letters_to_its_target) {
+  constexpr std::size_t large = std::size_t{4} << 20U;
+  connect();
+  std::uint64_t number = 0;
+  for (const auto& [sender, bytes] : std::vector<std::pair<std::uint64_t, std::size_t>>{
+           {1, large}, {2, 2 * large}, {0, 10}, {3, 10}, {0, large}, {1, 10}, {4, 10}})
+    BOOST_REQUIRE(send(*from, sender, 9, ++number, bytes).has_value());
+  std::vector<char> nothing;
+  wire::letter exit_signal{wire::letter_kind::ended, 4};
+  exit_signal.message_id = ++number;
+  BOOST_REQUIRE(from->send(exit_signal, nothing).has_value());
+  BOOST_REQUIRE(send(*from, 0, 8, 0, 10).has_value()); // Other targets need not wait.
+  to->start(reader);
+  BOOST_TEST(std::ranges::is_sorted(reader->wait_for(number + 1), {}, &received::number));
+  BOOST_TEST(budget->waiting == 0U);
 }
 
 BOOST_AUTO_TEST_CASE(writes_an_end_behind_the_letters_of_its_actor_and_a_last_letter_behind_all) {

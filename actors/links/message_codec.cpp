@@ -1,0 +1,56 @@
+#include "actors/links/message_codec.hpp"
+
+#include <utility>
+
+#include <caf/scoped_execution_unit.hpp>
+
+#include "actors/links/content.hpp"
+#include "actors/links/proxy_table.hpp"
+#include "caf_gossip/caf_error.hpp"
+
+namespace caf_gossip {
+
+message_codec::message_codec(caf::actor_system& sys, exposed_actors& exposed, proxy_table& proxies,
+                             node_id self, std::size_t bytes_max)
+    : system_(sys),
+      exposed_(exposed),
+      proxies_(proxies),
+      types_(sys, std::move(self)),
+      bytes_max_(bytes_max) {}
+
+caf::error message_codec::encode(const caf::type_erased_tuple& content, std::vector<char>& bytes,
+                                 std::uint64_t* fingerprint) const {
+  caf::scoped_execution_unit unit{&system_};
+  message_types::trace types{types_};
+  if (const auto failure = save_content(unit, exposed_, content, bytes,
+                                        fingerprint != nullptr ? &types : nullptr, bytes_max_)) {
+    bytes.clear();
+    return types_.explain_unsent(failure);
+  }
+  if (fingerprint != nullptr)
+    *fingerprint = types.fingerprint();
+  return {};
+}
+
+caf::expected<caf::message> message_codec::decode(std::span<const char> bytes,
+                                                  message_types::trace* types) const {
+  caf::scoped_execution_unit unit{&system_};
+  caf::expected<caf::message> content{caf::message{}};
+  const bool has_all_proxies =
+      proxies_.resolve_handles(unit, [&] { content = load_content(unit, exposed_, bytes, types); });
+  if (content && !has_all_proxies)
+    return to_caf({errc::limit_reached, "the message brings more handles than this node can hold"});
+  return content;
+}
+
+bool message_codec::matches(const caf::message& content, std::uint64_t fingerprint,
+                            message_types::trace& types) const {
+  if (!types.contradicts(fingerprint))
+    return true;
+  // An `inspect` may read a value as another type than it writes it.
+  caf::scoped_execution_unit unit{&system_};
+  types.set_fingerprint(fingerprint_of(unit, content));
+  return !types.contradicts(fingerprint);
+}
+
+} // namespace caf_gossip

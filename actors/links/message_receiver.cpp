@@ -1,0 +1,141 @@
+#include "actors/links/message_receiver.hpp"
+
+#include <cstdint>
+#include <string>
+#include <utility>
+
+#include <caf/mailbox_element.hpp>
+#include <caf/sec.hpp>
+
+#include "actors/error.hpp"
+#include "actors/links/byte_count.hpp"
+#include "actors/links/member_link.hpp"
+#include "actors/links/message_codec.hpp"
+#include "actors/links/node_identity.hpp"
+#include "actors/links/peer_table.hpp"
+#include "actors/links/proxy_table.hpp"
+#include "actors/links/remoting_counters.hpp"
+#include "actors/passed_message.hpp"
+#include "caf_gossip/caf_error.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+/// CAF counts the requests of an actor from 1, so a response to this id completes none of them.
+caf::message_id unanswerable(caf::message_id request) {
+  return caf::message_id{caf::message_id::request_id_mask}.with_category(request.category());
+}
+
+} // namespace
+
+caf::error message_receiver::deliver(const wire::letter& envelope, const member_link& peer,
+                                     caf::execution_unit& unit) const {
+  auto path = route_of(envelope, peer.node());
+  if (!path) {
+    ++node_.counters.messages_refused;
+    return {};
+  }
+  auto& [id, sender, target, request, node_without_proxy] = *path;
+  const bool was_delegated = !envelope.sender_node.empty();
+  auto message = read(envelope, *path, peer);
+  if (!message)
+    ++node_.counters.messages_refused;
+  if (!message && !id.is_request() && !id.is_response()) {
+    node_.losses.add(from_caf(message.error()).text);
+    return message.error();
+  }
+  if (!message && id.is_request()) {
+    const auto failure = was_delegated ? message.error() : as_not_delivered(message.error());
+    if (const auto origin = node_without_proxy ? node_.peers.find(node_without_proxy) : nullptr)
+      origin->write_failure(envelope.sender, id.response_id(), failure);
+    fail_request(sender, id, failure, &unit);
+    return {};
+  }
+  // The requester has to learn that the response is unreadable.
+  auto content = message ? std::move(*message) : caf::make_message(message.error());
+  // An actor that responds has seen the request, even if it passes on the error of another one.
+  if (request && id.is_response() && (envelope.sender != 0 || request->may_be_seen))
+    content = as_delivered(std::move(content));
+  if (request && id.is_response() && !request->stages.empty()) {
+    answer_request(request->asker, request->id, std::move(request->stages), nullptr,
+                   std::move(content), &unit);
+  } else if (target.waiting) {
+    caf::mailbox_element_ptr counted{new counted_message(std::move(sender), id, std::move(content),
+                                                         was_delegated,
+                                                         {target.waiting, envelope.bytes})};
+    if (request)
+      counted->stages = std::move(request->stages);
+    target.who->enqueue(std::move(counted), &unit);
+  } else if (target.who) {
+    target.who->enqueue(caf::make_mailbox_element(std::move(sender), id, {}, std::move(content)),
+                        &unit);
+  }
+  return {};
+}
+
+std::optional<message_receiver::route> message_receiver::route_of(const wire::letter& envelope,
+                                                                  const caf::node_id& peer) const {
+  route path{caf::message_id{envelope.message_id}};
+  // The other categories would make CAF take the content for that of a stream.
+  path.id = path.id.with_category(path.id.category() & 1U);
+  const auto sender_node = envelope.sender_node.empty() ? peer : node_from(envelope.sender_node);
+  const bool is_sender_local = sender_node == node_.exposed.wire_node();
+  if (is_sender_local) {
+    path.sender = node_.exposed.find(envelope.sender).who;
+  } else if (sender_node && envelope.sender != 0) {
+    path.sender = node_.proxies.find_or_create(sender_node, envelope.sender);
+    if (!path.sender && !path.id.is_response())
+      path.node_without_proxy = sender_node;
+  }
+  if (path.id.is_response()) {
+    path.request = claim_request(path.id);
+    if (!path.request)
+      return std::nullopt;
+    path.target.who = path.request->asker;
+    path.id = path.request->id.response_id();
+    return path;
+  }
+  path.target = node_.exposed.find(envelope.target);
+  if (is_sender_local && path.id.is_request()) {
+    // A broadcast may bring a request back several times, and after its response.
+    path.request = claim_request(path.id);
+    path.id = path.request ? path.request->id : unanswerable(path.id);
+    if (path.request)
+      path.sender = path.request->asker;
+  }
+  return path;
+}
+
+std::optional<open_requests::request>
+message_receiver::claim_request(caf::message_id number) const {
+  auto request = node_.requests.take(number);
+  if (!request)
+    return node_.requests.find_returned(number);
+  if (number.is_request())
+    node_.requests.add_returned(number, *request);
+  request->over->answered(*request);
+  return request;
+}
+
+caf::expected<caf::message> message_receiver::read(const wire::letter& envelope, const route& path,
+                                                   const member_link& peer) const {
+  const auto& target = path.target;
+  if (!envelope.is_whole())
+    return to_caf({errc::limit_reached, "a message of " + std::to_string(envelope.bytes)
+                                            + " bytes is too long for this node"});
+  if (!target.who)
+    return caf::error{caf::sec::request_receiver_down};
+  if (target.waiting && !target.waiting->has_room(mailbox_bytes_max_))
+    return to_caf({errc::limit_reached,
+                   "the actor does not keep up: " + std::to_string(target.waiting->bytes())
+                       + " bytes of messages wait for it"});
+  if (path.node_without_proxy)
+    return to_caf({errc::limit_reached, "this node has " + std::to_string(member_link::handles_max)
+                                            + " handles of actors of the sender's node already"});
+  return node_.codec.decode_checked(
+      {reinterpret_cast<const char*>(envelope.content.data()), envelope.content.size()},
+      envelope.category, [&] { return peer.peer_id(); });
+}
+
+} // namespace caf_gossip

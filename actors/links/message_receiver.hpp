@@ -1,0 +1,74 @@
+/// Delivers received messages to local actors, and responses to their requesters.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+
+#include <caf/actor_control_block.hpp>
+#include <caf/error.hpp>
+#include <caf/expected.hpp>
+#include <caf/fwd.hpp>
+#include <caf/message.hpp>
+#include <caf/message_id.hpp>
+#include <caf/node_id.hpp>
+
+#include "actors/links/exposed_actors.hpp"
+#include "actors/links/open_requests.hpp"
+#include "caf_gossip/wire/letter.hpp"
+
+namespace caf_gossip {
+
+class lost_messages;
+class member_link;
+class message_codec;
+class peer_table;
+class proxy_table;
+struct link_counters;
+
+/// Immutable, so any reader thread may use it. The caller holds no lock.
+///
+/// Invariant: a request that is not delivered gets an error response, and a one-way message that is
+/// not delivered is counted and reported.
+class message_receiver {
+public:
+  struct dependencies {
+    exposed_actors& exposed;
+    open_requests& requests;
+    proxy_table& proxies;
+    peer_table& peers;
+    const message_codec& codec;
+    link_counters& counters;
+    lost_messages& losses;
+  };
+
+  /// Unread messages of one actor take at most `mailbox_bytes_max`; see `byte_count::has_room`.
+  message_receiver(dependencies node, std::size_t mailbox_bytes_max)
+      : node_(node), mailbox_bytes_max_(mailbox_bytes_max) {}
+
+  /// Returns the reason if a one-way message is lost.
+  caf::error deliver(const wire::letter& envelope, const member_link& peer,
+                     caf::execution_unit& unit) const;
+
+private:
+  struct route {
+    caf::message_id id;
+    caf::strong_actor_ptr sender{};
+    exposed_actors::found target{};
+    /// The request of this node that the message belongs to.
+    std::optional<open_requests::request> request{};
+    /// The sender's node, if the sender got no proxy.
+    caf::node_id node_without_proxy{};
+  };
+
+  /// Returns nothing for a response to no request.
+  [[nodiscard]] std::optional<route> route_of(const wire::letter& envelope,
+                                              const caf::node_id& peer) const;
+  [[nodiscard]] std::optional<open_requests::request> claim_request(caf::message_id number) const;
+  [[nodiscard]] caf::expected<caf::message> read(const wire::letter& envelope, const route& path,
+                                                 const member_link& peer) const;
+
+  const dependencies node_;
+  const std::size_t mailbox_bytes_max_;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,77 @@
+/// The proxy of an actor on another node.
+#pragma once
+
+#include <atomic>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+
+#include <caf/actor_control_block.hpp>
+#include <caf/actor_proxy.hpp>
+#include <caf/error.hpp>
+#include <caf/fwd.hpp>
+#include <caf/mailbox_element.hpp>
+
+#include "caf_gossip/actor_directory.hpp"
+
+namespace caf_gossip {
+
+class member_link;
+
+/// A proxy has no mailbox: the sender's thread serializes the message. It opens no connection until
+/// it gets a message, a monitor or a link.
+///
+/// Thread-safe. Lock order: CAF's lock of an actor, then `own_mutex_`, then the peer's.
+class remote_actor final : public caf::actor_proxy {
+public:
+  remote_actor(caf::actor_config& cfg, std::shared_ptr<member_link> peer);
+  ~remote_actor() override;
+
+  /// `handle` must refer to a proxy of this class.
+  [[nodiscard]] static remote_actor& of(const caf::strong_actor_ptr& handle);
+
+  void enqueue(caf::mailbox_element_ptr message, caf::execution_unit* ctx) override;
+  /// The same for a message that `router` has sent here; see `member_link::send`.
+  void enqueue_for(caf::actor_control_block* router, caf::mailbox_element_ptr message,
+                   caf::execution_unit* ctx);
+
+  void attach(caf::attachable_ptr observer) override;
+  bool add_backlink(caf::abstract_actor* local) override;
+  bool remove_backlink(caf::abstract_actor* local) override;
+  /// Queues all links again, because an earlier connection may have lost them.
+  void renew_links();
+
+  void kill_proxy(caf::execution_unit* ctx, caf::error reason) override;
+  /// The connection has broken, and the exit reason may have been lost with it.
+  void on_connection_lost() { has_lost_connection_ = true; }
+  void set_gossiped_exit(caf::error reason);
+  /// The exit reason, if gossip has reported that the actor has terminated.
+  [[nodiscard]] std::optional<caf::error> gossiped_exit() const;
+
+  [[nodiscard]] bool was_used() const { return was_used_; }
+  /// Has it monitors or links? These hold no reference to it.
+  [[nodiscard]] bool is_monitored();
+
+  /// For a published actor.
+  void set_interface(const actor_interface& interface);
+  [[nodiscard]] std::set<std::string> message_types() const override;
+  [[nodiscard]] const char* name() const override { return "caf_gossip.remote_actor"; }
+
+private:
+  /// Removes the link of a terminated actor. Returns true for its `exit_msg`, which is not sent,
+  /// because the peer generates that from the exit signal.
+  [[nodiscard]] bool absorb_link_exit(const caf::mailbox_element& message);
+
+  const std::shared_ptr<member_link> peer_;
+  std::atomic<bool> was_used_{false};
+  std::atomic<bool> has_lost_connection_{false};
+  mutable std::mutex own_mutex_;
+  actor_interface interface_;
+  std::optional<caf::error> gossiped_exit_;
+  std::map<caf::actor_id, caf::weak_actor_ptr> linked_;
+};
+
+} // namespace caf_gossip
