@@ -15,8 +15,7 @@ std::uint64_t hash_of_store(const shared_gossiper& state) {
 
 } // namespace
 
-client_guide::client_guide(std::shared_ptr<actor_wire> wire,
-                           std::shared_ptr<const shared_view> view,
+client_guide::client_guide(std::shared_ptr<remoting> wire, std::shared_ptr<const shared_view> view,
                            std::shared_ptr<shared_gossiper> state, std::function<void()> wake)
     : wire_(std::move(wire)),
       view_(std::move(view)),
@@ -29,7 +28,7 @@ client_guide::client_guide(std::shared_ptr<actor_wire> wire,
   state_->on_change(wake_);
 }
 
-void client_guide::receive(const std::shared_ptr<member_link>& from, const byte_buffer& note) {
+void client_guide::receive(const std::shared_ptr<peer_connection>& from, const byte_buffer& note) {
   const auto question = from_bytes<client_question>(note);
   if (question && wire_->is_client(*from))
     waiting_.insert_or_assign(from, *question);

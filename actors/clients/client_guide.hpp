@@ -8,8 +8,8 @@
 #include <memory>
 
 #include "actors/clients/notes.hpp"
-#include "actors/links/actor_wire.hpp"
-#include "actors/links/member_link.hpp"
+#include "actors/links/peer_connection.hpp"
+#include "actors/links/remoting.hpp"
 #include "actors/membership/shared_view.hpp"
 #include "actors/state/shared_gossiper.hpp"
 
@@ -19,25 +19,25 @@ namespace caf_gossip {
 class client_guide {
 public:
   /// `wake` lets somebody call `look` soon. Any thread may call it.
-  client_guide(std::shared_ptr<actor_wire> wire, std::shared_ptr<const shared_view> view,
+  client_guide(std::shared_ptr<remoting> wire, std::shared_ptr<const shared_view> view,
                std::shared_ptr<shared_gossiper> state, std::function<void()> wake);
 
   /// Takes a note. `look` follows.
-  void receive(const std::shared_ptr<member_link>& from, const byte_buffer& note);
+  void receive(const std::shared_ptr<peer_connection>& from, const byte_buffer& note);
   /// Answers the questions for which there is something new.
   void look();
   /// Tells all clients, also those that follow another member.
   void tell_death(const node_id& who) const;
 
 private:
-  std::shared_ptr<actor_wire> wire_;
+  std::shared_ptr<remoting> wire_;
   std::shared_ptr<const shared_view> view_;
   std::shared_ptr<shared_gossiper> state_;
   /// The hash of the state that all who wait have; 0 = nobody waits.
   std::shared_ptr<std::atomic<std::uint64_t>> told_;
   std::shared_ptr<wake_up> wake_;
   /// At most `clients-max`.
-  std::map<std::shared_ptr<member_link>, client_question> waiting_;
+  std::map<std::shared_ptr<peer_connection>, client_question> waiting_;
 };
 
 } // namespace caf_gossip

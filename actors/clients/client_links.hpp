@@ -7,7 +7,7 @@
 #include <memory>
 #include <utility>
 
-#include "actors/links/member_link.hpp"
+#include "actors/links/peer_connection.hpp"
 #include "actors/membership/shared_view.hpp"
 #include "actors/state/shared_gossiper.hpp"
 #include "caf_gossip/base/config/config.hpp"
@@ -30,9 +30,9 @@ public:
         state_(std::move(state)),
         inform_(std::move(inform)) {}
 
-  void add(const node_id& who, const std::shared_ptr<member_link>& link);
+  void add(const node_id& who, const std::shared_ptr<peer_connection>& link);
   void remove(const node_id& who);
-  void receive(const std::shared_ptr<member_link>& from, const byte_buffer& note);
+  void receive(const std::shared_ptr<peer_connection>& from, const byte_buffer& note);
   /// Returns when it wants to look again.
   time_point look();
 
@@ -41,7 +41,7 @@ private:
   std::shared_ptr<const shared_view> view_;
   std::shared_ptr<shared_gossiper> state_;
   informer inform_;
-  std::map<node_id, std::shared_ptr<member_link>> links_;
+  std::map<node_id, std::shared_ptr<peer_connection>> links_;
 };
 
 } // namespace caf_gossip

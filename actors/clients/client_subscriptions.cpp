@@ -22,7 +22,7 @@ namespace caf_gossip {
 /// under its lock, which keeps the order while two inboxes overlap.
 class client_subscriptions::duplicate_filter {
 public:
-  duplicate_filter(std::shared_ptr<topic_channel> channel, std::weak_ptr<actor_wire> wire,
+  duplicate_filter(std::shared_ptr<topic_channel> channel, std::weak_ptr<remoting> wire,
                    std::uint64_t own_origin)
       : channel_(std::move(channel)), wire_(std::move(wire)), own_origin_(own_origin) {}
 
@@ -49,7 +49,7 @@ public:
 
 private:
   const std::shared_ptr<topic_channel> channel_;
-  const std::weak_ptr<actor_wire> wire_;
+  const std::weak_ptr<remoting> wire_;
   const std::uint64_t own_origin_;
   std::mutex mutex_;
   publisher_watermarks watermarks_;
@@ -80,7 +80,7 @@ time_point client_subscriptions::poll(time_point now) {
   const auto gates = directory_->index().find(gate_name);
   actor_listing gateways;
   std::ranges::copy_if(*gates, std::back_inserter(gateways), [](const auto& gate) {
-    return gate->revision >= 1 && gate->link->is_connected() && !gate->link->is_parting();
+    return gate->revision >= 1 && gate->link->is_connected() && !gate->link->is_draining();
   });
   auto next = never;
   for (auto& [topic, current] : sessions_) {

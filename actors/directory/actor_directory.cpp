@@ -64,7 +64,7 @@ expected<void> check_interface(std::string_view name, const actor_interface& has
 }
 
 actor_directory::actor_directory(const node_id& self, std::shared_ptr<shared_gossiper> state,
-                                 std::shared_ptr<actor_wire> wire, terminator terminate)
+                                 std::shared_ptr<remoting> wire, terminator terminate)
     : state_(std::move(state)),
       wire_(std::move(wire)),
       terminate_(std::move(terminate)),

@@ -25,7 +25,7 @@
 #include "actors/directory/name_index.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/directory/remote_registry.hpp"
-#include "actors/links/actor_wire.hpp"
+#include "actors/links/remoting.hpp"
 #include "actors/state/shared_gossiper.hpp"
 
 namespace caf_gossip {
@@ -38,7 +38,7 @@ public:
 
   /// Without `wire` all calls of users return `disabled`.
   actor_directory(const node_id& self, std::shared_ptr<shared_gossiper> state,
-                  std::shared_ptr<actor_wire> wire, terminator terminate);
+                  std::shared_ptr<remoting> wire, terminator terminate);
 
   // -- for users ----------------------------------------------------------------------------------
 
@@ -96,7 +96,7 @@ public:
   [[nodiscard]] local_registry& local() { return *local_; }
   /// Only for the directory actor.
   [[nodiscard]] remote_registry& remote() { return remote_; }
-  [[nodiscard]] const std::shared_ptr<actor_wire>& wire() const { return wire_; }
+  [[nodiscard]] const std::shared_ptr<remoting>& wire() const { return wire_; }
 
   // -- only for the directory actor ---------------------------------------------------------------
 
@@ -109,7 +109,7 @@ public:
 
 private:
   const std::shared_ptr<shared_gossiper> state_;
-  const std::shared_ptr<actor_wire> wire_;
+  const std::shared_ptr<remoting> wire_;
   const terminator terminate_;
   const bool is_client_;
   const std::shared_ptr<name_index> index_ = std::make_shared<name_index>();

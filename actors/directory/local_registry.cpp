@@ -14,7 +14,7 @@ namespace caf_gossip {
 
 local_registry::local_registry(const node_id& self, std::shared_ptr<name_index> index,
                                std::shared_ptr<shared_gossiper> state,
-                               std::shared_ptr<actor_wire> wire)
+                               std::shared_ptr<remoting> wire)
     : index_(std::move(index)),
       state_(std::move(state)),
       wire_(std::move(wire)),

@@ -26,7 +26,7 @@
 
 #include "actors/directory/name_index.hpp"
 #include "actors/directory/published_actor.hpp"
-#include "actors/links/actor_wire.hpp"
+#include "actors/links/remoting.hpp"
 #include "actors/state/shared_gossiper.hpp"
 
 namespace caf_gossip {
@@ -45,7 +45,7 @@ public:
 
   /// Without `wire`, `publish` must not be called.
   local_registry(const node_id& self, std::shared_ptr<name_index> index,
-                 std::shared_ptr<shared_gossiper> state, std::shared_ptr<actor_wire> wire);
+                 std::shared_ptr<shared_gossiper> state, std::shared_ptr<remoting> wire);
 
   /// Before the first `publish`.
   void run_in(executor post) { post_ = std::move(post); }
@@ -92,7 +92,7 @@ private:
 
   const std::shared_ptr<name_index> index_;
   const std::shared_ptr<shared_gossiper> state_;
-  const std::shared_ptr<actor_wire> wire_;
+  const std::shared_ptr<remoting> wire_;
   executor post_;
   std::atomic<bool> is_draining_ = false;
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/compat.hpp"
-#include "actors/links/remote_actor.hpp"
+#include "actors/links/remote_proxy.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 
@@ -27,13 +27,13 @@ void listed_actor::send(caf::mailbox_element_ptr what, caf::execution_unit* ctx,
                         caf::actor_control_block* chooser) const {
   if (local)
     return local->enqueue(std::move(what), ctx);
-  const auto to = link->handle_of(id, {}); // Nobody asks it for its interface.
-  remote_actor::of(to).enqueue_for(chooser, std::move(what), ctx);
+  const auto to = link->proxy_of(id, {}); // Nobody asks it for its interface.
+  remote_proxy::of(to).enqueue_for(chooser, std::move(what), ctx);
 }
 
 listed_actor_ptr make_listed(std::string name, member_ref member, std::uint64_t id,
                              actor_interface interface, caf::strong_actor_ptr local,
-                             std::shared_ptr<member_link> link, std::uint8_t revision) {
+                             std::shared_ptr<peer_connection> link, std::uint8_t revision) {
   const auto hash = content_hash{}.add(member.id).add(id).finish();
   return std::make_shared<const listed_actor>(listed_actor{std::move(name), std::move(member), id,
                                                            std::move(interface), std::move(local),

@@ -20,7 +20,7 @@
 #include <caf/actor_control_block.hpp>
 #include <caf/node_id.hpp>
 
-#include "actors/links/member_link.hpp"
+#include "actors/links/peer_connection.hpp"
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
@@ -37,14 +37,14 @@ struct listed_actor {
   actor_interface interface;
   /// An actor of this node. For others it is empty, and `link` makes the handle when it is needed.
   caf::strong_actor_ptr local;
-  std::shared_ptr<member_link> link;
+  std::shared_ptr<peer_connection> link;
   /// The same on all nodes.
   std::uint64_t hash = 0;
   /// Only for the `caf.gate` of another node: its `remoting_revision`.
   std::uint8_t revision = 0;
 
   [[nodiscard]] caf::strong_actor_ptr handle() const {
-    return local ? local : link->handle_of(id, interface);
+    return local ? local : link->proxy_of(id, interface);
   }
 
   /// Passes on what `chooser` has got, which gets it back if the member leaves before it was sent.
@@ -57,7 +57,7 @@ using listed_actor_ptr = std::shared_ptr<const listed_actor>;
 /// An actor of this node has no link, one of another has no local handle.
 [[nodiscard]] listed_actor_ptr make_listed(std::string name, member_ref member, std::uint64_t id,
                                            actor_interface interface, caf::strong_actor_ptr local,
-                                           std::shared_ptr<member_link> link,
+                                           std::shared_ptr<peer_connection> link,
                                            std::uint8_t revision = 0);
 
 using actor_listing = std::vector<listed_actor_ptr>;

@@ -10,8 +10,8 @@
 
 namespace caf_gossip {
 
-std::shared_ptr<member_link> remote_registry::add_peer(const node_id& id,
-                                                       std::uint64_t incarnation) {
+std::shared_ptr<peer_connection> remote_registry::add_peer(const node_id& id,
+                                                           std::uint64_t incarnation) {
   assert(wire_);
   if (!apply(id, monitors_->ask([&](auto& runs) { return runs.judge(id, incarnation); })))
     return nullptr;
@@ -19,13 +19,13 @@ std::shared_ptr<member_link> remote_registry::add_peer(const node_id& id,
   if (!known.link) {
     monitors_->ask([&](auto& runs) { runs.reach(id, incarnation); });
     wire_->dismiss_clients([&](const net::caller& client) { return client.who.id == id; });
-    known.link = wire_->link_to(caf_node_of(id));
+    known.link = wire_->peer_of(caf_node_of(id));
     known.link->drop_untrusted(); // Another process may have connected while the id was free.
   }
   return known.link;
 }
 
-std::shared_ptr<member_link> remote_registry::link_to(const node_id& id) const {
+std::shared_ptr<peer_connection> remote_registry::link_to(const node_id& id) const {
   const auto found = peers_.find(id);
   return found == peers_.end() ? nullptr : found->second.link;
 }
@@ -36,10 +36,10 @@ void remote_registry::entry_changed(const gossip_update& update) {
     return;
   auto& owner = peers_.at(update.member_id);
   if (update.key == endpoint_key && !update.removed) {
-    owner.link->bar(to_caf({errc::wrong_protocol,
-                            in_quotes(update.member_id)
-                                + " runs an earlier version of caf_gossip, whose actors can only "
-                                  "be reached from its own version"}));
+    owner.link->block(to_caf({errc::wrong_protocol,
+                              in_quotes(update.member_id)
+                                  + " runs an earlier version of caf_gossip, whose actors can only "
+                                    "be reached from its own version"}));
   } else if (update.key == actors_key && update.map_key) {
     const auto entry = update.removed ? fail(errc::actor_not_found, "")
                                       : from_bytes<published_actor>(update.value);
@@ -55,7 +55,7 @@ void remote_registry::set_actor(const gossip_update& update, peer& owner,
   const auto& key = *update.map_key;
   if (entry.has_ended) {
     remove_actor(owner, key, actor_down_cause::ended);
-    return owner.link->said_to_have_ended(entry.id, entry.end());
+    return owner.link->on_exit_via_gossip(entry.id, entry.end());
   }
   if (const auto known = owner.listed.find(key);
       known != owner.listed.end()
@@ -65,7 +65,7 @@ void remote_registry::set_actor(const gossip_update& update, peer& owner,
     owner.link->enable_relaying({update.member_id, update.incarnation, {}});
   // A drain request may overtake the names of its sender.
   if (owner.listed.contains(key)
-      || (owner.link->is_parting() && !is_kept_while_leaving(entry.name)))
+      || (owner.link->is_draining() && !is_kept_while_leaving(entry.name)))
     return;
   const auto known = monitors_->ask([&](auto& runs) { return runs.member(update.member_id); });
   const member_ref member{update.member_id, update.incarnation,
@@ -118,11 +118,11 @@ void remote_registry::drain(const caf::node_id& node, actor_down_cause cause,
         index_->remove(item.second, cause);
       return is_removed;
     });
-    known.link->part(token);
+    known.link->drain(token);
   }
 }
 
-void remote_registry::abandon(member_link& link) {
+void remote_registry::abandon(peer_connection& link) {
   for (const auto& [id, known] : peers_)
     if (known.link.get() == &link)
       return remove_peer(id);

@@ -17,7 +17,7 @@
 #include "actors/directory/member_monitors.hpp"
 #include "actors/directory/name_index.hpp"
 #include "actors/directory/published_actor.hpp"
-#include "actors/links/actor_wire.hpp"
+#include "actors/links/remoting.hpp"
 #include "caf_gossip/membership/event.hpp"
 #include "caf_gossip/planes/member_runs.hpp"
 #include "caf_gossip/state/event.hpp"
@@ -28,13 +28,13 @@ class remote_registry {
 public:
   /// Without `wire` it only passes changes of members to `monitors`.
   remote_registry(std::shared_ptr<name_index> index, std::shared_ptr<member_monitors> monitors,
-                  std::shared_ptr<actor_wire> wire)
+                  std::shared_ptr<remoting> wire)
       : index_(std::move(index)), monitors_(std::move(monitors)), wire_(std::move(wire)) {}
 
   /// Returns the connection to an incarnation of a member; nullptr if a newer one is known.
-  std::shared_ptr<member_link> add_peer(const node_id& id, std::uint64_t incarnation);
+  std::shared_ptr<peer_connection> add_peer(const node_id& id, std::uint64_t incarnation);
   /// Returns nullptr for a member that has published nothing.
-  [[nodiscard]] std::shared_ptr<member_link> link_to(const node_id& id) const;
+  [[nodiscard]] std::shared_ptr<peer_connection> link_to(const node_id& id) const;
 
   /// Another member has changed what it publishes.
   void entry_changed(const gossip_update& update);
@@ -45,13 +45,13 @@ public:
   /// actors with `cause`. Holds `token` until the requests in flight have completed.
   void drain(const caf::node_id& node, actor_down_cause cause, const std::shared_ptr<void>& token);
   /// Closes a connection that belongs to no member.
-  void abandon(member_link& link);
+  void abandon(peer_connection& link);
   /// Closes the connections to all members and clients.
   void clear();
 
 private:
   struct peer {
-    std::shared_ptr<member_link> link;
+    std::shared_ptr<peer_connection> link;
     /// By their keys in the state.
     std::map<std::string, listed_actor_ptr> listed;
   };
@@ -64,7 +64,7 @@ private:
 
   const std::shared_ptr<name_index> index_;
   const std::shared_ptr<member_monitors> monitors_;
-  const std::shared_ptr<actor_wire> wire_;
+  const std::shared_ptr<remoting> wire_;
   std::map<node_id, peer> peers_;
 };
 

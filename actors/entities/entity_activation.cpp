@@ -12,7 +12,7 @@
 #include "actors/entities/shard_region.hpp"
 #include "actors/entities/state_codec.hpp"
 #include "actors/error.hpp"
-#include "actors/links/actor_wire.hpp"
+#include "actors/links/remoting.hpp"
 #include "actors/passed_message.hpp"
 #include "actors/type_ids.hpp"
 

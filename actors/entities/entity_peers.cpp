@@ -26,7 +26,7 @@ entity_view current_entity_view(const cluster& node, actor_directory& directory,
     hosts.insert(region->member.id);
   for (const auto& gate : *gates) {
     const auto& member = gate->local ? view.membership->self : gate->member;
-    if (gate->local ? !directory.is_leaving() : !gate->link->is_barred())
+    if (gate->local ? !directory.is_leaving() : !gate->link->is_blocked())
       view.reachable.push_back({{member.id, member.incarnation, {}},
                                 hosts.contains(member.id),
                                 !gate->local && gate->revision == 0});

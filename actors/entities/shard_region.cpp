@@ -93,8 +93,8 @@ public:
 };
 
 /// A client can get responses only from the members that it has connected to.
-void keep_response_route(actor_wire& wire, entity_envelope& message) {
-  const auto link = message.is_request() ? wire.find_link(message.sender->node()) : nullptr;
+void keep_response_route(remoting& wire, entity_envelope& message) {
+  const auto link = message.is_request() ? wire.find_peer(message.sender->node()) : nullptr;
   if (!link || !wire.is_client(*link))
     return;
   auto& sys = wire.system();
@@ -139,7 +139,7 @@ void shard_region::close() {
       caf::anon_send_exit(entity.actor, caf::exit_reason::kill);
 }
 
-actor_wire& shard_region::wire() const {
+remoting& shard_region::wire() const {
   return *module_.directory()->wire();
 }
 
@@ -208,7 +208,7 @@ void shard_region::route(entity_message message, bool is_new, caf::execution_uni
 
 void shard_region::recall(const message_recall& request, const caf::strong_actor_ptr& origin,
                           caf::execution_unit* ctx) {
-  const auto link = origin ? wire().find_link(origin->node()) : nullptr;
+  const auto link = origin ? wire().find_peer(origin->node()) : nullptr;
   std::optional<std::vector<entity_message>> recalled;
   if (link)
     drive(ctx, [&](entity_core& core, time_point) { recalled = core.recall(request); });
@@ -216,7 +216,7 @@ void shard_region::recall(const message_recall& request, const caf::strong_actor
     return;
   for (auto& message : *recalled)
     origin->enqueue(for_region(std::move(message)), ctx);
-  link->handle_of(actor_wire::gate_number, {})
+  link->proxy_of(remoting::gate_number, {})
       ->enqueue(trailing_message::make(nullptr, caf::make_message(control_header{name_, {}},
                                                                   recall_ack{request.number})),
                 ctx);

@@ -34,7 +34,7 @@
 
 namespace caf_gossip {
 
-class actor_wire;
+class remoting;
 class entity_services;
 class entity_activation;
 
@@ -131,7 +131,7 @@ public:
   [[nodiscard]] std::optional<node_id> owner(const std::string& key);
   /// After this call, the next input makes the manager call it again a moment later.
   [[nodiscard]] entity_stats stats();
-  [[nodiscard]] actor_wire& wire() const;
+  [[nodiscard]] remoting& wire() const;
   [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] const entity_kind_type& type() const { return type_; }
   [[nodiscard]] const entity_config& config() const { return config_; }

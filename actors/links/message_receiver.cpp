@@ -9,9 +9,9 @@
 
 #include "actors/error.hpp"
 #include "actors/links/byte_count.hpp"
-#include "actors/links/member_link.hpp"
 #include "actors/links/message_codec.hpp"
 #include "actors/links/node_identity.hpp"
+#include "actors/links/peer_connection.hpp"
 #include "actors/links/peer_table.hpp"
 #include "actors/links/proxy_table.hpp"
 #include "actors/links/remoting_counters.hpp"
@@ -29,7 +29,7 @@ caf::message_id unanswerable(caf::message_id request) {
 
 } // namespace
 
-caf::error message_receiver::deliver(const wire::letter& envelope, const member_link& peer,
+caf::error message_receiver::deliver(const wire::letter& envelope, const peer_connection& peer,
                                      caf::execution_unit& unit) const {
   auto path = route_of(envelope, peer.node());
   if (!path) {
@@ -107,19 +107,19 @@ std::optional<message_receiver::route> message_receiver::route_of(const wire::le
   return path;
 }
 
-std::optional<open_requests::request>
+std::optional<inflight_requests::request>
 message_receiver::claim_request(caf::message_id number) const {
   auto request = node_.requests.take(number);
   if (!request)
     return node_.requests.find_returned(number);
   if (number.is_request())
     node_.requests.add_returned(number, *request);
-  request->over->answered(*request);
+  request->over->on_request_completed(*request);
   return request;
 }
 
 caf::expected<caf::message> message_receiver::read(const wire::letter& envelope, const route& path,
-                                                   const member_link& peer) const {
+                                                   const peer_connection& peer) const {
   const auto& target = path.target;
   if (!envelope.is_whole())
     return to_caf({errc::limit_reached, "a message of " + std::to_string(envelope.bytes)
@@ -131,7 +131,8 @@ caf::expected<caf::message> message_receiver::read(const wire::letter& envelope,
                    "the actor does not keep up: " + std::to_string(target.waiting->bytes())
                        + " bytes of messages wait for it"});
   if (path.node_without_proxy)
-    return to_caf({errc::limit_reached, "this node has " + std::to_string(member_link::handles_max)
+    return to_caf({errc::limit_reached, "this node has "
+                                            + std::to_string(peer_connection::proxies_max)
                                             + " handles of actors of the sender's node already"});
   return node_.codec.decode_checked(
       {reinterpret_cast<const char*>(envelope.content.data()), envelope.content.size()},

@@ -13,13 +13,13 @@
 #include <caf/node_id.hpp>
 
 #include "actors/links/exposed_actors.hpp"
-#include "actors/links/open_requests.hpp"
+#include "actors/links/inflight_requests.hpp"
 #include "caf_gossip/wire/letter.hpp"
 
 namespace caf_gossip {
 
 class lost_messages;
-class member_link;
+class peer_connection;
 class message_codec;
 class peer_table;
 class proxy_table;
@@ -33,7 +33,7 @@ class message_receiver {
 public:
   struct dependencies {
     exposed_actors& exposed;
-    open_requests& requests;
+    inflight_requests& requests;
     proxy_table& proxies;
     peer_table& peers;
     const message_codec& codec;
@@ -46,7 +46,7 @@ public:
       : node_(node), mailbox_bytes_max_(mailbox_bytes_max) {}
 
   /// Returns the reason if a one-way message is lost.
-  caf::error deliver(const wire::letter& envelope, const member_link& peer,
+  caf::error deliver(const wire::letter& envelope, const peer_connection& peer,
                      caf::execution_unit& unit) const;
 
 private:
@@ -55,7 +55,7 @@ private:
     caf::strong_actor_ptr sender{};
     exposed_actors::found target{};
     /// The request of this node that the message belongs to.
-    std::optional<open_requests::request> request{};
+    std::optional<inflight_requests::request> request{};
     /// The sender's node, if the sender got no proxy.
     caf::node_id node_without_proxy{};
   };
@@ -63,9 +63,10 @@ private:
   /// Returns nothing for a response to no request.
   [[nodiscard]] std::optional<route> route_of(const wire::letter& envelope,
                                               const caf::node_id& peer) const;
-  [[nodiscard]] std::optional<open_requests::request> claim_request(caf::message_id number) const;
+  [[nodiscard]] std::optional<inflight_requests::request>
+  claim_request(caf::message_id number) const;
   [[nodiscard]] caf::expected<caf::message> read(const wire::letter& envelope, const route& path,
-                                                 const member_link& peer) const;
+                                                 const peer_connection& peer) const;
 
   const dependencies node_;
   const std::size_t mailbox_bytes_max_;

@@ -27,7 +27,7 @@ peer_table::peer_ptr peer_table::find(const caf::node_id& node) const {
   return known == peers_.end() ? nullptr : known->second;
 }
 
-void peer_table::erase(const caf::node_id& node, const member_link& peer) {
+void peer_table::erase(const caf::node_id& node, const peer_connection& peer) {
   peer_ptr erased; // released without the lock
   const std::lock_guard guard{mutex_};
   if (const auto known = peers_.find(node); known != peers_.end() && known->second.get() == &peer) {
@@ -75,7 +75,7 @@ peer_table::peer_ptr peer_table::admit(const net::caller& caller) {
   return peer;
 }
 
-bool peer_table::is_client(const caf::node_id& node, const member_link& peer) const {
+bool peer_table::is_client(const caf::node_id& node, const peer_connection& peer) const {
   const std::lock_guard guard{mutex_};
   return clients_.contains(node) && peers_.at(node).get() == &peer;
 }

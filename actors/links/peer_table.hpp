@@ -16,14 +16,14 @@
 
 namespace caf_gossip {
 
-class member_link;
+class peer_connection;
 
 /// Thread-safe. Its mutex is a leaf: under it only `factory` and the predicate of `clients` run.
 ///
 /// Invariants: each client has a peer, and there are at most `clients_max` clients.
 class peer_table {
 public:
-  using peer_ptr = std::shared_ptr<member_link>;
+  using peer_ptr = std::shared_ptr<peer_connection>;
   using factory = std::function<peer_ptr(const caf::node_id&)>;
 
   peer_table(std::size_t clients_max, factory make_peer);
@@ -31,14 +31,14 @@ public:
   [[nodiscard]] peer_ptr find_or_create(const caf::node_id& node);
   [[nodiscard]] peer_ptr find(const caf::node_id& node) const;
   /// Does nothing if the node has another peer by now.
-  void erase(const caf::node_id& node, const member_link& peer);
+  void erase(const caf::node_id& node, const peer_connection& peer);
   [[nodiscard]] std::vector<peer_ptr> all() const;
 
   /// Errors: limit_reached; authority_conflict if a newer client has the same id.
   [[nodiscard]] expected<void> check_client(const member_ref& client) const;
   /// Returns the peer for an inbound connection, or null for a client that fails `check_client`.
   [[nodiscard]] peer_ptr admit(const net::caller& caller);
-  [[nodiscard]] bool is_client(const caf::node_id& node, const member_link& peer) const;
+  [[nodiscard]] bool is_client(const caf::node_id& node, const peer_connection& peer) const;
   [[nodiscard]] std::vector<peer_ptr>
   clients(const std::function<bool(const net::caller&)>& is_selected) const;
 

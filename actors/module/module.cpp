@@ -21,9 +21,9 @@
 #include "actors/consensus/consensus_actor.hpp"
 #include "actors/ending.hpp"
 #include "actors/error.hpp"
-#include "actors/links/actor_wire.hpp"
 #include "actors/links/node_identity.hpp"
 #include "actors/links/relay/relay_router.hpp"
+#include "actors/links/remoting.hpp"
 #include "actors/log/event_writer.hpp"
 #include "actors/module/options.hpp"
 #include "actors/module/spawn_counting.hpp"
@@ -85,7 +85,7 @@ struct topic_factory {
 };
 
 /// `keys` and `actors` may be null.
-expected<void> reload_all_keys(net::transport& network, net::node_keys* keys, actor_wire* actors) {
+expected<void> reload_all_keys(net::transport& network, net::node_keys* keys, remoting* actors) {
   const auto removed = network.keys_removed();
   auto done = network.reload_keys();
   // Who is taken off the list must not stay because another file is bad.
@@ -93,7 +93,7 @@ expected<void> reload_all_keys(net::transport& network, net::node_keys* keys, ac
     done = listed;
   if (actors == nullptr)
     return done;
-  for (const auto& link : actors->links())
+  for (const auto& link : actors->peers())
     link->drop_untrusted();
   if (network.keys_removed() != removed)
     actors->connect_again();
@@ -101,7 +101,7 @@ expected<void> reload_all_keys(net::transport& network, net::node_keys* keys, ac
 }
 
 /// Gives relayed connections the credentials of direct ones.
-void secure_relaying(actor_wire& wire, const letters_context& node,
+void secure_relaying(remoting& wire, const letters_context& node,
                      const std::weak_ptr<actor_directory>& directory) {
   net::node_credentials credentials{node.cfg.cluster_name, node.keys, nullptr};
   if (const auto* sockets = dynamic_cast<const net::asio_transport*>(node.network.get()))
@@ -312,12 +312,13 @@ void cluster_module::spawn_actors(const config& cfg) {
                                                         membership_, view_, network_);
     add(finder);
   }
-  std::shared_ptr<actor_wire> wire;
+  std::shared_ptr<remoting> wire;
   const letters_context node{system_, cfg, network_,
                              [view = view_] { return view->summary().self; }, keys_};
   if (cfg.actors_enabled && factory_.make_letters)
-    wire = std::make_shared<actor_wire>(system_, factory_.make_letters(node),
-                                        cfg.network_bytes_max / 4, cfg.clients_max, cfg.node_id, cfg.actors_message_bytes_max);
+    wire =
+        std::make_shared<remoting>(system_, factory_.make_letters(node), cfg.network_bytes_max / 4,
+                                   cfg.clients_max, cfg.node_id, cfg.actors_message_bytes_max);
   directory_ =
       std::make_shared<actor_directory>(cfg.node_id, state_, wire, terminator_through(stream_));
   topics_->attach(directory_, cfg.state_keys_max);

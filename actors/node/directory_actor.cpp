@@ -80,7 +80,7 @@ directory_actor::directory_actor(caf::actor_config& cfg, directory_context conte
                                                   directory.remote(), *context_.entities, post,
                                                   directory.is_client()});
   wire->start(
-      [this, post](const std::shared_ptr<member_link>& link) {
+      [this, post](const std::shared_ptr<peer_connection>& link) {
         post([this, link] { connect(link, clock().now() + connect_limit); });
       },
       [weak = std::weak_ptr{context_.directory},
@@ -106,8 +106,8 @@ void directory_actor::observe_links(const actor_directory::executor& post) {
     follower_.emplace(context_.cfg, context_.view, context_.state, inform);
   else
     guide_.emplace(wire, context_.view, context_.state, wake);
-  const auto read = [this, post](const std::shared_ptr<member_link>& from,
-                                 const actor_wire::note& what) {
+  const auto read = [this, post](const std::shared_ptr<peer_connection>& from,
+                                 const remoting::note& what) {
     post([=, this] { guide_ ? guide_->receive(from, *what) : follower_->receive(from, *what); });
   };
   wire->observe(read, wake);
@@ -209,7 +209,7 @@ directory_actor::behavior_type directory_actor::make_behavior() {
 void directory_actor::open() {
   auto& directory = *context_.directory;
   gate_ = spawn_node_service(system(), {spawner_, context_.topics, caf::weak_actor_ptr{ctrl()}});
-  directory.wire()->exposed().give(gate_, actor_wire::gate_number);
+  directory.wire()->exposed().give(gate_, remoting::gate_number);
   (void)directory.publish(gate_name, gate_, {});
 }
 
@@ -266,7 +266,7 @@ void directory_actor::start_relaying(const actor_directory::executor& post) {
   const auto admit = [directory = std::weak_ptr{context_.directory}](const net::caller& caller) {
     return admit_if_alive(directory, caller);
   };
-  const auto dial = [this, post](const std::shared_ptr<member_link>& link) {
+  const auto dial = [this, post](const std::shared_ptr<peer_connection>& link) {
     post([this, link] { routes_->dial(link); });
   };
   const bool is_enabled = allows_relaying(context_.cfg);
@@ -275,16 +275,16 @@ void directory_actor::start_relaying(const actor_directory::executor& post) {
                         [post] { post([] {}); }});
   if (!is_enabled)
     return;
-  const auto call = [this](const std::shared_ptr<member_link>& link) {
+  const auto call = [this](const std::shared_ptr<peer_connection>& link) {
     if (const auto member = member_at(link->node()); member && !context_.directory->is_leaving())
       context_.directory->wire()->call(*member, link, [](const error&) {});
   };
-  routes_.emplace(wire, call, [this](const std::shared_ptr<member_link>& link) {
+  routes_.emplace(wire, call, [this](const std::shared_ptr<peer_connection>& link) {
     context_.directory->remote().drain(link->node(), actor_down_cause::withdrawn, {});
   });
 }
 
-void directory_actor::connect(const std::shared_ptr<member_link>& link, time_point give_up_at) {
+void directory_actor::connect(const std::shared_ptr<peer_connection>& link, time_point give_up_at) {
   const auto whom = member_at(link->node());
   if (!whom)
     return retry(link, give_up_at, {errc::unknown_authority, "no member has this actor"});
@@ -302,7 +302,7 @@ std::optional<member_ref> directory_actor::member_at(const caf::node_id& node) c
   return std::nullopt;
 }
 
-void directory_actor::retry(const std::shared_ptr<member_link>& link, time_point give_up_at,
+void directory_actor::retry(const std::shared_ptr<peer_connection>& link, time_point give_up_at,
                             const error& why) {
   if (!link->is_connecting())
     return;                              // the member has called meanwhile, or is gone
@@ -320,10 +320,10 @@ void directory_actor::retry(const std::shared_ptr<member_link>& link, time_point
   if (whom && !is_refused && why.code != errc::not_authentic) // Monitors need a connection.
     delayed_send(this, connect_limit, directory_call{[link] {
                    if (link->is_monitored())
-                     link->use();
+                     link->demand_connection();
                  }});
   if (whom)
-    return link->not_connected(
+    return link->on_connect_failed(
         to_caf({why.code, "the member at " + to_string(whom->address)
                               + " is up, but its actors cannot be reached: " + why.text}));
   context_.directory->remote().abandon(*link);
@@ -363,14 +363,14 @@ caf::result<caf::strong_actor_ptr> directory_actor::spawn(const spawn_on_member&
   if (!is_here && !link)
     return to_caf({errc::unknown_authority,
                    "no member with the id " + in_quotes(what.member) + " can be reached"});
-  const auto gate = is_here ? gate_ : link->handle_of(actor_wire::gate_number, {});
+  const auto gate = is_here ? gate_ : link->proxy_of(remoting::gate_number, {});
   auto answer = make_response_promise<caf::strong_actor_ptr>();
   request(caf::actor_cast<caf::actor>(gate), what.limit,
           spawn_at_gate{what.type, what.arguments, what.name})
       .then(
           [=, this](const spawned_at_gate& made) mutable {
             answer.deliver(is_here ? context_.directory->wire()->exposed().find(made.id).who
-                                   : link->handle_of(made.id, made.interface));
+                                   : link->proxy_of(made.id, made.interface));
           },
           [=](const caf::error& why) mutable { answer.deliver(why); });
   return answer;

@@ -65,9 +65,9 @@ private:
 
   // -- connections --------------------------------------------------------------------------------
   void start_relaying(const actor_directory::executor& post);
-  void connect(const std::shared_ptr<member_link>& link, time_point give_up_at);
+  void connect(const std::shared_ptr<peer_connection>& link, time_point give_up_at);
   [[nodiscard]] std::optional<member_ref> member_at(const caf::node_id& node) const;
-  void retry(const std::shared_ptr<member_link>& link, time_point give_up_at, const error& why);
+  void retry(const std::shared_ptr<peer_connection>& link, time_point give_up_at, const error& why);
 
   // -- graceful shutdown --------------------------------------------------------------------------
   caf::result<void> begin_shutdown(const prepare_leave& request);

@@ -60,7 +60,7 @@ private:
 
 class job_queue final : public caf::event_based_actor {
 public:
-  job_queue(caf::actor_config& cfg, std::shared_ptr<actor_wire> wire, std::string name,
+  job_queue(caf::actor_config& cfg, std::shared_ptr<remoting> wire, std::string name,
             route::idle how, const routing_limits& limits)
       : caf::event_based_actor(cfg),
         wire_(std::move(wire)),
@@ -266,7 +266,7 @@ private:
   /// A node that leaves would wait for answers that nobody needs any more.
   void free_room(worker& at) {
     if (--at.jobs == 0 && std::exchange(at.owes_answers, false))
-      if (const auto link = wire_->find_link(at.who->node()))
+      if (const auto link = wire_->find_peer(at.who->node()))
         link->abandon(ctrl(), at.who->id());
   }
 
@@ -332,7 +332,7 @@ private:
     go_on();
   }
 
-  const std::shared_ptr<actor_wire> wire_;
+  const std::shared_ptr<remoting> wire_;
   const std::string name_;
   const route::idle how_;
   const routing_limits limits_;

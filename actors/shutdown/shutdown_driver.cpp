@@ -62,7 +62,7 @@ void shutdown_driver::hand_over_entities() {
 
 void shutdown_driver::drain_peers() {
   deps_.local.begin_drain();
-  auto peers = deps_.wire.links();
+  auto peers = deps_.wire.peers();
   std::erase_if(peers, [this](const auto& peer) {
     return !peer->is_in_use() || (deps_.is_client && !peer->has_sent());
   });
@@ -77,7 +77,7 @@ void shutdown_driver::drain_peers() {
       deps_.post([this, task] { core_.unacknowledged(task, deps_.self.clock().now()); });
     };
     compat::ask(
-        deps_.self, peer->handle_of(actor_wire::gate_number, {}), limit_, farewell{},
+        deps_.self, peer->proxy_of(remoting::gate_number, {}), limit_, farewell{},
         [this, task] { complete_later(task); }, on_error);
   }
 }

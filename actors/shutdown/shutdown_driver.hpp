@@ -20,7 +20,7 @@
 #include "actors/directory/remote_registry.hpp"
 #include "actors/entities/entity_types.hpp"
 #include "actors/error.hpp"
-#include "actors/links/actor_wire.hpp"
+#include "actors/links/remoting.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
@@ -33,7 +33,7 @@ public:
   /// All of them outlive the driver.
   struct dependencies {
     directory_actor_handle::base& self;
-    actor_wire& wire;
+    remoting& wire;
     local_registry& local;
     remote_registry& remote;
     const entity_types& entities;

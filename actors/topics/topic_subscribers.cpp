@@ -4,7 +4,7 @@
 
 #include <caf/message.hpp>
 
-#include "actors/links/actor_wire.hpp"
+#include "actors/links/remoting.hpp"
 
 namespace caf_gossip {
 
@@ -68,8 +68,8 @@ void topic_subscribers::send(const caf::strong_actor_ptr& sender, const caf::mes
 }
 
 void topic_subscribers::send_counted(const caf::strong_actor_ptr& sender,
-                                     const caf::message& content, std::size_t bytes,
-                                     actor_wire& wire, caf::execution_unit* ctx) const {
+                                     const caf::message& content, std::size_t bytes, remoting& wire,
+                                     caf::execution_unit* ctx) const {
   const auto list = snapshot();
   const std::lock_guard guard{send_mutex_};
   for (const auto& [actor, unread] : *list) {

@@ -14,7 +14,7 @@
 
 namespace caf_gossip {
 
-class actor_wire;
+class remoting;
 
 /// Thread-safe. `send_mutex_` gives all subscribers the same order. It comes before `mutex_`, which
 /// is not held while a message is sent, so a send may end a subscription.
@@ -34,7 +34,7 @@ public:
   /// The same for a message of `bytes` from another node. Skips and counts each subscriber that has
   /// too many such messages unread.
   void send_counted(const caf::strong_actor_ptr& sender, const caf::message& content,
-                    std::size_t bytes, actor_wire& wire, caf::execution_unit* ctx) const;
+                    std::size_t bytes, remoting& wire, caf::execution_unit* ctx) const;
 
 private:
   struct subscriber {

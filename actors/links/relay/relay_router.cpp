@@ -7,9 +7,9 @@
 #include <caf/make_message.hpp>
 #include <caf/message.hpp>
 
-#include "actors/links/actor_wire.hpp"
-#include "actors/links/member_link.hpp"
 #include "actors/links/node_identity.hpp"
+#include "actors/links/peer_connection.hpp"
+#include "actors/links/remoting.hpp"
 
 namespace caf_gossip {
 
@@ -75,7 +75,7 @@ std::size_t relay_router::payload_bytes(std::uint64_t proposed) const {
 }
 
 relay_router::link_ptr relay_router::link_to(const member_ref& member) const {
-  const auto link = wire_.find_link(caf_node_of(member.id));
+  const auto link = wire_.find_peer(caf_node_of(member.id));
   const auto known = link ? link->relay_identity() : std::nullopt;
   return known && is_same_incarnation(*known, member) ? link : nullptr;
 }
@@ -103,7 +103,7 @@ void relay_router::open(const link_ptr& relay, const link_ptr& target) {
 }
 
 std::optional<relay_router::route> relay_router::route_in(const wire::letter& msg,
-                                                          const member_link& from) {
+                                                          const peer_connection& from) {
   if (!cfg_.is_enabled || !from.relay_identity() || msg.content.size() > relay_payload_bytes_min)
     return std::nullopt;
   const auto fields =
@@ -142,7 +142,7 @@ bool relay_router::handle_offer(const wire::letter& msg, const link_ptr& from, c
   return true;
 }
 
-void relay_router::admit(relayed_stream& stream, const member_link& origin) {
+void relay_router::admit(relayed_stream& stream, const peer_connection& origin) {
   if (const auto admitted = cfg_.admit({origin.relay_identity().value_or(member_ref{})}); !admitted)
     return stream.refuse(admitted.error().code);
   // If this node was only frozen, the origin now hears it on the old connection and keeps that.
@@ -159,9 +159,9 @@ void relay_router::commit(const stream_ptr& stream, const relay_frame& frame) {
     return stream->close("the connection is not admitted");
   if (const auto direct = link->direct_stream();
       direct && frame.type == relay_frame_type::fail_over)
-    link->lost(direct.get());
+    link->on_connection_lost(direct.get());
   if (const auto previous = find(frame.value))
-    link->lost(previous.get());
+    link->on_connection_lost(previous.get());
   attach(stream);
 }
 
@@ -170,17 +170,17 @@ void relay_router::attach(const stream_ptr& stream, const relay_frame* commit) {
   if (!link || !stream->activate(commit))
     return stream->close("the member is gone");
   ++opened_;
-  link->connected(stream);
+  link->on_connected(stream);
   // Another thread may have closed and reaped the stream, or revoked the peer's key, before the
   // link had the stream.
   if (stream->current_state() == relayed_stream::state::closed || !stream->is_trusted())
-    link->lost(stream.get());
+    link->on_connection_lost(stream.get());
   cfg_.on_change();
 }
 
 // -- frames ---------------------------------------------------------------------------------------
 
-void relay_router::send_heartbeats(const member_link& link) {
+void relay_router::send_heartbeats(const peer_connection& link) {
   for (const auto& stream : link.streams()) {
     if (auto* relayed = dynamic_cast<relayed_stream*>(stream.get()))
       relayed->send_heartbeat();
@@ -196,7 +196,7 @@ void relay_router::receive(const wire::letter& msg, const link_ptr& from,
       frame.type == relay_frame_type::open || frame.type == relay_frame_type::offer;
   if (!msg.is_whole()) { // A circuit would continue with a gap.
     ++wire_.counters().messages_refused;
-    return from->lost(hop);
+    return from->on_connection_lost(hop);
   }
   if (frame.circuit == 0 || is_request) {
     const auto direct = from->direct_stream(hop);
@@ -238,7 +238,7 @@ void relay_router::receive_at_end(const wire::letter& msg, const stream_ptr& str
       ++wire_.counters().messages_refused;
   }
   if (stream->current_state() == relayed_stream::state::closed)
-    peer->lost(stream.get()); // before a later frame attaches another stream
+    peer->on_connection_lost(stream.get()); // before a later frame attaches another stream
 }
 
 // -- closing --------------------------------------------------------------------------------------
@@ -250,7 +250,8 @@ void relay_router::on_hop_closed(const net::letter_stream* hop) {
       stream->close("the connection to the relay has closed");
 }
 
-void relay_router::on_relay_leaving(const member_link& relay, const std::shared_ptr<void>& token) {
+void relay_router::on_relay_leaving(const peer_connection& relay,
+                                    const std::shared_ptr<void>& token) {
   for (const auto& stream : streams())
     if (stream->cfg().relay.lock().get() == &relay)
       stream->delay_leave_of_relay(token);
@@ -269,7 +270,7 @@ void relay_router::reap(const stream_ptr& stream) {
     if (!link->retire(*stream, *next))
       return; // The next poll tries again.
   } else if (link) {
-    link->lost(stream.get());
+    link->on_connection_lost(stream.get());
   }
   const std::lock_guard guard{mutex_};
   streams_.erase(stream->cfg().circuit);

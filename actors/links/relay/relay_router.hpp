@@ -33,12 +33,12 @@
 
 namespace caf_gossip {
 
-class actor_wire;
-class member_link;
+class remoting;
+class peer_connection;
 
 class relay_router {
 public:
-  using link_ptr = std::shared_ptr<member_link>;
+  using link_ptr = std::shared_ptr<peer_connection>;
   using stream_ptr = std::shared_ptr<relayed_stream>;
   /// Delivers a message that has arrived from a member through a relay.
   using receiver = std::function<void(const wire::letter&, const link_ptr&)>;
@@ -65,7 +65,7 @@ public:
     std::function<void()> on_change;
   };
 
-  explicit relay_router(actor_wire& wire) : wire_(wire) {}
+  explicit relay_router(remoting& wire) : wire_(wire) {}
 
   /// Call these two before the first connection.
   void use_credentials(net::node_credentials credentials, address_lookup address_of) {
@@ -84,14 +84,14 @@ public:
   /// Removes a retired or closed stream from its link and from the table.
   void reap(const stream_ptr& stream);
   /// Sends a heartbeat on each connection of a link.
-  static void send_heartbeats(const member_link& link);
+  static void send_heartbeats(const peer_connection& link);
 
   /// Handles a frame that has arrived on the direct connection `hop` of the link `from`.
   void receive(const wire::letter& msg, const link_ptr& from, const net::letter_stream* hop,
                const receiver& deliver);
   void on_hop_closed(const net::letter_stream* hop);
   /// The member `relay` leaves. The connections through it keep `token` until they have moved.
-  void on_relay_leaving(const member_link& relay, const std::shared_ptr<void>& token);
+  void on_relay_leaving(const peer_connection& relay, const std::shared_ptr<void>& token);
 
   [[nodiscard]] std::vector<stream_ptr> streams() const;
   /// How many relayed connections have become active at this node.
@@ -112,9 +112,9 @@ private:
                                   const hop_ptr& hop);
   /// Handles a frame of a circuit that ends at this node.
   void receive_at_end(const wire::letter& msg, const stream_ptr& stream, const receiver& deliver);
-  void admit(relayed_stream& stream, const member_link& origin);
+  void admit(relayed_stream& stream, const peer_connection& origin);
   void commit(const stream_ptr& stream, const relay_frame& frame);
-  [[nodiscard]] std::optional<route> route_in(const wire::letter& msg, const member_link& from);
+  [[nodiscard]] std::optional<route> route_in(const wire::letter& msg, const peer_connection& from);
   /// Returns the link to exactly this incarnation, if it understands relay frames.
   [[nodiscard]] link_ptr link_to(const member_ref& member) const;
   /// Returns nothing if a limit is reached or the table has this circuit.
@@ -123,7 +123,7 @@ private:
   [[nodiscard]] stream_ptr find(std::uint64_t circuit) const;
   [[nodiscard]] std::size_t payload_bytes(std::uint64_t proposed) const;
 
-  actor_wire& wire_;
+  remoting& wire_;
   setup cfg_;
   net::node_credentials credentials_;
   address_lookup address_of_;

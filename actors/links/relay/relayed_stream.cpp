@@ -5,7 +5,7 @@
 #include <cassert>
 #include <utility>
 
-#include "actors/links/member_link.hpp"
+#include "actors/links/peer_connection.hpp"
 
 namespace caf_gossip {
 
@@ -333,7 +333,7 @@ void relayed_stream::finish(state last) {
 /// Releasing a token may run any code, so only `release_relay` does that, without the lock.
 void relayed_stream::delay_leave_of_relay(std::shared_ptr<void> token) {
   const std::lock_guard guard{mutex_};
-  if (state_ == state::active && leave_tokens_.size() < member_link::farewells_max)
+  if (state_ == state::active && leave_tokens_.size() < peer_connection::drain_tokens_max)
     leave_tokens_.push_back(std::move(token));
 }
 

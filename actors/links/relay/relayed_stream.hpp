@@ -11,7 +11,7 @@
 ///
 /// Threads: the thread that reads the hop calls `receive`; any thread may call the rest.
 /// Lock order: this stream, then its successor, then a direct connection. Nothing is delivered
-/// under the lock, and `send` never calls back into `member_link`.
+/// under the lock, and `send` never calls back into `peer_connection`.
 #pragma once
 
 #include <atomic>
@@ -35,7 +35,7 @@
 
 namespace caf_gossip {
 
-class member_link;
+class peer_connection;
 
 class relayed_stream final : public net::letter_stream {
 public:
@@ -56,8 +56,8 @@ public:
     bool is_origin = false;
     /// The direct connection to the relay.
     std::shared_ptr<net::letter_stream> hop;
-    std::weak_ptr<member_link> relay;
-    std::weak_ptr<member_link> peer;
+    std::weak_ptr<peer_connection> relay;
+    std::weak_ptr<peer_connection> peer;
     std::size_t payload_bytes = relay_payload_bytes_min;
     std::size_t message_bytes_max = 0;
     /// The limit of the send queue, which also counts for `all_queued`.

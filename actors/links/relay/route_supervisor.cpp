@@ -14,10 +14,10 @@ namespace {
 
 bool is_relay_leaving(const relayed_stream& stream) {
   const auto relay = stream.cfg().relay.lock();
-  return !relay || relay->is_parting();
+  return !relay || relay->is_draining();
 }
 
-bool needs_supervision(const std::shared_ptr<member_link>& link) {
+bool needs_supervision(const std::shared_ptr<peer_connection>& link) {
   return (link->is_connected() || link->is_connecting()) && link->relay_identity();
 }
 
@@ -29,10 +29,10 @@ time_point route_supervisor::poll(time_point now) {
     advance(link, list);
   if (now < next_tick_ && next_tick_ != never)
     return next_tick_;
-  const auto links = wire_->links();
+  const auto links = wire_->peers();
   if (now >= next_tick_) {
     std::erase_if(peers_, [this](const auto& item) {
-      return wire_->find_link(item.first->node()) != item.first;
+      return wire_->find_peer(item.first->node()) != item.first;
     });
     for (const auto& link : links)
       if (link->relay_identity())
@@ -51,7 +51,7 @@ route_supervisor::collect_streams() {
   std::map<link_ptr, stream_list> result;
   for (const auto& stream : wire_->relays().streams()) {
     const auto link = stream->cfg().peer.lock();
-    const bool is_current = link && wire_->find_link(link->node()) == link;
+    const bool is_current = link && wire_->find_peer(link->node()) == link;
     if (!is_current)
       stream->close("the member is gone");
     if (stream->current_state() < relayed_stream::state::retired) {
@@ -65,7 +65,7 @@ route_supervisor::collect_streams() {
   return result;
 }
 
-route_supervisor::routes route_supervisor::routes_of(const member_link& link,
+route_supervisor::routes route_supervisor::routes_of(const peer_connection& link,
                                                      const stream_list& streams) {
   routes result;
   auto& status = result.status;
@@ -91,7 +91,7 @@ route_supervisor::routes route_supervisor::routes_of(const member_link& link,
   }
   status.is_connecting = link.is_connecting();
   status.has_relayed = !result.active.empty();
-  status.needs_replacement = status.has_relayed && !result.preferred && !link.is_parting();
+  status.needs_replacement = status.has_relayed && !result.preferred && !link.is_draining();
   status.has_alternative =
       result.accepted || (is_heard && route_planner::is_silent(status.silent_ticks));
   return result;
@@ -103,7 +103,7 @@ void route_supervisor::advance(const link_ptr& link, const stream_list& streams)
     peer_of(link).last_circuit = stream->cfg().circuit;
     if (current.status.has_direct || (current.preferred && is_relay_leaving(*stream)))
       stream->hand_over(current.preferred);
-    else if (link->is_parting()) // One of the two ends leaves, so no other relay is sought.
+    else if (link->is_draining()) // One of the two ends leaves, so no other relay is sought.
       stream->release_relay();
   }
   if (current.accepted && route_planner::may_commit(current.status))
@@ -133,7 +133,7 @@ void route_supervisor::tick(const link_ptr& link, const stream_list& streams) {
       attempt->close("no relay is needed");
   if (!actions.fail_over)
     return;
-  link->lost();
+  link->on_connection_lost();
   if (current.accepted)
     commit(link, current,
            current.status.has_direct ? relay_frame_type::fail_over : relay_frame_type::commit);
@@ -142,8 +142,8 @@ void route_supervisor::tick(const link_ptr& link, const stream_list& streams) {
 void route_supervisor::search(const link_ptr& link, const routes& current) {
   std::vector<link_ptr> connected;
   std::vector<link_ptr> unconnected;
-  for (const auto& candidate : wire_->links()) {
-    if (candidate == link || candidate->is_parting() || !candidate->relay_identity())
+  for (const auto& candidate : wire_->peers()) {
+    if (candidate == link || candidate->is_draining() || !candidate->relay_identity())
       continue;
     if (!candidate->direct_stream())
       unconnected.push_back(candidate);
@@ -177,7 +177,7 @@ void route_supervisor::commit(const link_ptr& link, const routes& current, relay
 /// A link that is connecting makes its own attempts.
 void route_supervisor::dial(const link_ptr& link) {
   auto& state = peer_of(link);
-  if (state.dial_pause > 0 || link->direct_stream() || link->is_connecting() || link->is_parting())
+  if (state.dial_pause > 0 || link->direct_stream() || link->is_connecting() || link->is_draining())
     return;
   state.dial_pause = route_planner::redial_ticks;
   call_(link);

@@ -2,7 +2,7 @@
 /// moves traffic back to the direct connection. It carries out what `route_planner` decides.
 ///
 /// It belongs to the directory actor and has no lock. It handles only members that understand relay
-/// frames (`member_link::relay_identity`).
+/// frames (`peer_connection::relay_identity`).
 #pragma once
 
 #include <cstdint>
@@ -11,22 +11,22 @@
 #include <memory>
 #include <vector>
 
-#include "actors/links/actor_wire.hpp"
-#include "actors/links/member_link.hpp"
+#include "actors/links/peer_connection.hpp"
 #include "actors/links/relay/relayed_stream.hpp"
 #include "actors/links/relay/route_planner.hpp"
+#include "actors/links/remoting.hpp"
 #include "caf_gossip/base/time.hpp"
 
 namespace caf_gossip {
 
 class route_supervisor {
 public:
-  using link_ptr = std::shared_ptr<member_link>;
+  using link_ptr = std::shared_ptr<peer_connection>;
   using link_handler = std::function<void(const link_ptr&)>;
 
   /// `call` makes one attempt at a direct connection. `on_leaving` gets a member that has refused a
   /// relayed connection because it leaves.
-  route_supervisor(std::shared_ptr<actor_wire> wire, link_handler call, link_handler on_leaving)
+  route_supervisor(std::shared_ptr<remoting> wire, link_handler call, link_handler on_leaving)
       : wire_(std::move(wire)), call_(std::move(call)), on_leaving_(std::move(on_leaving)) {}
 
   /// Call it whenever a connection has changed, and at the time that it returns.
@@ -58,7 +58,7 @@ private:
 
   /// Reaps the streams that are finished, and returns the others by their peer.
   std::map<link_ptr, stream_list> collect_streams();
-  [[nodiscard]] static routes routes_of(const member_link& link, const stream_list& streams);
+  [[nodiscard]] static routes routes_of(const peer_connection& link, const stream_list& streams);
   /// Does what needs no tick: commits and hands over.
   void advance(const link_ptr& link, const stream_list& streams);
   void tick(const link_ptr& link, const stream_list& streams);
@@ -66,7 +66,7 @@ private:
   void commit(const link_ptr& link, const routes& current, relay_frame_type type);
   peer& peer_of(const link_ptr& link);
 
-  const std::shared_ptr<actor_wire> wire_;
+  const std::shared_ptr<remoting> wire_;
   const link_handler call_;
   const link_handler on_leaving_;
   /// At most one entry for each member. A tick removes those that are gone.

@@ -198,7 +198,7 @@ BOOST_AUTO_TEST_CASE(warn_while_all_members_run_an_earlier_release) {
   const auto set_revision = [&](virtual_node& member, std::uint8_t revision) {
     const auto key = map_entry_key(actors_key, "1");
     const auto gate =
-        to_bytes(published_actor{gate_name, actor_wire::gate_number, {}, false, revision});
+        to_bytes(published_actor{gate_name, remoting::gate_number, {}, false, revision});
     member.owner().state()->with(
         [&](gossiper& core, time_point now) { BOOST_REQUIRE(core.remove_entry(key, now)); });
     world.advance(1s);

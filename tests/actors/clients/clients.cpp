@@ -319,7 +319,7 @@ BOOST_AUTO_TEST_CASE(wait_for_their_answers_leave_nothing_behind_and_start_again
   BOOST_TEST(asked.code() == errc::none);
   BOOST_TEST(stopped.code() == errc::none);
   for (auto* one : nodes)
-    BOOST_TEST(!one->owner().directory()->wire()->find_link(client->sys().node()));
+    BOOST_TEST(!one->owner().directory()->wire()->find_peer(client->sys().node()));
   BOOST_REQUIRE(client->start().code() == errc::none);
   BOOST_TEST(hears_of(other));
   BOOST_TEST(front().is_joined());
@@ -364,8 +364,8 @@ BOOST_AUTO_TEST_CASE(learn_that_their_seed_belongs_to_another_cluster) {
 
 BOOST_AUTO_TEST_CASE(are_the_only_ones_whose_questions_count) {
   const auto link_of = [&](virtual_node& from) {
-    auto result = from.owner().directory()->wire()->link_to(caf_node_of("a"));
-    result->use();
+    auto result = from.owner().directory()->wire()->peer_of(caf_node_of("a"));
+    result->demand_connection();
     world.settle();
     return result;
   };

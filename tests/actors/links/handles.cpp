@@ -274,7 +274,7 @@ BOOST_AUTO_TEST_CASE(of_ended_actors_do_not_pile_up_without_a_connection) {
   const auto directory = nodes[2]->owner().directory();
   const auto link = directory->remote().link_to(facade(0).self().id);
   for (std::uint64_t who = 100; who < 2100; ++who) // as if a third node had brought them
-    (void)link->handle_of(who, {});
+    (void)link->proxy_of(who, {});
   world.advance(1s);
   BOOST_TEST(directory->wire()->proxies().count(link->node()) < 10U);
 }
@@ -336,8 +336,8 @@ BOOST_AUTO_TEST_CASE(of_an_actor_that_does_not_keep_up_refuse_messages) {
 
 BOOST_AUTO_TEST_CASE(that_have_no_room_at_the_receiver_fail_the_request_of_their_actor) {
   const auto link = nodes[0]->owner().directory()->remote().link_to(facade(1).self().id);
-  for (std::size_t i = 0; i < member_link::handles_max; ++i)
-    link->add_handle();
+  for (std::size_t i = 0; i < peer_connection::proxies_max; ++i)
+    link->add_proxy();
   BOOST_TEST(nodes[1]->ask<int>(board.known, 1).code() == errc::limit_reached);
   BOOST_TEST(counter.numbers.empty());
   BOOST_TEST(facade(0).actor_metrics().messages_refused == 1U);
@@ -354,7 +354,7 @@ BOOST_AUTO_TEST_CASE(give_the_places_of_old_requests_to_new_ones) {
   BOOST_TEST(facade(1).actor_metrics().messages_failed == 1U);
   world.advance(1s);
   BOOST_TEST(nodes[1]->ask<int>(board.known, 1).code() == errc::none);
-  BOOST_TEST(facade(1).actor_metrics().requests_failed == caf_gossip::open_requests::size_max);
+  BOOST_TEST(facade(1).actor_metrics().requests_failed == caf_gossip::inflight_requests::size_max);
 }
 
 BOOST_AUTO_TEST_CASE(that_are_only_monitored_outlive_their_connection) {
@@ -387,9 +387,9 @@ BOOST_AUTO_TEST_CASE(with_an_open_request_keep_only_so_many_farewells_waiting) {
   world.settle();
   const auto wire = cluster_module::of(nodes[2]->sys())->directory()->wire();
   const auto open = std::make_shared<int>();
-  for (std::size_t i = 0; i <= member_link::farewells_max; ++i)
-    wire->link_to(nodes[0]->sys().node())->part(open);
-  BOOST_TEST(static_cast<std::size_t>(open.use_count()) == 1 + member_link::farewells_max);
+  for (std::size_t i = 0; i <= peer_connection::drain_tokens_max; ++i)
+    wire->peer_of(nodes[0]->sys().node())->drain(open);
+  BOOST_TEST(static_cast<std::size_t>(open.use_count()) == 1 + peer_connection::drain_tokens_max);
   BOOST_TEST(wire->counters().messages_refused == 1U);
   kept.deliver(1);
   world.settle();
@@ -450,7 +450,7 @@ BOOST_AUTO_TEST_CASE(bring_a_burst_before_the_end_of_its_sender) {
   });
   world.settle();
   kill(world, talker);
-  BOOST_TEST(got == member_link::sent_at_once);
+  BOOST_TEST(got == peer_connection::sent_at_once);
   world.wires->go_on();
   world.settle();
   BOOST_TEST(before_end == 5000U);

@@ -14,9 +14,9 @@
 #include <caf/send.hpp>
 
 #include "actors/directory/actor_directory.hpp"
-#include "actors/links/actor_wire.hpp"
 #include "actors/links/fingerprint.hpp"
 #include "actors/links/node_identity.hpp"
+#include "actors/links/remoting.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/conditional_stores.hpp"
@@ -128,7 +128,7 @@ struct two_programs : started_nodes {
     envelope.content = {reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size()};
     envelope.bytes = bytes.size();
     caf::scoped_execution_unit unit{&nodes[1]->sys()};
-    auto failure = receiver.receive(envelope, receiver.link_to(caf_node_of("a")), unit);
+    auto failure = receiver.receive(envelope, receiver.peer_of(caf_node_of("a")), unit);
     world.settle();
     return failure;
   }

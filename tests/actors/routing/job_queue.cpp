@@ -143,7 +143,7 @@ BOOST_AUTO_TEST_CASE(gives_others_what_has_not_reached_a_lost_node) {
 BOOST_AUTO_TEST_CASE(does_not_pour_its_jobs_into_a_worker_that_cannot_be_reached) {
   hire(1);
   const auto wire = nodes[0]->owner().directory()->wire();
-  wire->link_to(system_of(1))->bar(to_caf({errc::wrong_protocol, "too old"}));
+  wire->peer_of(system_of(1))->block(to_caf({errc::wrong_protocol, "too old"}));
   give(router(route::idle{}), {1, 2});
   BOOST_TEST(fate[1] == "not delivered");
   BOOST_TEST(fate[2] == "open");
@@ -155,7 +155,7 @@ BOOST_AUTO_TEST_CASE(gives_others_what_the_way_to_a_worker_refuses) {
   hire(1);
   const auto& healthy = hire(2);
   const auto wire = nodes[0]->owner().directory()->wire();
-  wire->link_to(system_of(1))->bar(to_caf({errc::wrong_protocol, "too old"}));
+  wire->peer_of(system_of(1))->block(to_caf({errc::wrong_protocol, "too old"}));
   const auto sut = router(route::idle{});
   give(sut, {1, 2, 3});
   for (int i = 0; i < 3; ++i) {
@@ -164,7 +164,7 @@ BOOST_AUTO_TEST_CASE(gives_others_what_the_way_to_a_worker_refuses) {
   }
   for (const int job : {1, 2, 3})
     BOOST_TEST(fate[job] == "done");
-  wire->link_to(system_of(2))->bar(to_caf({errc::wrong_protocol, "too old"}));
+  wire->peer_of(system_of(2))->block(to_caf({errc::wrong_protocol, "too old"}));
   give(sut, {4});
   world.advance(1s);
   BOOST_TEST(fate[4] == "not delivered");

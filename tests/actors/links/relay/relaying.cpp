@@ -72,8 +72,8 @@ struct relay_cluster : started_nodes {
 
   caf::node_id id(std::size_t node) { return nodes[node]->sys().node(); }
   actor_metrics metrics(std::size_t node) { return facade(node).actor_metrics(); }
-  std::shared_ptr<member_link> link(std::size_t from, std::size_t to) {
-    return nodes[from]->owner().directory()->wire()->find_link(id(to));
+  std::shared_ptr<peer_connection> link(std::size_t from, std::size_t to) {
+    return nodes[from]->owner().directory()->wire()->find_peer(id(to));
   }
 
   relay_router& router(std::size_t node) {
@@ -212,8 +212,8 @@ BOOST_FIXTURE_TEST_CASE(uses_one_relay_at_most, four_relay_nodes) {
   break_link(0, 1);
   break_link(0, 3);
   break_link(2, 1);
-  link(0, 3)->use();
-  link(2, 1)->use();
+  link(0, 3)->demand_connection();
+  link(2, 1)->demand_connection();
   world.advance(5s);
   BOOST_REQUIRE(link(0, 3)->is_connected());
   BOOST_REQUIRE(link(2, 1)->is_connected());
@@ -357,7 +357,7 @@ BOOST_AUTO_TEST_CASE(limits_what_the_sender_and_the_relay_buffer) {
 BOOST_FIXTURE_TEST_CASE(refuses_a_false_origin_and_another_incarnation, four_relay_nodes) {
   const auto relay = start_relayed();
   const std::size_t other = relay == 2 ? 3 : 2;
-  link(other, relay)->use();
+  link(other, relay)->demand_connection();
   world.settle();
   auto later = member(1);
   ++later.incarnation;
@@ -413,7 +413,7 @@ BOOST_AUTO_TEST_CASE(closes_when_the_relay_inserts_a_frame) {
 }
 
 BOOST_AUTO_TEST_CASE(lets_no_relay_close_a_direct_connection) {
-  link(2, 1)->use();
+  link(2, 1)->demand_connection();
   const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
   inject(2, 1, {relay_frame_type::offer, 7, relay_payload_bytes_max}, route(member(0), member(1)));
   BOOST_REQUIRE(router(1).streams().size() == 1U);
@@ -423,8 +423,8 @@ BOOST_AUTO_TEST_CASE(lets_no_relay_close_a_direct_connection) {
 }
 
 BOOST_AUTO_TEST_CASE(believes_only_the_peer_that_it_leaves) {
-  link(2, 0)->use();
-  link(2, 1)->use();
+  link(2, 0)->demand_connection();
+  link(2, 1)->demand_connection();
   world.settle();
   break_link(0, 1);
   world.wires->stalled = {id(1)};
@@ -439,7 +439,7 @@ BOOST_AUTO_TEST_CASE(believes_only_the_peer_that_it_leaves) {
 }
 
 BOOST_AUTO_TEST_CASE(limits_the_unfinished_handshakes_of_a_relay) {
-  link(2, 1)->use();
+  link(2, 1)->demand_connection();
   world.settle();
   for (std::uint64_t circuit = 1; circuit <= relay_router::handshakes_per_hop_max + 1; ++circuit)
     inject(2, 1, {relay_frame_type::offer, circuit, relay_payload_bytes_max},

@@ -1,4 +1,4 @@
-#include "actors/links/open_requests.hpp"
+#include "actors/links/inflight_requests.hpp"
 
 #include <cstdint>
 #include <vector>
@@ -10,9 +10,9 @@
 
 namespace caf_gossip::test {
 
-using table = caf_gossip::open_requests;
+using table = caf_gossip::inflight_requests;
 
-BOOST_AUTO_TEST_SUITE(open_requests)
+BOOST_AUTO_TEST_SUITE(inflight_requests)
 
 BOOST_AUTO_TEST_CASE(are_found_once_and_by_their_numbers_only) {
   table sut;

@@ -1,4 +1,4 @@
-#include "actors/links/member_link.hpp"
+#include "actors/links/peer_connection.hpp"
 
 #include <algorithm>
 #include <cassert>
@@ -16,11 +16,11 @@
 
 #include "actors/ending.hpp"
 #include "actors/error.hpp"
-#include "actors/links/actor_wire.hpp"
 #include "actors/links/flush_soon.hpp"
 #include "actors/links/relay/relay_router.hpp"
 #include "actors/links/relay/relayed_stream.hpp"
-#include "actors/links/remote_actor.hpp"
+#include "actors/links/remote_proxy.hpp"
+#include "actors/links/remoting.hpp"
 #include "actors/messages.hpp"
 #include "actors/passed_message.hpp"
 
@@ -38,10 +38,10 @@ caf::error connection_ended() {
 }
 
 bool is_drain_request(std::uint64_t target, const caf::mailbox_element& message) {
-  return target == actor_wire::gate_number && message.content().match_elements<farewell>();
+  return target == remoting::gate_number && message.content().match_elements<farewell>();
 }
 
-outgoing_message describe(const remote_actor& target, const caf::mailbox_element& message,
+outgoing_message describe(const remote_proxy& target, const caf::mailbox_element& message,
                           const caf::actor_control_block* router) {
   return {.is_request = message.mid.is_request(),
           .is_drain_request = is_drain_request(target.id(), message),
@@ -52,13 +52,13 @@ outgoing_message describe(const remote_actor& target, const caf::mailbox_element
 
 /// Other nodes reach local actors, and those behind CAF's middleman, only through this node.
 bool is_served_here(const caf::strong_actor_ptr& actor, const caf::actor_system& sys) {
-  return actor->node() == sys.node() || dynamic_cast<remote_actor*>(actor->get()) == nullptr;
+  return actor->node() == sys.node() || dynamic_cast<remote_proxy*>(actor->get()) == nullptr;
 }
 
 /// The library's own messages to the node service may overtake those of the program.
 bool is_anonymous(std::uint64_t target, const caf::mailbox_element& message) {
   return !message.sender
-         && (target != actor_wire::gate_number
+         && (target != remoting::gate_number
              || dynamic_cast<const passed_message*>(&message) != nullptr);
 }
 
@@ -75,25 +75,25 @@ void send_signal(net::letter_stream& stream, wire::letter signal, std::vector<ch
 
 } // namespace
 
-member_link::member_link(std::shared_ptr<actor_wire> wire, caf::node_id node)
+peer_connection::peer_connection(std::shared_ptr<remoting> wire, caf::node_id node)
     : wire_(std::move(wire)),
       node_(std::move(node)),
       buffered_bytes_(std::make_shared<byte_count>(wire_->unsent())) {}
 
-node_id member_link::peer_id() const {
+node_id peer_connection::peer_id() const {
   const std::lock_guard guard{mutex_};
   return relay_identity_ ? relay_identity_->id : peer_id_;
 }
 
-void member_link::peer_id(const node_id& id) {
+void peer_connection::peer_id(const node_id& id) {
   const std::lock_guard guard{mutex_};
   peer_id_ = id;
 }
 
 // -- sending --------------------------------------------------------------------------------------
 
-void member_link::send(const remote_actor& target, caf::mailbox_element_ptr message,
-                       caf::execution_unit* ctx, caf::actor_control_block* router) {
+void peer_connection::send(const remote_proxy& target, caf::mailbox_element_ptr message,
+                           caf::execution_unit* ctx, caf::actor_control_block* router) {
   const auto outgoing = describe(target, *message, router);
   std::unique_lock guard{mutex_};
   has_sent_ = true;
@@ -106,8 +106,8 @@ void member_link::send(const remote_actor& target, caf::mailbox_element_ptr mess
 }
 
 /// The buffer is limited in bytes, and the phase may change while the message is measured.
-void member_link::buffer_or_send(const remote_actor& target, caf::mailbox_element_ptr message,
-                                 caf::execution_unit* ctx, caf::actor_control_block* router) {
+void peer_connection::buffer_or_send(const remote_proxy& target, caf::mailbox_element_ptr message,
+                                     caf::execution_unit* ctx, caf::actor_control_block* router) {
   std::vector<char> content;
   if (const auto failure = wire_->encode(message->content(), content))
     return reject(target.id(), *message, failure);
@@ -133,9 +133,9 @@ void member_link::buffer_or_send(const remote_actor& target, caf::mailbox_elemen
     wire_->connect(shared_from_this());
 }
 
-void member_link::carry_out(send_decision decision, std::uint64_t target,
-                            caf::mailbox_element_ptr message, caf::execution_unit* ctx,
-                            caf::actor_control_block* router) {
+void peer_connection::carry_out(send_decision decision, std::uint64_t target,
+                                caf::mailbox_element_ptr message, caf::execution_unit* ctx,
+                                caf::actor_control_block* router) {
   assert(decision != send_decision::buffer);
   if (decision == send_decision::transmit)
     return transmit(target, *message, ctx);
@@ -149,8 +149,9 @@ void member_link::carry_out(send_decision decision, std::uint64_t target,
   reject(target, *message, reason);
 }
 
-void member_link::transmit(std::uint64_t target, const caf::mailbox_element& message,
-                           caf::execution_unit* ctx, std::shared_ptr<net::letter_stream> stream) {
+void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element& message,
+                               caf::execution_unit* ctx,
+                               std::shared_ptr<net::letter_stream> stream) {
   auto& sys = wire_->system();
   const bool is_own_unit = ctx != nullptr && &ctx->system() == &sys;
   // Memory is kept for the next message. Saving a value may send another one.
@@ -172,7 +173,7 @@ void member_link::transmit(std::uint64_t target, const caf::mailbox_element& mes
   if (sender && is_served_here(sender, sys)) {
     envelope.sender = wire_->exposed().give(sender);
   } else if (is_tracked) {
-    envelope.sender = actor_wire::gate_number; // The response comes to this node first.
+    envelope.sender = remoting::gate_number; // The response comes to this node first.
   } else if (sender) {
     sender_node = bytes_of(sender->node());
     envelope.sender = sender->id();
@@ -188,7 +189,7 @@ void member_link::transmit(std::uint64_t target, const caf::mailbox_element& mes
   // The end of the connection may have failed the request before.
   const auto request = !sent && is_tracked ? wire_->requests().take(*number) : std::nullopt;
   if (request)
-    answered(*request);
+    on_request_completed(*request);
   if (!sent && (request || !is_tracked))
     reject(target, message, to_caf(sent.error()));
   if (content.capacity() <= kept_bytes_max)
@@ -197,8 +198,8 @@ void member_link::transmit(std::uint64_t target, const caf::mailbox_element& mes
 
 /// The response to a delegated request of another member goes there directly, unless a local stage
 /// has to see it first.
-expected<caf::message_id> member_link::track_request(std::uint64_t target,
-                                                     const caf::mailbox_element& message) {
+expected<caf::message_id> peer_connection::track_request(std::uint64_t target,
+                                                         const caf::mailbox_element& message) {
   if (!message.sender || !message.mid.is_request()
       || (message.stages.empty() && !is_served_here(message.sender, wire_->system())))
     return message.mid;
@@ -221,12 +222,12 @@ expected<caf::message_id> member_link::track_request(std::uint64_t target,
   in_flight_ -= delays_drain ? 1 : 0;
   release_if_drained();
   return tl::unexpected<error>{
-      error{errc::limit_reached, std::to_string(open_requests::size_max)
+      error{errc::limit_reached, std::to_string(inflight_requests::size_max)
                                      + " requests to other nodes wait for their answers"}};
 }
 
 /// Later messages are buffered meanwhile, and may come as fast as these leave.
-void member_link::flush_buffer(const std::shared_ptr<net::letter_stream>& stream) {
+void peer_connection::flush_buffer(const std::shared_ptr<net::letter_stream>& stream) {
   std::unique_lock guard{mutex_};
   const auto is_current = [&] { return lifecycle_.is_flushing() && streams_.front() == stream; };
   if (!is_current())
@@ -247,7 +248,7 @@ void member_link::flush_buffer(const std::shared_ptr<net::letter_stream>& stream
     stream->later([self = shared_from_this(), stream] { self->flush_buffer(stream); });
 }
 
-bool member_link::defer(std::function<void()> action) {
+bool peer_connection::defer(std::function<void()> action) {
   if (!lifecycle_.is_flushing() || !buffered_bytes_->has_room(2 * wire_->waiting_bytes_max()))
     return false;
   (void)lifecycle_.buffer({0, nullptr, nullptr, {buffered_bytes_, 0}, std::move(action)});
@@ -256,7 +257,7 @@ bool member_link::defer(std::function<void()> action) {
 
 // -- signals --------------------------------------------------------------------------------------
 
-void member_link::write(wire::letter signal, std::vector<char> content) {
+void peer_connection::write(wire::letter signal, std::vector<char> content) {
   const auto stream = first_stream();
   if (!stream)
     return;
@@ -269,8 +270,8 @@ void member_link::write(wire::letter signal, std::vector<char> content) {
   send_signal(*stream, signal, std::move(content));
 }
 
-void member_link::write_failure(std::uint64_t requester, caf::message_id response,
-                                const caf::error& reason) {
+void peer_connection::write_failure(std::uint64_t requester, caf::message_id response,
+                                    const caf::error& reason) {
   std::vector<char> content;
   (void)wire_->encode(caf::make_message(reason), content);
   wire::letter envelope{wire::letter_kind::message, requester};
@@ -279,37 +280,38 @@ void member_link::write_failure(std::uint64_t requester, caf::message_id respons
 }
 
 /// Nothing waits for this report, so a full connection goes on without it.
-void member_link::write_losses(std::uint64_t count, const caf::error& reason) {
+void peer_connection::write_losses(std::uint64_t count, const caf::error& reason) {
   std::vector<char> content;
   (void)wire_->encode(caf::make_message(count, from_caf(reason).text), content);
   if (const auto stream = first_stream())
-    if (stream->send(wire::letter{wire::letter_kind::message, actor_wire::losses_number}, content)
+    if (stream->send(wire::letter{wire::letter_kind::message, remoting::losses_number}, content)
             .value_or(false))
       stream->flush();
 }
 
-void member_link::write_note(std::span<const std::uint8_t> note) {
+void peer_connection::write_note(std::span<const std::uint8_t> note) {
   const auto stream = first_stream();
   if (!stream)
     return;
   std::vector<char> content(note.begin(), note.end());
   const auto sent =
-      stream->send(wire::letter{wire::letter_kind::message, actor_wire::note_number}, content);
+      stream->send(wire::letter{wire::letter_kind::message, remoting::note_number}, content);
   if (!sent)
-    lost(stream.get());
+    on_connection_lost(stream.get());
   else if (*sent)
     stream->flush();
 }
 
-void member_link::update_link(std::uint64_t remote, caf::strong_actor_ptr local, bool is_linked) {
+void peer_connection::update_link(std::uint64_t remote, caf::strong_actor_ptr local,
+                                  bool is_linked) {
   const auto exposed = wire_->exposed().reserve_linked(local);
   if (!link_updates_.add(remote, exposed.number, is_linked))
     ++wire_->counters().messages_failed;
-  const auto finish = [](caf::event_based_actor*, const std::shared_ptr<member_link>& peer,
+  const auto finish = [](caf::event_based_actor*, const std::shared_ptr<peer_connection>& peer,
                          const caf::strong_actor_ptr& newly_exposed) {
     if (newly_exposed)
       peer->wire_->exposed().observe_exit(newly_exposed);
-    peer->use();
+    peer->demand_connection();
     if (const auto stream = peer->first_stream())
       peer->send_link_updates(*stream);
   };
@@ -317,14 +319,14 @@ void member_link::update_link(std::uint64_t remote, caf::strong_actor_ptr local,
                                      exposed.is_new ? std::move(local) : nullptr);
 }
 
-void member_link::send_link_updates(net::letter_stream& stream) {
+void peer_connection::send_link_updates(net::letter_stream& stream) {
   link_updates_.send_all([&](const wire::letter& update) { send_signal(stream, update); });
 }
 
 // -- messages that are not sent -------------------------------------------------------------------
 
-void member_link::reject(std::uint64_t target, const caf::mailbox_element& message,
-                         const caf::error& reason) {
+void peer_connection::reject(std::uint64_t target, const caf::mailbox_element& message,
+                             const caf::error& reason) {
   wire_->give_up(message, reason);
   if (!message.mid.is_response())
     return;
@@ -333,26 +335,27 @@ void member_link::reject(std::uint64_t target, const caf::mailbox_element& messa
   write_failure(target, message.mid, to_caf(cause));
 }
 
-void member_link::reject(const lifecycle::entries& messages, const caf::error& reason) {
+void peer_connection::reject(const lifecycle::entries& messages, const caf::error& reason) {
   for (const auto& entry : messages)
     if (entry.message)
       wire_->give_up(*entry.message, reason);
 }
 
-void member_link::requeue(caf::mailbox_element_ptr message, const caf::strong_actor_ptr& router) {
+void peer_connection::requeue(caf::mailbox_element_ptr message,
+                              const caf::strong_actor_ptr& router) {
   if (router)
     router->enqueue(std::move(message), nullptr);
   else
     wire_->give_up(*message, caf::sec::request_receiver_down);
 }
 
-void member_link::requeue(lifecycle::entries messages) {
+void peer_connection::requeue(lifecycle::entries messages) {
   for (auto& entry : messages)
     if (entry.message)
       requeue(std::move(entry.message), entry.router);
 }
 
-void member_link::withdrawn(std::uint64_t target) {
+void peer_connection::withdrawn(std::uint64_t target) {
   std::unique_lock guard{mutex_};
   auto routed = lifecycle_.take_if(
       [&](const buffered_message& entry) { return entry.target == target && entry.router; });
@@ -362,30 +365,30 @@ void member_link::withdrawn(std::uint64_t target) {
 
 // -- requests in flight ---------------------------------------------------------------------------
 
-void member_link::answered(const open_requests::request& request) {
+void peer_connection::on_request_completed(const inflight_requests::request& request) {
   if (request.holds_up && --in_flight_ == 0)
     release_if_drained();
 }
 
-void member_link::abandon(const caf::actor_control_block* requester, std::uint64_t target) {
+void peer_connection::abandon(const caf::actor_control_block* requester, std::uint64_t target) {
   for (const auto& request : wire_->requests().take_all(this, target, requester))
-    answered(request);
+    on_request_completed(request);
 }
 
-void member_link::fail(const std::vector<open_requests::request>& requests,
-                       const caf::error& reason) {
+void peer_connection::fail(const std::vector<inflight_requests::request>& requests,
+                           const caf::error& reason) {
   wire_->counters().requests_failed += requests.size();
   for (const auto& request : requests) {
     fail_request(request.asker, request.id, reason);
-    request.over->answered(request);
+    request.over->on_request_completed(request);
   }
 }
 
-void member_link::hold_until_drained(std::shared_ptr<void> token) {
+void peer_connection::hold_until_drained(std::shared_ptr<void> token) {
   for (const auto& request : wire_->requests().take_of_ended(this))
-    answered(request);
+    on_request_completed(request);
   std::unique_lock guard{mutex_};
-  if (drain_tokens_.size() >= farewells_max)
+  if (drain_tokens_.size() >= drain_tokens_max)
     ++wire_->counters().messages_refused;
   else if (in_flight_ > 0)
     drain_tokens_.push_back(std::move(token));
@@ -393,7 +396,7 @@ void member_link::hold_until_drained(std::shared_ptr<void> token) {
   release_if_drained();
 }
 
-void member_link::release_if_drained() {
+void peer_connection::release_if_drained() {
   std::vector<std::shared_ptr<void>> tokens; // released without the lock
   const std::lock_guard guard{mutex_};
   if (in_flight_ == 0)
@@ -402,7 +405,7 @@ void member_link::release_if_drained() {
 
 // -- the lifecycle --------------------------------------------------------------------------------
 
-void member_link::use() {
+void peer_connection::demand_connection() {
   std::unique_lock guard{mutex_};
   const bool must_connect = lifecycle_.demand_connection();
   guard.unlock();
@@ -410,7 +413,7 @@ void member_link::use() {
     wire_->connect(shared_from_this());
 }
 
-void member_link::connected(std::shared_ptr<net::letter_stream> stream) {
+void peer_connection::on_connected(std::shared_ptr<net::letter_stream> stream) {
   std::unique_lock guard{mutex_};
   assert(streams_.empty() != lifecycle_.has_connection());
   const auto role = lifecycle_.on_connected();
@@ -428,12 +431,12 @@ void member_link::connected(std::shared_ptr<net::letter_stream> stream) {
   wire_->changed();
   for (const auto& proxy : wire_->proxies().all_of(node_)) {
     write(wire::letter{wire::letter_kind::watch, proxy->id()});
-    remote_actor::of(proxy).renew_links();
+    remote_proxy::of(proxy).renew_links();
   }
   send_link_updates(*stream);
 }
 
-void member_link::lost(const net::letter_stream* broken) {
+void peer_connection::on_connection_lost(const net::letter_stream* broken) {
   std::unique_lock guard{mutex_};
   if (std::ranges::none_of(streams_, [&](const auto& stream) {
         return broken == nullptr || stream.get() == broken;
@@ -454,10 +457,10 @@ void member_link::lost(const net::letter_stream* broken) {
   if (loss.must_connect)
     wire_->connect(shared_from_this());
   else if (has_proxies)
-    use();
+    demand_connection();
 }
 
-void member_link::not_connected(const caf::error& reason) {
+void peer_connection::on_connect_failed(const caf::error& reason) {
   std::unique_lock guard{mutex_};
   const auto messages = lifecycle_.on_connect_failed();
   guard.unlock();
@@ -467,7 +470,7 @@ void member_link::not_connected(const caf::error& reason) {
   reject(*messages, reason);
 }
 
-void member_link::part(std::shared_ptr<void> token) {
+void peer_connection::drain(std::shared_ptr<void> token) {
   std::unique_lock guard{mutex_};
   if (lifecycle_.phase() == peer_phase::closed)
     return;
@@ -482,7 +485,7 @@ void member_link::part(std::shared_ptr<void> token) {
   requeue(std::move(messages));
 }
 
-void member_link::bar(const caf::error& reason) {
+void peer_connection::block(const caf::error& reason) {
   std::unique_lock guard{mutex_};
   block_reason_ = reason;
   const auto messages = lifecycle_.block();
@@ -490,7 +493,7 @@ void member_link::bar(const caf::error& reason) {
   reject(messages, reason);
 }
 
-void member_link::close() {
+void peer_connection::close() {
   std::unique_lock guard{mutex_};
   if (lifecycle_.phase() == peer_phase::closed)
     return;
@@ -505,24 +508,24 @@ void member_link::close() {
   requeue(std::move(messages));
   fail(wire_->requests().take_all(this), connection_ended());
   for (const auto& proxy : wire_->proxies().all_of(node_))
-    remote_actor::of(proxy).kill_proxy(nullptr, caf::exit_reason::remote_link_unreachable);
+    remote_proxy::of(proxy).kill_proxy(nullptr, caf::exit_reason::remote_link_unreachable);
   wire_->proxies().erase(node_);
 }
 
 // -- connections ----------------------------------------------------------------------------------
 
-std::shared_ptr<net::letter_stream> member_link::first_stream() const {
+std::shared_ptr<net::letter_stream> peer_connection::first_stream() const {
   const std::lock_guard guard{mutex_};
   return streams_.empty() ? nullptr : streams_.front();
 }
 
-std::vector<std::shared_ptr<net::letter_stream>> member_link::streams() const {
+std::vector<std::shared_ptr<net::letter_stream>> peer_connection::streams() const {
   const std::lock_guard guard{mutex_};
   return streams_;
 }
 
 std::shared_ptr<net::letter_stream>
-member_link::direct_stream(const net::letter_stream* wanted) const {
+peer_connection::direct_stream(const net::letter_stream* wanted) const {
   const std::lock_guard guard{mutex_};
   for (const auto& stream : streams_)
     if ((wanted == nullptr || stream.get() == wanted) && is_direct(*stream))
@@ -530,7 +533,8 @@ member_link::direct_stream(const net::letter_stream* wanted) const {
   return nullptr;
 }
 
-bool member_link::retire(const net::letter_stream& stream, const net::letter_stream& successor) {
+bool peer_connection::retire(const net::letter_stream& stream,
+                             const net::letter_stream& successor) {
   const std::lock_guard guard{mutex_};
   const auto position = [this](const net::letter_stream& wanted) {
     return std::ranges::find_if(streams_, [&](const auto& each) { return each.get() == &wanted; });
@@ -551,13 +555,13 @@ bool member_link::retire(const net::letter_stream& stream, const net::letter_str
   return true;
 }
 
-void member_link::drop_untrusted() {
+void peer_connection::drop_untrusted() {
   for (const auto& stream : streams())
     if (!stream->is_trusted())
-      lost(stream.get());
+      on_connection_lost(stream.get());
 }
 
-void member_link::enable_relaying(const member_ref& member) {
+void peer_connection::enable_relaying(const member_ref& member) {
   std::unique_lock guard{mutex_};
   relay_identity_ = member;
   const bool is_used = lifecycle_.phase() != peer_phase::idle;
@@ -566,45 +570,45 @@ void member_link::enable_relaying(const member_ref& member) {
     wire_->changed();
 }
 
-std::optional<member_ref> member_link::relay_identity() const {
+std::optional<member_ref> peer_connection::relay_identity() const {
   const std::lock_guard guard{mutex_};
   return relay_identity_;
 }
 
-bool member_link::is_in_use() const {
+bool peer_connection::is_in_use() const {
   const std::lock_guard guard{mutex_};
   return lifecycle_.has_connection() || lifecycle_.has_buffered();
 }
 
-bool member_link::has_sent() const {
+bool peer_connection::has_sent() const {
   const std::lock_guard guard{mutex_};
   return has_sent_;
 }
 
-bool member_link::is_connecting() const {
+bool peer_connection::is_connecting() const {
   const std::lock_guard guard{mutex_};
   return lifecycle_.phase() == peer_phase::connecting;
 }
 
-bool member_link::is_parting() const {
+bool peer_connection::is_draining() const {
   const std::lock_guard guard{mutex_};
   return lifecycle_.phase() == peer_phase::draining;
 }
 
-bool member_link::is_barred() const {
+bool peer_connection::is_blocked() const {
   const std::lock_guard guard{mutex_};
   return lifecycle_.is_blocked();
 }
 
-bool member_link::is_connected() const {
+bool peer_connection::is_connected() const {
   const std::lock_guard guard{mutex_};
   return lifecycle_.has_connection();
 }
 
 // -- proxies --------------------------------------------------------------------------------------
 
-caf::strong_actor_ptr member_link::handle_of(std::uint64_t number,
-                                             const actor_interface& interface) {
+caf::strong_actor_ptr peer_connection::proxy_of(std::uint64_t number,
+                                                const actor_interface& interface) {
   std::unique_lock guard{mutex_};
   const bool is_gone = lifecycle_.phase() == peer_phase::closed;
   guard.unlock();
@@ -612,34 +616,34 @@ caf::strong_actor_ptr member_link::handle_of(std::uint64_t number,
   auto proxy = is_gone || number == 0 ? nullptr : wire_->proxies().find_or_create(node_, number);
   if (!proxy) {
     caf::actor_config cfg;
-    proxy = caf::make_actor<remote_actor, caf::strong_actor_ptr>(number, node_, &wire_->system(),
+    proxy = caf::make_actor<remote_proxy, caf::strong_actor_ptr>(number, node_, &wire_->system(),
                                                                  cfg, shared_from_this());
-    remote_actor::of(proxy).kill_proxy(nullptr, caf::exit_reason::remote_link_unreachable);
+    remote_proxy::of(proxy).kill_proxy(nullptr, caf::exit_reason::remote_link_unreachable);
   }
   if (!interface.empty())
-    remote_actor::of(proxy).set_interface(interface);
+    remote_proxy::of(proxy).set_interface(interface);
   return proxy;
 }
 
 /// Proxies that a third node has brought go only when a connection reports their exits.
-void member_link::add_handle() {
+void peer_connection::add_proxy() {
   constexpr std::size_t without_connection = 1024;
-  if (++handles_ % without_connection == 0)
-    use();
+  if (++proxies_ % without_connection == 0)
+    demand_connection();
 }
 
-bool member_link::is_monitored() const {
+bool peer_connection::is_monitored() const {
   return std::ranges::any_of(wire_->proxies().all_of(node_), [](const auto& proxy) {
-    return remote_actor::of(proxy).is_monitored();
+    return remote_proxy::of(proxy).is_monitored();
   });
 }
 
 /// An actor that has exited normally may have delegated a request, so that stays in flight.
-void member_link::ended(std::uint64_t number, const caf::error& reason) {
+void peer_connection::on_exit(std::uint64_t number, const caf::error& reason) {
   const auto proxy = wire_->proxies().find(node_, number);
   // A late response in its name brings a new proxy, for which the peer no longer knows the reason.
   const bool is_echo =
-      reason == caf::exit_reason::unknown && proxy && !remote_actor::of(proxy).was_used();
+      reason == caf::exit_reason::unknown && proxy && !remote_proxy::of(proxy).was_used();
   if (reason && !is_echo && in_flight_ > 0)
     fail(wire_->requests().take_all(this, number),
          caf::make_error(caf::sec::request_receiver_down,
@@ -647,25 +651,25 @@ void member_link::ended(std::uint64_t number, const caf::error& reason) {
                          "request"));
   if (!proxy)
     return;
-  remote_actor::of(proxy).kill_proxy(nullptr, reason);
+  remote_proxy::of(proxy).kill_proxy(nullptr, reason);
   wire_->proxies().erase(node_, number);
 }
 
-void member_link::said_to_have_ended(std::uint64_t number, const caf::error& reason) {
+void peer_connection::on_exit_via_gossip(std::uint64_t number, const caf::error& reason) {
   if (const auto proxy = wire_->proxies().find(node_, number))
-    remote_actor::of(proxy).set_gossiped_exit(reason);
+    remote_proxy::of(proxy).set_gossiped_exit(reason);
   if (!is_connected())
-    ended(number, reason);
+    on_exit(number, reason);
 }
 
-bool member_link::release_unused_proxies() {
+bool peer_connection::release_unused_proxies() {
   constexpr std::size_t references_when_unused = 2; // the table and this loop
   bool has_proxies = false;
   for (const auto& handle : wire_->proxies().all_of(node_)) {
-    auto& proxy = remote_actor::of(handle);
+    auto& proxy = remote_proxy::of(handle);
     proxy.on_connection_lost();
     if (const auto reason = proxy.gossiped_exit())
-      ended(proxy.id(), *reason);
+      on_exit(proxy.id(), *reason);
     else if (handle->strong_refs == references_when_unused && !proxy.is_monitored())
       wire_->proxies().erase(node_, proxy.id());
     else

@@ -24,13 +24,13 @@
 
 namespace caf_gossip {
 
-class member_link;
+class peer_connection;
 
 /// Thread-safe. Its mutex is a leaf.
 ///
 /// Invariant: each occupied place is in the list of its target, so the exit of an actor costs time
 /// in proportion to the requests to that actor.
-class open_requests {
+class inflight_requests {
 public:
   static constexpr std::size_t size_max = std::size_t{1} << 20U;
   /// Returned requests that are remembered. A further copy of an older one gets no response.
@@ -41,7 +41,7 @@ public:
     caf::strong_actor_ptr asker;
     caf::message_id id;
     caf::mailbox_element::forwarding_stack stages;
-    std::shared_ptr<member_link> over;
+    std::shared_ptr<peer_connection> over;
     std::uint64_t target = 0;
     /// Whatever becomes of it there (passed_message.hpp).
     bool may_be_seen = false;
@@ -55,11 +55,11 @@ public:
   /// Ends a request. Nothing if there is none with this number.
   std::optional<request> take(caf::message_id number);
   /// Ends the requests over a link, or those to one actor there, or only those of one asker.
-  std::vector<request> take_all(const member_link* over,
+  std::vector<request> take_all(const peer_connection* over,
                                 std::optional<std::uint64_t> target = std::nullopt,
                                 const caf::actor_control_block* asker = nullptr);
   /// Ends the requests of actors that do not wait for their answers any more.
-  std::vector<request> take_of_ended(const member_link* over);
+  std::vector<request> take_of_ended(const peer_connection* over);
   /// Ends those that have waited for a minute: CAF does not tell when a request has timed out. That
   /// looks at all places, so it does nothing for a second afterwards.
   std::vector<request> take_stale(time_point now);
@@ -81,7 +81,7 @@ private:
     std::uint32_t next = no_place;
   };
 
-  using target_key = std::pair<const member_link*, std::uint64_t>;
+  using target_key = std::pair<const peer_connection*, std::uint64_t>;
   struct target_hash {
     std::size_t operator()(const target_key& key) const noexcept;
   };

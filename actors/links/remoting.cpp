@@ -1,4 +1,4 @@
-#include "actors/links/actor_wire.hpp"
+#include "actors/links/remoting.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -14,7 +14,7 @@
 #include "actors/links/inline_dispatcher.hpp"
 #include "actors/links/relay/relay_frame.hpp"
 #include "actors/links/relay/relay_router.hpp"
-#include "actors/links/remote_actor.hpp"
+#include "actors/links/remote_proxy.hpp"
 #include "actors/passed_message.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/caf_error.hpp"
@@ -25,7 +25,7 @@ namespace {
 
 class link_reader final : public net::letter_reader {
 public:
-  link_reader(std::shared_ptr<actor_wire> wire, std::shared_ptr<member_link> link)
+  link_reader(std::shared_ptr<remoting> wire, std::shared_ptr<peer_connection> link)
       : wire_(std::move(wire)), link_(std::move(link)), unit_(&wire_->system()) {}
 
   void on_letter(const wire::letter& what) override {
@@ -43,7 +43,7 @@ public:
     return unit_.take();
   }
   void on_end(const std::string&) override {
-    link_->lost(stream_);
+    link_->on_connection_lost(stream_);
     wire_->relays().on_hop_closed(stream_);
   }
 
@@ -53,7 +53,7 @@ public:
 private:
   /// Relayed messages bypass `on_letter`, so a frame inside a frame finds no target.
   void on_relay_frame(const wire::letter& frame) {
-    std::shared_ptr<member_link> sender;
+    std::shared_ptr<peer_connection> sender;
     std::uint64_t lost = 0;
     caf::error last_reason;
     wire_->relays().receive(frame, link_, stream_, [&](const auto& msg, const auto& peer) {
@@ -67,8 +67,8 @@ private:
       sender->write_losses(lost, last_reason);
   }
 
-  const std::shared_ptr<actor_wire> wire_;
-  const std::shared_ptr<member_link> link_;
+  const std::shared_ptr<remoting> wire_;
+  const std::shared_ptr<peer_connection> link_;
   const net::letter_stream* stream_ = nullptr;
   inline_dispatcher unit_;
   /// Messages of this turn.
@@ -83,7 +83,7 @@ std::span<const char> content_of(const wire::letter& what) {
   return {reinterpret_cast<const char*>(what.content.data()), what.content.size()};
 }
 
-void write_end(actor_wire& own, member_link& to, std::uint64_t who, const caf::error& why) {
+void write_end(remoting& own, peer_connection& to, std::uint64_t who, const caf::error& why) {
   wire::letter end{wire::letter_kind::ended, who};
   std::vector<char> context;
   if (why) {
@@ -98,9 +98,9 @@ void write_end(actor_wire& own, member_link& to, std::uint64_t who, const caf::e
 
 } // namespace
 
-actor_wire::actor_wire(caf::actor_system& sys, std::shared_ptr<net::letter_network> network,
-                       std::size_t waiting_bytes_max, std::size_t clients_max, node_id self,
-                       std::size_t message_bytes_max)
+remoting::remoting(caf::actor_system& sys, std::shared_ptr<net::letter_network> network,
+                   std::size_t waiting_bytes_max, std::size_t clients_max, node_id self,
+                   std::size_t message_bytes_max)
     : system_(sys),
       network_(std::move(network)),
       waiting_bytes_max_(waiting_bytes_max),
@@ -108,7 +108,7 @@ actor_wire::actor_wire(caf::actor_system& sys, std::shared_ptr<net::letter_netwo
       relays_(std::make_unique<relay_router>(*this)),
       peers_(clients_max,
              [this](const caf::node_id& node) {
-               return std::make_shared<member_link>(shared_from_this(), node);
+               return std::make_shared<peer_connection>(shared_from_this(), node);
              }),
       proxies_(sys, [this](const caf::node_id& node,
                            std::uint64_t number) { return make_proxy(node, number); }),
@@ -116,20 +116,20 @@ actor_wire::actor_wire(caf::actor_system& sys, std::shared_ptr<net::letter_netwo
       receiver_({*exposed_, requests_, proxies_, peers_, codec_, counters_, lost_},
                 waiting_bytes_max) {}
 
-actor_wire::~actor_wire() = default;
+remoting::~remoting() = default;
 
-void actor_wire::observe(note_reader read, std::function<void()> changed) {
+void remoting::observe(note_reader read, std::function<void()> changed) {
   read_note_ = std::move(read);
   changed_ = std::move(changed);
 }
 
-void actor_wire::start(connector connect,
-                       std::function<expected<void>(const net::caller&)> may_come) {
+void remoting::start(connector connect,
+                     std::function<expected<void>(const net::caller&)> may_come) {
   connect_ = std::move(connect);
   exposed_->on_end([weak = weak_from_this()](const caf::node_id& whom, std::uint64_t who,
                                              const caf::error& why) {
     const auto self = weak.lock();
-    if (const auto link = self ? self->find_link(whom) : nullptr)
+    if (const auto link = self ? self->find_peer(whom) : nullptr)
       write_end(*self, *link, who, why);
   });
   // `stop` ends the threads that call these.
@@ -144,8 +144,8 @@ void actor_wire::start(connector connect,
                     }});
 }
 
-std::shared_ptr<net::letter_reader> actor_wire::come(const net::caller& guest,
-                                                     std::shared_ptr<net::letter_stream> stream) {
+std::shared_ptr<net::letter_reader> remoting::come(const net::caller& guest,
+                                                   std::shared_ptr<net::letter_stream> stream) {
   // A client that calls again has lost its stream, which this node may not have noticed.
   dismiss_clients([&](const net::caller& known) {
     return known.who.id == guest.who.id
@@ -155,12 +155,12 @@ std::shared_ptr<net::letter_reader> actor_wire::come(const net::caller& guest,
   auto link = peers_.admit(guest);
   const bool has_place = link != nullptr;
   if (!has_place)
-    link = std::make_shared<member_link>(shared_from_this(), caf_node_of(guest.who.id));
+    link = std::make_shared<peer_connection>(shared_from_this(), caf_node_of(guest.who.id));
   auto reader = std::make_shared<link_reader>(shared_from_this(), link);
   reader->reads(stream.get());
   if (has_place) {
     link->peer_id(guest.who.id);
-    link->connected(std::move(stream));
+    link->on_connected(std::move(stream));
   } else {
     ++counters_.clients_refused;
     stream->close("there is no place for this client");
@@ -168,13 +168,13 @@ std::shared_ptr<net::letter_reader> actor_wire::come(const net::caller& guest,
   return reader;
 }
 
-void actor_wire::connect_again() {
-  for (const auto& link : links())
-    link->lost();
+void remoting::connect_again() {
+  for (const auto& link : peers())
+    link->on_connection_lost();
 }
 
-void actor_wire::stop() {
-  for (const auto& link : links())
+void remoting::stop() {
+  for (const auto& link : peers())
     link->close();
   network_->stop();
   relays_->stop();
@@ -182,39 +182,39 @@ void actor_wire::stop() {
   proxies_.clear();
 }
 
-void actor_wire::call(const member_ref& whom, const std::shared_ptr<member_link>& link,
-                      std::function<void(const error&)> failed) {
+void remoting::call(const member_ref& whom, const std::shared_ptr<peer_connection>& link,
+                    std::function<void(const error&)> failed) {
   link->peer_id(whom.id);
   const auto reader = std::make_shared<link_reader>(shared_from_this(), link);
   network_->connect(whom, reader, [link, reader, failed = std::move(failed)](auto opened) {
     if (!opened)
       return failed(opened.error());
     reader->reads(opened->get());
-    link->connected(std::move(*opened));
+    link->on_connected(std::move(*opened));
   });
 }
 
-void actor_wire::connect(const std::shared_ptr<member_link>& link) const {
+void remoting::connect(const std::shared_ptr<peer_connection>& link) const {
   if (connect_)
     connect_(link);
 }
 
-caf::strong_actor_ptr actor_wire::make_proxy(const caf::node_id& node, std::uint64_t number) {
+caf::strong_actor_ptr remoting::make_proxy(const caf::node_id& node, std::uint64_t number) {
   if (!node || node == exposed_->wire_node() || number == 0)
     return nullptr;
-  const auto peer = link_to(node);
-  if (!peer->has_room_for_handle()) {
-    peer->use(); // The connection shows which of its actors have terminated.
+  const auto peer = peer_of(node);
+  if (!peer->has_room_for_proxy()) {
+    peer->demand_connection(); // The connection shows which of its actors have terminated.
     return nullptr;
   }
   caf::actor_config cfg;
   auto proxy =
-      caf::make_actor<remote_actor, caf::strong_actor_ptr>(number, node, &system_, cfg, peer);
+      caf::make_actor<remote_proxy, caf::strong_actor_ptr>(number, node, &system_, cfg, peer);
   peer->write(wire::letter{wire::letter_kind::watch, number});
   return proxy;
 }
 
-void actor_wire::give_up(const caf::mailbox_element& what, const caf::error& why) {
+void remoting::give_up(const caf::mailbox_element& what, const caf::error& why) {
   ++counters_.messages_failed;
   if (!what.mid.is_request())
     lost_.add(from_caf(why).text);
@@ -223,7 +223,7 @@ void actor_wire::give_up(const caf::mailbox_element& what, const caf::error& why
 
 // -- clients --------------------------------------------------------------------------------------
 
-expected<void> actor_wire::check_caller(const net::caller& guest) const {
+expected<void> remoting::check_caller(const net::caller& guest) const {
   if (!guest.is_trusted)
     return fail(
         errc::not_authentic,
@@ -232,20 +232,20 @@ expected<void> actor_wire::check_caller(const net::caller& guest) const {
   return guest.is_client ? peers_.check_client(guest.who) : expected<void>{};
 }
 
-std::vector<std::shared_ptr<member_link>> actor_wire::clients() const {
+std::vector<std::shared_ptr<peer_connection>> remoting::clients() const {
   return peers_.clients([](const net::caller&) { return true; });
 }
 
-void actor_wire::dismiss_clients(const std::function<bool(const net::caller&)>& is_meant) {
+void remoting::dismiss_clients(const std::function<bool(const net::caller&)>& is_meant) {
   for (const auto& client : peers_.clients(is_meant))
     client->close();
 }
 
 /// Its sender would wait for ever if a note was only dropped.
-void actor_wire::take_note(const wire::letter& what, const std::shared_ptr<member_link>& from) {
+void remoting::take_note(const wire::letter& what, const std::shared_ptr<peer_connection>& from) {
   if (!what.is_whole() || !note_bytes_->has_room(waiting_bytes_max_)) {
     ++counters_.messages_refused;
-    return from->lost();
+    return from->on_connection_lost();
   }
   using counted_note = std::pair<std::vector<std::uint8_t>, counted_bytes>;
   const auto held =
@@ -256,7 +256,7 @@ void actor_wire::take_note(const wire::letter& what, const std::shared_ptr<membe
 
 // -- letters --------------------------------------------------------------------------------------
 
-void actor_wire::take_losses(const wire::letter& what) {
+void remoting::take_losses(const wire::letter& what) {
   const auto said =
       what.content.size() <= context_bytes_max ? decode(content_of(what)) : caf::message{};
   if (!said || !said->match_elements<std::uint64_t, std::string>()) {
@@ -268,8 +268,8 @@ void actor_wire::take_losses(const wire::letter& what) {
             said->get_as<std::uint64_t>(0));
 }
 
-caf::error actor_wire::receive(const wire::letter& what, const std::shared_ptr<member_link>& from,
-                               caf::execution_unit& unit) {
+caf::error remoting::receive(const wire::letter& what, const std::shared_ptr<peer_connection>& from,
+                             caf::execution_unit& unit) {
   switch (what.kind) {
     case wire::letter_kind::message:
       if (what.target == note_number)
@@ -283,7 +283,7 @@ caf::error actor_wire::receive(const wire::letter& what, const std::shared_ptr<m
       watch(what.target, from);
       break;
     case wire::letter_kind::ended:
-      from->ended(what.target, reason_in(what));
+      from->on_exit(what.target, reason_in(what));
       break;
     case wire::letter_kind::link:
     case wire::letter_kind::unlink:
@@ -292,7 +292,7 @@ caf::error actor_wire::receive(const wire::letter& what, const std::shared_ptr<m
   return {};
 }
 
-caf::error actor_wire::reason_in(const wire::letter& end) {
+caf::error remoting::reason_in(const wire::letter& end) {
   if (end.reason == 0)
     return {};
   const bool has_context = !end.content.empty() && end.content.size() <= context_bytes_max;
@@ -301,12 +301,12 @@ caf::error actor_wire::reason_in(const wire::letter& end) {
           context ? std::move(*context) : caf::message{}};
 }
 
-void actor_wire::watch(std::uint64_t whom, const std::shared_ptr<member_link>& from) {
+void remoting::watch(std::uint64_t whom, const std::shared_ptr<peer_connection>& from) {
   if (!exposed_->watch(whom, from->node()))
     write_end(*this, *from, whom, exposed_->reason_of(whom));
 }
 
-void actor_wire::change_link(const wire::letter& what, const caf::node_id& from) {
+void remoting::change_link(const wire::letter& what, const caf::node_id& from) {
   const auto target = exposed_->find(what.target).who;
   const auto other = proxies_.find_or_create(from, what.sender);
   if (!target || !other)

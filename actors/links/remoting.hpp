@@ -17,10 +17,10 @@
 
 #include "actors/links/byte_count.hpp"
 #include "actors/links/exposed_actors.hpp"
-#include "actors/links/member_link.hpp"
+#include "actors/links/inflight_requests.hpp"
 #include "actors/links/message_codec.hpp"
 #include "actors/links/message_receiver.hpp"
-#include "actors/links/open_requests.hpp"
+#include "actors/links/peer_connection.hpp"
 #include "actors/links/peer_table.hpp"
 #include "actors/links/proxy_table.hpp"
 #include "actors/links/remoting_counters.hpp"
@@ -35,7 +35,7 @@ class relay_router;
 /// Thread-safe, with no lock of its own. Lock order: CAF's lock of an actor; a proxy's; the proxy
 /// table's; `link_updates`' for sending; a peer's; then any one of the leaves, which are the peer
 /// table, the exposed actors, the requests and a connection's send queue.
-class actor_wire final : public std::enable_shared_from_this<actor_wire> {
+class remoting final : public std::enable_shared_from_this<remoting> {
 public:
   /// The number of the actor that answers for a node (`gate_name`), on every node.
   static constexpr std::uint64_t gate_number = 1;
@@ -45,18 +45,18 @@ public:
   static constexpr std::uint64_t losses_number = 5;
 
   /// Begins to connect a link, later.
-  using connector = std::function<void(const std::shared_ptr<member_link>&)>;
+  using connector = std::function<void(const std::shared_ptr<peer_connection>&)>;
 
   /// Messages for one actor that it has not looked at, and those that wait for one connection, take
   /// at most `waiting_bytes_max`; see `byte_count::has_room`.
-  actor_wire(caf::actor_system& sys, std::shared_ptr<net::letter_network> network,
-             std::size_t waiting_bytes_max, std::size_t clients_max = 0, node_id self = {},
-             std::size_t message_bytes_max = net::letter_config{}.message_bytes_max);
-  ~actor_wire();
+  remoting(caf::actor_system& sys, std::shared_ptr<net::letter_network> network,
+           std::size_t waiting_bytes_max, std::size_t clients_max = 0, node_id self = {},
+           std::size_t message_bytes_max = net::letter_config{}.message_bytes_max);
+  ~remoting();
 
   /// Those that somebody still holds take at most `waiting_bytes_max`.
   using note = std::shared_ptr<const std::vector<std::uint8_t>>;
-  using note_reader = std::function<void(const std::shared_ptr<member_link>&, const note&)>;
+  using note_reader = std::function<void(const std::shared_ptr<peer_connection>&, const note&)>;
 
   /// Before `start`: who gets the notes, and who learns that some link has another state. Any
   /// thread calls them.
@@ -70,25 +70,25 @@ public:
   void stop();
 
   /// Returns the link to a member; a new one if there is none.
-  std::shared_ptr<member_link> link_to(const caf::node_id& node) {
+  std::shared_ptr<peer_connection> peer_of(const caf::node_id& node) {
     return peers_.find_or_create(node);
   }
   /// Nothing if there is none.
-  [[nodiscard]] std::shared_ptr<member_link> find_link(const caf::node_id& node) const {
+  [[nodiscard]] std::shared_ptr<peer_connection> find_peer(const caf::node_id& node) const {
     return peers_.find(node);
   }
-  void forget(const member_link& peer) { peers_.erase(peer.node(), peer); }
+  void forget(const peer_connection& peer) { peers_.erase(peer.node(), peer); }
   /// Opens a stream for a link, unless another one is faster. `failed` gets the reason if none
   /// comes about.
-  void call(const member_ref& whom, const std::shared_ptr<member_link>& link,
+  void call(const member_ref& whom, const std::shared_ptr<peer_connection>& link,
             std::function<void(const error&)> failed);
 
-  [[nodiscard]] std::vector<std::shared_ptr<member_link>> links() const { return peers_.all(); }
+  [[nodiscard]] std::vector<std::shared_ptr<peer_connection>> peers() const { return peers_.all(); }
   void changed() const { changed_(); }
 
   /// Returns the links to the clients that are connected to this node.
-  [[nodiscard]] std::vector<std::shared_ptr<member_link>> clients() const;
-  [[nodiscard]] bool is_client(const member_link& peer) const {
+  [[nodiscard]] std::vector<std::shared_ptr<peer_connection>> clients() const;
+  [[nodiscard]] bool is_client(const peer_connection& peer) const {
     return peers_.is_client(peer.node(), peer);
   }
   /// Ends the connections of the clients that fulfil this.
@@ -99,14 +99,14 @@ public:
   /// What waits for the connections to all members.
   [[nodiscard]] const std::shared_ptr<byte_count>& unsent() const { return unsent_; }
   [[nodiscard]] exposed_actors& exposed() { return *exposed_; }
-  [[nodiscard]] open_requests& requests() { return requests_; }
+  [[nodiscard]] inflight_requests& requests() { return requests_; }
   [[nodiscard]] proxy_table& proxies() { return proxies_; }
   [[nodiscard]] relay_router& relays() { return *relays_; }
   [[nodiscard]] link_counters& counters() { return counters_; }
   [[nodiscard]] lost_messages& losses() { return lost_; }
   /// A message goes no further: counts it, and tells whoever has to know.
   void give_up(const caf::mailbox_element& what, const caf::error& why);
-  void connect(const std::shared_ptr<member_link>& link) const;
+  void connect(const std::shared_ptr<peer_connection>& link) const;
 
   /// See `message_codec`.
   caf::error encode(const caf::type_erased_tuple& content, std::vector<char>& bytes,
@@ -118,7 +118,7 @@ public:
   }
 
   /// Does what a letter says. Returns the reason if it is a message without an answer that is lost.
-  caf::error receive(const wire::letter& what, const std::shared_ptr<member_link>& from,
+  caf::error receive(const wire::letter& what, const std::shared_ptr<peer_connection>& from,
                      caf::execution_unit& unit);
 
 private:
@@ -128,11 +128,11 @@ private:
   [[nodiscard]] expected<void> check_caller(const net::caller& guest) const;
   std::shared_ptr<net::letter_reader> come(const net::caller& guest,
                                            std::shared_ptr<net::letter_stream> stream);
-  void take_note(const wire::letter& what, const std::shared_ptr<member_link>& from);
+  void take_note(const wire::letter& what, const std::shared_ptr<peer_connection>& from);
   void take_losses(const wire::letter& what);
 
   caf::error reason_in(const wire::letter& end);
-  void watch(std::uint64_t whom, const std::shared_ptr<member_link>& from);
+  void watch(std::uint64_t whom, const std::shared_ptr<peer_connection>& from);
   void change_link(const wire::letter& what, const caf::node_id& from);
 
   caf::actor_system& system_;
@@ -140,7 +140,7 @@ private:
   const std::size_t waiting_bytes_max_;
   const std::shared_ptr<exposed_actors> exposed_;
   const std::unique_ptr<relay_router> relays_;
-  open_requests requests_;
+  inflight_requests requests_;
   peer_table peers_;
   proxy_table proxies_;
   link_counters counters_;

@@ -1,4 +1,4 @@
-#include "actors/links/actor_wire.hpp"
+#include "actors/links/remoting.hpp"
 
 #include <array>
 
@@ -20,8 +20,8 @@ struct no_network final : net::letter_network {
 };
 
 struct wire_fixture : reaching_nodes {
-  std::shared_ptr<class actor_wire> sut =
-      std::make_shared<class actor_wire>(nodes[0]->sys(), std::make_shared<no_network>(), 1);
+  std::shared_ptr<class remoting> sut =
+      std::make_shared<class remoting>(nodes[0]->sys(), std::make_shared<no_network>(), 1);
 
   /// Brings values to an actor, as if another node had sent it.
   void bring(std::uint64_t target, caf::message_id id, auto... values) {
@@ -32,7 +32,7 @@ struct wire_fixture : reaching_nodes {
     what.message_id = id.integer_value();
     what.content = {reinterpret_cast<const std::uint8_t*>(content.data()), content.size()};
     what.bytes = content.size();
-    sut->receive(what, sut->link_to(caf_node_of("other")), unit);
+    sut->receive(what, sut->peer_of(caf_node_of("other")), unit);
   }
 
   wire_fixture() : reaching_nodes(1) {}
@@ -41,28 +41,28 @@ struct wire_fixture : reaching_nodes {
 
 } // namespace
 
-BOOST_FIXTURE_TEST_SUITE(actor_wire, wire_fixture)
+BOOST_FIXTURE_TEST_SUITE(remoting, wire_fixture)
 
 BOOST_AUTO_TEST_CASE(holds_so_many_handles_of_one_member_and_forgets_the_others) {
   const auto other = caf_node_of("other");
-  const auto link = sut->link_to(other);
+  const auto link = sut->peer_of(other);
   std::vector<caf::strong_actor_ptr> held;
-  for (std::uint64_t who = 1; who <= member_link::handles_max; ++who)
-    held.push_back(link->handle_of(who, {}));
+  for (std::uint64_t who = 1; who <= peer_connection::proxies_max; ++who)
+    held.push_back(link->proxy_of(who, {}));
   BOOST_TEST(!has_ended(*held.back()->get()));
   for (std::uint64_t more = 1; more <= 10; ++more)
-    BOOST_TEST(has_ended(*link->handle_of(member_link::handles_max + more, {})->get()));
+    BOOST_TEST(has_ended(*link->proxy_of(peer_connection::proxies_max + more, {})->get()));
   BOOST_TEST(sut->proxies().count(other) == held.size());
   sut->proxies().erase(other, 1);
   held.erase(held.begin());
-  BOOST_TEST(!has_ended(*link->handle_of(member_link::handles_max + 1, {})->get()));
+  BOOST_TEST(!has_ended(*link->proxy_of(peer_connection::proxies_max + 1, {})->get()));
 }
 
 BOOST_AUTO_TEST_CASE(keeps_so_many_changes_of_links_until_there_is_a_connection) {
   counting_actor role;
   auto one = role.in(*nodes[0]);
-  const auto link = sut->link_to(caf_node_of("other"));
-  for (std::uint64_t there = 0; there <= member_link::handles_max; ++there) {
+  const auto link = sut->peer_of(caf_node_of("other"));
+  for (std::uint64_t there = 0; there <= peer_connection::proxies_max; ++there) {
     link->update_link(there, caf::actor_cast<caf::strong_actor_ptr>(one), false);
     if (there % 1024 == 0)
       world.settle();
@@ -72,21 +72,21 @@ BOOST_AUTO_TEST_CASE(keeps_so_many_changes_of_links_until_there_is_a_connection)
 }
 
 BOOST_AUTO_TEST_CASE(counts_the_losses_of_a_notice_and_refuses_a_broken_one) {
-  bring(caf_gossip::actor_wire::losses_number, {}, 3);
+  bring(caf_gossip::remoting::losses_number, {}, 3);
   BOOST_TEST(sut->counters().messages_refused == 1U);
-  bring(caf_gossip::actor_wire::losses_number, {}, std::uint64_t{3}, std::string{"no room"});
+  bring(caf_gossip::remoting::losses_number, {}, std::uint64_t{3}, std::string{"no room"});
   BOOST_TEST(sut->counters().messages_failed == 3U);
 }
 
 BOOST_AUTO_TEST_CASE(takes_no_long_context_for_the_end_of_an_actor) {
-  const auto link = sut->link_to(caf_node_of("other"));
+  const auto link = sut->peer_of(caf_node_of("other"));
   for (const std::size_t bytes : {1024U, 1025U}) {
     constexpr std::size_t around_text = 13;
     std::vector<char> context;
     BOOST_REQUIRE(!sut->encode(caf::make_message(std::string(bytes - around_text, 'x')), context));
     BOOST_REQUIRE(context.size() == bytes);
     caf::error told;
-    link->handle_of(bytes, {})->get()->attach_functor([&](const caf::error& why) { told = why; });
+    link->proxy_of(bytes, {})->get()->attach_functor([&](const caf::error& why) { told = why; });
     wire::letter end{wire::letter_kind::ended, bytes};
     end.reason = 1;
     end.content = {reinterpret_cast<const std::uint8_t*>(context.data()), bytes};
@@ -99,14 +99,14 @@ BOOST_AUTO_TEST_CASE(takes_no_long_context_for_the_end_of_an_actor) {
 }
 
 BOOST_AUTO_TEST_CASE(takes_no_note_while_too_many_bytes_of_them_wait) {
-  using wire_type = caf_gossip::actor_wire;
+  using wire_type = caf_gossip::remoting;
   std::vector<wire_type::note> held;
   sut->observe([&](const auto&, const auto& what) { held.push_back(what); }, [] {});
   caf::scoped_execution_unit unit{&nodes[0]->sys()};
   const wire::letter note{wire::letter_kind::message, wire_type::note_number};
   for (std::uint64_t round = 1; round <= 2; ++round) {
     for (int i = 0; i < 2; ++i)
-      sut->receive(note, sut->link_to(caf_node_of("other")), unit);
+      sut->receive(note, sut->peer_of(caf_node_of("other")), unit);
     BOOST_TEST(held.size() == 1U);
     BOOST_TEST(sut->counters().messages_refused == round);
     held.clear();
@@ -135,10 +135,10 @@ BOOST_AUTO_TEST_CASE(counts_what_waits_for_all_actors_and_for_all_connections_to
   std::array<counting_actor, 3> roles;
   std::vector<caf::actor> all;
   sut->stop();
-  sut = std::make_shared<class actor_wire>(nodes[0]->sys(), std::make_shared<no_network>(), most);
+  sut = std::make_shared<class remoting>(nodes[0]->sys(), std::make_shared<no_network>(), most);
   for (auto& role : roles) {
     const auto who = caf::actor_cast<caf::strong_actor_ptr>(all.emplace_back(role.in(*nodes[0])));
-    const auto far = sut->link_to(caf_node_of(std::to_string(all.size())))->handle_of(9, {});
+    const auto far = sut->peer_of(caf_node_of(std::to_string(all.size())))->proxy_of(9, {});
     for (int i = 0; i < 5000; ++i) { // No actor runs meanwhile, and no connection comes about.
       bring(sut->exposed().give(who), {}, i);
       far->enqueue(nullptr, caf::make_message_id(), caf::make_message(i), nullptr);
@@ -160,7 +160,7 @@ BOOST_AUTO_TEST_CASE(forgets_the_watchers_on_nodes_that_are_gone) {
   const auto number = sut->exposed().give(caf::actor_cast<caf::strong_actor_ptr>(one));
   for (const auto* id : {"goes", "stays"})
     sut->exposed().watch(number, caf_node_of(id));
-  sut->link_to(caf_node_of("goes"))->close();
+  sut->peer_of(caf_node_of("goes"))->close();
   kill(world, one);
   BOOST_TEST((told == std::vector{caf_node_of("stays")}));
 }

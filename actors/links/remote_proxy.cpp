@@ -1,4 +1,4 @@
-#include "actors/links/remote_actor.hpp"
+#include "actors/links/remote_proxy.hpp"
 
 #include <cassert>
 #include <utility>
@@ -9,38 +9,38 @@
 #include <caf/system_messages.hpp>
 
 #include "actors/ending.hpp"
-#include "actors/links/member_link.hpp"
+#include "actors/links/peer_connection.hpp"
 
 namespace caf_gossip {
 
-remote_actor::remote_actor(caf::actor_config& cfg, std::shared_ptr<member_link> peer)
+remote_proxy::remote_proxy(caf::actor_config& cfg, std::shared_ptr<peer_connection> peer)
     : caf::actor_proxy(cfg), peer_(std::move(peer)) {
-  peer_->add_handle();
+  peer_->add_proxy();
 }
 
-remote_actor::~remote_actor() {
-  peer_->remove_handle();
+remote_proxy::~remote_proxy() {
+  peer_->remove_proxy();
 }
 
-remote_actor& remote_actor::of(const caf::strong_actor_ptr& handle) {
-  assert(handle && dynamic_cast<remote_actor*>(handle->get()) != nullptr);
-  return *static_cast<remote_actor*>(handle->get());
+remote_proxy& remote_proxy::of(const caf::strong_actor_ptr& handle) {
+  assert(handle && dynamic_cast<remote_proxy*>(handle->get()) != nullptr);
+  return *static_cast<remote_proxy*>(handle->get());
 }
 
 // -- messages -------------------------------------------------------------------------------------
 
-void remote_actor::enqueue(caf::mailbox_element_ptr message, caf::execution_unit* ctx) {
+void remote_proxy::enqueue(caf::mailbox_element_ptr message, caf::execution_unit* ctx) {
   if (!absorb_link_exit(*message))
     enqueue_for(nullptr, std::move(message), ctx);
 }
 
-void remote_actor::enqueue_for(caf::actor_control_block* router, caf::mailbox_element_ptr message,
+void remote_proxy::enqueue_for(caf::actor_control_block* router, caf::mailbox_element_ptr message,
                                caf::execution_unit* ctx) {
   was_used_.store(true, std::memory_order_relaxed);
   peer_->send(*this, std::move(message), ctx, router);
 }
 
-bool remote_actor::absorb_link_exit(const caf::mailbox_element& message) {
+bool remote_proxy::absorb_link_exit(const caf::mailbox_element& message) {
   if (!message.content().match_elements<caf::exit_msg>())
     return false;
   const auto& source = message.content().get_as<caf::exit_msg>(0).source;
@@ -53,14 +53,14 @@ bool remote_actor::absorb_link_exit(const caf::mailbox_element& message) {
 
 // -- monitors and links ---------------------------------------------------------------------------
 
-void remote_actor::attach(caf::attachable_ptr observer) {
+void remote_proxy::attach(caf::attachable_ptr observer) {
   caf::actor_proxy::attach(std::move(observer));
-  peer_->use();
+  peer_->demand_connection();
 }
 
 // CAF holds the locks of both actors during these two.
 
-bool remote_actor::add_backlink(caf::abstract_actor* local) {
+bool remote_proxy::add_backlink(caf::abstract_actor* local) {
   const bool is_new = caf::actor_proxy::add_backlink(local);
   if (is_new) {
     const std::lock_guard guard{own_mutex_};
@@ -70,7 +70,7 @@ bool remote_actor::add_backlink(caf::abstract_actor* local) {
   return is_new;
 }
 
-bool remote_actor::remove_backlink(caf::abstract_actor* local) {
+bool remote_proxy::remove_backlink(caf::abstract_actor* local) {
   const bool was_linked = caf::actor_proxy::remove_backlink(local);
   if (was_linked) {
     const std::lock_guard guard{own_mutex_};
@@ -80,7 +80,7 @@ bool remote_actor::remove_backlink(caf::abstract_actor* local) {
   return was_linked;
 }
 
-void remote_actor::renew_links() {
+void remote_proxy::renew_links() {
   std::vector<caf::strong_actor_ptr> held; // released without the lock
   const std::lock_guard guard{own_mutex_};
   for (const auto& [local_id, local] : linked_)
@@ -88,36 +88,36 @@ void remote_actor::renew_links() {
       peer_->update_link(id(), held.back(), true);
 }
 
-bool remote_actor::is_monitored() {
+bool remote_proxy::is_monitored() {
   return exclusive_critical_section([this] { return attachables_head_ != nullptr; });
 }
 
 // -- termination ----------------------------------------------------------------------------------
 
-void remote_actor::kill_proxy(caf::execution_unit* ctx, caf::error reason) {
+void remote_proxy::kill_proxy(caf::execution_unit* ctx, caf::error reason) {
   if (has_lost_connection_ && reason == caf::exit_reason::unknown)
     reason = gossiped_exit().value_or(caf::exit_reason::remote_link_unreachable);
   cleanup(std::move(reason), ctx);
 }
 
-void remote_actor::set_gossiped_exit(caf::error reason) {
+void remote_proxy::set_gossiped_exit(caf::error reason) {
   const std::lock_guard guard{own_mutex_};
   gossiped_exit_ = std::move(reason);
 }
 
-std::optional<caf::error> remote_actor::gossiped_exit() const {
+std::optional<caf::error> remote_proxy::gossiped_exit() const {
   const std::lock_guard guard{own_mutex_};
   return gossiped_exit_;
 }
 
 // -- the interface --------------------------------------------------------------------------------
 
-void remote_actor::set_interface(const actor_interface& interface) {
+void remote_proxy::set_interface(const actor_interface& interface) {
   const std::lock_guard guard{own_mutex_};
   interface_ = interface;
 }
 
-std::set<std::string> remote_actor::message_types() const {
+std::set<std::string> remote_proxy::message_types() const {
   const std::lock_guard guard{own_mutex_};
   return interface_;
 }

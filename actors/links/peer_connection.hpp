@@ -20,8 +20,8 @@
 #include <caf/node_id.hpp>
 
 #include "actors/links/byte_count.hpp"
+#include "actors/links/inflight_requests.hpp"
 #include "actors/links/link_updates.hpp"
-#include "actors/links/open_requests.hpp"
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
@@ -29,23 +29,23 @@
 
 namespace caf_gossip {
 
-class actor_wire;
-class remote_actor;
+class remoting;
+class remote_proxy;
 
 /// Thread-safe: senders, reader threads and the directory call it. `mutex_` is held only around a
 /// decision; serializing, writing and failing requests happen without it.
 ///
 /// Invariant: `streams_` is empty exactly if `lifecycle_` has no connection.
-class member_link : public std::enable_shared_from_this<member_link> {
+class peer_connection : public std::enable_shared_from_this<peer_connection> {
 public:
   /// Proxies of the peer's actors that messages may bring to this node.
-  static constexpr std::size_t handles_max = std::size_t{1} << 18U;
+  static constexpr std::size_t proxies_max = std::size_t{1} << 18U;
   /// Drain tokens that are held. Each of the two nodes needs one; more are released at once.
-  static constexpr std::size_t farewells_max = 16;
+  static constexpr std::size_t drain_tokens_max = 16;
   /// So many buffered messages are flushed before the connections are read again.
   static constexpr std::size_t sent_at_once = 1024;
 
-  member_link(std::shared_ptr<actor_wire> wire, caf::node_id node);
+  peer_connection(std::shared_ptr<remoting> wire, caf::node_id node);
 
   /// CAF's id of the member.
   [[nodiscard]] const caf::node_id& node() const { return node_; }
@@ -55,15 +55,15 @@ public:
   void peer_id(const node_id& id);
 
   /// Returns the one proxy of a remote actor. If the peer is gone, the proxy has terminated.
-  caf::strong_actor_ptr handle_of(std::uint64_t number, const actor_interface& interface);
+  caf::strong_actor_ptr proxy_of(std::uint64_t number, const actor_interface& interface);
 
   /// Transmits or buffers a message. If the peer leaves or is gone before the message is sent,
   /// `router` gets it back and must choose another actor.
-  void send(const remote_actor& target, caf::mailbox_element_ptr message, caf::execution_unit* ctx,
+  void send(const remote_proxy& target, caf::mailbox_element_ptr message, caf::execution_unit* ctx,
             caf::actor_control_block* router = nullptr);
 
   /// Connects, because a monitor or link needs the peer's exit signals.
-  void use();
+  void demand_connection();
   /// Links or unlinks two actors. It takes no lock of CAF, and sends the update later, but before
   /// the exit signal of `local`.
   void update_link(std::uint64_t remote, caf::strong_actor_ptr local, bool is_linked);
@@ -81,41 +81,41 @@ public:
   // -- events of the lifecycle --------------------------------------------------------------------
 
   /// Both nodes may open a connection at the same time; this node writes to the first.
-  void connected(std::shared_ptr<net::letter_stream> stream);
+  void on_connected(std::shared_ptr<net::letter_stream> stream);
   /// This connection has broken, or any if it is null. All connections close, and the requests in
   /// flight fail. The next message connects again. A client is gone, because it cannot be dialed.
-  void lost(const net::letter_stream* broken = nullptr);
+  void on_connection_lost(const net::letter_stream* broken = nullptr);
   /// Removes a relayed stream that has handed its traffic over to `successor`. No request fails.
   /// Returns false, and changes nothing, while buffered messages are still being sent.
   [[nodiscard]] bool retire(const net::letter_stream& stream, const net::letter_stream& successor);
   /// Closes the connection if the peer's signing key is no longer trusted.
   void drop_untrusted();
   /// The connection attempt has failed, and so do the buffered messages. The next one tries again.
-  void not_connected(const caf::error& reason);
+  void on_connect_failed(const caf::error& reason);
   /// One of the two nodes leaves. Sends no new requests, and holds `token` until the requests in
   /// flight have completed.
-  void part(std::shared_ptr<void> token);
+  void drain(std::shared_ptr<void> token);
   /// A remote actor has terminated.
-  void ended(std::uint64_t number, const caf::error& reason);
+  void on_exit(std::uint64_t number, const caf::error& reason);
   /// Gossip reports that a remote actor has terminated. With a connection this only records
   /// `reason`, because the exit signal arrives in order, behind the actor's last messages.
-  void said_to_have_ended(std::uint64_t number, const caf::error& reason);
+  void on_exit_via_gossip(std::uint64_t number, const caf::error& reason);
   /// An actor is no longer published. Returns its buffered messages to their routers.
   void withdrawn(std::uint64_t target);
   /// No message can ever reach the peer; all fail with `reason`.
-  void bar(const caf::error& reason);
+  void block(const caf::error& reason);
   /// The peer is gone.
   void close();
 
   /// A request has got its response, or has failed.
-  void answered(const open_requests::request& request);
+  void on_request_completed(const inflight_requests::request& request);
   /// `requester` no longer waits for responses of `target`.
   void abandon(const caf::actor_control_block* requester, std::uint64_t target);
 
   /// Each proxy counts itself.
-  void add_handle();
-  void remove_handle() { --handles_; }
-  [[nodiscard]] bool has_room_for_handle() const { return handles_ < handles_max; }
+  void add_proxy();
+  void remove_proxy() { --proxies_; }
+  [[nodiscard]] bool has_room_for_proxy() const { return proxies_ < proxies_max; }
 
   /// Is there a connection, or a buffered message?
   [[nodiscard]] bool is_in_use() const;
@@ -125,8 +125,8 @@ public:
   [[nodiscard]] bool has_sent() const;
   [[nodiscard]] bool is_connecting() const;
   [[nodiscard]] bool is_connected() const;
-  [[nodiscard]] bool is_barred() const;
-  [[nodiscard]] bool is_parting() const;
+  [[nodiscard]] bool is_blocked() const;
+  [[nodiscard]] bool is_draining() const;
   /// Returns the stream that this node writes to, or nothing.
   [[nodiscard]] std::shared_ptr<net::letter_stream> first_stream() const;
   [[nodiscard]] std::vector<std::shared_ptr<net::letter_stream>> streams() const;
@@ -156,7 +156,7 @@ private:
   };
   using lifecycle = peer_lifecycle<buffered_message>;
 
-  void buffer_or_send(const remote_actor& target, caf::mailbox_element_ptr message,
+  void buffer_or_send(const remote_proxy& target, caf::mailbox_element_ptr message,
                       caf::execution_unit* ctx, caf::actor_control_block* router);
   /// Carries out any decision but `buffer`.
   void carry_out(send_decision decision, std::uint64_t target, caf::mailbox_element_ptr message,
@@ -177,7 +177,7 @@ private:
   void reject(const lifecycle::entries& messages, const caf::error& reason);
   void requeue(caf::mailbox_element_ptr message, const caf::strong_actor_ptr& router);
   void requeue(lifecycle::entries messages);
-  void fail(const std::vector<open_requests::request>& requests, const caf::error& reason);
+  void fail(const std::vector<inflight_requests::request>& requests, const caf::error& reason);
 
   /// Keeps `token` until no request is in flight.
   void hold_until_drained(std::shared_ptr<void> token);
@@ -185,13 +185,13 @@ private:
   /// After a connection loss. Returns whether any proxy remains.
   bool release_unused_proxies();
 
-  const std::shared_ptr<actor_wire> wire_;
+  const std::shared_ptr<remoting> wire_;
   const caf::node_id node_;
   const std::shared_ptr<byte_count> buffered_bytes_;
-  link_updates link_updates_{handles_max};
+  link_updates link_updates_{proxies_max};
   std::atomic<unsigned> silent_ticks_{0};
   std::atomic<std::size_t> in_flight_{0};
-  std::atomic<std::size_t> handles_{0};
+  std::atomic<std::size_t> proxies_{0};
 
   mutable std::mutex mutex_;
   lifecycle lifecycle_;

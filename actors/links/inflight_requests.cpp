@@ -1,4 +1,4 @@
-#include "actors/links/open_requests.hpp"
+#include "actors/links/inflight_requests.hpp"
 
 #include <algorithm>
 #include <cassert>
@@ -15,15 +15,15 @@ namespace {
 /// A number has the place in its lower bits, and random ones above. CAF uses 60 bits.
 constexpr unsigned place_bits = 20;
 constexpr std::uint64_t place_mask = (std::uint64_t{1} << place_bits) - 1;
-static_assert(open_requests::size_max == place_mask + 1);
+static_assert(inflight_requests::size_max == place_mask + 1);
 
 } // namespace
 
-std::size_t open_requests::target_hash::operator()(const target_key& key) const noexcept {
+std::size_t inflight_requests::target_hash::operator()(const target_key& key) const noexcept {
   return mix(reinterpret_cast<std::uintptr_t>(key.first), key.second);
 }
 
-std::optional<caf::message_id> open_requests::add(request what) {
+std::optional<caf::message_id> inflight_requests::add(request what) {
   const std::lock_guard guard{mutex_};
   if (free_.empty()) {
     if (places_.size() >= size_max)
@@ -45,7 +45,7 @@ std::optional<caf::message_id> open_requests::add(request what) {
   return caf::message_id{number}.with_category(category);
 }
 
-std::optional<open_requests::request> open_requests::take(caf::message_id number) {
+std::optional<inflight_requests::request> inflight_requests::take(caf::message_id number) {
   const auto wanted = number.request_id().integer_value();
   const auto at = wanted & place_mask;
   const std::lock_guard guard{mutex_};
@@ -54,7 +54,7 @@ std::optional<open_requests::request> open_requests::take(caf::message_id number
   return vacate(static_cast<std::uint32_t>(at));
 }
 
-open_requests::request open_requests::vacate(std::uint32_t index) {
+inflight_requests::request inflight_requests::vacate(std::uint32_t index) {
   auto vacated = std::exchange(places_[index], {});
   assert(vacated.number != 0);
   const target_key key{vacated.what.over.get(), vacated.what.target};
@@ -71,7 +71,7 @@ open_requests::request open_requests::vacate(std::uint32_t index) {
 }
 
 template <class Predicate>
-std::vector<open_requests::request> open_requests::take_if(const Predicate& is_meant) {
+std::vector<inflight_requests::request> inflight_requests::take_if(const Predicate& is_meant) {
   std::vector<request> result;
   const std::lock_guard guard{mutex_};
   for (std::size_t at = 0; at < places_.size(); ++at)
@@ -80,9 +80,9 @@ std::vector<open_requests::request> open_requests::take_if(const Predicate& is_m
   return result;
 }
 
-std::vector<open_requests::request> open_requests::take_all(const member_link* over,
-                                                            std::optional<std::uint64_t> target,
-                                                            const caf::actor_control_block* asker) {
+std::vector<inflight_requests::request>
+inflight_requests::take_all(const peer_connection* over, std::optional<std::uint64_t> target,
+                            const caf::actor_control_block* asker) {
   const auto is_selected = [&](const request& candidate) {
     return candidate.over.get() == over && (asker == nullptr || candidate.asker == asker);
   };
@@ -99,12 +99,13 @@ std::vector<open_requests::request> open_requests::take_all(const member_link* o
   return result;
 }
 
-std::vector<open_requests::request> open_requests::take_of_ended(const member_link* over) {
+std::vector<inflight_requests::request>
+inflight_requests::take_of_ended(const peer_connection* over) {
   return take_if(
       [&](const request& one) { return one.over.get() == over && has_ended(*one.asker->get()); });
 }
 
-std::vector<open_requests::request> open_requests::take_stale(time_point now) {
+std::vector<inflight_requests::request> inflight_requests::take_stale(time_point now) {
   {
     const std::lock_guard guard{mutex_};
     if (now < next_sweep_)
@@ -114,7 +115,7 @@ std::vector<open_requests::request> open_requests::take_stale(time_point now) {
   return take_if([&](const request& one) { return one.sent_at + std::chrono::minutes{1} <= now; });
 }
 
-void open_requests::add_returned(caf::message_id number, const request& returned) {
+void inflight_requests::add_returned(caf::message_id number, const request& returned) {
   if (!returned.stages.empty()) // They would keep their actors alive.
     return;
   const std::lock_guard guard{mutex_};
@@ -126,7 +127,7 @@ void open_requests::add_returned(caf::message_id number, const request& returned
   }
 }
 
-std::optional<open_requests::request> open_requests::find_returned(caf::message_id number) {
+std::optional<inflight_requests::request> inflight_requests::find_returned(caf::message_id number) {
   const std::lock_guard guard{mutex_};
   const auto known = returned_.find(number.request_id().integer_value());
   auto asker = known == returned_.end() ? nullptr : known->second.first.lock();

@@ -19,22 +19,22 @@
 
 namespace caf_gossip {
 
-class member_link;
+class peer_connection;
 
 /// A proxy has no mailbox: the sender's thread serializes the message. It opens no connection until
 /// it gets a message, a monitor or a link.
 ///
 /// Thread-safe. Lock order: CAF's lock of an actor, then `own_mutex_`, then the peer's.
-class remote_actor final : public caf::actor_proxy {
+class remote_proxy final : public caf::actor_proxy {
 public:
-  remote_actor(caf::actor_config& cfg, std::shared_ptr<member_link> peer);
-  ~remote_actor() override;
+  remote_proxy(caf::actor_config& cfg, std::shared_ptr<peer_connection> peer);
+  ~remote_proxy() override;
 
   /// `handle` must refer to a proxy of this class.
-  [[nodiscard]] static remote_actor& of(const caf::strong_actor_ptr& handle);
+  [[nodiscard]] static remote_proxy& of(const caf::strong_actor_ptr& handle);
 
   void enqueue(caf::mailbox_element_ptr message, caf::execution_unit* ctx) override;
-  /// The same for a message that `router` has sent here; see `member_link::send`.
+  /// The same for a message that `router` has sent here; see `peer_connection::send`.
   void enqueue_for(caf::actor_control_block* router, caf::mailbox_element_ptr message,
                    caf::execution_unit* ctx);
 
@@ -65,7 +65,7 @@ private:
   /// because the peer generates that from the exit signal.
   [[nodiscard]] bool absorb_link_exit(const caf::mailbox_element& message);
 
-  const std::shared_ptr<member_link> peer_;
+  const std::shared_ptr<peer_connection> peer_;
   std::atomic<bool> was_used_{false};
   std::atomic<bool> has_lost_connection_{false};
   mutable std::mutex own_mutex_;
