@@ -14,9 +14,9 @@ namespace caf_gossip {
 /// `~actor_system` waits for all actors that are not hidden, and for the threads of detached ones.
 /// So this ends those that have to do with the cluster: whoever watches it gets a `shutdown`, if it
 /// has subscribed to that, and then a `caf::exit_msg`, and so do every published actor and every
-/// subscriber of a topic. A blocking actor has to end when it gets one of them. Without this
-/// object, such actors go on working after `main`, and the node stays in its cluster as long as one
-/// of them does.
+/// subscriber of a topic. A blocking actor has to end when it gets one of them. Requests that are
+/// buffered for a name or an entity fail. Without this object, such actors go on working after
+/// `main`, and the node stays in its cluster as long as one of them does.
 class leave_on_return {
 public:
   explicit leave_on_return(caf::actor_system& sys) : node_(cluster::of(sys)) {}
