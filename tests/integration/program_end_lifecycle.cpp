@@ -15,8 +15,11 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/blocking_actor.hpp>
 #include <caf/event_based_actor.hpp>
+#include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/messages.hpp"
+#include "actors/module/module.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/leaving.hpp"
 #include "caf_gossip/messages.hpp"
@@ -68,7 +71,7 @@ void blocking_watcher(caf::blocking_actor* self, const cluster& node) {
 
 /// Subscribes to `shutdown`, and gives the library three more reasons to terminate it.
 caf::behavior subscriber_and_watcher(caf::event_based_actor* self, const cluster& node,
-                                     std::promise<void>* ready,
+                                     const std::shared_ptr<std::promise<void>>& ready,
                                      const std::shared_ptr<std::promise<bool>>& got_shutdown) {
   node.subscribe<shutdown>(self);
   (void)node.watch("nobody", self);
@@ -195,17 +198,20 @@ BOOST_AUTO_TEST_CASE(all_that_has_to_do_with_the_cluster_ends_when_main_returns)
 BOOST_AUTO_TEST_CASE(a_subscriber_gets_the_shutdown_before_any_exit_signal) {
   const program subscribe = [](auto& sys, auto& node) {
     const auto got_shutdown = std::make_shared<std::promise<bool>>();
-    std::promise<void> ready;
+    const auto ready = std::make_shared<std::promise<void>>();
     {
       const leave_on_return leaving{sys};
-      sys.spawn(subscriber_and_watcher, node, &ready, got_shutdown);
-      ready.get_future().wait();
+      sys.spawn(subscriber_and_watcher, node, ready, got_shutdown);
+      ready->get_future().wait();
+      // A busy event stream lets an exit signal win that takes another way.
+      caf::anon_send(cluster_module::of(sys)->event_stream(),
+                     directory_call{[] { std::this_thread::sleep_for(50ms); }});
     }
     if (!got_shutdown->get_future().get())
       throw std::runtime_error{"the exit signal has overtaken the shutdown"};
   };
-  check_ends(subscribe, true, 20);
-  check_ends(subscribe, false, 20);
+  check_ends(subscribe, true, 6);
+  check_ends(subscribe, false, 6);
 }
 
 BOOST_AUTO_TEST_CASE(requests_that_wait_for_a_receiver_fail_when_main_returns) {
