@@ -2,7 +2,6 @@
 
 #include <sodium.h>
 
-#include <algorithm>
 #include <array>
 #include <variant>
 
@@ -51,7 +50,7 @@ sender_proof check_sender(const wire::frame& what, std::span<const std::uint8_t>
   const auto body = data.subspan(wire::header_bytes);
   if (body.size() > frame_proof_bytes) {
     const auto expected = proof_of(body.first(body.size() - frame_proof_bytes), nonce, *secret);
-    if (std::equal(expected.begin(), expected.end(), body.last(frame_proof_bytes).begin()))
+    if (sodium_memcmp(expected.data(), body.last(frame_proof_bytes).data(), expected.size()) == 0)
       return sender_proof::right;
   }
   return needs_proof(what) ? sender_proof::wrong : sender_proof::none;
