@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
-#include <fstream>
 #include <limits>
 #include <map>
 #include <numeric>
@@ -591,7 +590,7 @@ expected<void> check_nothing_lost(const caf::actor_system_config& cfg) {
   if (text.empty())
     return {};
   // The program may not have read this file. What counts is what CAF drops without an error.
-  std::ifstream again{cfg.config_file_path};
+  std::istringstream again{net::read_raw_file(cfg.config_file_path).value_or("")};
   const auto by_caf = caf::actor_system_config::parse_config(again);
   if (!by_caf)
     return {};

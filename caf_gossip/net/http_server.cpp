@@ -31,6 +31,8 @@
 #include <boost/beast/http/string_body.hpp>
 #include <boost/beast/http/write.hpp>
 
+#include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/net/asio/cloexec.hpp"
 #include "caf_gossip/net/asio/listener.hpp"
 #include "caf_gossip/net/asio/sockets.hpp"
 
@@ -51,8 +53,9 @@ bool is_left_behind(asio::io_context& context, const std::string& path) {
   if (::lstat(path.c_str(), &found) != 0 || !S_ISSOCK(found.st_mode))
     return false;
   asio::local::stream_protocol::socket probe{context};
-  error_code failure;
-  probe.connect(asio::local::stream_protocol::endpoint{path}, failure);
+  auto failure = open_cloexec(probe, asio::local::stream_protocol{});
+  if (!failure)
+    probe.connect(asio::local::stream_protocol::endpoint{path}, failure);
   return failure == asio::error::connection_refused;
 }
 
@@ -225,11 +228,10 @@ private:
 
   /// An exception here would end the process.
   [[nodiscard]] http_response answer_to(const http_request& what) const {
-    try {
-      return service_.answer(what);
-    } catch (const std::exception& failure) {
-      return {500, "text/plain", std::string{failure.what()} + "\n"};
-    }
+    http_response response;
+    if (const auto thrown = thrown_by([&] { response = service_.answer(what); }))
+      return {500, "text/plain", *thrown + "\n"};
+    return response;
   }
 
   void write(const http_response& what, bool goes_on) {
@@ -305,12 +307,7 @@ private:
 
   void send_next() {
     std::optional<std::string> next;
-    try {
-      next = next_();
-    } catch (const std::exception&) {
-      return close();
-    }
-    if (!next)
+    if (thrown_by([&] { next = next_(); }) || !next)
       return close();
     if (!next->empty())
       return send_part(std::move(*next));

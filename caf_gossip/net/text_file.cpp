@@ -1,9 +1,10 @@
 #include "caf_gossip/net/text_file.hpp"
 
 #include <cerrno>
+#include <cstdio>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
+#include <memory>
 #include <system_error>
 
 #include "caf_gossip/base/text/lines.hpp"
@@ -33,18 +34,24 @@ expected<void> check_access(const std::string& file, fs::perms forbidden, const 
 
 } // namespace
 
-expected<std::string> read_text_file(const std::string& file, std::size_t bytes_max) {
-  errno = 0;
-  std::ifstream in{file, std::ios::binary};
+expected<std::string> read_raw_file(const std::string& file, std::size_t bytes_max) {
   std::string text(bytes_max + 1, '\0');
-  if (in)
-    in.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (!in.is_open() || in.bad()) // a folder can be opened, but not read
+  // The mode "e" is close-on-exec, which std::ifstream lacks.
+  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> in{std::fopen(file.c_str(), "rbe"),
+                                                           std::fclose};
+  const auto size = in ? std::fread(text.data(), 1, text.size(), in.get()) : 0;
+  if (!in || std::ferror(in.get()) != 0) // a folder can be opened, but not read
     return refuse("cannot be read: " + std::string{std::strerror(errno)});
-  text.resize(static_cast<std::size_t>(in.gcount()));
+  text.resize(size);
   if (text.size() > bytes_max)
     return refuse("is longer than " + std::to_string(bytes_max) + " bytes");
-  return text_of_file(std::move(text));
+  return text;
+}
+
+expected<std::string> read_text_file(const std::string& file, std::size_t bytes_max) {
+  return read_raw_file(file, bytes_max).and_then([](std::string&& text) -> expected<std::string> {
+    return text_of_file(std::move(text));
+  });
 }
 
 expected<std::string> read_trusted_file(const std::string& file, std::size_t bytes_max) {

@@ -14,6 +14,10 @@ inline constexpr std::size_t secret_bytes_max = 16U << 10U;
 /// Room for some thousand nodes, and for all settings of a program.
 inline constexpr std::size_t text_bytes_max = 1U << 20U;
 
+/// Returns the unchanged bytes of a file. Errors: as `read_text_file`.
+[[nodiscard]] expected<std::string> read_raw_file(const std::string& file,
+                                                  std::size_t bytes_max = text_bytes_max);
+
 /// Each returns the text of a file of at most `bytes_max` bytes, whatever editor has saved it
 /// (`text_of_file`). Errors: invalid_config; the text goes on where a sentence has named the file.
 [[nodiscard]] expected<std::string> read_text_file(const std::string& file,

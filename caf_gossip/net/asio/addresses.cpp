@@ -15,6 +15,8 @@
 #include <system_error>
 #include <thread>
 
+#include "caf_gossip/net/asio/cloexec.hpp"
+
 namespace caf_gossip::net {
 
 namespace {
@@ -115,8 +117,7 @@ const authority internet{"192.0.2.1", 9};
 std::optional<std::string> source_for(const asio::ip::udp::endpoint& target) {
   asio::io_context io;
   asio::ip::udp::socket socket{io};
-  boost::system::error_code failure;
-  socket.open(target.protocol(), failure);
+  auto failure = open_cloexec(socket, target.protocol());
   if (!failure)
     socket.connect(target, failure);
   const auto own = failure ? asio::ip::udp::endpoint{} : socket.local_endpoint(failure);

@@ -1,10 +1,12 @@
 #include "caf_gossip/net/asio/connector.hpp"
 
 #include <boost/asio/error.hpp>
+#include <boost/asio/post.hpp>
 
 #include <chrono>
 #include <string>
 
+#include "caf_gossip/net/asio/cloexec.hpp"
 #include "caf_gossip/net/asio/sockets.hpp"
 
 namespace caf_gossip::net {
@@ -66,11 +68,15 @@ void connector::call_next() {
   const auto call = next_call_++;
   arm();
   auto& socket = calls_.try_emplace(call, io_).first->second;
-  socket.async_connect({addresses_[call % addresses_.size()].where, port_},
-                       [self = shared_from_this(), call](const failure_code& failure) {
-                         if (self->calls_.contains(call))
-                           self->on_connected(call, failure);
-                       });
+  const tcp::endpoint target{addresses_[call % addresses_.size()].where, port_};
+  const auto done = [self = shared_from_this(), call](const failure_code& failure) {
+    if (self->calls_.contains(call))
+      self->on_connected(call, failure);
+  };
+  if (const auto failure = open_cloexec(socket, target.protocol()))
+    asio::post(io_, [done, failure] { done(failure); });
+  else
+    socket.async_connect(target, done);
 }
 
 /// Skips addresses that need no further call. Returns whether one is left.

@@ -4,6 +4,7 @@
 #include <boost/asio/error.hpp>
 #include <boost/asio/ip/v6_only.hpp>
 
+#include "caf_gossip/net/asio/cloexec.hpp"
 #include "caf_gossip/net/asio/sockets.hpp"
 
 namespace caf_gossip::net {
@@ -26,8 +27,7 @@ failure_code datagram_socket::open(const udp::endpoint& where) {
   v6_ = where.address().is_v6();
   takes_both_ = v6_ && where.address().is_unspecified();
   is_loopback_ = where.address().is_loopback();
-  failure_code failure;
-  socket_.open(where.protocol(), failure);
+  auto failure = open_cloexec(socket_, where.protocol());
   if (!failure && takes_both_)
     socket_.set_option(asio::ip::v6_only{false}, failure);
   if (!failure)

@@ -8,11 +8,14 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/ip/v6_only.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 
 #include <chrono>
 #include <functional>
+#include <optional>
 
+#include "caf_gossip/net/asio/cloexec.hpp"
 #include "caf_gossip/net/asio/sockets.hpp"
 
 namespace caf_gossip::net {
@@ -31,8 +34,10 @@ public:
   /// address of IPv6 stands for those of IPv4, too.
   [[nodiscard]] failure_code open(const endpoint& where) {
     namespace asio = boost::asio;
-    failure_code failure;
-    acceptor_.open(where.protocol(), failure);
+    protocol_ = where.protocol();
+    auto failure = open_cloexec(acceptor_, where.protocol());
+    if (!failure)
+      acceptor_.non_blocking(true, failure);
     if (!failure)
       acceptor_.set_option(asio::socket_base::reuse_address{true}, failure);
     if (!failure && where.protocol().family() == asio::ip::tcp::v6().family())
@@ -71,14 +76,24 @@ private:
   static constexpr std::chrono::milliseconds pause{50};
 
   void accept() {
-    acceptor_.async_accept([this](const failure_code& failure, socket connected) {
+    namespace asio = boost::asio;
+    socket connected{acceptor_.get_executor()};
+    const auto failure = accept_cloexec(acceptor_.native_handle(), connected, protocol_.value());
+    if (failure == asio::error::would_block || failure == asio::error::interrupted
+        || failure == asio::error::connection_aborted) {
+      acceptor_.async_wait(asio::socket_base::wait_read, [this](const failure_code&) {
+        if (acceptor_.is_open())
+          accept();
+      });
+      return;
+    }
+    // Other handlers get their turn between two connections.
+    asio::post(acceptor_.get_executor(), [this, failure, next = std::move(connected)]() mutable {
       if (!acceptor_.is_open())
         return;
-      if (failure) {
-        on_failure(failure);
-        return;
-      }
-      accepted_(std::move(connected));
+      if (failure)
+        return on_failure(failure);
+      accepted_(std::move(next));
       accept();
     });
   }
@@ -97,6 +112,7 @@ private:
   }
 
   boost::asio::basic_socket_acceptor<Protocol> acceptor_;
+  std::optional<Protocol> protocol_;
   boost::asio::steady_timer pause_;
   std::function<void(socket)> accepted_;
   std::function<void()> exhausted_;

@@ -4,8 +4,9 @@
 
 #include <sys/stat.h>
 
+#include <array>
 #include <cstdint>
-#include <fstream>
+#include <cstdio>
 #include <string>
 
 #include <sqlite3.h>
@@ -126,7 +127,11 @@ inline std::string file_location(const std::string& file_name) {
   if (file_name.empty())
     return "memory";
   std::string location;
-  std::ifstream{"/proc/sys/kernel/random/boot_id"} >> location;
+  if (auto* const boot_id = std::fopen("/proc/sys/kernel/random/boot_id", "re")) { // close-on-exec
+    std::array<char, 36> uuid{};
+    location.assign(uuid.data(), std::fread(uuid.data(), 1, uuid.size(), boot_id));
+    std::fclose(boot_id);
+  }
   const auto base_name = file_name.rfind('/') + 1;
   for (const auto& path : {file_name.substr(0, base_name), file_name})
     if (struct stat status{}; ::stat(path.c_str(), &status) == 0)
