@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <locale>
 #include <sstream>
 
 namespace caf_gossip {
@@ -16,6 +17,7 @@ std::string duration_histogram::samples(const std::string& name, const std::stri
   const auto bucket = name + "_bucket{" + labels + (labels.empty() ? "" : ",") + "le=\"";
   const auto all = labels.empty() ? " " : "{" + labels + "} ";
   std::ostringstream out;
+  out.imbue(std::locale::classic());
   std::uint64_t total = 0;
   for (std::size_t i = 0; i < bounds_.size(); ++i)
     out << bucket << bounds_[i] << "\"} " << (total += counts_[i]) << '\n';

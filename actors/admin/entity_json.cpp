@@ -1,6 +1,7 @@
 #include "actors/admin/entity_json.hpp"
 
 #include <iomanip>
+#include <locale>
 #include <sstream>
 #include <string>
 #include <utility>
@@ -46,6 +47,7 @@ json entity_info_json(const entity_selector& entity, const entity_info& info) {
     reminders.push_back(
         {{"name", reminder.name}, {"due", reminder.due_ms}, {"period_ms", reminder.period_ms}});
   std::ostringstream fingerprint; // Many readers of JSON keep only 53 bits of a number.
+  fingerprint.imbue(std::locale::classic());
   fingerprint << std::hex << std::setfill('0') << std::setw(16) << info.fingerprint;
   return {{"type", entity.type},
           {"id", entity.id.value_or("")},

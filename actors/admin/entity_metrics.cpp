@@ -5,6 +5,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
+#include <type_traits>
+
+#include "caf_gossip/base/text/decimal_text.hpp"
 
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/published_stats.hpp"
@@ -69,7 +72,11 @@ public:
   }
   template <class Number>
   void add(const std::string& labels, Number value) {
-    text_.append(name_).append("{").append(labels).append("} ").append(std::to_string(value));
+    text_.append(name_).append("{").append(labels).append("} ");
+    if constexpr (std::is_floating_point_v<Number>)
+      text_ += decimal_text(value, 12);
+    else
+      text_ += std::to_string(value);
     text_ += '\n';
   }
   void add(const std::string& labels, const duration_histogram& histogram) {

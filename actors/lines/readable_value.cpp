@@ -12,6 +12,7 @@
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/published_stats.hpp"
 #include "actors/messages/entity_messages.hpp"
+#include "caf_gossip/base/text/decimal_text.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/state/store/map_codec.hpp"
@@ -38,12 +39,6 @@ std::string hex(const byte_buffer& value) {
   return result;
 }
 
-std::string short_number(double value) {
-  char text[32] = {};
-  std::snprintf(text, sizeof text, "%g", value);
-  return text;
-}
-
 /// CAF writes numbers with the greatest byte first.
 std::optional<std::string> as_number(const byte_buffer& value) {
   constexpr auto exact_integers_max = std::int64_t{1} << 53U;
@@ -62,7 +57,7 @@ std::optional<std::string> as_number(const byte_buffer& value) {
       const auto real = std::bit_cast<double>(bits);
       const bool is_real = (number > exact_integers_max || number < -exact_integers_max)
                            && std::isfinite(real) && std::abs(real) > 1e-9 && std::abs(real) < 1e18;
-      return is_real ? short_number(real) : std::to_string(number);
+      return is_real ? decimal_text(real) : std::to_string(number);
     }
     default:
       return std::nullopt;

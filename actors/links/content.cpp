@@ -3,10 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
-#include <charconv>
-#include <clocale>
 #include <cstdint>
-#include <cstdlib>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -28,6 +25,7 @@
 
 #include "actors/links/exposed_actors.hpp"
 #include "actors/links/handle_probe.hpp"
+#include "actors/links/long_double_text.hpp"
 #include "actors/links/node_identity.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/caf_error.hpp"
@@ -205,10 +203,10 @@ private:
 
   /// CAF's text depends on the locale.
   caf::error write(long double& number) {
-    if (!is_state_)
+    auto text = is_state_ ? shortest_text(number) : text_for_any_locale(number);
+    if (!text)
       return caf::binary_serializer{context(), to_}.apply(number);
-    std::array<char, 64> text{};
-    put(std::string{text.data(), std::to_chars(text.begin(), text.end(), number).ptr});
+    put(*text);
     return {};
   }
 
@@ -435,13 +433,11 @@ private:
 
   /// CAF reads neither infinity nor NaN. It remains the fallback for a text in another locale.
   caf::error read(long double& to) {
-    static const auto c_locale = ::newlocale(LC_ALL_MASK, "C", nullptr);
     const auto before = rest_;
-    if (std::string text; is_state_ && c_locale != nullptr && take(text)) {
-      char* end = nullptr;
-      to = ::strtold_l(text.c_str(), &end, c_locale);
-      if (!text.empty() && end == text.data() + text.size())
-        return {};
+    std::string text;
+    if (const auto number = take(text) ? parse_long_double(text, !is_state_) : std::nullopt) {
+      to = *number;
+      return {};
     }
     rest_ = before;
     return read<long double>(to);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ctime>
 #include <iomanip>
+#include <locale>
 #include <sstream>
 #include <utility>
 
@@ -28,6 +29,7 @@ std::string time_text(std::int64_t milliseconds) {
   std::tm parts{};
   ::gmtime_r(&seconds, &parts);
   std::ostringstream text;
+  text.imbue(std::locale::classic());
   text << std::put_time(&parts, "%Y-%m-%dT%H:%M:%S.") << std::setfill('0') << std::setw(3)
        << milliseconds % per_second << 'Z';
   return text.str();

@@ -5,7 +5,8 @@ file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 list(FILTER sources EXCLUDE REGEX "/(fuzzer|replay)\\.cpp$")
 # The rest of their layer takes long to compile.
 set(actor_sources error.cpp links/content.cpp links/exposed_actors.cpp links/handle_probe.cpp
-                  links/message_types.cpp links/node_identity.cpp saved_state/saved_node.cpp)
+                  links/long_double_text.cpp links/message_types.cpp
+                  links/node_identity.cpp saved_state/saved_node.cpp)
 list(TRANSFORM actor_sources PREPEND "${PROJECT_SOURCE_DIR}/actors/")
 add_library(caf_gossip_fuzz_targets STATIC ${sources} ${actor_sources})
 target_link_libraries(caf_gossip_fuzz_targets PUBLIC caf_gossip_net caf_gossip_simulator CAF::core
