@@ -1,21 +1,55 @@
 #include "actors/actor_thread.hpp"
 
 #include <algorithm>
+#include <string>
 
+#include <caf/exit_reason.hpp>
+#include <caf/local_actor.hpp>
+#include <caf/logger.hpp>
+#include <caf/make_message.hpp>
 #include <caf/scheduler/abstract_coordinator.hpp>
+
+#include "caf_gossip/base/text/thrown.hpp"
 
 namespace caf_gossip {
 
-bool run_for_a_while(caf::resumable& who, caf::execution_unit& unit) {
-  constexpr std::size_t messages_in_a_row = 64;
-  if (who.resume(&unit, messages_in_a_row) == caf::resumable::resume_later)
+namespace {
+
+void terminate_after_exception(caf::resumable& job, caf::execution_unit& unit,
+                               const std::string& text) {
+  auto* const actor = dynamic_cast<caf::local_actor*>(&job);
+  if (actor != nullptr && !actor->getf(caf::abstract_actor::is_cleaned_up_flag))
+    (void)thrown_by([&] {
+      auto reason = caf::make_error(caf::exit_reason::unhandled_exception);
+      reason.context() = caf::make_message(text);
+      actor->cleanup(std::move(reason), &unit);
+    });
+}
+
+} // namespace
+
+bool run_for_a_while(caf::resumable& job, caf::execution_unit& unit, std::size_t messages_max) {
+  auto result = caf::resumable::done;
+  if (const auto thrown = thrown_by([&] { result = job.resume(&unit, messages_max); }))
+    terminate_after_exception(job, unit, *thrown);
+  if (result == caf::resumable::resume_later)
     return true;
-  caf::intrusive_ptr_release(&who);
+  caf::intrusive_ptr_release(&job);
   return false;
 }
 
+void run_as_caf_thread(caf::actor_system& sys, const std::function<void()>& body) {
+  caf::logger::set_current_actor_system(&sys);
+  sys.thread_started();
+  body();
+  sys.thread_terminates();
+}
+
 actor_thread::actor_thread(caf::actor_system& sys)
-    : system_(sys), entrance_(&sys, *this), inside_(&sys), thread_([this] { run(); }) {}
+    : system_(sys),
+      entrance_(&sys, *this),
+      inside_(&sys),
+      thread_([this] { run_as_caf_thread(system_, [this] { run(); }); }) {}
 
 actor_thread::~actor_thread() {
   stop();
@@ -98,7 +132,6 @@ std::vector<std::function<void()>> actor_thread::take_due() {
 }
 
 void actor_thread::run() {
-  system_.thread_started();
   std::unique_lock guard{mutex_};
   while (!is_stopped_ || !jobs_.empty()) {
     const auto due = take_due();
@@ -118,8 +151,6 @@ void actor_thread::run() {
   }
   has_ended_ = true;
   changed_.notify_all();
-  guard.unlock();
-  system_.thread_terminates();
 }
 
 void actor_thread::wait_until(std::unique_lock<std::mutex>& guard, time_point when) {

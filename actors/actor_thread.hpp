@@ -25,8 +25,17 @@
 
 namespace caf_gossip {
 
+/// An actor takes at most so many messages in a row on a thread of this library.
+inline constexpr std::size_t messages_per_turn_max = 64;
+
 /// Lets an actor take some messages. Returns whether it has more to do; if not, it is released.
-[[nodiscard]] bool run_for_a_while(caf::resumable& who, caf::execution_unit& unit);
+/// An exception that CAF lets escape, as from `on_exit`, terminates only the actor.
+[[nodiscard]] bool run_for_a_while(caf::resumable& job, caf::execution_unit& unit,
+                                   std::size_t messages_max = messages_per_turn_max);
+
+/// Calls `body` between the system's thread hooks and with its logger, as CAF's own threads do.
+/// The thread must end before the system is destroyed.
+void run_as_caf_thread(caf::actor_system& sys, const std::function<void()>& body);
 
 /// Thread-safe.
 class actor_thread final : public net::loop_runner {

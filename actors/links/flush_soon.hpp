@@ -1,4 +1,7 @@
-/// Decides when the remote messages that an actor has sent are written to the socket.
+/// Flushes a connection when the sender's thread has no more work.
+///
+/// A reader thread flushes after its batch, a worker after the jobs that are queued for it, and a
+/// thread outside CAF at once. If that takes a millisecond, the connection flushes itself.
 #pragma once
 
 #include <memory>

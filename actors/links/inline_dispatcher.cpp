@@ -1,11 +1,11 @@
 #include "actors/links/inline_dispatcher.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <chrono>
 #include <cstddef>
 #include <map>
 #include <mutex>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -17,106 +17,159 @@
 
 namespace caf_gossip {
 
-namespace {
-
-/// Actors that have got messages. They run in the reading thread for a moment, and then in those of
-/// CAF. Most answers take less time than to wake another thread.
-class woken_actors final : public net::letter_work {
+/// The ready actors of one read, and the connections that they have left unflushed.
+///
+/// States: open -> closed. A closed batch holds nothing, and passes new jobs to the scheduler.
+/// Threads: the reader thread. If a handler blocks it, the standby thread calls `give_away`.
+/// Lock order: `mutex_`, then CAF's job queue. Handlers and flushes run without the lock.
+class inline_batch final : public net::letter_work {
 public:
-  explicit woken_actors(caf::actor_system& sys) : system_(sys) {}
-  ~woken_actors() override { give_away(); }
+  explicit inline_batch(caf::actor_system& sys) : system_(sys) {}
+  ~inline_batch() override { close(); }
+  inline_batch(const inline_batch&) = delete;
+  inline_batch& operator=(const inline_batch&) = delete;
+
+  [[nodiscard]] caf::actor_system& system() const { return system_; }
 
   void add(caf::resumable* job) {
     const std::lock_guard guard{mutex_};
-    if (is_given_away_)
+    if (is_closed_)
       system_.scheduler().enqueue(job);
     else
       jobs_.push_back(job);
   }
 
-  void run() override;
-
-  void give_away() override {
+  [[nodiscard]] bool add_flush(const std::shared_ptr<net::letter_stream>& stream) {
     const std::lock_guard guard{mutex_};
-    is_given_away_ = true;
-    while (begun_ < jobs_.size())
-      system_.scheduler().enqueue(jobs_[begun_++]);
+    if (!is_closed_)
+      unflushed_.push_back(stream);
+    return !is_closed_;
   }
+
+  void run() override;
+  void give_away() override { close(); }
 
 private:
-  /// Returns the next one, and how many wait behind it.
+  /// Returns the next job or nullptr, and how many are behind it.
   std::pair<caf::resumable*, std::size_t> take() {
     const std::lock_guard guard{mutex_};
-    auto* const job = begun_ < jobs_.size() ? jobs_[begun_++] : nullptr;
-    return {job, jobs_.size() - begun_};
+    auto* const job = started_ < jobs_.size() ? jobs_[started_++] : nullptr;
+    return {job, jobs_.size() - started_};
   }
+
+  void close();
 
   caf::actor_system& system_;
   std::mutex mutex_;
   std::vector<caf::resumable*> jobs_;
-  std::size_t begun_ = 0;
-  bool is_given_away_ = false;
+  std::size_t started_ = 0;
+  std::vector<std::shared_ptr<net::letter_stream>> unflushed_;
+  bool is_closed_ = false;
 };
 
-/// What actors run with in a reading thread. An actor remembers it after its turn, and CAF uses it
-/// for a promise that is delivered later, in whichever thread.
-class reader_unit final : public caf::execution_unit {
+namespace {
+
+/// A batch starts no actor after this time, because other connections wait for the thread.
+constexpr std::chrono::microseconds batch_time_max{1000};
+/// Actors that are ready together could run in parallel. They stay on this thread while those
+/// before them have taken less than a base time and a share for each.
+constexpr std::chrono::microseconds serial_time_base{100};
+constexpr std::chrono::microseconds serial_time_per_actor{25};
+
+thread_local inline_batch* running_batch = nullptr;
+
+/// The execution unit of actors that run on a reader thread.
+class inline_unit final : public caf::execution_unit {
 public:
   using caf::execution_unit::execution_unit;
 
   void exec_later(caf::resumable* job) override {
-    if (std::this_thread::get_id() == thread_ && next_ != nullptr)
-      next_->add(job);
+    if (running_batch != nullptr && &running_batch->system() == &system())
+      running_batch->add(job);
     else
       system().scheduler().enqueue(job);
   }
 
-  /// `next` gets those that the actor wakes, and the actor if it has more to do.
-  static void run(caf::actor_system& sys, caf::resumable* job, woken_actors& next) {
-    thread_local std::map<caf::actor_system*, reader_unit> units; // Tests have several systems.
-    auto& own = units.try_emplace(&sys, &sys).first->second;
-    own.next_ = &next;
-    if (run_for_a_while(*job, own))
-      next.add(job);
-    own.next_ = nullptr;
-  }
-
-private:
-  const std::thread::id thread_ = std::this_thread::get_id();
-  woken_actors* next_ = nullptr;
-};
-
-void woken_actors::run() {
-  constexpr std::chrono::microseconds moment{500};
-  constexpr std::chrono::microseconds behind_others{100}; // They could run side by side.
-  if (system_.scheduler().num_workers() <= 1)             // Then actors run one by one.
-    return give_away();
-  const auto end = std::chrono::steady_clock::now() + moment;
-  auto last_start = end;
-  std::size_t peers = 0; // that were woken together with the last one, and still wait
-  for (auto next = take(); next.first != nullptr; next = take()) {
-    const auto now = std::chrono::steady_clock::now();
-    if (peers-- == 0) {
-      peers = next.second;
-      last_start = std::min(end, now + behind_others);
+  /// An actor keeps the unit of its last turn. CAF uses that unit on any thread, for a promise or
+  /// in `on_exit`, even after the module has stopped. So units are stateless and never destroyed.
+  static inline_unit& of(caf::actor_system& sys) {
+    thread_local inline_unit* cached = nullptr;
+    if (cached == nullptr || &cached->system() != &sys) {
+      static std::mutex mutex;
+      static auto* const units = new std::map<caf::actor_system*, inline_unit>;
+      const std::lock_guard guard{mutex};
+      cached = &units->try_emplace(&sys, &sys).first->second;
     }
-    if (now < last_start)
-      reader_unit::run(system_, next.first, *this);
-    else
-      system_.scheduler().enqueue(next.first);
+    return *cached;
   }
-}
+};
 
 } // namespace
 
+void inline_batch::run() {
+  assert(running_batch == nullptr);
+  auto& scheduler = system_.scheduler();
+  if (scheduler.num_workers() <= 1) // The application may rely on one handler at a time.
+    return close();
+  auto& unit = inline_unit::of(system_);
+  const auto messages_max = std::min(messages_per_turn_max, scheduler.max_throughput());
+  const auto end = std::chrono::steady_clock::now() + batch_time_max;
+  auto serial_end = end;
+  std::size_t siblings = 0; // that became ready together with the last actor, and still wait
+  running_batch = this;
+  for (auto next = take(); next.first != nullptr; next = take()) {
+    const auto now = std::chrono::steady_clock::now();
+    if (siblings-- == 0) {
+      siblings = next.second;
+      serial_end = now + serial_time_base;
+    }
+    if (now >= std::min(end, serial_end)) {
+      scheduler.enqueue(next.first);
+      continue;
+    }
+    serial_end += serial_time_per_actor;
+    if (run_for_a_while(*next.first, unit, messages_max))
+      add(next.first);
+  }
+  running_batch = nullptr;
+  close();
+}
+
+void inline_batch::close() {
+  std::unique_lock guard{mutex_};
+  is_closed_ = true;
+  while (started_ < jobs_.size())
+    system_.scheduler().enqueue(jobs_[started_++]);
+  const auto unflushed = std::exchange(unflushed_, {});
+  guard.unlock();
+  for (const auto& stream : unflushed)
+    stream->flush();
+}
+
+inline_dispatcher::inline_dispatcher(caf::actor_system* sys) : caf::execution_unit(sys) {}
+
+inline_dispatcher::~inline_dispatcher() = default;
+
+inline_batch& inline_dispatcher::batch() {
+  if (!batch_)
+    batch_ = std::make_unique<inline_batch>(system());
+  return *batch_;
+}
+
 void inline_dispatcher::exec_later(caf::resumable* job) {
-  if (!ready_)
-    ready_ = std::make_unique<woken_actors>(system());
-  static_cast<woken_actors&>(*ready_).add(job);
+  batch().add(job);
 }
 
 std::unique_ptr<net::letter_work> inline_dispatcher::take() {
-  return std::move(ready_);
+  return std::move(batch_);
+}
+
+bool inline_dispatcher::flush_after_batch(const std::shared_ptr<net::letter_stream>& stream,
+                                          caf::execution_unit* ctx) {
+  if (running_batch != nullptr)
+    return running_batch->add_flush(stream);
+  auto* const collecting = dynamic_cast<inline_dispatcher*>(ctx);
+  return collecting != nullptr && collecting->batch().add_flush(stream);
 }
 
 } // namespace caf_gossip

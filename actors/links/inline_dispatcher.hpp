@@ -1,4 +1,8 @@
 /// Runs the receivers of remote messages on the thread that has read the messages.
+///
+/// Most handlers take less time than waking one of CAF's workers. The actors that one read makes
+/// ready form a batch. The reader thread runs the batch for a limited time, passes the rest to the
+/// scheduler, and then flushes what the batch has sent.
 #pragma once
 
 #include <memory>
@@ -10,21 +14,33 @@
 
 namespace caf_gossip {
 
+class inline_batch;
+
 /// The execution unit with which a connection enqueues remote messages. It collects the actors that
 /// become ready, until everything that has arrived is in their mailboxes.
 ///
 /// Threads: the thread that reads the connection.
 class inline_dispatcher final : public caf::execution_unit {
 public:
-  using caf::execution_unit::execution_unit;
+  explicit inline_dispatcher(caf::actor_system* sys);
+  ~inline_dispatcher() override;
+  inline_dispatcher(const inline_dispatcher&) = delete;
+  inline_dispatcher& operator=(const inline_dispatcher&) = delete;
 
   void exec_later(caf::resumable* job) override;
 
   /// Returns the collected actors as the result of `letter_reader::on_turn_done`.
   [[nodiscard]] std::unique_ptr<net::letter_work> take();
 
+  /// If this thread runs a batch, or `ctx` collects one, flushes `stream` after that batch and
+  /// returns true. `ctx` may be nullptr.
+  [[nodiscard]] static bool flush_after_batch(const std::shared_ptr<net::letter_stream>& stream,
+                                              caf::execution_unit* ctx);
+
 private:
-  std::unique_ptr<net::letter_work> ready_;
+  inline_batch& batch();
+
+  std::unique_ptr<inline_batch> batch_;
 };
 
 } // namespace caf_gossip

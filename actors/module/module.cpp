@@ -27,6 +27,7 @@
 #include "actors/log/event_writer.hpp"
 #include "actors/module/options.hpp"
 #include "actors/module/spawn_counting.hpp"
+#include "actors/module/threading.hpp"
 #include "actors/node/directory_actor.hpp"
 #include "actors/security/security_watch.hpp"
 #include "actors/seeds/seed_finder.hpp"
@@ -177,6 +178,9 @@ std::shared_ptr<net::letter_network> make_letters(const letters_context& with) {
   how.message_bytes_max = cfg.actors_message_bytes_max;
   how.all_waiting_bytes_max = cfg.network_bytes_max / 2;
   how.waiting_bytes_max = cfg.network_bytes_max / 4;
+  if (cfg.security_keyring_file.empty() && !with.keys)
+    how.features |= wire::link_hello::tls_only;
+  configure_threads(with.system, cfg, how);
   return net::make_letter_network(with.network, std::move(how));
 }
 

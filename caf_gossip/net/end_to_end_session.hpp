@@ -2,7 +2,7 @@
 ///
 /// It runs the handshake of a direct connection in memory: mutual TLS if certificates are used, and
 /// inside it one `link_hello` in each direction, signed if the nodes sign. The keys of the hellos
-/// then protect all records with AES-256-GCM.
+/// then protect all records with AES-256-GCM, and rotate.
 ///
 /// States: handshaking -> established. After an error the session must be dropped.
 /// Threads: `handshake` runs alone. Once established, one thread may encrypt while another one
@@ -19,6 +19,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/signatures/node_signatures.hpp"
+#include "caf_gossip/net/key_rotation.hpp"
 #include "caf_gossip/wire/codec.hpp"
 
 namespace caf_gossip::net {
@@ -32,6 +33,8 @@ struct node_credentials {
   std::shared_ptr<const node_signatures> signatures;
   /// Null or unused if the node has no certificate.
   std::shared_ptr<const certificates> tls;
+  /// Both ends must have the same value.
+  std::uint64_t bytes_per_key = default_bytes_per_key;
 };
 
 class end_to_end_session {
@@ -49,8 +52,10 @@ public:
   /// Is the key that the peer has signed with still allowed?
   [[nodiscard]] virtual bool is_trusted() const = 0;
 
-  /// Encrypts the next record in place, and appends a tag that also covers `header`.
-  virtual void encrypt(std::span<const std::uint8_t> header, std::vector<char>& record) = 0;
+  /// Encrypts the next record in place, and appends a tag that also covers `header`. After false,
+  /// the record must not be sent.
+  [[nodiscard]] virtual bool encrypt(std::span<const std::uint8_t> header,
+                                     std::vector<char>& record) = 0;
   /// Returns false unless this is the peer's next record, unchanged and with the same header.
   [[nodiscard]] virtual bool decrypt(std::span<const std::uint8_t> header,
                                      std::span<const std::uint8_t> record,

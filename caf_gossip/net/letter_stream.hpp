@@ -11,6 +11,8 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/signatures/node_signatures.hpp"
+#include "caf_gossip/net/key_rotation.hpp"
+#include "caf_gossip/wire/frame.hpp"
 #include "caf_gossip/wire/letter.hpp"
 
 namespace caf_gossip::net {
@@ -22,7 +24,8 @@ public:
 
   /// Adds a letter whose content is `content`, and may take that from the caller. Letters from one
   /// sender to one target keep their order; long ones let others overtake, but not the end of their
-  /// sender. Returns whether somebody has to call `flush` soon. Errors: limit_reached naming the
+  /// sender. Returns true if the caller should `flush` when it has no more work; otherwise the
+  /// stream flushes within a millisecond. Errors: limit_reached naming the
   /// bound, which for a notice also ends the stream; send_failed after the end.
   virtual expected<bool> send(wire::letter what, std::vector<char>& content) = 0;
   virtual void flush() = 0;
@@ -43,7 +46,8 @@ public:
   virtual void give_away() = 0;
 };
 
-/// Gets what comes on a stream, on one thread at a time.
+/// Gets what comes on a stream, on one thread at a time. All streams of one peer share that thread;
+/// those of other peers may be read at the same time. An exception closes the stream.
 class letter_reader {
 public:
   virtual ~letter_reader() = default;
@@ -94,6 +98,9 @@ public:
 
 class transport;
 
+/// Calls its argument, which is the whole life of a thread.
+using thread_wrapper = std::function<void(const std::function<void()>&)>;
+
 struct letter_config {
   std::string cluster_name;
   /// As the transport does with its frames.
@@ -108,6 +115,17 @@ struct letter_config {
   /// What may wait to be written, on one stream and on all. A single letter is always taken.
   std::size_t waiting_bytes_max = std::size_t{64} << 20U;
   std::size_t all_waiting_bytes_max = std::size_t{128} << 20U;
+  /// What this node offers in its hellos. `tls_only` is for nodes that have neither a keyring nor
+  /// signatures: only the encryption of the records binds a connection to those.
+  std::uint8_t features = wire::link_hello::rekeying | wire::link_hello::tls;
+  /// The same on all nodes.
+  std::uint64_t bytes_per_key = default_bytes_per_key;
+  /// Peers are spread over at most so many reader threads.
+  std::size_t reader_threads = 1;
+  /// Does a reader thread run the `letter_work` itself, or give all of it away?
+  bool runs_work_inline = true;
+  /// Around each thread that calls a `letter_reader`. May be empty.
+  thread_wrapper wrap_thread{};
 };
 
 /// Returns streams over the port of a transport, and under its keys. Reads an inbox of the

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "caf_gossip/net/tls/tls_session.hpp"
+
 namespace caf_gossip::net {
 
 namespace {
@@ -18,6 +20,15 @@ delta* delta_in(inbound& item) {
 }
 
 } // namespace
+
+released_socket::released_socket(int descriptor) : descriptor_(descriptor) {}
+
+released_socket::released_socket(int descriptor, std::unique_ptr<tls_session> tls)
+    : descriptor_(descriptor), tls_(std::move(tls)) {}
+
+std::unique_ptr<tls_session> released_socket::take_tls() {
+  return std::move(tls_);
+}
 
 released_socket::~released_socket() {
   if (descriptor_ >= 0)

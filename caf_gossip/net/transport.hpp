@@ -85,19 +85,24 @@ struct stream_ended {
   friend bool operator==(const stream_ended&, const stream_ended&) = default;
 };
 
-/// A socket that nobody else uses any more.
+class tls_session;
+
+/// A socket that nobody else uses any more, with its TLS session if it has one.
 class released_socket {
 public:
-  explicit released_socket(int descriptor) : descriptor_(descriptor) {}
+  explicit released_socket(int descriptor);
+  released_socket(int descriptor, std::unique_ptr<tls_session> tls);
   ~released_socket();
   released_socket(const released_socket&) = delete;
   released_socket& operator=(const released_socket&) = delete;
 
   /// The caller has to close it.
   [[nodiscard]] int take() { return std::exchange(descriptor_, -1); }
+  [[nodiscard]] std::unique_ptr<tls_session> take_tls();
 
 private:
   int descriptor_;
+  std::unique_ptr<tls_session> tls_;
 };
 
 /// Both sides have agreed by `link_hello` to use a stream for actors. Comes after the answer.

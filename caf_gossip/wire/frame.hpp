@@ -23,12 +23,21 @@ struct reject {
 
 /// Asks for a stream for the messages of actors (letter.hpp), or agrees to it.
 struct link_hello {
+  /// The keys of the records rotate.
+  static constexpr std::uint8_t rekeying = 1;
+  /// If the hellos travel over TLS, so do the records.
+  static constexpr std::uint8_t tls = 2;
+  /// Inside TLS the records are not encrypted a second time.
+  static constexpr std::uint8_t tls_only = 4;
+
   /// An X25519 key for this stream alone.
   std::array<std::uint8_t, 32> key{};
   /// The caller is no member.
   bool is_client = false;
   /// Of a node that signs (node_signatures.hpp). At most `attribute_bytes_max`, as a member's.
   std::string introduction{};
+  /// The bits above: what the caller supports, or in the answer what both nodes use.
+  std::uint8_t features = 0;
 
   friend bool operator==(const link_hello&, const link_hello&) = default;
 };

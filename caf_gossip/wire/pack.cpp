@@ -242,7 +242,7 @@ offset<schema::link_hello> pack(builder& out, const link_hello& what) {
   const auto key = out.CreateVector(what.key.data(), what.key.size());
   const auto introduction = what.introduction.empty() ? offset<flatbuffers::String>{}
                                                       : out.CreateString(what.introduction);
-  return schema::Createlink_hello(out, key, what.is_client, introduction);
+  return schema::Createlink_hello(out, key, what.is_client, introduction, what.features);
 }
 
 // -- frame -----------------------------------------------------------------------------------

@@ -313,6 +313,7 @@ private:
       return false;
     std::copy(key->begin(), key->end(), to.key.begin());
     to.is_client = from.is_client();
+    to.features = from.features(); // every value is valid
     return read(from.introduction(), attribute_bytes_max, to.introduction);
   }
 

@@ -47,6 +47,8 @@ public:
       load(cfg_);
     else
       load(cfg_, make_transport);
+    // The default of programs that do not limit their threads.
+    put(cfg_.content, "gossip.actors-dispatch", "inline");
     put(cfg_.content, "gossip.interval", caf::timespan{50ms});
     put(cfg_.content, "gossip.leave-timeout", caf::timespan{500ms});
     for (const auto& [name, value] : settings)

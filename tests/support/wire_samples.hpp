@@ -244,6 +244,8 @@ inline std::vector<wire_sample> wire_samples() {
   result.push_back({"link_hello_signed", {sample_head(), hello}});
   hello.is_client = true;
   result.push_back({"link_hello_of_client", {sample_head(), hello}});
+  hello.features = 0xff;
+  result.push_back({"link_hello_features", {sample_head(), hello}});
   return result;
 }
 

@@ -136,8 +136,9 @@ void relayed_stream::fill_payload() {
     if (queue_.front().msg.is_written())
       queue_.pop_front();
   }
-  if (!payload_.empty())
-    session_->encrypt(authenticated_header({relay_frame_type::data, cfg_.circuit}), payload_);
+  if (!payload_.empty()
+      && !session_->encrypt(authenticated_header({relay_frame_type::data, cfg_.circuit}), payload_))
+    finish(state::closed); // which discards the payload
 }
 
 expected<bool> relayed_stream::send_payload(bool is_urgent) {
@@ -157,10 +158,12 @@ bool relayed_stream::send_control(const relay_frame& frame) {
   if (!needs_flush)
     return false; // The hop closes.
   std::vector<char> tag;
-  session_->encrypt(authenticated_header(frame), tag);
-  const bool is_sent = send_frame(*cfg_.hop, frame, std::move(tag));
+  const bool has_tag = session_->encrypt(authenticated_header(frame), tag);
+  const bool is_sent = has_tag && send_frame(*cfg_.hop, frame, std::move(tag));
   if (*needs_flush)
     cfg_.hop->flush();
+  if (!has_tag)
+    finish(state::closed);
   return is_sent;
 }
 

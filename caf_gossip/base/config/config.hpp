@@ -160,6 +160,11 @@ struct config {
   bool actors_enabled = true;
   /// The longest message between them.
   std::uint32_t actors_message_bytes_max = 64U << 20U;
+  /// Where the receivers of remote messages run: "inline" on the thread that has read the message,
+  /// or on CAF's "scheduler". "auto" is "scheduler" if `scheduler.max-threads` is set.
+  std::string actors_dispatch = "auto";
+  /// Threads that read and decode remote messages; 0 = one for every four CPUs, at most four.
+  std::uint32_t actors_reader_threads = 0;
   /// Without effect, like the two below: actors use the port of the node.
   std::string actors_bind_address;
   std::uint16_t actors_port = 0;

@@ -198,6 +198,7 @@ bool is_among(std::string_view text) {
 
 constexpr std::array<std::string_view, 2> modes{"member", "client"};
 constexpr std::array<std::string_view, 2> log_formats{"text", "json"};
+constexpr std::array<std::string_view, 3> dispatch_modes{"auto", "inline", "scheduler"};
 
 // -- the list -------------------------------------------------------------------------------------
 
@@ -367,6 +368,12 @@ constexpr setting settings_table[] = {
      "Let the actors of this node and those of others reach each other"},
     {"actors-message-bytes-max", &config::actors_message_bytes_max,
      "The longest message between actors of two nodes", from_to(1U << 10U, 1U << 30U)},
+    {"actors-dispatch", &config::actors_dispatch,
+     "Where handlers of remote messages run; auto = inline unless scheduler.max-threads is set",
+     a_text(is_among<dispatch_modes>, "auto, inline or scheduler")},
+    {"actors-reader-threads", &config::actors_reader_threads,
+     "Threads that read and decode remote messages; 0 = one for every 4 CPUs, at most 4",
+     from_to(0, 64)},
     // Those below had a meaning while actors had a port of their own.
     {"actors-bind-address", &config::actors_bind_address,
      "Without effect: actors use the port of the node",

@@ -311,8 +311,8 @@ void engine::refuse(const wire::frame& what, stream_connection* from) {
 }
 
 void engine::give_to_actors(stream_connection& which, std::uint64_t correlation) {
-  which.release([=, this, is_accepted = which.accepted()](int socket) {
-    accounting_.released({correlation, is_accepted, std::make_shared<released_socket>(socket)});
+  which.release([=, this, is_accepted = which.accepted()](auto socket) {
+    accounting_.released({correlation, is_accepted, std::move(socket)});
   });
 }
 

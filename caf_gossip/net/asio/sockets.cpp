@@ -52,9 +52,8 @@ void end_when_host_is_lost(int socket) {
          && set(SOL_SOCKET, SO_KEEPALIVE, 1));
 }
 
-void end_when_stuck(int socket, std::chrono::milliseconds patience) {
-  const auto value = static_cast<int>(patience.count());
-  (void)::setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &value, sizeof value);
+void limit_unsent_bytes(int socket, int bytes) {
+  (void)::setsockopt(socket, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &bytes, sizeof bytes);
 }
 
 bool does_anybody_wait(int socket) {

@@ -35,9 +35,9 @@ inline constexpr int silence_until_asked = 60;
 /// takes more than two hours. Other sockets stay as they are.
 void end_when_host_is_lost(int socket);
 
-/// Lets the kernel end a TCP connection when the other side has taken nothing of what was sent for
-/// so long.
-void end_when_stuck(int socket, std::chrono::milliseconds patience);
+/// Makes a TCP socket refuse writes while it holds so many bytes that it has not sent yet. Bytes in
+/// flight do not count, so this does not limit the throughput.
+void limit_unsent_bytes(int socket, int bytes);
 
 /// Has a listening socket a connection to accept?
 [[nodiscard]] bool does_anybody_wait(int socket);

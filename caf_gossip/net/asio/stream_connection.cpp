@@ -50,6 +50,8 @@ stream_connection::stream_connection(std::uint64_t number, socket connected,
       reader_(cfg.frame_bytes_max, !cfg.keyring_file.empty()),
       rejects_(cfg.rejects_per_second_max, std::chrono::seconds{1}),
       timer_(socket_.get_executor()),
+      stall_(socket_.native_handle(), cfg.connect_timeout),
+      stall_timer_(socket_.get_executor()),
       opened_(now()),
       last_traffic_(opened_),
       last_progress_(opened_) {}
@@ -58,9 +60,7 @@ void stream_connection::start() {
   failure_code ignored;
   socket_.non_blocking(true, ignored);
   socket_.set_option(asio::ip::tcp::no_delay{true}, ignored);
-  // After an interruption the kernel would go on to wait for as long as that has taken. It gives up
-  // before, and the next frame opens a new connection.
-  end_when_stuck(socket_.native_handle(), cfg_.connect_timeout);
+  check_stall_later();
   end_when_host_is_lost(socket_.native_handle());
   read();
   watch();
@@ -87,6 +87,7 @@ void stream_connection::close(const std::string& reason, bool timed_out) {
   failure_code ignored;
   socket_.close(ignored);
   timer_.cancel();
+  stall_timer_.cancel();
   events_.on_closed(*this, reason, timed_out, queue_.take());
 }
 
@@ -100,7 +101,7 @@ void stream_connection::close_gently(std::string reason) {
   watch();
 }
 
-void stream_connection::release(std::function<void(int)> to) {
+void stream_connection::release(std::function<void(std::shared_ptr<released_socket>)> to) {
   successor_ = std::move(to);
   if (!writing_)
     hand_over();
@@ -111,10 +112,11 @@ void stream_connection::hand_over() {
     return;
   closing_reason_ = "serves the actors now";
   timer_.cancel();
+  stall_timer_.cancel();
   failure_code ignored;
   const int descriptor = socket_.release(ignored);
   const auto successor = std::exchange(successor_, nullptr);
-  successor(descriptor);
+  successor(std::make_shared<released_socket>(descriptor, std::move(tls_)));
   events_.on_closed(*this, closing_reason_, false, {});
 }
 
@@ -229,6 +231,8 @@ void stream_connection::write() {
     buffers.emplace_back(item.data.data(), item.data.size());
   }
   buffers.front() += written_;
+  if (stall_.arm())
+    check_stall_later();
   watch();
   failure_code failure;
   const auto bytes = write_some(buffers, failure);
@@ -329,6 +333,14 @@ void stream_connection::watch() {
   timer_.async_wait([self = shared_from_this()](const failure_code& failure) {
     if (!failure)
       self->on_watch();
+  });
+}
+
+void stream_connection::check_stall_later() {
+  stall_timer_.expires_after(stall_timeout::check_interval);
+  stall_timer_.async_wait([self = shared_from_this()](const failure_code& cancelled) {
+    if (!cancelled && !self->closed_ && !self->stall_.try_disarm())
+      self->check_stall_later();
   });
 }
 

@@ -18,9 +18,11 @@
 
 #include "caf_gossip/base/rate_limit.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/net/asio/stall_timeout.hpp"
 #include "caf_gossip/net/queues/framing.hpp"
 #include "caf_gossip/net/queues/outbox.hpp"
 #include "caf_gossip/net/tls/tls_session.hpp"
+#include "caf_gossip/net/transport.hpp"
 
 namespace caf_gossip::net {
 
@@ -79,7 +81,7 @@ public:
 
   /// Gives the socket to somebody else when everything queued was written. Nothing was read that
   /// came behind the last frame, so the other side must be silent until then.
-  void release(std::function<void(int)> to);
+  void release(std::function<void(std::shared_ptr<released_socket>)> to);
 
   /// The connection has brought a valid frame.
   void prove() { proven_ = true; }
@@ -130,11 +132,12 @@ private:
   [[nodiscard]] time_point deadline() const;
   void watch();
   void on_watch();
+  void check_stall_later();
 
   const std::uint64_t number_;
   socket socket_;
   const boost::asio::ip::address source_;
-  const std::unique_ptr<tls_session> tls_;
+  std::unique_ptr<tls_session> tls_;
   const std::optional<authority> target_;
   const transport_config& cfg_;
   stream_listener& events_;
@@ -151,10 +154,14 @@ private:
   bool closed_ = false;
   std::string closing_reason_;
   /// Who gets the socket.
-  std::function<void(int)> successor_;
+  std::function<void(std::shared_ptr<released_socket>)> successor_;
   /// What `on_held` was told last.
   std::size_t held_ = 0;
   boost::asio::steady_timer timer_;
+  /// After an outage the kernel would back off for as long as the outage has lasted. It gives up
+  /// earlier, and the next frame opens a new connection.
+  stall_timeout stall_;
+  boost::asio::steady_timer stall_timer_;
   time_point armed_ = never;
   time_point opened_;
   time_point last_traffic_;

@@ -36,7 +36,7 @@ public:
   expected<wire::bytes> handshake(std::span<const std::uint8_t> received) override;
   [[nodiscard]] bool is_established() const override { return decryptor_.has_value(); }
   [[nodiscard]] bool is_trusted() const override { return verify_peer_ && verify_peer_(); }
-  void encrypt(std::span<const std::uint8_t> header, std::vector<char>& record) override;
+  bool encrypt(std::span<const std::uint8_t> header, std::vector<char>& record) override;
   bool decrypt(std::span<const std::uint8_t> header, std::span<const std::uint8_t> record,
                wire::bytes& plaintext) override;
 
@@ -51,6 +51,7 @@ private:
   const member_ref self_;
   const member_ref peer_;
   const bool is_initiator_;
+  const key_limit rotation_;
 
   // Until the session is established.
   link_secret secret_ = make_link_secret();
@@ -73,7 +74,8 @@ hello_session::hello_session(const node_credentials& credentials, member_ref sel
       signer_("relayed link", credentials.signatures),
       self_(std::move(self)),
       peer_(std::move(peer)),
-      is_initiator_(is_initiator) {
+      is_initiator_(is_initiator),
+      rotation_{credentials.bytes_per_key} {
   if (credentials.tls)
     tls_ = credentials.tls->secure_in_memory(is_initiator ? std::optional{peer_.address}
                                                           : std::nullopt);
@@ -164,17 +166,17 @@ expected<void> hello_session::receive_hello() {
     if (auto sent = send_hello(hello->key); !sent)
       return sent;
   verify_peer_ = std::move(verify);
-  encryptor_.emplace(keys->sending, true);
-  decryptor_.emplace(keys->receiving, false);
+  encryptor_.emplace(keys->sending, true, rotation_);
+  decryptor_.emplace(keys->receiving, false, rotation_);
   return {};
 }
 
-void hello_session::encrypt(std::span<const std::uint8_t> header, std::vector<char>& record) {
+bool hello_session::encrypt(std::span<const std::uint8_t> header, std::vector<char>& record) {
   assert(encryptor_);
   const auto size = record.size();
   record.resize(size + record_cipher::tag_bytes);
   const std::span bytes{reinterpret_cast<std::uint8_t*>(record.data()), record.size()};
-  encryptor_.value().seal(header, bytes.first(size), bytes);
+  return encryptor_.value().seal(header, bytes.first(size), bytes);
 }
 
 bool hello_session::decrypt(std::span<const std::uint8_t> header,

@@ -137,14 +137,14 @@ void letter_queue::append_behind_lanes(const wire::letter& what,
 
 // -- what goes out --------------------------------------------------------------------------------
 
-bool letter_queue::next(link_record& written) {
+bool letter_queue::next(link_record& written, bool is_network_slow) {
   reuse(written);
   const bool has_long = start_lanes();
   if (batches_.empty() && !has_long)
     return false;
   if (batches_.empty() || (has_long && is_turn_of_lanes_)) {
     is_turn_of_lanes_ = false;
-    next_piece(written);
+    next_piece(written, is_network_slow ? link_record::slow_piece_bytes : piece_bytes_);
     return true;
   }
   is_turn_of_lanes_ = true;
@@ -182,7 +182,7 @@ bool letter_queue::start_lanes() {
   return !started_.empty();
 }
 
-void letter_queue::next_piece(link_record& result) {
+void letter_queue::next_piece(link_record& result, std::size_t bytes_max) {
   const auto at = started_.front();
   started_.pop_front();
   started_.push_back(at);
@@ -204,7 +204,7 @@ void letter_queue::next_piece(link_record& result) {
   }
   const auto all = std::span<const char>{first.content};
   result.lane = at->second.number;
-  result.piece = all.subspan(first.written, std::min(piece_bytes_, all.size() - first.written));
+  result.piece = all.subspan(first.written, std::min(bytes_max, all.size() - first.written));
   first.written += result.piece.size();
   if (first.written < all.size())
     return;

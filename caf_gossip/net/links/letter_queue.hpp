@@ -56,8 +56,9 @@ public:
   expected<void> add(wire::letter what, std::span<const std::uint8_t> packed,
                      std::vector<char>& content);
   /// Replaces a record that is written by the next one. Its piece stays valid until the next call.
-  /// Returns false, and leaves an empty record, if no letter waits.
-  [[nodiscard]] bool next(link_record& written);
+  /// Returns false, and leaves an empty record, if no letter waits. On a slow network
+  /// pieces are short, because a short letter has to wait for the piece before it.
+  [[nodiscard]] bool next(link_record& written, bool is_network_slow);
 
   [[nodiscard]] std::size_t bytes() const { return waiting_; }
 
@@ -94,7 +95,7 @@ private:
   void append_behind_lanes(const wire::letter& what, std::span<const std::uint8_t> packed);
   void reuse(link_record& written);
   bool start_lanes();
-  void next_piece(link_record& result);
+  void next_piece(link_record& result, std::size_t bytes_max);
   void end_letter(lanes::iterator of, std::size_t bytes);
 
   const std::shared_ptr<link_budget> budget_;

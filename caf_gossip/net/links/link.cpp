@@ -4,10 +4,12 @@
 
 #include <sys/socket.h>
 
+#include <cassert>
 #include <cerrno>
 #include <chrono>
 #include <cstddef>
 
+#include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/net/asio/sockets.hpp"
 
 namespace caf_gossip::net {
@@ -16,33 +18,39 @@ namespace {
 
 namespace asio = boost::asio;
 
-/// The first letter after such a pause does not wait for others.
-constexpr std::chrono::microseconds pause_before_alone{20};
-/// The same while letters wait for a `flush`. A write takes as long as ten of them.
-constexpr std::chrono::microseconds pause_in_a_burst{100};
-/// An actor that sends more than this in one turn does not keep it all in memory.
-constexpr std::size_t unwritten_bytes_max = std::size_t{256} << 10U;
+/// Messages are never repeated, so they outlast what a member can outlast without being dead.
+constexpr std::chrono::seconds link_stall_limit{10};
+/// A small message cannot overtake what the kernel holds: 10 ms at 100 Mbit/s.
+constexpr int kernel_unsent_bytes_max = 128 << 10;
+/// The kernel has room again when half of those bytes are sent. Below 250 Mbit/s that takes longer.
+constexpr std::chrono::milliseconds slow_network_wait{2};
+/// A thread that has written so many records leaves the rest to the reader thread.
+constexpr int records_in_a_row = 64;
 
 } // namespace
 
 link::link(std::shared_ptr<asio::io_context> io, int socket, const std::optional<link_keys>& keys,
-           bool has_called, const std::shared_ptr<link_budget>& budget, reading_threads* threads,
-           std::function<bool()> trust)
+           bool has_called, const std::shared_ptr<link_budget>& budget, link_options options)
     : io_(std::move(io)),
       socket_(*io_, socket),
-      threads_(threads),
-      trust_(std::move(trust)),
-      queue_(budget, keys ? link_record::sealed_piece_bytes : link_record::piece_bytes, has_called),
-      is_quiet_(!has_called),
-      out_(socket, keys),
-      in_(socket, keys, budget->message_bytes_max) {
-  // Letters are never repeated, so they outlast what a member can outlast without being dead.
-  end_when_stuck(socket, std::chrono::seconds{10});
+      threads_(options.threads),
+      timer_(std::move(options.timer)),
+      trust_(std::move(options.trust)),
+      tls_(options.tls ? std::make_unique<tls_channel>(std::move(options.tls)) : nullptr),
+      queue_(budget, keys || tls_ ? link_record::sealed_piece_bytes : link_record::piece_bytes,
+             has_called),
+      stall_(socket, link_stall_limit),
+      state_(has_called ? write_state::idle : write_state::muted),
+      out_(socket, keys, tls_.get()),
+      in_(socket, keys, tls_.get(), budget->message_bytes_max),
+      stall_timer_(*io_) {
+  limit_unsent_bytes(socket, kernel_unsent_bytes_max);
 }
 
 void link::start(std::shared_ptr<letter_reader> reader) {
   reader_ = std::move(reader);
   asio::post(*io_, [self = shared_from_this()] {
+    self->check_stall_later();
     self->read();
     self->flush();
   });
@@ -55,7 +63,7 @@ expected<bool> link::send(wire::letter what, std::vector<char>& content) {
   if (!packed)
     return tl::unexpected{packed.error()};
   guard lock{mutex_};
-  if (why_closed_)
+  if (close_reason_)
     return fail(errc::send_failed, "the connection has ended");
   if (auto added = queue_.add(what, *packed, content); !added) {
     lock.unlock();
@@ -64,14 +72,26 @@ expected<bool> link::send(wire::letter what, std::vector<char>& content) {
       close(added.error().text);
     return tl::unexpected{added.error()};
   }
-  if (is_writing_ || is_quiet_)
+  if (state_ == write_state::muted || state_ == write_state::blocked)
     return false;
-  if (queue_.bytes() > unwritten_bytes_max
-      || now() - last_write_ > (is_woken_ ? pause_in_a_burst : pause_before_alone)) {
+  const auto next = policy_.on_queued(queue_.bytes(), now());
+  if (next == write_policy::action::write)
     write(lock);
-    return false;
-  }
-  return !std::exchange(is_woken_, true);
+  else if (next == write_policy::action::defer)
+    schedule_flush();
+  return next == write_policy::action::defer;
+}
+
+void link::schedule_flush() {
+  if (!timer_ || std::exchange(is_flush_scheduled_, true))
+    return;
+  timer_->schedule([weak = weak_from_this()] {
+    if (const auto self = weak.lock()) {
+      guard lock{self->mutex_};
+      self->is_flush_scheduled_ = false;
+      self->write(lock);
+    }
+  });
 }
 
 void link::flush() {
@@ -79,40 +99,72 @@ void link::flush() {
   write(lock);
 }
 
-void link::later(std::function<void()> what) {
-  asio::post(*io_, std::move(what));
+void link::later(std::function<void()> task) {
+  asio::post(*io_, [self = shared_from_this(), task = std::move(task)] {
+    if (const auto thrown = thrown_by(task))
+      self->close("sending a message has thrown: " + *thrown);
+  });
 }
 
-/// One thread writes. What others add meanwhile it takes along.
+/// If another thread is writing, that thread takes the queued messages along.
 void link::write(guard& lock) {
-  if (is_writing_ || is_quiet_)
+  assert(lock.owns_lock());
+  policy_.on_write_started(now());
+  if (state_ != write_state::idle || close_reason_)
     return;
-  is_writing_ = true;
-  is_woken_ = false;
-  int failure = 0; // Whoever reads learns of it, unless it is EAGAIN.
-  while (!why_closed_ && (failure == 0 || failure == EINTR)) {
-    const bool is_new = out_.is_done();
-    if (is_new && !queue_.next(out_.record()))
-      break;
-    lock.unlock();
-    if (is_new)
-      out_.begin();
-    failure = out_.write();
-    lock.lock();
-  }
-  last_write_ = now();
-  is_writing_ = failure == EAGAIN;
-  if (is_writing_) // Two sides that wait for each other here would stop both nodes.
+  state_ = write_state::writing;
+  const bool is_blocked = write_records(lock);
+  assert(state_ == write_state::writing);
+  state_ = is_blocked ? write_state::blocked : write_state::idle;
+  if (is_blocked) // Two sides that wait for each other here would stop both nodes.
     asio::post(*io_, [self = shared_from_this()] { self->wait_for_room(); });
+}
+
+bool link::write_records(guard& lock) {
+  for (int i = 0; i < records_in_a_row; ++i) {
+    const bool is_new = out_.is_done();
+    if (close_reason_
+        || (is_new
+            && (policy_.may_leave_queued(queue_.bytes())
+                || !queue_.next(out_.record(), is_network_slow_))))
+      return false;
+    if (stall_.arm())
+      asio::post(*io_, [self = shared_from_this()] { self->check_stall_later(); });
+    lock.unlock();
+    const auto begun = is_new ? out_.begin() : expected<void>{};
+    if (!begun)
+      close(begun.error().text);
+    const int failure = begun ? out_.write() : 0;
+    lock.lock();
+    policy_.on_write_finished(now());
+    if (failure != 0 && failure != EINTR)
+      return failure == EAGAIN; // The reader learns of other failures.
+  }
+  return true;
 }
 
 void link::wait_for_room() {
   socket_.async_wait(asio::posix::stream_descriptor::wait_write,
-                     [self = shared_from_this()](const boost::system::error_code&) {
+                     [self = shared_from_this(), since = now()](const boost::system::error_code&) {
                        guard lock{self->mutex_};
-                       self->is_writing_ = false;
+                       assert(self->state_ == write_state::blocked);
+                       self->is_network_slow_ = now() - since > slow_network_wait;
+                       self->state_ = write_state::idle;
                        self->write(lock);
+                       if (self->state_ == write_state::idle)
+                         self->is_network_slow_ = false;
                      });
+}
+
+void link::check_stall_later() {
+  if (!reader_)
+    return; // `end` has cancelled the timer.
+  stall_timer_.expires_after(stall_timeout::check_interval);
+  stall_timer_.async_wait([self = shared_from_this()](const boost::system::error_code& cancelled) {
+    const guard lock{self->mutex_};
+    if (!cancelled && (self->state_ == write_state::writing || !self->stall_.try_disarm()))
+      self->check_stall_later();
+  });
 }
 
 // -- reading --------------------------------------------------------------------------------------
@@ -128,36 +180,52 @@ void link::read() {
 }
 
 void link::on_readable() {
-  if (const auto taken = in_.read(*reader_); !taken)
-    return end(taken.error().text);
-  if (is_quiet_ && in_.has_read()) {
+  expected<std::unique_ptr<letter_work>> work;
+  // Decoding and routing run code of the application.
+  if (const auto thrown = thrown_by([&] { work = read_messages(); }))
+    return end("receiving a message has thrown: " + *thrown);
+  if (!work)
+    return end(work.error().text);
+  read();
+  if (*work && threads_ != nullptr)
+    threads_->do_long(**work);
+  else if (*work)
+    (*work)->run();
+  policy_.on_processed(now());
+}
+
+expected<std::unique_ptr<letter_work>> link::read_messages() {
+  const auto started = now();
+  const bool is_first = !in_.has_read();
+  const auto messages = in_.read(*reader_);
+  if (!messages)
+    return tl::unexpected{messages.error()};
+  if (is_first && in_.has_read()) {
     guard lock{mutex_};
-    is_quiet_ = false;
+    if (state_ == write_state::muted)
+      state_ = write_state::idle;
     write(lock);
   }
-  const auto rest = reader_->on_turn_done();
-  read();
-  if (rest && threads_ != nullptr)
-    threads_->do_long(*rest);
-  else if (rest)
-    rest->run();
+  policy_.on_received(*messages, started);
+  return reader_->on_turn_done();
 }
 
 // -- the end --------------------------------------------------------------------------------------
 
-void link::close(const std::string& why) {
+void link::close(const std::string& reason) {
   const guard lock{mutex_};
-  if (why_closed_)
+  if (close_reason_)
     return;
-  why_closed_ = why;
+  close_reason_ = reason;
   // Whoever reads wakes up. The descriptor stays until nobody uses it.
   ::shutdown(socket_.native_handle(), SHUT_RDWR);
 }
 
-void link::end(const std::string& why) {
-  close(why);
+void link::end(const std::string& reason) {
+  close(reason);
+  stall_timer_.cancel();
   if (const auto reader = std::exchange(reader_, nullptr))
-    reader->on_end(why_closed_.value_or(why));
+    reader->on_end(close_reason_.value_or(reason));
 }
 
 } // namespace caf_gossip::net

@@ -35,13 +35,18 @@ reading_threads::~reading_threads() {
       each.join();
 }
 
-void reading_threads::start() {
-  for (std::size_t i = 0; i < threads_.size(); ++i)
-    threads_[i] = std::thread{[this, i] { run(i); }};
+void reading_threads::start(const thread_wrapper& wrap) {
+  for (std::size_t i = 0; i < (runs_work_ ? threads_.size() : 1); ++i)
+    threads_[i] = std::thread{[this, i, wrap] {
+      if (wrap)
+        wrap([this, i] { run(i); });
+      else
+        run(i);
+    }};
 }
 
 void reading_threads::do_long(letter_work& what) {
-  if (is_alone_)
+  if (is_alone_ || !runs_work_)
     return what.give_away();
   auto task = ++tasks_;
   work_ = &what;

@@ -43,13 +43,15 @@ private:
 
 class reading_threads {
 public:
-  explicit reading_threads(boost::asio::io_context& io) : io_(io) {}
+  /// Without `runs_work` there is a single thread, and `do_long` gives everything away.
+  explicit reading_threads(boost::asio::io_context& io, bool runs_work = true)
+      : io_(io), runs_work_(runs_work) {}
   /// Waits until the io_context has no more work.
   ~reading_threads();
   reading_threads(const reading_threads&) = delete;
   reading_threads& operator=(const reading_threads&) = delete;
 
-  void start();
+  void start(const thread_wrapper& wrap = {});
 
   /// Called in a handler: does what may take long.
   void do_long(letter_work& what);
@@ -59,6 +61,7 @@ private:
   void watch(std::size_t me, std::unique_lock<std::mutex>& lock);
 
   boost::asio::io_context& io_;
+  const bool runs_work_;
   std::array<std::thread, 2> threads_;
   std::mutex mutex_;
   std::condition_variable changed_;

@@ -7,6 +7,7 @@
 #include <array>
 #include <new>
 #include <stdexcept>
+#include <string_view>
 
 namespace caf_gossip::net {
 
@@ -45,8 +46,8 @@ void record_cipher::deleter::operator()(evp_cipher_ctx_st* what) const {
   EVP_CIPHER_CTX_free(what);
 }
 
-record_cipher::record_cipher(const link_key& key, bool encrypts)
-    : context_(EVP_CIPHER_CTX_new()), encrypts_(encrypts ? 1 : 0) {
+record_cipher::record_cipher(const link_key& key, bool encrypts, key_limit limit)
+    : context_(EVP_CIPHER_CTX_new()), encrypts_(encrypts ? 1 : 0), limit_(limit), key_(key) {
   if (!context_
       || EVP_CipherInit_ex(context_.get(), EVP_aes_256_gcm(), nullptr, key.data(), nullptr,
                            encrypts_)
@@ -54,34 +55,68 @@ record_cipher::record_cipher(const link_key& key, bool encrypts)
     throw std::bad_alloc{};
 }
 
-void record_cipher::begin(std::span<const std::uint8_t> head) {
+record_cipher::~record_cipher() {
+  sodium_memzero(key_.data(), key_.size());
+}
+
+bool record_cipher::rotate_key() {
+  constexpr std::string_view label = "caf_gossip rekey";
+  auto previous = key_;
+  const bool is_derived = crypto_generichash(key_.data(), key_.size(),
+                                             reinterpret_cast<const std::uint8_t*>(label.data()),
+                                             label.size(), previous.data(), previous.size())
+                          == 0;
+  sodium_memzero(previous.data(), previous.size());
+  bytes_under_key_ = 0;
+  return is_derived
+         && EVP_CipherInit_ex(context_.get(), nullptr, nullptr, key_.data(), nullptr, encrypts_)
+                == 1;
+}
+
+bool record_cipher::begin(std::span<const std::uint8_t> head, std::size_t content_bytes) {
+  if (!is_usable_)
+    return false;
+  if (bytes_under_key_ >= limit_.bytes) {
+    is_exhausted_ = !limit_.rotates;
+    if (is_exhausted_ || !rotate_key())
+      return false;
+  }
+  bytes_under_key_ += content_bytes + key_limit::record_overhead_bytes;
   std::array<std::uint8_t, 12> nonce{};
   auto number = next_++;
   for (std::size_t i = 4; i < nonce.size(); ++i, number >>= 8U)
     nonce[i] = static_cast<std::uint8_t>(number & 0xffU);
   int ignored = 0;
-  EVP_CipherInit_ex(context_.get(), nullptr, nullptr, nullptr, nonce.data(), encrypts_);
-  EVP_CipherUpdate(context_.get(), nullptr, &ignored, head.data(), length_of(head));
+  return EVP_CipherInit_ex(context_.get(), nullptr, nullptr, nullptr, nonce.data(), encrypts_) == 1
+         && (head.empty()
+             || EVP_CipherUpdate(context_.get(), nullptr, &ignored, head.data(), length_of(head))
+                    == 1);
 }
 
-void record_cipher::seal(std::span<const std::uint8_t> head, std::span<const std::uint8_t> from,
+bool record_cipher::seal(std::span<const std::uint8_t> head, std::span<const std::uint8_t> from,
                          std::span<std::uint8_t> to) {
-  begin(head);
+  auto* const context = context_.get();
   int written = 0;
-  EVP_CipherUpdate(context_.get(), to.data(), &written, from.data(), length_of(from));
-  EVP_CipherFinal_ex(context_.get(), to.data() + written, &written);
-  EVP_CIPHER_CTX_ctrl(context_.get(), EVP_CTRL_AEAD_GET_TAG, tag_bytes, to.data() + from.size());
+  is_usable_ =
+      begin(head, from.size())
+      && EVP_CipherUpdate(context, to.data(), &written, from.data(), length_of(from)) == 1
+      && EVP_CipherFinal_ex(context, to.data() + written, &written) == 1
+      && EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_AEAD_GET_TAG, tag_bytes, to.data() + from.size())
+             == 1;
+  return is_usable_;
 }
 
 bool record_cipher::open(std::span<const std::uint8_t> head, std::span<const std::uint8_t> from,
                          std::uint8_t* to, std::span<const std::uint8_t> tag) {
-  begin(head);
+  auto* const context = context_.get();
   std::array<std::uint8_t, tag_bytes> wanted{};
   std::copy(tag.begin(), tag.end(), wanted.begin());
   int written = 0;
-  EVP_CIPHER_CTX_ctrl(context_.get(), EVP_CTRL_AEAD_SET_TAG, tag_bytes, wanted.data());
-  return EVP_CipherUpdate(context_.get(), to, &written, from.data(), length_of(from)) == 1
-         && EVP_CipherFinal_ex(context_.get(), to + written, &written) == 1;
+  is_usable_ = begin(head, from.size())
+               && EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_AEAD_SET_TAG, tag_bytes, wanted.data()) == 1
+               && EVP_CipherUpdate(context, to, &written, from.data(), length_of(from)) == 1
+               && EVP_CipherFinal_ex(context, to + written, &written) == 1;
+  return is_usable_;
 }
 
 } // namespace caf_gossip::net

@@ -12,6 +12,8 @@
 #include <optional>
 #include <span>
 
+#include "caf_gossip/net/key_rotation.hpp"
+
 // The type of OpenSSL, whose header only the source needs.
 struct evp_cipher_ctx_st;
 
@@ -24,10 +26,24 @@ struct link_secret {
   link_key secret{};
 };
 
+/// How much one AES-GCM key may protect.
+struct key_limit {
+  /// Each record counts with its content and `record_overhead_bytes`.
+  std::uint64_t bytes = default_bytes_per_key;
+  /// Does a new key follow? If not, the cipher refuses all further records.
+  bool rotates = true;
+
+  static constexpr std::uint64_t record_overhead_bytes = 64;
+};
+
+/// For a peer that cannot rotate keys. The connection closes, and the next one has new keys.
+inline constexpr key_limit fixed_key_limit{std::uint64_t{128} << 30U, false};
+
 /// One key for each direction.
 struct link_keys {
   link_key sending{};
   link_key receiving{};
+  key_limit limit{};
 };
 
 [[nodiscard]] link_secret make_link_secret();
@@ -38,31 +54,46 @@ struct link_keys {
 
 /// Encrypts the records of one direction of a stream: AES-256-GCM with a key that no other stream
 /// has. The nonce is the number of the record, so none can be left out, repeated or come in another
-/// order.
+/// order. Both ends count the same bytes, so they rotate the key at the same record without a
+/// message. The next key is a hash of the last one, which is erased.
+///
+/// After a failure every call fails. Threads: one at a time.
 class record_cipher {
 public:
   static constexpr std::size_t tag_bytes = 16;
 
-  explicit record_cipher(const link_key& key, bool encrypts);
+  record_cipher(const link_key& key, bool encrypts, key_limit limit);
+  ~record_cipher();
+  record_cipher(const record_cipher&) = delete;
+  record_cipher& operator=(const record_cipher&) = delete;
 
   /// Encrypts `from` to the beginning of `to`, which may be the same place, and writes the tag
-  /// behind it. `head` travels as it is, and is authenticated.
-  void seal(std::span<const std::uint8_t> head, std::span<const std::uint8_t> from,
-            std::span<std::uint8_t> to);
+  /// behind it. `head` travels as it is, and is authenticated. Returns false if OpenSSL has
+  /// failed or the key is exhausted; `to` may hold plaintext then, and must not be sent.
+  [[nodiscard]] bool seal(std::span<const std::uint8_t> head, std::span<const std::uint8_t> from,
+                          std::span<std::uint8_t> to);
   /// Decrypts `from` to `to`, which may be the same place. Returns false if anything has changed.
   [[nodiscard]] bool open(std::span<const std::uint8_t> head, std::span<const std::uint8_t> from,
                           std::uint8_t* to, std::span<const std::uint8_t> tag);
+  /// Has a record been refused because a key that does not rotate has reached its limit?
+  [[nodiscard]] bool is_exhausted() const { return is_exhausted_; }
 
 private:
   struct deleter {
     void operator()(evp_cipher_ctx_st* what) const;
   };
 
-  void begin(std::span<const std::uint8_t> head);
+  [[nodiscard]] bool begin(std::span<const std::uint8_t> head, std::size_t content_bytes);
+  [[nodiscard]] bool rotate_key();
 
   std::unique_ptr<evp_cipher_ctx_st, deleter> context_;
   const int encrypts_;
+  const key_limit limit_;
+  link_key key_;
+  std::uint64_t bytes_under_key_ = 0;
   std::uint64_t next_ = 0;
+  bool is_usable_ = true;
+  bool is_exhausted_ = false;
 };
 
 } // namespace caf_gossip::net

@@ -25,93 +25,133 @@ constexpr std::size_t record_bytes_max = link_record::piece_bytes;
 constexpr std::size_t read_bytes = std::size_t{512} << 10U;
 constexpr int reads_in_a_row = 4;
 
+constexpr const char* key_exhausted =
+    "the key of the connection is exhausted, and the peer cannot rotate keys; upgrade the peer";
+
 } // namespace
 
 // -- writing --------------------------------------------------------------------------------------
 
-record_writer::record_writer(int socket, const std::optional<link_keys>& keys) : socket_(socket) {
+record_writer::record_writer(int socket, const std::optional<link_keys>& keys, tls_channel* tls)
+    : socket_(socket), tls_(tls) {
   if (keys)
-    cipher_.emplace(keys->sending, true);
+    cipher_.emplace(keys->sending, true, keys->limit);
 }
 
-void record_writer::begin() {
-  written_ = 0;
+expected<void> record_writer::begin() {
+  const auto bytes = now_.front.size() - head_bytes + now_.piece.size();
+  const record_head head{static_cast<std::uint32_t>(bytes), now_.lane};
+  std::memcpy(now_.front.data(), &head, head_bytes);
+  if (cipher_ && !seal())
+    return fail(errc::network_error,
+                cipher_->is_exhausted() ? key_exhausted : "OpenSSL cannot encrypt a record");
+  if (tls_ == nullptr) {
+    unwritten_ = {std::span{now_.front}, bytes_in(now_.piece)};
+    return {};
+  }
+  return tls_->encrypt({now_.front, bytes_in(now_.piece)}).map([this](wire::bytes&& output) {
+    tls_output_ = std::move(output);
+    unwritten_[0] = tls_output_;
+  });
+}
+
+bool record_writer::seal() {
+  auto& cipher = cipher_.value();
   auto& front = now_.front;
-  const auto letters = front.size() - head_bytes;
-  const record_head head{static_cast<std::uint32_t>(letters + now_.piece.size()), now_.lane};
-  std::memcpy(front.data(), &head, head_bytes);
-  if (!cipher_)
-    return;
   if (now_.piece.empty()) {
+    const auto letters = front.size() - head_bytes;
     front.resize(head_bytes + letters + record_cipher::tag_bytes);
     const std::span all{front};
-    cipher_->seal(all.first(head_bytes), all.subspan(head_bytes, letters), all.subspan(head_bytes));
-  } else {
-    const auto size = now_.piece.size() + record_cipher::tag_bytes;
-    sealed_.reserve(link_record::sealed_piece_bytes + record_cipher::tag_bytes);
-    cipher_->seal(front, bytes_in(now_.piece), {sealed_.data(), size});
-    now_.piece = {reinterpret_cast<const char*>(sealed_.data()), size};
+    return cipher.seal(all.first(head_bytes), all.subspan(head_bytes, letters),
+                       all.subspan(head_bytes));
   }
+  const auto plaintext = bytes_in(now_.piece);
+  const auto size = plaintext.size() + record_cipher::tag_bytes;
+  sealed_.reserve(link_record::sealed_piece_bytes + record_cipher::tag_bytes);
+  now_.piece = {reinterpret_cast<const char*>(sealed_.data()), size};
+  return cipher.seal(front, plaintext, {sealed_.data(), size});
 }
 
 int record_writer::write() {
-  const auto in_front = std::min(written_, now_.front.size());
-  const auto in_piece = written_ - in_front;
-  std::array<iovec, 2> parts{
-      iovec{now_.front.data() + in_front, now_.front.size() - in_front},
-      iovec{const_cast<char*>(now_.piece.data()) + in_piece, now_.piece.size() - in_piece}};
-  msghdr what{};
-  what.msg_iov = parts.data();
-  what.msg_iovlen = parts.size();
-  const auto sent = ::sendmsg(socket_, &what, MSG_DONTWAIT | MSG_NOSIGNAL);
+  std::array<iovec, 2> parts{};
+  for (std::size_t i = 0; i < parts.size(); ++i)
+    parts[i] = {const_cast<std::uint8_t*>(unwritten_[i].data()), unwritten_[i].size()};
+  msghdr msg{};
+  msg.msg_iov = parts.data();
+  msg.msg_iovlen = parts.size();
+  const auto sent = ::sendmsg(socket_, &msg, MSG_DONTWAIT | MSG_NOSIGNAL);
   if (sent < 0)
     return errno;
-  written_ += static_cast<std::size_t>(sent);
+  const auto in_front = std::min(static_cast<std::size_t>(sent), unwritten_[0].size());
+  unwritten_[0] = unwritten_[0].subspan(in_front);
+  unwritten_[1] = unwritten_[1].subspan(static_cast<std::size_t>(sent) - in_front);
   return 0;
 }
 
 // -- reading --------------------------------------------------------------------------------------
 
-record_reader::record_reader(int socket, const std::optional<link_keys>& keys,
+record_reader::record_reader(int socket, const std::optional<link_keys>& keys, tls_channel* tls,
                              std::size_t message_bytes_max)
-    : socket_(socket), message_bytes_max_(message_bytes_max) {
+    : socket_(socket), tls_(tls), message_bytes_max_(message_bytes_max) {
   if (keys)
-    cipher_.emplace(keys->receiving, false);
+    cipher_.emplace(keys->receiving, false, keys->limit);
 }
 
-expected<void> record_reader::read(letter_reader& to) {
+expected<std::size_t> record_reader::receive(std::span<std::uint8_t> buffer) const {
+  const auto size = ::recv(socket_, buffer.data(), buffer.size(), MSG_DONTWAIT);
+  if (size > 0)
+    return static_cast<std::size_t>(size);
+  if (size < 0 && (errno == EAGAIN || errno == EINTR))
+    return std::size_t{0};
+  return fail(errc::network_error, size == 0 ? "closed by the other side" : std::strerror(errno));
+}
+
+expected<std::size_t> record_reader::read(letter_reader& to) {
   to_ = &to;
+  delivered_ = 0;
   // Streams that have nothing to read need no buffers.
   thread_local std::vector<std::uint64_t> shared(read_bytes / sizeof(std::uint64_t));
   const std::span buffer{reinterpret_cast<std::uint8_t*>(shared.data()), read_bytes};
+  if (tls_ != nullptr) {
+    auto size = receive(buffer.first(record_bytes_max));
+    if (!size)
+      return size;
+    tls_->add_input(buffer.first(*size));
+  }
   std::copy(rest_.begin(), rest_.end(), buffer.begin());
   auto have = rest_.size();
-  for (int i = 0; i < reads_in_a_row; ++i) {
+  // TLS must be drained, because the socket does not signal what is buffered there.
+  for (int i = 0; i < reads_in_a_row || tls_ != nullptr; ++i) {
     const bool is_piece = begun_.missing > 0;
-    const auto room = is_piece ? begun_.missing : buffer.size() - have;
-    auto* const place = is_piece ? partial_[begun_.lane].end() : buffer.data() + have;
-    const auto size = ::recv(socket_, place, room, MSG_DONTWAIT);
-    if (size < 0 && (errno == EAGAIN || errno == EINTR))
+    const auto room =
+        is_piece ? std::span{partial_[begun_.lane].end(), begun_.missing} : buffer.subspan(have);
+    auto size = tls_ != nullptr ? tls_->decrypt(room) : receive(room);
+    if (!size)
+      return size;
+    if (*size == 0)
       break;
-    if (size <= 0)
-      return fail(errc::network_error,
-                  size == 0 ? "closed by the other side" : std::strerror(errno));
     if (is_piece) {
-      begun_.missing -= static_cast<std::size_t>(size);
-      (void)advance(begun_.lane, static_cast<std::size_t>(size));
+      begun_.missing -= *size;
+      (void)advance(begun_.lane, *size);
       continue;
     }
-    have += static_cast<std::size_t>(size);
+    have += *size;
     const auto used = take_records(buffer.first(have));
     if (!used)
-      return fail(errc::network_error, "it cannot be followed");
+      return fail(errc::network_error,
+                  cipher_ && cipher_->is_exhausted() ? key_exhausted : "it cannot be followed");
     have -= *used;
     std::memmove(buffer.data(), buffer.data() + *used, have);
-    if (static_cast<std::size_t>(size) < room)
+    if (*size < room.size())
       break;
   }
   rest_.assign(buffer.begin(), buffer.begin() + static_cast<std::ptrdiff_t>(have));
-  return {};
+  return delivered_;
+}
+
+void record_reader::deliver(const wire::letter& msg) {
+  ++delivered_;
+  to_->on_letter(msg);
 }
 
 std::optional<std::size_t> record_reader::take_records(std::span<std::uint8_t> from) {
@@ -161,7 +201,7 @@ bool record_reader::take_letters(std::span<const std::uint8_t> from) {
     if (!next)
       return false;
     if (next->is_whole())
-      to_->on_letter(*next);
+      deliver(*next);
     else if (!begin_partial(*next))
       return false;
   }
@@ -211,7 +251,7 @@ bool record_reader::advance(std::uint32_t lane, std::size_t bytes) {
     letter.content = {whole.content.data(), letter.bytes};
     partial_bytes_ -= letter.bytes;
   }
-  to_->on_letter(letter);
+  deliver(letter);
   if (const auto size = whole.content.size();
       size > partial_spare_.size() && size <= link_record::spare_bytes_max)
     partial_spare_ = std::move(whole.content);

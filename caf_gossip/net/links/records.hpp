@@ -2,6 +2,7 @@
 /// (docs/wire-format.md). No call waits.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -14,6 +15,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
 #include "caf_gossip/net/links/record_cipher.hpp"
+#include "caf_gossip/net/links/tls_channel.hpp"
 
 namespace caf_gossip::net {
 
@@ -24,6 +26,8 @@ struct link_record {
   /// next is sealed.
   static constexpr std::size_t sealed_piece_bytes = std::size_t{64} << 10U;
   static constexpr std::size_t piece_bytes = std::size_t{256} << 10U;
+  /// 2.6 ms at 100 Mbit/s.
+  static constexpr std::size_t slow_piece_bytes = std::size_t{32} << 10U;
   /// So many long letters are under way at the same time.
   static constexpr std::size_t lanes_max = 8;
   /// Memory that was just given back is dear to get again. Longer letters give theirs back.
@@ -71,20 +75,27 @@ private:
 /// Writes one record after the other. Without keys they travel as they are.
 class record_writer {
 public:
-  record_writer(int socket, const std::optional<link_keys>& keys);
+  /// `tls` may be null, and outlives the writer.
+  record_writer(int socket, const std::optional<link_keys>& keys, tls_channel* tls);
 
-  [[nodiscard]] bool is_done() const { return written_ >= now_.front.size() + now_.piece.size(); }
+  [[nodiscard]] bool is_done() const { return unwritten_[0].empty() && unwritten_[1].empty(); }
   /// When it is done, the caller replaces it and calls `begin`.
   [[nodiscard]] link_record& record() { return now_; }
-  void begin();
+  /// Encrypts the record. Errors: network_error; nothing can be written after that.
+  [[nodiscard]] expected<void> begin();
   /// Writes as much of the record as the socket takes. Returns `errno`, or 0.
   [[nodiscard]] int write();
 
 private:
+  [[nodiscard]] bool seal();
+
   const int socket_;
+  tls_channel* const tls_;
   std::optional<record_cipher> cipher_;
   link_record now_;
-  std::size_t written_ = 0;
+  std::array<std::span<const std::uint8_t>, 2> unwritten_;
+  /// The record as TLS records.
+  wire::bytes tls_output_;
   /// The encrypted piece that is being written.
   raw_bytes sealed_;
 };
@@ -92,11 +103,13 @@ private:
 /// Makes letters of what comes.
 class record_reader {
 public:
-  record_reader(int socket, const std::optional<link_keys>& keys, std::size_t message_bytes_max);
+  /// `tls` may be null, and outlives the reader.
+  record_reader(int socket, const std::optional<link_keys>& keys, tls_channel* tls,
+                std::size_t message_bytes_max);
 
-  /// Passes on what has arrived, or a part of it if that is much. Errors: network_error; nothing
-  /// can be read after that.
-  expected<void> read(letter_reader& to);
+  /// Passes on what has arrived, or a part of it if that is much. Returns the number of messages.
+  /// Errors: network_error; nothing can be read after that.
+  expected<std::size_t> read(letter_reader& to);
   /// Has the other side begun?
   [[nodiscard]] bool has_read() const { return has_read_; }
 
@@ -121,6 +134,9 @@ private:
     std::size_t missing = 0;
   };
 
+  /// Returns the number of bytes that have arrived in `buffer`, possibly 0.
+  [[nodiscard]] expected<std::size_t> receive(std::span<std::uint8_t> buffer) const;
+  void deliver(const wire::letter& msg);
   /// Returns how many bytes are used up; nothing if the stream cannot be followed.
   std::optional<std::size_t> take_records(std::span<std::uint8_t> from);
   bool take_letters(std::span<const std::uint8_t> from);
@@ -131,10 +147,12 @@ private:
   bool begin_partial(const wire::letter& what);
 
   const int socket_;
+  tls_channel* const tls_;
   const std::size_t message_bytes_max_;
   std::optional<record_cipher> cipher_;
   /// During `read`.
   letter_reader* to_ = nullptr;
+  std::size_t delivered_ = 0;
   bool has_read_ = false;
   wire::bytes rest_;
   std::map<std::uint32_t, partial_letter> partial_;

@@ -2,23 +2,21 @@
 
 #include <utility>
 
-#include <boost/asio/executor_work_guard.hpp>
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/post.hpp>
+#include <boost/asio/dispatch.hpp>
 
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <variant>
-#include <vector>
 
+#include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/net/links/flush_timer.hpp"
 #include "caf_gossip/net/links/hello_signer.hpp"
 #include "caf_gossip/net/links/link.hpp"
-#include "caf_gossip/net/links/reading_threads.hpp"
+#include "caf_gossip/net/links/reader_pool.hpp"
 #include "caf_gossip/net/secret_numbers.hpp"
 #include "caf_gossip/net/transport.hpp"
 
@@ -31,7 +29,7 @@ namespace asio = boost::asio;
 /// A stream begins as all others: a frame with a `link_hello` asks for it, and another one agrees.
 /// So the same keys, certificates and limits decide who gets one. Where nodes sign, both sign
 /// their hello, because they need not know each other yet. Then the transport gives the socket
-/// away.
+/// away, with its TLS session.
 class transport_links final : public letter_network {
 public:
   /// Reads an inbox of the transport, which must not run yet.
@@ -51,36 +49,36 @@ private:
     std::shared_ptr<letter_reader> reader;
     opened done;
     std::function<bool()> trust;
+    /// What both nodes use.
+    std::uint8_t features = 0;
   };
 
   /// All streams that others begin and do not finish.
   static constexpr std::size_t accepted_max = 1024;
 
-  void run(std::function<void()> what);
   void poll();
   void receive(wire::frame what);
   void answer(const wire::frame& what, const wire::link_hello& hello);
   void begin(const link_opened& what);
+  void activate(const std::shared_ptr<link>& connection, const opening& setup, bool is_accepted);
   void fail_call(std::uint64_t correlation, const error& why);
   [[nodiscard]] wire::frame frame_for(const member_ref& to, std::uint64_t correlation,
                                       wire::payload body) const;
   [[nodiscard]] wire::frame hello_for(const member_ref& to, std::uint64_t correlation,
-                                      const link_key& own, const link_key& answered) const;
+                                      const link_key& own, const link_key& answered,
+                                      std::uint8_t features) const;
 
   const std::shared_ptr<transport> network_;
   const letter_config how_;
   const hello_signer signer_{"link", how_.signatures};
   const std::shared_ptr<link_budget> budget_;
   host host_;
-  const std::shared_ptr<boost::asio::io_context> io_ = std::make_shared<boost::asio::io_context>(2);
-  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_;
-  std::once_flag started_;
-  std::unique_ptr<reading_threads> threads_;
-  // Of the thread that reads.
+  reader_pool readers_;
+  // Of the first reader thread.
   secret_numbers numbers_;
   std::map<std::uint64_t, opening> called_;
   std::map<std::uint64_t, opening> accepted_;
-  std::vector<std::weak_ptr<link>> links_;
+  std::shared_ptr<flush_timer> timer_;
 };
 
 std::shared_ptr<letter_network> make_letter_network(std::shared_ptr<transport> network,
@@ -92,35 +90,22 @@ transport_links::transport_links(std::shared_ptr<transport> network, letter_conf
     : network_(std::move(network)),
       how_(std::move(how)),
       budget_(std::make_shared<link_budget>(how_)),
-      work_(io_->get_executor()) {
-  network_->on_arrival(inbox::links, [this] { run([this] { poll(); }); });
+      readers_(how_) {
+  network_->on_arrival(inbox::links, [this] { readers_.post([this] { poll(); }); });
 }
 
 transport_links::~transport_links() {
   stop();
 }
 
-/// A node whose actors nobody uses needs no thread.
-void transport_links::run(std::function<void()> what) {
-  std::call_once(started_, [this] {
-    threads_ = std::make_unique<reading_threads>(*io_);
-    threads_->start();
-  });
-  asio::post(*io_, std::move(what));
-}
-
 void transport_links::stop() {
-  if (!threads_)
-    return;
-  asio::post(*io_, [this] {
+  readers_.join([this] {
     called_.clear();
     accepted_.clear();
-    for (const auto& each : links_)
-      if (const auto open = each.lock())
-        open->close("this node ends");
-    work_.reset();
+    readers_.close_all("this node ends");
   });
-  threads_.reset();
+  if (timer_)
+    timer_->stop();
 }
 
 wire::frame transport_links::frame_for(const member_ref& to, std::uint64_t correlation,
@@ -135,9 +120,11 @@ wire::frame transport_links::frame_for(const member_ref& to, std::uint64_t corre
 }
 
 wire::frame transport_links::hello_for(const member_ref& to, std::uint64_t correlation,
-                                       const link_key& own, const link_key& answered) const {
+                                       const link_key& own, const link_key& answered,
+                                       std::uint8_t features) const {
   auto result = frame_for(to, correlation, {});
-  result.body = signer_.sign({own, how_.is_client}, result.head.sender, to.id, answered);
+  result.body =
+      signer_.sign({own, how_.is_client, {}, features}, result.head.sender, to.id, answered);
   return result;
 }
 
@@ -145,12 +132,13 @@ wire::frame transport_links::hello_for(const member_ref& to, std::uint64_t corre
 
 void transport_links::connect(const member_ref& to, std::shared_ptr<letter_reader> reader,
                               opened done) {
-  run([=, this] {
+  readers_.post([=, this] {
     const auto correlation = numbers_.next() | 1U; // not 0
     const auto secret = make_link_secret();
     called_[correlation] = {{to}, secret, {}, reader, done, nullptr};
-    auto sent = network_->send({to.address, hello_for(to, correlation, secret.shown, no_link_key),
-                                channel::new_stream, true, inbox::links, to.id});
+    auto sent = network_->send(
+        {to.address, hello_for(to, correlation, secret.shown, no_link_key, how_.features),
+         channel::new_stream, true, inbox::links, to.id});
     if (!sent)
       fail_call(correlation, sent.error());
   });
@@ -193,6 +181,7 @@ void transport_links::receive(wire::frame what) {
   if (!keys)
     return fail_call(correlation, {errc::not_authentic, "its answer has no key"});
   with.keys = *keys;
+  with.features = hello->features & how_.features;
   with.trust = signer_.verifier(*hello, sender, how_.self().id, with.secret.shown);
   if (!with.trust())
     fail_call(
@@ -210,12 +199,14 @@ void transport_links::answer(const wire::frame& what, const wire::link_hello& he
     return;
   auto trust = signer_.verifier(hello, sender, how_.self().id, no_link_key);
   caller guest{sender, hello.is_client, trust()};
+  const std::uint8_t features = hello.features & how_.features;
   const auto allowed = host_.may_come(guest);
   if (allowed && accepted_.size() >= accepted_max)
     accepted_.erase(accepted_.begin());
   if (allowed)
-    accepted_[correlation] = {std::move(guest), {}, *keys, nullptr, nullptr, std::move(trust)};
-  auto said = allowed ? hello_for(sender, correlation, secret.shown, hello.key)
+    accepted_[correlation] = {std::move(guest), {},      *keys, nullptr, nullptr,
+                              std::move(trust), features};
+  auto said = allowed ? hello_for(sender, correlation, secret.shown, hello.key, features)
                       : frame_for(sender, correlation,
                                   wire::reject{allowed.error().code, allowed.error().text});
   // The caller learns of a failure by its request.
@@ -231,19 +222,39 @@ void transport_links::begin(const link_opened& what) {
   auto& with = found.mapped();
   if (!with.trust) // The answer was no hello.
     return with.done(fail(errc::send_failed, "its answer was not understood"));
-  const auto keys = how_.is_encrypted ? std::optional{with.keys} : std::nullopt;
-  const auto made = std::make_shared<link>(io_, what.socket->take(), keys, !what.is_accepted,
-                                           budget_, threads_.get(), std::move(with.trust));
-  std::erase_if(links_, [](const auto& each) { return each.expired(); });
-  links_.push_back(made);
-  if (what.is_accepted)
-    with.reader = host_.come(with.other, made);
-  made->start(with.reader);
-  if (with.done)
-    with.done(std::shared_ptr<letter_stream>{made});
+  const auto uses = [&](std::uint8_t feature) { return (with.features & feature) != 0; };
+  auto tls = uses(wire::link_hello::tls) ? what.socket->take_tls() : nullptr;
+  with.keys.limit =
+      uses(wire::link_hello::rekeying) ? key_limit{how_.bytes_per_key} : fixed_key_limit;
+  const bool is_sealed = how_.is_encrypted && !(tls && uses(wire::link_hello::tls_only));
+  if (!timer_)
+    timer_ = std::make_shared<flush_timer>();
+  auto& loop = readers_.loop_for(with.other.who.id);
+  const auto connection = std::make_shared<link>(
+      loop.io, what.socket->take(), is_sealed ? std::optional{with.keys} : std::nullopt,
+      !what.is_accepted, budget_,
+      link_options{loop.threads.get(), timer_, std::move(with.trust), std::move(tls)});
+  readers_.add(with.other.who.id, loop, connection);
+  asio::dispatch(*loop.io,
+                 [this, connection, with = std::move(with), is_accepted = what.is_accepted] {
+                   activate(connection, with, is_accepted);
+                 });
+}
+
+/// Runs on the thread that reads the connection, so no message arrives before it returns.
+void transport_links::activate(const std::shared_ptr<link>& connection, const opening& setup,
+                               bool is_accepted) {
+  // The callbacks send buffered messages, which runs code of the application.
+  const auto thrown = thrown_by([&] {
+    connection->start(is_accepted ? host_.come(setup.other, connection) : setup.reader);
+    if (setup.done)
+      setup.done(std::shared_ptr<letter_stream>{connection});
+  });
+  if (thrown)
+    connection->close("sending a message has thrown: " + *thrown);
   // Whoever has changed the list since the hello did not find this stream.
-  if (!made->is_trusted())
-    made->close("the key of the other node counts no longer");
+  if (!connection->is_trusted())
+    connection->close("the key of the other node counts no longer");
 }
 
 } // namespace caf_gossip::net

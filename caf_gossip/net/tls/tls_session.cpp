@@ -147,7 +147,20 @@ std::size_t tls_session::write(std::span<const std::uint8_t> from, failure_code&
   const int result = SSL_write_ex(session_.get(), from.data(), from.size(), &done);
   waits_for_peer_ = result != 1 && SSL_get_error(session_.get(), result) == SSL_ERROR_WANT_READ;
   failure = result == 1 ? failure_code{} : failure_of(result);
+  bytes_under_key_ += done;
+  // OpenSSL takes the request only between two records, and sends it with the next read or write.
+  if (result == 1 && bytes_under_key_ >= bytes_per_key_
+      && SSL_key_update(session_.get(), SSL_KEY_UPDATE_NOT_REQUESTED) == 1)
+    bytes_under_key_ = 0;
   return done;
+}
+
+void tls_session::detach_from_socket() {
+  auto* const input = BIO_new(BIO_s_mem());
+  auto* const output = BIO_new(BIO_s_mem());
+  SSL_set_bio(session_.get(), input, output);
+  if (input == nullptr || output == nullptr)
+    throw std::bad_alloc{};
 }
 
 void tls_session::add_input(std::span<const std::uint8_t> received) {

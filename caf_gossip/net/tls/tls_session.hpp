@@ -16,6 +16,8 @@
 #include <utility>
 #include <vector>
 
+#include "caf_gossip/net/key_rotation.hpp"
+
 // The types of OpenSSL, whose headers only the source needs.
 struct ssl_st;
 struct x509_st;
@@ -68,9 +70,14 @@ public:
   std::size_t read(std::span<std::uint8_t> into, failure_code& failure);
   std::size_t write(std::span<const std::uint8_t> from, failure_code& failure);
 
+  /// From now on the session does not use its socket. No write may be pending.
+  void detach_from_socket();
   /// For a session without a socket: takes the bytes of the peer, and returns those for the peer.
   void add_input(std::span<const std::uint8_t> received);
   [[nodiscard]] std::vector<std::uint8_t> take_output();
+
+  /// After so many written bytes the session sends a KeyUpdate, which OpenSSL does not do itself.
+  void bytes_per_key(std::uint64_t limit) { bytes_per_key_ = limit; }
 
   /// Did the last write stop because the handshake needs an answer?
   [[nodiscard]] bool waits_for_peer() const { return waits_for_peer_; }
@@ -104,6 +111,8 @@ private:
   /// Why this side does not accept the certificate of the other one.
   std::string refusal_;
   bool waits_for_peer_ = false;
+  std::uint64_t bytes_per_key_ = default_bytes_per_key;
+  std::uint64_t bytes_under_key_ = 0;
   /// The host that was asked for last, if the certificate is for it.
   std::string certified_;
 };

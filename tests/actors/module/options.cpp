@@ -87,6 +87,7 @@ const std::map<std::string_view, std::vector<std::string>> texts{
     {"admin-token-file", {"/token"}},
     {"log-file", {"/log"}},
     {"log-format", {"json"}},
+    {"actors-dispatch", {"scheduler"}},
     {"actor-name", {"updates"}},
     {"detector", {"fixed-timeout"}},
     {"actors-bind-address", {"::1"}},

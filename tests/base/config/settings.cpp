@@ -105,6 +105,7 @@ const std::map<std::string, samples>& texts() {
       {"log-file", {{"", "stdout", "/var/log/node"}, {"a\nb"}}},
       {"mode", {{"member", "client"}, {"", "stopped"}}},
       {"log-format", {{"text", "json"}, {"", "xml"}}},
+      {"actors-dispatch", {{"auto", "inline", "scheduler"}, {"", "reader"}}},
       {"roles",
        {{"worker", "a-b_C9", std::string(15, 'r')}, {"", "a b", "a,b", std::string(16, 'r')}}},
       {"actors-bind-address",

@@ -39,7 +39,7 @@ struct session_end {
 
   [[nodiscard]] wire::bytes encrypt(const std::string& text) const {
     std::vector<char> record{text.begin(), text.end()};
-    session->encrypt({}, record);
+    BOOST_REQUIRE(session->encrypt({}, record));
     return {record.begin(), record.end()};
   }
 
@@ -97,6 +97,17 @@ BOOST_AUTO_TEST_CASE(encrypts_both_directions_with_signatures_and_certificates) 
   BOOST_TEST(std::string(record.begin(), record.end()).find("secret") == std::string::npos);
   BOOST_TEST(target.decrypt(record) == "a secret");
   BOOST_TEST(origin.decrypt(target.encrypt("")).empty());
+}
+
+BOOST_AUTO_TEST_CASE(rotates_its_keys) {
+  origin.credentials.bytes_per_key = 1;
+  for (const bool target_rotates : {false, true}) {
+    target.credentials.bytes_per_key = target_rotates ? 1 : net::default_bytes_per_key;
+    BOOST_REQUIRE_EQUAL(connect(), "established");
+    BOOST_TEST(target.decrypt(origin.encrypt("first")) == "first");
+    BOOST_TEST(target.decrypt(origin.encrypt("second"))
+               == (target_rotates ? "second" : "rejected"));
+  }
 }
 
 BOOST_AUTO_TEST_CASE(rejects_a_record_that_is_changed_repeated_reflected_or_late) {

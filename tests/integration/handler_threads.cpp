@@ -1,0 +1,245 @@
+// Where the handlers of remote messages run, and when their messages leave.
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <future>
+#include <memory>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include <caf/event_based_actor.hpp>
+#include <caf/logger.hpp>
+#include <caf/scoped_actor.hpp>
+#include <caf/send.hpp>
+#include <caf/thread_hook.hpp>
+
+#include "actors/links/flush_soon.hpp"
+#include "actors/links/inline_dispatcher.hpp"
+#include "actors/module/threading.hpp"
+#include "tests/integration/host.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+using configurator = std::function<void(caf::actor_system_config&)>;
+
+thread_local bool is_hooked = false;
+std::atomic<int> hooked_threads = 0;
+
+struct marking_hook final : caf::thread_hook {
+  void init(caf::actor_system&) override {}
+  void thread_started() override {
+    is_hooked = true;
+    ++hooked_threads;
+  }
+  void thread_terminates() override { --hooked_threads; }
+};
+
+/// Two nodes with two workers each.
+struct node_pair {
+  explicit node_pair(const std::string& dispatch, const configurator& configure = {})
+      : server({{"actors-dispatch", caf::config_value{dispatch}}}, true, configure) {
+    BOOST_REQUIRE(server.facade().start().has_value());
+    client = std::make_unique<host>(options{{"seeds", list({server.address()})}}, true);
+    BOOST_REQUIRE(client->facade().start().has_value());
+  }
+
+  /// Returns the client's handle of a new actor on the server.
+  caf::actor serve(const std::function<int(int)>& handler) {
+    const auto name = "actor" + std::to_string(++actors);
+    const auto role = [handler](caf::event_based_actor*, int) {
+      return caf::behavior{[handler](int number) { return handler(number); }};
+    };
+    BOOST_REQUIRE(server.facade().publish(name, server.sys().spawn<caf::hidden>(role, 0)));
+    return client->facade().await(name, patience).value();
+  }
+
+  [[nodiscard]] int ask(const caf::actor& target) const {
+    const caf::scoped_actor self{client->sys()};
+    int result = -1;
+    self->request(target, patience, 0)
+        .receive([&](int x) { result = x; }, [](const caf::error&) {});
+    return result;
+  }
+
+  host server;
+  std::unique_ptr<host> client;
+  int actors = 0;
+};
+
+/// Occupies workers until it is destroyed.
+class busy_workers {
+public:
+  busy_workers(caf::actor_system& sys, int count) {
+    const auto started = std::make_shared<std::atomic<int>>(0);
+    for (int i = 0; i < count; ++i)
+      sys.spawn(
+          [started, end = end_](caf::event_based_actor*, int) {
+            ++*started;
+            end.wait();
+          },
+          0);
+    BOOST_REQUIRE(eventually([&] { return *started == count; }));
+  }
+  ~busy_workers() { release_.set_value(); }
+  busy_workers(const busy_workers&) = delete;
+  busy_workers& operator=(const busy_workers&) = delete;
+
+  [[nodiscard]] std::shared_future<void> end() const { return end_; }
+
+private:
+  std::promise<void> release_;
+  std::shared_future<void> end_ = release_.get_future().share();
+};
+
+/// A connection that counts its flushes.
+struct flush_counter final : net::letter_stream {
+  expected<bool> send(wire::letter, std::vector<char>&) override { return true; }
+  void flush() override { ++flushes; }
+  void later(std::function<void()>) override {}
+  void close(const std::string&) override {}
+
+  std::atomic<int> flushes = 0;
+};
+
+struct throws_on_exit final : caf::event_based_actor {
+  using caf::event_based_actor::event_based_actor;
+
+  caf::behavior make_behavior() override {
+    return {[this](int) { quit(); }};
+  }
+  void on_exit() override { throw std::runtime_error{"on_exit"}; }
+};
+
+/// Runs the receivers of one message each as a reader thread does.
+void dispatch_to(caf::actor_system& sys, const std::vector<caf::actor>& receivers) {
+  inline_dispatcher dispatcher{&sys};
+  for (const auto& receiver : receivers)
+    receiver->enqueue(nullptr, caf::make_message_id(), caf::make_message(0), &dispatcher);
+  dispatcher.take()->run();
+}
+
+} // namespace
+
+BOOST_AUTO_TEST_SUITE(handler_threads)
+
+BOOST_AUTO_TEST_CASE(have_the_hooks_and_the_logger_of_the_system) {
+  {
+    node_pair nodes{"inline", [](auto& cfg) { cfg.template add_thread_hook<marking_hook>(); }};
+    const auto probe = nodes.serve([](int) {
+      return (is_hooked ? 1 : 0) + (caf::logger::current_logger() != nullptr ? 2 : 0);
+    });
+    for (int i = 0; i < 50; ++i)
+      BOOST_REQUIRE_EQUAL(nodes.ask(probe), 3);
+  }
+  BOOST_TEST(eventually([] { return hooked_threads == 0; }));
+}
+
+BOOST_AUTO_TEST_CASE(are_only_the_workers_if_max_threads_is_set) {
+  std::atomic<int> calls = 0;
+  node_pair nodes{"auto"};
+  const auto counter = nodes.serve([&](int) { return ++calls; });
+  BOOST_REQUIRE_EQUAL(nodes.ask(counter), 1);
+  {
+    const busy_workers busy{nodes.server.sys(), 2};
+    caf::anon_send(counter, 0);
+    BOOST_TEST(!eventually([&] { return calls > 1; }, 300ms));
+  }
+  BOOST_TEST(nodes.ask(counter) == 3);
+}
+
+BOOST_AUTO_TEST_CASE(follow_the_settings) {
+  const auto derive = [](const std::string& dispatch, bool is_limited) {
+    caf::actor_system_config system_cfg;
+    system_cfg.set("scheduler.policy", caf::atom("sharing"));
+    if (is_limited)
+      system_cfg.set("scheduler.max-threads", 2);
+    caf::actor_system sys{system_cfg};
+    config cfg;
+    cfg.actors_dispatch = dispatch;
+    cfg.actors_reader_threads = 7;
+    net::letter_config connections;
+    configure_threads(sys, cfg, connections);
+    BOOST_TEST(connections.reader_threads == 7U);
+    return connections.runs_work_inline;
+  };
+  BOOST_TEST(derive("auto", false));
+  BOOST_TEST(!derive("auto", true));
+  BOOST_TEST(derive("inline", true));
+  BOOST_TEST(!derive("scheduler", false));
+}
+
+BOOST_AUTO_TEST_CASE(give_an_actor_no_more_than_max_throughput_in_a_turn) {
+  struct recording_job final : caf::resumable {
+    resume_result resume(caf::execution_unit*, std::size_t messages) override {
+      granted = messages;
+      return awaiting_message;
+    }
+    void intrusive_ptr_add_ref_impl() override {}
+    void intrusive_ptr_release_impl() override {}
+
+    std::atomic<std::size_t> granted = 0;
+  } job;
+  host node{{}, false, [](auto& cfg) { cfg.set("scheduler.max-throughput", 3); }};
+  inline_dispatcher dispatcher{&node.sys()};
+  dispatcher.exec_later(&job);
+  dispatcher.take()->run();
+  BOOST_TEST(eventually([&] { return job.granted == 3; }));
+}
+
+BOOST_AUTO_TEST_CASE(flush_after_the_batch_and_not_after_each_actor) {
+  const auto stream = std::make_shared<flush_counter>();
+  std::atomic<int> flushes_seen = -1;
+  host node;
+  const auto sender = [&](caf::event_based_actor* self, int) {
+    return caf::behavior{[&, self](int) {
+      flush_soon(stream, nullptr);
+      flush_soon(stream, self->context());
+      flushes_seen = stream->flushes.load();
+    }};
+  };
+  const busy_workers busy{node.sys(), 2};
+  dispatch_to(node.sys(), {node.sys().spawn<caf::hidden + caf::lazy_init>(sender, 0)});
+  BOOST_TEST(flushes_seen == 0);
+  BOOST_TEST(stream->flushes == 2);
+}
+
+BOOST_AUTO_TEST_CASE(survive_an_exception_that_caf_lets_escape) {
+  host node;
+  const caf::scoped_actor self{node.sys()};
+  const auto thrower = node.sys().spawn<throws_on_exit, caf::lazy_init>();
+  self->monitor(thrower);
+  dispatch_to(node.sys(), {thrower});
+  caf::error reason;
+  self->receive([&](const caf::down_msg& msg) { reason = msg.reason; },
+                caf::after(patience) >> [] {});
+  BOOST_TEST((reason == caf::exit_reason::unhandled_exception));
+}
+
+BOOST_AUTO_TEST_CASE(hold_up_no_burst_while_all_workers_are_busy) {
+  constexpr int burst = 50;
+  std::atomic<int> calls = 0;
+  node_pair nodes{"inline"};
+  const auto counter = nodes.serve([&](int) { return ++calls; });
+  auto& sys = nodes.client->sys();
+  BOOST_REQUIRE_EQUAL(nodes.ask(counter), 1);
+  const busy_workers busy{sys, 1};
+  const auto send_and_block = [counter, end = busy.end()](caf::event_based_actor* self, int) {
+    for (int i = 0; i < burst; ++i)
+      self->send(counter, i);
+    end.wait();
+  };
+  sys.spawn(send_and_block, 0);
+  BOOST_REQUIRE(eventually([&] { return calls == 1 + burst; }));
+  sys.spawn<caf::detached>(send_and_block, 0);
+  BOOST_TEST(eventually([&] { return calls == 1 + 2 * burst; }));
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
