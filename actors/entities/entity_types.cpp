@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 #include <utility>
+#include <variant>
 
 #include <caf/actor_config.hpp>
 #include <caf/event_based_actor.hpp>
@@ -13,6 +14,7 @@
 #include <caf/monitorable_actor.hpp>
 #include <caf/send.hpp>
 
+#include "actors/compat.hpp"
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/entity_peers.hpp"
@@ -118,10 +120,21 @@ std::shared_ptr<key_type_check> store_check_of(const shard_region& region,
 void receive_control(caf::event_based_actor* gate, const cluster& node,
                      const entity_services& services, const control_header& header,
                      shard_message message) {
-  if (const auto region = services.entities().find(header.type))
-    return region->drive(gate->context(), [&](entity_core& core, time_point now) {
+  if (const auto region = services.entities().find(header.type)) {
+    // The changes that have already arrived get one acknowledgment.
+    const bool defers = std::holds_alternative<shard_change>(message) && !gate->mailbox().empty();
+    bool is_first = false;
+    region->decide([&](entity_core& core, time_point now) {
+      is_first = core.pending_actions() == 0;
       core.receive(header.from, std::move(message), now);
     });
+    if (!defers)
+      region->execute(gate->context());
+    else if (is_first)
+      compat::tell(caf::strong_actor_ptr{gate->ctrl()},
+                   caf::make_message(header, caf::flush_atom::value));
+    return;
+  }
   auto& directory = *services.directory();
   const auto view = current_entity_view(node, directory, header.type);
   const auto gates = directory.index().find(gate_name);
@@ -271,6 +284,10 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
           region->drive(gate->context(), [&](entity_core& core, time_point now) {
             core.recall_acknowledged(ack.number, now);
           });
+      },
+      [=](header_ref header, caf::flush_atom) {
+        if (const auto region = region_of(header))
+          region->execute(gate->context());
       },
       [=](header_ref header, shard_change& x) { receive_bare(header, std::move(x)); },
       [=](header_ref header, replica_ack& x) { receive_bare(header, std::move(x)); },

@@ -55,6 +55,8 @@ public:
   /// Shards that a rebalance migrates to one member at a time, so that most entities keep running.
   /// The shards of a host that leaves or is gone are all claimed at once.
   static constexpr std::size_t migrating_max = 128;
+  /// In one `replica_ack`.
+  static constexpr std::size_t acknowledged_changes_max = 256;
   /// A message with states is sent when it has this many bytes. A shard is never split.
   static constexpr std::size_t batch_bytes = std::size_t{1} << 20U;
   /// Batches of states in transit to one member.
@@ -283,6 +285,8 @@ private:
   void on(peer& from, shard_snapshots& snapshots);
   void on(peer& from, shard_change& change);
   void on(peer& from, const replica_ack& ack);
+  /// Joins the acknowledgment that the driver has not taken yet, if that is the last action.
+  void acknowledge_change(const peer& owner, shard_id shard);
 
   /// The low bits of an epoch are those of `member_hash` of its owner.
   static constexpr std::uint64_t epoch_step = std::uint64_t{1} << 24U;

@@ -3,6 +3,7 @@
 #include <cassert>
 #include <functional>
 #include <utility>
+#include <variant>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/entities/shard_placement.hpp"
@@ -209,7 +210,19 @@ void shard_placement::on(peer& from, shard_change& change) {
   if (!phases_.owned[shard] && !phases_.draining[shard]
       && change.version == shard_version{copy.version.epoch, copy.version.changes + 1})
     apply_change(copy, std::move(change));
-  send(from, replica_ack{0, {version_held(shard)}});
+  acknowledge_change(from, shard);
+}
+
+void shard_placement::acknowledge_change(const peer& owner, shard_id shard) {
+  auto* last =
+      actions_.empty() ? nullptr : std::get_if<entity_action::send_control>(&actions_.back());
+  auto* ack = last != nullptr && last->to == owner.member && last->from == view_.self
+                  ? std::get_if<replica_ack>(&last->message)
+                  : nullptr;
+  if (ack != nullptr && ack->number == 0 && ack->shards.size() < acknowledged_changes_max)
+    ack->shards.push_back(version_held(shard));
+  else
+    send(owner, replica_ack{0, {version_held(shard)}});
 }
 
 } // namespace caf_gossip

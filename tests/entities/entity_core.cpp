@@ -50,6 +50,29 @@ BOOST_AUTO_TEST_CASE(rebalances_some_shards_at_a_time_and_first_those_that_are_n
   BOOST_TEST(response == "1");
 }
 
+BOOST_AUTO_TEST_CASE(acknowledges_the_changes_that_arrive_together_in_one_message) {
+  cfg.replicas = 1;
+  show("ab");
+  std::vector<shard_change> changes;
+  is_lost = [&](const shard_message& message) {
+    const auto* change = std::get_if<shard_change>(&message);
+    if (change != nullptr)
+      changes.push_back(*change);
+    return change != nullptr;
+  };
+  for (int id = 0; id < 2000 && changes.size() <= shard_placement::acknowledged_changes_max; ++id)
+    if (core('a').owner(std::to_string(id))->id == "a")
+      send('a', std::to_string(id), "1");
+  BOOST_TEST_REQUIRE(changes.size() > shard_placement::acknowledged_changes_max);
+  BOOST_TEST(response.empty());
+  for (auto& change : changes)
+    core('b').receive(lettered('a'), std::move(change), now);
+  BOOST_TEST(core('b').pending_actions() == 2U);
+  is_lost = {};
+  run();
+  BOOST_TEST(response == "1");
+}
+
 BOOST_AUTO_TEST_CASE(claims_all_shards_of_a_leaving_host_in_one_round_trip) {
   cfg.shards = shard_count;
   show("ab");

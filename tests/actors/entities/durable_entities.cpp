@@ -168,6 +168,21 @@ BOOST_AUTO_TEST_CASE(respond_after_the_commit_and_fail_with_the_name_of_the_stor
   BOOST_TEST(mentions(load.text(), "table 1 has failed: no route"), load.text());
 }
 
+BOOST_AUTO_TEST_CASE(respond_to_a_burst_without_a_timer_when_its_replica_has_all_changes) {
+  host(0, {.copies = 1});
+  host(1, {.copies = 1});
+  world.advance(5s);
+  int responses = 0;
+  spawn_role(nodes[0]->sys(), [&](caf::event_based_actor* self) {
+    for (int id = 0; id < 200; ++id)
+      self->request(ledgers[0], caf::infinite, std::to_string(id), 1).then([&](int) {
+        ++responses;
+      });
+  });
+  world.settle();
+  BOOST_TEST(responses == 200);
+}
+
 BOOST_AUTO_TEST_CASE(stay_write_behind_if_save_after_is_set) {
   host(0, {.store = store, .save_after = 1s});
   BOOST_TEST(ask(0, "anna", 5).value() == 5);
