@@ -4,9 +4,11 @@
 #include <array>
 #include <bit>
 #include <cstdint>
+#include <cstring>
 #include <string>
 #include <string_view>
 #include <type_traits>
+#include <typeinfo>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -44,11 +46,17 @@ concept plain_number = std::is_arithmetic_v<T> && !std::is_same_v<T, long double
 template <plain_number T>
 using number_bytes = std::array<char, sizeof(T)>;
 
+/// Compilers do not turn `std::reverse` into one instruction.
 template <std::size_t Size>
 std::array<char, Size> in_other_order(std::array<char, Size> bytes) {
-  if constexpr (std::endian::native == std::endian::little)
-    std::reverse(bytes.begin(), bytes.end());
-  return bytes;
+  if constexpr (std::endian::native != std::endian::little || Size == 1)
+    return bytes;
+  else if constexpr (Size == 2)
+    return {bytes[1], bytes[0]};
+  else if constexpr (Size == 4)
+    return std::bit_cast<decltype(bytes)>(__builtin_bswap32(std::bit_cast<std::uint32_t>(bytes)));
+  else
+    return std::bit_cast<decltype(bytes)>(__builtin_bswap64(std::bit_cast<std::uint64_t>(bytes)));
 }
 
 /// A number is a candidate for the handle of a local actor (handle_probe.hpp) if the id of this
@@ -71,6 +79,20 @@ void put_handle(std::span<char> bytes, std::size_t offset, std::uint64_t number,
   const auto handle = bytes.subspan(offset, digits.size() + node.size());
   std::ranges::copy(std::bit_cast<std::array<char, sizeof node>>(node),
                     std::ranges::copy(digits, handle.begin()).out);
+}
+
+template <class... Numbers, class Visit>
+bool visit_list_of(const std::type_info& type, const Visit& visit) {
+  return ((type == typeid(std::vector<Numbers>) && (visit(Numbers{}), true)) || ...);
+}
+
+/// If `type` is a vector of numbers, calls `visit` with a number of that type and returns true. CAF
+/// would make a virtual call for each element.
+template <class Visit>
+bool visit_number_list(const caf::rtti_pair& type, const Visit& visit) {
+  return type.second != nullptr
+         && visit_list_of<double, float, std::int64_t, std::uint64_t, std::int32_t, std::uint32_t,
+                          std::int16_t, std::uint16_t>(*type.second, visit);
 }
 
 std::uintptr_t stack_position() {
@@ -131,8 +153,10 @@ public:
     put(names);
     for (std::size_t at = 0; at < values.size(); ++at) {
       number_end_ = 0;
-      if (auto failed = values.save(at, *this))
-        return failed;
+      const auto write_list = [&]<class T>(T) { put_list(values.get_as<std::vector<T>>(at)); };
+      if (!visit_number_list(values.type(at), write_list))
+        if (auto failed = values.save(at, *this))
+          return failed;
     }
     if (trace_ != nullptr)
       trace_->set_fingerprint(fingerprint_.value());
@@ -228,8 +252,25 @@ private:
 
   template <plain_number T>
   void put(T what) {
-    for (const char one : bytes_for(what))
-      to_.push_back(one);
+    const auto bytes = bytes_for(what);
+    to_.insert(to_.end(), bytes.begin(), bytes.end());
+  }
+
+  template <plain_number T>
+  void put_list(const std::vector<T>& numbers) {
+    put_length(numbers.size());
+    fingerprint_.add_list();
+    if (!has_room_for(numbers.size() * sizeof(T)))
+      return;
+    const auto begin = to_.size();
+    to_.resize(begin + numbers.size() * sizeof(T));
+    auto* next = to_.data() + begin;
+    auto fingerprint = fingerprint_; // A member could be changed by each write of bytes.
+    for (const T number : numbers) {
+      fingerprint.add_value<T>();
+      std::memcpy(std::exchange(next, next + sizeof(T)), bytes_for(number).data(), sizeof(T));
+    }
+    fingerprint_ = fingerprint;
   }
 
   void put(const std::string& what) {
@@ -392,6 +433,12 @@ private:
 
   caf::error load(caf::type_erased_value& value, std::string_view type) {
     lists_ = {};
+    bool is_complete = false;
+    const auto read_list = [&]<class T>(T) {
+      is_complete = take_list(*static_cast<std::vector<T>*>(value.get_mutable()));
+    };
+    if (visit_number_list(value.type(), read_list))
+      return is_complete ? caf::error{} : fail(caf::sec::end_of_stream);
     if (auto failed = value.load(*this))
       return failed;
     if (has_refilled(context(), lists_, [&](caf::serializer& sink) { return value.save(sink); }))
@@ -482,6 +529,26 @@ private:
       return false;
     to = rest_.substr(0, size);
     rest_.remove_prefix(size);
+    return true;
+  }
+
+  template <plain_number T>
+  bool take_list(std::vector<T>& numbers) {
+    std::size_t size = 0;
+    fingerprint_.add_list();
+    if (!take_length(size) || size > rest_.size() / sizeof(T))
+      return false;
+    numbers.resize(size);
+    const auto* next = rest_.data();
+    auto fingerprint = fingerprint_;
+    for (T& number : numbers) {
+      number_bytes<T> bytes;
+      std::memcpy(bytes.data(), std::exchange(next, next + sizeof(T)), sizeof(T));
+      number = std::bit_cast<T>(in_other_order(bytes));
+      fingerprint.add_value<T>();
+    }
+    fingerprint_ = fingerprint;
+    rest_.remove_prefix(size * sizeof(T));
     return true;
   }
 

@@ -66,6 +66,8 @@ struct content_fixture {
   caf::actor_system sys{(cfg.set("scheduler.policy", caf::atom("testing")),
                          cfg.add_message_type<std::vector<weightless>>("weightless"),
                          cfg.add_message_type<table>("table"),
+                         cfg.add_message_type<std::vector<double>>("doubles"),
+                         cfg.add_message_type<std::vector<std::int16_t>>("shorts"),
                          cfg.add_message_type<std::vector<switches>>("switches"),
                          cfg.add_message_type<touchy>("touchy"), cfg)};
   caf::scoped_execution_unit unit{&sys};
@@ -261,6 +263,27 @@ BOOST_AUTO_TEST_CASE(that_is_too_long_is_refused_before_it_is_written_whole) {
     BOOST_TEST((failure.code == errc::limit_reached));
     BOOST_TEST(bytes.size() < 1100U);
   }
+}
+
+BOOST_AUTO_TEST_CASE(with_lists_of_numbers_has_the_bytes_and_the_fingerprint_of_single_numbers) {
+  const auto message = caf::make_message(std::vector{1.5, -2.25e300, 0.0}, std::vector<double>{},
+                                         std::vector<std::int16_t>{-2, 258});
+  const caf_gossip::message_types types{sys, "a"};
+  caf_gossip::message_types::trace written{types};
+  caf_gossip::message_types::trace read{types};
+  std::vector<char> bytes;
+  BOOST_REQUIRE(!save_content(unit, own, message, bytes, &written));
+  std::vector<char> by_caf;
+  caf::binary_serializer sink{&unit, by_caf};
+  BOOST_REQUIRE(!message.save(sink));
+  BOOST_TEST(bytes == by_caf);
+  BOOST_TEST(caf::to_string(load_content(unit, own, bytes, &read).value())
+             == caf::to_string(message));
+  BOOST_TEST(written.fingerprint() == fingerprint_of(unit, message));
+  BOOST_TEST(read.fingerprint() == written.fingerprint());
+  bytes.pop_back();
+  BOOST_TEST((load(bytes) == caf::sec::end_of_stream));
+  BOOST_TEST((load(endless("doubles")) == caf::sec::end_of_stream));
 }
 
 BOOST_AUTO_TEST_CASE(that_caf_would_change_is_refused) {
