@@ -55,13 +55,6 @@ bool is_served_here(const caf::strong_actor_ptr& actor, const caf::actor_system&
   return actor->node() == sys.node() || dynamic_cast<remote_proxy*>(actor->get()) == nullptr;
 }
 
-/// The library's own messages to the node service may overtake those of the program.
-bool is_anonymous(std::uint64_t target, const caf::mailbox_element& message) {
-  return !message.sender
-         && (target != remoting::gate_number
-             || dynamic_cast<const passed_message*>(&message) != nullptr);
-}
-
 bool is_direct(const net::letter_stream& stream) {
   return dynamic_cast<const relayed_stream*>(&stream) == nullptr;
 }
@@ -166,7 +159,8 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
   envelope.message_id = number->integer_value();
   envelope.is_notice = is_drain_request(target, message);
   envelope.is_last = envelope.is_notice || typeid(message) == typeid(trailing_message);
-  envelope.is_anonymous = is_anonymous(target, message);
+  // Only the library sends to the node service, and its requests need not wait for large states.
+  envelope.is_anonymous = !message.sender && target != remoting::gate_number;
   const bool is_tracked = *number != message.mid;
   const auto& sender = message.sender;
   node_bytes sender_node{};

@@ -192,14 +192,9 @@ void letter_queue::next_piece(link_record& result, std::size_t bytes_max) {
     first.is_announced = true;
     first.what.sender_node = first.sender_node;
     first.what.lane = at->second.number;
-    const bool is_short = first.content.size() <= short_bytes_max;
-    if (is_short)
-      first.what.content = bytes_in(first.content);
     const auto packed = wire::pack(first.what);
     result.front.insert(result.front.end(), packed.begin(), packed.end());
     result.front.resize(link_record::head_bytes + wire::aligned_size(packed.size()));
-    if (is_short)
-      end_letter(at, first.content.size());
     return;
   }
   const auto all = std::span<const char>{first.content};
@@ -213,21 +208,42 @@ void letter_queue::next_piece(link_record& result, std::size_t bytes_max) {
 }
 
 void letter_queue::end_letter(lanes::iterator of, std::size_t bytes) {
-  auto& letters = of->second.letters;
   started_bytes_ -= bytes;
-  give_back_place(letters.front().place);
-  for (const auto& follower : letters.front().followers)
-    if (follower.use_count() == 1)
-      append(*follower);
-  letters.pop_front();
+  give_back_place(of->second.letters.front().place);
+  pop_letter(of->second);
   std::erase(started_, of);
-  if (!letters.empty())
-    return unstarted_.push_back(of);
   const auto target = of->first.first;
-  lanes_.erase(of);
+  if (resume_lane(of))
+    return;
   if (const auto shared = lanes_.find({target, std::nullopt});
       shared != lanes_.end() && !has_sender_lanes(target))
-    unstarted_.push_back(shared);
+    resume_lane(shared);
+}
+
+void letter_queue::pop_letter(lane& from) {
+  for (const auto& follower : from.letters.front().followers)
+    if (follower.use_count() == 1)
+      append(*follower);
+  from.letters.pop_front();
+}
+
+/// With a record for each short letter, a busy lane would never become empty.
+bool letter_queue::resume_lane(lanes::iterator resumed) {
+  auto& letters = resumed->second.letters;
+  while (!letters.empty() && letters.front().content.size() <= short_bytes_max) {
+    auto& first = letters.front();
+    first.what.sender_node = first.sender_node;
+    first.what.content = bytes_in(first.content);
+    append(wire::pack(first.what)); // It keeps its place.
+    pop_letter(resumed->second);
+    resumed->second.after_batches = batches_taken_ + batches_.size();
+  }
+  if (letters.empty()) {
+    lanes_.erase(resumed);
+    return false;
+  }
+  unstarted_.push_back(resumed);
+  return true;
 }
 
 } // namespace caf_gossip::net

@@ -97,6 +97,9 @@ private:
   bool start_lanes();
   void next_piece(link_record& result, std::size_t bytes_max);
   void end_letter(lanes::iterator of, std::size_t bytes);
+  void pop_letter(lane& from);
+  /// Moves the short letters at its front into batches. Returns whether the lane remains.
+  bool resume_lane(lanes::iterator resumed);
 
   const std::shared_ptr<link_budget> budget_;
   const std::size_t piece_bytes_;
