@@ -48,7 +48,8 @@ caf_gossip_benchmark_program(crowd_member actors/crowd_member.cpp caf_gossip_act
 caf_gossip_benchmark_program(publish_names actors/publish_names.cpp caf_gossip_actors)
 caf_gossip_benchmark_program(first_transfer actors/first_transfer.cpp caf_gossip_actors)
 caf_gossip_benchmark_program(many_names actors/many_names.cpp caf_gossip_test_support)
-caf_gossip_benchmark_program(side_by_side actors/side_by_side.cpp caf_gossip_remote)
+caf_gossip_benchmark_program(vs_erlang_node vs_erlang/node.cpp caf_gossip_actors)
+caf_gossip_benchmark_program(vs_erlang_tcp_node vs_erlang/tcp_node.cpp "")
 if(TARGET caf_gossip_postgres)
   find_package(PostgreSQL REQUIRED)
   caf_gossip_benchmark(durable_writes SOURCES entities/durable_writes.cpp

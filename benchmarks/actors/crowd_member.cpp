@@ -61,6 +61,7 @@ int main(int argc, char** argv) {
   caf::actor_system_config cfg;
   cfg.set("scheduler.policy", caf::atom("sharing"));
   cfg.set("scheduler.max-threads", 2);
+  cfg.set("gossip.actors-dispatch", "inline");
   load(cfg);
   cfg.set("gossip.node-id", name);
   if (*argv[2] != 0)

@@ -41,6 +41,7 @@ public:
   explicit node(const std::string& seed) {
     cfg_.set("scheduler.policy", caf::atom("sharing"));
     cfg_.set("scheduler.max-threads", 2);
+    cfg_.set("gossip.actors-dispatch", "inline");
     load(cfg_);
     const auto put = [&](const std::string& name, auto value) {
       caf::put(cfg_.content, "gossip." + name, value);

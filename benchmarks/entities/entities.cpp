@@ -91,6 +91,7 @@ struct settings : caf::actor_system_config {
   explicit settings(const std::vector<std::string>& seeds = {}) {
     set("scheduler.policy", caf::atom("sharing"));
     set("scheduler.max-threads", 2);
+    set("gossip.actors-dispatch", "inline");
     caf_gossip::load(*this);
     add_actor_type("plain", make_plain);
     set("gossip.seeds", seeds);
