@@ -113,12 +113,12 @@ void inline_batch::run() {
     return close();
   auto& unit = inline_unit::of(system_);
   const auto messages_max = std::min(messages_per_turn_max, scheduler.max_throughput());
-  const auto end = std::chrono::steady_clock::now() + batch_time_max;
+  auto now = std::chrono::steady_clock::now();
+  const auto end = now + batch_time_max;
   auto serial_end = end;
   std::size_t siblings = 0; // that became ready together with the last actor, and still wait
   running_batch = this;
   for (auto next = take(); next.first != nullptr; next = take()) {
-    const auto now = std::chrono::steady_clock::now();
     if (siblings-- == 0) {
       siblings = next.second;
       serial_end = now + serial_time_base;
@@ -130,6 +130,7 @@ void inline_batch::run() {
     serial_end += serial_time_per_actor;
     if (run_for_a_while(*next.first, unit, messages_max))
       add(next.first);
+    now = std::chrono::steady_clock::now();
   }
   running_batch = nullptr;
   close();

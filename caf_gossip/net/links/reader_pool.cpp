@@ -62,7 +62,8 @@ void reader_pool::join(std::function<void()> last) {
     boost::asio::post(*first.io, std::move(last));
   // Only loop 0 starts the others, and it ends first.
   for (auto& each : loops_)
-    each.threads.reset();
+    if (each.threads)
+      each.threads->join();
 }
 
 } // namespace caf_gossip::net

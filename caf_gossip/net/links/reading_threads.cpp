@@ -29,7 +29,7 @@ bool run_next(boost::asio::io_context& io, wakefulness& habit) {
 
 } // namespace
 
-reading_threads::~reading_threads() {
+void reading_threads::join() {
   for (auto& each : threads_)
     if (each.joinable())
       each.join();

@@ -46,12 +46,13 @@ public:
   /// Without `runs_work` there is a single thread, and `do_long` gives everything away.
   explicit reading_threads(boost::asio::io_context& io, bool runs_work = true)
       : io_(io), runs_work_(runs_work) {}
-  /// Waits until the io_context has no more work.
-  ~reading_threads();
+  ~reading_threads() { join(); }
   reading_threads(const reading_threads&) = delete;
   reading_threads& operator=(const reading_threads&) = delete;
 
   void start(const thread_wrapper& wrap = {});
+  /// Waits until the io_context has no more work.
+  void join();
 
   /// Called in a handler: does what may take long.
   void do_long(letter_work& what);

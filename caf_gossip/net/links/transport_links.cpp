@@ -157,8 +157,8 @@ void transport_links::poll() {
       receive(std::move(*frame));
     else if (const auto* failed = std::get_if<delivery_failed>(&item))
       fail_call(failed->correlation, failed->reason);
-    else if (const auto* opened = std::get_if<link_opened>(&item))
-      begin(*opened);
+    else if (const auto* released = std::get_if<link_opened>(&item))
+      begin(*released);
   }
 }
 
