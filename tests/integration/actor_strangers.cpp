@@ -184,7 +184,7 @@ BOOST_AUTO_TEST_CASE(a_message_may_be_as_long_as_the_setting_says) {
   std::string said;
   self->request(nodes.counter_of_one, patience, std::string(2049, 'x'))
       .receive([](int) {}, [&](const caf::error& why) { said = self->system().render(why); });
-  BOOST_TEST(said.find("allowed are 2048") != std::string::npos, said);
+  BOOST_TEST(said.find("more than 2048 bytes") != std::string::npos, said);
   BOOST_TEST(ask(*nodes.other, nodes.counter_of_one) == 2);
 }
 
