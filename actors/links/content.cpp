@@ -95,6 +95,12 @@ bool visit_number_list(const caf::rtti_pair& type, const Visit& visit) {
                           std::int16_t, std::uint16_t>(*type.second, visit);
 }
 
+long_double_use use_of_long_double(const caf::execution_unit* unit, bool is_state) {
+  if (is_state)
+    return long_double_use::entity_state;
+  return unit == nullptr ? long_double_use::value : long_double_use::message;
+}
+
 std::uintptr_t stack_position() {
   return reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
 }
@@ -227,7 +233,7 @@ private:
 
   /// CAF's text depends on the locale.
   caf::error write(long double& number) {
-    auto text = is_state_ ? shortest_text(number) : text_for_any_locale(number);
+    const auto text = long_double_text(number, use_of_long_double(context(), is_state_));
     if (!text)
       return caf::binary_serializer{context(), to_}.apply(number);
     put(*text);
@@ -482,7 +488,9 @@ private:
   caf::error read(long double& to) {
     const auto before = rest_;
     std::string text;
-    if (const auto number = take(text) ? parse_long_double(text, !is_state_) : std::nullopt) {
+    if (const auto number = take(text)
+                                ? parse_long_double(text, use_of_long_double(context(), is_state_))
+                                : std::nullopt) {
       to = *number;
       return {};
     }

@@ -6,20 +6,35 @@
 #include <cmath>
 #include <cstdlib>
 #include <locale>
+#include <utility>
 
 namespace caf_gossip {
 
-std::string shortest_text(long double number) {
-  std::array<char, 64> text{};
-  return {text.data(), std::to_chars(text.begin(), text.end(), number).ptr};
+namespace {
+
+/// With a point as the thousands separator it would be an integer.
+bool has_three_decimals(const std::string& text) {
+  return text.size() > 4 && text[text.size() - 4] == '.';
 }
 
-std::optional<std::string> text_for_any_locale(long double number) {
+/// Returns the decimal point, and the thousands separator or 0.
+std::pair<char, char> global_punctuation() {
   const std::locale global;
   const auto& punctuation = std::use_facet<std::numpunct<char>>(global);
-  if (punctuation.decimal_point() == '.' && punctuation.grouping().empty())
+  return {punctuation.decimal_point(),
+          punctuation.grouping().empty() ? '\0' : punctuation.thousands_sep()};
+}
+
+} // namespace
+
+std::optional<std::string> long_double_text(long double number, long_double_use use) {
+  std::array<char, 64> buffer{};
+  std::string text{buffer.data(), std::to_chars(buffer.begin(), buffer.end(), number).ptr};
+  if (use == long_double_use::entity_state)
+    return text;
+  if (global_punctuation() == std::pair{'.', '\0'}
+      && (use == long_double_use::value || !has_three_decimals(text)))
     return std::nullopt;
-  auto text = shortest_text(number);
   const auto point = text.find('.');
   if (point == std::string::npos)
     return text;
@@ -31,15 +46,17 @@ std::optional<std::string> text_for_any_locale(long double number) {
          + std::to_string(exponent - static_cast<int>(fraction.size()));
 }
 
-std::optional<long double> parse_long_double(const std::string& text, bool is_exact) {
+std::optional<long double> parse_long_double(const std::string& text, long_double_use use) {
   static const auto c_locale = ::newlocale(LC_ALL_MASK, "C", nullptr);
   if (c_locale == nullptr || text.empty())
     return std::nullopt;
   char* end = nullptr;
   const auto number = ::strtold_l(text.c_str(), &end, c_locale);
-  // Three decimal places are exact only for eighths.
+  // CAF does not round, and three decimal places are exact only for eighths.
   const bool is_grouped =
-      is_exact && text.size() > 4 && text[text.size() - 4] == '.' && std::fmod(number, 0.125L) != 0;
+      use != long_double_use::entity_state && has_three_decimals(text)
+      && (std::fmod(number, 0.125L) != 0
+          || (use == long_double_use::message && global_punctuation().second == '.'));
   if (end != text.data() + text.size() || is_grouped)
     return std::nullopt;
   return number;

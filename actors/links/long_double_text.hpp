@@ -3,20 +3,27 @@
 /// CAF writes and reads this type as text in the global C++ locale, and so do older nodes.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 
 namespace caf_gossip {
 
-/// Returns the shortest exact text, in the C locale.
-[[nodiscard]] std::string shortest_text(long double number);
+enum class long_double_use : std::uint8_t {
+  /// The shortest exact text of the C locale.
+  entity_state,
+  /// A shared value or an entity id. In the C locale its bytes stay those of CAF.
+  value,
+  /// Never "1.125", so that text comes from an older node, and means what the locale says.
+  message,
+};
 
-/// Returns a text without a decimal point, such as "15e-1", which CAF reads in any locale. Returns
-/// nothing if the global locale is such that CAF's own text is that of the C locale.
-[[nodiscard]] std::optional<std::string> text_for_any_locale(long double number);
+/// Outside the C locale the text has no decimal point, such as "15e-1", which CAF reads in any
+/// locale. Returns nothing if CAF's own text is to be used.
+[[nodiscard]] std::optional<std::string> long_double_text(long double number, long_double_use use);
 
-/// Reads a text of the C locale. `is_exact` says that its writer does not round to the shortest
-/// text: "1.234" must then be 1234 with a thousands separator, and is refused.
-[[nodiscard]] std::optional<long double> parse_long_double(const std::string& text, bool is_exact);
+/// Returns nothing unless it is a text of the C locale.
+[[nodiscard]] std::optional<long double> parse_long_double(const std::string& text,
+                                                           long_double_use use);
 
 } // namespace caf_gossip

@@ -22,6 +22,7 @@
 #include "actors/admin/entity_metrics.hpp"
 #include "actors/duration_histogram.hpp"
 #include "actors/lines/readable_value.hpp"
+#include "actors/links/long_double_text.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "tests/integration/host.hpp"
 #include "tests/support/net/raw_socket.hpp"
@@ -143,6 +144,13 @@ BOOST_AUTO_TEST_CASE(exchanges_long_doubles_with_a_program_in_another_locale) {
     }
     BOOST_TEST((read(from_german) == number));
   }
+}
+
+BOOST_AUTO_TEST_CASE(leaves_an_ambiguous_long_double_in_a_message_to_the_locale) {
+  const auto from_c = long_double_text(1.125L, long_double_use::message).value();
+  const german_locale locale;
+  BOOST_TEST((parse_long_double(from_c, long_double_use::message) == 1.125L));
+  BOOST_TEST(!parse_long_double("1.125", long_double_use::message).has_value());
 }
 
 BOOST_AUTO_TEST_SUITE_END()
