@@ -70,10 +70,10 @@ private:
 namespace {
 
 /// A batch starts no actor after this time, because other connections wait for the thread.
-constexpr std::chrono::microseconds batch_time_max{1000};
+constexpr std::chrono::microseconds batch_time_max{3000};
 /// Actors that are ready together could run in parallel. They stay on this thread while those
 /// before them have taken less than a base time and a share for each.
-constexpr std::chrono::microseconds serial_time_base{100};
+constexpr std::chrono::microseconds serial_time_base{500};
 constexpr std::chrono::microseconds serial_time_per_actor{25};
 
 thread_local inline_batch* running_batch = nullptr;

@@ -6,7 +6,8 @@ namespace caf_gossip::net {
 
 namespace {
 
-constexpr std::chrono::milliseconds look_interval{1};
+/// With a shorter one, a reader that has only lost its CPU for a time slice would seem blocked.
+constexpr std::chrono::milliseconds look_interval{3};
 /// So many looks without any traffic are the last ones.
 constexpr int quiet_looks_max = 20;
 

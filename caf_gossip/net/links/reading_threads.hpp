@@ -2,7 +2,7 @@
 ///
 /// The thread that has read a message lets its receiver run at once, because to wake another thread
 /// would take longer than most answers. But such an actor may compute, or wait for an answer that
-/// this thread would have to read. So a second thread looks every millisecond while there is
+/// this thread would have to read. So a second thread looks every few milliseconds while there is
 /// traffic, and takes over then. It gives away what waits behind that actor, and all further work
 /// until the first thread is back.
 #pragma once
