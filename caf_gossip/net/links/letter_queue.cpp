@@ -216,8 +216,11 @@ void letter_queue::end_letter(lanes::iterator of, std::size_t bytes) {
   if (resume_lane(of))
     return;
   if (const auto shared = lanes_.find({target, std::nullopt});
-      shared != lanes_.end() && !has_sender_lanes(target))
+      shared != lanes_.end() && !has_sender_lanes(target)) {
+    // The batches hold the last short letters of the other lanes.
+    shared->second.after_batches = batches_taken_ + batches_.size();
     resume_lane(shared);
+  }
 }
 
 void letter_queue::pop_letter(lane& from) {

@@ -177,6 +177,17 @@ BOOST_AUTO_TEST_CASE(keeps_an_anonymous_letter_in_order_with_all_letters_to_its_
   BOOST_TEST(budget->waiting == 0U);
 }
 
+BOOST_AUTO_TEST_CASE(lets_no_long_anonymous_letter_overtake_short_ones_that_have_waited) {
+  connect();
+  std::uint64_t number = 0;
+  BOOST_REQUIRE(send(*from, 1, 9, ++number, std::size_t{4} << 20U).has_value());
+  while (number <= 20)
+    BOOST_REQUIRE(send(*from, 1, 9, ++number, 60'000).has_value());
+  BOOST_REQUIRE(send(*from, 0, 9, ++number, 100'000).has_value());
+  to->start(reader);
+  BOOST_TEST(std::ranges::is_sorted(reader->wait_for(number), {}, &received::number));
+}
+
 BOOST_AUTO_TEST_CASE(writes_an_end_behind_the_letters_of_its_actor_and_a_last_letter_behind_all) {
   connect();
   BOOST_TEST(send(*from, 1, 10, 0, std::size_t{4} << 20U).has_value());
