@@ -10,6 +10,7 @@
 
 #include "actors/ending.hpp"
 #include "actors/links/peer_connection.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
 
 namespace caf_gossip {
 
@@ -97,7 +98,7 @@ bool remote_proxy::is_monitored() {
 void remote_proxy::kill_proxy(caf::execution_unit* ctx, caf::error reason) {
   if (has_lost_connection_ && reason == caf::exit_reason::unknown)
     reason = gossiped_exit().value_or(caf::exit_reason::remote_link_unreachable);
-  cleanup(std::move(reason), ctx);
+  (void)thrown_by([&] { cleanup(std::move(reason), ctx); }); // It calls attached functors.
 }
 
 void remote_proxy::set_gossiped_exit(caf::error reason) {

@@ -225,7 +225,7 @@ void link::end(const std::string& reason) {
   close(reason);
   stall_timer_.cancel();
   if (const auto reader = std::exchange(reader_, nullptr))
-    reader->on_end(close_reason_.value_or(reason));
+    (void)thrown_by([&] { reader->on_end(close_reason_.value_or(reason)); });
 }
 
 } // namespace caf_gossip::net

@@ -14,7 +14,8 @@ reader_pool::reader_pool(const letter_config& cfg)
 
 void reader_pool::start(loop& target) {
   std::call_once(target.started, [&] {
-    target.threads = std::make_unique<reading_threads>(*target.io, runs_work_);
+    if (!target.threads) // An earlier attempt may have started one of its threads.
+      target.threads = std::make_unique<reading_threads>(*target.io, runs_work_);
     target.threads->start(wrap_thread_);
   });
 }

@@ -38,12 +38,13 @@ void reading_threads::join() {
 
 void reading_threads::start(const thread_wrapper& wrap) {
   for (std::size_t i = 0; i < (runs_work_ ? threads_.size() : 1); ++i)
-    threads_[i] = std::thread{[this, i, wrap] {
-      if (wrap)
-        wrap([this, i] { run(i); });
-      else
-        run(i);
-    }};
+    if (!threads_[i].joinable())
+      threads_[i] = std::thread{[this, i, wrap] {
+        if (wrap)
+          wrap([this, i] { run(i); });
+        else
+          run(i);
+      }};
 }
 
 void reading_threads::do_long(letter_work& what) {

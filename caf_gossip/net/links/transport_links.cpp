@@ -3,6 +3,7 @@
 #include <utility>
 
 #include <boost/asio/dispatch.hpp>
+#include <boost/asio/steady_timer.hpp>
 
 #include <cstdint>
 #include <functional>
@@ -227,15 +228,25 @@ void transport_links::begin(const link_opened& what) {
   with.keys.limit =
       uses(wire::link_hello::rekeying) ? key_limit{how_.bytes_per_key} : fixed_key_limit;
   const bool is_sealed = how_.is_encrypted && !(tls && uses(wire::link_hello::tls_only));
-  if (!timer_)
-    timer_ = std::make_shared<flush_timer>();
-  auto& loop = readers_.loop_for(with.other.who.id);
-  const auto connection = std::make_shared<link>(
-      loop.io, what.socket->take(), is_sealed ? std::optional{with.keys} : std::nullopt,
-      !what.is_accepted, budget_,
-      link_options{loop.threads.get(), timer_, std::move(with.trust), std::move(tls)});
-  readers_.add(with.other.who.id, loop, connection);
-  asio::dispatch(*loop.io,
+  reader_pool::loop* loop = nullptr;
+  std::shared_ptr<link> connection;
+  // The process may be at its limit of threads or descriptors.
+  const auto thrown = thrown_by([&] {
+    if (!timer_)
+      timer_ = std::make_shared<flush_timer>();
+    loop = &readers_.loop_for(with.other.who.id);
+    const asio::steady_timer creates_reactor{*loop->io}; // while the socket still has its owner
+    connection = std::make_shared<link>(
+        loop->io, what.socket->take(), is_sealed ? std::optional{with.keys} : std::nullopt,
+        !what.is_accepted, budget_,
+        link_options{loop->threads.get(), timer_, std::move(with.trust), std::move(tls)});
+  });
+  if (thrown && with.done)
+    with.done(fail(errc::limit_reached, "cannot start the connection: " + *thrown));
+  if (thrown)
+    return;
+  readers_.add(with.other.who.id, *loop, connection);
+  asio::dispatch(*loop->io,
                  [this, connection, with = std::move(with), is_accepted = what.is_accepted] {
                    activate(connection, with, is_accepted);
                  });

@@ -1,5 +1,6 @@
 // Handles that come with messages: of their senders, and inside of them.
 #include <algorithm>
+#include <stdexcept>
 
 #include <boost/test/unit_test.hpp>
 
@@ -128,6 +129,14 @@ BOOST_AUTO_TEST_CASE(bring_the_end_of_their_actor_to_monitors_and_links) {
   world.settle();
   BOOST_TEST((seen == "down exit " || seen == "exit down "), seen);
   kill(world, watcher);
+}
+
+BOOST_AUTO_TEST_CASE(end_also_if_an_attached_functor_throws) {
+  const auto proxy = found("board");
+  proxy->attach_functor([] { throw std::runtime_error{"broken"}; });
+  world.settle();
+  kill(world, at_b);
+  BOOST_TEST(has_ended(*proxy.operator->()));
 }
 
 BOOST_AUTO_TEST_CASE(bring_the_text_of_a_reason_unless_it_is_long) {
