@@ -628,12 +628,18 @@ caf::expected<caf::message> read_whole(content_reader& source, message_types::tr
 }
 
 /// Tries all candidates, as far as the message can be loaded. A load callback may reject a replaced
-/// node id, so each further round leaves the candidates alone that were tried before.
-void try_candidates(handle_probe& probe, const node_bytes& own, std::span<const char> bytes) {
+/// node id, so each further round leaves the candidates alone that were tried before. By then
+/// `on_handle` has got the offsets of the handles among them.
+template <class OnHandle>
+void try_candidates(handle_probe& probe, const node_bytes& own, std::span<const char> bytes,
+                    const OnHandle& on_handle) {
+  std::size_t reported = 0;
   for (bool is_done = false; !is_done;) {
     const auto begin = probe.tried_until();
     content_reader source{&probe.unit(), {&own, begin, &probe}, bytes};
     is_done = read_whole(source, nullptr) || probe.tried_until() == begin;
+    while (reported < probe.handles().size())
+      on_handle(probe.handles()[reported++]);
   }
 }
 
@@ -643,13 +649,14 @@ void export_handles(caf::actor_system& sys, exposed_actors& own, std::vector<std
   const auto wire_node = bytes_of(own.wire_node());
   std::erase_if(offsets, [&](std::size_t offset) {
     const auto behind = bytes.subspan(offset + sizeof(std::uint64_t));
-    return !begins_with_node({behind.data(), behind.size()}, own.node())
+    return behind.size() < own.node().size()
+           || std::memcmp(behind.data(), own.node().data(), own.node().size()) != 0
            || (wire_node == own.node() && !sys.registry().get(number_at(bytes, offset)));
   });
   if (offsets.empty())
     return;
   handle_probe probe{sys};
-  try_candidates(probe, own.node(), bytes);
+  try_candidates(probe, own.node(), bytes, [](std::size_t) {});
   for (const auto offset : offsets) // Behind a value that only its receiver can load, guess.
     if (offset >= probe.tried_until() || std::ranges::binary_search(probe.handles(), offset))
       put_handle(bytes, offset, own.number_for(number_at(bytes, offset)), wire_node);
@@ -679,15 +686,16 @@ caf::expected<caf::message> load_content(caf::execution_unit& unit, exposed_acto
   if (auto result = read_whole(source, types); !source.has_stopped_at_candidate())
     return result;
   handle_probe probe{unit.system()};
-  try_candidates(probe, own.node(), from);
   std::vector<char> imported{from.begin(), from.end()};
-  for (const auto offset : probe.handles()) {
+  bool has_guessed_id = false;
+  try_candidates(probe, own.node(), imported, [&](std::size_t offset) {
     const auto number = number_at(from, offset);
     const auto id = own.id_for(number);
-    if (!id && unit.system().registry().get(number))
-      return caf::make_error(caf::sec::invalid_argument, "it names an actor without its number");
+    has_guessed_id |= !id && unit.system().registry().get(number);
     put_handle(imported, offset, id.value_or(0), own.node());
-  }
+  });
+  if (has_guessed_id)
+    return caf::make_error(caf::sec::invalid_argument, "it names an actor without its number");
   content_reader again{&unit, {&own.node(), probe.tried_until()}, imported};
   return read_whole(again, types);
 }

@@ -43,7 +43,7 @@ caf::strong_actor_ptr handle_probe::make_proxy(caf::node_id node, caf::actor_id 
   if (tried_until_ > 0 && process_of(node) == process_
       && (handles_.empty() || handles_.back() != tried_until_ - 1))
     handles_.push_back(tried_until_ - 1);
-  if (caf::actor_config cfg; !placeholder_)
+  if (caf::actor_config cfg; placeholders_++ < placeholders_max)
     placeholder_ = caf::make_actor<placeholder_proxy, caf::strong_actor_ptr>(
         number, std::move(node), &unit_.system(), cfg);
   return placeholder_;

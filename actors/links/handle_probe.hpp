@@ -37,6 +37,10 @@ private:
   caf::strong_actor_ptr make_proxy(caf::node_id node, caf::actor_id number) override;
   void set_last_hop(caf::node_id*) override {}
 
+  /// Further handles share the last placeholder.
+  static constexpr std::size_t placeholders_max = 65'536;
+
+  std::size_t placeholders_ = 0;
   caf::strong_actor_ptr placeholder_;
   caf::proxy_registry proxies_;
   caf::scoped_execution_unit unit_;

@@ -59,10 +59,24 @@ typename Inspector::result_type inspect(Inspector& f, validated& x) {
            }));
 }
 
+struct assignment {
+  caf::actor worker;
+  caf::node_id node;
+};
+
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, assignment& x) {
+  return f(x.worker, x.node, caf::meta::load_callback([&x] {
+             return x.worker && x.worker->node() == x.node ? caf::error{}
+                                                           : caf::sec::invalid_argument;
+           }));
+}
+
 struct probing_nodes : started_nodes {
   probing_nodes() : started_nodes(0) {
     world.configure = [](caf::actor_system_config& cfg) {
       cfg.add_message_type<stamped>("stamped").add_message_type<validated>("validated");
+      cfg.add_message_type<std::vector<assignment>>("assignments");
     };
     for (int count = 0; count < 2; ++count)
       add({{"actors-enabled", caf::config_value{true}}});
@@ -127,6 +141,15 @@ BOOST_AUTO_TEST_CASE(handles_behind_a_value_that_rejects_the_probe_are_found) {
   for (const auto* value : {&received.get_as<stamped>(0), &returned})
     BOOST_TEST(value->nested.get_as<validated>(1).sequence == local->id());
   BOOST_TEST(returned.nested.get_as<caf::actor>(2) == local);
+}
+
+BOOST_AUTO_TEST_CASE(handles_whose_load_callback_rejects_a_placeholder_arrive) {
+  const auto proxy = facade(0).find("server").value();
+  const assignment here{local, local->node()};
+  const assignment there{proxy, proxy->node()};
+  const auto returned = round_trip(std::vector{here, there, here, there});
+  BOOST_TEST((returned.at(2).worker == local && returned.at(3).worker == proxy));
+  BOOST_TEST(received.get_as<std::vector<assignment>>(0).at(3).worker == server);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
