@@ -30,7 +30,7 @@ std::pair<char, char> global_punctuation() {
 std::optional<std::string> long_double_text(long double number, long_double_use use) {
   std::array<char, 64> buffer{};
   std::string text{buffer.data(), std::to_chars(buffer.begin(), buffer.end(), number).ptr};
-  if (use == long_double_use::entity_state)
+  if (use == long_double_use::entity_state && !has_three_decimals(text))
     return text;
   if (global_punctuation() == std::pair{'.', '\0'}
       && (use == long_double_use::value || !has_three_decimals(text)))
@@ -52,11 +52,12 @@ std::optional<long double> parse_long_double(const std::string& text, long_doubl
     return std::nullopt;
   char* end = nullptr;
   const auto number = ::strtold_l(text.c_str(), &end, c_locale);
-  // CAF does not round, and three decimal places are exact only for eighths.
+  // CAF does not round and writes no trailing zeros, so three decimals are an odd number of
+  // eighths.
   const bool is_grouped =
-      use != long_double_use::entity_state && has_three_decimals(text)
-      && (std::fmod(number, 0.125L) != 0
-          || (use == long_double_use::message && global_punctuation().second == '.'));
+      has_three_decimals(text)
+      && (text.back() == '0' || std::fmod(number, 0.125L) != 0
+          || (use != long_double_use::value && global_punctuation().second == '.'));
   if (end != text.data() + text.size() || is_grouped)
     return std::nullopt;
   return number;

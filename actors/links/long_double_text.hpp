@@ -10,7 +10,7 @@
 namespace caf_gossip {
 
 enum class long_double_use : std::uint8_t {
-  /// The shortest exact text of the C locale.
+  /// The shortest exact text of the C locale, but never "1.125".
   entity_state,
   /// A shared value or an entity id. In the C locale its bytes stay those of CAF.
   value,

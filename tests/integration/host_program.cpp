@@ -151,6 +151,9 @@ BOOST_AUTO_TEST_CASE(leaves_an_ambiguous_long_double_in_a_message_to_the_locale)
   const german_locale locale;
   BOOST_TEST((parse_long_double(from_c, long_double_use::message) == 1.125L));
   BOOST_TEST(!parse_long_double("1.125", long_double_use::message).has_value());
+  BOOST_TEST(!parse_long_double("1.125", long_double_use::entity_state).has_value());
+  BOOST_TEST(!parse_long_double("1.000", long_double_use::value).has_value());
+  BOOST_TEST(long_double_text(1.234L, long_double_use::entity_state).value() == "1234e-3");
 }
 
 BOOST_AUTO_TEST_SUITE_END()
