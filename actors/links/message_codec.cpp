@@ -18,18 +18,28 @@ message_codec::message_codec(caf::actor_system& sys, exposed_actors& exposed, pr
       types_(sys, std::move(self)),
       bytes_max_(bytes_max) {}
 
-caf::error message_codec::encode(const caf::type_erased_tuple& content, std::vector<char>& bytes,
-                                 std::uint64_t* fingerprint) const {
-  caf::scoped_execution_unit unit{&system_};
+caf::error message_codec::encode(const caf::type_erased_tuple& content,
+                                 std::vector<char>& bytes) const {
+  return save(content, bytes, nullptr, SIZE_MAX);
+}
+
+caf::error message_codec::encode_checked(const caf::type_erased_tuple& content,
+                                         std::vector<char>& bytes,
+                                         std::uint64_t& fingerprint) const {
   message_types::trace types{types_};
-  if (const auto failure = save_content(unit, exposed_, content, bytes,
-                                        fingerprint != nullptr ? &types : nullptr, bytes_max_)) {
-    bytes.clear();
-    return types_.explain_unsent(failure);
-  }
-  if (fingerprint != nullptr)
-    *fingerprint = types.fingerprint();
-  return {};
+  auto failure = save(content, bytes, &types, bytes_max_);
+  fingerprint = types.fingerprint();
+  return failure;
+}
+
+caf::error message_codec::save(const caf::type_erased_tuple& content, std::vector<char>& bytes,
+                               message_types::trace* types, std::size_t bytes_max) const {
+  caf::scoped_execution_unit unit{&system_};
+  const auto failure = save_content(unit, exposed_, content, bytes, types, bytes_max);
+  if (!failure)
+    return {};
+  bytes.clear();
+  return types_.explain_unsent(failure);
 }
 
 caf::expected<caf::message> message_codec::decode(std::span<const char> bytes,

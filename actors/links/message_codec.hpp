@@ -27,9 +27,11 @@ public:
   message_codec(caf::actor_system& sys, exposed_actors& exposed, proxy_table& proxies, node_id self,
                 std::size_t bytes_max);
 
-  /// Replaces `bytes`. Errors: unknown_type; limit_reached as soon as `bytes_max` is exceeded.
-  caf::error encode(const caf::type_erased_tuple& content, std::vector<char>& bytes,
-                    std::uint64_t* fingerprint = nullptr) const;
+  /// Replaces `bytes`. Errors: unknown_type.
+  caf::error encode(const caf::type_erased_tuple& content, std::vector<char>& bytes) const;
+  /// The same for a remote message. Errors: also limit_reached, as soon as `bytes_max` is exceeded.
+  caf::error encode_checked(const caf::type_erased_tuple& content, std::vector<char>& bytes,
+                            std::uint64_t& fingerprint) const;
 
   /// Errors: those of `load_content`; limit_reached if a handle gets no proxy.
   [[nodiscard]] caf::expected<caf::message> decode(std::span<const char> bytes,
@@ -48,6 +50,8 @@ public:
   }
 
 private:
+  caf::error save(const caf::type_erased_tuple& content, std::vector<char>& bytes,
+                  message_types::trace* types, std::size_t bytes_max) const;
   [[nodiscard]] bool matches(const caf::message& content, std::uint64_t fingerprint,
                              message_types::trace& types) const;
 

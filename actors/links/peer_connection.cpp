@@ -102,7 +102,8 @@ void peer_connection::send(const remote_proxy& target, caf::mailbox_element_ptr 
 void peer_connection::buffer_or_send(const remote_proxy& target, caf::mailbox_element_ptr message,
                                      caf::execution_unit* ctx, caf::actor_control_block* router) {
   std::vector<char> content;
-  if (const auto failure = wire_->encode(message->content(), content))
+  std::uint64_t fingerprint = 0;
+  if (const auto failure = wire_->codec().encode_checked(message->content(), content, fingerprint))
     return reject(target.id(), *message, failure);
   const auto outgoing = describe(target, *message, router);
   std::unique_lock guard{mutex_};
@@ -151,7 +152,8 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
   thread_local std::vector<char> kept;
   auto content = std::exchange(kept, {});
   wire::letter envelope{wire::letter_kind::message, target};
-  if (const auto failure = wire_->encode(message.content(), content, &envelope.category))
+  if (const auto failure =
+          wire_->codec().encode_checked(message.content(), content, envelope.category))
     return reject(target, message, failure);
   const auto number = track_request(target, message);
   if (!number)

@@ -108,10 +108,9 @@ public:
   void give_up(const caf::mailbox_element& what, const caf::error& why);
   void connect(const std::shared_ptr<peer_connection>& link) const;
 
-  /// See `message_codec`.
-  caf::error encode(const caf::type_erased_tuple& content, std::vector<char>& bytes,
-                    std::uint64_t* fingerprint = nullptr) const {
-    return codec_.encode(content, bytes, fingerprint);
+  [[nodiscard]] const message_codec& codec() const { return codec_; }
+  caf::error encode(const caf::type_erased_tuple& content, std::vector<char>& bytes) const {
+    return codec_.encode(content, bytes);
   }
   [[nodiscard]] caf::expected<caf::message> decode(std::span<const char> bytes) const {
     return codec_.decode(bytes);
