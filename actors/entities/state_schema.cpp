@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "actors/links/fingerprint.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 
 namespace caf_gossip {
@@ -118,11 +117,18 @@ expected<const state_schema::step*> state_schema::first_upgrade(std::uint32_t ve
     std::erase_if(fitting, [&](const step* candidate) {
       return !candidate->source.load(state.bytes, state.fingerprint);
     });
-  // Types with one fingerprint read the same values.
-  if (fitting.size() == 1 || (!fitting.empty() && fingerprint_builder::is_known(state.fingerprint)))
+  // Two types have one fingerprint for a value whose differing containers are empty.
+  const auto result_of = [&](const step* first) {
+    return apply_upgrades(*first, state).value_or(saved_value{}).bytes;
+  };
+  const auto agrees = [&](const step* other) {
+    return format_.are_equal(result_of(other), result_of(fitting.front()));
+  };
+  if (!fitting.empty() && std::all_of(fitting.begin() + 1, fitting.end(), agrees))
     return fitting.front();
-  return schema_error("its bytes fit " + std::to_string(fitting.size())
-                      + " of the upgrades from its version; expected exactly one");
+  return schema_error(
+      "its bytes fit " + std::to_string(fitting.size())
+      + " of the upgrades from its version; expected one, or the same result from each");
 }
 
 expected<saved_value> state_schema::apply_upgrades(const step& first, saved_value state) const {

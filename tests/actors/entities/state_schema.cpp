@@ -181,6 +181,18 @@ BOOST_AUTO_TEST_CASE(chooses_among_the_upgrades_of_one_version_by_fingerprint) {
   BOOST_TEST(loaded<wallet>({{}, saved(2.5).bytes}, options).value().first == 7);
 }
 
+BOOST_AUTO_TEST_CASE(refuses_a_state_that_two_upgrades_read_differently) {
+  using with_numbers = std::pair<cents, std::vector<int>>;
+  using with_texts = std::pair<cents, std::vector<std::string>>;
+  const entity_options options{
+      .state_version = 1,
+      .upgrades = {upgrade(0, 1, [](const with_numbers& old) { return old.first * 100; }),
+                   upgrade(0, 1, [](const with_texts& old) { return old.first; })}};
+  BOOST_TEST(fails_with(loaded<cents>(saved(with_texts{5, {}}), options), "fit 2 of the upgrades"));
+  BOOST_TEST(loaded<cents>(saved(with_texts{5, {"a"}}), options).value() == 5);
+  BOOST_TEST(loaded<cents>(saved(with_texts{0, {}}), options).value() == 0);
+}
+
 BOOST_AUTO_TEST_CASE(refuses_a_state_that_nothing_fits_and_names_both_versions) {
   BOOST_TEST(fails_with(loaded<euros>(saved(euros{5}, {.state_version = 3}), {.state_version = 2}),
                         "version 3 is kept, but this host with version 2 cannot read it: a newer"));
