@@ -36,7 +36,12 @@ public:
     return has_found_ ? caf::error{caf::sec::no_context} : caf::error{};
   }
   caf::error end_object() override { return {}; }
-  caf::error begin_sequence(std::size_t&) override { return {}; }
+  caf::error begin_sequence(std::size_t&) override {
+    constexpr std::uintptr_t stack_reserve = 64U << 10U;
+    const auto here = reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
+    return here - net::stack_end() < stack_reserve ? caf::error{caf::sec::invalid_argument}
+                                                   : caf::error{};
+  }
   caf::error end_sequence() override { return {}; }
   caf::error apply_raw(std::size_t, void*) override { return {}; }
 

@@ -12,6 +12,7 @@
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/serializable.hpp"
 #include "caf_gossip/state_class.hpp"
+#include "caf_gossip/std_optional.hpp"
 
 namespace caf_gossip {
 
@@ -32,11 +33,17 @@ enum class state_support : std::uint8_t {
 };
 
 template <class State>
+concept has_inspect_of_program = has_inspect<State> &&(
+    !is_instance_of<State, std::optional> || requires(own_inspect_probe & f, State& state) {
+      inspect(f, state);
+    });
+
+template <class State>
 constexpr state_support support_of_state() {
   if constexpr (std::derived_from<
                     State, transient_state> || (std::is_empty_v<State> && !has_inspect<State>))
     return state_support::transient;
-  else if constexpr (has_inspect<State> && !is_instance_of<State, std::optional>)
+  else if constexpr (has_inspect_of_program<State>)
     return state_support::inspected;
   else
     return serializable<State> ? state_support::plain : state_support::missing;

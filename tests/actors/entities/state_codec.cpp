@@ -5,6 +5,8 @@
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
+#include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
 #include <caf/deserializer.hpp>
 #include <caf/serializer.hpp>
 
@@ -78,6 +80,13 @@ BOOST_AUTO_TEST_CASE(refuses_the_bytes_of_another_type) {
   BOOST_TEST(load_state(read, save(7).value()).has_value());
   BOOST_TEST(!load_state(read, save(7.0).value()).has_value());
   BOOST_TEST(!load_state(read, "x").has_value());
+}
+
+BOOST_AUTO_TEST_CASE(stops_searching_for_messages_at_the_end_of_the_stack) {
+  caf::actor_system_config cfg;
+  caf::actor_system sys{cfg.set("scheduler.policy", caf::atom("testing"))};
+  BOOST_TEST(
+      !holds_message(sys, [](caf::serializer& sink) { return write_chain(sink, 10'000'000); }));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

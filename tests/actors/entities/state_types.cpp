@@ -61,6 +61,19 @@ auto inspect(Inspector& f, attached& x) {
   return f(x.total);
 }
 
+struct balance {
+  int total = 0;
+};
+
+template <class Inspector>
+auto inspect(Inspector& f, std::optional<balance>& x) {
+  return f((x ? *x : x.emplace()).total);
+}
+
+// Hosts of 7245f65 keep the first of these two, and drop the second.
+static_assert(support_of_state<std::optional<balance>>() == state_support::inspected);
+static_assert(support_of_state<std::optional<int>>() == state_support::plain);
+
 template <class State>
 caf::behavior make_total(caf::stateful_actor<State>* self, const std::string&) {
   return {[self](int amount) { return self->state.total += amount; }};
