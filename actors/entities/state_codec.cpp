@@ -38,7 +38,7 @@ public:
   caf::error end_object() override { return {}; }
   caf::error begin_sequence(std::size_t&) override {
     constexpr std::uintptr_t stack_reserve = 64U << 10U;
-    const auto here = reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
+    const auto here = net::stack_position();
     return here - net::stack_end() < stack_reserve ? caf::error{caf::sec::invalid_argument}
                                                    : caf::error{};
   }

@@ -101,10 +101,6 @@ long_double_use use_of_long_double(const caf::execution_unit* unit, bool is_stat
   return unit == nullptr ? long_double_use::value : long_double_use::message;
 }
 
-std::uintptr_t stack_position() {
-  return reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
-}
-
 /// Elements of all lists together that a reader accepts. A byte of `std::vector<bool>` counts nine
 /// times, and empty types have no bytes.
 constexpr std::size_t elements_max(std::size_t bytes) {
@@ -186,7 +182,7 @@ public:
     if (!is_state_)
       return {};
     elements_ += size;
-    const auto here = stack_position();
+    const auto here = net::stack_position();
     if (std::max(here, bottom_) - std::min(here, bottom_)
         > std::min<std::uintptr_t>(state_writer_stack_bytes_max, (bottom_ - net::stack_end()) / 2))
       return caf::make_error(caf::sec::invalid_argument, "it is nested too deeply");
@@ -298,7 +294,7 @@ private:
   std::size_t elements_ = 0;
   list_counts lists_;
   fingerprint_builder fingerprint_;
-  const std::uintptr_t bottom_ = stack_position();
+  const std::uintptr_t bottom_ = net::stack_position();
   /// Of the last `uint64_t` in the present value of a message.
   std::size_t number_end_ = 0;
   std::vector<std::size_t> before_nodes_;
@@ -572,7 +568,7 @@ private:
   }
 
   caf::error enter() {
-    const auto here = stack_position();
+    const auto here = net::stack_position();
     const auto used = std::max(here, bottom_) - std::min(here, bottom_);
     if (used > (bottom_ - net::stack_end()) / 2 || (!is_state_ && used > stack_bytes_max))
       return fail(caf::sec::invalid_argument);
@@ -608,7 +604,7 @@ private:
   std::size_t elements_left_;
   list_counts lists_;
   fingerprint_builder fingerprint_;
-  const std::uintptr_t bottom_ = stack_position();
+  const std::uintptr_t bottom_ = net::stack_position();
   /// How much stack was used when each open level inside of the message began.
   std::array<std::uint32_t, depth_max - 1> levels_{};
   std::size_t depth_ = 0;

@@ -409,7 +409,7 @@ void peer_connection::demand_connection() {
     wire_->connect(shared_from_this());
 }
 
-void peer_connection::on_connected(std::shared_ptr<net::letter_stream> stream) {
+void peer_connection::on_connected(const std::shared_ptr<net::letter_stream>& stream) {
   std::unique_lock guard{mutex_};
   assert(streams_.empty() != lifecycle_.has_connection());
   const auto role = lifecycle_.on_connected();

@@ -81,7 +81,7 @@ public:
   // -- events of the lifecycle --------------------------------------------------------------------
 
   /// Both nodes may open a connection at the same time; this node writes to the first.
-  void on_connected(std::shared_ptr<net::letter_stream> stream);
+  void on_connected(const std::shared_ptr<net::letter_stream>& stream);
   /// This connection has broken, or any if it is null. All connections close, and the requests in
   /// flight fail. The next message connects again. A client is gone, because it cannot be dialed.
   void on_connection_lost(const net::letter_stream* broken = nullptr);

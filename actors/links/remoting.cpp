@@ -139,13 +139,13 @@ void remoting::start(connector connect,
     counters_.messages_refused += !guest.is_client && !guest.is_trusted ? 1 : 0;
     return allowed;
   };
-  network_->accept({check, [this](const net::caller& guest, auto stream) {
-                      return come(guest, std::move(stream));
+  network_->accept({check, [this](const net::caller& guest, const auto& stream) {
+                      return come(guest, stream);
                     }});
 }
 
-std::shared_ptr<net::letter_reader> remoting::come(const net::caller& guest,
-                                                   std::shared_ptr<net::letter_stream> stream) {
+std::shared_ptr<net::letter_reader>
+remoting::come(const net::caller& guest, const std::shared_ptr<net::letter_stream>& stream) {
   // A client that calls again has lost its stream, which this node may not have noticed.
   dismiss_clients([&](const net::caller& known) {
     return known.who.id == guest.who.id
@@ -160,7 +160,7 @@ std::shared_ptr<net::letter_reader> remoting::come(const net::caller& guest,
   reader->reads(stream.get());
   if (has_place) {
     link->peer_id(guest.who.id);
-    link->on_connected(std::move(stream));
+    link->on_connected(stream);
   } else {
     ++counters_.clients_refused;
     stream->close("there is no place for this client");
@@ -190,7 +190,7 @@ void remoting::call(const member_ref& whom, const std::shared_ptr<peer_connectio
     if (!opened)
       return failed(opened.error());
     reader->reads(opened->get());
-    link->on_connected(std::move(*opened));
+    link->on_connected(*opened);
   });
 }
 

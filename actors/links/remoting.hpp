@@ -126,7 +126,7 @@ private:
 
   [[nodiscard]] expected<void> check_caller(const net::caller& guest) const;
   std::shared_ptr<net::letter_reader> come(const net::caller& guest,
-                                           std::shared_ptr<net::letter_stream> stream);
+                                           const std::shared_ptr<net::letter_stream>& stream);
   void take_note(const wire::letter& what, const std::shared_ptr<peer_connection>& from);
   void take_losses(const wire::letter& what);
 
