@@ -10,8 +10,6 @@
 #include <caf/exit_reason.hpp>
 #include <caf/send.hpp>
 
-#include "caf_gossip/base/time.hpp"
-
 namespace caf_gossip::compat {
 
 /// Returns a handle that CAF can send to. A typed handle keeps its checks.
@@ -27,12 +25,6 @@ template <class Handle>
 template <class Handle, class Message>
 void tell(const Handle& receiver, Message&& msg) {
   caf::anon_send(sendable(receiver), std::forward<Message>(msg));
-}
-
-/// Sends a message from `self` to itself at a time of the system's clock.
-template <class Self, class Message>
-void tell_at(Self& self, time_point when, Message msg) {
-  self.scheduled_send(&self, when, std::move(msg));
 }
 
 /// Sends a request from the event-based actor `self`, which later calls one of the two handlers.
