@@ -112,6 +112,7 @@ struct config : caf::actor_system_config {
   config() {
     set("scheduler.policy", caf::atom("sharing"));
     set("scheduler.max-threads", 2);
+    set("gossip.actors-dispatch", "inline");
     caf_gossip::load(*this);
   }
 };
