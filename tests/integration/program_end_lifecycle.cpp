@@ -15,6 +15,7 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/blocking_actor.hpp>
 #include <caf/event_based_actor.hpp>
+#include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
@@ -191,16 +192,17 @@ BOOST_AUTO_TEST_CASE(all_that_has_to_do_with_the_cluster_ends_when_main_returns)
 BOOST_AUTO_TEST_CASE(a_subscriber_gets_the_shutdown_before_any_exit_signal) {
   const program subscribe = [](auto& sys, auto& node) {
     const auto got_shutdown = std::make_shared<std::promise<bool>>();
+    const auto exited = got_shutdown->get_future().share();
     const auto ready = std::make_shared<std::promise<void>>();
     {
       const leave_on_return leaving{sys};
       sys.spawn(subscriber_and_watcher, node, ready, got_shutdown);
       ready->get_future().wait();
-      // A busy event stream lets an exit signal win that takes another way.
+      // Only an exit signal that bypasses the event stream can end this wait early.
       caf::anon_send(cluster_module::of(sys)->event_stream(),
-                     directory_call{[] { std::this_thread::sleep_for(50ms); }});
+                     directory_call{[exited] { (void)exited.wait_for(50ms); }});
     }
-    if (!got_shutdown->get_future().get())
+    if (!exited.get())
       throw std::runtime_error{"the exit signal has overtaken the shutdown"};
   };
   check_ends(subscribe, true, 6);
@@ -237,21 +239,23 @@ BOOST_AUTO_TEST_CASE(requests_that_wait_for_a_receiver_fail_when_main_returns) {
 BOOST_AUTO_TEST_CASE(an_actor_that_has_run_on_a_reader_thread_keeps_its_unit_after_the_stop) {
   host server{{}, true};
   BOOST_REQUIRE(server.facade().start().has_value());
-  const auto slow_greeter = [](caf::event_based_actor*, int pause_ms) -> caf::behavior {
-    return {[=](const std::string& name) {
-      std::this_thread::sleep_for(std::chrono::milliseconds{pause_ms}); // The requester is idle.
-      return name;
-    }};
-  };
-  BOOST_REQUIRE(
-      server.facade().publish("greeter", server.sys().spawn<caf::hidden>(slow_greeter, 20)));
+  const caf::scoped_actor responder{server.sys(), true};
+  BOOST_REQUIRE(server.facade().publish("greeter", caf::actor_cast<caf::actor>(responder)));
   std::atomic<int> progress = 0;
   host client{{{"seeds", list({server.address()})}}, true};
   {
     const leave_on_return leaving{client.sys()};
     BOOST_REQUIRE(client.facade().start().has_value());
     const auto remote = client.facade().await("greeter", patience).value();
-    client.sys().spawn<uses_unit_on_exit, caf::hidden>(remote, &progress);
+    const auto sender = client.sys().spawn<uses_unit_on_exit, caf::hidden>(remote, &progress);
+    // The reader thread runs the sender only if the response finds it idle.
+    const auto respond_when_idle = [&](const std::string& name) {
+      auto& mailbox = caf::actor_cast<uses_unit_on_exit*>(sender)->mailbox();
+      BOOST_TEST(eventually([&] { return mailbox.blocked(); }));
+      return name;
+    };
+    responder->receive(
+        respond_when_idle, caf::after(patience) >> [] {});
     BOOST_REQUIRE(eventually([&] { return progress == 1; }));
   }
   (void)client.end();
