@@ -15,9 +15,9 @@ namespace caf_gossip {
 
 namespace {
 
-class placeholder_proxy final : public caf::actor_proxy {
+class trial_proxy final : public caf::actor_proxy {
 public:
-  explicit placeholder_proxy(caf::actor_config& cfg) : caf::actor_proxy(cfg) {}
+  explicit trial_proxy(caf::actor_config& cfg) : caf::actor_proxy(cfg) {}
 
   void enqueue(caf::mailbox_element_ptr, caf::execution_unit*) override {}
   void kill_proxy(caf::execution_unit* ctx, caf::error reason) override {
@@ -43,10 +43,10 @@ caf::strong_actor_ptr handle_probe::make_proxy(caf::node_id node, caf::actor_id 
   if (tried_until_ > 0 && process_of(node) == process_
       && (handles_.empty() || handles_.back() != tried_until_ - 1))
     handles_.push_back(tried_until_ - 1);
-  if (caf::actor_config cfg; placeholders_++ < placeholders_max)
-    placeholder_ = caf::make_actor<placeholder_proxy, caf::strong_actor_ptr>(
-        number, std::move(node), &unit_.system(), cfg);
-  return placeholder_;
+  if (caf::actor_config cfg; trial_proxies_++ < trial_proxies_max)
+    last_proxy_ = caf::make_actor<trial_proxy, caf::strong_actor_ptr>(number, std::move(node),
+                                                                      &unit_.system(), cfg);
+  return last_proxy_;
 }
 
 } // namespace caf_gossip

@@ -20,6 +20,9 @@ namespace caf_gossip {
 /// One thread uses it, for one message.
 class handle_probe final : caf::proxy_registry::backend {
 public:
+  /// Further handles share the last proxy.
+  static constexpr std::size_t trial_proxies_max = 65'536;
+
   explicit handle_probe(caf::actor_system& sys);
 
   /// The context for the trial load. Each remote handle becomes a proxy that drops all messages.
@@ -37,11 +40,8 @@ private:
   caf::strong_actor_ptr make_proxy(caf::node_id node, caf::actor_id number) override;
   void set_last_hop(caf::node_id*) override {}
 
-  /// Further handles share the last placeholder.
-  static constexpr std::size_t placeholders_max = 65'536;
-
-  std::size_t placeholders_ = 0;
-  caf::strong_actor_ptr placeholder_;
+  std::size_t trial_proxies_ = 0;
+  caf::strong_actor_ptr last_proxy_;
   caf::proxy_registry proxies_;
   caf::scoped_execution_unit unit_;
   /// No operating system has such process ids. CAF asks only once for each node and number.

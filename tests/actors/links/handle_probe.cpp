@@ -1,4 +1,6 @@
 // Only real handles are rewritten, whatever data stands beside the id of a node.
+#include "actors/links/handle_probe.hpp"
+
 #include <cstdint>
 #include <map>
 #include <vector>
@@ -72,11 +74,25 @@ typename Inspector::result_type inspect(Inspector& f, assignment& x) {
            }));
 }
 
+/// Only node b can load it.
+struct catalog_entry {
+  int number = 0;
+};
+
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, catalog_entry& x) {
+  return f(x.number, caf::meta::load_callback([&f] {
+             const bool has_catalog = caf::context_of(&f)->system().node() == caf_node_of("b");
+             return has_catalog ? caf::error{} : caf::sec::invalid_argument;
+           }));
+}
+
 struct probing_nodes : started_nodes {
   probing_nodes() : started_nodes(0) {
     world.configure = [](caf::actor_system_config& cfg) {
       cfg.add_message_type<stamped>("stamped").add_message_type<validated>("validated");
       cfg.add_message_type<std::vector<assignment>>("assignments");
+      cfg.add_message_type<catalog_entry>("catalog_entry");
     };
     for (int count = 0; count < 2; ++count)
       add({{"actors-enabled", caf::config_value{true}}});
@@ -143,13 +159,30 @@ BOOST_AUTO_TEST_CASE(handles_behind_a_value_that_rejects_the_probe_are_found) {
   BOOST_TEST(returned.nested.get_as<caf::actor>(2) == local);
 }
 
-BOOST_AUTO_TEST_CASE(handles_whose_load_callback_rejects_a_placeholder_arrive) {
+BOOST_AUTO_TEST_CASE(handles_whose_load_callback_rejects_a_trial_proxy_arrive) {
   const auto proxy = facade(0).find("server").value();
   const assignment here{local, local->node()};
   const assignment there{proxy, proxy->node()};
   const auto returned = round_trip(std::vector{here, there, here, there});
   BOOST_TEST((returned.at(2).worker == local && returned.at(3).worker == proxy));
   BOOST_TEST(received.get_as<std::vector<assignment>>(0).at(3).worker == server);
+}
+
+BOOST_AUTO_TEST_CASE(a_handle_behind_a_value_that_only_its_receiver_can_load_arrives) {
+  caf::anon_send(facade(0).find("server").value(), catalog_entry{1}, local);
+  BOOST_REQUIRE(world.advance_until([&] { return received.size() == 2; }));
+  BOOST_TEST(nodes[1]->ask<int>(received.get_as<caf::actor>(1), 1).value() == 2);
+}
+
+BOOST_AUTO_TEST_CASE(handles_beyond_the_limit_share_one_trial_proxy) {
+  constexpr auto limit = caf_gossip::handle_probe::trial_proxies_max;
+  caf_gossip::handle_probe probe{nodes[0]->sys()};
+  const auto remote = caf_node_of("b");
+  auto& proxies = *probe.unit().proxy_registry_ptr();
+  for (caf::actor_id number = 1; number <= limit + 1; ++number)
+    (void)proxies.get_or_put(remote, number);
+  BOOST_TEST(proxies.get(remote, limit)->id() == limit);
+  BOOST_TEST(proxies.get(remote, limit + 1)->id() == limit);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
