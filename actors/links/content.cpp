@@ -128,7 +128,11 @@ class content_writer final : public for_each_value<caf::serializer, content_writ
 public:
   content_writer(caf::execution_unit* unit, std::vector<char>& to, bool is_state = false,
                  std::size_t bytes_max = SIZE_MAX)
-      : for_each_value(unit), to_(to), is_state_(is_state), bytes_max_(bytes_max) {
+      : for_each_value(unit),
+        to_(to),
+        is_state_(is_state),
+        is_value_(unit == nullptr && !is_state),
+        bytes_max_(bytes_max) {
     to_.clear();
   }
 
@@ -246,10 +250,11 @@ private:
     }
   }
 
-  /// CAF would not read -0.0 as zero.
+  /// In a value, -0.0 becomes 0.0: equal entity ids need equal bytes, and the oldest nodes read
+  /// shared values with CAF's deserializer, which misreads -0.0.
   template <plain_number T>
   [[nodiscard]] number_bytes<T> bytes_for(T what) const {
-    return in_other_order(std::bit_cast<number_bytes<T>>(what == 0 && !is_state_ ? T{} : what));
+    return in_other_order(std::bit_cast<number_bytes<T>>(what == 0 && is_value_ ? T{} : what));
   }
 
   template <plain_number T>
@@ -289,6 +294,7 @@ private:
   std::vector<char>& to_;
   message_types::trace* trace_ = nullptr;
   const bool is_state_;
+  const bool is_value_;
   const std::size_t bytes_max_;
   bool is_too_long_ = false;
   std::size_t elements_ = 0;

@@ -151,6 +151,14 @@ BOOST_AUTO_TEST_CASE(may_have_every_number_and_so_may_values) {
   BOOST_TEST((to_bytes(-0.0) == to_bytes(0.0)), "equal identities have equal bytes");
 }
 
+BOOST_AUTO_TEST_CASE(keeps_the_sign_of_zero) {
+  const auto received = there_and_back(caf::make_message(-0.0, -0.0F, std::vector{-0.0, 0.0}));
+  BOOST_TEST(std::signbit(received.get_as<double>(0)));
+  BOOST_TEST(std::signbit(received.get_as<float>(1)));
+  BOOST_TEST(std::signbit(received.get_as<std::vector<double>>(2).at(0)));
+  BOOST_TEST(!std::signbit(received.get_as<std::vector<double>>(2).at(1)));
+}
+
 BOOST_AUTO_TEST_CASE(of_a_type_without_a_name_cannot_be_sent) {
   std::vector<char> bytes;
   BOOST_TEST(
