@@ -7,6 +7,7 @@
 #include <caf/send.hpp>
 
 #include "actors/module/module.hpp"
+#include "actors/value_search.hpp"
 #include "caf_gossip/messages.hpp"
 
 namespace caf_gossip {
@@ -16,6 +17,14 @@ expected<void> state_access::require_module() const {
     return fail(errc::not_started, "the module is not loaded; call caf_gossip::load(cfg) first");
   if (!module_->status())
     return fail(module_->status().error().code, module_->status().error().text);
+  return {};
+}
+
+expected<void> state_access::require_no_message(const value_writer& write) const {
+  if (holds_message(system(), write))
+    return fail(errc::invalid_argument,
+                "the value cannot be serialized, because it holds a caf::message, or a caf::error "
+                "with a context; set its values or its text instead");
   return {};
 }
 

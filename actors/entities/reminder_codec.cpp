@@ -14,6 +14,7 @@
 #include <caf/serializer.hpp>
 
 #include "actors/entities/state_codec.hpp"
+#include "actors/value_search.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip {

@@ -7,15 +7,14 @@
 #include <vector>
 
 #include <caf/actor_system_config.hpp>
-#include <caf/scoped_execution_unit.hpp>
 #include <caf/sec.hpp>
 #include <caf/serializer.hpp>
 
 #include "actors/entities/state_schema.hpp"
 #include "actors/links/content.hpp"
+#include "actors/value_search.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities.hpp"
-#include "caf_gossip/for_each_value.hpp"
 #include "caf_gossip/net/stack_end.hpp"
 
 namespace caf_gossip {
@@ -25,50 +24,12 @@ namespace {
 /// 64 times what the writer may use. Only the pages that are touched take memory.
 constexpr std::size_t large_stack_bytes = 64 * state_writer_stack_bytes_max;
 
-/// Without a context, CAF writes nothing for a `caf::message` and reports no error. That includes
-/// the context of a `caf::error`. With one, it begins an object.
-class message_finder final : public for_each_value<caf::serializer, message_finder> {
-public:
-  using for_each_value::for_each_value;
-
-  caf::error begin_object(std::uint16_t&, std::string& types) override {
-    has_found_ |= types != "@<>";
-    return has_found_ ? caf::error{caf::sec::no_context} : caf::error{};
-  }
-  caf::error end_object() override { return {}; }
-  caf::error begin_sequence(std::size_t&) override {
-    constexpr std::uintptr_t stack_reserve = 64U << 10U;
-    const auto here = net::stack_position();
-    return here - net::stack_end() < stack_reserve ? caf::error{caf::sec::invalid_argument}
-                                                   : caf::error{};
-  }
-  caf::error end_sequence() override { return {}; }
-  caf::error apply_raw(std::size_t, void*) override { return {}; }
-
-  template <class T>
-  caf::error pass_on(T&) {
-    return {};
-  }
-
-  [[nodiscard]] bool has_found() const { return has_found_; }
-
-private:
-  bool has_found_ = false;
-};
-
 value_writer writer_of(entity_body& body, const entity_kind_type& type) {
   assert(type.schema);
   return [&](caf::serializer& sink) { return type.schema->write(sink, body.state_address()); };
 }
 
 } // namespace
-
-bool holds_message(caf::actor_system& sys, const value_writer& write) {
-  caf::scoped_execution_unit unit{&sys};
-  message_finder finder{&unit};
-  (void)thrown_by([&] { (void)write(finder); });
-  return finder.has_found();
-}
 
 expected<saved_value> save_state(const value_writer& write) {
   value_trace trace;
@@ -131,10 +92,7 @@ expected<void> load_exactly(const value_reader& read, const value_writer& write,
 
 bool holds_handle_or_message(entity_body& body, const entity_kind_type& type) {
   const auto write = writer_of(body, type);
-  message_finder without_context;
-  caf::error failure;
-  (void)thrown_by([&] { failure = write(without_context); });
-  return failure == caf::sec::no_context || holds_message(body.as_actor().system(), write);
+  return holds_handle(write) || holds_message(body.as_actor().system(), write);
 }
 
 expected<typed_bytes> save_entity_state(entity_body& body, const entity_kind_type& type) {

@@ -8,6 +8,7 @@
 
 #include <caf/fwd.hpp>
 
+#include "actors/value_search.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 
@@ -31,7 +32,6 @@ struct typed_bytes {
 /// Whether the state holds an actor handle or a message, and so cannot be saved.
 [[nodiscard]] bool holds_handle_or_message(entity_body& body, const entity_kind_type& type);
 
-using value_writer = std::function<caf::error(caf::serializer&)>;
 using value_reader = std::function<caf::error(caf::deserializer&)>;
 
 struct saved_value {
@@ -42,9 +42,6 @@ struct saved_value {
 
 /// Errors: invalid_argument, with the cause.
 [[nodiscard]] expected<saved_value> save_state(const value_writer& write);
-
-/// Whether `write` writes a `caf::message` or an error's context, which `save_state` would omit.
-[[nodiscard]] bool holds_message(caf::actor_system& sys, const value_writer& write);
 
 /// For a deeply nested state, `read` is called a second time, on a thread with a larger stack.
 /// Errors: invalid_argument, unless the bytes are exactly one state.

@@ -68,12 +68,16 @@ public:
   // -- values of any type -------------------------------------------------------------------------
 
   /// Sets a value of a type that CAF can inspect. Errors: invalid_argument, also for a value that
-  /// holds the handle of an actor, because no other node could read it; limit_reached.
+  /// holds an actor handle or a `caf::message`, because no other node could read it; limit_reached.
   template <class T>
   [[nodiscard]] expected<void> set(std::string_view key, const T& value) {
     auto bytes = to_bytes(value);
     if (!bytes)
       return tl::unexpected<error>{bytes.error()};
+    if constexpr (serializable<T>)
+      if (auto checked = require_no_message([&](caf::serializer& sink) { return sink(value); });
+          !checked)
+        return checked;
     return set_state(key, std::move(*bytes));
   }
 
@@ -187,6 +191,8 @@ private:
   [[nodiscard]] expected<void> subscribe_to(const any_actor& who, std::string key, bool is_prefix,
                                             start_with first, update_decoder decoder) const;
   void count_undecodable() const;
+  [[nodiscard]] expected<void>
+  require_no_message(const std::function<caf::error(caf::serializer&)>& write) const;
 
   template <class T>
   expected<T> decode(const gossip_key_value& what) const {

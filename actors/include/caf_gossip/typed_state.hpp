@@ -33,7 +33,8 @@ written_by(const std::function<caf::error(caf::serializer&)>& write);
                                      const std::function<caf::error(caf::serializer&)>& write = {});
 
 /// Errors: invalid_argument, when the type's own inspect fails or throws, and when the value holds
-/// the handle of an actor, which no other node could read.
+/// the handle of an actor, which no other node could read. CAF omits a `caf::message` and the
+/// context of a `caf::error` without an error; `cluster::set` detects both.
 template <class T>
 [[nodiscard]] expected<byte_buffer> to_bytes(const T& value) {
   return written_by([&](caf::serializer& sink) { return sink(value); });

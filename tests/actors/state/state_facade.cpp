@@ -67,6 +67,19 @@ BOOST_FIXTURE_TEST_CASE(leaves_out_whose_bytes_are_of_another_type, two_nodes) {
   BOOST_TEST(reader.get<load_report>("load", "z").error().code == errc::unknown_authority);
 }
 
+// Without an actor system, CAF writes no bytes for a message and reports success.
+BOOST_FIXTURE_TEST_CASE(refuses_a_value_that_holds_a_message, one_node) {
+  auto node = facade(0);
+  for (const auto& result : {node.set("key", std::pair{1, caf::make_message(2)}),
+                             node.set("key", caf::make_error(caf::sec::runtime_error, 2))}) {
+    BOOST_REQUIRE(!result.has_value());
+    BOOST_TEST(result.error().code == errc::invalid_argument);
+    BOOST_TEST(result.error().text.find("holds a caf::message") != std::string::npos);
+  }
+  BOOST_TEST(node.get_state("key")->empty());
+  BOOST_TEST(node.set("key", caf::error{caf::sec::runtime_error}).has_value());
+}
+
 // Other nodes could not read it, and nobody would be told.
 BOOST_FIXTURE_TEST_CASE(refuses_the_handle_of_an_actor, one_node) {
   auto node = facade(0);
