@@ -110,7 +110,9 @@ void letter_queue::give_back_place(std::size_t bytes) {
 }
 
 void letter_queue::append(std::span<const std::uint8_t> letter) {
-  if (batches_.empty() || batches_.back().size() + letter.size() > batch_bytes) {
+  if (batches_.empty() || batches_.back().size() + letter.size() > batch_bytes
+      || messages_in_last_batch_ == link_record::messages_max) {
+    messages_in_last_batch_ = 0;
     auto& added = batches_.emplace_back();
     if (!spares_.empty()) {
       added = std::move(spares_.back());
@@ -118,6 +120,7 @@ void letter_queue::append(std::span<const std::uint8_t> letter) {
     }
     added.resize(link_record::head_bytes);
   }
+  ++messages_in_last_batch_;
   auto& batch = batches_.back();
   batch.insert(batch.end(), letter.begin(), letter.end());
   batch.resize(link_record::head_bytes
@@ -190,6 +193,7 @@ void letter_queue::next_piece(link_record& result, std::size_t bytes_max) {
   result.front.resize(link_record::head_bytes);
   if (!first.is_announced) {
     first.is_announced = true;
+    result.is_announcement = true;
     first.what.sender_node = first.sender_node;
     first.what.lane = at->second.number;
     const auto packed = wire::pack(first.what);
@@ -199,7 +203,10 @@ void letter_queue::next_piece(link_record& result, std::size_t bytes_max) {
   }
   const auto all = std::span<const char>{first.content};
   result.lane = at->second.number;
-  result.piece = all.subspan(first.written, std::min(bytes_max, all.size() - first.written));
+  // A payload of a power of two, plus its type names, would otherwise end with a tiny piece.
+  const auto rest = all.size() - first.written;
+  const bool takes_rest = rest <= std::min(bytes_max + bytes_max / 8, link_record::piece_bytes);
+  result.piece = all.subspan(first.written, takes_rest ? rest : bytes_max);
   first.written += result.piece.size();
   if (first.written < all.size())
     return;

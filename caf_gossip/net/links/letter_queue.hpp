@@ -106,6 +106,7 @@ private:
   std::size_t waiting_ = 0;
   std::size_t reserve_used_ = 0;
   std::deque<wire::bytes> batches_;
+  std::size_t messages_in_last_batch_ = 0;
   std::uint64_t batches_taken_ = 0;
   std::vector<wire::bytes> spares_;
   std::vector<char> long_spare_;

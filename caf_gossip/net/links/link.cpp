@@ -74,7 +74,7 @@ expected<bool> link::send(wire::letter what, std::vector<char>& content) {
   }
   if (state_ == write_state::muted || state_ == write_state::blocked)
     return false;
-  const auto next = policy_.on_queued(queue_.bytes(), now());
+  const auto next = policy_.on_queued(queue_.bytes(), policy_.needs_time() ? now() : time_point{});
   if (next == write_policy::action::write)
     write(lock);
   else if (next == write_policy::action::defer)

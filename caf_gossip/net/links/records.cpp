@@ -23,6 +23,7 @@ static_assert(head_bytes == link_record::head_bytes);
 
 constexpr std::size_t record_bytes_max = link_record::piece_bytes;
 constexpr std::size_t read_bytes = std::size_t{512} << 10U;
+constexpr std::size_t read_bytes_min = std::size_t{16} << 10U;
 constexpr int reads_in_a_row = 4;
 
 constexpr const char* key_exhausted =
@@ -67,7 +68,7 @@ bool record_writer::seal() {
   }
   const auto plaintext = bytes_in(now_.piece);
   const auto size = plaintext.size() + record_cipher::tag_bytes;
-  sealed_.reserve(link_record::sealed_piece_bytes + record_cipher::tag_bytes);
+  sealed_.reserve(size);
   now_.piece = {reinterpret_cast<const char*>(sealed_.data()), size};
   return cipher.seal(front, plaintext, {sealed_.data(), size});
 }
@@ -79,7 +80,8 @@ int record_writer::write() {
   msghdr msg{};
   msg.msg_iov = parts.data();
   msg.msg_iovlen = parts.size();
-  const auto sent = ::sendmsg(socket_, &msg, MSG_DONTWAIT | MSG_NOSIGNAL);
+  const auto sent =
+      ::sendmsg(socket_, &msg, MSG_DONTWAIT | MSG_NOSIGNAL | (now_.is_announcement ? MSG_MORE : 0));
   if (sent < 0)
     return errno;
   const auto in_front = std::min(static_cast<std::size_t>(sent), unwritten_[0].size());
@@ -92,7 +94,7 @@ int record_writer::write() {
 
 record_reader::record_reader(int socket, const std::optional<link_keys>& keys, tls_channel* tls,
                              std::size_t message_bytes_max)
-    : socket_(socket), tls_(tls), message_bytes_max_(message_bytes_max) {
+    : socket_(socket), tls_(tls), message_bytes_max_(message_bytes_max), read_size_(read_bytes) {
   if (keys)
     cipher_.emplace(keys->receiving, false, keys->limit);
 }
@@ -113,18 +115,21 @@ expected<std::size_t> record_reader::read(letter_reader& to) {
   thread_local std::vector<std::uint64_t> shared(read_bytes / sizeof(std::uint64_t));
   const std::span buffer{reinterpret_cast<std::uint8_t*>(shared.data()), read_bytes};
   if (tls_ != nullptr) {
-    auto size = receive(buffer.first(record_bytes_max));
+    auto size = receive(buffer.first(std::min(record_bytes_max, read_size_)));
     if (!size)
       return size;
     tls_->add_input(buffer.first(*size));
   }
   std::copy(rest_.begin(), rest_.end(), buffer.begin());
   auto have = rest_.size();
+  std::size_t consumed = 0;
   // TLS must be drained, because the socket does not signal what is buffered there.
-  for (int i = 0; i < reads_in_a_row || tls_ != nullptr; ++i) {
+  for (int reads = 0;
+       tls_ != nullptr || (reads < reads_in_a_row && delivered_ < link_record::messages_max / 2);
+       ++reads) {
     const bool is_piece = begun_.missing > 0;
-    const auto room =
-        is_piece ? std::span{partial_[begun_.lane].end(), begun_.missing} : buffer.subspan(have);
+    const auto room = is_piece ? std::span{partial_[begun_.lane].end(), begun_.missing}
+                               : buffer.subspan(have, std::min(read_size_, read_bytes - have));
     auto size = tls_ != nullptr ? tls_->decrypt(room) : receive(room);
     if (!size)
       return size;
@@ -132,6 +137,7 @@ expected<std::size_t> record_reader::read(letter_reader& to) {
       break;
     if (is_piece) {
       begun_.missing -= *size;
+      consumed += *size;
       (void)advance(begun_.lane, *size);
       continue;
     }
@@ -141,11 +147,17 @@ expected<std::size_t> record_reader::read(letter_reader& to) {
       return fail(errc::network_error,
                   cipher_ && cipher_->is_exhausted() ? key_exhausted : "it cannot be followed");
     have -= *used;
-    std::memmove(buffer.data(), buffer.data() + *used, have);
+    consumed += *used;
+    if (*used > 0)
+      std::memmove(buffer.data(), buffer.data() + *used, have);
     if (*size < room.size())
       break;
   }
   rest_.assign(buffer.begin(), buffer.begin() + static_cast<std::ptrdiff_t>(have));
+  // With a few messages to spare, a full batch needs a single read.
+  constexpr auto messages = link_record::messages_max + link_record::messages_max / 16;
+  read_size_ = std::clamp(delivered_ > 0 ? consumed / delivered_ * messages : 2 * read_size_,
+                          read_bytes_min, read_bytes);
   return delivered_;
 }
 

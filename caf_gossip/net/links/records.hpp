@@ -28,6 +28,9 @@ struct link_record {
   static constexpr std::size_t piece_bytes = std::size_t{256} << 10U;
   /// 2.6 ms at 100 Mbit/s.
   static constexpr std::size_t slow_piece_bytes = std::size_t{32} << 10U;
+  /// A batch has at most so many messages, and a read about as many, so that their handlers find
+  /// them in the CPU's cache.
+  static constexpr std::size_t messages_max = 128;
   /// So many long letters are under way at the same time.
   static constexpr std::size_t lanes_max = 8;
   /// Memory that was just given back is dear to get again. Longer letters give theirs back.
@@ -40,6 +43,8 @@ struct link_record {
   std::span<const char> piece;
   /// Where the piece stands, if its letter is gone.
   std::vector<char> content;
+  /// The first piece of a long message follows, so the two can share a packet.
+  bool is_announcement = false;
 };
 
 [[nodiscard]] inline std::span<const std::uint8_t> bytes_in(std::span<const char> what) {
@@ -153,6 +158,8 @@ private:
   /// During `read`.
   letter_reader* to_ = nullptr;
   std::size_t delivered_ = 0;
+  /// Bytes that are likely to hold `link_record::messages_max` messages.
+  std::size_t read_size_;
   bool has_read_ = false;
   wire::bytes rest_;
   std::map<std::uint32_t, partial_letter> partial_;

@@ -42,6 +42,9 @@ public:
   /// An actor that sends more than this in one turn does not keep it all in memory.
   static constexpr std::size_t deferred_bytes_max = std::size_t{256} << 10U;
 
+  /// Does the next `on_queued` look at its `now`?
+  [[nodiscard]] bool needs_time() const { return !is_flush_pending_; }
+
   [[nodiscard]] action on_queued(std::size_t queued_bytes, time_point now) {
     ++queued_messages_;
     const auto early = early_write_at_.load(std::memory_order_relaxed);

@@ -37,7 +37,11 @@ public:
     all_.push_back({what.sender, what.target, what.message_id, what.bytes, what.is_whole()});
     changed_.notify_all();
   }
-  std::unique_ptr<net::letter_work> on_turn_done() override { return {}; }
+  std::unique_ptr<net::letter_work> on_turn_done() override {
+    const std::lock_guard guard{mutex_};
+    turns_.push_back(all_.size() - std::exchange(turn_begin_, all_.size()));
+    return {};
+  }
   void on_end(const std::string& why) override {
     const std::lock_guard guard{mutex_};
     end_ = why;
@@ -49,6 +53,11 @@ public:
     BOOST_TEST(changed_.wait_for(guard, patience, [&] { return all_.size() >= count; }));
     return all_;
   }
+  /// The number of messages in each completed read.
+  std::vector<std::size_t> turns() {
+    const std::lock_guard guard{mutex_};
+    return turns_;
+  }
   std::string wait_for_end() {
     std::unique_lock guard{mutex_};
     BOOST_TEST(changed_.wait_for(guard, patience, [&] { return !end_.empty(); }));
@@ -59,6 +68,8 @@ private:
   std::mutex mutex_;
   std::condition_variable changed_;
   std::vector<received> all_;
+  std::vector<std::size_t> turns_;
+  std::size_t turn_begin_ = 0;
   std::string end_;
 };
 
@@ -158,6 +169,39 @@ BOOST_AUTO_TEST_CASE(lets_no_long_letter_overtake_short_ones_of_its_pair) {
     BOOST_REQUIRE(send(*from, 1, 2, i, i == count ? 100'000 : 100).has_value());
   to->start(reader);
   BOOST_TEST(std::ranges::is_sorted(reader->wait_for(count), {}, &received::number));
+}
+
+BOOST_AUTO_TEST_CASE(reads_a_burst_of_small_messages_in_small_batches) {
+  constexpr std::uint64_t count = 20'000;
+  connect();
+  for (std::uint64_t number = 1; number <= count; ++number)
+    BOOST_REQUIRE(send(*from, 1, 2, number, 100).has_value());
+  to->start(reader);
+  reader->wait_for(count);
+  const auto turns = reader->turns();
+  BOOST_REQUIRE(turns.size() > 1U);
+  // The first read does not know the size of the messages yet.
+  BOOST_TEST(*std::max_element(turns.begin() + 1, turns.end())
+             <= 2 * net::link_record::messages_max);
+}
+
+BOOST_AUTO_TEST_CASE(writes_a_short_rest_with_the_last_piece) {
+  constexpr auto piece = net::link_record::sealed_piece_bytes;
+  const auto pieces_of = [&](std::size_t bytes) {
+    net::letter_queue queue{budget, piece, false};
+    wire::letter envelope{wire::letter_kind::message, 1};
+    std::vector<char> content(bytes);
+    const auto packed = queue.pack(envelope, content).value();
+    BOOST_REQUIRE(queue.add(envelope, packed, content).has_value());
+    std::vector<std::size_t> sizes;
+    for (net::link_record record; queue.next(record, false);) {
+      BOOST_TEST(record.is_announcement == sizes.empty());
+      sizes.push_back(record.piece.size());
+    }
+    return sizes;
+  };
+  BOOST_TEST((pieces_of(2 * piece + 20) == std::vector<std::size_t>{0, piece, piece + 20}));
+  BOOST_TEST((pieces_of(piece + piece / 2) == std::vector<std::size_t>{0, piece, piece / 2}));
 }
 
 BOOST_AUTO_TEST_CASE(keeps_an_anonymous_letter_in_order_with_all_letters_to_its_target) {
