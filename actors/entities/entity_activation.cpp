@@ -196,10 +196,7 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
       && (leaves_messages_unread_
           || (first_message_ != nullptr && element.mid.is_urgent_message())))
     return caf::invoke_message_result::skipped;
-  {
-    const std::lock_guard guard{mutex_};
-    is_in_turn_ = true;
-  }
+  is_in_turn_.store(true, std::memory_order_relaxed);
   const bool is_first_turn = !std::exchange(has_consumed_, true);
   auto result = caf::invoke_message_result::consumed;
   if (!is_delivered && content.match_elements<passivation_signal>()) {
@@ -394,7 +391,7 @@ void entity_activation::commit_turn(caf::execution_unit* ctx) {
     region_->subscriptions().set(key_, header_.topics);
   std::unique_lock guard{mutex_};
   assert(!is_closed_);
-  is_in_turn_ = false;
+  is_in_turn_.store(false, std::memory_order_relaxed);
   auto responses = std::exchange(responses_, {});
   const bool needs_core = state || (is_tracked && !responses.empty());
   if (needs_core)
@@ -424,7 +421,7 @@ void entity_activation::respond(caf::mailbox_element_ptr element, bool is_barrie
   entity_response response{std::make_unique<held_response>(shared_from_this(), std::move(element)),
                            is_barrier};
   std::unique_lock guard{mutex_};
-  if (is_closed_ ? !final_outcome_ : is_in_turn_)
+  if (is_closed_ ? !final_outcome_ : is_in_turn_.load())
     return responses_.push_back(std::move(response));
   std::vector<entity_response> responses;
   responses.push_back(std::move(response));

@@ -189,8 +189,9 @@ private:
   // -- under the lock -----------------------------------------------------------------------------
 
   std::mutex mutex_;
-  /// The factory belongs to the first turn.
-  bool is_in_turn_ = true;
+  /// The factory belongs to the first turn. A turn starts without the lock: a response that does
+  /// not see that cannot depend on the turn.
+  std::atomic<bool> is_in_turn_ = true;
   bool is_closed_ = false;
   /// Of the present turn; after the end, those that wait for `final_outcome_`.
   std::vector<entity_response> responses_;

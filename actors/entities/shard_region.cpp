@@ -18,12 +18,14 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
+#include "actors/ending.hpp"
 #include "actors/entities/activation_signals.hpp"
 #include "actors/entities/entity_activation.hpp"
 #include "actors/entities/entity_envelope.hpp"
 #include "actors/entities/entity_peers.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/error.hpp"
+#include "actors/links/remote_proxy.hpp"
 #include "actors/passed_message.hpp"
 #include "actors/topics/topic_registry.hpp"
 #include "actors/type_ids.hpp"
@@ -474,11 +476,26 @@ void shard_region::run(entity_action::forward& action, const action_context& con
     });
   if (action.message.header.is_inherited())
     keep_response_route(wire(), envelope);
-  if (const auto proxy = context.to.proxies.find(action.to.id); proxy != context.to.proxies.end())
-    proxy->second->send(for_region(std::move(action.message)), context.unit,
-                        context.to.own.proxy.get());
-  else
+  const auto region = context.to.proxies.find(action.to.id);
+  if (region == context.to.proxies.end())
     decide([&](entity_core& core, time_point at) { core.receive(std::move(action.message), at); });
+  else if (region->second->local)
+    region->second->local->enqueue(for_region(std::move(action.message)), context.unit);
+  else
+    remote_proxy::of(handle_of(*region->second))
+        .enqueue_for(context.to.own.proxy.get(), for_region(std::move(action.message)),
+                     context.unit);
+}
+
+caf::strong_actor_ptr shard_region::handle_of(const listed_actor& region) {
+  auto& cached = region_handles_[region.hash % region_handles_.size()];
+  auto handle = cached.lock();
+  if (!handle || handle->id() != region.id || handle->node() != region.link->node()
+      || has_ended(*handle->get())) {
+    handle = region.link->proxy_of(region.id, {});
+    cached = caf::weak_actor_ptr{handle.get()};
+  }
+  return handle;
 }
 
 /// A recall goes to the gate, because the buffered messages may have filled the proxy's quota.

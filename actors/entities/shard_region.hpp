@@ -9,6 +9,7 @@
 /// under `mutex_`, and no code of the user runs under it.
 #pragma once
 
+#include <array>
 #include <condition_variable>
 #include <cstddef>
 #include <functional>
@@ -22,6 +23,7 @@
 #include <vector>
 
 #include <caf/actor.hpp>
+#include <caf/actor_control_block.hpp>
 #include <caf/fwd.hpp>
 
 #include "actors/directory/name_index.hpp"
@@ -167,6 +169,8 @@ private:
   void publish(cluster_event event) const;
   /// Passes a message to the core, or rejects it after `close`.
   void route(entity_message message, bool is_new, caf::execution_unit* ctx);
+  /// Returns the handle of another node's region, if possible without a lock.
+  [[nodiscard]] caf::strong_actor_ptr handle_of(const listed_actor& region);
   const hosted_entity& start(activation_index index, caf::execution_unit* ctx);
   /// Runs `call` on the storage worker, and passes its result to the core's `finish`.
   template <class Call, class Finish>
@@ -205,6 +209,9 @@ private:
   store_adapter store_;
   /// Only for the executor. By activation index.
   std::vector<hosted_entity> entities_;
+
+  /// Only for the executor. A cache of handles, indexed by `listed_actor::hash`.
+  std::array<caf::weak_actor_ptr, 64> region_handles_;
 
   /// Guards everything below.
   std::mutex mutex_;

@@ -90,7 +90,8 @@ bool visit_list_of(const std::type_info& type, const Visit& visit) {
 /// would make a virtual call for each element.
 template <class Visit>
 bool visit_number_list(const caf::rtti_pair& type, const Visit& visit) {
-  return type.second != nullptr
+  // Comparing two different types compares their names, so other types are ruled out first.
+  return type.second != nullptr && std::strstr(type.second->name(), "vector") != nullptr
          && visit_list_of<double, float, std::int64_t, std::uint64_t, std::int32_t, std::uint32_t,
                           std::int16_t, std::uint16_t>(*type.second, visit);
 }
@@ -393,14 +394,12 @@ public:
       trace_->add(names);
     caf::detail::dynamic_message_data::elements values;
     values.reserve(4);
-    for (std::size_t at = names.find('+'); at < names.size();) {
-      const auto end = std::min(names.find('+', ++at), names.size());
-      const auto name = names.substr(at, end - at);
+    for (auto rest = names.substr(names.find('+')); !rest.empty();) {
+      const auto name = take_type_name(rest);
       if (!values.emplace_back(value_of_type(context()->system(), name)))
         return caf::make_error(caf::sec::unknown_type, std::string{name});
       if (auto failed = load(*values.back(), name))
         return failed;
-      at = end;
     }
     return caf::message{caf::detail::message_data::cow_ptr{
         caf::make_counted<caf::detail::dynamic_message_data>(std::move(values))}};
@@ -441,6 +440,10 @@ private:
 
   caf::error load(caf::type_erased_value& value, std::string_view type) {
     lists_ = {};
+    if (value.type().first == caf::type_nr<std::vector<char>>::value)
+      return take_bytes(*static_cast<std::vector<char>*>(value.get_mutable()))
+                 ? caf::error{}
+                 : fail(caf::sec::end_of_stream);
     bool is_complete = false;
     const auto read_list = [&]<class T>(T) {
       is_complete = take_list(*static_cast<std::vector<T>*>(value.get_mutable()));
@@ -559,6 +562,17 @@ private:
     }
     fingerprint_ = fingerprint;
     rest_.remove_prefix(size * sizeof(T));
+    return true;
+  }
+
+  /// CAF would clear the vector's memory before it fills it.
+  bool take_bytes(std::vector<char>& to) {
+    std::string_view bytes;
+    fingerprint_.add_list();
+    if (!take(bytes))
+      return false;
+    fingerprint_.add_bytes(bytes.size());
+    to.assign(bytes.begin(), bytes.end());
     return true;
   }
 

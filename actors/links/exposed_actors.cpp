@@ -10,8 +10,20 @@
 
 namespace caf_gossip {
 
+namespace {
+
+std::uint64_t next_generation() {
+  static std::atomic<std::uint64_t> last{0};
+  return ++last;
+}
+
+} // namespace
+
 exposed_actors::exposed_actors(caf::actor_system& sys)
-    : system_(sys), own_(bytes_of(sys.node())), wire_node_(wire_node_of(sys.node())) {}
+    : system_(sys),
+      own_(bytes_of(sys.node())),
+      wire_node_(wire_node_of(sys.node())),
+      generation_(next_generation()) {}
 
 caf::actor_id exposed_actors::key_of(const caf::strong_actor_ptr& actor) const {
   if (actor->node() == system_.node())
@@ -26,6 +38,18 @@ std::uint64_t exposed_actors::give(const caf::strong_actor_ptr& who, std::uint64
   if (reserved.is_new)
     observe_exit(who);
   return reserved.number;
+}
+
+std::uint64_t exposed_actors::give_sender(const caf::strong_actor_ptr& sender) {
+  thread_local struct {
+    std::uint64_t generation = 0;
+    caf::actor_id key = 0;
+    std::uint64_t number = 0;
+  } last;
+  const std::uint64_t generation = generation_;
+  if (const auto key = key_of(sender); last.generation != generation || last.key != key)
+    last = {generation, key, give(sender)};
+  return last.number;
 }
 
 exposed_actors::reservation exposed_actors::reserve_linked(const caf::strong_actor_ptr& actor) {
@@ -122,6 +146,7 @@ void exposed_actors::forget(caf::actor_id who) {
   system_.registry().erase(who);
   const std::lock_guard guard{mutex_};
   secrets_ = {}; // If it is given away again, its old handles are no handles of it.
+  generation_ = next_generation();
 }
 
 void exposed_actors::forget_all() {

@@ -3,6 +3,7 @@
 /// Others know such an actor by a random number. So nobody can guess one that was not given away.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -50,6 +51,8 @@ public:
   /// Returns the number of an actor, which is found until it ends. 0 for none. `number` is one that
   /// all nodes know; 0 = a secret one, which stays the same after the end of the actor.
   std::uint64_t give(const caf::strong_actor_ptr& who, std::uint64_t number = 0);
+  /// The same without a lock, if this thread's last message had the same sender.
+  [[nodiscard]] std::uint64_t give_sender(const caf::strong_actor_ptr& sender);
   /// The first half of `give`, for an actor that is linked to an actor of another node, which may
   /// ask for the exit reason only after the exit. It takes no lock of CAF.
   struct reservation {
@@ -106,6 +109,8 @@ private:
   const caf::node_id wire_node_;
   const load unread_ = std::make_shared<byte_count>();
   report tell_;
+  /// Changes when an actor loses its number. Unique in the process.
+  std::atomic<std::uint64_t> generation_;
   mutable std::mutex mutex_;
   net::secret_numbers secrets_;
   std::unordered_map<std::uint64_t, entry> by_number_;

@@ -31,6 +31,9 @@ public:
 
   [[nodiscard]] caf::actor_system& system() const { return system_; }
 
+  /// Before `run`, when no other thread knows the batch.
+  void collect(caf::resumable* job) { jobs_.push_back(job); }
+
   void add(caf::resumable* job) {
     const std::lock_guard guard{mutex_};
     if (is_closed_)
@@ -158,7 +161,7 @@ inline_batch& inline_dispatcher::batch() {
 }
 
 void inline_dispatcher::exec_later(caf::resumable* job) {
-  batch().add(job);
+  batch().collect(job);
 }
 
 std::unique_ptr<net::letter_work> inline_dispatcher::take() {

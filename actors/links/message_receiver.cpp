@@ -7,6 +7,7 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/sec.hpp>
 
+#include "actors/ending.hpp"
 #include "actors/error.hpp"
 #include "actors/links/byte_count.hpp"
 #include "actors/links/message_codec.hpp"
@@ -30,8 +31,8 @@ caf::message_id unanswerable(caf::message_id request) {
 } // namespace
 
 caf::error message_receiver::deliver(const wire::letter& envelope, const peer_connection& peer,
-                                     caf::execution_unit& unit) const {
-  auto path = route_of(envelope, peer.node());
+                                     caf::execution_unit& unit, route_cache& cache) const {
+  auto path = route_of(envelope, peer.node(), cache);
   if (!path) {
     ++node_.counters.messages_refused;
     return {};
@@ -61,9 +62,9 @@ caf::error message_receiver::deliver(const wire::letter& envelope, const peer_co
     answer_request(request->asker, request->id, std::move(request->stages), nullptr,
                    std::move(content), &unit);
   } else if (target.waiting) {
-    caf::mailbox_element_ptr counted{new counted_message(std::move(sender), id, std::move(content),
-                                                         was_delegated,
-                                                         {target.waiting, envelope.bytes})};
+    caf::mailbox_element_ptr counted{
+        new counted_message(std::move(sender), id, std::move(content), was_delegated,
+                            {std::move(target.waiting), envelope.bytes})};
     if (request)
       counted->stages = std::move(request->stages);
     target.who->enqueue(std::move(counted), &unit);
@@ -75,16 +76,22 @@ caf::error message_receiver::deliver(const wire::letter& envelope, const peer_co
 }
 
 std::optional<message_receiver::route> message_receiver::route_of(const wire::letter& envelope,
-                                                                  const caf::node_id& peer) const {
+                                                                  const caf::node_id& peer,
+                                                                  route_cache& cache) const {
   route path{caf::message_id{envelope.message_id}};
   // The other categories would make CAF take the content for that of a stream.
   path.id = path.id.with_category(path.id.category() & 1U);
-  const auto sender_node = envelope.sender_node.empty() ? peer : node_from(envelope.sender_node);
+  const auto origin =
+      envelope.sender_node.empty() ? caf::node_id{} : node_from(envelope.sender_node);
+  const auto& sender_node = envelope.sender_node.empty() ? peer : origin;
   const bool is_sender_local = sender_node == node_.exposed.wire_node();
   if (is_sender_local) {
     path.sender = node_.exposed.find(envelope.sender).who;
   } else if (sender_node && envelope.sender != 0) {
-    path.sender = node_.proxies.find_or_create(sender_node, envelope.sender);
+    if (!cache.sender || cache.sender->id() != envelope.sender
+        || cache.sender->node() != sender_node || has_ended(*cache.sender->get()))
+      cache.sender = node_.proxies.find_or_create(sender_node, envelope.sender);
+    path.sender = cache.sender;
     if (!path.sender && !path.id.is_response())
       path.node_without_proxy = sender_node;
   }
@@ -96,7 +103,10 @@ std::optional<message_receiver::route> message_receiver::route_of(const wire::le
     path.id = path.request->id.response_id();
     return path;
   }
-  path.target = node_.exposed.find(envelope.target);
+  if (std::exchange(cache.target_number, envelope.target) != envelope.target || !cache.target.who
+      || has_ended(*cache.target.who->get()))
+    cache.target = node_.exposed.find(envelope.target);
+  path.target = cache.target;
   if (is_sender_local && path.id.is_request()) {
     // A broadcast may bring a request back several times, and after its response.
     path.request = claim_request(path.id);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 
 #include <caf/actor_control_block.hpp>
@@ -41,13 +42,21 @@ public:
     lost_messages& losses;
   };
 
+  /// The sender and the receiver of the previous message on a connection. It keeps them alive, so
+  /// the reader thread clears it after each read.
+  struct route_cache {
+    caf::strong_actor_ptr sender;
+    std::uint64_t target_number = 0;
+    exposed_actors::found target;
+  };
+
   /// Unread messages of one actor take at most `mailbox_bytes_max`; see `byte_count::has_room`.
   message_receiver(dependencies node, std::size_t mailbox_bytes_max)
       : node_(node), mailbox_bytes_max_(mailbox_bytes_max) {}
 
   /// Returns the reason if a one-way message is lost.
   caf::error deliver(const wire::letter& envelope, const peer_connection& peer,
-                     caf::execution_unit& unit) const;
+                     caf::execution_unit& unit, route_cache& cache) const;
 
 private:
   struct route {
@@ -62,7 +71,7 @@ private:
 
   /// Returns nothing for a response to no request.
   [[nodiscard]] std::optional<route> route_of(const wire::letter& envelope,
-                                              const caf::node_id& peer) const;
+                                              const caf::node_id& peer, route_cache& cache) const;
   [[nodiscard]] std::optional<inflight_requests::request>
   claim_request(caf::message_id number) const;
   [[nodiscard]] caf::expected<caf::message> read(const wire::letter& envelope, const route& path,

@@ -63,13 +63,10 @@ caf::error message_types::explain_unsent(const caf::error& failure) const {
 }
 
 void message_types::trace::add(std::string_view names) {
-  for (auto begin = names.find('+'); begin < names.size();) {
-    const auto end = std::min(names.find('+', ++begin), names.size());
-    if (const auto name = names.substr(begin, end - begin);
-        !is_type_of_caf(name) && !is_type_of_library(name))
+  names.remove_prefix(std::min(names.find('+'), names.size()));
+  while (!names.empty())
+    if (const auto name = take_type_name(names); !is_type_of_caf(name) && !is_type_of_library(name))
       add_type(name);
-    begin = end;
-  }
 }
 
 void message_types::trace::add_type(std::string_view name) {

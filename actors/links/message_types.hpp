@@ -17,6 +17,16 @@
 
 namespace caf_gossip {
 
+/// Takes the first name off a list such as "+@i32+order". Names are too short for `memchr` to pay.
+[[nodiscard]] inline std::string_view take_type_name(std::string_view& names) {
+  std::size_t end = 1;
+  while (end < names.size() && names[end] != '+')
+    ++end;
+  const auto name = names.substr(1, end - 1);
+  names.remove_prefix(end);
+  return name;
+}
+
 /// The types that the program has registered. The types of CAF and of this library do not count:
 /// they stay compatible between releases. Immutable, so any thread may use it.
 class message_types {

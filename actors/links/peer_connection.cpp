@@ -90,12 +90,10 @@ void peer_connection::send(const remote_proxy& target, caf::mailbox_element_ptr 
   const auto outgoing = describe(target, *message, router);
   std::unique_lock guard{mutex_};
   has_sent_ = true;
-  const auto decision = lifecycle_.decide(outgoing);
+  if (const auto decision = lifecycle_.decide(outgoing); decision != send_decision::buffer)
+    return carry_out(guard, decision, target.id(), std::move(message), ctx, router);
   guard.unlock();
-  if (decision == send_decision::buffer)
-    buffer_or_send(target, std::move(message), ctx, router);
-  else
-    carry_out(decision, target.id(), std::move(message), ctx, router);
+  buffer_or_send(target, std::move(message), ctx, router);
 }
 
 /// The buffer is limited in bytes, and the phase may change while the message is measured.
@@ -107,10 +105,8 @@ void peer_connection::buffer_or_send(const remote_proxy& target, caf::mailbox_el
     return reject(target.id(), *message, failure);
   const auto outgoing = describe(target, *message, router);
   std::unique_lock guard{mutex_};
-  if (const auto decision = lifecycle_.decide(outgoing); decision != send_decision::buffer) {
-    guard.unlock();
-    return carry_out(decision, target.id(), std::move(message), ctx, router);
-  }
+  if (const auto decision = lifecycle_.decide(outgoing); decision != send_decision::buffer)
+    return carry_out(guard, decision, target.id(), std::move(message), ctx, router);
   if (!outgoing.is_drain_request
       && !buffered_bytes_->has_room(wire_->waiting_bytes_max(), content.size())) {
     guard.unlock();
@@ -127,15 +123,19 @@ void peer_connection::buffer_or_send(const remote_proxy& target, caf::mailbox_el
     wire_->connect(shared_from_this());
 }
 
-void peer_connection::carry_out(send_decision decision, std::uint64_t target,
-                                caf::mailbox_element_ptr message, caf::execution_unit* ctx,
-                                caf::actor_control_block* router) {
-  assert(decision != send_decision::buffer);
-  if (decision == send_decision::transmit)
-    return transmit(target, *message, ctx);
-  if (decision == send_decision::requeue)
+void peer_connection::carry_out(std::unique_lock<std::mutex>& guard, send_decision decision,
+                                std::uint64_t target, caf::mailbox_element_ptr message,
+                                caf::execution_unit* ctx, caf::actor_control_block* router) {
+  assert(guard.owns_lock() && decision != send_decision::buffer);
+  if (decision == send_decision::transmit) {
+    const auto stream = streams_.empty() ? nullptr : streams_.front();
+    guard.unlock();
+    return transmit(target, *message, ctx, stream);
+  }
+  if (decision == send_decision::requeue) {
+    guard.unlock();
     return requeue(std::move(message), router);
-  std::unique_lock guard{mutex_};
+  }
   const auto reason = decision == send_decision::reject_blocked
                           ? block_reason_
                           : caf::error{caf::sec::request_receiver_down};
@@ -145,7 +145,7 @@ void peer_connection::carry_out(send_decision decision, std::uint64_t target,
 
 void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element& message,
                                caf::execution_unit* ctx,
-                               std::shared_ptr<net::letter_stream> stream) {
+                               const std::shared_ptr<net::letter_stream>& stream) {
   auto& sys = wire_->system();
   const bool is_own_unit = ctx != nullptr && &ctx->system() == &sys;
   // Memory is kept for the next message. Saving a value may send another one.
@@ -167,7 +167,7 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
   const auto& sender = message.sender;
   node_bytes sender_node{};
   if (sender && is_served_here(sender, sys)) {
-    envelope.sender = wire_->exposed().give(sender);
+    envelope.sender = wire_->exposed().give_sender(sender);
   } else if (is_tracked) {
     envelope.sender = remoting::gate_number; // The response comes to this node first.
   } else if (sender) {
@@ -175,11 +175,9 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
     envelope.sender = sender->id();
     envelope.sender_node = sender_node;
   }
-  if (!stream)
-    stream = first_stream();
-  expected<bool> sent = tl::unexpected<error>{error{errc::send_failed, "the connection has ended"}};
-  if (stream)
-    sent = stream->send(envelope, content);
+  const auto sent =
+      stream ? stream->send(envelope, content)
+             : tl::unexpected<error>{error{errc::send_failed, "the connection has ended"}};
   if (sent && *sent)
     flush_soon(stream, is_own_unit ? ctx : nullptr);
   // The end of the connection may have failed the request before.

@@ -158,12 +158,13 @@ private:
 
   void buffer_or_send(const remote_proxy& target, caf::mailbox_element_ptr message,
                       caf::execution_unit* ctx, caf::actor_control_block* router);
-  /// Carries out any decision but `buffer`.
-  void carry_out(send_decision decision, std::uint64_t target, caf::mailbox_element_ptr message,
-                 caf::execution_unit* ctx, caf::actor_control_block* router);
-  /// A flush names its stream: on a later one, its batch would fall behind newer messages.
+  /// Carries out any decision but `buffer`, and releases the lock under which it was made.
+  void carry_out(std::unique_lock<std::mutex>& guard, send_decision decision, std::uint64_t target,
+                 caf::mailbox_element_ptr message, caf::execution_unit* ctx,
+                 caf::actor_control_block* router);
+  /// `stream` is that of the decision: on a later one, the message would be out of order.
   void transmit(std::uint64_t target, const caf::mailbox_element& message, caf::execution_unit* ctx,
-                std::shared_ptr<net::letter_stream> stream = nullptr);
+                const std::shared_ptr<net::letter_stream>& stream);
   /// Returns the id that the message travels with.
   expected<caf::message_id> track_request(std::uint64_t target,
                                           const caf::mailbox_element& message);

@@ -31,18 +31,20 @@ public:
   void on_letter(const wire::letter& what) override {
     if (what.target == relay_target && what.kind == wire::letter_kind::message) {
       on_relay_frame(what);
-    } else if (auto why = wire_->receive(what, link_, unit_)) {
+    } else if (auto why = wire_->receive(what, link_, unit_, routes_)) {
       ++lost_;
       why_lost_ = std::move(why);
     }
   }
   std::unique_ptr<net::letter_work> on_turn_done() override {
+    routes_ = {};
     link_->on_bytes_received();
     if (lost_ > 0)
       link_->write_losses(std::exchange(lost_, 0), why_lost_);
     return unit_.take();
   }
   void on_end(const std::string&) override {
+    routes_ = {};
     link_->on_connection_lost(stream_);
     wire_->relays().on_hop_closed(stream_);
   }
@@ -57,7 +59,7 @@ private:
     std::uint64_t lost = 0;
     caf::error last_reason;
     wire_->relays().receive(frame, link_, stream_, [&](const auto& msg, const auto& peer) {
-      if (auto reason = wire_->receive(msg, peer, unit_)) {
+      if (auto reason = wire_->receive(msg, peer, unit_, routes_)) {
         ++lost;
         sender = peer;
         last_reason = std::move(reason);
@@ -71,6 +73,7 @@ private:
   const std::shared_ptr<peer_connection> link_;
   const net::letter_stream* stream_ = nullptr;
   inline_dispatcher unit_;
+  message_receiver::route_cache routes_;
   /// Messages of this turn.
   std::uint64_t lost_ = 0;
   caf::error why_lost_;
@@ -269,7 +272,7 @@ void remoting::take_losses(const wire::letter& what) {
 }
 
 caf::error remoting::receive(const wire::letter& what, const std::shared_ptr<peer_connection>& from,
-                             caf::execution_unit& unit) {
+                             caf::execution_unit& unit, message_receiver::route_cache& routes) {
   switch (what.kind) {
     case wire::letter_kind::message:
       if (what.target == note_number)
@@ -277,7 +280,7 @@ caf::error remoting::receive(const wire::letter& what, const std::shared_ptr<pee
       else if (what.target == losses_number)
         take_losses(what);
       else
-        return receiver_.deliver(what, *from, unit);
+        return receiver_.deliver(what, *from, unit, routes);
       break;
     case wire::letter_kind::watch:
       watch(what.target, from);

@@ -118,7 +118,7 @@ public:
 
   /// Does what a letter says. Returns the reason if it is a message without an answer that is lost.
   caf::error receive(const wire::letter& what, const std::shared_ptr<peer_connection>& from,
-                     caf::execution_unit& unit);
+                     caf::execution_unit& unit, message_receiver::route_cache& routes);
 
 private:
   /// Called with the lock of the proxy table. Returns null to refuse the proxy.

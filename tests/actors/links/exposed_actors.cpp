@@ -72,6 +72,18 @@ BOOST_AUTO_TEST_CASE(get_a_new_number_when_they_were_forgotten) {
   BOOST_TEST(exposed->give(who) != number);
 }
 
+BOOST_AUTO_TEST_CASE(send_under_their_current_number) {
+  const auto sender = caf::actor_cast<caf::strong_actor_ptr>(one);
+  const auto first = exposed->give_sender(sender);
+  BOOST_TEST(exposed->find(first).who == sender);
+  exposed->forget(sender->id());
+  const auto second = exposed->give_sender(sender);
+  BOOST_TEST(exposed->find(second).who == sender);
+  const auto other_table = std::make_shared<class exposed_actors>(nodes[0]->sys());
+  BOOST_TEST(other_table->find(other_table->give_sender(sender)).who == sender);
+  other_table->forget(sender->id());
+}
+
 BOOST_AUTO_TEST_CASE(travel_as_numbers_inside_of_messages) {
   const auto message = caf::make_message(one, 7, one, std::string{"text"});
   const auto content = written(message);

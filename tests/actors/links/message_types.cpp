@@ -128,7 +128,8 @@ struct two_programs : started_nodes {
     envelope.content = {reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size()};
     envelope.bytes = bytes.size();
     caf::scoped_execution_unit unit{&nodes[1]->sys()};
-    auto failure = receiver.receive(envelope, receiver.peer_of(caf_node_of("a")), unit);
+    message_receiver::route_cache routes;
+    auto failure = receiver.receive(envelope, receiver.peer_of(caf_node_of("a")), unit, routes);
     world.settle();
     return failure;
   }

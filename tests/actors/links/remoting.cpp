@@ -23,6 +23,9 @@ struct wire_fixture : reaching_nodes {
   std::shared_ptr<class remoting> sut =
       std::make_shared<class remoting>(nodes[0]->sys(), std::make_shared<no_network>(), 1);
 
+  std::uint64_t sender_number = 0;
+  message_receiver::route_cache routes;
+
   /// Brings values to an actor, as if another node had sent it.
   void bring(std::uint64_t target, caf::message_id id, auto... values) {
     caf::scoped_execution_unit unit{&nodes[0]->sys()};
@@ -32,11 +35,15 @@ struct wire_fixture : reaching_nodes {
     what.message_id = id.integer_value();
     what.content = {reinterpret_cast<const std::uint8_t*>(content.data()), content.size()};
     what.bytes = content.size();
-    sut->receive(what, sut->peer_of(caf_node_of("other")), unit);
+    what.sender = sender_number;
+    sut->receive(what, sut->peer_of(caf_node_of("other")), unit, routes);
   }
 
   wire_fixture() : reaching_nodes(1) {}
-  ~wire_fixture() { sut->stop(); }
+  ~wire_fixture() {
+    routes = {};
+    sut->stop();
+  }
 };
 
 } // namespace
@@ -71,6 +78,34 @@ BOOST_AUTO_TEST_CASE(keeps_so_many_changes_of_links_until_there_is_a_connection)
   kill(world, one);
 }
 
+BOOST_AUTO_TEST_CASE(routes_each_message_of_one_read_by_its_own_sender_and_target) {
+  using delivery = std::pair<int, caf::actor_id>; // the receiver and the sender
+  std::vector<delivery> deliveries;
+  const auto record = [&](caf::event_based_actor* self, int receiver) -> caf::behavior {
+    return {[&, self, receiver](int) {
+      deliveries.emplace_back(receiver, self->current_sender()->id());
+    }};
+  };
+  std::vector<caf::actor> receivers;
+  std::vector<std::uint64_t> numbers;
+  for (const int receiver : {0, 1}) {
+    receivers.push_back(nodes[0]->sys().spawn(record, receiver));
+    numbers.push_back(
+        sut->exposed().give(caf::actor_cast<caf::strong_actor_ptr>(receivers.back())));
+  }
+  const std::vector<delivery> sent{{0, 7}, {0, 7}, {0, 8}, {1, 8}, {0, 7}};
+  for (const auto& [receiver, sender] : sent) {
+    sender_number = sender;
+    bring(numbers.at(static_cast<std::size_t>(receiver)), {}, 1);
+    world.settle();
+  }
+  BOOST_TEST((deliveries == sent));
+  for (auto& receiver : receivers)
+    kill(world, receiver);
+  bring(numbers.front(), {}, 1);
+  BOOST_TEST(sut->counters().messages_refused == 1U, "a terminated receiver is not remembered");
+}
+
 BOOST_AUTO_TEST_CASE(counts_the_losses_of_a_notice_and_refuses_a_broken_one) {
   bring(caf_gossip::remoting::losses_number, {}, 3);
   BOOST_TEST(sut->counters().messages_refused == 1U);
@@ -92,7 +127,7 @@ BOOST_AUTO_TEST_CASE(takes_no_long_context_for_the_end_of_an_actor) {
     end.content = {reinterpret_cast<const std::uint8_t*>(context.data()), bytes};
     end.bytes = bytes;
     caf::scoped_execution_unit unit{&nodes[0]->sys()};
-    sut->receive(end, link, unit);
+    sut->receive(end, link, unit, routes);
     BOOST_REQUIRE(static_cast<bool>(told));
     BOOST_TEST(told.context().empty() == (bytes > 1024));
   }
@@ -106,7 +141,7 @@ BOOST_AUTO_TEST_CASE(takes_no_note_while_too_many_bytes_of_them_wait) {
   const wire::letter note{wire::letter_kind::message, wire_type::note_number};
   for (std::uint64_t round = 1; round <= 2; ++round) {
     for (int i = 0; i < 2; ++i)
-      sut->receive(note, sut->peer_of(caf_node_of("other")), unit);
+      sut->receive(note, sut->peer_of(caf_node_of("other")), unit, routes);
     BOOST_TEST(held.size() == 1U);
     BOOST_TEST(sut->counters().messages_refused == round);
     held.clear();
