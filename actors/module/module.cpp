@@ -20,6 +20,7 @@
 #include "actors/compat.hpp"
 #include "actors/consensus/consensus_actor.hpp"
 #include "actors/ending.hpp"
+#include "actors/entities/storage_worker.hpp"
 #include "actors/error.hpp"
 #include "actors/links/node_identity.hpp"
 #include "actors/links/relay/relay_router.hpp"
@@ -42,6 +43,15 @@
 namespace caf_gossip {
 
 namespace {
+
+/// Spawns an actor whose handlers may block. CAF's test clock is not thread-safe, so the actor gets
+/// no thread of its own there.
+template <class... Arguments>
+auto spawn_blocking(caf::actor_system& sys, Arguments&&... arguments) {
+  if (is_deterministic(sys))
+    return sys.spawn<caf::hidden>(std::forward<Arguments>(arguments)...);
+  return sys.spawn<caf::hidden + caf::detached>(std::forward<Arguments>(arguments)...);
+}
 
 /// The group that carries this node's events.
 constexpr const char* events_group = "caf_gossip.events";
@@ -312,8 +322,7 @@ void cluster_module::spawn_actors(const config& cfg) {
   const auto last = saved_ ? saved_->last() : saved_node{};
   caf::actor finder;
   if (auto sources = seed_sources(cfg); !sources.empty()) {
-    finder = system_.spawn<caf::hidden + caf::detached>(seed_finder, std::move(sources),
-                                                        membership_, view_, network_);
+    finder = spawn_blocking(system_, seed_finder, std::move(sources), membership_, view_, network_);
     add(finder);
   }
   std::shared_ptr<remoting> wire;
@@ -336,7 +345,7 @@ void cluster_module::spawn_actors(const config& cfg) {
                        incarnations(last.incarnation), last.members, state_, counter_,
                        caf::actor_cast<caf::actor>(directory_actor_), node_thread_});
   if (saved_)
-    add(system_.spawn<caf::hidden + caf::detached>(state_saver, saved_, view_, stream_, keys_));
+    add(spawn_blocking(system_, state_saver, saved_, view_, stream_, keys_));
   consensus_ = std::make_shared<consensus_registry>(state_);
   add(caf::actor_cast<caf::actor>(system_.spawn<consensus_actor, caf::hidden>(state_, consensus_)));
   const std::function reload = [network = network_, keys = keys_, weak = std::weak_ptr{wire}] {
