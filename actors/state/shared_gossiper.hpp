@@ -25,6 +25,14 @@
 
 namespace caf_gossip {
 
+/// For timed locks. The thread sanitizer of LLVM 14 does not see a lock that waits by the steady
+/// clock.
+#ifdef CAF_GOSSIP_THREAD_SANITIZER
+using lock_clock = std::chrono::system_clock;
+#else
+using lock_clock = std::chrono::steady_clock;
+#endif
+
 /// Wakes an actor that then looks by itself what there is to do. Thread-safe. However often it is
 /// requested, it sends one message until the actor has begun to look.
 class wake_up {
@@ -78,7 +86,7 @@ public:
   template <class Call>
   auto try_with(Call&& call, milliseconds limit)
       -> std::invoke_result_t<Call, gossiper&, time_point> {
-    lock guard{mutex_, limit};
+    lock guard{mutex_, lock_clock::now() + limit};
     if (!guard)
       return fail(errc::timeout,
                   "the store stayed busy for " + std::to_string(limit.count()) + "ms");
@@ -99,7 +107,7 @@ public:
     // One after the other, or the actors would never have their turn.
     const std::lock_guard one{copying_};
     // It is a courtesy: who waits longer may hold what those actors wait for.
-    const turn mine{turn_, milliseconds{100}};
+    const turn mine{turn_, lock_clock::now() + milliseconds{100}};
     return read(std::forward<Call>(call));
   }
 
@@ -131,7 +139,7 @@ public:
   using turn = std::unique_lock<std::recursive_timed_mutex>;
 
   /// While they have it, nobody copies much. Others have it if it is not owned after a moment.
-  [[nodiscard]] turn take_turn() const { return turn{turn_, milliseconds{1}}; }
+  [[nodiscard]] turn take_turn() const { return turn{turn_, lock_clock::now() + milliseconds{1}}; }
   /// When the core wants time to pass.
   [[nodiscard]] time_point next_deadline() const { return next_deadline_; }
 
