@@ -41,14 +41,17 @@ std::uint64_t exposed_actors::give(const caf::strong_actor_ptr& who, std::uint64
 }
 
 std::uint64_t exposed_actors::give_sender(const caf::strong_actor_ptr& sender) {
+  if (sender->node()
+      != system_.node()) // A proxy of the middleman may have a successor with its id.
+    return give(sender);
   thread_local struct {
     std::uint64_t generation = 0;
-    caf::actor_id key = 0;
+    caf::actor_id id = 0;
     std::uint64_t number = 0;
   } last;
   const std::uint64_t generation = generation_;
-  if (const auto key = key_of(sender); last.generation != generation || last.key != key)
-    last = {generation, key, give(sender)};
+  if (last.generation != generation || last.id != sender->id())
+    last = {generation, sender->id(), give(sender)};
   return last.number;
 }
 

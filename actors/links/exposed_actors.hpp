@@ -51,7 +51,7 @@ public:
   /// Returns the number of an actor, which is found until it ends. 0 for none. `number` is one that
   /// all nodes know; 0 = a secret one, which stays the same after the end of the actor.
   std::uint64_t give(const caf::strong_actor_ptr& who, std::uint64_t number = 0);
-  /// The same without a lock, if this thread's last message had the same sender.
+  /// The same without a lock, if this thread's last message had the same local sender.
   [[nodiscard]] std::uint64_t give_sender(const caf::strong_actor_ptr& sender);
   /// The first half of `give`, for an actor that is linked to an actor of another node, which may
   /// ask for the exit reason only after the exit. It takes no lock of CAF.
@@ -109,7 +109,7 @@ private:
   const caf::node_id wire_node_;
   const load unread_ = std::make_shared<byte_count>();
   report tell_;
-  /// Changes when an actor loses its number. Unique in the process.
+  /// Changes with each `forget`. Unique in the process.
   std::atomic<std::uint64_t> generation_;
   mutable std::mutex mutex_;
   net::secret_numbers secrets_;

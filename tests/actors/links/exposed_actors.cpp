@@ -4,6 +4,8 @@
 #include <boost/test/unit_test.hpp>
 
 #include <caf/binary_serializer.hpp>
+#include <caf/make_actor.hpp>
+#include <caf/monitorable_actor.hpp>
 #include <caf/scoped_execution_unit.hpp>
 
 #include "actors/links/content.hpp"
@@ -12,6 +14,13 @@
 namespace caf_gossip::test {
 
 namespace {
+
+class foreign_actor final : public caf::monitorable_actor {
+public:
+  explicit foreign_actor(caf::actor_config& cfg) : caf::monitorable_actor(cfg) {}
+
+  void enqueue(caf::mailbox_element_ptr, caf::execution_unit*) override {}
+};
 
 struct exposed_fixture : reaching_nodes {
   counting_actor role;
@@ -82,6 +91,17 @@ BOOST_AUTO_TEST_CASE(send_under_their_current_number) {
   const auto other_table = std::make_shared<class exposed_actors>(nodes[0]->sys());
   BOOST_TEST(other_table->find(other_table->give_sender(sender)).who == sender);
   other_table->forget(sender->id());
+}
+
+BOOST_AUTO_TEST_CASE(include_a_new_proxy_of_the_middleman_with_the_id_of_a_terminated_one) {
+  for (int connection = 0; connection < 2; ++connection) {
+    caf::actor_config cfg;
+    const auto proxy = caf::make_actor<foreign_actor, caf::strong_actor_ptr>(
+        caf::actor_id{7}, caf_node_of("other"), &nodes[0]->sys(), cfg);
+    BOOST_TEST(exposed->find(exposed->give_sender(proxy)).who == proxy);
+    static_cast<foreign_actor*>(proxy->get())
+        ->cleanup(caf::exit_reason::remote_link_unreachable, nullptr);
+  }
 }
 
 BOOST_AUTO_TEST_CASE(travel_as_numbers_inside_of_messages) {
