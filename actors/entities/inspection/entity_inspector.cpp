@@ -18,6 +18,8 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
+#include "actors/entities/entity_services.hpp"
+#include "actors/entities/entity_types.hpp"
 #include "actors/entities/inspection/page_builder.hpp"
 #include "actors/error.hpp"
 #include "actors/messages.hpp"
@@ -138,6 +140,17 @@ private:
     delayed_send(this, inspection_retry, directory_call{std::move(attempt)});
   }
 
+  /// A host publishes itself only when it has joined and has checked its store.
+  void retry_if_hosted_here(operation& op, const std::string& type, const error& reason,
+                            std::function<void()> attempt) {
+    const auto* services = entity_services::of(system());
+    if (reason.code == errc::actor_not_found && services != nullptr
+        && services->entities().hosting_manager(type))
+      retry_or_reject(op, reason, std::move(attempt));
+    else
+      op.reject(reason);
+  }
+
   // -- one entity ---------------------------------------------------------------------------------
 
   template <class Response, class Command>
@@ -155,7 +168,8 @@ private:
   void send_command(const std::shared_ptr<operation>& op, Command command) {
     const auto hosts = hosts_of(command.entity.type);
     if (!hosts)
-      return op->reject(hosts.error());
+      return retry_if_hosted_here(*op, command.entity.type, hosts.error(),
+                                  [this, op, command] { send_command<Response>(op, command); });
     const auto gate = std::ranges::find_if_not(*hosts, is_legacy_gate);
     if (gate == hosts->end())
       return op->reject(legacy_host_error(*hosts->front()));
@@ -193,7 +207,8 @@ private:
   void begin_round(const std::shared_ptr<listing>& op) {
     auto hosts = hosts_of(op->query.type);
     if (!hosts)
-      return op->reject(hosts.error());
+      return retry_if_hosted_here(*op, op->query.type, hosts.error(),
+                                  [this, op] { begin_round(op); });
     if (const auto legacy = std::ranges::find_if(*hosts, is_legacy_gate); legacy != hosts->end())
       return op->reject(legacy_host_error(**legacy));
     if (op->page.position().is_in_store)

@@ -243,6 +243,19 @@ BOOST_AUTO_TEST_CASE(says_why_a_list_would_be_incomplete) {
   BOOST_TEST((page.ids.size() == 10U && page.foreign_keys == std::vector<std::string>{"\xff"}));
 }
 
+BOOST_AUTO_TEST_CASE(waits_while_this_node_becomes_the_first_host) {
+  store->is_down = true;
+  host(3, {.store = store});
+  const auto handle = inspector->facade().entity_inspector();
+  const auto page = inspector->ask<entity_key_page>(handle, list_entities{"tally", "string"});
+  const auto info = inspector->ask<entity_info>(
+      handle, describe_entity{select_entity<std::string>("tally", "0")});
+  world.advance(200ms);
+  store->is_down = false;
+  BOOST_TEST(await(page).code() == errc::none, page.text());
+  BOOST_TEST(await(info).code() == errc::none, info.text());
+}
+
 BOOST_AUTO_TEST_CASE(describes_without_passivating_an_entity_or_keeping_it_active) {
   host(0, {.idle = 3s, .running_max = 1, .states_max = 1});
   world.advance(1s);
