@@ -8,7 +8,7 @@ namespace caf_gossip::net {
 namespace {
 
 constexpr std::size_t short_bytes_max = link_record::sealed_piece_bytes;
-/// A batch is closed when it has so many bytes.
+/// The limit of one batch, and of all batches between two pieces of long messages.
 constexpr std::size_t batch_bytes = std::size_t{128} << 10U;
 /// Batches whose memory is kept for later ones.
 constexpr std::size_t spares_max = 8;
@@ -147,12 +147,16 @@ bool letter_queue::next(link_record& written, bool is_network_slow) {
     return false;
   if (batches_.empty() || (has_long && is_turn_of_lanes_)) {
     is_turn_of_lanes_ = false;
+    batch_bytes_in_turn_ = 0;
     next_piece(written, is_network_slow ? link_record::slow_piece_bytes : piece_bytes_);
     return true;
   }
-  is_turn_of_lanes_ = true;
   written.front = std::move(batches_.front());
   batches_.pop_front();
+  // Short messages get their share by bytes, however few bytes a full batch has.
+  batch_bytes_in_turn_ += written.front.size();
+  is_turn_of_lanes_ =
+      batches_.empty() || batch_bytes_in_turn_ + batches_.front().size() > batch_bytes;
   ++batches_taken_;
   if (batches_.empty())
     reserve_used_ = 0;

@@ -116,6 +116,8 @@ private:
   std::deque<lanes::iterator> started_;
   std::deque<lanes::iterator> unstarted_;
   std::size_t started_bytes_ = 0;
+  /// Since the last piece.
+  std::size_t batch_bytes_in_turn_ = 0;
   bool is_turn_of_lanes_ = false;
 };
 
