@@ -27,6 +27,7 @@
 #include "actors/error.hpp"
 #include "actors/links/remote_proxy.hpp"
 #include "actors/passed_message.hpp"
+#include "actors/spawn_blocking.hpp"
 #include "actors/topics/topic_registry.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"

@@ -10,6 +10,7 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/messages.hpp"
+#include "actors/spawn_blocking.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
@@ -48,14 +49,8 @@ std::string describe_store(const conditional_store& store) {
   return description;
 }
 
-bool is_deterministic(const caf::actor_system& sys) {
-  return get_or(sys.config(), "scheduler.policy", caf::atom("")) == caf::atom("testing");
-}
-
 caf::actor spawn_storage_worker(caf::actor_system& sys) {
-  if (is_deterministic(sys))
-    return sys.spawn<storage_worker, caf::hidden>();
-  return sys.spawn<storage_worker, caf::hidden + caf::detached>();
+  return spawn_blocking<storage_worker>(sys);
 }
 
 void submit_storage_job(const caf::actor& worker, std::function<void()> job) {

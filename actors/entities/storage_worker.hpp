@@ -21,9 +21,6 @@
 
 namespace caf_gossip {
 
-/// Does everything run on one thread, in virtual time?
-[[nodiscard]] bool is_deterministic(const caf::actor_system& sys);
-
 /// Spawns an actor that runs jobs in order, and may block.
 [[nodiscard]] caf::actor spawn_storage_worker(caf::actor_system& sys);
 

@@ -20,7 +20,6 @@
 #include "actors/compat.hpp"
 #include "actors/consensus/consensus_actor.hpp"
 #include "actors/ending.hpp"
-#include "actors/entities/storage_worker.hpp"
 #include "actors/error.hpp"
 #include "actors/links/node_identity.hpp"
 #include "actors/links/relay/relay_router.hpp"
@@ -32,6 +31,7 @@
 #include "actors/node/directory_actor.hpp"
 #include "actors/security/security_watch.hpp"
 #include "actors/seeds/seed_finder.hpp"
+#include "actors/spawn_blocking.hpp"
 #include "actors/topics/topic_group.hpp"
 #include "actors/topics/topic_registry.hpp"
 #include "caf_gossip/base/incarnation.hpp"
@@ -43,15 +43,6 @@
 namespace caf_gossip {
 
 namespace {
-
-/// Spawns an actor whose handlers may block. CAF's test clock is not thread-safe, so the actor gets
-/// no thread of its own there.
-template <class... Arguments>
-auto spawn_blocking(caf::actor_system& sys, Arguments&&... arguments) {
-  if (is_deterministic(sys))
-    return sys.spawn<caf::hidden>(std::forward<Arguments>(arguments)...);
-  return sys.spawn<caf::hidden + caf::detached>(std::forward<Arguments>(arguments)...);
-}
 
 /// The group that carries this node's events.
 constexpr const char* events_group = "caf_gossip.events";
