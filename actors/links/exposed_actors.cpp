@@ -41,8 +41,8 @@ std::uint64_t exposed_actors::give(const caf::strong_actor_ptr& who, std::uint64
 }
 
 std::uint64_t exposed_actors::give_sender(const caf::strong_actor_ptr& sender) {
-  if (sender->node()
-      != system_.node()) // A proxy of the middleman may have a successor with its id.
+  // A proxy of the middleman may have a successor with its id.
+  if (sender->node() != system_.node())
     return give(sender);
   thread_local struct {
     std::uint64_t generation = 0;

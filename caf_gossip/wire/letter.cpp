@@ -22,8 +22,7 @@ std::span<const std::uint8_t> view(const flatbuffers::Vector<std::uint8_t>* what
 
 } // namespace
 
-// With the builder's calls inlined, the sizes and alignments of the fields are constants.
-[[gnu::flatten]] std::span<const std::uint8_t> pack(const letter& what) {
+std::span<const std::uint8_t> pack(const letter& what) {
   thread_local flatbuffers::FlatBufferBuilder out{1024};
   if (out.GetSize() > kept_letter_bytes)
     out.Reset();
