@@ -19,8 +19,6 @@ namespace caf_gossip {
 namespace {
 
 constexpr std::chrono::milliseconds handoff_poll{5};
-/// A host's profile may arrive after its region, and no event announces it.
-constexpr std::chrono::milliseconds admission_poll{20};
 constexpr std::chrono::milliseconds stats_poll{500};
 
 } // namespace
@@ -96,9 +94,10 @@ void region_manager::refresh() {
   auto view = current_entity_view(node_, *module_.directory(), region_->name());
   if (admission_) {
     const auto previous_problem = admission_->problem();
-    if (!admission_->update(view, proxy_, is_leaving(), *this)
-        && !std::exchange(is_polling_admission_, true))
-      delayed_send(this, admission_poll, caf::join_atom::value);
+    if (admission_->update(view, proxy_, is_leaving(), *this))
+      admission_poll_.reset();
+    else if (!std::exchange(is_polling_admission_, true))
+      scheduled_send(this, admission_poll_.next(clock().now()), caf::join_atom::value);
     if (const auto& problem = admission_->problem();
         !problem.empty() && problem != previous_problem)
       region_->warn(problem);
