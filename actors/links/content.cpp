@@ -5,6 +5,7 @@
 #include <bit>
 #include <cstdint>
 #include <cstring>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -27,6 +28,7 @@
 
 #include "actors/links/exposed_actors.hpp"
 #include "actors/links/handle_probe.hpp"
+#include "actors/links/handle_spy.hpp"
 #include "actors/links/long_double_text.hpp"
 #include "actors/links/node_identity.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
@@ -659,9 +661,27 @@ void try_candidates(handle_probe& probe, const node_bytes& own, std::span<const 
   }
 }
 
+/// Returns the offsets of all handles in `bytes` that name a node, by writing `values` once more.
+/// Returns nothing if that gives other bytes.
+std::optional<std::vector<std::size_t>> spy_on_handles(caf::actor_system& sys,
+                                                       const caf::type_erased_tuple& values,
+                                                       std::span<const char> bytes) {
+  std::vector<char> rewritten;
+  std::vector<std::size_t> offsets;
+  handle_spy spy{sys, [&] {
+                   offsets.push_back(rewritten.size() - sizeof(caf::actor_id) - sizeof(node_bytes));
+                 }};
+  content_writer sink{&spy.unit(), rewritten};
+  if (thrown_by([&] { (void)sink.message(values, nullptr); })
+      || !std::ranges::equal(rewritten, bytes))
+    return std::nullopt;
+  return offsets;
+}
+
 /// Gives the handles of local actors their numbers. `offsets` are those of possible candidates.
-void export_handles(caf::actor_system& sys, exposed_actors& own, std::vector<std::size_t> offsets,
-                    std::span<char> bytes) {
+caf::error export_handles(caf::actor_system& sys, exposed_actors& own,
+                          const caf::type_erased_tuple& values, std::vector<std::size_t> offsets,
+                          std::span<char> bytes) {
   const auto wire_node = bytes_of(own.wire_node());
   std::erase_if(offsets, [&](std::size_t offset) {
     const auto behind = bytes.subspan(offset + sizeof(std::uint64_t));
@@ -670,12 +690,22 @@ void export_handles(caf::actor_system& sys, exposed_actors& own, std::vector<std
            || (wire_node == own.node() && !sys.registry().get(number_at(bytes, offset)));
   });
   if (offsets.empty())
-    return;
+    return {};
   handle_probe probe{sys};
   try_candidates(probe, own.node(), bytes, [](std::size_t) {});
-  for (const auto offset : offsets) // Behind a value that only its receiver can load, guess.
-    if (offset >= probe.tried_until() || std::ranges::binary_search(probe.handles(), offset))
+  // The probe does not get past a value that only its receiver can load.
+  const auto handles =
+      offsets.back() < probe.tried_until()
+          ? std::vector<std::size_t>{probe.handles().begin(), probe.handles().end()}
+          : spy_on_handles(sys, values, bytes);
+  if (!handles)
+    return caf::make_error(caf::sec::invalid_argument,
+                           "its actor handles cannot be found, because this node can neither load "
+                           "it nor write the same bytes for it in another actor system");
+  for (const auto offset : offsets)
+    if (std::ranges::binary_search(*handles, offset))
       put_handle(bytes, offset, own.number_for(number_at(bytes, offset)), wire_node);
+  return {};
 }
 
 } // namespace
@@ -691,9 +721,9 @@ caf::error save_content(caf::execution_unit& unit, exposed_actors& own,
   if (sink.is_too_long())
     return to_caf({errc::limit_reached, "a message has more than " + std::to_string(bytes_max)
                                             + " bytes, which is gossip.actors-message-bytes-max"});
-  if (!result && !sink.numbers_before_nodes().empty())
-    export_handles(unit.system(), own, sink.numbers_before_nodes(), to);
-  return result;
+  if (result || sink.numbers_before_nodes().empty())
+    return result;
+  return export_handles(unit.system(), own, values, sink.numbers_before_nodes(), to);
 }
 
 caf::expected<caf::message> load_content(caf::execution_unit& unit, exposed_actors& own,

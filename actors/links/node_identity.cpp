@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <utility>
 
 #include <caf/actor_system.hpp>
 #include <caf/detail/network_order.hpp>
@@ -42,8 +43,12 @@ caf::node_id caf_node_of(const node_id& member) {
 void set_node_id(caf::actor_system& sys, const node_id& member, std::string_view scope) {
   constexpr std::uint32_t scoped = 1U << 30U;
   const auto hash = static_cast<std::uint32_t>(hash_bytes(scope.data(), scope.size()));
-  sys.*pointer_to(node_member{}) =
-      caf::make_node_id(scope.empty() ? process : scoped + hash % scoped, net::short_hash(member));
+  replace_node_id(sys, caf::make_node_id(scope.empty() ? process : scoped + hash % scoped,
+                                         net::short_hash(member)));
+}
+
+void replace_node_id(caf::actor_system& sys, caf::node_id node) {
+  sys.*pointer_to(node_member{}) = std::move(node);
 }
 
 caf::node_id wire_node_of(const caf::node_id& own) {

@@ -174,6 +174,20 @@ BOOST_AUTO_TEST_CASE(a_handle_behind_a_value_that_only_its_receiver_can_load_arr
   BOOST_TEST(nodes[1]->ask<int>(received.get_as<caf::actor>(1), 1).value() == 2);
 }
 
+BOOST_AUTO_TEST_CASE(data_behind_a_value_that_only_its_receiver_can_load_arrives_unchanged) {
+  const auto id = local->id();
+  const validated data{id, local->node()};
+  caf::anon_send(facade(0).find("server").value(), catalog_entry{1},
+                 stamped{id, local->node(), {}, {local}, {local}, caf::make_message(data, local)});
+  BOOST_REQUIRE(world.advance_until([&] { return received.size() == 2; }));
+  const auto& value = received.get_as<stamped>(1);
+  BOOST_TEST(value.sequence == id);
+  BOOST_TEST(value.nested.get_as<validated>(0).sequence == id);
+  for (const auto& handle :
+       {value.handles.at(0), value.reply.target, value.nested.get_as<caf::actor>(1)})
+    BOOST_TEST(nodes[1]->ask<int>(handle, 1).value() >= 2);
+}
+
 BOOST_AUTO_TEST_CASE(handles_beyond_the_limit_share_one_trial_proxy) {
   constexpr auto limit = caf_gossip::handle_probe::trial_proxies_max;
   caf_gossip::handle_probe probe{nodes[0]->sys()};
