@@ -14,6 +14,7 @@ option(CAF_GOSSIP_INSTALL "Install what is built" ${PROJECT_IS_TOP_LEVEL})
 option(CAF_GOSSIP_WERROR "Treat warnings as errors" OFF)
 option(CAF_GOSSIP_FUZZ "Build the programs of the fuzzer; needs clang++" OFF)
 set(CAF_GOSSIP_POSTGRES AUTO CACHE STRING "Build caf_gossip::postgres: ON, OFF, or AUTO if libpq is found")
+set(CAF_GOSSIP_FIRST_TYPE_ID 4096 CACHE STRING "The first of the 256 type ids of CAF that this library takes")
 set(CAF_GOSSIP_SANITIZE "" CACHE STRING "Sanitizers for all targets: address,undefined or thread")
 
 # Several sources at once take a third of the time. The presets say so too, or otherwise.
@@ -40,6 +41,7 @@ endif()
 
 add_subdirectory(caf_gossip)
 if(NOT CAF_GOSSIP_CORE_ONLY)
+  include(CafGossipCaf)
   add_subdirectory(actors)
 endif()
 if(CAF_GOSSIP_EXAMPLES AND NOT CAF_GOSSIP_CORE_ONLY)

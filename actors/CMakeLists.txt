@@ -1,8 +1,12 @@
-find_package(CAF 0.17.6 REQUIRED)
 find_package(nlohmann_json 3 REQUIRED)
 
 caf_gossip_layer(actors FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}"
-                 EXCEPT "${CMAKE_CURRENT_SOURCE_DIR}/postgres")
+                 EXCEPT "${CMAKE_CURRENT_SOURCE_DIR}/postgres"
+                        "${CMAKE_CURRENT_SOURCE_DIR}/${CAF_GOSSIP_OTHER_SEAM}")
+# What differs between the versions of CAF, included as "seam/...".
+target_include_directories(caf_gossip_actors
+                           PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/${CAF_GOSSIP_SEAM}>)
+target_compile_definitions(caf_gossip_actors PUBLIC ${CAF_GOSSIP_CAF_DEFINITIONS})
 # The headers of users, included as <caf_gossip/...>. All others of this layer are private.
 target_include_directories(caf_gossip_actors
                            PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include>)

@@ -7,7 +7,6 @@
 #include <caf/actor_config.hpp>
 #include <caf/make_actor.hpp>
 #include <caf/scoped_actor.hpp>
-#include <caf/send.hpp>
 
 #include "actors/clocks.hpp"
 #include "actors/entities/published_stats.hpp"
@@ -23,6 +22,7 @@
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/messages.hpp"
 #include "caf_gossip/state/store/key.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -132,7 +132,7 @@ expected<void> actor_access::monitor_node(const any_actor& who, const node_id& m
   return directory_of(require_module(), owner()).and_then([&](auto* all) {
     // The actor that follows the members answers, because it knows them in order.
     return all->monitors().check(who.get()).map([&] {
-      caf::anon_send(directory(), monitor_member{member, who.get()});
+      compat::tell(directory(), monitor_member{member, who.get()});
     });
   });
 }
@@ -177,7 +177,7 @@ expected<caf::actor> actor_access::add_singleton(const std::string& name,
       .and_then([&] { return router(name, route::round_robin{}, options.waiting); })
       .map([&](caf::actor proxy) {
         if (options.needs_majority)
-          caf::anon_send(owner()->membership(), enable_voting_atom::value);
+          compat::tell(owner()->membership(), enable_voting{});
         owner()->add(system().spawn<singleton_manager, caf::hidden>(
             name, std::move(make), options, *owner()->status(), owner()->event_stream()));
         return proxy;
@@ -189,7 +189,7 @@ expected<caf::strong_actor_ptr> actor_access::add_entities(const std::string& ki
                                                            const entity_options& how) {
   return directory_of(require_module(), owner()).and_then([&](auto* all) {
     if (how.needs_majority)
-      caf::anon_send(owner()->membership(), enable_voting_atom::value);
+      compat::tell(owner()->membership(), enable_voting{});
     return all->require_enabled()
         .and_then(
             [&] { return type.make ? all->require_member("run entities") : expected<void>{}; })
@@ -255,12 +255,14 @@ actor_access::spawn_remotely(const node_id& member, const std::string& type, caf
     return tl::unexpected<error>{enabled.error()};
   caf::scoped_actor self{system(), true};
   expected<caf::strong_actor_ptr> result;
-  self->request(directory(), limit,
-                spawn_on_member{member, type, std::move(arguments), name, limit})
+  compat::request(self, directory(), limit,
+                  spawn_on_member{member, type, std::move(arguments), name, limit})
       .receive([&](caf::strong_actor_ptr& who) { result = std::move(who); },
                [&](const caf::error& why) { result = tl::unexpected<error>{from_caf(why)}; });
   if (result)
-    if (auto fits = check_interface(type, (*result)->get()->message_types(), interface); !fits)
+    if (auto fits =
+            check_interface(type, portable_interface((*result)->get()->message_types()), interface);
+        !fits)
       return tl::unexpected<error>{fits.error()};
   return result;
 }

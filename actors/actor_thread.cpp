@@ -6,29 +6,28 @@
 #include <caf/exit_reason.hpp>
 #include <caf/local_actor.hpp>
 #include <caf/logger.hpp>
-#include <caf/make_message.hpp>
-#include <caf/scheduler/abstract_coordinator.hpp>
 
 #include "caf_gossip/base/text/thrown.hpp"
+#include "seam/actors.hpp"
+#include "seam/errors.hpp"
+#include "seam/runtime.hpp"
 
 namespace caf_gossip {
 
 namespace {
 
-void terminate_after_exception(caf::resumable& job, caf::execution_unit& unit,
+void terminate_after_exception(caf::resumable& job, compat::execution_unit& unit,
                                const std::string& text) {
   auto* const actor = dynamic_cast<caf::local_actor*>(&job);
-  if (actor != nullptr && !actor->getf(caf::abstract_actor::is_cleaned_up_flag))
+  if (actor != nullptr && !compat::is_terminated(*actor))
     (void)thrown_by([&] {
-      auto reason = caf::make_error(caf::exit_reason::unhandled_exception);
-      reason.context() = caf::make_message(text);
-      actor->cleanup(std::move(reason), &unit);
+      actor->cleanup(compat::error_of(unhandled_exception, caf::make_message(text)), &unit);
     });
 }
 
 } // namespace
 
-bool run_for_a_while(caf::resumable& job, caf::execution_unit& unit, std::size_t messages_max) {
+bool run_for_a_while(caf::resumable& job, compat::execution_unit& unit, std::size_t messages_max) {
   auto result = caf::resumable::done;
   if (const auto thrown = thrown_by([&] { result = job.resume(&unit, messages_max); }))
     terminate_after_exception(job, unit, *thrown);
@@ -39,8 +38,7 @@ bool run_for_a_while(caf::resumable& job, caf::execution_unit& unit, std::size_t
 }
 
 void run_as_caf_thread(caf::actor_system& sys, const std::function<void()>& body) {
-  caf::logger::set_current_actor_system(&sys);
-  sys.thread_started();
+  compat::thread_started(sys);
   body();
   sys.thread_terminates();
 }
@@ -65,10 +63,6 @@ void actor_thread::stop() {
     thread_.join();
 }
 
-void actor_thread::inner_unit::exec_later(caf::resumable* job) {
-  system().scheduler().enqueue(job);
-}
-
 void actor_thread::add(caf::resumable* job) {
   {
     const std::lock_guard guard{mutex_};
@@ -77,7 +71,7 @@ void actor_thread::add(caf::resumable* job) {
       return wake();
     }
   }
-  system_.scheduler().enqueue(job);
+  compat::schedule(system_, job);
 }
 
 void actor_thread::set_alarm(caf::actor_id whose, time_point when, std::function<void()> what) {

@@ -16,12 +16,15 @@
 
 #include <caf/actor_control_block.hpp>
 #include <caf/actor_system.hpp>
-#include <caf/execution_unit.hpp>
 #include <caf/mailbox_element.hpp>
 #include <caf/resumable.hpp>
 
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/net/transport.hpp"
+#include "seam/actors.hpp"
+#include "seam/mailbox.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -30,7 +33,7 @@ inline constexpr std::size_t messages_per_turn_max = 64;
 
 /// Lets an actor take some messages. Returns whether it has more to do; if not, it is released.
 /// An exception that CAF lets escape, as from `on_exit`, terminates only the actor.
-[[nodiscard]] bool run_for_a_while(caf::resumable& job, caf::execution_unit& unit,
+[[nodiscard]] bool run_for_a_while(caf::resumable& job, compat::execution_unit& unit,
                                    std::size_t messages_max = messages_per_turn_max);
 
 /// Calls `body` between the system's thread hooks and with its logger, as CAF's own threads do.
@@ -49,7 +52,7 @@ public:
   void stop();
 
   /// An actor that gets its messages with this unit runs here.
-  [[nodiscard]] caf::execution_unit* entrance() { return &entrance_; }
+  [[nodiscard]] compat::execution_unit* entrance() { return &entrance_; }
 
   /// Calls `what` at that time, in place of the last alarm of the same actor. `never` = not at all.
   void set_alarm(caf::actor_id whose, time_point when, std::function<void()> what);
@@ -58,20 +61,13 @@ public:
   void await_end() override;
 
 private:
-  class outer_unit final : public caf::execution_unit {
+  class outer_unit final : public compat::custom_unit {
   public:
-    outer_unit(caf::actor_system* sys, actor_thread& to) : caf::execution_unit(sys), to_(to) {}
+    outer_unit(caf::actor_system* sys, actor_thread& to) : compat::custom_unit(sys), to_(to) {}
     void exec_later(caf::resumable* job) override { to_.add(job); }
 
   private:
     actor_thread& to_;
-  };
-
-  /// What these actors wake themselves may be an actor of the application.
-  class inner_unit final : public caf::execution_unit {
-  public:
-    using caf::execution_unit::execution_unit;
-    void exec_later(caf::resumable* job) override;
   };
 
   struct alarm {
@@ -92,7 +88,8 @@ private:
 
   caf::actor_system& system_;
   outer_unit entrance_;
-  inner_unit inside_;
+  /// What these actors wake themselves may be an actor of the application.
+  compat::scheduler_unit inside_;
   std::mutex mutex_;
   std::condition_variable changed_;
   std::vector<caf::resumable*> jobs_;
@@ -107,34 +104,34 @@ private:
 /// Makes an actor run on an `actor_thread`, which may be null: then it runs as all others, so that
 /// tests can let time pass. `Base` is the base class of an event-based actor.
 template <class Base>
-class apart : public Base {
+class apart : public compat::intercepting<Base> {
 public:
   apart(caf::actor_config& cfg, std::shared_ptr<actor_thread> thread)
-      : Base(cfg), thread_(std::move(thread)) {}
+      : compat::intercepting<Base>(cfg), thread_(std::move(thread)) {}
 
-  using Base::enqueue;
-  void enqueue(caf::mailbox_element_ptr what, caf::execution_unit* ctx) override {
-    Base::enqueue(std::move(what), thread_ ? thread_->entrance() : ctx);
-  }
-  void launch(caf::execution_unit* ctx, bool lazy, bool hide) override {
+  void launch(compat::execution_unit* ctx, bool lazy, bool hide) override {
     Base::launch(thread_ ? thread_->entrance() : ctx, lazy, hide);
   }
 
 protected:
+  void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit* ctx) override {
+    Base::enqueue(std::move(element), thread_ ? thread_->entrance() : ctx);
+  }
+
   /// Sends this actor a message at that time. An earlier call may bring one before.
   template <class Message>
   void wake_at(time_point when, const Message& what) {
     if (thread_)
       return thread_->set_alarm(this->id(), when, [weak = caf::weak_actor_ptr{this->ctrl()}, what] {
         if (const auto self = weak.lock())
-          self->enqueue(nullptr, caf::make_message_id(), caf::make_message(what), nullptr);
+          compat::enqueue(self, nullptr, caf::make_message_id(), caf::make_message(what), nullptr);
       });
     if (this->clock().now() >= armed_)
       armed_ = never;
     if (when >= armed_)
       return;
     armed_ = when;
-    this->scheduled_send(this, when, what);
+    compat::send_at(this, static_cast<Base*>(this), when, what);
   }
 
 private:

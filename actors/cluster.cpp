@@ -6,18 +6,16 @@
 #include <caf/actor.hpp>
 #include <caf/actor_cast.hpp>
 #include <caf/actor_system.hpp>
-#include <caf/group.hpp>
 #include <caf/scoped_actor.hpp>
-#include <caf/send.hpp>
 
 #include "actors/clocks.hpp"
-#include "actors/compat.hpp"
 #include "actors/error.hpp"
 #include "actors/messages.hpp"
 #include "actors/module/module.hpp"
 #include "actors/module/options.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/messages.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -31,7 +29,7 @@ expected<void> ask(caf::actor_system& sys, const Handle& whom, std::chrono::mill
                    Message what, Take take) {
   caf::scoped_actor self{sys, true};
   expected<void> result;
-  self->request(whom, limit, std::move(what)).receive(take, [&](const caf::error& why) {
+  compat::request(self, whom, limit, std::move(what)).receive(take, [&](const caf::error& why) {
     result = tl::unexpected<error>{from_caf(why)};
   });
   return result;
@@ -76,7 +74,7 @@ expected<Response> ask_inspector(const expected<void>& loaded, caf::actor_system
 void publish_first_topology(const cluster_module& module, std::chrono::milliseconds limit) {
   if (!module.view()->applied().members.empty())
     return;
-  compat::tell(module.membership(), flush_topology_atom::value);
+  compat::tell(module.membership(), flush_topology{});
   module.view()->wait_for_topology(limit);
 }
 
@@ -300,19 +298,15 @@ expected<void> cluster::delete_entity(caf_gossip::delete_entity request) {
 
 // -- actors ---------------------------------------------------------------------------------------
 
-caf::group cluster::events() const {
-  return owner() == nullptr ? caf::group{} : owner()->events();
-}
-
 void cluster::subscribe_to(const any_actor& who, start_with first,
                            const event_selection& which) const {
   if (owner() != nullptr)
-    caf::anon_send(owner()->event_stream(), subscribe_events{who.get(), first, which});
+    compat::tell(owner()->event_stream(), subscribe_events{who.get(), first, which});
 }
 
 void cluster::unsubscribe(const any_actor& who) const {
   if (owner() != nullptr)
-    caf::anon_send(owner()->event_stream(), unsubscribe_events{who.get()});
+    compat::tell(owner()->event_stream(), unsubscribe_events{who.get()});
 }
 
 gossiper_handle cluster::gossiper() const {

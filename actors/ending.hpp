@@ -6,22 +6,23 @@
 #include <caf/actor_cast.hpp>
 #include <caf/actor_control_block.hpp>
 #include <caf/exit_reason.hpp>
-#include <caf/send.hpp>
 #include <caf/system_messages.hpp>
+
+#include "seam/actors.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
 /// CAF keeps an actor that has ended for as long as somebody holds it.
 [[nodiscard]] inline bool has_ended(const caf::abstract_actor& who) {
-  return who.getf(caf::abstract_actor::is_cleaned_up_flag);
+  return compat::is_terminated(who);
 }
 
 /// Lets an actor end after it has read what it has got so far. CAF's own `anon_send_exit` would
 /// overtake that. A blocking actor gets the `caf::exit_msg` like any other message.
 inline void dismiss(const caf::strong_actor_ptr& who) {
-  caf::anon_send(
-      caf::actor_cast<caf::actor>(who),
-      caf::exit_msg{caf::actor_cast<caf::actor_addr>(who), caf::exit_reason::user_shutdown});
+  compat::tell(
+      who, caf::exit_msg{caf::actor_cast<caf::actor_addr>(who), caf::exit_reason::user_shutdown});
 }
 
 } // namespace caf_gossip

@@ -14,6 +14,7 @@
 #include <caf/unit.hpp>
 
 #include "caf_gossip/caf_error.hpp"
+#include "seam/errors.hpp"
 
 namespace caf_gossip {
 
@@ -30,10 +31,10 @@ template <class T>
 
 using void_promise = caf::typed_response_promise<void>;
 
-/// Answers with success. CAF 0.17 can do this only through the untyped promise.
-inline void fulfil(void_promise& answer) {
-  static_cast<caf::response_promise&>(answer).deliver(caf::unit);
-}
+using compat::fulfil;
+
+/// Returns the text that the context of an error begins with, or else prints the context.
+[[nodiscard]] std::string text_of_context(const caf::message& context);
 
 /// Returns the error such that `not_delivered` is true for it.
 [[nodiscard]] caf::error as_not_delivered(const caf::error& why);
@@ -44,12 +45,9 @@ inline void fulfil(void_promise& answer) {
 /// Tells whoever asked that no answer will come, and why. Nothing happens for messages that are no
 /// requests.
 void fail_request(const caf::strong_actor_ptr& asker, caf::message_id request,
-                  const caf::error& why, caf::execution_unit* ctx = nullptr);
+                  const caf::error& why, compat::execution_unit* ctx = nullptr);
 
 /// Like `sys.render`, but a renderer of the user may throw.
 [[nodiscard]] std::string render_error(const caf::actor_system& sys, const caf::error& reason);
-
-/// Lets the actor system render our errors readably. Called by `load`.
-void add_error_rendering(caf::actor_system_config& cfg);
 
 } // namespace caf_gossip

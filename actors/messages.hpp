@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <utility>
 #include <variant>
@@ -17,6 +18,7 @@
 #include <caf/typed_actor.hpp>
 
 #include "caf_gossip/base/member_ref.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/membership/event.hpp"
 #include "caf_gossip/membership/membership_coordinator.hpp"
 #include "caf_gossip/messages.hpp"
@@ -27,6 +29,11 @@
 #include "caf_gossip/typed_state.hpp"
 
 namespace caf_gossip {
+
+/// Local only: brings an object that cannot be copied to an actor, which knows its type.
+struct local_box {
+  std::shared_ptr<void> value;
+};
 
 // -- to the gossiper ----------------------------------------------------------------------------
 
@@ -55,6 +62,12 @@ struct client_refused {
 
 struct shut_down_membership {};
 
+/// Calls `membership_coordinator::enable_voting`.
+struct enable_voting {};
+
+/// Publishes the pending topology now.
+struct flush_topology {};
+
 /// Calls `membership_coordinator::remove_voter`.
 struct remove_voter_seat {
   authority address;
@@ -68,6 +81,12 @@ struct run_round {};
 
 /// The coordinator's own timer.
 struct core_tick {};
+
+// -- to the consensus actor
+// --------------------------------------------------------------------------
+
+/// There may be something to evaluate.
+struct consensus_due {};
 
 // -- to the finder of seeds ---------------------------------------------------------------------
 
@@ -181,10 +200,10 @@ struct spawned_at_gate {
 
 /// The handle of users, and what the actors of this library send.
 using directory_actor_handle = actor_directory_handle::extend<
-    caf::reacts_to<directory_call>, caf::reacts_to<directory_tick>,
-    caf::replies_to<prepare_leave>::with<void>, caf::replies_to<farewell>::with<void>,
-    caf::reacts_to<gossip_update>, caf::reacts_to<member_status_changed>,
-    caf::reacts_to<state_received>, caf::reacts_to<startup>, caf::reacts_to<shutdown>>;
+    compat::signature<directory_call>, compat::signature<directory_tick>,
+    compat::signature<prepare_leave>, compat::signature<farewell>, compat::signature<gossip_update>,
+    compat::signature<member_status_changed>, compat::signature<state_received>,
+    compat::signature<startup>, compat::signature<shutdown>>;
 
 // -- their fields, for CAF ------------------------------------------------------------------------
 
@@ -195,6 +214,8 @@ CAF_GOSSIP_FIELDS(missing_seed, what, seed, code, reason)
 CAF_GOSSIP_FIELDS(seed_answers, found, missing)
 CAF_GOSSIP_FIELDS(start_membership, self, seeds, mode, members, answers)
 CAF_GOSSIP_FIELDS(shut_down_membership)
+CAF_GOSSIP_FIELDS(enable_voting)
+CAF_GOSSIP_FIELDS(flush_topology)
 CAF_GOSSIP_FIELDS(remove_voter_seat, address)
 CAF_GOSSIP_FIELDS(leave_cluster)
 CAF_GOSSIP_FIELDS(leave_finished, acknowledged, asked)

@@ -5,7 +5,8 @@
 
 #include <caf/actor_cast.hpp>
 #include <caf/actor_control_block.hpp>
-#include <caf/send.hpp>
+
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -14,8 +15,8 @@ template <class Handle, class Message>
 [[nodiscard]] auto notify(caf::actor_control_block* whom) {
   return [weak = caf::weak_actor_ptr{whom}](auto&&... content) {
     if (const auto self = weak.lock())
-      caf::anon_send(caf::actor_cast<Handle>(self),
-                     Message{std::forward<decltype(content)>(content)...});
+      compat::tell(caf::actor_cast<Handle>(self),
+                   Message{std::forward<decltype(content)>(content)...});
   };
 }
 

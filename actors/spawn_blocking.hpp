@@ -5,14 +5,15 @@
 
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
-#include <caf/atom.hpp>
 #include <caf/spawn_options.hpp>
+
+#include "seam/runtime.hpp"
 
 namespace caf_gossip {
 
 /// Does the system run on CAF's test scheduler, with its virtual clock?
 [[nodiscard]] inline bool is_deterministic(const caf::actor_system& sys) {
-  return get_or(sys.config(), "scheduler.policy", caf::atom("")) == caf::atom("testing");
+  return compat::has_policy(sys, "testing");
 }
 
 /// `Class` is the actor's class, or empty if the first argument is its function. The actor gets a

@@ -4,11 +4,11 @@
 
 #include <caf/actor.hpp>
 #include <caf/actor_cast.hpp>
-#include <caf/send.hpp>
 
 #include "actors/module/module.hpp"
 #include "actors/value_search.hpp"
 #include "caf_gossip/messages.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -22,9 +22,8 @@ expected<void> state_access::require_module() const {
 
 expected<void> state_access::require_no_message(const value_writer& write) const {
   if (holds_message(system(), write))
-    return fail(errc::invalid_argument,
-                "the value cannot be serialized, because it holds a caf::message, or a caf::error "
-                "with a context; set its values or its text instead");
+    return fail(errc::invalid_argument, std::string{"the value"} + holds_message_text
+                                            + "set its values or its text instead");
   return {};
 }
 
@@ -195,15 +194,15 @@ expected<void> state_access::subscribe_to(const any_actor& who, std::string key,
                 "updates of state are not kept for a replay; allowed are live and snapshot");
   caf_gossip::subscribe_state what{who.get(), std::move(key), is_prefix, first};
   if (decoder == nullptr)
-    caf::anon_send(module_->event_stream(), std::move(what));
+    compat::tell(module_->event_stream(), std::move(what));
   else
-    caf::anon_send(module_->event_stream(), subscribe_decoded_state{std::move(what), decoder});
+    compat::tell(module_->event_stream(), subscribe_decoded_state{std::move(what), decoder});
   return {};
 }
 
 void state_access::unsubscribe_state(const any_actor& who) const {
   if (module_ != nullptr)
-    caf::anon_send(module_->event_stream(), caf_gossip::unsubscribe_state{who.get()});
+    compat::tell(module_->event_stream(), caf_gossip::unsubscribe_state{who.get()});
 }
 
 } // namespace caf_gossip

@@ -8,7 +8,9 @@
 
 #include "actors/links/content.hpp"
 #include "actors/links/list_counts.hpp"
+#include "actors/value_search.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "seam/errors.hpp"
 
 namespace caf_gossip {
 
@@ -22,9 +24,11 @@ expected<byte_buffer> written_by(const std::function<caf::error(caf::serializer&
     return fail(errc::invalid_argument,
                 "the value holds the handle of an actor, which other nodes cannot read; publish "
                 "the actor by cluster.publish, and store its name");
+  if (why == caf::sec::state_not_serializable)
+    return fail(errc::invalid_argument, std::string{"the value"} + holds_message_text
+                                            + "set its values or its text instead");
   if (why)
-    return fail(errc::invalid_argument,
-                "the value cannot be serialized: " + caf::actor_system_config::render(why));
+    return fail(errc::invalid_argument, "the value cannot be serialized: " + compat::render(why));
   return byte_buffer(bytes.begin(), bytes.end());
 }
 
@@ -40,7 +44,7 @@ expected<void> read_by(const std::function<caf::error(caf::deserializer&)>& read
     const auto left = load_value(read, {reinterpret_cast<const char*>(bytes.data()), bytes.size()},
                                  value_kind::gossiped, &trace);
     if (!left)
-      return refuse(caf::actor_system_config::render(left.error()));
+      return refuse(compat::render(left.error()));
     if (*left > 0)
       return refuse(std::to_string(*left) + " bytes are left over");
     if (write && has_refilled_bit_vector(trace.lists, write))

@@ -12,7 +12,6 @@
 #include <variant>
 
 #include <caf/actor_system.hpp>
-#include <caf/send.hpp>
 #include <nlohmann/json.hpp>
 
 #include "actors/admin/diagnosis.hpp"
@@ -39,6 +38,7 @@
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "caf_gossip/views.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -462,7 +462,7 @@ http_response down(admin_context& at, const admin_request& what) {
 http_response leave(admin_context& at, const admin_request&) {
   if (at.node.snapshot()->mode == node_mode::stopped)
     return refusal(error{errc::not_started, "this node does not run"});
-  caf::anon_send(at.node.gossiper(), stop_gossip{});
+  compat::tell(at.node.gossiper(), stop_gossip{});
   return {202, "application/json", ""};
 }
 

@@ -15,6 +15,7 @@
 #include "actors/topics/topic_relay.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "seam/links/counted_message.hpp"
 
 namespace caf_gossip {
 
@@ -33,7 +34,7 @@ public:
     unsequenced_from_ = end;
   }
 
-  void receive(caf::mailbox_element& element, caf::execution_unit* ctx) {
+  void receive(caf::mailbox_element& element, compat::execution_unit* ctx) {
     const auto publication = publication_in(element);
     const auto wire = wire_.lock();
     // Local subscribers get this client's own messages directly.
@@ -44,7 +45,7 @@ public:
     if (publication.sequence == 0 ? now >= unsequenced_from_
                                   : watermarks_.advance(publication.origin, publication.sequence))
       channel_->subscribers().send_counted(publication.sender, publication.content,
-                                           received_bytes(element), *wire, ctx);
+                                           compat::received_bytes(element), *wire, ctx);
   }
 
 private:
@@ -128,7 +129,7 @@ void client_subscriptions::subscribe(const std::string& topic, session& current,
   current.stream = current.gate->link->first_stream();
   current.inbox = make_topic_relay(
       registry_->system(),
-      [filter = current.filter](caf::mailbox_element_ptr element, caf::execution_unit* ctx) {
+      [filter = current.filter](caf::mailbox_element_ptr element, compat::execution_unit* ctx) {
         filter->receive(*element, ctx);
       });
   request_(current.gate->handle(), {topic, current.inbox},

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include <caf/actor_cast.hpp>
-#include <caf/send.hpp>
 
 #include "actors/notify.hpp"
 #include "caf_gossip/base/text/thrown.hpp"

@@ -11,20 +11,18 @@
 #include <string>
 #include <vector>
 
-#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/consensus/consensus_registry.hpp"
 #include "actors/state/shared_gossiper.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/state/consensus/consensus.hpp"
 
 namespace caf_gossip {
 
-/// There may be something to evaluate.
-struct consensus_due {};
-
-using consensus_actor_handle = caf::typed_actor<caf::reacts_to<consensus_due>>;
+using consensus_actor_handle = caf::typed_actor<compat::signature<consensus_due>>;
 
 class consensus_actor : public consensus_actor_handle::base {
 public:
@@ -55,4 +53,3 @@ private:
 } // namespace caf_gossip
 
 // It never leaves this process.
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::consensus_due)

@@ -9,6 +9,7 @@
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/typed_state.hpp"
+#include "seam/errors.hpp"
 
 namespace caf_gossip {
 
@@ -147,8 +148,8 @@ void local_registry::on_actor_exit(caf::actor_id id, const caf::error& reason) {
     if (known.listed)
       index_->remove(known.listed, actor_down_cause::ended);
     known.entry.has_ended = true;
-    known.entry.reason = reason ? reason.code() : 0;
-    known.entry.category = reason ? reason.category() : caf::atom_value{};
+    known.entry.reason = compat::number_of(reason).code;
+    known.entry.category = compat::number_of(reason).category;
     if (const auto bytes = to_bytes(known.entry))
       state_->with([&, stored = map_entry_key(actors_key, key)](gossiper& core, time_point now) {
         (void)core.set_entry(stored, *bytes, now, exit_entry_ttl);

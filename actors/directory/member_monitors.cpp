@@ -3,9 +3,9 @@
 #include <string>
 #include <utility>
 
-#include "actors/compat.hpp"
 #include "actors/ending.hpp"
 #include "actors/type_ids.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 

@@ -3,10 +3,10 @@
 #include <cassert>
 #include <utility>
 
-#include "actors/compat.hpp"
 #include "actors/links/remote_proxy.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -23,10 +23,10 @@ const std::shared_ptr<const actor_listing>& nobody() {
 
 } // namespace
 
-void listed_actor::send(caf::mailbox_element_ptr what, caf::execution_unit* ctx,
+void listed_actor::send(caf::mailbox_element_ptr what, compat::execution_unit* ctx,
                         caf::actor_control_block* chooser) const {
   if (local)
-    return local->enqueue(std::move(what), ctx);
+    return void(local->enqueue(std::move(what), ctx));
   const auto to = link->proxy_of(id, {}); // Nobody asks it for its interface.
   remote_proxy::of(to).enqueue_for(chooser, std::move(what), ctx);
 }

@@ -25,6 +25,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/caf_version.hpp"
 
 namespace caf_gossip {
 
@@ -48,7 +49,7 @@ struct listed_actor {
   }
 
   /// Passes on what `chooser` has got, which gets it back if the member leaves before it was sent.
-  void send(caf::mailbox_element_ptr what, caf::execution_unit* ctx,
+  void send(caf::mailbox_element_ptr what, compat::execution_unit* ctx,
             caf::actor_control_block* chooser) const;
 };
 

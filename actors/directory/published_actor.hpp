@@ -5,11 +5,11 @@
 #include <string>
 #include <string_view>
 
-#include <caf/atom.hpp>
 #include <caf/error.hpp>
 
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/fields.hpp"
+#include "seam/errors.hpp"
 
 namespace caf_gossip {
 
@@ -25,16 +25,15 @@ struct published_actor {
   /// The actor has ended, for this reason. The entry is removed a moment later.
   bool has_ended = false;
   std::uint8_t reason = 0;
-  caf::atom_value category{};
+  /// With `reason`, an `error_number`.
+  std::uint64_t category = 0;
 
   /// The entry of a running `caf.gate` has no exit reason, and carries its node's revision there.
   /// So a peer never sees a node's actors before it knows which messages the node understands.
   [[nodiscard]] std::uint8_t revision() const { return has_ended ? 0 : reason; }
 
   /// Nothing for an actor that ended normally.
-  [[nodiscard]] caf::error end() const {
-    return reason == 0 ? caf::error{} : caf::error{reason, category};
-  }
+  [[nodiscard]] caf::error end() const { return compat::error_of({reason, category}); }
 };
 
 CAF_GOSSIP_FIELDS(published_actor, name, id, interface, has_ended, reason, category)

@@ -6,34 +6,37 @@
 #include <caf/mailbox_element.hpp>
 
 #include "actors/entities/entity_activation.hpp"
-#include "actors/entities/entity_envelope.hpp"
 #include "actors/entities/shard_region.hpp"
 #include "actors/messages/entity_messages.hpp"
 #include "actors/type_ids.hpp"
+#include "seam/entities/entity_envelope.hpp"
+#include "seam/mailbox.hpp"
 
 namespace caf_gossip {
 
-void entity_activation::execute_without_actor(entity_message command, caf::execution_unit* ctx) {
+void entity_activation::execute_without_actor(entity_message command, compat::execution_unit* ctx) {
   const auto element =
       entity_envelope::address(entity_envelope::addressee::activation, std::move(command));
   if (const auto record = decode_record(snapshot_.bytes)) {
     header_ = *record;
     snapshot_.recorded_type = record->type;
   }
-  if (execute(*element, false, ctx))
+  if (execute(entity_envelope::in(*element)->element(), false, ctx))
     delete_record();
   commit_turn(ctx);
   close_without_actor(ctx);
 }
 
 bool entity_activation::execute(caf::mailbox_element& command, bool is_active,
-                                caf::execution_unit* ctx) {
+                                compat::execution_unit* ctx) {
   has_read_ = true;
   const bool erases = command.content().get_as<entity_command>(0).erase;
-  if (command.sender && command.mid.is_request())
-    respond(caf::make_mailbox_element(std::move(command.sender), command.mid,
-                                      std::move(command.stages), describe(is_active)),
-            erases, ctx);
+  if (command.sender && command.mid.is_request()) {
+    auto response = compat::make_element(std::move(command.sender), command.mid,
+                                         caf::make_message(describe(is_active)));
+    compat::set_stages(*response, compat::take_stages(command));
+    respond(std::move(response), erases, ctx);
+  }
   if (erases)
     region_->reports().clear_unreadable(key_);
   return erases;

@@ -7,35 +7,34 @@
 #include <utility>
 
 #include <caf/actor_config.hpp>
-#include <caf/detail/scope_guard.hpp>
 #include <caf/make_actor.hpp>
-#include <caf/monitorable_actor.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/entities/activation_signals.hpp"
 #include "actors/entities/entity_activation.hpp"
 #include "actors/entities/reminder_codec.hpp"
 #include "actors/entities/shard_region.hpp"
 #include "actors/error.hpp"
+#include "actors/messages/activation_signals.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/reminder_rules.hpp"
+#include "seam/mailbox.hpp"
 
 namespace caf_gossip {
 
 namespace {
 
 /// Takes what the handler of a reminder returns, or CAF's error if there is no handler.
-class reminder_result final : public caf::monitorable_actor {
+class reminder_result final : public compat::response_stage {
 public:
   reminder_result(caf::actor_config& cfg, std::shared_ptr<shard_region> region, std::string key,
                   std::string name)
-      : caf::monitorable_actor(cfg),
+      : compat::response_stage(cfg),
         region_(std::move(region)),
         key_(std::move(key)),
         name_(std::move(name)) {}
 
-  void enqueue(caf::mailbox_element_ptr result, caf::execution_unit*) override {
+  void on_response(caf::mailbox_element_ptr result, compat::execution_unit*) override {
     if (!result->content().match_elements<caf::error>())
       return;
     const auto& failure = result->content().get_as<caf::error>(0);
@@ -59,8 +58,10 @@ private:
 /// The actor must not keep a pointer to `element`, also if its handler throws.
 caf::invoke_message_result handle_in_place_of(entity_body& body, caf::mailbox_element& element,
                                               caf::mailbox_element& original) {
-  const auto reset =
-      caf::detail::make_scope_guard([&] { body.as_actor().current_mailbox_element(&original); });
+  const auto restore = [&original](caf::scheduled_actor* self) {
+    self->current_mailbox_element(&original);
+  };
+  const std::unique_ptr<caf::scheduled_actor, decltype(restore)> guard{&body.as_actor(), restore};
   return body.handle(element);
 }
 
@@ -70,7 +71,7 @@ wake_time wake_time_now(const shard_region& region) {
 
 } // namespace
 
-void entity_activation::announce_next_reminder(caf::execution_unit* ctx) {
+void entity_activation::announce_next_reminder(compat::execution_unit* ctx) {
   const auto now = wake_time_now(*region_);
   if (const auto next = next_reminder_time(header_, now);
       next != no_wake && due_reminder(header_, now, 0) != nullptr)
@@ -94,24 +95,22 @@ caf::invoke_message_result entity_activation::on_wakeup(entity_body& body,
   const auto fired = *due;
   announce_next_reminder(self.context());
   auto& sys = self.system();
-  caf::actor_config cfg;
-  const auto sink = caf::make_actor<reminder_result, caf::strong_actor_ptr>(
-      sys.next_actor_id(), sys.node(), &sys, cfg, region_, key_, fired.name);
-  const auto& outcome = *static_cast<reminder_result*>(sink->get());
   auto message = decode_reminder_message(sys, fired.message);
+  const auto element = compat::make_element(nullptr, caf::make_message_id(),
+                                            message ? std::move(*message) : caf::message{});
+  const auto sink = compat::push_stage<reminder_result>(sys, *element, region_, key_, fired.name);
+  const auto& outcome = *static_cast<reminder_result*>(sink->get());
   if (!message) {
     outcome.warn("stays due, because " + message.error().text);
     return caf::invoke_message_result::consumed;
   }
   advance_reminder(edit_header(), fired.name, now); // The handler may set it again.
-  auto element =
-      caf::make_mailbox_element(nullptr, caf::make_message_id(), {sink}, std::move(*message));
   const auto result = handle_in_place_of(body, *element, signal);
   if (result == caf::invoke_message_result::skipped || outcome.is_unhandled)
     (void)put_reminder(edit_header(), fired);
   else if (due_reminder(header_, now, 0) != nullptr)
-    self.enqueue(nullptr, caf::make_message_id(), caf::make_message(wakeup_signal{now, attempt}),
-                 nullptr);
+    compat::enqueue(&self, nullptr, caf::make_message_id(),
+                    caf::make_message(wakeup_signal{now, attempt}), nullptr);
   return result;
 }
 

@@ -13,14 +13,16 @@
 #include <caf/sec.hpp>
 #include <caf/system_messages.hpp>
 
-#include "actors/entities/activation_signals.hpp"
 #include "actors/entities/entity_activation.hpp"
-#include "actors/entities/entity_envelope.hpp"
 #include "actors/entities/shard_region.hpp"
 #include "actors/entities/state_codec.hpp"
 #include "actors/error.hpp"
 #include "actors/links/remoting.hpp"
+#include "actors/messages/activation_signals.hpp"
 #include "actors/type_ids.hpp"
+#include "seam/actors.hpp"
+#include "seam/entities/entity_envelope.hpp"
+#include "seam/mailbox.hpp"
 
 namespace caf_gossip {
 
@@ -41,7 +43,7 @@ bool is_missed_silently(const caf::mailbox_element& element) {
 
 void entity_activation::passivate(const caf::strong_actor_ptr& actor,
                                   const entity_action::passivate& action,
-                                  caf::execution_unit* ctx) {
+                                  compat::execution_unit* ctx) {
   is_forgotten_ = action.is_forgotten;
   if (action.mode == passivation_mode::finish) {
     leaves_messages_unread_ = true; // The signal to drain has been sent.
@@ -50,8 +52,8 @@ void entity_activation::passivate(const caf::strong_actor_ptr& actor,
   const bool drains = action.mode == passivation_mode::drain;
   // Two such signals would wait for each other.
   if (!drains || !is_draining_.exchange(true))
-    actor->enqueue(
-        nullptr,
+    compat::enqueue(
+        actor, nullptr,
         caf::make_message_id(drains ? caf::message_priority::normal : caf::message_priority::high),
         caf::make_message(passivation_signal{action.mode}), ctx);
 }
@@ -108,7 +110,7 @@ expected<typed_bytes> entity_activation::last_state(entity_body& body,
   if (!response.empty())
     if (const auto failure = region_->wire().encode(response, bytes))
       return fail(errc::invalid_argument, "its last message cannot be serialized: "
-                                              + body.as_actor().system().render(failure));
+                                              + render_error(body.as_actor().system(), failure));
   return typed_bytes{{}, {bytes.begin(), bytes.end()}};
 }
 
@@ -149,19 +151,14 @@ void entity_activation::stop(entity_body& body, passivation_mode mode) {
 /// CAF would fail these requests, and drop the other messages.
 std::vector<entity_message> entity_activation::drain_mailbox(caf::scheduled_actor& self) {
   std::vector<entity_message> unread;
-  self.peek_at_next_mailbox_element(); // moves all that have arrived into the queues
-  const auto drain = [&](auto& queue) {
-    while (auto element = queue.take_front()) {
-      if (entity_envelope::is_envelope(*element))
-        unread.push_back(entity_envelope::unwrap(std::move(element)));
-      else if (element->mid.is_request())
-        fail_request(element->sender, element->mid, caf::sec::request_receiver_down);
-      else if (element.get() != first_message_)
-        missed(*element);
-    }
-  };
-  drain(self.get_urgent_queue());
-  drain(self.get_normal_queue());
+  compat::drain_mailbox(self, [&](caf::mailbox_element_ptr element) {
+    if (entity_envelope::in(*element) != nullptr)
+      unread.push_back(entity_envelope::unwrap(std::move(element)));
+    else if (element->mid.is_request())
+      fail_request(element->sender, element->mid, caf::sec::request_receiver_down);
+    else if (element.get() != first_message_)
+      missed(*element);
+  });
   return unread;
 }
 
@@ -211,7 +208,7 @@ bool entity_activation::is_unsubscribed(const entity_message& message) const {
 
 /// A publication that was under way must not bring a deleted entity back.
 bool entity_activation::close_if_unsubscribed(const entity_message& message,
-                                              caf::execution_unit* ctx) {
+                                              compat::execution_unit* ctx) {
   if (static_cast<const entity_envelope&>(*message.payload).topic() == nullptr)
     return false;
   const auto record = decode_record(snapshot_.bytes);
@@ -224,19 +221,19 @@ bool entity_activation::close_if_unsubscribed(const entity_message& message,
   return true;
 }
 
-void entity_activation::close_without_actor(caf::execution_unit* ctx) {
+void entity_activation::close_without_actor(compat::execution_unit* ctx) {
   has_read_ = true; // A successor can take the messages that come meanwhile.
   close({}, {}, ctx);
 }
 
-void entity_activation::failed_to_spawn(const std::string& exception, caf::execution_unit* ctx) {
+void entity_activation::failed_to_spawn(const std::string& exception, compat::execution_unit* ctx) {
   const auto reason = "the constructor of its state has thrown: " + exception;
   region_->warn(region_->label(key_) + reason);
   close({}, reason, ctx);
 }
 
 void entity_activation::close(std::vector<entity_message> unread, const std::string& reason,
-                              caf::execution_unit* ctx) {
+                              compat::execution_unit* ctx) {
   std::optional<error> rejection;
   if (!has_read_)
     rejection = {errc::invalid_state, "the entity " + region_->printed_id(key_)

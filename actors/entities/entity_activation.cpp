@@ -5,16 +5,18 @@
 
 #include <caf/actor_config.hpp>
 #include <caf/make_actor.hpp>
-#include <caf/monitorable_actor.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/entities/entity_envelope.hpp"
 #include "actors/entities/shard_region.hpp"
 #include "actors/entities/state_codec.hpp"
 #include "actors/error.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/passed_message.hpp"
 #include "actors/type_ids.hpp"
+#include "seam/actors.hpp"
+#include "seam/entities/entity_envelope.hpp"
+#include "seam/mailbox.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -22,18 +24,18 @@ namespace {
 
 /// Intercepts the response to one request. So the requester gets no handle of an activation, and
 /// learns when no response can come any more.
-class response_interceptor final : public caf::monitorable_actor {
+class response_interceptor final : public compat::response_stage {
 public:
   response_interceptor(caf::actor_config& cfg, std::shared_ptr<entity_activation> activation,
                        const caf::mailbox_element& request)
-      : caf::monitorable_actor(cfg),
+      : response_stage(cfg),
         activation_(std::move(activation)),
         requester_(request.sender),
         id_(request.mid) {
     activation_->count_open_requests(1);
   }
 
-  void enqueue(caf::mailbox_element_ptr response, caf::execution_unit* ctx) override {
+  void on_response(caf::mailbox_element_ptr response, compat::execution_unit* ctx) override {
     if (!is_open_.exchange(false))
       return;
     activation_->respond(std::move(response), false, ctx);
@@ -61,15 +63,15 @@ private:
 };
 
 /// Responds to a request of the entity itself once its changes are durable.
-class durability_actor final : public caf::monitorable_actor {
+class durability_actor final : public compat::mailboxless_actor {
 public:
   durability_actor(caf::actor_config& cfg, std::shared_ptr<entity_activation> activation)
-      : caf::monitorable_actor(cfg), activation_(std::move(activation)) {}
+      : compat::mailboxless_actor(cfg), activation_(std::move(activation)) {}
 
-  void enqueue(caf::mailbox_element_ptr request, caf::execution_unit* ctx) override {
-    activation_->respond(caf::make_mailbox_element(std::move(request->sender), request->mid, {},
-                                                   caf::make_message()),
-                         true, ctx);
+  void on_enqueue(caf::mailbox_element_ptr request, compat::execution_unit* ctx) override {
+    activation_->respond(
+        compat::make_element(std::move(request->sender), request->mid, caf::make_message()), true,
+        ctx);
   }
 
 private:
@@ -84,7 +86,7 @@ void on_entity_error(caf::scheduled_actor* self, caf::error& failure) {
 }
 
 void complete_all(std::vector<entity_response> responses, const std::optional<error>& failure,
-                  caf::execution_unit* ctx) {
+                  compat::execution_unit* ctx) {
   for (auto& response : responses)
     static_cast<entity_activation::held_response&>(*response.payload).complete(failure, ctx);
 }
@@ -92,28 +94,28 @@ void complete_all(std::vector<entity_response> responses, const std::optional<er
 } // namespace
 
 void entity_activation::held_response::complete(const std::optional<error>& failure,
-                                                caf::execution_unit* ctx) {
+                                                compat::execution_unit* ctx) {
   if (!element_)
     return source_->settle_late_responses(failure, ctx);
   if (failure) {
     const auto reason =
         to_caf({failure->code, source_->region_->label(source_->key_) + failure->text});
-    answer_request(element_->sender, element_->mid, std::move(element_->stages), nullptr,
-                   caf::make_message(reason), ctx);
-  } else if (element_->stages.empty() && !element_->content().match_elements<caf::error>()) {
+    answer_request(*element_, nullptr, caf::make_message(reason), ctx);
+  } else if (compat::stages_of(*element_).empty()
+             && !element_->content().match_elements<caf::error>()) {
     element_->mid = element_->mid.response_id();
     const auto requester = std::move(element_->sender);
     requester->enqueue(std::move(element_), ctx);
   } else {
-    answer_request(element_->sender, element_->mid, std::move(element_->stages), nullptr,
-                   as_delivered(element_->move_content_to_message()), ctx);
+    answer_request(*element_, nullptr, as_delivered(compat::take_content(*element_)), ctx);
   }
 }
 
-void entity_activation::held_response::abort(const std::string& reason, caf::execution_unit* ctx) {
+void entity_activation::held_response::abort(const std::string& reason,
+                                             compat::execution_unit* ctx) {
   if (element_->content().match_elements<caf::error>()) // such as CAF's own for an exception
     return complete(std::nullopt, ctx);
-  answer_request(element_->sender, element_->mid, std::move(element_->stages), nullptr,
+  answer_request(*element_, nullptr,
                  caf::make_message(caf::make_error(caf::sec::runtime_error, reason)), ctx);
 }
 
@@ -127,7 +129,7 @@ entity_activation::entity_activation(std::shared_ptr<shard_region> region, std::
 // -- the start ------------------------------------------------------------------------------------
 
 expected<void> entity_activation::restore(entity_body& body) {
-  body.as_actor().set_error_handler(on_entity_error);
+  compat::set_error_handler(body.as_actor(), on_entity_error);
   if (snapshot_.exists) {
     const auto record = decode_record(snapshot_.bytes);
     snapshot_.recorded_type = record ? record->type : state_type{};
@@ -157,17 +159,17 @@ expected<void> entity_activation::load(entity_body& body, const entity_record& r
     return {};
   const bool may_be_message =
       !type.is_portable || (type.may_use_last_message && record.type == state_type{});
-  auto message = may_be_message ? region_->wire().decode(record.state) : caf::sec::unknown_type;
+  auto message =
+      may_be_message ? region_->wire().decode(record.state) : caf::error{caf::sec::unknown_type};
   if (!message && type.is_portable)
     return load_entity_state(body, type, record);
   if (!message)
     return fail(errc::invalid_argument,
-                "its last message cannot be read: " + self.system().render(message.error()));
+                "its last message cannot be read: " + render_error(self.system(), message.error()));
   // No other message has reached this queue yet.
-  auto element =
-      caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, std::move(*message));
+  auto element = compat::make_element(nullptr, caf::make_message_id(), std::move(*message));
   first_message_ = element.get();
-  self.get_normal_queue().push_back(std::move(element));
+  compat::push_first_message(self, std::move(element));
   return {};
 }
 
@@ -178,7 +180,7 @@ caf::strong_actor_ptr entity_activation::type_handle() const {
 // -- turns ----------------------------------------------------------------------------------------
 
 void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_message message,
-                                caf::execution_unit* ctx) {
+                                compat::execution_unit* ctx) {
   const std::lock_guard guard{mutex_};
   if (is_closed_)
     unread_.messages.push_back(std::move(message));
@@ -190,7 +192,8 @@ void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_messa
 caf::invoke_message_result entity_activation::consume(entity_body& body,
                                                       caf::mailbox_element& element) {
   auto& self = body.as_actor();
-  const bool is_delivered = entity_envelope::is_envelope(element);
+  auto* const envelope = entity_envelope::in(element);
+  const bool is_delivered = envelope != nullptr;
   const auto& content = element.content();
   if (is_delivered
       && (leaves_messages_unread_
@@ -206,13 +209,15 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
     // A handler that throws leaves the snapshot as the record to go back to, if it is current.
     if (!is_delivered && content.match_elements<wakeup_signal>())
       result = on_wakeup(body, element);
-    else if (!is_delivered || !static_cast<entity_envelope&>(element).is_command())
-      result = handle(body, element);
-    else if (execute(element, true, self.context()))
+    else if (!is_delivered)
+      result = handle_direct(body, element);
+    else if (!envelope->is_command())
+      result = handle_delivered(body, envelope->element());
+    else if (execute(envelope->element(), true, self.context()))
       self.quit();
     if (&element == first_message_ && result != caf::invoke_message_result::skipped) {
       first_message_ = nullptr;
-      self.get_urgent_queue().flush_cache();
+      compat::retry_urgent_messages(self);
     }
     // CAF offers a skipped message again after each other one.
     if (result == caf::invoke_message_result::skipped && !is_first_turn && !has_header_changed_
@@ -223,35 +228,34 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
   }
   // Messages that have waited for a response come first, and those that it has sent to itself.
   if (!body.waits_for_answers() && std::exchange(owes_passivation_, false))
-    self.enqueue(nullptr, caf::make_message_id(), caf::make_message(passivation_signal{}), nullptr);
+    compat::enqueue(&self, nullptr, caf::make_message_id(), caf::make_message(passivation_signal{}),
+                    nullptr);
   return result;
 }
 
-caf::invoke_message_result entity_activation::handle(entity_body& body,
-                                                     caf::mailbox_element& element) {
-  if (!entity_envelope::is_envelope(element)) {
-    const bool counts = !element.mid.is_response() && &element != first_message_;
-    const auto result = body.handle(element);
-    has_own_activity_ |= counts && result != caf::invoke_message_result::skipped;
-    return result;
-  }
+caf::invoke_message_result entity_activation::handle_direct(entity_body& body,
+                                                            caf::mailbox_element& element) {
+  const bool counts = !element.mid.is_response() && &element != first_message_;
+  const auto result = body.handle(element);
+  has_own_activity_ |= counts && result != caf::invoke_message_result::skipped;
+  return result;
+}
+
+caf::invoke_message_result entity_activation::handle_delivered(entity_body& body,
+                                                               caf::mailbox_element& element) {
   has_own_activity_ = false;
-  const bool is_request = element.sender && element.mid.is_request();
-  if (is_request) {
-    auto& sys = body.as_actor().system();
-    caf::actor_config cfg;
-    element.stages.push_back(caf::make_actor<response_interceptor, caf::strong_actor_ptr>(
-        sys.next_actor_id(), sys.node(), &sys, cfg, shared_from_this(), element));
-  }
+  auto interceptor = element.sender && element.mid.is_request()
+                         ? compat::push_stage<response_interceptor>(
+                             body.as_actor().system(), element, shared_from_this(), element)
+                         : nullptr;
   const bool had_read = std::exchange(has_read_, true); // also if the handler throws
   const auto result = body.handle(element);
-  if (result != caf::invoke_message_result::skipped)
-    return result;
-  has_read_ = had_read;
-  if (is_request && !element.stages.empty()) {
-    static_cast<response_interceptor*>(element.stages.back()->get())->cancel();
-    element.stages.pop_back();
+  if (result == caf::invoke_message_result::skipped) {
+    has_read_ = had_read;
+    if (interceptor && compat::pop_stage(element, interceptor))
+      static_cast<response_interceptor*>(interceptor->get())->cancel();
   }
+  compat::release_stage(interceptor);
   return result;
 }
 
@@ -329,7 +333,7 @@ std::string entity_activation::encode(const typed_bytes& state) {
 }
 
 expected<void> entity_activation::set_checked_snapshot(std::string bytes,
-                                                       caf::execution_unit* ctx) {
+                                                       compat::execution_unit* ctx) {
   const auto& config = region_->config();
   const auto size = bytes.size();
   const auto previous_size = snapshot_.bytes.size();
@@ -382,7 +386,7 @@ void entity_activation::delete_record() {
   set_snapshot({});
 }
 
-void entity_activation::commit_turn(caf::execution_unit* ctx) {
+void entity_activation::commit_turn(compat::execution_unit* ctx) {
   const bool is_tracked = region_->config().tracks_changes();
   std::optional<std::string> state;
   if (std::exchange(has_header_changed_, false) || is_tracked)
@@ -417,7 +421,7 @@ caf::strong_actor_ptr entity_activation::durability_barrier(caf::actor_system& s
 }
 
 void entity_activation::respond(caf::mailbox_element_ptr element, bool is_barrier,
-                                caf::execution_unit* ctx) {
+                                compat::execution_unit* ctx) {
   entity_response response{std::make_unique<held_response>(shared_from_this(), std::move(element)),
                            is_barrier};
   std::unique_lock guard{mutex_};
@@ -442,7 +446,7 @@ void entity_activation::respond(caf::mailbox_element_ptr element, bool is_barrie
 }
 
 void entity_activation::settle_late_responses(const std::optional<error>& failure,
-                                              caf::execution_unit* ctx) {
+                                              compat::execution_unit* ctx) {
   std::unique_lock guard{mutex_};
   assert(is_closed_);
   final_outcome_ = failure ? expected<void>{tl::unexpected<error>{*failure}} : expected<void>{};

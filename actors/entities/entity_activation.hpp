@@ -23,8 +23,9 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/message.hpp>
 
-#include "actors/entities/activation_signals.hpp"
 #include "actors/entities/state_codec.hpp"
+#include "actors/messages/activation_signals.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
@@ -45,11 +46,11 @@ public:
     held_response(std::shared_ptr<entity_activation> source, caf::mailbox_element_ptr element)
         : source_(std::move(source)), element_(std::move(element)) {}
 
-    void complete(const std::optional<error>& failure, caf::execution_unit* ctx);
+    void complete(const std::optional<error>& failure, compat::execution_unit* ctx);
     /// The other barriers are the responses to deletions.
     [[nodiscard]] bool is_continuation() const { return element_ && element_->content().empty(); }
     /// The turn that produced it has failed.
-    void abort(const std::string& reason, caf::execution_unit* ctx);
+    void abort(const std::string& reason, compat::execution_unit* ctx);
 
   private:
     const std::shared_ptr<entity_activation> source_;
@@ -83,57 +84,59 @@ public:
   [[nodiscard]] record_header& edit_header();
   /// The core knows only the earliest reminder. While that stays due, it has to be told of the
   /// next.
-  void announce_next_reminder(caf::execution_unit* ctx);
+  void announce_next_reminder(compat::execution_unit* ctx);
   /// The present turn is rolled back when its handler has returned.
   void fail_turn(error reason);
 
   // -- for the executor ---------------------------------------------------------------------------
 
   void deliver(const caf::strong_actor_ptr& actor, entity_message message,
-               caf::execution_unit* ctx);
+               compat::execution_unit* ctx);
   void passivate(const caf::strong_actor_ptr& actor, const entity_action::passivate& action,
-                 caf::execution_unit* ctx);
+                 compat::execution_unit* ctx);
   /// These four terminate an activation that has no actor.
-  void execute_without_actor(entity_message command, caf::execution_unit* ctx);
+  void execute_without_actor(entity_message command, compat::execution_unit* ctx);
   /// Returns false, and does nothing, unless the entity has no subscription for this publication.
-  bool close_if_unsubscribed(const entity_message& message, caf::execution_unit* ctx);
-  void close_without_actor(caf::execution_unit* ctx);
-  void failed_to_spawn(const std::string& exception, caf::execution_unit* ctx);
+  bool close_if_unsubscribed(const entity_message& message, compat::execution_unit* ctx);
+  void close_without_actor(compat::execution_unit* ctx);
+  void failed_to_spawn(const std::string& exception, compat::execution_unit* ctx);
   [[nodiscard]] unread_messages take_unread();
 
   // -- for any thread -----------------------------------------------------------------------------
 
   /// The entity has responded to a request, or an actor that it has delegated to.
-  void respond(caf::mailbox_element_ptr element, bool is_barrier, caf::execution_unit* ctx);
+  void respond(caf::mailbox_element_ptr element, bool is_barrier, compat::execution_unit* ctx);
   /// Counts the requests that may still get a response.
   void count_open_requests(int change) { open_requests_ += change; }
 
 private:
   // entity_activation.cpp: turns and responses
   [[nodiscard]] expected<void> load(entity_body& body, const entity_record& record);
-  caf::invoke_message_result handle(entity_body& body, caf::mailbox_element& element);
+  /// For a message that was sent to the actor, and for one that has come through the region.
+  caf::invoke_message_result handle_direct(entity_body& body, caf::mailbox_element& element);
+  caf::invoke_message_result handle_delivered(entity_body& body, caf::mailbox_element& element);
   /// Serializes the state if that is due, and passes it on with the responses of this turn.
   void finish_turn(entity_body& body);
   /// Has the present turn called `when_durable`?
   [[nodiscard]] bool has_pending_barrier();
   [[nodiscard]] expected<void> take_snapshot(entity_body& body);
   /// The same for a record that is known.
-  void commit_turn(caf::execution_unit* ctx);
+  void commit_turn(compat::execution_unit* ctx);
   [[nodiscard]] std::string encode(const typed_bytes& state);
   /// Errors: limit_reached, if the entity or its shard could no longer migrate.
-  [[nodiscard]] expected<void> set_checked_snapshot(std::string bytes, caf::execution_unit* ctx);
+  [[nodiscard]] expected<void> set_checked_snapshot(std::string bytes, compat::execution_unit* ctx);
   void set_snapshot(std::string bytes);
   /// Returns the snapshot unless the core has it, and assumes that the core gets it.
   [[nodiscard]] std::optional<std::string> take_unrecorded();
   void delete_record();
-  void settle_late_responses(const std::optional<error>& failure, caf::execution_unit* ctx);
+  void settle_late_responses(const std::optional<error>& failure, compat::execution_unit* ctx);
 
   // activation_reminders.cpp
   caf::invoke_message_result on_wakeup(entity_body& body, caf::mailbox_element& signal);
 
   // activation_commands.cpp
   /// Returns whether the command has deleted the entity.
-  bool execute(caf::mailbox_element& command, bool is_active, caf::execution_unit* ctx);
+  bool execute(caf::mailbox_element& command, bool is_active, compat::execution_unit* ctx);
   [[nodiscard]] entity_info describe(bool is_active) const;
 
   // activation_termination.cpp
@@ -145,7 +148,7 @@ private:
   void stop(entity_body& body, passivation_mode mode);
   [[nodiscard]] std::vector<entity_message> drain_mailbox(caf::scheduled_actor& self);
   void close(std::vector<entity_message> unread, const std::string& reason,
-             caf::execution_unit* ctx);
+             compat::execution_unit* ctx);
 
   const std::shared_ptr<shard_region> region_;
   const std::string key_;

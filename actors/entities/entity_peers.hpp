@@ -6,6 +6,7 @@
 #include <caf/fwd.hpp>
 
 #include "actors/directory/name_index.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 
@@ -20,6 +21,6 @@ class cluster;
 
 /// Sends a control message to a member's `caf.gate`, in the format that its revision understands.
 void send_control(const listed_actor& gate, const std::string& type,
-                  entity_action::send_control action, caf::execution_unit* ctx);
+                  entity_action::send_control action, compat::execution_unit* ctx);
 
 } // namespace caf_gossip

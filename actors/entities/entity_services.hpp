@@ -5,12 +5,11 @@
 
 #include <caf/actor.hpp>
 #include <caf/actor_system.hpp>
-#include <caf/atom.hpp>
-#include <caf/runtime_settings_map.hpp>
 
 #include "actors/events/event_stream_actor.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "seam/runtime.hpp"
 
 namespace caf_gossip {
 
@@ -23,9 +22,7 @@ class entity_services {
 public:
   /// Returns nullptr before the module starts and after it has stopped.
   [[nodiscard]] static entity_services* of(caf::actor_system& sys) {
-    const auto entry = sys.runtime_settings().get(runtime_key);
-    const auto* pointer = caf::get_if<void*>(&entry);
-    return pointer == nullptr ? nullptr : static_cast<entity_services*>(*pointer);
+    return static_cast<entity_services*>(compat::module_address(sys));
   }
 
   [[nodiscard]] virtual const expected<config>& status() const = 0;
@@ -37,9 +34,6 @@ public:
   virtual void add(caf::actor actor) = 0;
 
 protected:
-  /// Under this key the module stores its `entity_services*` while it runs.
-  static constexpr caf::atom_value runtime_key = caf::atom("gossip");
-
   ~entity_services() = default;
 };
 

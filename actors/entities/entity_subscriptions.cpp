@@ -11,21 +11,18 @@
 
 #include <caf/actor_cast.hpp>
 #include <caf/actor_system.hpp>
-#include <caf/detail/dynamic_message_data.hpp>
 #include <caf/event_based_actor.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/make_counted.hpp>
-#include <caf/make_type_erased_value.hpp>
 #include <caf/message.hpp>
-#include <caf/send.hpp>
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
-#include "actors/entities/activation_signals.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/shard_region.hpp"
 #include "actors/links/byte_count.hpp"
 #include "actors/messages.hpp"
+#include "actors/messages/activation_signals.hpp"
 #include "actors/messages/topic_messages.hpp"
 #include "actors/notify.hpp"
 #include "actors/passed_message.hpp"
@@ -36,6 +33,10 @@
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "seam/links/counted_message.hpp"
+#include "seam/mailbox.hpp"
+#include "seam/messages.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -52,23 +53,13 @@ constexpr auto claim_patience = 3 * subscription_feed::settle_time;
 using shared_element = std::shared_ptr<caf::mailbox_element>;
 
 /// For each entity, the bytes from other nodes that it has not handled yet.
-using unread_bytes = std::map<std::string, std::shared_ptr<byte_count>>;
-
-/// Copies the values, because a handler may change a concatenated message in place.
-caf::message with_publication_mark(const std::string& topic, const caf::message& content) {
-  caf::detail::dynamic_message_data::elements values;
-  values.push_back(caf::make_type_erased_value<publication_mark>(publication_mark{topic}));
-  for (std::size_t at = 0; at < content.size(); ++at)
-    values.push_back(content.copy(at));
-  return caf::message{caf::detail::message_data::cow_ptr{
-      caf::make_counted<caf::detail::dynamic_message_data>(std::move(values))}};
-}
+using unread_bytes = std::map<std::string, std::shared_ptr<compat::unread_messages>>;
 
 /// Sends what a feed decides.
 class feed_output final : public subscription_feed::output {
 public:
   feed_output(shard_region& region, actor_directory& directory, const std::string& topic,
-              caf::execution_unit* ctx)
+              compat::execution_unit* ctx)
       : region_(region), directory_(directory), topic_(topic), ctx_(ctx) {}
 
   /// The deliveries are of a message from another node. An entity that is too far behind misses it.
@@ -78,20 +69,22 @@ public:
   }
 
   void deliver(const std::string& key, const topic_publication& publication) override {
-    std::shared_ptr<byte_count> unread;
+    std::shared_ptr<compat::unread_messages> unread;
     if (unread_ != nullptr) {
       auto& known = (*unread_)[key];
-      unread = known ? known : (known = std::make_shared<byte_count>());
+      unread = known ? known : (known = std::make_shared<compat::unread_messages>());
       if (!unread->has_room(directory_.wire()->waiting_bytes_max()))
         return report_loss(1, "a subscriber does not keep up");
     }
-    auto& content = addressed_[publication.content.cvals().get()];
+    auto& content = addressed_[compat::identity_of(publication.content)];
     if (content.empty())
-      content = with_publication_mark(topic_, publication.content);
-    region_.send(key,
-                 caf::mailbox_element_ptr{new counted_message(
-                     publication.sender, caf::make_message_id(), content, false, {unread, bytes_})},
-                 ctx_);
+      content =
+          compat::concat_copies(caf::make_message(publication_mark{topic_}), publication.content);
+    region_.send(
+        key,
+        unread ? unread->add(publication.sender, caf::make_message_id(), content, false, bytes_)
+               : compat::make_passed(publication.sender, caf::make_message_id(), content, false),
+        ctx_);
   }
 
   void send(relay_id to, subscription_feed::handover_message message) override {
@@ -108,9 +101,9 @@ public:
     // A grant follows the messages that this host has forwarded to the entities.
     const bool is_grant = std::holds_alternative<subscription_grant>(message);
     auto content = std::visit(wrap, message);
-    (*relay)->send(is_grant ? trailing_message::make(nullptr, std::move(content))
-                            : caf::make_mailbox_element(nullptr, caf::make_message_id(), {},
-                                                        std::move(content)),
+    (*relay)->send(is_grant
+                       ? compat::make_trailing(nullptr, std::move(content))
+                       : compat::make_element(nullptr, caf::make_message_id(), std::move(content)),
                    ctx_, nullptr);
   }
 
@@ -125,7 +118,7 @@ private:
   shard_region& region_;
   actor_directory& directory_;
   const std::string& topic_;
-  caf::execution_unit* const ctx_;
+  compat::execution_unit* const ctx_;
   unread_bytes* unread_ = nullptr;
   std::size_t bytes_ = 0;
   /// All entities share one copy of each message. The originals outlive this object.
@@ -236,7 +229,7 @@ private:
       return;
     topic.retry_at = clock().now() + relay_retry;
     const auto enqueue = [this, name, post = notify<caf::actor, directory_call>(ctrl())](
-                             caf::mailbox_element_ptr element, caf::execution_unit*) {
+                             caf::mailbox_element_ptr element, compat::execution_unit*) {
       post([this, name, shared = shared_element{std::move(element)}] { receive(name, shared); });
     };
     auto relay = registry_->open_sequenced_relay(name, role_, enqueue);
@@ -272,7 +265,7 @@ private:
       feed.receive(content.get_as<subscription_grant>(0), now, out);
     } else {
       const auto publication = publication_in(*element);
-      auto bytes = received_bytes(*element);
+      auto bytes = compat::received_bytes(*element);
       if (bytes > 0)
         out.count_as_unread(unread_, bytes);
       else if (feed.is_handing_over())
@@ -297,7 +290,7 @@ private:
 
   void schedule_poll() {
     if (!std::exchange(is_poll_scheduled_, true))
-      delayed_send(this, feed_poll, caf::tick_atom::value);
+      compat::send_after(this, this, feed_poll, caf::tick_atom{});
   }
 
   void poll() {
@@ -388,7 +381,7 @@ void entity_subscriptions::close() {
   const std::lock_guard guard{mutex_};
   is_closed_ = true;
   if (const auto actor = std::exchange(worker_, nullptr))
-    caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
+    compat::send_exit(actor);
 }
 
 void entity_subscriptions::post(bool may_spawn, std::function<void(worker&)> job) {
@@ -399,8 +392,8 @@ void entity_subscriptions::post(bool may_spawn, std::function<void(worker&)> job
       module->add(worker_);
     }
   if (worker_)
-    caf::anon_send(worker_, directory_call{[self = caf::actor_cast<worker*>(worker_),
-                                            job = std::move(job)] { job(*self); }});
+    compat::tell(worker_, directory_call{[self = caf::actor_cast<worker*>(worker_),
+                                          job = std::move(job)] { job(*self); }});
 }
 
 } // namespace caf_gossip

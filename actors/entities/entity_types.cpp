@@ -11,10 +11,7 @@
 #include <caf/exit_reason.hpp>
 #include <caf/make_actor.hpp>
 #include <caf/message_handler.hpp>
-#include <caf/monitorable_actor.hpp>
-#include <caf/send.hpp>
 
-#include "actors/compat.hpp"
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/entity_peers.hpp"
@@ -33,6 +30,8 @@
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/conditional_store.hpp"
+#include "seam/actors.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -40,12 +39,12 @@ namespace {
 
 /// The handle that users hold and hosts publish. It has no mailbox, and does not terminate with an
 /// actor that is linked to it.
-class region_proxy final : public caf::monitorable_actor {
+class region_proxy final : public compat::mailboxless_actor {
 public:
   region_proxy(caf::actor_config& cfg, std::shared_ptr<shard_region> region)
-      : caf::monitorable_actor(cfg), region_(std::move(region)) {}
+      : compat::mailboxless_actor(cfg), region_(std::move(region)) {}
 
-  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* ctx) override {
+  void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit* ctx) override {
     region_->receive(std::move(element), ctx);
   }
   [[nodiscard]] std::set<std::string> message_types() const override {
@@ -132,7 +131,7 @@ void receive_control(caf::event_based_actor* gate, const cluster& node,
       region->execute(gate->context());
     else if (is_first)
       compat::tell(caf::strong_actor_ptr{gate->ctrl()},
-                   caf::make_message(header, caf::flush_atom::value));
+                   caf::make_message(header, caf::flush_atom{}));
     return;
   }
   auto& directory = *services.directory();
@@ -196,7 +195,7 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
   module.add(manager);
   if (worker)
     module.add(worker);
-  caf::anon_send(manager, caf::tick_atom::value);
+  compat::tell(manager, caf::tick_atom{});
   return proxy;
 }
 
@@ -231,7 +230,7 @@ std::vector<entity_types::entry> entity_types::all() const {
   return result;
 }
 
-expected<void> entity_types::finish_leave(caf::execution_unit* ctx) const {
+expected<void> entity_types::finish_leave(compat::execution_unit* ctx) const {
   std::string counts;
   for (const auto& known : all())
     if (const auto count = known.region->finish_leave(ctx); count > 0)
@@ -254,7 +253,7 @@ void entity_types::clear() {
   const auto inspector = std::exchange(inspector_, nullptr);
   guard.unlock();
   if (inspector)
-    caf::anon_send_exit(inspector, caf::exit_reason::user_shutdown);
+    compat::send_exit(inspector);
 }
 
 caf::message_handler entity_handlers(caf::event_based_actor* gate) {

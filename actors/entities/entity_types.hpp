@@ -11,6 +11,7 @@
 #include <caf/fwd.hpp>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entity_options.hpp"
 
 namespace caf_gossip {
@@ -40,7 +41,7 @@ public:
   [[nodiscard]] std::vector<entry> all() const;
   /// The time for handing shards over has ended. Errors: invalid_state, with the number of states
   /// of each type that were neither handed over nor saved.
-  [[nodiscard]] expected<void> finish_leave(caf::execution_unit* ctx) const;
+  [[nodiscard]] expected<void> finish_leave(compat::execution_unit* ctx) const;
   /// Releases all types when the module stops.
   void clear();
 

@@ -9,13 +9,12 @@
 #include <caf/actor_cast.hpp>
 #include <caf/actor_clock.hpp>
 #include <caf/actor_system.hpp>
-#include <caf/atom.hpp>
 #include <caf/event_based_actor.hpp>
-#include <caf/send.hpp>
 
 #include "actors/entities/storage_worker.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -95,9 +94,9 @@ void key_type_check::run(const caf::actor& manager) {
     status_ = std::move(result);
     next_attempt_ = next_attempt;
   }
-  caf::anon_send(manager, caf::tick_atom::value);
+  compat::tell(manager, caf::tick_atom{});
   if (!verified) // The manager sends itself this message at this time.
-    caf::anon_send(manager, caf::timespan{next_attempt.time_since_epoch()}, caf::tick_atom::value);
+    compat::tell(manager, caf::timespan{next_attempt.time_since_epoch()}, caf::tick_atom{});
 }
 
 } // namespace caf_gossip

@@ -13,6 +13,7 @@
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -60,8 +61,11 @@ caf::behavior region_manager::make_behavior() {
       [this](const state_received&) { refresh(); },
       [this](const actor_up&) { refresh(); },
       [this](const actor_down&) { refresh(); },
-      [this](caf::timespan when, caf::atom_value message) {
-        scheduled_send(this, time_point{when}, message);
+      [this](caf::timespan when, caf::tick_atom) {
+        compat::send_at(this, this, time_point{when}, caf::tick_atom{});
+      },
+      [this](caf::timespan when, caf::update_atom) {
+        compat::send_at(this, this, time_point{when}, caf::update_atom{});
       },
       [this](caf::tick_atom) { refresh(); },
       [this](caf::join_atom) {
@@ -97,7 +101,7 @@ void region_manager::refresh() {
     if (admission_->update(view, proxy_, is_leaving(), *this))
       admission_poll_.reset();
     else if (!std::exchange(is_polling_admission_, true))
-      scheduled_send(this, admission_poll_.next(clock().now()), caf::join_atom::value);
+      compat::send_at(this, this, admission_poll_.next(clock().now()), caf::join_atom{});
     if (const auto& problem = admission_->problem();
         !problem.empty() && problem != previous_problem)
       region_->warn(problem);
@@ -112,14 +116,14 @@ caf::result<void> region_manager::begin_handoff() {
   else // The first round must not wait for these, because draining the peers comes after it.
     region_->drive(context(), [](entity_core& core, time_point now) { core.await_delivery(now); });
   if (handoff_promises_.empty())
-    send(this, caf::flush_atom::value);
+    compat::send(this, this, caf::flush_atom{});
   refresh();
   return handoff_promises_.emplace_back(make_response_promise<void>());
 }
 
 void region_manager::poll_handoff() {
   if (is_leaving() && !region_->is_empty())
-    return delayed_send(this, handoff_poll, caf::flush_atom::value);
+    return compat::send_after(this, this, handoff_poll, caf::flush_atom{});
   for (auto& promise : std::exchange(handoff_promises_, {}))
     fulfil(promise);
 }
@@ -138,7 +142,7 @@ void region_manager::publish_stats() {
 
 void region_manager::publish_stats_soon() {
   if (!std::exchange(is_polling_stats_, true))
-    delayed_send(this, stats_poll, caf::get_atom::value);
+    compat::send_after(this, this, stats_poll, caf::get_atom{});
 }
 
 } // namespace caf_gossip

@@ -8,14 +8,14 @@
 
 #include <caf/actor_system.hpp>
 #include <caf/deserializer.hpp>
-#include <caf/detail/dynamic_message_data.hpp>
-#include <caf/detail/pretty_type_name.hpp>
-#include <caf/make_counted.hpp>
 #include <caf/serializer.hpp>
 
 #include "actors/entities/state_codec.hpp"
+#include "actors/links/message_types.hpp"
 #include "actors/value_search.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/caf_version.hpp"
+#include "seam/messages.hpp"
 
 namespace caf_gossip {
 
@@ -29,13 +29,12 @@ using named_values = std::vector<std::tuple<std::string, std::uint64_t, std::str
 expected<std::string> encode_reminder_message(caf::actor_system& sys, const caf::message& message) {
   named_values values;
   for (std::size_t index = 0; index < message.size(); ++index) {
-    const auto type = message.type(index);
-    const auto& name = sys.types().portable_name(type);
-    if (name == sys.types().default_type_name())
+    const auto name = compat::wire_name_at(sys, message, index);
+    if (!name)
       return fail(errc::invalid_argument,
-                  "the type " + in_quotes(caf::detail::pretty_type_name(*type.second))
-                      + " is not registered; call add_message_type for it on every host");
-    const auto write = [&](caf::serializer& sink) { return message.save(index, sink); };
+                  "the type " + in_quotes(name.error().text) + " is not registered; call "
+                      + std::string{compat::registration_name} + " for it on every host");
+    const auto write = [&](caf::serializer& sink) { return compat::save_at(message, index, sink); };
     auto saved = save_state(write);
     if (!saved)
       return fail(errc::invalid_argument,
@@ -45,32 +44,37 @@ expected<std::string> encode_reminder_message(caf::actor_system& sys, const caf:
                   "its message holds a caf::message, or a caf::error with a context, which cannot "
                   "be stored; pass its values or its text instead");
     // CAF's own types do not change.
-    values.emplace_back(name, type.first == 0 ? saved->fingerprint : 0, std::move(saved->bytes));
+    values.emplace_back(*name, is_type_of_caf(*name) ? 0 : saved->fingerprint,
+                        std::move(saved->bytes));
   }
-  return save_state([&](caf::serializer& sink) { return sink(values); })
+  return save_state([&](caf::serializer& sink) { return compat::apply(sink, values); })
       .map([](saved_value&& saved) { return std::move(saved.bytes); });
 }
 
 expected<caf::message> decode_reminder_message(caf::actor_system& sys, std::string_view bytes) {
   named_values values;
-  if (const auto read = load_state([&](caf::deserializer& from) { return from(values); }, bytes);
+  if (const auto read =
+          load_state([&](caf::deserializer& from) { return compat::apply(from, values); }, bytes);
       !read)
     return tl::unexpected<error>{read.error()};
-  auto message = caf::make_counted<caf::detail::dynamic_message_data>();
+  caf::message message;
   for (const auto& [name, fingerprint, value_bytes] : values) {
-    auto value = sys.types().make_value(name);
-    if (!value)
+    auto value = compat::default_value_named(sys, name);
+    if (value.empty())
       return fail(errc::invalid_argument,
-                  "the type " + in_quotes(name)
-                      + " of its message is not registered; call add_message_type for it");
-    if (!load_exactly([&](caf::deserializer& source) { return value->load(source); },
-                      [&](caf::serializer& sink) { return value->save(sink); }, value_bytes,
-                      fingerprint))
+                  "the type " + in_quotes(name) + " of its message is not registered; "
+                      + (name == "@atom" || name.ends_with("_atom")
+                             ? "an atom cannot pass between CAF 0.17 and CAF 1.x, so set the "
+                               "reminder again with an empty struct"
+                             : "call " + std::string{compat::registration_name} + " for it"));
+    if (!load_exactly([&](caf::deserializer& source) { return compat::load_at(value, 0, source); },
+                      [&](caf::serializer& sink) { return compat::save_at(value, 0, sink); },
+                      value_bytes, fingerprint))
       return fail(errc::invalid_argument,
                   "the type " + in_quotes(name) + " of its message has changed since it was set");
-    message->append(std::move(value));
+    message = message.empty() ? std::move(value) : compat::concat_copies(message, value);
   }
-  return caf::message{caf::message::data_ptr{std::move(message)}};
+  return message;
 }
 
 } // namespace caf_gossip

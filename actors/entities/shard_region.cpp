@@ -11,21 +11,17 @@
 #include <caf/exit_reason.hpp>
 #include <caf/make_actor.hpp>
 #include <caf/message.hpp>
-#include <caf/monitorable_actor.hpp>
-#include <caf/scoped_execution_unit.hpp>
 #include <caf/sec.hpp>
-#include <caf/send.hpp>
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/ending.hpp"
-#include "actors/entities/activation_signals.hpp"
 #include "actors/entities/entity_activation.hpp"
-#include "actors/entities/entity_envelope.hpp"
 #include "actors/entities/entity_peers.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/error.hpp"
 #include "actors/links/remote_proxy.hpp"
+#include "actors/messages/activation_signals.hpp"
 #include "actors/passed_message.hpp"
 #include "actors/spawn_blocking.hpp"
 #include "actors/topics/topic_registry.hpp"
@@ -36,6 +32,10 @@
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/conditional_store.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
+#include "seam/entities/entity_envelope.hpp"
+#include "seam/mailbox.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -85,25 +85,21 @@ caf::mailbox_element_ptr for_region(entity_message message) {
 }
 
 /// As the last stage of a request, it makes the response pass through this node.
-class response_forwarder final : public caf::monitorable_actor {
+class response_forwarder final : public compat::response_stage {
 public:
-  explicit response_forwarder(caf::actor_config& cfg) : caf::monitorable_actor(cfg) {}
+  explicit response_forwarder(caf::actor_config& cfg) : response_stage(cfg) {}
 
-  void enqueue(caf::mailbox_element_ptr response, caf::execution_unit* ctx) override {
-    answer_request(response->sender, response->mid, std::move(response->stages), nullptr,
-                   response->move_content_to_message(), ctx);
+  void on_response(caf::mailbox_element_ptr response, compat::execution_unit* ctx) override {
+    answer_request(*response, nullptr, compat::take_content(*response), ctx);
   }
 };
 
 /// A client can get responses only from the members that it has connected to.
 void keep_response_route(remoting& wire, entity_envelope& message) {
-  const auto link = message.is_request() ? wire.find_peer(message.sender->node()) : nullptr;
-  if (!link || !wire.is_client(*link))
-    return;
-  auto& sys = wire.system();
-  caf::actor_config cfg;
-  message.stages.push_back(caf::make_actor<response_forwarder, caf::strong_actor_ptr>(
-      sys.next_actor_id(), sys.node(), &sys, cfg));
+  auto& request = message.element();
+  const auto link = message.is_request() ? wire.find_peer(request.sender->node()) : nullptr;
+  if (link && wire.is_client(*link))
+    compat::push_stage<response_forwarder>(wire.system(), request);
 }
 
 } // namespace
@@ -139,7 +135,7 @@ void shard_region::close() {
   subscriptions_.close();
   for (const auto& entity : entities)
     if (entity.actor)
-      caf::anon_send_exit(entity.actor, caf::exit_reason::kill);
+      compat::send_exit(entity.actor, caf::exit_reason::kill);
 }
 
 remoting& shard_region::wire() const {
@@ -167,7 +163,7 @@ node_id shard_region::own_id() const {
 
 // -- inputs ---------------------------------------------------------------------------------------
 
-void shard_region::receive(caf::mailbox_element_ptr element, caf::execution_unit* ctx) {
+void shard_region::receive(caf::mailbox_element_ptr element, compat::execution_unit* ctx) {
   const auto& content = element->content();
   if (content.size() == 1 && content.match_element<caf::exit_msg>(0))
     return; // The proxy outlives the actors that are linked to it.
@@ -179,7 +175,7 @@ void shard_region::receive(caf::mailbox_element_ptr element, caf::execution_unit
     message.header = {{key->begin(), key->end()}, 0, 0, 0, may_be_seen(*element)};
   else
     return wire().give_up(*element, to_caf(key.error()));
-  if (has_header && entity_envelope::is_envelope(*element)) // It could not be sent.
+  if (has_header && entity_envelope::in(*element) != nullptr) // It could not be sent.
     message = entity_envelope::unwrap(std::move(element));
   else
     message.payload =
@@ -190,14 +186,14 @@ void shard_region::receive(caf::mailbox_element_ptr element, caf::execution_unit
 }
 
 void shard_region::send(std::string key, caf::mailbox_element_ptr element,
-                        caf::execution_unit* ctx) {
+                        compat::execution_unit* ctx) {
   const bool is_seen = may_be_seen(*element);
   route({{std::move(key), 0, 0, 0, is_seen},
          std::make_unique<entity_envelope>(std::move(element), is_seen)},
         true, ctx);
 }
 
-void shard_region::route(entity_message message, bool is_new, caf::execution_unit* ctx) {
+void shard_region::route(entity_message message, bool is_new, compat::execution_unit* ctx) {
   drive(ctx, [&](entity_core& core, time_point at) {
     if (is_new)
       core.send(std::move(message.header.key), std::move(message.payload), at);
@@ -210,7 +206,7 @@ void shard_region::route(entity_message message, bool is_new, caf::execution_uni
 }
 
 void shard_region::recall(const message_recall& request, const caf::strong_actor_ptr& origin,
-                          caf::execution_unit* ctx) {
+                          compat::execution_unit* ctx) {
   const auto link = origin ? wire().find_peer(origin->node()) : nullptr;
   std::optional<std::vector<entity_message>> recalled;
   if (link)
@@ -220,12 +216,12 @@ void shard_region::recall(const message_recall& request, const caf::strong_actor
   for (auto& message : *recalled)
     origin->enqueue(for_region(std::move(message)), ctx);
   link->proxy_of(remoting::gate_number, {})
-      ->enqueue(trailing_message::make(nullptr, caf::make_message(control_header{name_, {}},
-                                                                  recall_ack{request.number})),
+      ->enqueue(compat::make_trailing(nullptr, caf::make_message(control_header{name_, {}},
+                                                                 recall_ack{request.number})),
                 ctx);
 }
 
-void shard_region::refresh(entity_view view, caf::execution_unit* ctx) {
+void shard_region::refresh(entity_view view, compat::execution_unit* ctx) {
   std::shared_ptr<const routes> previous; // is released without the lock
   bool is_stopped = false;
   decide([&](const entity_core& core, time_point) {
@@ -257,7 +253,7 @@ void shard_region::refresh(entity_view view, caf::execution_unit* ctx) {
   });
 }
 
-void shard_region::begin_leave(duration limit, caf::execution_unit* ctx) {
+void shard_region::begin_leave(duration limit, compat::execution_unit* ctx) {
   drive(ctx, [&](entity_core& core, time_point at) {
     states_dropped_ = 0;
     core.begin_leave(limit, at);
@@ -269,7 +265,7 @@ bool shard_region::is_empty() {
   return !core_ || (core_->is_empty() && !executor_.is_running && core_->pending_actions() == 0);
 }
 
-std::size_t shard_region::finish_leave(caf::execution_unit* ctx) {
+std::size_t shard_region::finish_leave(compat::execution_unit* ctx) {
   std::size_t count = 0;
   drive(ctx, [&](entity_core& core, time_point) { count = core.finish_leave() + states_dropped_; });
   return count;
@@ -311,8 +307,8 @@ void shard_region::report_missed(const std::string& key, std::size_t count,
     return;
   warn(label(key) + text
        + (count == 0 ? "" : " (" + std::to_string(*total) + " so far for this type)"));
-  caf::anon_send(manager, caf::timespan{(now() + region_reports::log_interval).time_since_epoch()},
-                 caf::update_atom::value);
+  compat::tell(manager, caf::timespan{(now() + region_reports::log_interval).time_since_epoch()},
+               caf::update_atom{});
 }
 
 void shard_region::note_serialized(std::size_t bytes) {
@@ -388,7 +384,7 @@ entity_stats shard_region::stats() {
 void shard_region::publish(cluster_event event) const {
   // An activation may outlive the module.
   if (const auto* module = entity_services::of(system_))
-    caf::anon_send(module->event_stream(), publish_events{{std::move(event)}});
+    compat::tell(module->event_stream(), publish_events{{std::move(event)}});
 }
 
 // -- the executor ---------------------------------------------------------------------------------
@@ -407,7 +403,7 @@ bool shard_region::become_executor(std::unique_lock<std::mutex>& guard) {
   return executor_.is_running;
 }
 
-void shard_region::execute(std::unique_lock<std::mutex>& guard, caf::execution_unit* ctx) {
+void shard_region::execute(std::unique_lock<std::mutex>& guard, compat::execution_unit* ctx) {
   if (!core_ || !become_executor(guard))
     return;
   ++executing_regions;
@@ -445,10 +441,10 @@ void shard_region::request_timers(std::unique_lock<std::mutex>& guard) {
   const auto manager = routes_->own.manager;
   guard.unlock();
   if (needs_tick)
-    caf::anon_send(manager, caf::timespan{deadline.time_since_epoch()}, caf::tick_atom::value);
+    compat::tell(manager, caf::timespan{deadline.time_since_epoch()}, caf::tick_atom{});
   if (needs_stats)
-    caf::anon_send(manager, caf::timespan{(now() + stats_delay).time_since_epoch()},
-                   caf::update_atom::value);
+    compat::tell(manager, caf::timespan{(now() + stats_delay).time_since_epoch()},
+                 caf::update_atom{});
 }
 
 // -- actions: messages ----------------------------------------------------------------------------
@@ -503,8 +499,8 @@ caf::strong_actor_ptr shard_region::handle_of(const listed_actor& region) {
 void shard_region::run(entity_action::recall& action, const action_context& context) {
   if (const auto gate = context.to.gates.find(action.from.id); gate != context.to.gates.end())
     gate->second->handle()->enqueue(
-        trailing_message::make(context.to.own.proxy, caf::make_message(control_header{name_, {}},
-                                                                       std::move(action.request))),
+        compat::make_trailing(context.to.own.proxy, caf::make_message(control_header{name_, {}},
+                                                                      std::move(action.request))),
         context.unit);
   else
     decide([&](entity_core& core, time_point at) {
@@ -535,7 +531,7 @@ void shard_region::run(entity_action::activate& action, const action_context&) {
 }
 
 const shard_region::hosted_entity& shard_region::start(activation_index index,
-                                                       caf::execution_unit* ctx) {
+                                                       compat::execution_unit* ctx) {
   auto& entity = entities_[index];
   if (!std::exchange(entity.is_started, true))
     if (const auto thrown =
@@ -559,8 +555,8 @@ void shard_region::run(entity_action::deliver& action, const action_context& con
 
 void shard_region::run(entity_action::wake& action, const action_context& context) {
   if (const auto& actor = start(action.index, context.unit).actor)
-    actor->enqueue(nullptr, caf::make_message_id(),
-                   caf::make_message(wakeup_signal{action.now, action.attempt}), context.unit);
+    compat::enqueue(actor, nullptr, caf::make_message_id(),
+                    caf::make_message(wakeup_signal{action.now, action.attempt}), context.unit);
 }
 
 void shard_region::run(entity_action::passivate& action, const action_context& context) {
@@ -601,7 +597,7 @@ void shard_region::submit(const action_context& context, std::size_t keys, Call 
                        auto result = call();
                        // With a unit, responses share socket writes. Without, one response saves a
                        // thread switch.
-                       caf::scoped_execution_unit unit{&system_};
+                       compat::scheduler_unit unit{&system_};
                        drive(keys > 1 ? &unit : nullptr, [&](entity_core& core, time_point at) {
                          (core.*finish)(std::move(result), at);
                        });

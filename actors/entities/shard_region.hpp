@@ -31,6 +31,7 @@
 #include "actors/entities/region_reports.hpp"
 #include "actors/entities/storage_worker.hpp"
 #include "actors/messages.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entity_options.hpp"
 
@@ -69,13 +70,13 @@ public:
     if (const std::lock_guard guard{mutex_}; core_)
       input(*core_, now());
   }
-  void execute(caf::execution_unit* ctx) {
+  void execute(compat::execution_unit* ctx) {
     std::unique_lock guard{mutex_};
     execute(guard, ctx);
   }
   /// Both in one.
   template <class F>
-  void drive(caf::execution_unit* ctx, const F& input) {
+  void drive(compat::execution_unit* ctx, const F& input) {
     std::unique_lock guard{mutex_};
     if (core_)
       input(*core_, now());
@@ -83,19 +84,19 @@ public:
   }
 
   /// A message has come to the proxy.
-  void receive(caf::mailbox_element_ptr element, caf::execution_unit* ctx);
+  void receive(caf::mailbox_element_ptr element, compat::execution_unit* ctx);
   /// Sends to an entity wherever it is. The first value of the element stands in for the id.
-  void send(std::string key, caf::mailbox_element_ptr element, caf::execution_unit* ctx);
+  void send(std::string key, caf::mailbox_element_ptr element, compat::execution_unit* ctx);
   /// The proxy `origin` of another process recalls its messages.
   void recall(const message_recall& request, const caf::strong_actor_ptr& origin,
-              caf::execution_unit* ctx);
+              compat::execution_unit* ctx);
   /// The members have changed, or time has passed.
-  void refresh(entity_view view, caf::execution_unit* ctx);
+  void refresh(entity_view view, compat::execution_unit* ctx);
 
-  void begin_leave(duration limit, caf::execution_unit* ctx);
+  void begin_leave(duration limit, compat::execution_unit* ctx);
   [[nodiscard]] bool is_empty();
   /// Returns how many states the leave has neither handed over nor saved.
-  [[nodiscard]] std::size_t finish_leave(caf::execution_unit* ctx);
+  [[nodiscard]] std::size_t finish_leave(compat::execution_unit* ctx);
 
   /// An activation has terminated without its last state.
   void report_dropped_states(const std::vector<std::string>& keys, const std::string& reason);
@@ -157,21 +158,21 @@ private:
   /// What an action needs besides itself.
   struct action_context {
     const routes& to;
-    caf::execution_unit* unit;
+    compat::execution_unit* unit;
   };
 
   [[nodiscard]] time_point now() const;
-  void execute(std::unique_lock<std::mutex>& guard, caf::execution_unit* ctx);
+  void execute(std::unique_lock<std::mutex>& guard, compat::execution_unit* ctx);
   /// Returns false if the present executor will execute the caller's actions.
   bool become_executor(std::unique_lock<std::mutex>& guard);
   /// Unlocks.
   void request_timers(std::unique_lock<std::mutex>& guard);
   void publish(cluster_event event) const;
   /// Passes a message to the core, or rejects it after `close`.
-  void route(entity_message message, bool is_new, caf::execution_unit* ctx);
+  void route(entity_message message, bool is_new, compat::execution_unit* ctx);
   /// Returns the handle of another node's region, if possible without a lock.
   [[nodiscard]] caf::strong_actor_ptr handle_of(const listed_actor& region);
-  const hosted_entity& start(activation_index index, caf::execution_unit* ctx);
+  const hosted_entity& start(activation_index index, compat::execution_unit* ctx);
   /// Runs `call` on the storage worker, and passes its result to the core's `finish`.
   template <class Call, class Finish>
   void submit(const action_context& context, std::size_t keys, Call call, Finish finish);

@@ -16,6 +16,7 @@
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/net/stack_end.hpp"
+#include "seam/errors.hpp"
 
 namespace caf_gossip {
 
@@ -27,6 +28,11 @@ constexpr std::size_t large_stack_bytes = 64 * state_writer_stack_bytes_max;
 value_writer writer_of(entity_body& body, const entity_kind_type& type) {
   assert(type.schema);
   return [&](caf::serializer& sink) { return type.schema->write(sink, body.state_address()); };
+}
+
+auto refuse_message() {
+  return fail(errc::invalid_argument, std::string{"the state"} + holds_message_text
+                                          + "keep its values or its text instead");
 }
 
 } // namespace
@@ -43,9 +49,11 @@ expected<saved_value> save_state(const value_writer& write) {
     return fail(errc::invalid_argument,
                 "the state cannot be serialized, because it holds an actor handle or a message; "
                 "publish the actor, and keep its name instead");
+  if (failure == caf::sec::state_not_serializable)
+    return refuse_message();
   if (failure)
     return fail(errc::invalid_argument,
-                "the state cannot be serialized: " + caf::actor_system_config::render(failure));
+                "the state cannot be serialized: " + compat::render(failure));
   return saved_value{{bytes.begin(), bytes.end()},
                      trace.fingerprint.value(),
                      trace.lists.may_have_empty_bit_vector()};
@@ -60,7 +68,7 @@ expected<void> load_state(const value_reader& read, std::string_view bytes, valu
         thrown_by([&] { left = load_value(read, bytes, value_kind::entity_state, trace); });
     is_too_deep = !left && left.error() == caf::sec::invalid_argument;
     problem = thrown      ? "its `inspect` has thrown: " + *thrown
-              : !left     ? caf::actor_system_config::render(left.error())
+              : !left     ? compat::render(left.error())
               : *left > 0 ? std::to_string(*left) + " bytes are left over"
                           : "";
   };
@@ -99,9 +107,7 @@ expected<typed_bytes> save_entity_state(entity_body& body, const entity_kind_typ
   assert(type.schema);
   auto saved = type.schema->save(body.state_address());
   if (saved && holds_message(body.as_actor().system(), writer_of(body, type)))
-    return fail(errc::invalid_argument,
-                "the state cannot be serialized, because it holds a caf::message, or a caf::error "
-                "with a context; keep its values or its text instead");
+    return refuse_message();
   return saved;
 }
 

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include <caf/actor_system.hpp>
-#include <caf/send.hpp>
 
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/state_schema.hpp"
@@ -14,6 +13,7 @@
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/state/event.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -31,7 +31,7 @@ void warn_at_first_activation(entity_kind_type& type, const std::string& name) {
                warning](caf::actor_system& sys, std::shared_ptr<entity_home> home) {
     if (!has_warned->exchange(true))
       if (const auto* module = entity_services::of(sys))
-        caf::anon_send(module->event_stream(), publish_events{{warning}});
+        compat::tell(module->event_stream(), publish_events{{warning}});
     return make(sys, std::move(home));
   };
 }

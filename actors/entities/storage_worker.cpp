@@ -15,6 +15,7 @@
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/storage_queue.hpp"
+#include "seam/mailbox.hpp"
 
 namespace caf_gossip {
 
@@ -54,7 +55,7 @@ caf::actor spawn_storage_worker(caf::actor_system& sys) {
 }
 
 void submit_storage_job(const caf::actor& worker, std::function<void()> job) {
-  worker->enqueue(nullptr, caf::make_message_id(caf::message_priority::high),
+  compat::enqueue(worker, nullptr, caf::make_message_id(caf::message_priority::high),
                   caf::make_message(directory_call{std::move(job)}), nullptr);
 }
 

@@ -8,13 +8,14 @@
 #include <variant>
 
 #include <caf/actor_cast.hpp>
-#include <caf/send.hpp>
 
 #include "actors/clocks.hpp"
 #include "actors/ending.hpp"
 #include "actors/error.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/state/store/key.hpp"
+#include "seam/event_group.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -41,7 +42,7 @@ bool is_kept(const cluster_event& event) {
   return std::visit([]<class Event>(const Event&) { return !is_progress<Event>; }, event);
 }
 
-event_stream_actor::event_stream_actor(caf::actor_config& cfg, caf::group events,
+event_stream_actor::event_stream_actor(caf::actor_config& cfg, compat::event_group events,
                                        std::shared_ptr<shared_gossiper> state,
                                        std::shared_ptr<actor_thread> thread)
     : apart(cfg, std::move(thread)),
@@ -49,7 +50,7 @@ event_stream_actor::event_stream_actor(caf::actor_config& cfg, caf::group events
       state_(std::move(state)),
       clock_(wall_clock(clock().now())) {
   // A subscriber that is gone needs no events; its place in the group would keep it in memory.
-  set_down_handler([this](caf::down_msg& msg) {
+  compat::set_down_handler(*this, [this](caf::scheduled_actor*, caf::down_msg& msg) {
     remove_state(msg.source);
     remove_events(msg.source);
   });
@@ -58,9 +59,9 @@ event_stream_actor::event_stream_actor(caf::actor_config& cfg, caf::group events
 void event_stream_actor::on_exit() {
   for (const auto& [address, one] : subscribers_)
     if (one.which.is_everything())
-      events_.get()->unsubscribe(one.who.get());
+      events_.unsubscribe(one.who);
   subscribers_.clear();
-  events_ = nullptr;
+  events_ = {};
 }
 
 event_stream_actor::behavior_type event_stream_actor::make_behavior() {
@@ -118,10 +119,10 @@ void event_stream_actor::publish(cluster_event event) {
   // All receivers share the content of one message.
   const auto message =
       std::visit([](auto& what) { return caf::make_message(std::move(what)); }, event);
-  caf::anon_send(events_, message);
+  events_.publish(message);
   for (const auto& [address, one] : subscribers_)
     if (!one.which.is_everything() && one.which.contains(type))
-      caf::anon_send(caf::actor_cast<caf::actor>(one.who), message);
+      compat::tell(one.who, message);
   if (!is_kept_event)
     return;
   kept_.push_back({sequence_, type, message});
@@ -142,7 +143,7 @@ std::uint64_t event_stream_actor::replay(std::uint64_t after, const caf::strong_
   for (const auto& event : kept_) {
     if (event.sequence <= after || !to || !which.contains(event.type))
       continue;
-    caf::anon_send(caf::actor_cast<caf::actor>(to), event.message);
+    compat::tell(caf::actor_cast<caf::actor>(to), event.message);
     ++count;
   }
   return count;
@@ -155,7 +156,7 @@ void event_stream_actor::snapshot(const caf::strong_actor_ptr& to) const {
   all.update.joined = all.update.members;
   all.update.left.clear();
   all.update.dead.clear();
-  caf::anon_send(caf::actor_cast<caf::actor>(to), std::move(all));
+  compat::tell(caf::actor_cast<caf::actor>(to), std::move(all));
 }
 
 std::uint64_t event_stream_actor::add(const subscribe_events& what) {
@@ -173,7 +174,7 @@ std::uint64_t event_stream_actor::add(const subscribe_events& what) {
   auto& whom = hold(what.subscriber);
   whom.which.bits |= added.bits;
   if (whom.which.is_everything())
-    events_.get()->subscribe(what.subscriber);
+    events_.subscribe(what.subscriber);
   subscribed(whom);
   return sequence_;
 }
@@ -183,7 +184,7 @@ void event_stream_actor::remove_events(const caf::actor_addr& who) {
   if (known == subscribers_.end())
     return;
   if (std::exchange(known->second.which, event_selection{0}).is_everything())
-    events_.get()->unsubscribe(known->second.who.get());
+    events_.unsubscribe(known->second.who);
   release(who);
 }
 
@@ -191,7 +192,7 @@ event_stream_actor::subscriber& event_stream_actor::hold(const caf::strong_actor
   const auto [known, is_new] = subscribers_.try_emplace(caf::actor_cast<caf::actor_addr>(who));
   if (is_new) {
     known->second.who = who;
-    monitor(known->first);
+    compat::monitor(*this, who);
   }
   return known->second;
 }
@@ -207,7 +208,7 @@ void event_stream_actor::release(const caf::actor_addr& who) {
   if (known == subscribers_.end() || known->second.which.bits != 0
       || state_subscriptions_.contains(who))
     return;
-  demonitor(who);
+  compat::demonitor(*this, who);
   subscribers_.erase(known);
 }
 
@@ -255,7 +256,7 @@ void event_stream_actor::send_update(const gossip_update& what, const caf::actor
   // `decode` constructs and moves a value of the user's type.
   (void)thrown_by([&] { message = decode == nullptr ? caf::make_message(what) : decode(what); });
   if (!message.empty())
-    caf::anon_send(caf::actor_cast<caf::actor>(to), message);
+    compat::tell(caf::actor_cast<caf::actor>(to), message);
   else if (state_)
     state_->count_undecodable();
 }
@@ -268,12 +269,12 @@ void event_stream_actor::pass_on(const gossip_update& what) const {
     return;
   const auto message = caf::make_message(what);
   if (are_events)
-    caf::anon_send(events_, message);
+    events_.publish(message);
   for (const auto& [who, decode] : concerned) {
     if (decode != nullptr)
       send_update(what, who, decode);
     else if (!are_events || !subscribers_.at(who).which.is_everything())
-      caf::anon_send(caf::actor_cast<caf::actor>(who), message);
+      compat::tell(caf::actor_cast<caf::actor>(who), message);
   }
 }
 
@@ -281,7 +282,7 @@ void event_stream_actor::pass_on(const gossip_update& what) const {
 void event_stream_actor::pass_on(const shutdown& what) const {
   for (const auto& who : state_subscriptions_.subscribers())
     if (!subscribers_.at(who).which.contains(event_type<shutdown>))
-      caf::anon_send(caf::actor_cast<caf::actor>(who), what);
+      compat::tell(caf::actor_cast<caf::actor>(who), what);
 }
 
 void event_stream_actor::remove_state(const caf::actor_addr& who) {
@@ -302,7 +303,7 @@ void event_stream_actor::dismiss_all(const std::vector<caf::strong_actor_ptr>& e
 void event_stream_actor::dismiss_one(subscriber& whom) const {
   const bool wants_it = whom.which.bits == 0 || whom.which.contains(event_type<shutdown>);
   if (!std::exchange(whom.is_told, true) && wants_it)
-    caf::anon_send(caf::actor_cast<caf::actor>(whom.who), shutdown{{sequence_, last_observed_}});
+    compat::tell(whom.who, shutdown{{sequence_, last_observed_}});
   dismiss(whom.who);
 }
 

@@ -13,7 +13,6 @@
 #include <map>
 #include <memory>
 
-#include <caf/group.hpp>
 #include <caf/message.hpp>
 #include <caf/typed_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
@@ -22,6 +21,7 @@
 #include "actors/events/state_subscriptions.hpp"
 #include "actors/state/shared_gossiper.hpp"
 #include "actors/type_ids.hpp"
+#include "seam/event_group.hpp"
 
 namespace caf_gossip {
 
@@ -30,13 +30,13 @@ inline constexpr std::size_t events_kept_max = 256;
 
 /// The handle of users, and what the actors of this library publish.
 using event_stream_actor_handle = event_stream_handle::extend<
-    caf::reacts_to<publish_events>, caf::reacts_to<subscribe_decoded_state>,
-    caf::reacts_to<directory_call>, caf::replies_to<dismiss_subscribers>::with<void>>;
+    compat::signature<publish_events>, compat::signature<subscribe_decoded_state>,
+    compat::signature<directory_call>, compat::signature<dismiss_subscribers>>;
 
 class event_stream_actor : public apart<event_stream_actor_handle::base> {
 public:
   /// `state` is read for snapshots of state; without it they are empty.
-  event_stream_actor(caf::actor_config& cfg, caf::group events,
+  event_stream_actor(caf::actor_config& cfg, compat::event_group events,
                      std::shared_ptr<shared_gossiper> state = nullptr,
                      std::shared_ptr<actor_thread> thread = nullptr);
 
@@ -86,7 +86,7 @@ private:
     caf::message message;
   };
 
-  caf::group events_;
+  compat::event_group events_;
   std::shared_ptr<shared_gossiper> state_;
   unix_clock clock_;
   std::deque<kept_event> kept_;

@@ -6,18 +6,19 @@
 #include <caf/actor_registry.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
-#include <caf/send.hpp>
 
 #include "actors/notify.hpp"
 #include "caf_gossip/net/driver.hpp"
 #include "caf_gossip/net/secret_numbers.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
 namespace {
 
-using store_reader = caf::typed_actor<caf::replies_to<get_map_keys>::with<map_state_keys>,
-                                      caf::replies_to<get_merged_map>::with<merged_map_values>>;
+using store_reader = caf::typed_actor<compat::signature<get_map_keys, map_state_keys>,
+                                      compat::signature<get_merged_map, merged_map_values>>;
 
 /// Answers what may take long, on a thread of CAF.
 store_reader::behavior_type read_store(store_reader::pointer,
@@ -67,7 +68,7 @@ void gossiper_actor::on_exit() {
 gossiper_actor::behavior_type gossiper_actor::make_behavior() {
   auto& state = *context_.state;
   const auto read_apart = [this](const auto& what) {
-    return delegate(system().spawn<caf::hidden>(read_store, context_.state), what);
+    return compat::delegate(this, system().spawn<caf::hidden>(read_store, context_.state), what);
   };
   return {
       [this](const start_gossip&) { return is_autostart_ ? join_autostart() : start(); },
@@ -155,7 +156,7 @@ void gossiper_actor::receive() {
        arrived_.pop_front())
     feed(arrived_.front());
   if (is_behind || !arrived_.empty())
-    send(this, frames_arrived{});
+    compat::send(this, this, frames_arrived{});
 }
 
 void gossiper_actor::feed(net::inbound& what) {
@@ -167,9 +168,10 @@ void gossiper_actor::feed(net::inbound& what) {
 void gossiper_actor::carry_out(node_outcome what) {
   auto refused = net::send_all(*context_.network, what);
   if (!what.state_events.empty())
-    send(context_.events, publish_events{to_cluster_events(std::move(what.state_events))});
+    compat::send(this, context_.events,
+                 publish_events{to_cluster_events(std::move(what.state_events))});
   if (what.wakes_other_plane)
-    send(context_.membership, run_round{});
+    compat::send(this, context_.membership, run_round{});
   wake_at(context_.state->next_deadline(), loop_tick{});
   // Late, because the core may answer a failure with events and further requests.
   for (auto& one : refused)
@@ -203,7 +205,7 @@ caf::result<void> gossiper_actor::start() {
   if (!begun)
     return to_caf(begun.error());
   const authority where{context_.cfg.bind_address, context_.cfg.port};
-  request(context_.transport, start_limit, bind_transport{where})
+  compat::request(this, context_.transport, start_limit, bind_transport{where})
       .then([this](const authority& bound) { start_membership_at(bound); },
             [this](caf::error& why) { start_failed(why); });
   return starting_.emplace_back(make_response_promise<void>());
@@ -232,13 +234,13 @@ void gossiper_actor::start_membership_at(const authority& bound) {
   how->members = context_.known_members;
   const auto first = context_.seed_finder ? context_.seed_finder
                                           : caf::actor_cast<caf::actor>(context_.membership);
-  request(first, start_limit, std::move(*how))
+  compat::request(this, first, start_limit, std::move(*how))
       .then([this]() { started(); }, [this](caf::error& why) { start_failed(why); });
 }
 
 void gossiper_actor::started() {
   drive([](node_core& node, time_point) { node.finish_start(true); });
-  system().registry().put(caf::atom_from_string(context_.cfg.gossip_actor_name),
+  system().registry().put(compat::registry_key(context_.cfg.gossip_actor_name),
                           caf::actor_cast<caf::strong_actor_ptr>(this));
   for (auto& answer : std::exchange(starting_, {}))
     fulfil(answer);
@@ -247,10 +249,10 @@ void gossiper_actor::started() {
 void gossiper_actor::start_failed(const caf::error& why) {
   drive([](node_core& node, time_point) { node.finish_start(false); });
   // A step that did not answer in time may still have been carried out.
-  caf::anon_send(context_.membership, shut_down_membership{});
-  caf::anon_send(context_.transport, stop_transport{});
+  compat::tell(context_.membership, shut_down_membership{});
+  compat::tell(context_.transport, stop_transport{});
   const auto ours = from_caf(why);
-  send(context_.events, publish_events{{startup_failed{{}, ours.code, ours.text}}});
+  compat::send(this, context_.events, publish_events{{startup_failed{{}, ours.code, ours.text}}});
   is_autostart_ = false; // the next start is a new one
   for (auto& answer : std::exchange(starting_, {}))
     answer.deliver(why);
@@ -274,7 +276,7 @@ caf::result<void> gossiper_actor::stop() {
 
 template <class... Answer, class Handle, class Message>
 void gossiper_actor::have_done(stop_step step, const Handle& by, milliseconds limit, Message what) {
-  request(by, limit + answer_grace, what)
+  compat::request(this, by, limit + answer_grace, what)
       .then([this, step](const Answer&...) { done(step); },
             [this, step](caf::error& why) {
               // A slow application is no fault of the node, but lost entity states are.
@@ -314,7 +316,8 @@ void gossiper_actor::stopped() {
   auto answer = std::exchange(stopping_, std::nullopt); // none if the core has begun to stop
   if (const auto why = std::exchange(stop_error_, {})) {
     const auto ours = from_caf(why);
-    send(context_.events, publish_events{{shutdown_failed{{}, ours.code, ours.text}}});
+    compat::send(this, context_.events,
+                 publish_events{{shutdown_failed{{}, ours.code, ours.text}}});
     if (answer)
       answer->deliver(to_caf(ours));
   } else if (answer) {
@@ -324,7 +327,7 @@ void gossiper_actor::stopped() {
 
 /// The registry neither overwrites an entry nor forgets it when its actor ends.
 void gossiper_actor::unregister() {
-  const auto name = caf::atom_from_string(context_.cfg.gossip_actor_name);
+  const auto name = compat::registry_key(context_.cfg.gossip_actor_name);
   if (system().registry().get(name) == caf::actor_cast<caf::strong_actor_ptr>(this))
     system().registry().erase(name);
 }

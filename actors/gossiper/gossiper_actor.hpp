@@ -32,14 +32,14 @@
 #include "actors/transport/transport_actor.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/config/config.hpp"
+#include "caf_gossip/caf_version.hpp"
 
 namespace caf_gossip {
 
 /// The handle of users, and what the actors of this library send.
 using gossiper_actor_handle =
-    gossiper_handle::extend<caf::replies_to<autostart_gossip>::with<void>,
-                            caf::reacts_to<loop_tick>, caf::reacts_to<outcome_ready>,
-                            caf::reacts_to<frames_arrived>>;
+    gossiper_handle::extend<compat::signature<autostart_gossip>, compat::signature<loop_tick>,
+                            compat::signature<outcome_ready>, compat::signature<frames_arrived>>;
 
 struct gossiper_context {
   config cfg;

@@ -6,8 +6,6 @@
 #include <memory>
 #include <utility>
 
-#include "actors/passed_message.hpp"
-
 namespace caf_gossip {
 
 /// Thread-safe.
@@ -62,20 +60,6 @@ public:
 private:
   std::shared_ptr<byte_count> where_;
   std::size_t content_;
-};
-
-/// A message of another node, which counts while nobody has looked at it.
-class counted_message final : public passed_message {
-public:
-  counted_message(caf::strong_actor_ptr from, caf::message_id id, caf::message content,
-                  bool may_be_seen, counted_bytes size)
-      : passed_message(std::move(from), id, std::move(content), may_be_seen),
-        size_(std::move(size)) {}
-
-  [[nodiscard]] std::size_t content_bytes() const { return size_.content(); }
-
-private:
-  const counted_bytes size_;
 };
 
 } // namespace caf_gossip

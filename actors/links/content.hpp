@@ -1,24 +1,29 @@
-/// Messages and values as bytes and back, in the format of CAF's binary serializer.
+/// Messages and values as bytes and back, in the format of CAF 0.17's binary serializer.
 ///
 /// CAF's own classes cannot be used: they never end with an infinite number, and believe what they
 /// read. A length takes memory before there are bytes for it, lists in lists use up the stack, and
-/// an error inside of an inner message is forgotten.
+/// an error inside of an inner message is forgotten. Those of CAF 1.x write type ids, which differ
+/// between programs. Each version of CAF has its own definitions of the save and load functions.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <span>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include <caf/expected.hpp>
 #include <caf/fwd.hpp>
 #include <caf/message.hpp>
-#include <caf/type_erased_tuple.hpp>
 
+#include "actors/links/content_bytes.hpp"
 #include "actors/links/fingerprint.hpp"
 #include "actors/links/list_counts.hpp"
 #include "actors/links/message_types.hpp"
+#include "actors/links/node_identity.hpp"
+#include "caf_gossip/caf_version.hpp"
 
 namespace caf_gossip {
 
@@ -27,8 +32,8 @@ class exposed_actors;
 /// Replaces `to`. Handles of this node's actors get their numbers, which gives those away. Errors:
 /// CAF's own, such as `unknown_type` for a type without a name; limit_reached as soon as the bytes
 /// exceed `bytes_max`. `types` learns the message's types.
-[[nodiscard]] caf::error save_content(caf::execution_unit& unit, exposed_actors& own,
-                                      const caf::type_erased_tuple& values, std::vector<char>& to,
+[[nodiscard]] caf::error save_content(caf::actor_system& sys, exposed_actors& own,
+                                      const compat::message_content& values, std::vector<char>& to,
                                       message_types::trace* types = nullptr,
                                       std::size_t bytes_max = SIZE_MAX);
 
@@ -36,14 +41,13 @@ class exposed_actors;
 /// others if the bytes are no message, nest too deep, name an actor of this node by its id, or hold
 /// what steers CAF itself (groups and its streams), or if CAF would change a bit vector
 /// (list_counts.hpp).
-[[nodiscard]] caf::expected<caf::message> load_content(caf::execution_unit& unit,
-                                                       exposed_actors& own,
-                                                       std::span<const char> from,
-                                                       message_types::trace* types = nullptr);
+[[nodiscard]] caf::expected<caf::message>
+load_content(caf::actor_system& sys, caf::proxy_registry* proxies, exposed_actors& own,
+             std::span<const char> from, message_types::trace* types = nullptr);
 
 /// Returns the fingerprint that `save_content` would give.
-[[nodiscard]] std::uint64_t fingerprint_of(caf::execution_unit& unit,
-                                           const caf::type_erased_tuple& values);
+[[nodiscard]] std::uint64_t fingerprint_of(caf::actor_system& sys,
+                                           const compat::message_content& values);
 
 enum class value_kind : std::uint8_t {
   /// CAF's own deserializer can read it. Any node may have written it, so reading has tight limits.
@@ -58,8 +62,9 @@ struct value_trace {
   fingerprint_builder fingerprint;
 };
 
-/// How much stack writing the state of an entity may use.
-inline constexpr std::size_t state_writer_stack_bytes_max = std::size_t{4} << 20U;
+[[nodiscard]] constexpr content_use use_of(value_kind kind) {
+  return kind == value_kind::entity_state ? content_use::entity_state : content_use::value;
+}
 
 /// The same for a value, which can hold neither handles nor messages (`no_context`).
 [[nodiscard]] caf::error save_value(const std::function<caf::error(caf::serializer&)>& write,
@@ -75,5 +80,24 @@ load_value(const std::function<caf::error(caf::deserializer&)>& read, std::span<
 [[nodiscard]] bool
 has_refilled_bit_vector(const list_counts& loaded,
                         const std::function<caf::error(caf::serializer&)>& write);
+
+// -- for the definitions of these functions -------------------------------------------------------
+
+/// Do the bytes begin with the id of this node, with any process id?
+[[nodiscard]] bool begins_with_node(std::string_view bytes, const node_bytes& own);
+/// A handle is a number and a node id.
+[[nodiscard]] std::uint64_t number_at(std::span<const char> bytes, std::size_t offset);
+void put_handle(std::span<char> bytes, std::size_t offset, std::uint64_t number,
+                const node_bytes& node);
+
+namespace content_errors {
+
+[[nodiscard]] caf::error thrown(const std::string& text);
+[[nodiscard]] caf::error too_long(std::size_t bytes_max);
+[[nodiscard]] caf::error too_deep();
+[[nodiscard]] caf::error too_many_elements();
+[[nodiscard]] caf::error guessed_handle();
+
+} // namespace content_errors
 
 } // namespace caf_gossip

@@ -7,6 +7,9 @@
 #include <caf/exit_reason.hpp>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
+#include "seam/errors.hpp"
+#include "seam/links/counted_message.hpp"
+#include "seam/mailbox.hpp"
 
 namespace caf_gossip {
 
@@ -31,7 +34,8 @@ caf::actor_id exposed_actors::key_of(const caf::strong_actor_ptr& actor) const {
   return mix(std::hash<caf::node_id>{}(actor->node()), actor->id()) | std::uint64_t{1} << 63U;
 }
 
-std::uint64_t exposed_actors::give(const caf::strong_actor_ptr& who, std::uint64_t number) {
+std::uint64_t exposed_actors::give(const caf::strong_actor_ptr& actor, std::uint64_t number) {
+  const auto& who = compat::requester_of(actor);
   if (!who)
     return 0;
   const auto reserved = reserve(who, number, false);
@@ -67,8 +71,8 @@ exposed_actors::reservation exposed_actors::reserve(const caf::strong_actor_ptr&
   if (is_new && number == 0)
     known->second = secrets_.at(key) | secret_bit;
   if (is_new)
-    by_number_.insert_or_assign(known->second,
-                                entry{actor, std::make_shared<byte_count>(unread_), {}});
+    by_number_.insert_or_assign(
+        known->second, entry{actor, std::make_shared<compat::unread_messages>(unread_), {}});
   if (is_linked)
     by_number_.at(known->second).is_linked = true;
   return {known->second, is_new};
@@ -85,7 +89,7 @@ void exposed_actors::observe_exit(const caf::strong_actor_ptr& actor) {
 
 /// A context may hold handles, and so keep actors alive.
 void exposed_actors::keep_reason(std::uint64_t number, const caf::error& why) {
-  if (reasons_.emplace(number, why ? caf::error{why.code(), why.category()} : why).second)
+  if (reasons_.emplace(number, compat::with_context(why, {})).second)
     ended_.push_back(number);
   if (ended_.size() > reasons_max) {
     reasons_.erase(ended_.front());

@@ -22,6 +22,7 @@
 #include "actors/links/byte_count.hpp"
 #include "actors/links/node_identity.hpp"
 #include "caf_gossip/net/secret_numbers.hpp"
+#include "seam/links/counted_message.hpp"
 
 namespace caf_gossip {
 
@@ -30,8 +31,8 @@ class exposed_actors : public std::enable_shared_from_this<exposed_actors> {
 public:
   explicit exposed_actors(caf::actor_system& sys);
 
-  /// Bytes of messages that wait in the mailbox of an actor.
-  using load = std::shared_ptr<byte_count>;
+  /// The messages that wait in the mailbox of an actor.
+  using load = std::shared_ptr<compat::unread_messages>;
 
   struct entry {
     caf::strong_actor_ptr who;
@@ -50,7 +51,7 @@ public:
 
   /// Returns the number of an actor, which is found until it ends. 0 for none. `number` is one that
   /// all nodes know; 0 = a secret one, which stays the same after the end of the actor.
-  std::uint64_t give(const caf::strong_actor_ptr& who, std::uint64_t number = 0);
+  std::uint64_t give(const caf::strong_actor_ptr& actor, std::uint64_t number = 0);
   /// The same without a lock, if this thread's last message had the same local sender.
   [[nodiscard]] std::uint64_t give_sender(const caf::strong_actor_ptr& sender);
   /// The first half of `give`, for an actor that is linked to an actor of another node, which may
@@ -107,7 +108,7 @@ private:
   caf::actor_system& system_;
   const node_bytes own_;
   const caf::node_id wire_node_;
-  const load unread_ = std::make_shared<byte_count>();
+  const std::shared_ptr<byte_count> unread_ = std::make_shared<byte_count>();
   report tell_;
   /// Changes with each `forget`. Unique in the process.
   std::atomic<std::uint64_t> generation_;

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <type_traits>
+#include <utility>
 
 namespace caf_gossip {
 
@@ -13,7 +14,7 @@ namespace caf_gossip {
 class fingerprint_builder {
 public:
   /// The upper half of each fingerprint.
-  static constexpr std::uint64_t algorithm = 0x66700001;
+  static constexpr std::uint64_t algorithm = 0x66700002;
 
   /// False for 0, which 7245f65 stores and sends, and for fingerprints of other algorithms.
   [[nodiscard]] static constexpr bool is_known(std::uint64_t fingerprint) {
@@ -24,8 +25,10 @@ public:
   /// depends on the platform.
   template <class T>
   void add_value() {
-    if constexpr (std::is_integral_v<T>)
-      add((std::is_signed_v<T> && sizeof(T) > 1 ? 0x20 : 0x10) + sizeof(T));
+    if constexpr (std::is_integral_v<T> && sizeof(T) == 1)
+      add_bytes(1);
+    else if constexpr (std::is_integral_v<T>)
+      add((std::is_signed_v<T> ? 0x20 : 0x10) + sizeof(T));
     else if constexpr (std::is_floating_point_v<T>)
       add(std::is_same_v<T, long double> ? 0x30 : 0x30 + sizeof(T));
     else
@@ -33,17 +36,23 @@ public:
   }
   void add_list() { add(0x50); }
   void add_message() { add(0x60); }
-  void add_bytes(std::size_t size) {
-    if (size > 0)
-      add(0x70);
+  /// A block of bytes equals as many single ones, because the versions of CAF differ in that.
+  void add_bytes(std::size_t size) { bytes_ += size; }
+
+  [[nodiscard]] std::uint64_t value() const {
+    return algorithm << 32U | (bytes_ == 0 ? hash_ : mixed(hash_, bytes_ << 8U)) >> 32U;
   }
 
-  [[nodiscard]] std::uint64_t value() const { return algorithm << 32U | hash_ >> 32U; }
-
 private:
-  void add(std::uint64_t part) { hash_ = (hash_ ^ hash_ >> 29U ^ part) * 0x9e3779b97f4a7c15U; }
+  static std::uint64_t mixed(std::uint64_t hash, std::uint64_t part) {
+    return (hash ^ hash >> 29U ^ part) * 0x9e3779b97f4a7c15U;
+  }
+
+  void add(std::uint64_t part) { hash_ = mixed(hash_, std::exchange(bytes_, 0) << 8U | part); }
 
   std::uint64_t hash_ = 1;
+  /// Since the last other part.
+  std::uint64_t bytes_ = 0;
 };
 
 } // namespace caf_gossip

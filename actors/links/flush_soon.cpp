@@ -5,52 +5,45 @@
 
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
-#include <caf/atom.hpp>
-#include <caf/execution_unit.hpp>
 #include <caf/ref_counted.hpp>
 #include <caf/resumable.hpp>
 
 #include "actors/links/inline_dispatcher.hpp"
+#include "seam/runtime.hpp"
 
 namespace caf_gossip {
 
 namespace {
 
-class flush_job final : public caf::resumable, public caf::ref_counted {
+class flush_job final : public compat::job {
 public:
-  flush_job(std::shared_ptr<net::letter_stream> stream, caf::execution_unit* sender)
-      : stream_(std::move(stream)), sender_(sender) {}
+  flush_job(std::shared_ptr<net::letter_stream> stream, const compat::execution_unit* yields_to)
+      : stream_(std::move(stream)), yields_to_(yields_to) {}
 
-  resume_result resume(caf::execution_unit* ctx, std::size_t) override {
-    // A work-stealing worker puts a new job first in its queue, and a job that yields last.
-    if (std::exchange(sender_, nullptr) == ctx && is_work_stealing(ctx->system()))
+  resume_result resume(compat::execution_unit* ctx, std::size_t) override {
+    if (std::exchange(yields_to_, nullptr) == ctx)
       return resume_later;
     stream_->flush();
     return awaiting_message;
   }
-  void intrusive_ptr_add_ref_impl() override { ref(); }
-  void intrusive_ptr_release_impl() override { deref(); }
 
 private:
-  static bool is_work_stealing(const caf::actor_system& sys) {
-    constexpr auto stealing = caf::atom("stealing");
-    return get_or(sys.config(), "scheduler.policy", stealing) == stealing;
-  }
-
   const std::shared_ptr<net::letter_stream> stream_;
   /// Until the first turn.
-  const caf::execution_unit* sender_;
+  const compat::execution_unit* yields_to_;
 };
 
 } // namespace
 
-void flush_soon(const std::shared_ptr<net::letter_stream>& stream, caf::execution_unit* ctx) {
+void flush_soon(const std::shared_ptr<net::letter_stream>& stream, caf::actor_system& sys,
+                compat::execution_unit* ctx) {
   if (inline_dispatcher::flush_after_batch(stream, ctx))
     return;
   if (ctx == nullptr)
-    stream->flush();
-  else
-    ctx->exec_later(new flush_job(stream, ctx)); // which owns it from now on
+    return stream->flush();
+  // A work-stealing worker puts a new job first in its queue, and a job that yields last.
+  compat::run_later(*ctx,
+                    new flush_job(stream, compat::has_policy(sys, "stealing") ? ctx : nullptr));
 }
 
 } // namespace caf_gossip

@@ -7,6 +7,7 @@
 
 #include "actors/ending.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
+#include "seam/mailbox.hpp"
 
 namespace caf_gossip {
 
@@ -101,8 +102,9 @@ inflight_requests::take_all(const peer_connection* over, std::optional<std::uint
 
 std::vector<inflight_requests::request>
 inflight_requests::take_of_ended(const peer_connection* over) {
-  return take_if(
-      [&](const request& one) { return one.over.get() == over && has_ended(*one.asker->get()); });
+  return take_if([&](const request& one) {
+    return one.over.get() == over && has_ended(*compat::requester_of(one.asker)->get());
+  });
 }
 
 std::vector<inflight_requests::request> inflight_requests::take_stale(time_point now) {

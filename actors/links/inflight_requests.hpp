@@ -21,6 +21,7 @@
 
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/net/secret_numbers.hpp"
+#include "seam/mailbox.hpp"
 
 namespace caf_gossip {
 
@@ -40,7 +41,7 @@ public:
     /// Often nothing else keeps an actor alive that waits for its answer.
     caf::strong_actor_ptr asker;
     caf::message_id id;
-    caf::mailbox_element::forwarding_stack stages;
+    compat::stage_list stages;
     std::shared_ptr<peer_connection> over;
     std::uint64_t target = 0;
     /// Whatever becomes of it there (passed_message.hpp).

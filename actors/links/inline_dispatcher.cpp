@@ -11,9 +11,9 @@
 
 #include <caf/actor_system.hpp>
 #include <caf/resumable.hpp>
-#include <caf/scheduler/abstract_coordinator.hpp>
 
 #include "actors/actor_thread.hpp"
+#include "seam/runtime.hpp"
 
 namespace caf_gossip {
 
@@ -24,7 +24,8 @@ namespace caf_gossip {
 /// Lock order: `mutex_`, then CAF's job queue. Handlers and flushes run without the lock.
 class inline_batch final : public net::letter_work {
 public:
-  explicit inline_batch(caf::actor_system& sys) : system_(sys) {}
+  inline_batch(caf::actor_system& sys, std::size_t workers, std::size_t max_throughput)
+      : system_(sys), workers_(workers), max_throughput_(max_throughput) {}
   ~inline_batch() override { close(); }
   inline_batch(const inline_batch&) = delete;
   inline_batch& operator=(const inline_batch&) = delete;
@@ -37,7 +38,7 @@ public:
   void add(caf::resumable* job) {
     const std::lock_guard guard{mutex_};
     if (is_closed_)
-      system_.scheduler().enqueue(job);
+      compat::schedule(system_, job);
     else
       jobs_.push_back(job);
   }
@@ -63,6 +64,8 @@ private:
   void close();
 
   caf::actor_system& system_;
+  const std::size_t workers_;
+  const std::size_t max_throughput_;
   std::mutex mutex_;
   std::vector<caf::resumable*> jobs_;
   std::size_t started_ = 0;
@@ -82,15 +85,15 @@ constexpr std::chrono::microseconds serial_time_per_actor{25};
 thread_local inline_batch* running_batch = nullptr;
 
 /// The execution unit of actors that run on a reader thread.
-class inline_unit final : public caf::execution_unit {
+class inline_unit final : public compat::custom_unit {
 public:
-  using caf::execution_unit::execution_unit;
+  explicit inline_unit(caf::actor_system* sys) : compat::custom_unit(sys) {}
 
   void exec_later(caf::resumable* job) override {
     if (running_batch != nullptr && &running_batch->system() == &system())
       running_batch->add(job);
     else
-      system().scheduler().enqueue(job);
+      compat::schedule(system(), job);
   }
 
   /// An actor keeps the unit of its last turn. CAF uses that unit on any thread, for a promise or
@@ -111,11 +114,10 @@ public:
 
 void inline_batch::run() {
   assert(running_batch == nullptr);
-  auto& scheduler = system_.scheduler();
-  if (scheduler.num_workers() <= 1) // The application may rely on one handler at a time.
+  if (workers_ <= 1) // The application may rely on one handler at a time.
     return close();
   auto& unit = inline_unit::of(system_);
-  const auto messages_max = std::min(messages_per_turn_max, scheduler.max_throughput());
+  const auto messages_max = std::min(messages_per_turn_max, max_throughput_);
   auto now = std::chrono::steady_clock::now();
   const auto end = now + batch_time_max;
   auto serial_end = end;
@@ -127,7 +129,7 @@ void inline_batch::run() {
       serial_end = now + serial_time_base;
     }
     if (now >= std::min(end, serial_end)) {
-      scheduler.enqueue(next.first);
+      compat::schedule(system_, next.first);
       continue;
     }
     serial_end += serial_time_per_actor;
@@ -143,20 +145,23 @@ void inline_batch::close() {
   std::unique_lock guard{mutex_};
   is_closed_ = true;
   while (started_ < jobs_.size())
-    system_.scheduler().enqueue(jobs_[started_++]);
+    compat::schedule(system_, jobs_[started_++]);
   const auto unflushed = std::exchange(unflushed_, {});
   guard.unlock();
   for (const auto& stream : unflushed)
     stream->flush();
 }
 
-inline_dispatcher::inline_dispatcher(caf::actor_system* sys) : caf::execution_unit(sys) {}
+inline_dispatcher::inline_dispatcher(caf::actor_system* sys)
+    : compat::custom_unit(sys),
+      workers_(compat::worker_count(*sys)),
+      max_throughput_(compat::max_throughput(*sys)) {}
 
 inline_dispatcher::~inline_dispatcher() = default;
 
 inline_batch& inline_dispatcher::batch() {
   if (!batch_)
-    batch_ = std::make_unique<inline_batch>(system());
+    batch_ = std::make_unique<inline_batch>(system(), workers_, max_throughput_);
   return *batch_;
 }
 
@@ -169,7 +174,7 @@ std::unique_ptr<net::letter_work> inline_dispatcher::take() {
 }
 
 bool inline_dispatcher::flush_after_batch(const std::shared_ptr<net::letter_stream>& stream,
-                                          caf::execution_unit* ctx) {
+                                          compat::execution_unit* ctx) {
   if (running_batch != nullptr)
     return running_batch->add_flush(stream);
   auto* const collecting = dynamic_cast<inline_dispatcher*>(ctx);

@@ -7,10 +7,10 @@
 
 #include <memory>
 
-#include <caf/execution_unit.hpp>
 #include <caf/fwd.hpp>
 
 #include "caf_gossip/net/letter_stream.hpp"
+#include "seam/runtime.hpp"
 
 namespace caf_gossip {
 
@@ -20,7 +20,7 @@ class inline_batch;
 /// become ready, until everything that has arrived is in their mailboxes.
 ///
 /// Threads: the thread that reads the connection.
-class inline_dispatcher final : public caf::execution_unit {
+class inline_dispatcher final : public compat::custom_unit {
 public:
   explicit inline_dispatcher(caf::actor_system* sys);
   ~inline_dispatcher() override;
@@ -35,11 +35,13 @@ public:
   /// If this thread runs a batch, or `ctx` collects one, flushes `stream` after that batch and
   /// returns true. `ctx` may be nullptr.
   [[nodiscard]] static bool flush_after_batch(const std::shared_ptr<net::letter_stream>& stream,
-                                              caf::execution_unit* ctx);
+                                              compat::execution_unit* ctx);
 
 private:
   inline_batch& batch();
 
+  const std::size_t workers_;
+  const std::size_t max_throughput_;
   std::unique_ptr<inline_batch> batch_;
 };
 

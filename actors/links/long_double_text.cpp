@@ -5,7 +5,10 @@
 #include <clocale>
 #include <cmath>
 #include <cstdlib>
+#include <iomanip>
+#include <limits>
 #include <locale>
+#include <sstream>
 #include <utility>
 
 namespace caf_gossip {
@@ -25,16 +28,29 @@ std::pair<char, char> global_punctuation() {
           punctuation.grouping().empty() ? '\0' : punctuation.thousands_sep()};
 }
 
+/// These two do what CAF 0.17 does.
+std::string text_of_caf(long double number) {
+  std::ostringstream text;
+  text << std::setprecision(std::numeric_limits<long double>::digits) << number;
+  return text.str();
+}
+
+long double number_of_caf(const std::string& text) {
+  long double number = 0;
+  std::istringstream{text} >> number;
+  return number;
+}
+
 } // namespace
 
-std::optional<std::string> long_double_text(long double number, long_double_use use) {
+std::string long_double_text(long double number, content_use use) {
   std::array<char, 64> buffer{};
   std::string text{buffer.data(), std::to_chars(buffer.begin(), buffer.end(), number).ptr};
-  if (use == long_double_use::entity_state && !has_three_decimals(text))
+  if (use == content_use::entity_state && !has_three_decimals(text))
     return text;
   if (global_punctuation() == std::pair{'.', '\0'}
-      && (use == long_double_use::value || !has_three_decimals(text)))
-    return std::nullopt;
+      && (use == content_use::value || !has_three_decimals(text)))
+    return text_of_caf(number);
   const auto point = text.find('.');
   if (point == std::string::npos)
     return text;
@@ -46,20 +62,19 @@ std::optional<std::string> long_double_text(long double number, long_double_use 
          + std::to_string(exponent - static_cast<int>(fraction.size()));
 }
 
-std::optional<long double> parse_long_double(const std::string& text, long_double_use use) {
+long double parse_long_double(const std::string& text, content_use use) {
   static const auto c_locale = ::newlocale(LC_ALL_MASK, "C", nullptr);
   if (c_locale == nullptr || text.empty())
-    return std::nullopt;
+    return number_of_caf(text);
   char* end = nullptr;
   const auto number = ::strtold_l(text.c_str(), &end, c_locale);
   // CAF does not round and writes no trailing zeros, so three decimals are an odd number of
   // eighths.
-  const bool is_grouped =
-      has_three_decimals(text)
-      && (text.back() == '0' || std::fmod(number, 0.125L) != 0
-          || (use != long_double_use::value && global_punctuation().second == '.'));
+  const bool is_grouped = has_three_decimals(text)
+                          && (text.back() == '0' || std::fmod(number, 0.125L) != 0
+                              || (use != content_use::value && global_punctuation().second == '.'));
   if (end != text.data() + text.size() || is_grouped)
-    return std::nullopt;
+    return number_of_caf(text);
   return number;
 }
 

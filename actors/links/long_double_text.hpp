@@ -4,12 +4,12 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 
 namespace caf_gossip {
 
-enum class long_double_use : std::uint8_t {
+/// What is serialized, and what that means for the text of a `long double`.
+enum class content_use : std::uint8_t {
   /// The shortest exact text of the C locale, but never "1.125".
   entity_state,
   /// A shared value or an entity id. In the C locale its bytes stay those of CAF.
@@ -19,11 +19,10 @@ enum class long_double_use : std::uint8_t {
 };
 
 /// Outside the C locale the text has no decimal point, such as "15e-1", which CAF reads in any
-/// locale. Returns nothing if CAF's own text is to be used.
-[[nodiscard]] std::optional<std::string> long_double_text(long double number, long_double_use use);
+/// locale.
+[[nodiscard]] std::string long_double_text(long double number, content_use use);
 
-/// Returns nothing unless it is a text of the C locale.
-[[nodiscard]] std::optional<long double> parse_long_double(const std::string& text,
-                                                           long_double_use use);
+/// Reads any text that is none of the C locale as CAF 0.17 does, in the global locale.
+[[nodiscard]] long double parse_long_double(const std::string& text, content_use use);
 
 } // namespace caf_gossip

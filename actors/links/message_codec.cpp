@@ -2,11 +2,10 @@
 
 #include <utility>
 
-#include <caf/scoped_execution_unit.hpp>
-
 #include "actors/links/content.hpp"
 #include "actors/links/proxy_table.hpp"
 #include "caf_gossip/caf_error.hpp"
+#include "caf_gossip/caf_version.hpp"
 
 namespace caf_gossip {
 
@@ -18,12 +17,12 @@ message_codec::message_codec(caf::actor_system& sys, exposed_actors& exposed, pr
       types_(sys, std::move(self)),
       bytes_max_(bytes_max) {}
 
-caf::error message_codec::encode(const caf::type_erased_tuple& content,
+caf::error message_codec::encode(const compat::message_content& content,
                                  std::vector<char>& bytes) const {
   return save(content, bytes, nullptr, SIZE_MAX);
 }
 
-caf::error message_codec::encode_checked(const caf::type_erased_tuple& content,
+caf::error message_codec::encode_checked(const compat::message_content& content,
                                          std::vector<char>& bytes,
                                          std::uint64_t& fingerprint) const {
   message_types::trace types{types_};
@@ -32,10 +31,9 @@ caf::error message_codec::encode_checked(const caf::type_erased_tuple& content,
   return failure;
 }
 
-caf::error message_codec::save(const caf::type_erased_tuple& content, std::vector<char>& bytes,
+caf::error message_codec::save(const compat::message_content& content, std::vector<char>& bytes,
                                message_types::trace* types, std::size_t bytes_max) const {
-  caf::scoped_execution_unit unit{&system_};
-  const auto failure = save_content(unit, exposed_, content, bytes, types, bytes_max);
+  const auto failure = save_content(system_, exposed_, content, bytes, types, bytes_max);
   if (!failure)
     return {};
   bytes.clear();
@@ -44,10 +42,10 @@ caf::error message_codec::save(const caf::type_erased_tuple& content, std::vecto
 
 caf::expected<caf::message> message_codec::decode(std::span<const char> bytes,
                                                   message_types::trace* types) const {
-  caf::scoped_execution_unit unit{&system_};
   caf::expected<caf::message> content{caf::message{}};
-  const bool has_all_proxies =
-      proxies_.resolve_handles(unit, [&] { content = load_content(unit, exposed_, bytes, types); });
+  const bool has_all_proxies = proxies_.resolve_handles([&](caf::proxy_registry& registry) {
+    content = load_content(system_, &registry, exposed_, bytes, types);
+  });
   if (content && !has_all_proxies)
     return to_caf({errc::limit_reached, "the message brings more handles than this node can hold"});
   return content;
@@ -58,8 +56,7 @@ bool message_codec::matches(const caf::message& content, std::uint64_t fingerpri
   if (!types.contradicts(fingerprint))
     return true;
   // An `inspect` may read a value as another type than it writes it.
-  caf::scoped_execution_unit unit{&system_};
-  types.set_fingerprint(fingerprint_of(unit, content));
+  types.set_fingerprint(fingerprint_of(system_, content));
   return !types.contradicts(fingerprint);
 }
 

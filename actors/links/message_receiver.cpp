@@ -18,6 +18,7 @@
 #include "actors/links/remoting_counters.hpp"
 #include "actors/passed_message.hpp"
 #include "caf_gossip/caf_error.hpp"
+#include "seam/mailbox.hpp"
 
 namespace caf_gossip {
 
@@ -31,7 +32,7 @@ caf::message_id unanswerable(caf::message_id request) {
 } // namespace
 
 caf::error message_receiver::deliver(const wire::letter& envelope, const peer_connection& peer,
-                                     caf::execution_unit& unit, route_cache& cache) const {
+                                     compat::execution_unit& unit, route_cache& cache) const {
   auto path = route_of(envelope, peer.node(), cache);
   if (!path) {
     ++node_.counters.messages_refused;
@@ -62,15 +63,13 @@ caf::error message_receiver::deliver(const wire::letter& envelope, const peer_co
     answer_request(request->asker, request->id, std::move(request->stages), nullptr,
                    std::move(content), &unit);
   } else if (target.waiting) {
-    caf::mailbox_element_ptr counted{
-        new counted_message(std::move(sender), id, std::move(content), was_delegated,
-                            {std::move(target.waiting), envelope.bytes})};
+    auto counted = target.waiting->add(std::move(sender), id, std::move(content), was_delegated,
+                                       envelope.bytes);
     if (request)
-      counted->stages = std::move(request->stages);
+      compat::set_stages(*counted, std::move(request->stages));
     target.who->enqueue(std::move(counted), &unit);
   } else if (target.who) {
-    target.who->enqueue(caf::make_mailbox_element(std::move(sender), id, {}, std::move(content)),
-                        &unit);
+    target.who->enqueue(compat::make_element(std::move(sender), id, std::move(content)), &unit);
   }
   return {};
 }

@@ -15,6 +15,7 @@
 
 #include "actors/links/exposed_actors.hpp"
 #include "actors/links/inflight_requests.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/wire/letter.hpp"
 
 namespace caf_gossip {
@@ -56,7 +57,7 @@ public:
 
   /// Returns the reason if a one-way message is lost.
   caf::error deliver(const wire::letter& envelope, const peer_connection& peer,
-                     caf::execution_unit& unit, route_cache& cache) const;
+                     compat::execution_unit& unit, route_cache& cache) const;
 
 private:
   struct route {

@@ -15,6 +15,8 @@
 
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/caf_error.hpp"
+#include "seam/errors.hpp"
+#include "seam/messages.hpp"
 
 namespace caf_gossip {
 
@@ -22,10 +24,6 @@ namespace {
 
 /// With this limit, an error fits into the notice about lost messages.
 constexpr std::size_t type_name_bytes_max = 100;
-
-bool is_type_of_caf(std::string_view name) {
-  return name.starts_with('@') || name == "bool" || name == "double" || name == "float";
-}
 
 bool is_type_of_library(std::string_view name) {
   return name.starts_with("caf_gossip::");
@@ -42,14 +40,14 @@ std::string demangled(const std::string& name) {
 }
 
 std::string text_in(const caf::error& failure) {
-  const auto& context = failure.context();
+  const auto context = failure ? failure.context() : caf::message{};
   return context.match_elements<std::string>() ? context.get_as<std::string>(0) : "";
 }
 
 } // namespace
 
 message_types::message_types(caf::actor_system& sys, node_id self) : self_(std::move(self)) {
-  for (const auto& [name, factory] : sys.config().value_factories_by_name)
+  for (const auto name : compat::registered_names(sys))
     registered_.insert(name);
 }
 
@@ -59,7 +57,7 @@ caf::error message_types::explain_unsent(const caf::error& failure) const {
   const auto type = without_controls(demangled(text_in(failure)));
   return caf::make_error(caf::sec::unknown_type,
                          "node " + in_quotes(self_) + " cannot serialize type " + in_quotes(type)
-                             + "; register it on every node with cfg.add_message_type<T>(name)");
+                             + "; " + std::string{compat::unserializable_advice});
 }
 
 void message_types::trace::add(std::string_view names) {
@@ -95,13 +93,23 @@ caf::error message_types::trace::explain(const caf::error& failure, std::uint64_
     return "node " + in_quotes(types_.self_) + " cannot deserialize " + type + " from "
            + (sender.empty() ? "another node" : "node " + in_quotes(sender)) + ": ";
   };
-  const std::string advice = "; give the changed type a new name in add_message_type, and send it "
-                             "only when all nodes have it";
+  const std::string advice = "; give the changed type a new name in "
+                             + std::string{compat::registration_name}
+                             + ", and send it only when all nodes have it";
+  // CAF 0.17 has one type for all atoms, and CAF 1.x one for each, whose name usually shows that.
+  if (failure == caf::sec::unknown_type
+      && (text_in(failure) == "@atom" || text_in(failure).ends_with("_atom")))
+    return caf::make_error(
+        caf::sec::unknown_type,
+        cannot_read("type " + quoted_type(text_in(failure)))
+            + "an atom cannot pass between CAF 0.17 and CAF 1.x, and with CAF 1.x both nodes need "
+              "its type id; use an empty struct that is registered on every node under one name");
   if (!unregistered_.empty())
-    return caf::make_error(caf::sec::unknown_type,
-                           cannot_read("type " + unregistered_)
-                               + "it is not registered; register it on every node under this name "
-                                 "with cfg.add_message_type<T>(name)");
+    return caf::make_error(
+        caf::sec::unknown_type,
+        cannot_read("type " + unregistered_)
+            + "it is not registered; register it on every node under this name with "
+            + std::string{compat::registration_call});
   if (contradicts(sent))
     return to_caf({errc::wrong_interface,
                    cannot_read(subject()) + "its fields differ between the two nodes" + advice});
@@ -117,7 +125,7 @@ caf::error message_types::trace::explain(const caf::error& failure, std::uint64_
   else if (reason.empty())
     reason = "the bytes do not fit; check that each inspect reads what it writes, and that the "
              "sender has registered the types of nested messages";
-  return {failure.code(), failure.category(), caf::make_message(cannot_read(subject()) + reason)};
+  return compat::with_context(failure, caf::make_message(cannot_read(subject()) + reason));
 }
 
 } // namespace caf_gossip

@@ -27,6 +27,11 @@ namespace caf_gossip {
   return name;
 }
 
+/// The types that both versions of CAF have built in.
+[[nodiscard]] inline bool is_type_of_caf(std::string_view name) {
+  return name.starts_with('@') || name == "bool" || name == "double" || name == "float";
+}
+
 /// The types that the program has registered. The types of CAF and of this library do not count:
 /// they stay compatible between releases. Immutable, so any thread may use it.
 class message_types {

@@ -23,8 +23,6 @@ namespace caf_gossip {
 /// one id apart. Handles still travel with `wire_node_of` that id.
 void set_node_id(caf::actor_system& sys, const node_id& member, std::string_view scope = {});
 
-/// The same with any id.
-void replace_node_id(caf::actor_system& sys, caf::node_id node);
 /// Returns the id without a scope.
 [[nodiscard]] caf::node_id wire_node_of(const caf::node_id& own);
 

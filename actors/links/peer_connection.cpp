@@ -11,7 +11,6 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/make_actor.hpp>
-#include <caf/scoped_execution_unit.hpp>
 #include <caf/sec.hpp>
 
 #include "actors/ending.hpp"
@@ -23,6 +22,8 @@
 #include "actors/links/remoting.hpp"
 #include "actors/messages.hpp"
 #include "actors/passed_message.hpp"
+#include "seam/mailbox.hpp"
+#include "seam/runtime.hpp"
 
 namespace caf_gossip {
 
@@ -86,7 +87,7 @@ void peer_connection::peer_id(const node_id& id) {
 // -- sending --------------------------------------------------------------------------------------
 
 void peer_connection::send(const remote_proxy& target, caf::mailbox_element_ptr message,
-                           caf::execution_unit* ctx, caf::actor_control_block* router) {
+                           compat::execution_unit* ctx, caf::actor_control_block* router) {
   const auto outgoing = describe(target, *message, router);
   std::unique_lock guard{mutex_};
   has_sent_ = true;
@@ -98,7 +99,8 @@ void peer_connection::send(const remote_proxy& target, caf::mailbox_element_ptr 
 
 /// The buffer is limited in bytes, and the phase may change while the message is measured.
 void peer_connection::buffer_or_send(const remote_proxy& target, caf::mailbox_element_ptr message,
-                                     caf::execution_unit* ctx, caf::actor_control_block* router) {
+                                     compat::execution_unit* ctx,
+                                     caf::actor_control_block* router) {
   std::vector<char> content;
   std::uint64_t fingerprint = 0;
   if (const auto failure = wire_->codec().encode_checked(message->content(), content, fingerprint))
@@ -125,7 +127,7 @@ void peer_connection::buffer_or_send(const remote_proxy& target, caf::mailbox_el
 
 void peer_connection::carry_out(std::unique_lock<std::mutex>& guard, send_decision decision,
                                 std::uint64_t target, caf::mailbox_element_ptr message,
-                                caf::execution_unit* ctx, caf::actor_control_block* router) {
+                                compat::execution_unit* ctx, caf::actor_control_block* router) {
   assert(guard.owns_lock() && decision != send_decision::buffer);
   if (decision == send_decision::transmit) {
     const auto stream = streams_.empty() ? nullptr : streams_.front();
@@ -144,10 +146,10 @@ void peer_connection::carry_out(std::unique_lock<std::mutex>& guard, send_decisi
 }
 
 void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element& message,
-                               caf::execution_unit* ctx,
+                               compat::execution_unit* ctx,
                                const std::shared_ptr<net::letter_stream>& stream) {
   auto& sys = wire_->system();
-  const bool is_own_unit = ctx != nullptr && &ctx->system() == &sys;
+  const bool is_own_unit = ctx != nullptr && compat::belongs_to(*ctx, sys);
   // Memory is kept for the next message. Saving a value may send another one.
   thread_local std::vector<char> kept;
   auto content = std::exchange(kept, {});
@@ -160,11 +162,11 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
     return wire_->give_up(message, to_caf(number.error()));
   envelope.message_id = number->integer_value();
   envelope.is_notice = is_drain_request(target, message);
-  envelope.is_last = envelope.is_notice || typeid(message) == typeid(trailing_message);
+  envelope.is_last = envelope.is_notice || compat::is_trailing(message);
   // Only the library sends to the node service, and its requests need not wait for large states.
   envelope.is_anonymous = !message.sender && target != remoting::gate_number;
   const bool is_tracked = *number != message.mid;
-  const auto& sender = message.sender;
+  const auto& sender = compat::requester_of(message.sender);
   node_bytes sender_node{};
   if (sender && is_served_here(sender, sys)) {
     envelope.sender = wire_->exposed().give_sender(sender);
@@ -179,7 +181,7 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
       stream ? stream->send(envelope, content)
              : tl::unexpected<error>{error{errc::send_failed, "the connection has ended"}};
   if (sent && *sent)
-    flush_soon(stream, is_own_unit ? ctx : nullptr);
+    flush_soon(stream, sys, is_own_unit ? ctx : nullptr);
   // The end of the connection may have failed the request before.
   const auto request = !sent && is_tracked ? wire_->requests().take(*number) : std::nullopt;
   if (request)
@@ -195,13 +197,14 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
 expected<caf::message_id> peer_connection::track_request(std::uint64_t target,
                                                          const caf::mailbox_element& message) {
   if (!message.sender || !message.mid.is_request()
-      || (message.stages.empty() && !is_served_here(message.sender, wire_->system())))
+      || (!compat::has_stages(message) && !is_served_here(message.sender, wire_->system())))
     return message.mid;
   const bool delays_drain = !is_drain_request(target, message);
   const auto now = wire_->system().clock().now();
   const auto add = [&] {
-    return wire_->requests().add({message.sender, message.mid, message.stages, shared_from_this(),
-                                  target, may_be_seen(message), delays_drain, now});
+    return wire_->requests().add({message.sender, message.mid, compat::stages_of(message),
+                                  shared_from_this(), target, may_be_seen(message), delays_drain,
+                                  now});
   };
   in_flight_ += delays_drain ? 1 : 0;
   auto number = add();
@@ -228,7 +231,7 @@ void peer_connection::flush_buffer(const std::shared_ptr<net::letter_stream>& st
     return;
   auto batch = lifecycle_.take_batch(sent_at_once);
   guard.unlock();
-  caf::scoped_execution_unit unit{&wire_->system()}; // so that they are written together
+  compat::scheduler_unit unit{&wire_->system()}; // so that they are written together
   for (const auto& entry : std::exchange(batch, {})) {
     if (entry.message)
       transmit(entry.target, *entry.message, &unit, stream);

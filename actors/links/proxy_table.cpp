@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include <caf/execution_unit.hpp>
-
 namespace caf_gossip {
 
 namespace {
@@ -36,10 +34,6 @@ caf::strong_actor_ptr proxy_table::make_proxy(caf::node_id node, caf::actor_id n
   if (!proxy)
     refused_proxies.emplace_back(std::move(node), number);
   return proxy;
-}
-
-void proxy_table::attach_to(caf::execution_unit& unit) {
-  unit.proxy_registry_ptr(&registry_);
 }
 
 bool proxy_table::erase_refused() {

@@ -43,9 +43,8 @@ public:
   /// Runs `load`, in which CAF creates the proxies for the handles in a message. Returns false if a
   /// proxy was refused, which has left an empty handle in the message.
   template <class Load>
-  [[nodiscard]] bool resolve_handles(caf::execution_unit& unit, const Load& load) {
-    attach_to(unit);
-    load();
+  [[nodiscard]] bool resolve_handles(const Load& load) {
+    load(registry_);
     return !erase_refused();
   }
 
@@ -53,7 +52,6 @@ private:
   caf::strong_actor_ptr make_proxy(caf::node_id node, caf::actor_id number) override;
   void set_last_hop(caf::node_id*) override {}
 
-  void attach_to(caf::execution_unit& unit);
   /// Returns whether this thread was refused a proxy since the last call.
   bool erase_refused();
 

@@ -11,11 +11,12 @@
 #include "actors/ending.hpp"
 #include "actors/links/peer_connection.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/caf_version.hpp"
 
 namespace caf_gossip {
 
 remote_proxy::remote_proxy(caf::actor_config& cfg, std::shared_ptr<peer_connection> peer)
-    : caf::actor_proxy(cfg), peer_(std::move(peer)) {
+    : proxy_base(cfg), peer_(std::move(peer)) {
   peer_->add_proxy();
 }
 
@@ -30,13 +31,13 @@ remote_proxy& remote_proxy::of(const caf::strong_actor_ptr& handle) {
 
 // -- messages -------------------------------------------------------------------------------------
 
-void remote_proxy::enqueue(caf::mailbox_element_ptr message, caf::execution_unit* ctx) {
+void remote_proxy::on_enqueue(caf::mailbox_element_ptr message, compat::execution_unit* ctx) {
   if (!absorb_link_exit(*message))
     enqueue_for(nullptr, std::move(message), ctx);
 }
 
 void remote_proxy::enqueue_for(caf::actor_control_block* router, caf::mailbox_element_ptr message,
-                               caf::execution_unit* ctx) {
+                               compat::execution_unit* ctx) {
   was_used_.store(true, std::memory_order_relaxed);
   peer_->send(*this, std::move(message), ctx, router);
 }
@@ -54,8 +55,7 @@ bool remote_proxy::absorb_link_exit(const caf::mailbox_element& message) {
 
 // -- monitors and links ---------------------------------------------------------------------------
 
-void remote_proxy::attach(caf::attachable_ptr observer) {
-  caf::actor_proxy::attach(std::move(observer));
+void remote_proxy::on_attach() {
   peer_->demand_connection();
 }
 
@@ -95,7 +95,7 @@ bool remote_proxy::is_monitored() {
 
 // -- termination ----------------------------------------------------------------------------------
 
-void remote_proxy::kill_proxy(caf::execution_unit* ctx, caf::error reason) {
+void remote_proxy::kill_proxy(compat::execution_unit* ctx, caf::error reason) {
   if (has_lost_connection_ && reason == caf::exit_reason::unknown)
     reason = gossiped_exit().value_or(caf::exit_reason::remote_link_unreachable);
   (void)thrown_by([&] { cleanup(std::move(reason), ctx); }); // It calls attached functors.

@@ -16,6 +16,7 @@
 #include <caf/mailbox_element.hpp>
 
 #include "caf_gossip/actor_directory.hpp"
+#include "seam/actors.hpp"
 
 namespace caf_gossip {
 
@@ -25,7 +26,7 @@ class peer_connection;
 /// it gets a message, a monitor or a link.
 ///
 /// Thread-safe. Lock order: CAF's lock of an actor, then `own_mutex_`, then the peer's.
-class remote_proxy final : public caf::actor_proxy {
+class remote_proxy final : public compat::proxy_base {
 public:
   remote_proxy(caf::actor_config& cfg, std::shared_ptr<peer_connection> peer);
   ~remote_proxy() override;
@@ -33,18 +34,16 @@ public:
   /// `handle` must refer to a proxy of this class.
   [[nodiscard]] static remote_proxy& of(const caf::strong_actor_ptr& handle);
 
-  void enqueue(caf::mailbox_element_ptr message, caf::execution_unit* ctx) override;
-  /// The same for a message that `router` has sent here; see `peer_connection::send`.
+  /// Like `enqueue`, for a message that `router` has sent here; see `peer_connection::send`.
   void enqueue_for(caf::actor_control_block* router, caf::mailbox_element_ptr message,
-                   caf::execution_unit* ctx);
+                   compat::execution_unit* ctx);
 
-  void attach(caf::attachable_ptr observer) override;
   bool add_backlink(caf::abstract_actor* local) override;
   bool remove_backlink(caf::abstract_actor* local) override;
   /// Queues all links again, because an earlier connection may have lost them.
   void renew_links();
 
-  void kill_proxy(caf::execution_unit* ctx, caf::error reason) override;
+  void kill_proxy(compat::execution_unit* ctx, caf::error reason) override;
   /// The connection has broken, and the exit reason may have been lost with it.
   void on_connection_lost() { has_lost_connection_ = true; }
   void set_gossiped_exit(caf::error reason);
@@ -61,6 +60,9 @@ public:
   [[nodiscard]] const char* name() const override { return "caf_gossip.remote_actor"; }
 
 private:
+  void on_enqueue(caf::mailbox_element_ptr message, compat::execution_unit* ctx) override;
+  void on_attach() override;
+
   /// Removes the link of a terminated actor. Returns true for its `exit_msg`, which is not sent,
   /// because the peer generates that from the exit signal.
   [[nodiscard]] bool absorb_link_exit(const caf::mailbox_element& message);

@@ -18,6 +18,9 @@
 #include "actors/passed_message.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/caf_error.hpp"
+#include "seam/errors.hpp"
+#include "seam/links/counted_message.hpp"
+#include "seam/runtime.hpp"
 
 namespace caf_gossip {
 
@@ -90,8 +93,9 @@ void write_end(remoting& own, peer_connection& to, std::uint64_t who, const caf:
   wire::letter end{wire::letter_kind::ended, who};
   std::vector<char> context;
   if (why) {
-    end.reason = why.code();
-    end.category = static_cast<std::uint64_t>(why.category());
+    const auto number = compat::number_of(why);
+    end.reason = number.code;
+    end.category = number.category;
     if (!why.context().empty()
         && (own.encode(why.context(), context) || context.size() > context_bytes_max))
       context.clear();
@@ -202,6 +206,18 @@ void remoting::connect(const std::shared_ptr<peer_connection>& link) const {
     connect_(link);
 }
 
+time_point remoting::poll(time_point now) {
+  if (!compat::needs_polling)
+    return never;
+  if (now < next_poll_)
+    return next_poll_;
+  for (const auto& peer : peers())
+    if (!peer->is_in_use() && peer->is_monitored())
+      peer->demand_connection();
+  compat::release_read_messages();
+  return next_poll_ = now + poll_interval;
+}
+
 caf::strong_actor_ptr remoting::make_proxy(const caf::node_id& node, std::uint64_t number) {
   if (!node || node == exposed_->wire_node() || number == 0)
     return nullptr;
@@ -272,7 +288,7 @@ void remoting::take_losses(const wire::letter& what) {
 }
 
 caf::error remoting::receive(const wire::letter& what, const std::shared_ptr<peer_connection>& from,
-                             caf::execution_unit& unit, message_receiver::route_cache& routes) {
+                             compat::execution_unit& unit, message_receiver::route_cache& routes) {
   switch (what.kind) {
     case wire::letter_kind::message:
       if (what.target == note_number)
@@ -300,8 +316,8 @@ caf::error remoting::reason_in(const wire::letter& end) {
     return {};
   const bool has_context = !end.content.empty() && end.content.size() <= context_bytes_max;
   auto context = has_context ? decode(content_of(end)) : caf::message{};
-  return {end.reason, static_cast<caf::atom_value>(end.category),
-          context ? std::move(*context) : caf::message{}};
+  return compat::error_of({end.reason, end.category},
+                          context ? std::move(*context) : caf::message{});
 }
 
 void remoting::watch(std::uint64_t whom, const std::shared_ptr<peer_connection>& from) {

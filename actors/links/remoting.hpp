@@ -24,6 +24,7 @@
 #include "actors/links/peer_table.hpp"
 #include "actors/links/proxy_table.hpp"
 #include "actors/links/remoting_counters.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
 
 namespace caf_gossip {
@@ -66,6 +67,10 @@ public:
   void start(connector connect, std::function<expected<void>(const net::caller&)> may_come);
   /// Ends all connections, which come back if somebody needs them.
   void connect_again();
+  /// Does what CAF 1.x gives no occasion for: connects to the nodes of newly monitored proxies, and
+  /// frees the messages that have been read. Returns when to call it again. For one thread.
+  [[nodiscard]] time_point poll(time_point now);
+  static constexpr std::chrono::seconds poll_interval{1};
   /// Ends all connections, handles and threads.
   void stop();
 
@@ -109,7 +114,7 @@ public:
   void connect(const std::shared_ptr<peer_connection>& link) const;
 
   [[nodiscard]] const message_codec& codec() const { return codec_; }
-  caf::error encode(const caf::type_erased_tuple& content, std::vector<char>& bytes) const {
+  caf::error encode(const compat::message_content& content, std::vector<char>& bytes) const {
     return codec_.encode(content, bytes);
   }
   [[nodiscard]] caf::expected<caf::message> decode(std::span<const char> bytes) const {
@@ -118,7 +123,7 @@ public:
 
   /// Does what a letter says. Returns the reason if it is a message without an answer that is lost.
   caf::error receive(const wire::letter& what, const std::shared_ptr<peer_connection>& from,
-                     caf::execution_unit& unit, message_receiver::route_cache& routes);
+                     compat::execution_unit& unit, message_receiver::route_cache& routes);
 
 private:
   /// Called with the lock of the proxy table. Returns null to refuse the proxy.
@@ -146,6 +151,7 @@ private:
   lost_messages lost_;
   const message_codec codec_;
   const message_receiver receiver_;
+  time_point next_poll_{};
   connector connect_;
   note_reader read_note_ = [](const auto&, const auto&) {};
   std::function<void()> changed_ = [] {};

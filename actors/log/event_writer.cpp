@@ -14,6 +14,7 @@
 #include "actors/lines/event_lines.hpp"
 #include "actors/lines/readable_value.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -92,7 +93,7 @@ caf::behavior event_writer(caf::event_based_actor* self, const std::shared_ptr<l
     const auto kind = what["event"].get<std::string>();
     const auto left_out = quota->refuse(kind, self->clock().now());
     if (left_out == 1) // No later one may come.
-      self->delayed_send(self, line_quota::span, kind);
+      compat::send_after(self, self, line_quota::span, kind);
     if (left_out > 0)
       return;
     tell_left_out(kind);

@@ -8,6 +8,7 @@
 #include "actors/transport/transport_actor.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/membership/node/member_registry.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -104,8 +105,8 @@ membership_coordinator_actor::behavior_type membership_coordinator_actor::make_b
       [this](const frames_arrived&) { drive(); },
       [this](const run_round&) { drive(); },
       [this](const core_tick&) { drive(); },
-      [this](enable_voting_atom) { drive_after(&membership_coordinator::enable_voting); },
-      [this](flush_topology_atom) { drive_after(&membership_coordinator::flush_topology); },
+      [this](enable_voting) { drive_after(&membership_coordinator::enable_voting); },
+      [this](flush_topology) { drive_after(&membership_coordinator::flush_topology); },
       [this](const remove_voter_seat& msg) { return remove_voter(msg.address); },
   };
 }
@@ -153,7 +154,7 @@ void membership_coordinator_actor::carry_out(node_outcome what) {
     changed.push_back(view_of(entry, clock_));
   context_.view->update(core_.summary(), std::move(changed));
   if (!events.empty())
-    send(context_.events, publish_events{to_cluster_events(std::move(events))});
+    compat::send(this, context_.events, publish_events{to_cluster_events(std::move(events))});
   for (const auto& left : what.membership.replies)
     for (auto& promise : std::exchange(leavers_, {}))
       promise.deliver(left);
@@ -165,8 +166,8 @@ caf::result<void> membership_coordinator_actor::apply_foreign(const topology& up
   const auto applied = context_.view->apply(update, observed_at);
   if (applied)
     return {};
-  send(context_.events,
-       publish_events{{topology_apply_failed{{0, observed_at}, applied.error().text}}});
+  compat::send(this, context_.events,
+               publish_events{{topology_apply_failed{{0, observed_at}, applied.error().text}}});
   return to_caf(applied.error());
 }
 

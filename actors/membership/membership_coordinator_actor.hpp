@@ -6,7 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include <caf/atom.hpp>
 #include <caf/typed_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
@@ -16,25 +15,20 @@
 #include "actors/membership/shared_view.hpp"
 #include "actors/state/shared_gossiper.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/membership/membership_coordinator.hpp"
 #include "caf_gossip/net/driver.hpp"
 
 namespace caf_gossip {
 
-/// Calls `membership_coordinator::enable_voting`.
-using enable_voting_atom = caf::atom_constant<caf::atom("voting")>;
-/// Calls `membership_coordinator::flush_topology`.
-using flush_topology_atom = caf::atom_constant<caf::atom("topology")>;
-
 /// The handle of users, and what the actors of this library send.
 using membership_actor_handle = membership_coordinator_handle::extend<
-    caf::replies_to<start_membership>::with<void>,
-    caf::replies_to<shut_down_membership>::with<void>,
-    caf::replies_to<leave_cluster>::with<leave_finished>, caf::reacts_to<seeds_looked_up>,
-    caf::replies_to<follow_guide>::with<void>, caf::reacts_to<client_refused>,
-    caf::reacts_to<frames_arrived>, caf::reacts_to<run_round>, caf::reacts_to<core_tick>,
-    caf::reacts_to<enable_voting_atom>, caf::reacts_to<flush_topology_atom>,
-    caf::replies_to<remove_voter_seat>::with<void>>;
+    compat::signature<start_membership>, compat::signature<shut_down_membership>,
+    compat::signature<leave_cluster, leave_finished>, compat::signature<seeds_looked_up>,
+    compat::signature<follow_guide>, compat::signature<client_refused>,
+    compat::signature<frames_arrived>, compat::signature<run_round>, compat::signature<core_tick>,
+    compat::signature<enable_voting>, compat::signature<flush_topology>,
+    compat::signature<remove_voter_seat>>;
 
 struct membership_context {
   std::shared_ptr<net::transport> network;

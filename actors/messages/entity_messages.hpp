@@ -23,6 +23,7 @@
 #include "caf_gossip/entities/shard_message.hpp"
 #include "caf_gossip/entities/state_lineage.hpp"
 #include "caf_gossip/fields.hpp"
+#include "seam/messages/inspection.hpp"
 
 namespace caf_gossip {
 
@@ -88,7 +89,7 @@ CAF_GOSSIP_FIELDS(entity_command, erase)
 // These leave out the extensions.
 
 template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, entity_census& x) {
+compat::inspect_result<Inspector> inspect(Inspector& f, entity_census& x) {
   return inspect_fields(
       f, "entity_census",
       "kind, member, running, states, slots, coming, going, waiting, refused, problem, has_run",
@@ -97,35 +98,39 @@ typename Inspector::result_type inspect(Inspector& f, entity_census& x) {
 }
 
 template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, entity_state& x) {
-  return f(x.version, x.bytes);
+compat::inspect_result<Inspector> inspect(Inspector& f, entity_state& x) {
+  return inspect_fields(f, "entity_state", "version, bytes", x.version, x.bytes);
 }
 
 template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, shard_content& x) {
-  return f(x.shard, x.version, x.base, x.states);
+compat::inspect_result<Inspector> inspect(Inspector& f, shard_content& x) {
+  return inspect_fields(f, "shard_content", "shard, version, base, states", x.shard, x.version,
+                        x.base, x.states);
 }
 
 template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, claimed_shard& x) {
-  return f(x.shard, x.claim, x.version, x.won_by, x.base, x.is_replica);
+compat::inspect_result<Inspector> inspect(Inspector& f, claimed_shard& x) {
+  return inspect_fields(f, "claimed_shard", "shard, claim, version, won_by, base, is_replica",
+                        x.shard, x.claim, x.version, x.won_by, x.base, x.is_replica);
 }
 
 template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, granted_shard& x) {
-  return f(x.shard, x.claim, x.newest, x.has_orphans);
+compat::inspect_result<Inspector> inspect(Inspector& f, granted_shard& x) {
+  return inspect_fields(f, "granted_shard", "shard, claim, newest, has_orphans", x.shard, x.claim,
+                        x.newest, x.has_orphans);
 }
 
 template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, shard_change& x) {
+compat::inspect_result<Inspector> inspect(Inspector& f, shard_change& x) {
   return inspect_fields(f, "shard_change", "shard, version, key, state", x.shard, x.version, x.key,
                         x.state);
 }
 
 template <class Inspector>
+concept loading_inspector = std::derived_from<Inspector, caf::deserializer>;
+template <class Inspector>
 concept binary_inspector =
-    std::derived_from<Inspector, caf::serializer> || std::derived_from<Inspector,
-                                                                       caf::deserializer>;
+    std::derived_from<Inspector, caf::serializer> || loading_inspector<Inspector>;
 
 /// Returns false if the variant has no such alternative.
 template <std::size_t... Indexes>
@@ -136,26 +141,36 @@ bool select_alternative(shard_message& message, std::size_t index,
 
 /// The index of the alternative, the alternative, and then its extensions.
 template <binary_inspector Inspector>
-typename Inspector::result_type inspect(Inspector& f, extended_shard_message& x) {
-  auto index = static_cast<std::uint8_t>(x.message.index());
-  if (auto failed = f(index))
+caf::error inspect_extended(Inspector& f, shard_message& message) {
+  auto index = static_cast<std::uint8_t>(message.index());
+  if (auto failed = compat::apply(f, index))
     return failed;
-  if constexpr (Inspector::writes_state)
-    if (!select_alternative(x.message, index,
+  if constexpr (loading_inspector<Inspector>)
+    if (!select_alternative(message, index,
                             std::make_index_sequence<std::variant_size_v<shard_message>>{}))
       return caf::sec::unknown_type;
-  auto failed = std::visit([&](auto& alternative) { return f(alternative); }, x.message);
-  for_each_extension(x.message, [&](auto& field) {
+  auto failed =
+      std::visit([&](auto& alternative) { return compat::apply(f, alternative); }, message);
+  for_each_extension(message, [&](auto& field) {
     if (!failed)
-      failed = f(field);
+      failed = compat::apply(f, field);
   });
   return failed;
+}
+
+/// Only this library's own serializers need it.
+template <class Inspector>
+compat::inspect_result<Inspector> inspect(Inspector& f, extended_shard_message& x) {
+  if constexpr (binary_inspector<Inspector>)
+    return compat::to_inspect_result(f, inspect_extended(f, x.message));
+  else
+    return compat::not_inspectable(f);
 }
 
 /// Each message for an entity has a header, and CAF makes several virtual calls for each number. So
 /// this passes the same bytes in one call.
 template <binary_inspector Inspector>
-typename Inspector::result_type inspect(Inspector& f, entity_header& whole) {
+compat::inspect_result<Inspector> inspect(Inspector& f, entity_header& whole) {
   using caf::detail::to_network_order; // and back
   auto& [key, origin, number, deadline, may_be_seen] = whole;
   struct {
@@ -163,16 +178,16 @@ typename Inspector::result_type inspect(Inspector& f, entity_header& whole) {
     std::uint8_t may_be_seen;
   } raw{to_network_order(origin), to_network_order(number),
         to_network_order(static_cast<std::uint64_t>(deadline)), may_be_seen};
-  if (auto failed = f.apply(key))
-    return failed;
-  auto failed = f.apply_raw(3 * sizeof(std::uint64_t) + 1, &raw);
-  if constexpr (Inspector::writes_state) {
+  auto failed = compat::apply(f, key);
+  if (!failed)
+    failed = compat::apply_raw(f, &raw, 3 * sizeof(std::uint64_t) + 1);
+  if constexpr (loading_inspector<Inspector>) {
     origin = to_network_order(raw.origin);
     number = to_network_order(raw.number);
     deadline = static_cast<std::int64_t>(to_network_order(raw.deadline));
     may_be_seen = raw.may_be_seen != 0;
   }
-  return failed;
+  return compat::to_inspect_result(f, std::move(failed));
 }
 
 } // namespace caf_gossip

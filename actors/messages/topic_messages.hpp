@@ -9,6 +9,7 @@
 #include <caf/actor_control_block.hpp>
 #include <caf/message.hpp>
 
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/fields.hpp"
 
 namespace caf_gossip {
@@ -76,7 +77,7 @@ struct subscription_grant {
 };
 
 template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, topic_publication& x) {
+compat::inspect_result<Inspector> inspect(Inspector& f, topic_publication& x) {
   return inspect_fields(f, "topic_publication", "origin, sequence, relays, sender", x.origin,
                         x.sequence, x.relays, x.sender);
 }

@@ -11,13 +11,9 @@
 
 #include <caf/actor_cast.hpp>
 #include <caf/actor_system_config.hpp>
-#include <caf/group_manager.hpp>
-#include <caf/runtime_settings_map.hpp>
 #include <caf/scoped_actor.hpp>
-#include <caf/send.hpp>
 
 #include "actors/clocks.hpp"
-#include "actors/compat.hpp"
 #include "actors/consensus/consensus_actor.hpp"
 #include "actors/ending.hpp"
 #include "actors/error.hpp"
@@ -26,28 +22,25 @@
 #include "actors/links/remoting.hpp"
 #include "actors/log/event_writer.hpp"
 #include "actors/module/options.hpp"
-#include "actors/module/spawn_counting.hpp"
 #include "actors/module/threading.hpp"
 #include "actors/node/directory_actor.hpp"
 #include "actors/security/security_watch.hpp"
 #include "actors/seeds/seed_finder.hpp"
 #include "actors/spawn_blocking.hpp"
-#include "actors/topics/topic_group.hpp"
 #include "actors/topics/topic_registry.hpp"
 #include "caf_gossip/base/incarnation.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/net/asio_transport.hpp"
 #include "caf_gossip/net/end_to_end_session.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
+#include "seam/event_group.hpp"
+#include "seam/module/binding.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
 namespace {
-
-/// The group that carries this node's events.
-constexpr const char* events_group = "caf_gossip.events";
-
-constexpr const char* factory_name = "gossip";
 
 /// Added to the limits that the gossiper keeps itself.
 constexpr std::chrono::seconds stop_grace{5};
@@ -77,14 +70,6 @@ std::function<std::uint64_t()> incarnations(std::uint64_t last) {
     return last;
   };
 }
-
-/// Has a name, so that the module finds it in the configuration again.
-struct topic_factory {
-  caf::actor_system* system;
-  std::shared_ptr<topic_registry> topics;
-
-  caf::group_module* operator()() const { return new topic_module(*system, topics); }
-};
 
 /// `keys` and `actors` may be null.
 expected<void> reload_all_keys(net::transport& network, net::node_keys* keys, remoting* actors) {
@@ -189,63 +174,41 @@ void load(caf::actor_system_config& cfg) {
   load(cfg, make_asio_transport, make_letters);
 }
 
-void load(caf::actor_system_config& cfg, transport_factory make_transport,
-          letters_factory make_letters) {
-  add_options(cfg);
-  // CAF would replace the first module by a second one without a word.
-  for (auto& known : cfg.module_factories)
-    if (auto* ours = known.target<module_factory>()) {
-      ours->make_transport = std::move(make_transport);
-      if (make_letters)
-        ours->make_letters = std::move(make_letters);
-      return;
-    }
-  cfg.module_factories.emplace_back(
-      module_factory{std::move(make_transport), std::move(make_letters)});
+void module_factory::replace(transport_factory transport, letters_factory letters) {
+  make_transport = std::move(transport);
+  if (letters)
+    make_letters = std::move(letters);
+}
+
+caf::actor_factory_result find_gossiper(caf::actor_system& sys, const caf::message& arguments) {
+  const auto* owner = cluster_module::of(sys);
+  if (owner == nullptr || !arguments.empty() || !owner->gossiper())
+    return {};
+  return {caf::actor_cast<caf::strong_actor_ptr>(owner->gossiper()),
+          sys.message_types<gossiper_handle>()};
 }
 
 // -- as the actor system sees it ------------------------------------------------------------------
 
-caf::actor_system::module* module_factory::operator()(caf::actor_system& sys) const {
+compat::module_base* module_factory::operator()(caf::actor_system& sys) const {
   return new cluster_module(sys, *this);
 }
 
 cluster_module::cluster_module(caf::actor_system& sys, module_factory made_by)
-    : system_(sys),
+    : module_base(sys),
+      system_(sys),
       factory_(std::move(made_by)),
       settings_(fail(errc::not_started, "the module is not initialized")),
       view_(std::make_shared<shared_view>()),
       counter_(std::make_shared<actor_counter>()),
       topics_(std::make_shared<topic_registry>(sys, random_bits())) {}
 
-cluster_module::~cluster_module() {
-  if (configuration_ != nullptr)
-    std::erase_if(configuration_->group_module_factories, [this](const auto& known) {
-      const auto* ours = known.template target<topic_factory>();
-      return ours != nullptr && ours->system == &system_;
-    });
-}
-
 cluster_module* cluster_module::of(caf::actor_system& sys) {
   return static_cast<cluster_module*>(entity_services::of(sys));
 }
 
 void cluster_module::init(caf::actor_system_config& cfg) {
-  cfg.add_message_types<caf::id_block::caf_gossip>();
-  add_error_rendering(cfg);
-  cfg.add_actor_factory(
-      factory_name, [](caf::actor_config& host, caf::message& args) -> caf::actor_factory_result {
-        // Not `this`: a configuration may serve one system after the other.
-        auto& sys = host.host->system();
-        const auto* owner = of(sys);
-        if (owner == nullptr || !args.empty() || !owner->gossiper_)
-          return {};
-        return {caf::actor_cast<caf::strong_actor_ptr>(owner->gossiper_),
-                sys.message_types<gossiper_handle>()};
-      });
-  count_spawns_by_name(cfg, factory_name);
-  configuration_ = &cfg;
-  cfg.group_module_factories.emplace_back(topic_factory{&system_, topics_});
+  bind(cfg, topics_);
   settings_ = check_nothing_lost(cfg).and_then([&] {
     return read_config(cfg).map_error([&](const error& why) { return with_line(cfg, why); });
   });
@@ -279,14 +242,13 @@ void cluster_module::open_keys() {
 }
 
 void cluster_module::start() {
-  system_.runtime_settings().set(runtime_key,
-                                 static_cast<void*>(static_cast<entity_services*>(this)));
-  events_ = system_.groups().get_local(events_group);
+  compat::set_module_address(system_, static_cast<entity_services*>(this));
+  events_ = compat::event_group{system_};
   if (settings_)
     state_ = std::make_shared<shared_gossiper>(
         *settings_, random_bits(), [this] { return system_.clock().now(); }, keys_);
   // In tests CAF's clock lets time pass, and everything runs on one thread.
-  if (get_or(system_.config(), "scheduler.policy", caf::atom("")) != caf::atom("testing"))
+  if (!is_deterministic(system_))
     for (auto* thread : {&node_thread_, &events_thread_})
       *thread = std::make_shared<actor_thread>(system_);
   stream_ = system_.spawn<event_stream_actor, caf::hidden>(events_, state_, events_thread_);
@@ -299,8 +261,9 @@ void cluster_module::start() {
   spawn_actors(*settings_);
   if (!settings_->admin_address.empty())
     open_admin(*settings_);
+  on_started();
   if (settings_->autostart)
-    caf::anon_send(gossiper_, autostart_gossip{});
+    compat::tell(gossiper_, autostart_gossip{});
 }
 
 void cluster_module::spawn_actors(const config& cfg) {
@@ -330,7 +293,7 @@ void cluster_module::spawn_actors(const config& cfg) {
     secure_relaying(*wire, node, directory_);
   directory_actor_ = system_.spawn<class directory_actor, caf::hidden>(
       directory_context{cfg, directory_, entities_, topics_, state_, stream_, view_,
-                        caf::actor_cast<caf::actor>(membership_), node_thread_});
+                        caf::actor_cast<caf::actor>(membership_), node_thread_, counter_});
   gossiper_ = system_.spawn<gossiper_actor, caf::hidden>(
       gossiper_context{cfg, network_, transport_, membership_, std::move(finder), stream_,
                        incarnations(last.incarnation), last.members, state_, counter_,
@@ -364,20 +327,20 @@ void cluster_module::open_log(const config& cfg) {
 }
 
 void cluster_module::add_listener(const caf::actor& who) {
-  caf::anon_send(stream_,
-                 subscribe_events{caf::actor_cast<caf::strong_actor_ptr>(who), start_with::replay});
+  compat::tell(stream_,
+               subscribe_events{caf::actor_cast<caf::strong_actor_ptr>(who), start_with::replay});
   add(who);
 }
 
 expected<void> cluster_module::reload_keys() const {
   auto done = reload_all_keys(*network_, keys_.get(), directory_->wire().get());
   if (!done)
-    caf::anon_send(stream_, publish_events{{security_warning{{}, done.error().text}}});
+    compat::tell(stream_, publish_events{{security_warning{{}, done.error().text}}});
   return done;
 }
 
 void cluster_module::report(const error& why) {
-  caf::anon_send(stream_, publish_events{{startup_failed{{}, why.code, why.text}}});
+  compat::tell(stream_, publish_events{{startup_failed{{}, why.code, why.text}}});
 }
 
 void cluster_module::stop() {
@@ -393,7 +356,7 @@ void cluster_module::stop() {
   membership_ = nullptr;
   transport_ = nullptr;
   stream_ = nullptr;
-  events_ = nullptr;
+  events_ = {};
   if (network_)
     network_->stop();
   if (directory_ && directory_->wire())
@@ -403,7 +366,7 @@ void cluster_module::stop() {
     if (thread)
       thread->stop();
   topics_->detach();
-  system_.runtime_settings().erase(runtime_key);
+  compat::set_module_address(system_, nullptr);
 }
 
 void cluster_module::finish() {
@@ -423,7 +386,8 @@ void cluster_module::dismiss_users() {
   for (const auto& type : entities_->all())
     compat::send_exit(type.manager);
   caf::scoped_actor self{system_, true};
-  self->request(stream_, end_limit, directory_call{[] {}}) // It has sent all exit signals then.
+  compat::request(self, stream_, end_limit,
+                  directory_call{[] {}}) // It has sent all exit signals then.
       .receive([]() {}, [](const caf::error&) {});
 }
 
@@ -439,7 +403,7 @@ void cluster_module::leave() {
       (void)state_->wait_until([this] { return state_->status().state == gossiper_state::stopped; },
                                limit);
   };
-  self->request(gossiper_, limit, stop_gossip{}).receive([]() {}, await_stop);
+  compat::request(self, gossiper_, limit, stop_gossip{}).receive([]() {}, await_stop);
 }
 
 void cluster_module::add(caf::actor who) {
@@ -467,8 +431,8 @@ std::vector<caf::strong_actor_ptr> cluster_module::actors() const {
 
 void cluster_module::end(const caf::strong_actor_ptr& who) {
   caf::scoped_actor self{system_, true};
-  self->monitor(caf::actor_cast<caf::actor>(who));
-  caf::anon_send_exit(who, caf::exit_reason::user_shutdown);
+  compat::monitor(*self, who);
+  compat::send_exit(who);
   self->receive([](const caf::down_msg&) {}, caf::after(end_limit) >> [] {});
 }
 

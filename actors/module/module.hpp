@@ -1,8 +1,5 @@
 /// The cluster module: what an actor system loads to become a node. Users load it by `load` of
 /// cluster.hpp.
-///
-/// It uses the slot of the network manager, which CAF 0.17.6 as packaged leaves empty; a system
-/// cannot have both this module and CAF's own experimental network manager.
 #pragma once
 
 #include <functional>
@@ -12,7 +9,6 @@
 #include <vector>
 
 #include <caf/actor_system.hpp>
-#include <caf/group.hpp>
 
 #include "actors/admin/admin_endpoint.hpp"
 #include "actors/consensus/consensus_registry.hpp"
@@ -30,6 +26,8 @@
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/net/keys/node_keys.hpp"
+#include "seam/event_group.hpp"
+#include "seam/module/binding.hpp"
 
 namespace caf_gossip {
 
@@ -55,7 +53,10 @@ struct module_factory {
   transport_factory make_transport;
   letters_factory make_letters;
 
-  caf::actor_system::module* operator()(caf::actor_system& sys) const;
+  /// For a further call of `load`. Empty `letters` change nothing.
+  void replace(transport_factory transport, letters_factory letters);
+
+  compat::module_base* operator()(caf::actor_system& sys) const;
 };
 
 /// The settings of the default network.
@@ -64,6 +65,13 @@ struct module_factory {
 /// The default network.
 [[nodiscard]] std::shared_ptr<net::transport> make_asio_transport(const config& cfg);
 
+[[nodiscard]] std::shared_ptr<net::letter_network> make_letters(const letters_context& with);
+
+/// Spawning this name returns the gossiper of the system.
+inline constexpr const char* gossiper_factory_name = "gossip";
+[[nodiscard]] caf::actor_factory_result find_gossiper(caf::actor_system& sys,
+                                                      const caf::message& arguments);
+
 /// Like `load` of cluster.hpp with another network, for tests. Without `make_letters` no actors of
 /// other nodes are reached.
 void load(caf::actor_system_config& cfg, transport_factory make_transport,
@@ -71,10 +79,9 @@ void load(caf::actor_system_config& cfg, transport_factory make_transport,
 
 /// Owns the actors of this library. They are hidden: they do not keep the system alive, and end
 /// with it. Nothing here throws; what goes wrong is kept as `status`.
-class cluster_module final : public caf::actor_system::module, public entity_services {
+class cluster_module final : public compat::module_base, public entity_services {
 public:
   cluster_module(caf::actor_system& sys, module_factory made_by);
-  ~cluster_module() override;
 
   /// Returns the module of a system, or nullptr when none is loaded.
   static cluster_module* of(caf::actor_system& sys);
@@ -88,14 +95,12 @@ public:
   /// What the end of `main` needs before the actor system waits for its actors: leaves, and ends
   /// those that watch the cluster or are published in it. So does `stop`.
   void finish();
-  id_t id() const override { return network_manager; }
-  void* subtype_ptr() override { return this; }
 
   // -- for the facade -----------------------------------------------------------------------------
 
   /// Errors: invalid_config, when the configuration could not be read; nothing runs then.
   [[nodiscard]] const expected<config>& status() const override { return settings_; }
-  [[nodiscard]] const caf::group& events() const { return events_; }
+  [[nodiscard]] const compat::event_group& events() const { return events_; }
   [[nodiscard]] const gossiper_actor_handle& gossiper() const { return gossiper_; }
   [[nodiscard]] const membership_actor_handle& membership() const { return membership_; }
   [[nodiscard]] const event_stream_actor_handle& event_stream() const override { return stream_; }
@@ -152,7 +157,7 @@ private:
   const std::shared_ptr<entity_types> entities_ = std::make_shared<entity_types>();
   std::shared_ptr<shared_gossiper> state_;
   std::shared_ptr<consensus_registry> consensus_;
-  caf::group events_;
+  compat::event_group events_;
   std::shared_ptr<actor_thread> node_thread_;
   /// Who subscribes to state may get very much of it.
   std::shared_ptr<actor_thread> events_thread_;
@@ -166,8 +171,6 @@ private:
   expected<admin_endpoint> admin_;
   mutable std::mutex mutex_;
   std::vector<caf::strong_actor_ptr> added_;
-  /// Where this module has added a group module to the configuration, which may outlive it.
-  caf::actor_system_config* configuration_ = nullptr;
 };
 
 } // namespace caf_gossip

@@ -29,12 +29,14 @@
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/net/text_file.hpp"
+#include "seam/errors.hpp"
+#include "seam/module/options.hpp"
 
 namespace caf_gossip {
 
 namespace {
 
-using meta_state = caf::config_option::meta_state;
+using compat::view;
 
 /// Gives access to the options of a configuration whose class is not ours.
 struct config_access : caf::actor_system_config {
@@ -45,10 +47,6 @@ struct config_access : caf::actor_system_config {
     return cfg.*(&config_access::custom_options_);
   }
 };
-
-caf::string_view view(std::string_view text) {
-  return {text.data(), text.size()};
-}
 
 auto refuse(std::string why) {
   return fail(errc::invalid_config, std::move(why));
@@ -143,32 +141,23 @@ concept word = requires(Field& to) {
 /// Parses like CAF on the command line. What is no value of the type is taken as a file would take
 /// it, or as a text.
 template <class Field>
-caf::expected<caf::config_value> parse_anything(void*, caf::string_view text) {
+caf::config_value parse_anything(std::string_view text) {
   if constexpr (word<Field>)
-    if (Field value{}; read_value({text.data(), text.size()}, value))
+    if (Field value{}; read_value(text, value))
       return to_caf_value(value);
-  if (auto value = caf::detail::option_meta_state_instance<cli_type<Field>>()->parse(nullptr, text))
-    return value;
-  if (auto value = caf::config_value::parse(text))
-    return value;
-  return caf::config_value{std::string{text.begin(), text.end()}};
+  if (auto value = compat::parse_as<cli_type<Field>>(text))
+    return std::move(*value);
+  if (auto value = caf::config_value::parse(view(text)))
+    return std::move(*value);
+  return caf::config_value{std::string{text}};
 }
 
 /// Lets every value through, because CAF's own errors do not say what is allowed: `read_config`
 /// does.
 template <class Field>
-const meta_state* lenient() {
-  static const auto state = [] {
-    auto result = *caf::detail::option_meta_state_instance<cli_type<Field>>();
-    result.check = [](const caf::config_value&) { return caf::error{}; };
-    result.store = [](void*, const caf::config_value&) {};
-    result.parse = parse_anything<Field>;
-    // Under its own name for the type, CAF has flags that can only be switched on.
-    if constexpr (std::is_same_v<Field, bool>)
-      result.type_name = "true or false";
-    return result;
-  }();
-  return &state;
+caf::config_option lenient(std::string_view group, std::string_view name,
+                           const std::string& description) {
+  return compat::lenient_option<cli_type<Field>, parse_anything<Field>>(group, name, description);
 }
 
 // -- reading ------------------------------------------------------------------------------------
@@ -176,7 +165,7 @@ const meta_state* lenient() {
 /// Takes a value of the configuration into a field. Returns whether its type fits.
 template <class Field>
 bool take(const caf::config_value& from, Field& to) {
-  const auto value = caf::get_if<Field>(&from);
+  const auto value = compat::value_as<Field>(from);
   if (value)
     to = *value;
   return static_cast<bool>(value);
@@ -294,11 +283,10 @@ void add_to_short_help(caf::config_option_set& options, const config& defaults) 
   const auto* last_usual = find_setting("state-dir");
   for_each_setting(defaults, [&]<class Field>(const setting& what, const Field& value) {
     if (&what <= last_usual)
-      options.add(caf::config_option{"global", full(what.name), description(what, value),
-                                     lenient<Field>()});
+      options.add(lenient<Field>("global", full(what.name), description(what, value)));
   });
-  options.add(caf::config_option{
-      "global", "gossip.*", "More settings of this kind: see --long-help", lenient<std::string>()});
+  options.add(
+      lenient<std::string>("global", "gossip.*", "More settings of this kind: see --long-help"));
 }
 
 } // namespace
@@ -309,15 +297,14 @@ void add_options(caf::actor_system_config& cfg) {
     return;
   const config defaults;
   for_each_setting(defaults, [&]<class Field>(const setting& what, const Field& value) {
-    options.add(caf::config_option{view(settings_group), view(what.name), description(what, value),
-                                   lenient<Field>()});
+    options.add(lenient<Field>(settings_group, what.name, description(what, value)));
     for (const auto& [before, now] : renamed_settings)
       if (now == what.name)
-        options.add(caf::config_option{view(settings_group), view(before),
-                                       "Earlier name of gossip." + std::string{now},
-                                       lenient<Field>()});
+        options.add(
+            lenient<Field>(settings_group, before, "Earlier name of gossip." + std::string{now}));
   });
-  add_to_short_help(options, defaults);
+  if (compat::has_short_help)
+    add_to_short_help(options, defaults);
 }
 
 expected<config> read_config(const caf::actor_system_config& cfg) {
@@ -336,7 +323,7 @@ expected<config> with_setting(config cfg, std::string_view name, std::string_vie
   if (what == nullptr)
     return refuse(unknown_setting(name));
   return with_field(*what, cfg, [&]<class Field>(Field& field) -> expected<config> {
-    if (!take(*parse_anything<Field>(nullptr, view(value)), field))
+    if (!take(parse_anything<Field>(value), field))
       return wrong_type(*what, field, std::string{value});
     return cfg;
   });
@@ -392,6 +379,8 @@ bool is_meant_for_us(const caf::actor_system_config& cfg, std::string_view group
 std::string kind_of(const caf::config_option& option) {
   static const std::map<std::string, std::string> meanings{
       {"string", "a text in double quotes"},
+      {"std::string", "a text in double quotes"},
+      {"caf::timespan", "a time with its unit, such as 5s"},
       {"atom", "a word in single quotes"},
       {"timespan", "a time with its unit, such as 5s"},
       {"boolean", "true or false"},
@@ -414,9 +403,7 @@ std::string as_decimal(std::string word) {
 /// Times and truth values may be written as in our own group.
 caf::expected<caf::config_value> value_for(const caf::config_option* option,
                                            const file_value& what) {
-  const auto takes = [&](auto sample) {
-    return option != nullptr && !option->check(caf::config_value{sample});
-  };
+  const auto takes = [&]<class T>(T) { return option != nullptr && compat::takes<T>(*option); };
   constexpr auto longest = std::chrono::floor<std::chrono::milliseconds>(caf::timespan::max());
   if (std::chrono::milliseconds time{};
       takes(caf::timespan{}) && read_value(what.text, time) && time.count() > 0 && time <= longest)
@@ -445,14 +432,15 @@ expected<caf::config_value> value_of_line(const caf::actor_system_config& cfg,
                                           const file_setting& what) {
   if (is_ours(what.name))
     return own_value(what.name.substr(settings_group.size() + 1), what.value);
-  const auto [group, name] = split(what.name);
+  const auto full_name = compat::name_of_ini_setting(what.name);
+  const auto [group, name] = split(full_name);
   const auto* option = find_option(cfg, group, name);
   if (option == nullptr && find_setting(name) != nullptr && is_meant_for_us(cfg, group))
     return refuse("nobody reads " + what.name + "; it belongs below [gossip]");
   auto value = value_for(option, what.value);
   const bool has_no_quotes = value && what.value.is == file_value::kind::word
                              && caf::holds_alternative<std::string>(*value);
-  if (!value || has_no_quotes || (option != nullptr && option->check(*value)))
+  if (!value || has_no_quotes || (option != nullptr && !compat::accepts(*option, *value)))
     return refuse(
         what.name + " = " + printable(what.value.source) + "; allowed is "
         + (option == nullptr ? "a text in double quotes, a number or a time" : kind_of(*option)));
@@ -466,9 +454,9 @@ std::string in_line(const std::string& file, const file_setting& where, const st
 /// A pipe cannot be read a second time.
 std::string read_again(const caf::actor_system_config& cfg) {
   std::error_code ignored;
-  if (!std::filesystem::is_regular_file(cfg.config_file_path, ignored))
+  if (!std::filesystem::is_regular_file(compat::config_file(cfg), ignored))
     return {};
-  return net::read_text_file(cfg.config_file_path).value_or("");
+  return net::read_text_file(compat::config_file(cfg)).value_or("");
 }
 
 expected<void> read_file(caf::actor_system_config& cfg, const std::string& path) {
@@ -482,10 +470,39 @@ expected<void> read_file(caf::actor_system_config& cfg, const std::string& path)
     auto value = value_of_line(cfg, one);
     if (!value)
       return refuse(in_line(path, one, value.error().text));
-    const auto [group, name] = split(one.name);
+    const auto full_name = compat::name_of_ini_setting(one.name);
+    const auto [group, name] = split(full_name);
     if (const auto* option = find_option(cfg, group, name))
-      option->store(*value);
-    caf::put(cfg.content, one.name, std::move(*value));
+      compat::store(*option, *value);
+    caf::put(cfg.content, full_name, std::move(*value));
+  }
+  return {};
+}
+
+std::vector<std::string> files_named_in(const std::vector<std::string>& arguments) {
+  std::vector<std::string> paths;
+  for (std::size_t index = 0; index < arguments.size(); ++index) {
+    if (arguments[index].starts_with(file_option))
+      paths.push_back(arguments[index].substr(file_option.size()));
+    else if (arguments[index] + '=' == file_option && index + 1 < arguments.size())
+      paths.push_back(arguments[++index]);
+  }
+  return paths;
+}
+
+/// `group` is the full name of `settings`, and empty for all settings.
+// NOLINTNEXTLINE(misc-no-recursion): as deep as the groups that CAF's parser has read
+std::string unread_setting_in(const caf::actor_system_config& cfg, const std::string& group,
+                              const caf::settings& settings) {
+  for (const auto& [name, value] : settings) {
+    if (find_option(cfg, group.empty() ? global_group : group, name) != nullptr)
+      continue;
+    auto full_name = std::string{group}.append(group.empty() ? "" : ".").append(name);
+    const auto* inner = caf::get_if<caf::settings>(&value);
+    if (inner == nullptr)
+      return full_name;
+    if (auto unread = unread_setting_in(cfg, full_name, *inner); !unread.empty())
+      return unread;
   }
   return {};
 }
@@ -500,14 +517,6 @@ bool asks_for_help(const std::string& argument) {
 
 namespace {
 
-/// CAF says where it stopped: in an argument, or at a line and a column of the file.
-const caf::settings* place_of(const caf::error& what) {
-  const auto& context = what.context();
-  return context.size() > 0 && context.match_element<caf::settings>(0)
-             ? &context.get_as<caf::settings>(0)
-             : nullptr;
-}
-
 std::string explain_argument(const caf::error& what, const std::string& argument) {
   const auto name = argument.substr(0, argument.find('='));
   const auto dot = std::min(name.find('.'), name.size());
@@ -520,7 +529,7 @@ std::string explain_argument(const caf::error& what, const std::string& argument
     return name + " is no option; --long-help lists all";
   if (what == caf::pec::missing_argument)
     return name + " needs a value: " + name + "=...";
-  return argument + ": " + caf::actor_system_config::render(what);
+  return argument + ": " + compat::render(what);
 }
 
 } // namespace
@@ -528,39 +537,32 @@ std::string explain_argument(const caf::error& what, const std::string& argument
 std::string explain(const caf::error& parse_error) {
   if (parse_error == caf::sec::cannot_open_file)
     return "the configuration file cannot be opened: " + caf::to_string(parse_error.context());
-  const auto* place = place_of(parse_error);
-  if (place == nullptr)
-    return caf::actor_system_config::render(parse_error);
-  if (const auto argument = caf::get_if<std::string>(place, "argument"))
+  const auto [argument, place] = compat::position_of(parse_error);
+  if (argument)
     return explain_argument(parse_error, *argument);
-  const auto line = caf::get_if<std::int64_t>(place, "line");
-  const auto column = caf::get_if<std::int64_t>(place, "column");
-  if (!line || !column)
-    return caf::actor_system_config::render(parse_error);
-  return "the configuration file cannot be read at line " + std::to_string(*line) + ", column "
-         + std::to_string(*column) + "; texts stand in double quotes there: name=\"value\"";
+  if (!place)
+    return compat::render(parse_error);
+  return "the configuration file cannot be read at line " + std::to_string(place->first)
+         + ", column " + std::to_string(place->second)
+         + "; texts stand in double quotes there: name=\"value\"";
 }
 
 // -- parsing --------------------------------------------------------------------------------------
 
 expected<void> parse(caf::actor_system_config& cfg, int argc, char** argv) {
   const std::vector<std::string> arguments(argv + std::min(argc, 1), argv + argc);
-  const auto names_file = [](const auto& one) { return one.starts_with(file_option); };
-  if (std::count_if(arguments.begin(), arguments.end(), names_file) > 1)
+  const auto named = files_named_in(arguments);
+  if (named.size() > 1)
     return refuse("--config-file is given more than once; allowed is one file");
-  const auto named = std::find_if(arguments.begin(), arguments.end(), names_file);
-  if (named != arguments.end())
-    cfg.config_file_path = named->substr(file_option.size());
-  std::error_code ignored;
-  const bool is_there =
-      named != arguments.end() || std::filesystem::exists(cfg.config_file_path, ignored);
-  if (is_there && std::none_of(arguments.begin(), arguments.end(), asks_for_help))
-    if (auto read = read_file(cfg, cfg.config_file_path); !read)
+  const auto file = compat::ini_file(cfg, named.empty() ? std::nullopt : std::optional{named[0]});
+  if (file)
+    compat::set_config_file(cfg, *file);
+  if (file && std::none_of(arguments.begin(), arguments.end(), asks_for_help))
+    if (auto read = read_file(cfg, *file); !read)
       return read;
-  std::istringstream nothing;
-  if (const auto failure = cfg.parse(argc, argv, nothing))
+  if (const auto failure = compat::parse_arguments(cfg, argc, argv, file.has_value()))
     return refuse(explain(failure));
-  const auto& rest = cfg.remainder;
+  const auto rest = compat::remainder(cfg);
   for (auto i = rest.begin(); i != rest.end(); ++i)
     if (i->starts_with("--" + std::string{settings_group} + "."))
       return refuse("options stand before '" + printable(rest.front())
@@ -580,17 +582,19 @@ error with_line(const caf::actor_system_config& cfg, error why) {
     if (in_effect == nullptr)
       continue;
     if (const auto written = value_of_line(cfg, *line); written && *written == *in_effect)
-      return {why.code, in_line(cfg.config_file_path, *line, why.text)};
+      return {why.code, in_line(compat::config_file(cfg), *line, why.text)};
   }
   return why;
 }
 
 expected<void> check_nothing_lost(const caf::actor_system_config& cfg) {
+  if (auto ignored = compat::ignored_input(cfg))
+    return refuse(std::move(*ignored));
   const auto text = read_again(cfg);
-  if (text.empty())
+  if (text.empty() || !compat::reads_ini_files)
     return {};
   // The program may not have read this file. What counts is what CAF drops without an error.
-  std::istringstream again{net::read_raw_file(cfg.config_file_path).value_or("")};
+  std::istringstream again{net::read_raw_file(compat::config_file(cfg)).value_or("")};
   const auto by_caf = caf::actor_system_config::parse_config(again);
   if (!by_caf)
     return {};
@@ -606,20 +610,11 @@ expected<void> check_nothing_lost(const caf::actor_system_config& cfg) {
   const auto why = read.failure ? read.failure->text
                                 : "line " + std::to_string(read.all.back().line) + ": "
                                       + read.all.back().name + " is not finished";
-  return refuse(name_in_text(cfg.config_file_path) + " was not read to its end: " + why);
+  return refuse(name_in_text(compat::config_file(cfg)) + " was not read to its end: " + why);
 }
 
 std::string unread_setting(const caf::actor_system_config& cfg) {
-  for (const auto& [group, value] : cfg.content) {
-    const auto* settings = caf::get_if<caf::settings>(&value);
-    if (settings == nullptr && find_option(cfg, global_group, group) == nullptr)
-      return group;
-    if (settings != nullptr)
-      for (const auto& [name, unused] : *settings)
-        if (find_option(cfg, group, name) == nullptr)
-          return std::string{group}.append(".").append(name);
-  }
-  return {};
+  return unread_setting_in(cfg, {}, cfg.content);
 }
 
 } // namespace caf_gossip

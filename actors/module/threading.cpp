@@ -9,6 +9,7 @@
 #include <caf/settings.hpp>
 
 #include "actors/actor_thread.hpp"
+#include "seam/runtime.hpp"
 
 namespace caf_gossip {
 
@@ -23,7 +24,7 @@ void configure_threads(caf::actor_system& sys, const config& cfg, net::letter_co
                        automatic_readers_max);
   // A handler on a reader thread runs in addition to those on the workers.
   const bool has_thread_limit =
-      caf::get_if(&sys.config().content, "scheduler.max-threads") != nullptr;
+      caf::get_if(&sys.config().content, compat::option_name("scheduler.max-threads")) != nullptr;
   connections.runs_work_inline =
       cfg.actors_dispatch == "inline" || (cfg.actors_dispatch == "auto" && !has_thread_limit);
   connections.wrap_thread = [&sys](const std::function<void()>& body) {

@@ -7,9 +7,7 @@
 
 #include <caf/actor_cast.hpp>
 #include <caf/actor_config.hpp>
-#include <caf/send.hpp>
 
-#include "actors/compat.hpp"
 #include "actors/error.hpp"
 #include "actors/links/node_identity.hpp"
 #include "actors/links/relay/relay_router.hpp"
@@ -19,6 +17,7 @@
 #include "actors/notify.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/store/key.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -67,7 +66,7 @@ expected<void> admit_peer(actor_directory& directory, const net::caller& peer) {
 
 directory_actor::directory_actor(caf::actor_config& cfg, directory_context context)
     : in_turn(cfg, context.thread, context.state), context_(std::move(context)) {
-  set_default_handler(caf::drop);
+  compat::set_default_handler(*this, caf::drop);
   const auto post = poster(ctrl());
   context_.directory->run_in(post);
   auto& directory = *context_.directory;
@@ -75,7 +74,7 @@ directory_actor::directory_actor(caf::actor_config& cfg, directory_context conte
   if (!wire)
     return;
   observe_links(post);
-  spawner_ = std::make_shared<remote_spawner>(context_.directory);
+  spawner_ = std::make_shared<remote_spawner>(context_.directory, context_.counter);
   shutdown_.emplace(shutdown_driver::dependencies{*this, *wire, directory.local(),
                                                   directory.remote(), *context_.entities, post,
                                                   directory.is_client()});
@@ -94,7 +93,7 @@ void directory_actor::observe_links(const actor_directory::executor& post) {
   const auto& wire = context_.directory->wire();
   const auto wake = [post] { post([] {}); };
   const auto inform = [this](follow_guide what, const std::function<void()>& then) {
-    request(context_.membership, caf::infinite, std::move(what))
+    compat::request(this, context_.membership, caf::infinite, std::move(what))
         .then(
             [this, then] {
               then();
@@ -124,7 +123,7 @@ void directory_actor::observe_topics(const actor_directory::executor& post) {
       handler(result);
       tick();
     };
-    request(caf::actor_cast<caf::actor>(gate), caf::infinite, std::move(subscription))
+    compat::request(this, caf::actor_cast<caf::actor>(gate), caf::infinite, std::move(subscription))
         .then([finish] { finish({}); },
               [finish](const caf::error& failure) { finish(tl::unexpected{from_caf(failure)}); });
   };
@@ -137,7 +136,8 @@ void directory_actor::observe_topics(const actor_directory::executor& post) {
 void directory_actor::report_losses() {
   if (auto what = context_.directory->wire()->losses().take()) {
     context_.directory->report("messages of actors", std::move(*what));
-    delayed_send(this, std::chrono::seconds{1}, directory_call{[this] { report_losses(); }});
+    compat::send_after(this, this, std::chrono::seconds{1},
+                       directory_call{[this] { report_losses(); }});
   }
 }
 
@@ -160,10 +160,10 @@ void directory_actor::on_exit() {
 
 directory_actor::behavior_type directory_actor::make_behavior() {
   const auto me = caf::actor_cast<caf::strong_actor_ptr>(this);
-  caf::anon_send(context_.events, subscribe_events{me, start_with::live});
+  compat::tell(context_.events, subscribe_events{me, start_with::live});
   if (context_.directory->wire()) {
-    caf::anon_send(context_.events, subscribe_state{me, std::string{endpoint_key}});
-    caf::anon_send(context_.events, subscribe_state{me, std::string{actors_key}});
+    compat::tell(context_.events, subscribe_state{me, std::string{endpoint_key}});
+    compat::tell(context_.events, subscribe_state{me, std::string{actors_key}});
     open();
   }
   auto& directory = *context_.directory;
@@ -199,7 +199,10 @@ directory_actor::behavior_type directory_actor::make_behavior() {
       },
       // All updates before it have arrived here.
       [this](const state_received& what) { context_.state->followed(what.incarnation); },
-      [this](const startup&) { started(); },
+      [this](const startup&) {
+        started();
+        tick();
+      },
       [this](const shutdown&) { stopped(); },
   };
 }
@@ -290,8 +293,8 @@ void directory_actor::connect(const std::shared_ptr<peer_connection>& link, time
     return retry(link, give_up_at, {errc::unknown_authority, "no member has this actor"});
   const auto me = caf::strong_actor_ptr{ctrl()};
   context_.directory->wire()->call(*whom, link, [=, this](const error& why) {
-    caf::anon_send(caf::actor_cast<directory_actor_handle>(me),
-                   directory_call{[=, this] { retry(link, give_up_at, why); }});
+    compat::tell(caf::actor_cast<directory_actor_handle>(me),
+                 directory_call{[=, this] { retry(link, give_up_at, why); }});
   });
 }
 
@@ -313,15 +316,15 @@ void directory_actor::retry(const std::shared_ptr<peer_connection>& link, time_p
   if (is_refused && why.code == errc::disabled) // as long as it runs
     follower_->remove(whom->id);
   if (is_refused)
-    caf::anon_send(context_.membership, client_refused{whom->address, why});
+    compat::tell(context_.membership, client_refused{whom->address, why});
   else if (why.code != errc::not_authentic && clock().now() < give_up_at)
-    return delayed_send(this, retry_pause,
-                        directory_call{[=, this] { connect(link, give_up_at); }});
+    return compat::send_after(this, this, retry_pause,
+                              directory_call{[=, this] { connect(link, give_up_at); }});
   if (whom && !is_refused && why.code != errc::not_authentic) // Monitors need a connection.
-    delayed_send(this, connect_limit, directory_call{[link] {
-                   if (link->is_monitored())
-                     link->demand_connection();
-                 }});
+    compat::send_after(this, this, connect_limit, directory_call{[link] {
+                         if (link->is_monitored())
+                           link->demand_connection();
+                       }});
   if (whom)
     return link->on_connect_failed(
         to_caf({why.code, "the member at " + to_string(whom->address)
@@ -365,8 +368,8 @@ caf::result<caf::strong_actor_ptr> directory_actor::spawn(const spawn_on_member&
                    "no member with the id " + in_quotes(what.member) + " can be reached"});
   const auto gate = is_here ? gate_ : link->proxy_of(remoting::gate_number, {});
   auto answer = make_response_promise<caf::strong_actor_ptr>();
-  request(caf::actor_cast<caf::actor>(gate), what.limit,
-          spawn_at_gate{what.type, what.arguments, what.name})
+  compat::request(this, caf::actor_cast<caf::actor>(gate), what.limit,
+                  spawn_at_gate{what.type, what.arguments, what.name})
       .then(
           [=, this](const spawned_at_gate& made) mutable {
             answer.deliver(is_here ? context_.directory->wire()->exposed().find(made.id).who
@@ -385,8 +388,11 @@ void directory_actor::tick() {
   const auto next_look = follower_ ? follower_->look() : never;
   const auto next_poll = routes_ ? routes_->poll(clock().now()) : never;
   const auto next_retry = subscriptions_ ? subscriptions_->poll(clock().now()) : never;
-  wake_at(std::min({names.next_deadline(), next_look, next_poll, next_retry, next_step}),
-          directory_tick{});
+  const auto& wire = context_.directory->wire();
+  const auto next_sweep = wire && self_ ? wire->poll(clock().now()) : never;
+  wake_at(
+      std::min({names.next_deadline(), next_sweep, next_look, next_poll, next_retry, next_step}),
+      directory_tick{});
 }
 
 // -- graceful shutdown ----------------------------------------------------------------------------

@@ -35,6 +35,7 @@ struct directory_context {
   std::shared_ptr<const shared_view> view;
   caf::actor membership;
   std::shared_ptr<actor_thread> thread = nullptr;
+  std::shared_ptr<actor_counter> counter;
 };
 
 /// May this node or client connect? Any thread may call it. Errors: already_stopped while this node

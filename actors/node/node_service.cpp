@@ -12,6 +12,7 @@
 #include "actors/messages/topic_messages.hpp"
 #include "actors/topics/topic_channel.hpp"
 #include "actors/type_ids.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -32,7 +33,7 @@ caf::behavior node_service(caf::event_based_actor* self, const node_service_cont
   caf::message_handler handlers{
       [self, weak = context.directory_actor](const farewell& request) -> caf::result<void> {
         if (const auto receiver = weak.lock())
-          return self->delegate(caf::actor_cast<directory_actor_handle>(receiver), request);
+          return compat::delegate(self, caf::actor_cast<directory_actor_handle>(receiver), request);
         return {};
       },
       [self, spawner = context.spawner](spawn_at_gate& request) {

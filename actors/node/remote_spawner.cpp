@@ -1,6 +1,8 @@
 #include "actors/node/remote_spawner.hpp"
 
+#include <optional>
 #include <string>
+#include <utility>
 
 #include <caf/abstract_actor.hpp>
 #include <caf/actor_config.hpp>
@@ -8,27 +10,30 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/exit_reason.hpp>
 
-#include "actors/compat.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
-expected<spawned_at_gate> remote_spawner::spawn(spawn_at_gate& request, caf::execution_unit* ctx) {
+expected<spawned_at_gate> remote_spawner::spawn(spawn_at_gate& request,
+                                                compat::execution_unit* ctx) {
   const auto directory = directory_.lock();
   if (!directory)
     return fail(errc::already_stopped, "this node is ending");
-  const auto& factories = directory->wire()->system().config().actor_factories;
-  const auto factory = factories.find(request.type);
-  if (factory == factories.end())
-    return fail(errc::invalid_argument,
-                in_quotes(request.type) + " is no type of actors that this node has registered");
-  caf::actor_config cfg{ctx};
-  caf::actor_factory_result result;
-  if (const auto thrown = thrown_by([&] { result = factory->second(cfg, request.arguments); }))
+  std::optional<caf::actor_factory_result> result;
+  if (const auto thrown = thrown_by([&] {
+        result = compat::spawn_by_name(directory->wire()->system(), request.type, request.arguments,
+                                       ctx);
+      }))
     return fail(errc::invalid_argument,
                 "the constructor of " + in_quotes(request.type) + " has thrown: " + *thrown);
-  auto& [actor, interface] = result;
+  if (!result)
+    return fail(errc::invalid_argument,
+                in_quotes(request.type) + " is no type of actors that this node has registered");
+  const auto& actor = result->first;
+  auto interface = portable_interface(std::move(result->second));
   if (!actor) {
     std::string arguments = "that were given";
     (void)thrown_by([&] { arguments = caf::to_string(request.arguments); });
@@ -37,6 +42,8 @@ expected<spawned_at_gate> remote_spawner::spawn(spawn_at_gate& request, caf::exe
   }
   actor->get()->unregister_from_system();
   track(actor);
+  if (!compat::sees_local_spawns)
+    counter_->count(request.type, actor);
   const auto number = directory->wire()->exposed().give(actor);
   if (!request.name.empty())
     if (const auto published = directory->publish(request.name, actor, interface); !published) {

@@ -14,23 +14,26 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/messages.hpp"
+#include "actors/state/actor_counter.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/caf_version.hpp"
 
 namespace caf_gossip {
 
 class remote_spawner : public std::enable_shared_from_this<remote_spawner> {
 public:
-  explicit remote_spawner(std::weak_ptr<actor_directory> directory)
-      : directory_(std::move(directory)) {}
+  remote_spawner(std::weak_ptr<actor_directory> directory, std::shared_ptr<actor_counter> counter)
+      : directory_(std::move(directory)), counter_(std::move(counter)) {}
 
   /// Errors: invalid_argument, already_stopped, and those of `actor_directory::publish`.
-  expected<spawned_at_gate> spawn(spawn_at_gate& request, caf::execution_unit* ctx);
+  expected<spawned_at_gate> spawn(spawn_at_gate& request, compat::execution_unit* ctx);
   void terminate_all();
 
 private:
   void track(const caf::strong_actor_ptr& actor);
 
   const std::weak_ptr<actor_directory> directory_;
+  const std::shared_ptr<actor_counter> counter_;
   std::mutex mutex_;
   std::map<caf::actor_id, caf::weak_actor_ptr> running_;
 };

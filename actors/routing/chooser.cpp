@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/typed_state.hpp"
 
 namespace caf_gossip {
@@ -30,7 +31,7 @@ chooser::chooser(routing_policy how, std::shared_ptr<shared_gossiper> state)
     : how_(std::move(how)), state_(std::move(state)), turn_(std::random_device{}()) {}
 
 expected<const listed_actor*> chooser::choose(const actor_listing& from,
-                                              const caf::type_erased_tuple& message) {
+                                              const compat::message_content& message) {
   if (from.size() == 1)
     return from.front().get();
   std::uint64_t key = 0;

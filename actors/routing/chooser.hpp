@@ -8,12 +8,11 @@
 #include <memory>
 #include <mutex>
 
-#include <caf/type_erased_tuple.hpp>
-
 #include "actors/directory/name_index.hpp"
 #include "actors/state/shared_gossiper.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/routing.hpp"
 
 namespace caf_gossip {
@@ -44,7 +43,7 @@ public:
 
   /// `from` must not be empty. Errors: invalid_argument, when the key function throws.
   expected<const listed_actor*> choose(const actor_listing& from,
-                                       const caf::type_erased_tuple& message);
+                                       const compat::message_content& message);
 
 private:
   std::size_t next() { return turn_.fetch_add(1, std::memory_order_relaxed); }

@@ -15,9 +15,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
 #include <caf/make_actor.hpp>
-#include <caf/monitorable_actor.hpp>
 #include <caf/sec.hpp>
-#include <caf/send.hpp>
 
 #include "actors/ending.hpp"
 #include "actors/error.hpp"
@@ -26,6 +24,9 @@
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/store/key.hpp"
+#include "seam/actors.hpp"
+#include "seam/mailbox.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -41,28 +42,35 @@ caf::error router_has_ended() {
 
 /// Brings any message to the queue as it is: CAF would take some for its own, and drop answers that
 /// it does not expect.
-class job_envelope final : public passed_message {
+class job_envelope {
 public:
-  template <class Kind>
-  job_envelope(Kind kind, caf::mailbox_element_ptr what)
-      : passed_message(nullptr, caf::make_message_id(), caf::make_message(kind), false),
-        inside_(std::move(what)) {}
-  ~job_envelope() override {
+  explicit job_envelope(caf::mailbox_element_ptr inside) : inside_(std::move(inside)) {}
+  ~job_envelope() {
     if (inside_)
       turn_back(*inside_, router_has_ended());
   }
+  job_envelope(const job_envelope&) = delete;
+  job_envelope& operator=(const job_envelope&) = delete;
 
-  caf::mailbox_element_ptr open() { return std::move(inside_); }
+  template <class Kind>
+  static caf::mailbox_element_ptr wrap(Kind kind, caf::mailbox_element_ptr inside) {
+    return compat::make_element(
+        nullptr, caf::make_message_id(),
+        caf::make_message(kind, local_box{std::make_shared<job_envelope>(std::move(inside))}));
+  }
+  static caf::mailbox_element_ptr open(const local_box& box) {
+    return std::move(static_cast<job_envelope*>(box.value.get())->inside_);
+  }
 
 private:
   caf::mailbox_element_ptr inside_;
 };
 
-class job_queue final : public caf::event_based_actor {
+class job_queue final : public compat::intercepting<caf::event_based_actor> {
 public:
   job_queue(caf::actor_config& cfg, std::shared_ptr<remoting> wire, std::string name,
             route::idle how, const routing_limits& limits)
-      : caf::event_based_actor(cfg),
+      : intercepting(cfg),
         wire_(std::move(wire)),
         name_(std::move(name)),
         how_(how),
@@ -70,11 +78,10 @@ public:
 
   [[nodiscard]] const char* name() const override { return "caf_gossip.job_queue"; }
 
-  using caf::event_based_actor::enqueue;
-  void enqueue(caf::mailbox_element_ptr what, caf::execution_unit* ctx) override {
+  void on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* ctx) override {
     // Workers know this actor as a sender. All else that they send to it is not meant for it.
     if (what->mid.is_response())
-      what = caf::mailbox_element_ptr{new job_envelope(caf::ok_atom::value, std::move(what))};
+      what = job_envelope::wrap(caf::ok_atom{}, std::move(what));
     else if (what->sender && what->sender != ctrl()
              && !what->content().match_elements<caf::down_msg>())
       return wire_->give_up(
@@ -84,17 +91,12 @@ public:
   }
 
   caf::behavior make_behavior() override {
-    set_default_handler(caf::drop);
-    set_down_handler([this](const caf::down_msg& what) { ended(what.source); });
+    compat::set_default_handler(*this, caf::drop);
+    compat::set_down_handler(
+        *this, [this](caf::scheduled_actor*, const caf::down_msg& what) { ended(what.source); });
     return {
-        [this](caf::put_atom) {
-          if (auto what = open_envelope())
-            take(std::move(what));
-        },
-        [this](caf::ok_atom) {
-          if (const auto what = open_envelope())
-            answered(*what);
-        },
+        [this](caf::put_atom, const local_box& box) { take(job_envelope::open(box)); },
+        [this](caf::ok_atom, const local_box& box) { answered(*job_envelope::open(box)); },
         [this](const actor_up& what) { came(what.who); },
         [this](const actor_down& what) { went(what.who); },
         [this](caf::tick_atom) { go_on(); },
@@ -136,11 +138,6 @@ private:
     time_point started{};
   };
 
-  caf::mailbox_element_ptr open_envelope() {
-    auto* const envelope = dynamic_cast<job_envelope*>(current_mailbox_element());
-    return envelope == nullptr ? nullptr : envelope->open();
-  }
-
   // -- jobs ---------------------------------------------------------------------------------------
 
   void take(caf::mailbox_element_ptr what) {
@@ -172,7 +169,7 @@ private:
     std::erase_if(workers_, [this](const auto& one) {
       const bool is_done = !one->has_name && one->jobs == 0;
       if (is_done)
-        demonitor(one->who->address());
+        compat::demonitor(*this, one->who->address());
       return is_done;
     });
     if (is_closed_ && waiting_.empty() && running_.empty())
@@ -181,13 +178,13 @@ private:
 
   void start(job what, const std::shared_ptr<worker>& at) {
     if (at->last_request == 0)
-      monitor(at->who); // not earlier, because it opens a connection
+      compat::monitor(*this, at->who); // not earlier, because it opens a connection
     at->last_request = ++last_request_;
     ++at->jobs;
     what.at = at;
     what.started = clock().now();
     const auto request = caf::message_id{last_request_}.with_category(what.what->mid.category());
-    at->who->enqueue(ctrl(), request, what.what->copy_content_to_message(), context());
+    compat::enqueue(at->who, ctrl(), request, compat::copy_content(*what.what), context());
     running_.emplace(last_request_, std::move(what));
   }
 
@@ -199,7 +196,7 @@ private:
     const auto place = done.place;
     const auto at = std::exchange(done.at, nullptr);
     free_room(*at);
-    auto content = answer.move_content_to_message();
+    auto content = compat::take_content(answer);
     if (at->who->node() == node())
       content = as_delivered(std::move(content));
     const auto why =
@@ -207,7 +204,7 @@ private:
     const bool is_lost = why && !answer.sender;
     if (is_lost) {
       at->rests_until = clock().now() + worker_rest;
-      scheduled_send(this, at->rests_until, caf::tick_atom::value);
+      compat::send_at(this, this, at->rests_until, caf::tick_atom{});
     }
     const bool has_missed = not_delivered(why);
     if (has_missed) {
@@ -227,10 +224,11 @@ private:
   void pass_answer(caf::mailbox_element& to, const caf::strong_actor_ptr& from, caf::message what) {
     if (may_be_seen(to))
       what = as_delivered(std::move(what));
-    caf::mailbox_element::forwarding_stack skipped; // Their end may fail the request, too.
-    if (!from && what.match_elements<caf::error>())
-      skipped.swap(to.stages); // No actor has answered.
-    answer_request(to.sender, to.mid, std::move(to.stages), from, std::move(what), context());
+    auto stages = compat::take_stages(to); // Their end may fail the request, too.
+    const bool has_actor_responded = from || !what.match_elements<caf::error>();
+    answer_request(to.sender, to.mid,
+                   has_actor_responded ? std::move(stages) : compat::stage_list{}, from,
+                   std::move(what), context());
   }
 
   /// For the time in which nobody has the name.
@@ -274,7 +272,7 @@ private:
     if (alarm_ > now && when >= alarm_)
       return;
     alarm_ = when;
-    scheduled_send(this, alarm_, caf::tick_atom::value);
+    compat::send_at(this, this, alarm_, caf::tick_atom{});
   }
 
   // -- workers ------------------------------------------------------------------------------------
@@ -349,24 +347,23 @@ private:
   bool is_closed_ = false;
 };
 
-class job_door final : public caf::monitorable_actor {
+class job_door final : public compat::mailboxless_actor {
 public:
   job_door(caf::actor_config& cfg, caf::actor queue)
-      : caf::monitorable_actor(cfg), queue_(std::move(queue)) {}
+      : compat::mailboxless_actor(cfg), queue_(std::move(queue)) {}
 
   [[nodiscard]] const char* name() const override { return "caf_gossip.router"; }
 
-  void enqueue(caf::mailbox_element_ptr what, caf::execution_unit* ctx) override {
+  void on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* ctx) override {
     if (handle_system_message(*what, ctx, false))
       return;
     if (has_ended(*this))
       return turn_back(*what, router_has_ended());
-    queue_->enqueue(
-        caf::mailbox_element_ptr{new job_envelope(caf::put_atom::value, std::move(what))}, ctx);
+    queue_->enqueue(job_envelope::wrap(caf::put_atom{}, std::move(what)), ctx);
   }
 
   void on_destroy() override { cleanup({}, nullptr); }
-  void on_cleanup(const caf::error&) override { caf::anon_send(queue_, caf::close_atom::value); }
+  void on_cleanup(const caf::error&) override { compat::tell(queue_, caf::close_atom{}); }
 
 private:
   const caf::actor queue_;

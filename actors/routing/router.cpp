@@ -6,20 +6,22 @@
 #include "actors/passed_message.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/store/key.hpp"
+#include "seam/actors.hpp"
+#include "seam/mailbox.hpp"
 
 namespace caf_gossip {
 
 router::router(caf::actor_config& cfg, std::shared_ptr<actor_directory> directory,
                std::shared_ptr<shared_gossiper> state, std::string name, routing_policy how,
                const routing_limits& limits)
-    : caf::monitorable_actor(cfg),
+    : compat::mailboxless_actor(cfg),
       directory_(std::move(directory)),
       state_(state),
       name_(std::move(name)),
       limits_(limits),
       chooser_(std::move(how), std::move(state)) {}
 
-void router::enqueue(caf::mailbox_element_ptr what, caf::execution_unit* ctx) {
+void router::on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* ctx) {
   // Whoever ends the router does not mean the actors behind it.
   if (handle_system_message(*what, ctx, false))
     return;
@@ -32,19 +34,19 @@ void router::enqueue(caf::mailbox_element_ptr what, caf::execution_unit* ctx) {
 }
 
 void router::forward(const actor_listing& to, caf::mailbox_element_ptr what,
-                     caf::execution_unit* ctx) {
+                     compat::execution_unit* ctx) {
   if (!chooser_.is_broadcast()) {
     const auto chosen = chooser_.choose(to, what->content());
     if (!chosen)
       return directory_->wire()->give_up(*what, to_caf(chosen.error()));
     return (*chosen)->send(std::move(what), ctx, ctrl());
   }
-  const auto content = what->copy_content_to_message();
+  const auto content = compat::copy_content(*what);
   // Where one of them refuses it, the others have it all the same.
   const bool is_shared = to.size() > 1 || may_be_seen(*what);
   for (const auto& one : to) {
-    caf::mailbox_element_ptr copy{new passed_message(what->sender, what->mid, content, is_shared)};
-    copy->stages = what->stages;
+    auto copy = compat::make_passed(what->sender, what->mid, content, is_shared);
+    compat::set_stages(*copy, compat::stages_of(*what));
     one->handle()->enqueue(std::move(copy), ctx);
   }
 }

@@ -10,21 +10,20 @@
 #include <mutex>
 #include <string>
 
-#include <caf/monitorable_actor.hpp>
-
 #include "actors/directory/actor_directory.hpp"
 #include "actors/routing/chooser.hpp"
 #include "caf_gossip/routing.hpp"
+#include "seam/actors.hpp"
 
 namespace caf_gossip {
 
-class router final : public caf::monitorable_actor {
+class router final : public compat::mailboxless_actor {
 public:
   router(caf::actor_config& cfg, std::shared_ptr<actor_directory> directory,
          std::shared_ptr<shared_gossiper> state, std::string name, routing_policy how,
          const routing_limits& limits);
 
-  void enqueue(caf::mailbox_element_ptr what, caf::execution_unit* ctx) override;
+  void on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* ctx) override;
   [[nodiscard]] const char* name() const override { return "caf_gossip.router"; }
 
 private:
@@ -33,7 +32,7 @@ private:
     caf::mailbox_element_ptr what;
   };
 
-  void forward(const actor_listing& to, caf::mailbox_element_ptr what, caf::execution_unit* ctx);
+  void forward(const actor_listing& to, caf::mailbox_element_ptr what, compat::execution_unit* ctx);
   void keep(caf::mailbox_element_ptr what);
   void wait();
   /// There is an actor, or the time of the first message is over.

@@ -6,11 +6,10 @@
 #include <set>
 #include <utility>
 
-#include <caf/after.hpp>
-
 #include "actors/clocks.hpp"
 #include "actors/messages.hpp"
 #include "caf_gossip/base/highest_version.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -201,7 +200,7 @@ caf::behavior state_saver(caf::event_based_actor* self, const std::shared_ptr<sa
                           event_stream_actor_handle events,
                           const std::shared_ptr<const net::node_keys>& keys) {
   const auto warn = [self, events = std::move(events)](const std::string& reason) {
-    self->send(events, publish_events{{security_warning{{}, reason}}});
+    compat::send(self, events, publish_events{{security_warning{{}, reason}}});
   };
   if (!to->problem().empty())
     warn(to->problem());
@@ -223,8 +222,8 @@ caf::behavior state_saver(caf::event_based_actor* self, const std::shared_ptr<sa
     else if (failures++ % failures_per_warning == 0)
       warn("this node cannot save its state: " + saved.error().text);
   };
-  // This actor gets no messages, so `after` works as a periodic timer.
-  return {caf::after(save_interval) >> std::move(save)};
+  // This actor gets no messages, so the idle handler works as a periodic timer.
+  return compat::with_idle_handler(self, save_interval, std::move(save));
 }
 
 } // namespace caf_gossip

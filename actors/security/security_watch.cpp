@@ -5,11 +5,9 @@
 #include <system_error>
 #include <utility>
 
-#include <caf/after.hpp>
-#include <caf/send.hpp>
-
 #include "actors/messages.hpp"
 #include "caf_gossip/base/authority.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -43,18 +41,18 @@ caf::behavior security_watch(caf::event_based_actor* self, std::vector<std::stri
                              std::function<expected<void>()> reload_keys,
                              event_stream_actor_handle events) {
   const auto warn = [self, events = std::move(events)](const std::string& reason) {
-    self->send(events, publish_events{{security_warning{{}, reason}}});
+    compat::send(self, events, publish_events{{security_warning{{}, reason}}});
   };
   for (const auto& risk : risks)
     warn(risk);
-  // This actor gets no messages, so `after` works as a periodic timer.
-  return {caf::after(check_interval) >>
-          [warn, risks = std::move(risks), reload_keys = std::move(reload_keys)] {
-            for (const auto& risk : risks)
-              warn(risk);
-            if (auto read = reload_keys(); !read)
-              warn(read.error().text);
-          }};
+  // This actor gets no messages, so the idle handler works as a periodic timer.
+  return compat::with_idle_handler(
+      self, check_interval, [warn, risks = std::move(risks), reload_keys = std::move(reload_keys)] {
+        for (const auto& risk : risks)
+          warn(risk);
+        if (auto read = reload_keys(); !read)
+          warn(read.error().text);
+      });
 }
 
 } // namespace caf_gossip

@@ -4,12 +4,11 @@
 #include <utility>
 
 #include <caf/actor_cast.hpp>
-#include <caf/after.hpp>
-#include <caf/send.hpp>
 
 #include "actors/error.hpp"
 #include "actors/messages.hpp"
 #include "caf_gossip/net/seed_lookup.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -29,7 +28,7 @@ public:
       : names_(std::move(sources),
                [self] {
                  if (const auto here = caf::actor_cast<caf::actor>(self))
-                   caf::anon_send(here, name_answered{});
+                   compat::tell(here, name_answered{});
                }),
         membership_(std::move(membership)),
         view_(std::move(view)),
@@ -54,7 +53,7 @@ public:
   void tell() {
     if (auto now = answers(); now != told_) {
       told_ = now;
-      caf::anon_send(membership_, seeds_looked_up{std::move(now)});
+      compat::tell(membership_, seeds_looked_up{std::move(now)});
     }
   }
 
@@ -97,15 +96,16 @@ caf::behavior seed_finder(caf::event_based_actor* self, std::vector<seed_source>
   const auto all = std::make_shared<finder>(std::move(sources), self->address(), membership,
                                             std::move(view), std::move(network));
   self->attach_functor([all] { all->stop(); });
-  return {[=](start_membership& what) -> caf::result<void> {
-            auto known = all->begin();
-            if (!known)
-              return to_caf(known.error());
-            what.answers = std::move(*known);
-            return self->delegate(membership, std::move(what));
-          },
-          [=](const name_answered&) { all->tell(); },
-          caf::after(search_interval) >> [=] { all->look_again(); }};
+  return compat::with_idle_handler(
+      self, search_interval, [=] { all->look_again(); },
+      [=](start_membership& what) -> caf::result<void> {
+        auto known = all->begin();
+        if (!known)
+          return to_caf(known.error());
+        what.answers = std::move(*known);
+        return compat::delegate(self, membership, std::move(what));
+      },
+      [=](const name_answered&) { all->tell(); });
 }
 
 } // namespace caf_gossip

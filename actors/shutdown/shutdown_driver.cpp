@@ -2,12 +2,13 @@
 
 #include <cassert>
 
-#include <caf/duration.hpp>
 #include <caf/sec.hpp>
+#include <caf/timespan.hpp>
 
-#include "actors/compat.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/shard_region.hpp"
+#include "seam/errors.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -51,12 +52,10 @@ void shutdown_driver::execute(shutdown_step step) {
 void shutdown_driver::hand_over_entities() {
   for (const auto& type : deps_.entities.all()) {
     const auto task = core_.add_task();
-    compat::ask(
-        deps_.self, type.manager, limit_, hand_over{},
-        [this, task, region = type.region] {
-          region->subscriptions().delay_leave(token_for(task));
-        },
-        [this, task](const caf::error&) { complete_later(task); });
+    compat::request(&deps_.self, type.manager, limit_, hand_over{})
+        .then([this, task,
+               region = type.region] { region->subscriptions().delay_leave(token_for(task)); },
+              [this, task](const caf::error&) { complete_later(task); });
   }
 }
 
@@ -72,13 +71,13 @@ void shutdown_driver::drain_peers() {
   for (const auto& peer : peers) {
     const auto task = core_.add_task();
     const auto on_error = [this, task](const caf::error& reason) {
-      if (reason == caf::sec::request_receiver_down || from_caf(reason).code == errc::send_failed)
+      if (reason == caf::sec::request_receiver_down || compat::is_broken_promise(reason)
+          || from_caf(reason).code == errc::send_failed)
         return complete_later(task); // Without a connection no request is in flight.
       deps_.post([this, task] { core_.unacknowledged(task, deps_.self.clock().now()); });
     };
-    compat::ask(
-        deps_.self, peer->proxy_of(remoting::gate_number, {}), limit_, farewell{},
-        [this, task] { complete_later(task); }, on_error);
+    compat::request(&deps_.self, peer->proxy_of(remoting::gate_number, {}), limit_, farewell{})
+        .then([this, task] { complete_later(task); }, on_error);
   }
 }
 
@@ -92,8 +91,8 @@ void shutdown_driver::stop_singletons() {
             [&](const listed_actor& entry) { return entry.local == manager; });
       complete_later(task);
     };
-    compat::ask(deps_.self, manager, caf::infinite, hand_over{}, on_stopped,
-                [this, task](const caf::error&) { complete_later(task); });
+    compat::request(&deps_.self, manager, caf::infinite, hand_over{})
+        .then(on_stopped, [this, task](const caf::error&) { complete_later(task); });
   }
 }
 

@@ -4,14 +4,13 @@
 #include <utility>
 
 #include <caf/actor_system.hpp>
-#include <caf/atom.hpp>
 #include <caf/behavior.hpp>
-#include <caf/send.hpp>
 
 #include "actors/entities/storage_worker.hpp"
 #include "actors/messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -55,9 +54,9 @@ void lease_client::call(std::function<result()> request, caf::actor manager, cal
     result outcome;
     if (const auto thrown = thrown_by([&] { outcome = request(); }))
       outcome = fail(errc::invalid_state, describe_store(*store) + " has thrown: " + *thrown);
-    caf::anon_send(manager, directory_call{[done, outcome] { done(outcome); }});
+    compat::tell(manager, directory_call{[done, outcome] { done(outcome); }});
   };
-  caf::anon_send(worker_, directory_call{std::move(job)});
+  compat::tell(worker_, directory_call{std::move(job)});
 }
 
 } // namespace caf_gossip

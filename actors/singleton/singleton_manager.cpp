@@ -4,13 +4,13 @@
 
 #include <caf/exit_reason.hpp>
 #include <caf/message_priority.hpp>
-#include <caf/send.hpp>
 #include <caf/system_messages.hpp>
 
 #include "actors/directory/published_actor.hpp"
 #include "actors/messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -59,7 +59,7 @@ singleton_manager::singleton_manager(caf::actor_config& cfg, std::string name,
   if (auto store = std::dynamic_pointer_cast<conditional_store>(how.store))
     store_ = std::make_unique<lease_client>(system(), std::move(store), name_, node_.self().id,
                                             lease_duration_);
-  set_down_handler([this](const caf::down_msg& what) {
+  compat::set_down_handler(*this, [this](caf::scheduled_actor*, const caf::down_msg& what) {
     if (running_ && what.source == running_.address()) {
       running_ = nullptr;
       rule_.failed(clock().now());
@@ -74,7 +74,7 @@ singleton_manager::singleton_manager(caf::actor_config& cfg, std::string name,
 
 void singleton_manager::on_exit() {
   if (running_)
-    caf::anon_send_exit(running_, caf::exit_reason::user_shutdown);
+    compat::send_exit(running_);
   if (running_ && store_) // Nobody renews the lease any more.
     kill_actor();
   running_ = nullptr;
@@ -83,7 +83,7 @@ void singleton_manager::on_exit() {
 
 caf::behavior singleton_manager::make_behavior() {
   node_.subscribe<member_status_changed>(this);
-  delayed_send(this, look_interval, caf::tick_atom::value);
+  compat::send_after(this, this, look_interval, caf::tick_atom{});
   return {
       [this](const actor_up& what) { rule_.came(part_of(what.name), what.member, clock().now()); },
       [this](const actor_down& what) {
@@ -99,7 +99,7 @@ caf::behavior singleton_manager::make_behavior() {
       [this](const hand_over&) { return end(); },
       [this](caf::tick_atom) {
         look();
-        delayed_send(this, look_interval, caf::tick_atom::value);
+        compat::send_after(this, this, look_interval, caf::tick_atom{});
       },
   };
 }
@@ -113,7 +113,7 @@ caf::result<void> singleton_manager::end() {
   if (store_)
     look();
   else
-    caf::anon_send_exit(running_, caf::exit_reason::user_shutdown);
+    compat::send_exit(running_);
   return promise;
 }
 
@@ -133,11 +133,11 @@ void singleton_manager::look() {
       store_ ? rule_.wants_lease(*now, static_cast<bool>(running_), lease_duration_, clock().now())
              : rule_.may_run(*now, clock().now());
   if (rule_.is_on_right_side() != was_on_right_side)
-    send(stream_, publish_events{{side_changed{{}, name_, !was_on_right_side}}});
+    compat::send(this, stream_, publish_events{{side_changed{{}, name_, !was_on_right_side}}});
   if (store_)
     follow_lease(may_run);
   else if (running_ && !may_run)
-    caf::anon_send_exit(running_, caf::exit_reason::user_shutdown);
+    compat::send_exit(running_);
   else if (!running_ && may_run && rule_.should_start(now->self.id, clock().now()))
     run();
   if (running_ && may_run && !is_published_) // The state may have room now.
@@ -156,7 +156,7 @@ void singleton_manager::follow_lease(bool is_wanted) {
     if (order == lease_rule::actor_order::kill)
       kill_actor();
     else
-      caf::anon_send_exit(running_, caf::exit_reason::user_shutdown);
+      compat::send_exit(running_);
   }
   const auto call = lease_.next_call(is_wanted, clock().now());
   const auto on_response = [this, call](const lease_client::result& outcome) {
@@ -189,13 +189,14 @@ void singleton_manager::on_store_response(lease_rule::store_call call,
 
 /// The signal overtakes the messages in the actor's mailbox.
 void singleton_manager::kill_actor() {
-  caf::anon_send<caf::message_priority::high>(running_,
-                                              caf::exit_msg{address(), caf::exit_reason::kill});
+  compat::tell<caf::message_priority::high>(running_,
+                                            caf::exit_msg{address(), caf::exit_reason::kill});
 }
 
 void singleton_manager::report(std::string reason) {
-  send(stream_,
-       publish_events{{gossip_input_refused{{}, {}, "singleton " + name_, std::move(reason)}}});
+  compat::send(
+      this, stream_,
+      publish_events{{gossip_input_refused{{}, {}, "singleton " + name_, std::move(reason)}}});
 }
 
 void singleton_manager::run() {
@@ -207,15 +208,16 @@ void singleton_manager::run() {
     return rule_.failed(clock().now());
   if (store_)
     lease_.started();
-  monitor(running_);
+  compat::monitor(*this, caf::actor_cast<caf::strong_actor_ptr>(running_));
   const auto published = node_.publish(name_, running_);
   is_published_ = published.has_value();
   if (!published && published.error().code == errc::limit_reached)
-    send(stream_, publish_events{{gossip_input_refused{{},
-                                                       {},
-                                                       "actor " + name_,
-                                                       "nobody finds it until there is room: "
-                                                           + published.error().text}}});
+    compat::send(this, stream_,
+                 publish_events{{gossip_input_refused{{},
+                                                      {},
+                                                      "actor " + name_,
+                                                      "nobody finds it until there is room: "
+                                                          + published.error().text}}});
 }
 
 } // namespace caf_gossip

@@ -10,6 +10,7 @@
 
 #include "actors/actor_thread.hpp"
 #include "actors/state/shared_gossiper.hpp"
+#include "caf_gossip/caf_version.hpp"
 
 namespace caf_gossip {
 
@@ -21,7 +22,7 @@ public:
           std::shared_ptr<const shared_gossiper> state)
       : apart<Base>(cfg, std::move(thread)), state_(std::move(state)) {}
 
-  caf::resumable::resume_result resume(caf::execution_unit* ctx, std::size_t messages) override {
+  caf::resumable::resume_result resume(compat::execution_unit* ctx, std::size_t messages) override {
     const auto turn = state_->take_turn();
     return turn ? apart<Base>::resume(ctx, messages) : caf::resumable::resume_later;
   }

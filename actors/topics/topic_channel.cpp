@@ -11,6 +11,8 @@
 #include "actors/topics/topic_registry.hpp"
 #include "actors/topics/topic_relay.hpp"
 #include "actors/type_ids.hpp"
+#include "seam/links/counted_message.hpp"
+#include "seam/mailbox.hpp"
 
 namespace caf_gossip {
 
@@ -23,7 +25,7 @@ public:
                const caf::actor_control_block* actor)
       : channel_(std::move(channel)), remove_(remove), actor_(actor) {}
 
-  void actor_exited(const caf::error&, caf::execution_unit*) override {
+  void actor_exited(const caf::error&, compat::execution_unit*) override {
     (*channel_.*remove_)(actor_);
   }
   bool matches(const token& wanted) override {
@@ -40,7 +42,7 @@ topic_channel::topic_channel(std::shared_ptr<topic_registry> registry, std::stri
     : registry_(std::move(registry)), name_(std::move(name)), relay_name_(relay_name(name_)) {}
 
 void topic_channel::publish(const caf::strong_actor_ptr& sender, const caf::message& content,
-                            caf::execution_unit* ctx) {
+                            compat::execution_unit* ctx) {
   actors_.subscribers->send(sender, content, ctx);
   const auto directory = registry_->directory();
   if (!directory)
@@ -51,7 +53,7 @@ void topic_channel::publish(const caf::strong_actor_ptr& sender, const caf::mess
     if (!relay->interface.empty())
       publication.relays.push_back(relay->hash);
     else if (!relay->local)
-      relay->handle()->enqueue(sender, caf::make_message_id(), content, ctx);
+      compat::enqueue(relay->handle(), sender, caf::make_message_id(), content, ctx);
   }
   if (publication.relays.empty())
     return;
@@ -60,8 +62,7 @@ void topic_channel::publish(const caf::strong_actor_ptr& sender, const caf::mess
   const auto sequenced = to_message(std::move(publication));
   for (const auto& relay : *relays)
     if (!relay->interface.empty())
-      relay->send(caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, sequenced), ctx,
-                  nullptr);
+      relay->send(compat::make_element(nullptr, caf::make_message_id(), sequenced), ctx, nullptr);
 }
 
 // -- actors of this node --------------------------------------------------------------------------
@@ -88,10 +89,10 @@ void topic_channel::open_plain_relay(actor_directory& directory) {
   if (actors_.relay || actors_.subscribers->empty())
     return;
   const auto forward = [subscribers = actors_.subscribers, weak = std::weak_ptr{directory.wire()}](
-                           caf::mailbox_element_ptr element, caf::execution_unit* ctx) {
+                           caf::mailbox_element_ptr element, compat::execution_unit* ctx) {
     if (const auto wire = weak.lock())
-      subscribers->send_counted(element->sender, element->move_content_to_message(),
-                                received_bytes(*element), *wire, ctx);
+      subscribers->send_counted(element->sender, compat::take_content(*element),
+                                compat::received_bytes(*element), *wire, ctx);
   };
   actors_.relay = make_topic_relay(registry_->system(), forward);
   if (const auto listed = directory.publish(relay_name_, actors_.relay, {}); !listed) {
@@ -124,7 +125,7 @@ void topic_channel::remove_actor(const caf::actor_control_block* actor) {
 
 expected<void> topic_channel::subscribe_client(const caf::strong_actor_ptr& inbox) {
   const auto forward = [inboxes = clients_.subscribers](caf::mailbox_element_ptr element,
-                                                        caf::execution_unit* ctx) {
+                                                        compat::execution_unit* ctx) {
     auto publication = publication_in(*element);
     publication.relays.clear();
     inboxes->send(nullptr, to_message(std::move(publication)), ctx);

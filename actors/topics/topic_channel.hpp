@@ -11,6 +11,7 @@
 
 #include "actors/topics/topic_subscribers.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/caf_version.hpp"
 
 namespace caf_gossip {
 
@@ -30,7 +31,7 @@ public:
   [[nodiscard]] const std::string& name() const { return name_; }
 
   void publish(const caf::strong_actor_ptr& sender, const caf::message& content,
-               caf::execution_unit* ctx);
+               compat::execution_unit* ctx);
 
   /// Subscribes an actor until it terminates. Returns false if it has subscribed before. If other
   /// nodes cannot be notified, the log says so, and the next new subscriber tries again. Errors:

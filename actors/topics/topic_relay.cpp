@@ -6,23 +6,24 @@
 #include <caf/actor_system.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/make_actor.hpp>
-#include <caf/make_message.hpp>
-#include <caf/monitorable_actor.hpp>
 
 #include "actors/directory/published_actor.hpp"
 #include "actors/links/byte_count.hpp"
 #include "actors/type_ids.hpp"
+#include "seam/actors.hpp"
+#include "seam/mailbox.hpp"
+#include "seam/messages.hpp"
 
 namespace caf_gossip {
 
 namespace {
 
-class topic_relay final : public caf::monitorable_actor {
+class topic_relay final : public compat::mailboxless_actor {
 public:
   topic_relay(caf::actor_config& cfg, relay_handler handler)
-      : caf::monitorable_actor(cfg), handler_(std::move(handler)) {}
+      : compat::mailboxless_actor(cfg), handler_(std::move(handler)) {}
 
-  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* ctx) override {
+  void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit* ctx) override {
     if (!handle_system_message(*element, ctx, true))
       handler_(std::move(element), ctx);
   }
@@ -51,20 +52,20 @@ std::string relay_name(const std::string& topic) {
 
 caf::message to_message(topic_publication publication) {
   const auto content = std::exchange(publication.content, {});
-  return caf::message::concat(caf::make_message(std::move(publication)), content);
+  return compat::concat(caf::make_message(std::move(publication)), content);
 }
 
 caf::message to_message(subscription_backlog entry) {
   const auto content = std::exchange(entry.publication.content, {});
-  return caf::message::concat(caf::make_message(std::move(entry)), content);
+  return compat::concat(caf::make_message(std::move(entry)), content);
 }
 
 topic_publication publication_in(caf::mailbox_element& element) {
-  auto values = element.move_content_to_message();
+  auto values = compat::take_content(element);
   if (values.empty() || !values.match_element<topic_publication>(0))
     return {0, 0, {}, element.sender, std::move(values)};
   auto result = values.get_as<topic_publication>(0);
-  result.content = values.drop(1);
+  result.content = compat::without_first(values);
   return result;
 }
 
@@ -72,13 +73,8 @@ std::optional<subscription_backlog> backlog_in(caf::mailbox_element& element) {
   if (element.content().empty() || !element.content().match_element<subscription_backlog>(0))
     return std::nullopt;
   auto result = element.content().get_as<subscription_backlog>(0);
-  result.publication.content = element.move_content_to_message().drop(1);
+  result.publication.content = compat::without_first(compat::take_content(element));
   return result;
-}
-
-std::size_t received_bytes(const caf::mailbox_element& element) {
-  const auto* counted = dynamic_cast<const counted_message*>(&element);
-  return counted == nullptr ? 0 : counted->content_bytes();
 }
 
 } // namespace caf_gossip

@@ -18,11 +18,12 @@
 #include <caf/message.hpp>
 
 #include "actors/messages/topic_messages.hpp"
+#include "caf_gossip/caf_version.hpp"
 
 namespace caf_gossip {
 
 /// Is called in the thread of the sender or of its connection.
-using relay_handler = std::function<void(caf::mailbox_element_ptr, caf::execution_unit*)>;
+using relay_handler = std::function<void(caf::mailbox_element_ptr, compat::execution_unit*)>;
 
 /// Returns an actor without a mailbox.
 [[nodiscard]] caf::strong_actor_ptr make_topic_relay(caf::actor_system& sys, relay_handler handler);
@@ -42,8 +43,5 @@ void close_topic_relay(caf::strong_actor_ptr& relay);
 [[nodiscard]] topic_publication publication_in(caf::mailbox_element& element);
 /// Returns nothing for other messages.
 [[nodiscard]] std::optional<subscription_backlog> backlog_in(caf::mailbox_element& element);
-
-/// The size of the content on the wire; 0 for a message of this process.
-[[nodiscard]] std::size_t received_bytes(const caf::mailbox_element& element);
 
 } // namespace caf_gossip

@@ -5,6 +5,8 @@
 #include <caf/message.hpp>
 
 #include "actors/links/remoting.hpp"
+#include "seam/links/counted_message.hpp"
+#include "seam/mailbox.hpp"
 
 namespace caf_gossip {
 
@@ -14,7 +16,8 @@ bool topic_subscribers::add(const caf::strong_actor_ptr& actor) {
   subscriber_list outdated;
   const std::lock_guard guard{mutex_};
   outdated.swap(snapshot_);
-  return subscribers_.try_emplace(actor.get(), subscriber{actor, std::make_shared<byte_count>()})
+  return subscribers_
+      .try_emplace(actor.get(), subscriber{actor, std::make_shared<compat::unread_messages>()})
       .second;
 }
 
@@ -60,23 +63,21 @@ void topic_subscribers::append_to(std::vector<caf::strong_actor_ptr>& actors) co
 }
 
 void topic_subscribers::send(const caf::strong_actor_ptr& sender, const caf::message& content,
-                             caf::execution_unit* ctx) const {
+                             compat::execution_unit* ctx) const {
   const auto list = snapshot();
   const std::lock_guard guard{send_mutex_};
   for (const auto& entry : *list)
-    entry.actor->enqueue(sender, caf::make_message_id(), content, ctx);
+    compat::enqueue(entry.actor, sender, caf::make_message_id(), content, ctx);
 }
 
 void topic_subscribers::send_counted(const caf::strong_actor_ptr& sender,
                                      const caf::message& content, std::size_t bytes, remoting& wire,
-                                     caf::execution_unit* ctx) const {
+                                     compat::execution_unit* ctx) const {
   const auto list = snapshot();
   const std::lock_guard guard{send_mutex_};
   for (const auto& [actor, unread] : *list) {
     if (unread->has_room(wire.waiting_bytes_max())) {
-      actor->enqueue(caf::mailbox_element_ptr{new counted_message(sender, caf::make_message_id(),
-                                                                  content, false, {unread, bytes})},
-                     ctx);
+      actor->enqueue(unread->add(sender, caf::make_message_id(), content, false, bytes), ctx);
     } else {
       ++wire.counters().messages_refused;
       wire.losses().add("a subscriber of a topic does not keep up");

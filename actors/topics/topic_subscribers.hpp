@@ -11,6 +11,7 @@
 #include <caf/fwd.hpp>
 
 #include "actors/links/byte_count.hpp"
+#include "seam/links/counted_message.hpp"
 
 namespace caf_gossip {
 
@@ -30,16 +31,16 @@ public:
   void append_to(std::vector<caf::strong_actor_ptr>& actors) const;
 
   void send(const caf::strong_actor_ptr& sender, const caf::message& content,
-            caf::execution_unit* ctx) const;
+            compat::execution_unit* ctx) const;
   /// The same for a message of `bytes` from another node. Skips and counts each subscriber that has
   /// too many such messages unread.
   void send_counted(const caf::strong_actor_ptr& sender, const caf::message& content,
-                    std::size_t bytes, remoting& wire, caf::execution_unit* ctx) const;
+                    std::size_t bytes, remoting& wire, compat::execution_unit* ctx) const;
 
 private:
   struct subscriber {
     caf::strong_actor_ptr actor;
-    std::shared_ptr<byte_count> unread;
+    std::shared_ptr<compat::unread_messages> unread;
   };
   using subscriber_list = std::shared_ptr<const std::vector<subscriber>>;
 

@@ -15,14 +15,15 @@
 #include "actors/actor_thread.hpp"
 #include "actors/error.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/net/transport.hpp"
 
 namespace caf_gossip {
 
 using transport_handle =
-    caf::typed_actor<caf::replies_to<bind_transport>::with<authority>,
-                     caf::replies_to<stop_transport>::with<void>, caf::reacts_to<transport_started>,
-                     caf::reacts_to<transport_stopped>>;
+    caf::typed_actor<compat::signature<bind_transport, authority>,
+                     compat::signature<stop_transport>, compat::signature<transport_started>,
+                     compat::signature<transport_stopped>>;
 
 /// Never blocks its thread: the transport looks up names, flushes and stops in the background.
 class transport_actor : public apart<transport_handle::base> {

@@ -93,7 +93,7 @@ struct counting_actor {
                            },
                            [this, self](const std::string& text) {
                              texts.push_back(text);
-                             return self->make_response_promise();
+                             return unanswered(self);
                            }};
     });
   }
@@ -106,7 +106,7 @@ struct reaching_nodes : started_nodes {
 };
 
 inline void kill(deterministic_actors& world, caf::actor& who) {
-  caf::anon_send_exit(who, caf::exit_reason::kill);
+  compat::send_exit(who, caf::exit_reason::kill);
   who = nullptr;
   world.settle();
 }

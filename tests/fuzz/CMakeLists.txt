@@ -3,15 +3,9 @@
 find_package(nlohmann_json 3 REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 list(FILTER sources EXCLUDE REGEX "/(fuzzer|replay)\\.cpp$")
-# The rest of their layer takes long to compile.
-set(actor_sources error.cpp links/content.cpp links/exposed_actors.cpp links/handle_probe.cpp
-                  links/long_double_text.cpp links/message_types.cpp
-                  links/node_identity.cpp saved_state/saved_node.cpp)
-list(TRANSFORM actor_sources PREPEND "${PROJECT_SOURCE_DIR}/actors/")
-add_library(caf_gossip_fuzz_targets STATIC ${sources} ${actor_sources})
-target_link_libraries(caf_gossip_fuzz_targets PUBLIC caf_gossip_net caf_gossip_simulator CAF::core
+add_library(caf_gossip_fuzz_targets STATIC ${sources})
+target_link_libraries(caf_gossip_fuzz_targets PUBLIC caf_gossip_actors caf_gossip_simulator
                                               PRIVATE nlohmann_json::nlohmann_json)
-target_include_directories(caf_gossip_fuzz_targets PRIVATE "${PROJECT_SOURCE_DIR}/actors/include")
 caf_gossip_options(caf_gossip_fuzz_targets)
 
 if(CAF_GOSSIP_FUZZ)

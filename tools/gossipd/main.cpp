@@ -30,6 +30,9 @@
 #include "actors/module/options.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/leaving.hpp"
+#include "seam/module/options.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
 #include "tools/gossipd/hooks.hpp"
 
 using namespace caf_gossip;
@@ -54,8 +57,8 @@ struct service_config : caf::actor_system_config {
     opt_group{custom_options_, "gossipd"}
         .add(hook, "hook", "shell command that gets each event as JSON on its standard input")
         .add(hook_timeout, "hook-timeout", "time after which a run of the hook is killed");
-    set("scheduler.policy", caf::atom("sharing"));
-    set("scheduler.max-threads", 2);
+    compat::set_policy(*this, "sharing");
+    set(compat::option_name("scheduler.max-threads"), 2);
     caf_gossip::load(*this);
     put(content, "gossip.actors-enabled", false); // it has none
     put(content, "gossip.log-file", std::string{"stdout"});
@@ -65,10 +68,10 @@ struct service_config : caf::actor_system_config {
 
 /// Reads the configuration. Errors: invalid_config, also for what nobody would read.
 expected<void> read(service_config& cfg, int argc, char** argv) {
-  if (auto done = parse(cfg, argc, argv); !done || cfg.cli_helptext_printed)
+  if (auto done = parse(cfg, argc, argv); !done || compat::has_printed_help(cfg))
     return done;
-  if (!cfg.remainder.empty())
-    return fail(errc::invalid_config, "'" + cfg.remainder.front()
+  if (!compat::remainder(cfg).empty())
+    return fail(errc::invalid_config, "'" + compat::remainder(cfg).front()
                                           + "' is no option; --long-help lists all, each as "
                                             "--gossip.NAME=VALUE");
   const auto refuse = [&](const std::string& why) {
@@ -106,7 +109,7 @@ void say(const std::string& what) {
 
 /// Says what is wrong with this node. Ends the program when it has left its cluster.
 caf::behavior watcher(caf::event_based_actor* self, pid_t own_process) {
-  self->set_default_handler(caf::drop);
+  compat::set_default_handler(*self, caf::drop);
   return {[](const startup_failed& what) { say(what.reason); },
           [](const security_warning& what) { say(what.reason); },
           [own_process](const caf_gossip::shutdown&) { ::kill(own_process, SIGTERM); }};
@@ -205,5 +208,5 @@ int main(int argc, char** argv) {
     say(done.error().text);
     return 2;
   }
-  return cfg.cli_helptext_printed ? 0 : run(cfg, take_signals({SIGTERM, SIGINT, SIGHUP}));
+  return compat::has_printed_help(cfg) ? 0 : run(cfg, take_signals({SIGTERM, SIGINT, SIGHUP}));
 }

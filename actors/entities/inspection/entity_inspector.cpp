@@ -28,6 +28,7 @@
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entity_inspection.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -137,7 +138,7 @@ private:
   void retry_or_reject(operation& op, const error& reason, std::function<void()> attempt) {
     if (time_left(op) <= 4 * inspection_retry)
       return op.reject(reason);
-    delayed_send(this, inspection_retry, directory_call{std::move(attempt)});
+    compat::send_after(this, this, inspection_retry, directory_call{std::move(attempt)});
   }
 
   /// A host publishes itself only when it has joined and has checked its store.
@@ -182,12 +183,13 @@ private:
       retry_or_reject(*op, host_error(host, failure),
                       [this, op, command] { send_command<Response>(op, command); });
     };
-    auto response =
-        request(caf::actor_cast<caf::actor>((*gate)->handle()), time_left(*op), command);
+    auto response = compat::request(this, caf::actor_cast<caf::actor>((*gate)->handle()),
+                                    time_left(*op), command);
     if constexpr (std::is_void_v<Response>)
-      response.then([op] { op->promise.deliver(caf::unit); }, on_error);
+      std::move(response).then([op] { fulfil(op->promise); }, on_error);
     else
-      response.then([op](Response& value) { op->promise.deliver(std::move(value)); }, on_error);
+      std::move(response).then([op](Response& value) { op->promise.deliver(std::move(value)); },
+                               on_error);
   }
 
   // -- listings -----------------------------------------------------------------------------------
@@ -217,7 +219,8 @@ private:
                                           op->page.batch_limit(hosts->size())};
     op->pending = hosts->size();
     for (const auto& gate : *hosts)
-      request(caf::actor_cast<caf::actor>(gate->handle()), time_left(*op), batch_request)
+      compat::request(this, caf::actor_cast<caf::actor>(gate->handle()), time_left(*op),
+                      batch_request)
           .then(
               [this, op](key_batch& batch) {
                 op->batches.push_back(std::move(batch));

@@ -15,6 +15,7 @@
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -78,12 +79,13 @@ caf::response_promise host_inspection::send_command(const entity_selector& entit
                                ? error{errc::timeout, "the entity's owner did not respond in time"}
                                : from_caf(failure)));
   };
-  auto response = manager_.request(proxy_, std::max(clamp_limit(timeout), decltype(timeout){1}),
-                                   entity_header{std::move(*key)}, command);
-  response.then(
+  auto response =
+      compat::request(&manager_, proxy_, std::max(clamp_limit(timeout), decltype(timeout){1}),
+                      entity_header{std::move(*key)}, command);
+  std::move(response).then(
       [promise, command](entity_info& info) mutable {
         if (command.erase)
-          promise.deliver(caf::unit);
+          fulfil(promise);
         else
           promise.deliver(std::move(info));
       },
@@ -163,7 +165,7 @@ void host_inspection::query_store(std::function<expected<key_list>(store_adapter
   const auto call = [keys, region = region_, job = std::move(job)] {
     *keys = job(region->store());
   };
-  manager_.request(storage_worker_, caf::infinite, directory_call{call})
+  compat::request(&manager_, storage_worker_, caf::infinite, directory_call{call})
       .then(
           [this, keys, promise, store_name, finish = std::move(finish)]() mutable {
             --store_jobs_;

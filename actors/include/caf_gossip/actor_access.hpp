@@ -13,7 +13,6 @@
 #include <caf/actor.hpp>
 #include <caf/actor_cast.hpp>
 #include <caf/actor_control_block.hpp>
-#include <caf/make_message.hpp>
 #include <caf/message.hpp>
 
 #include "caf_gossip/actor_directory.hpp"

@@ -11,6 +11,7 @@
 #include <caf/actor_control_block.hpp>
 
 #include "caf_gossip/base/member_ref.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/fields.hpp"
 #include "caf_gossip/inspect.hpp"
 #include "caf_gossip/membership/members/cause.hpp"
@@ -21,15 +22,24 @@ namespace caf_gossip {
 /// any message.
 using actor_interface = std::set<std::string>;
 
+#if CAF_GOSSIP_CAF_1
+/// Returns the signatures as CAF 0.17 spells them, so that nodes of both versions agree.
+[[nodiscard]] actor_interface portable_interface(actor_interface interface);
+#else
+[[nodiscard]] inline actor_interface portable_interface(actor_interface interface) {
+  return interface;
+}
+#endif
+
 /// Returns the interface of a type of handles, or of a pointer `self`. The parameter is a template
 /// because the header of the actor system takes long to compile; every program has included it
 /// anyway.
 template <class Handle, class System>
 [[nodiscard]] actor_interface interface_of(const System& sys) {
   if constexpr (requires { typename std::remove_pointer_t<Handle>::actor_hdl; })
-    return sys.template message_types<typename std::remove_pointer_t<Handle>::actor_hdl>();
+    return interface_of<typename std::remove_pointer_t<Handle>::actor_hdl>(sys);
   else
-    return sys.template message_types<Handle>();
+    return portable_interface(sys.template message_types<Handle>());
 }
 
 // -- what watchers get ----------------------------------------------------------------------------

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include <caf/fwd.hpp>
-#include <caf/replies_to.hpp>
 
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/state/message.hpp"
 
 namespace caf_gossip {
@@ -70,42 +70,37 @@ struct event_stats;
 
 /// Registered under `gossip.actor-name`, and spawnable by the name "gossip".
 using gossiper_handle = caf::typed_actor<
-    caf::replies_to<start_gossip>::with<void>, caf::replies_to<stop_gossip>::with<void>,
-    caf::replies_to<get_gossiper_status>::with<gossiper_status>,
-    caf::replies_to<get_state>::with<gossip_values>, caf::replies_to<set_state>::with<void>,
-    caf::replies_to<remove_state>::with<void>, caf::replies_to<set_map_state>::with<void>,
-    caf::replies_to<get_map_state>::with<map_state_value>,
-    caf::replies_to<remove_map_state>::with<void>,
-    caf::replies_to<get_map_keys>::with<map_state_keys>,
-    caf::replies_to<get_merged_map>::with<merged_map_values>,
-    caf::replies_to<get_blocked>::with<std::vector<blocked_view>>,
-    caf::replies_to<block_member>::with<void>, caf::replies_to<unblock_member>::with<void>,
-    caf::replies_to<get_state_metrics>::with<state_metrics>>;
+    compat::signature<start_gossip>, compat::signature<stop_gossip>,
+    compat::signature<get_gossiper_status, gossiper_status>,
+    compat::signature<get_state, gossip_values>, compat::signature<set_state>,
+    compat::signature<remove_state>, compat::signature<set_map_state>,
+    compat::signature<get_map_state, map_state_value>, compat::signature<remove_map_state>,
+    compat::signature<get_map_keys, map_state_keys>,
+    compat::signature<get_merged_map, merged_map_values>,
+    compat::signature<get_blocked, std::vector<blocked_view>>, compat::signature<block_member>,
+    compat::signature<unblock_member>, compat::signature<get_state_metrics, state_metrics>>;
 
-using membership_coordinator_handle = caf::typed_actor<
-    caf::replies_to<join_member>::with<void>, caf::replies_to<join_through>::with<void>,
-    caf::replies_to<leave_member>::with<void>, caf::replies_to<down_member>::with<void>,
-    caf::replies_to<heard_member>::with<void>, caf::replies_to<quarantine_member>::with<void>,
-    caf::replies_to<clear_quarantine>::with<void>, caf::replies_to<change_setting>::with<void>,
-    caf::replies_to<get_settings>::with<setting_values>,
-    caf::replies_to<get_membership>::with<membership_snapshot>,
-    caf::replies_to<get_quarantine>::with<std::vector<quarantine_view>>,
-    caf::replies_to<get_membership_metrics>::with<membership_metrics>,
-    caf::replies_to<apply_topology>::with<void>>;
+using membership_coordinator_handle =
+    caf::typed_actor<compat::signature<join_member>, compat::signature<join_through>,
+                     compat::signature<leave_member>, compat::signature<down_member>,
+                     compat::signature<heard_member>, compat::signature<quarantine_member>,
+                     compat::signature<clear_quarantine>, compat::signature<change_setting>,
+                     compat::signature<get_settings, setting_values>,
+                     compat::signature<get_membership, membership_snapshot>,
+                     compat::signature<get_quarantine, std::vector<quarantine_view>>,
+                     compat::signature<get_membership_metrics, membership_metrics>,
+                     compat::signature<apply_topology>>;
 
-using event_stream_handle = caf::typed_actor<caf::replies_to<subscribe_events>::with<std::uint64_t>,
-                                             caf::replies_to<unsubscribe_events>::with<void>,
-                                             caf::replies_to<replay_events>::with<std::uint64_t>,
-                                             caf::replies_to<subscribe_state>::with<void>,
-                                             caf::replies_to<unsubscribe_state>::with<void>,
-                                             caf::replies_to<get_event_stats>::with<event_stats>>;
+using event_stream_handle = caf::typed_actor<
+    compat::signature<subscribe_events, std::uint64_t>, compat::signature<unsubscribe_events>,
+    compat::signature<replay_events, std::uint64_t>, compat::signature<subscribe_state>,
+    compat::signature<unsubscribe_state>, compat::signature<get_event_stats, event_stats>>;
 
 using actor_directory_handle =
-    caf::typed_actor<caf::replies_to<publish_actor>::with<void>,
-                     caf::replies_to<withdraw_actor>::with<void>,
-                     caf::replies_to<await_actor>::with<caf::strong_actor_ptr>,
-                     caf::replies_to<watch_name>::with<void>,
-                     caf::replies_to<spawn_on_member>::with<caf::strong_actor_ptr>,
-                     caf::reacts_to<unwatch_names>, caf::replies_to<monitor_member>::with<void>>;
+    caf::typed_actor<compat::signature<publish_actor>, compat::signature<withdraw_actor>,
+                     compat::signature<await_actor, caf::strong_actor_ptr>,
+                     compat::signature<watch_name>,
+                     compat::signature<spawn_on_member, caf::strong_actor_ptr>,
+                     compat::signature<unwatch_names>, compat::signature<monitor_member>>;
 
 } // namespace caf_gossip

@@ -1,19 +1,24 @@
 /// Loads empty bit vectors correctly. For the templates of this library.
 #pragma once
 
-#include <concepts>
-#include <cstddef>
-#include <cstdint>
-#include <string>
-#include <type_traits>
-#include <utility>
-#include <vector>
+#include "caf_gossip/caf_version.hpp"
 
-#include <caf/data_processor.hpp>
-#include <caf/deserializer.hpp>
-#include <caf/error.hpp>
+// Only CAF 0.17 needs it.
+#if !CAF_GOSSIP_CAF_1
 
-#include "caf_gossip/for_each_value.hpp"
+#  include <concepts>
+#  include <cstddef>
+#  include <cstdint>
+#  include <string>
+#  include <type_traits>
+#  include <utility>
+#  include <vector>
+
+#  include <caf/data_processor.hpp>
+#  include <caf/deserializer.hpp>
+#  include <caf/error.hpp>
+
+#  include "caf_gossip/for_each_value.hpp"
 
 namespace caf_gossip {
 
@@ -109,3 +114,5 @@ concept needs_bit_vector_reader = std::is_aggregate_v<State> && has_bit_vector_a
 };
 
 } // namespace caf_gossip
+
+#endif

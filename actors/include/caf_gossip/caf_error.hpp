@@ -2,14 +2,18 @@
 /// messages.hpp.
 #pragma once
 
-#include <caf/atom.hpp>
 #include <caf/error.hpp>
 #include <caf/fwd.hpp>
-#include <caf/make_message.hpp>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/fields.hpp"
 
+#if CAF_GOSSIP_CAF_1
+CAF_ERROR_CODE_ENUM(caf_gossip::errc)
+#else
 CAF_ERROR_CODE_ENUM(caf_gossip::errc, "gossip")
+#endif
 
 namespace caf_gossip {
 

@@ -22,6 +22,7 @@
 #include "caf_gossip/actor_handles.hpp"
 #include "caf_gossip/any_actor.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/consensus_handle.hpp"
 #include "caf_gossip/entity_inspection.hpp"
 #include "caf_gossip/event_selection.hpp"
@@ -34,11 +35,29 @@
 #include "caf_gossip/state_access.hpp"
 #include "caf_gossip/views.hpp"
 
+#if CAF_GOSSIP_CAF_1
+#  include <caf/actor_system_module.hpp>
+#  include <caf/version.hpp>
+#else
+#  include <caf/group.hpp>
+#endif
+
 namespace caf_gossip {
 
 namespace net {
 struct transport_stats;
 }
+
+#if CAF_GOSSIP_CAF_1
+/// The module, for `CAF_MAIN(caf_gossip::node_module)` and `cfg.load<caf_gossip::node_module>()`.
+/// Both do what `load` does. CAF calls these functions.
+struct node_module : caf::actor_system_module {
+  static void init_global_meta_objects();
+  static void check_abi_compatibility(caf::version::abi_token token);
+  static void add_module_options(caf::actor_system_config& cfg);
+  static caf::actor_system_module* make(caf::actor_system& sys);
+};
+#endif
 
 /// Adds the module, its options and its message types to a configuration. Call it before
 /// `cfg.parse`, so that file and command line are understood. Harmless when repeated.
@@ -220,9 +239,11 @@ public:
 
   // -- actors -------------------------------------------------------------------------------------
 
+#if !CAF_GOSSIP_CAF_1
   /// The group that carries the same events, for `self->join(...)`: from now on, without what was
   /// before. A system without the module has none.
   [[nodiscard]] caf::group events() const;
+#endif
   /// Sends an actor the events of membership/event.hpp and state/event.hpp as messages, in order
   /// and each once, after what `first` asks for. Updates of state come to those only who ask for
   /// them with `subscribe_state`. The subscription ends with the actor or by `unsubscribe`.

@@ -20,10 +20,21 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "caf_gossip/caf_error.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/state_declaration.hpp"
 #include "caf_gossip/state_versions.hpp"
 #include "caf_gossip/typed_state.hpp"
+
+#if CAF_GOSSIP_CAF_1
+#  include <chrono>
+#  include <exception>
+#  include <vector>
+
+#  include <caf/actor_from_state.hpp>
+#  include <caf/telemetry/gauge.hpp>
+#  include <caf/telemetry/histogram.hpp>
+#endif
 
 namespace caf_gossip {
 
@@ -67,28 +78,148 @@ public:
   virtual void missed(const caf::mailbox_element&) {}
 };
 
-/// `Actor` is a `caf::stateful_actor`.
-template <class Actor, class Key, class Make>
-class entity final : public Actor, public entity_body {
-public:
-  entity(caf::actor_config& cfg, Make make, std::shared_ptr<entity_home> home)
-      : Actor(cfg), make_(std::move(make)), home_(std::move(home)) {}
+#if CAF_GOSSIP_CAF_1
 
-  caf::invoke_message_result consume(caf::mailbox_element& what) override {
-    return home_->consume(*this, what);
+/// Passes each message of `Actor` to `take_turn`. CAF 1.x has no virtual function for that, so this
+/// class has its own loop over the mailbox.
+template <class Actor>
+class entity_base : public Actor {
+public:
+  using Actor::Actor;
+
+  caf::resumable::resume_result resume(caf::scheduler* ctx, std::size_t messages_max) override {
+    if (!this->activate(ctx))
+      return caf::resumable::done;
+    for (std::size_t consumed = 0; consumed < messages_max;) {
+      auto element = this->mailbox().pop_front();
+      if (!element) {
+        if (consumed > 0)
+          this->set_receive_timeout();
+        if (this->mailbox().try_block())
+          return caf::resumable::awaiting_message;
+        continue;
+      }
+      if (consume_next(std::move(element)))
+        ++consumed;
+      if (this->getf(caf::abstract_actor::is_terminated_flag))
+        return caf::resumable::done;
+    }
+    this->set_receive_timeout();
+    return caf::resumable::resume_later;
+  }
+
+  bool enqueue(caf::mailbox_element_ptr element, caf::scheduler* ctx) override {
+    if (this->getf(caf::abstract_actor::is_terminated_flag))
+      on_missed(*element);
+    return Actor::enqueue(std::move(element), ctx);
+  }
+
+  void on_cleanup(const caf::error& reason) override {
+    requeue_skipped();
+    on_ended(reason);
+    Actor::on_cleanup(reason);
+  }
+
+protected:
+  virtual caf::invoke_message_result take_turn(caf::mailbox_element& element) = 0;
+  virtual void on_missed(const caf::mailbox_element& element) = 0;
+  virtual void on_ended(const caf::error& reason) = 0;
+
+  /// What the entity's flows do in reaction belongs to the same turn.
+  caf::invoke_message_result call_handler_for(caf::mailbox_element& element) {
+    const auto result = Actor::consume(element);
+    this->run_actions();
+    return result;
+  }
+
+private:
+  /// Returns false if the message is skipped.
+  bool consume_next(caf::mailbox_element_ptr element) {
+    const auto& metrics = this->builtin_metrics();
+    using clock = std::chrono::steady_clock;
+    const auto begin = this->has_metrics_enabled() ? clock::now() : clock::time_point{};
+    const auto waited = element->seconds_until(begin);
+    const bool is_skipped = take_guarded_turn(*element) == caf::invoke_message_result::skipped;
+    if (is_skipped)
+      skipped_.push_back(std::move(element));
+    else
+      requeue_skipped();
+    if (!is_skipped && this->has_metrics_enabled()) {
+      metrics.processing_time->observe(std::chrono::duration<double>{clock::now() - begin}.count());
+      metrics.mailbox_time->observe(waited);
+      metrics.mailbox_size->dec();
+    }
+    this->bhvr_stack().cleanup();
+    this->finalize();
+    return !is_skipped;
+  }
+
+  caf::invoke_message_result take_guarded_turn(caf::mailbox_element& element) {
+    try {
+      return take_turn(element);
+    } catch (...) {
+      auto thrown = std::current_exception();
+      auto reason = this->call_handler(this->exception_handler_, this, thrown);
+      this->caf::local_actor::make_response_promise().deliver(reason);
+      this->quit(std::move(reason));
+      return caf::invoke_message_result::consumed;
+    }
+  }
+
+  void requeue_skipped() {
+    for (; !skipped_.empty() && !this->mailbox().closed(); skipped_.pop_back())
+      this->mailbox().push_front(std::move(skipped_.back()));
+  }
+
+  std::vector<caf::mailbox_element_ptr> skipped_;
+};
+
+#else
+
+template <class Actor>
+class entity_base : public Actor {
+public:
+  using Actor::Actor;
+
+  caf::invoke_message_result consume(caf::mailbox_element& element) override {
+    return take_turn(element);
   }
 
   using Actor::enqueue;
-  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* host) override {
+  void enqueue(caf::mailbox_element_ptr element, caf::execution_unit* ctx) override {
     if (this->getf(caf::abstract_actor::is_cleaned_up_flag))
-      home_->missed(*element);
-    Actor::enqueue(std::move(element), host);
+      on_missed(*element);
+    Actor::enqueue(std::move(element), ctx);
   }
 
-  bool cleanup(caf::error&& why, caf::execution_unit* host) override {
-    home_->ended(*this, why);
-    return Actor::cleanup(std::move(why), host);
+  bool cleanup(caf::error&& reason, caf::execution_unit* ctx) override {
+    on_ended(reason);
+    return Actor::cleanup(std::move(reason), ctx);
   }
+
+protected:
+  virtual caf::invoke_message_result take_turn(caf::mailbox_element& element) = 0;
+  virtual void on_missed(const caf::mailbox_element& element) = 0;
+  virtual void on_ended(const caf::error& reason) = 0;
+
+  caf::invoke_message_result call_handler_for(caf::mailbox_element& element) {
+    return Actor::consume(element);
+  }
+};
+
+#endif
+
+/// `Actor` is a `caf::stateful_actor`.
+template <class Actor, class Key, class Make>
+class entity final : public entity_base<Actor>, public entity_body {
+public:
+  /// The constructor of the state gets the `arguments`.
+  template <class... Arguments>
+  entity(caf::actor_config& cfg, Make make, std::shared_ptr<entity_home> home,
+         Arguments&&... arguments)
+      : entity_base<Actor>(cfg, std::forward<Arguments>(arguments)...),
+        make_(std::move(make)),
+        home_(std::move(home)) {}
 
 protected:
   typename Actor::behavior_type make_behavior() override {
@@ -99,19 +230,38 @@ protected:
     if (ready)
       return make_(this, key_);
     this->quit(to_caf(ready.error()));
+#if CAF_GOSSIP_CAF_1
+    return {caf::unsafe_behavior_init, caf::behavior {}}; // The state's own would run otherwise.
+#else
     return Actor::make_behavior();
+#endif
   }
 
 private:
-  caf::scheduled_actor& as_actor() override { return *this; }
+  caf::scheduled_actor& as_actor() override {
+    return *this;
+  }
   caf::invoke_message_result handle(caf::mailbox_element& what) override {
-    return Actor::consume(what);
+    return this->call_handler_for(what);
+  }
+  caf::invoke_message_result take_turn(caf::mailbox_element& element) override {
+    return home_->consume(*this, element);
+  }
+  void on_missed(const caf::mailbox_element& element) override {
+    home_->missed(element);
+  }
+  void on_ended(const caf::error& reason) override {
+    home_->ended(*this, reason);
   }
   [[nodiscard]] bool waits_for_answers() const override {
     return !this->awaited_responses_.empty() || !this->multiplexed_responses_.empty();
   }
-  void* state_address() override { return std::addressof(this->state); }
-  entity_home* home() override { return home_.get(); }
+  void* state_address() override {
+    return std::addressof(compat::state_of(static_cast<Actor*>(this)));
+  }
+  entity_home* home() override {
+    return home_.get();
+  }
   caf::strong_actor_ptr durability_barrier() override {
     return home_->durability_barrier(this->system());
   }
@@ -129,7 +279,7 @@ template <class Make>
 using factory_actor = typename decltype(actor_made_by(std::function{std::declval<Make>()}))::type;
 
 template <class Actor>
-using state_of_actor = std::remove_reference_t<decltype(Actor::state)>;
+using state_of_actor = std::remove_reference_t<decltype(compat::state_of(std::declval<Actor*>()))>;
 
 /// The first rule that the arguments of `entities` break.
 enum class factory_fault : std::uint8_t { none, signature, state, key, key_parameter, result };
@@ -140,8 +290,7 @@ constexpr factory_fault fault_of_factory() {
     return factory_fault::signature;
   else if constexpr (!requires { typename state_of_actor<factory_actor<Make>>; })
     return factory_fault::state;
-  else if constexpr (!caf::detail::is_serializable<Key>::value
-                     || !std::is_default_constructible_v<Key>)
+  else if constexpr (!is_entity_id<Key> || !std::is_default_constructible_v<Key>)
     return factory_fault::key;
   else if constexpr (!std::is_invocable_v<Make&, factory_actor<Make>*, Key&>)
     return factory_fault::key_parameter;
@@ -190,8 +339,13 @@ struct checked_factory<Key, Make, factory_fault::none> {
                                          const entity_options& options) {
     const auto spawn = [make = std::move(make)](caf::actor_system& sys,
                                                 std::shared_ptr<entity_home> home) {
-      return caf::actor_cast<caf::strong_actor_ptr>(
-          sys.spawn<entity<actor, Key, Make>, caf::hidden + caf::lazy_init>(make, std::move(home)));
+      constexpr auto lazily = caf::hidden + caf::lazy_init;
+      if constexpr (requires { requires Make::passes_key; })
+        return caf::actor_cast<caf::strong_actor_ptr>(sys.spawn<entity<actor, Key, Make>, lazily>(
+            make, home, from_bytes<Key>(home->identity()).value_or(Key{})));
+      else
+        return caf::actor_cast<caf::strong_actor_ptr>(
+            sys.spawn<entity<actor, Key, Make>, lazily>(make, std::move(home)));
     };
     return declare_state<state_of_actor<actor>>({.key_of = identity_in<Key>,
                                                  .interface = interface_of<handle>(in),
@@ -205,6 +359,34 @@ struct checked_factory<Key, Make, factory_fault::none> {
 
 template <class Key, class Make>
 struct entities_made_by<Key, Make, void> : checked_factory<Key, Make> {};
+
+#if CAF_GOSSIP_CAF_1
+
+/// The factory of the entities of `caf::actor_from_state<State>`. It calls `make_behavior` after
+/// the last state has been loaded.
+template <class Key, class State>
+struct state_factory {
+  using actor = caf::stateful_actor<State, typename caf::actor_from_state_t<State>::base_type>;
+
+  static constexpr bool passes_key =
+      std::is_constructible_v<State, Key> || std::is_constructible_v<State, actor*, Key>;
+
+  typename actor::behavior_type operator()(actor* self, const Key&) const {
+    return self->state().make_behavior();
+  }
+};
+
+template <class Key, class State>
+struct entities_made_by<Key, caf::actor_from_state_t<State>, void>
+    : checked_factory<Key, state_factory<Key, State>> {
+  static expected<entity_kind_type> type(caf::actor_system& in, const std::string& name,
+                                         caf::actor_from_state_t<State>,
+                                         const entity_options& options) {
+    return checked_factory<Key, state_factory<Key, State>>::type(in, name, {}, options);
+  }
+};
+
+#endif
 
 // -- for entities ---------------------------------------------------------------------------------
 
@@ -230,11 +412,15 @@ template <class Key = void, class Self>
 /// After an error the changes may or may not be durable. If `self` is no entity, it fails at once.
 template <class Self>
 [[nodiscard]] auto when_durable(Self* self) {
-  using barrier = caf::typed_actor<caf::replies_to<caf::flush_atom>::with<void>>;
+  using barrier = caf::typed_actor<compat::signature<caf::flush_atom>>;
   auto* body = dynamic_cast<entity_body*>(self);
-  return self->request(
-      caf::actor_cast<barrier>(body != nullptr ? body->durability_barrier() : nullptr),
-      caf::infinite, caf::flush_atom::value);
+  const auto receiver =
+      caf::actor_cast<barrier>(body != nullptr ? body->durability_barrier() : nullptr);
+#if CAF_GOSSIP_CAF_1
+  return self->mail(caf::flush_atom_v).request(receiver, caf::infinite);
+#else
+  return self->request(receiver, caf::infinite, caf::flush_atom::value);
+#endif
 }
 
 } // namespace caf_gossip

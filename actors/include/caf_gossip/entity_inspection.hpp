@@ -12,9 +12,9 @@
 #include <vector>
 
 #include <caf/fwd.hpp>
-#include <caf/replies_to.hpp>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entity_info.hpp"
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/fields.hpp"
@@ -107,10 +107,9 @@ struct entity_key_page {
   }
 };
 
-using entity_inspector_handle =
-    caf::typed_actor<caf::replies_to<list_entities>::with<entity_key_page>,
-                     caf::replies_to<describe_entity>::with<entity_info>,
-                     caf::replies_to<delete_entity>::with<void>>;
+using entity_inspector_handle = caf::typed_actor<compat::signature<list_entities, entity_key_page>,
+                                                 compat::signature<describe_entity, entity_info>,
+                                                 compat::signature<delete_entity>>;
 
 CAF_GOSSIP_FIELDS(entity_selector, type, key_type, id)
 CAF_GOSSIP_FIELDS(describe_entity, entity, timeout)

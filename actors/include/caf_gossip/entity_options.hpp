@@ -17,11 +17,10 @@
 #include <caf/actor_control_block.hpp>
 #include <caf/deep_to_string.hpp>
 #include <caf/fwd.hpp>
-#include <caf/replies_to.hpp>
-#include <caf/type_erased_tuple.hpp>
 
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entity_store.hpp"
 #include "caf_gossip/fields.hpp"
 #include "caf_gossip/state/event.hpp"
@@ -90,6 +89,24 @@ struct with_identity {
   using type = Handle;
 };
 
+#if CAF_GOSSIP_CAF_1
+
+template <class Key, class... In, class Out>
+struct with_identity<Key, Out(In...)> {
+  using type = Out(Key, In...);
+};
+
+template <class Key, class... Signatures>
+struct with_identity<Key, caf::type_list<Signatures...>> {
+  using type = caf::typed_actor<typename with_identity<Key, Signatures>::type...>;
+};
+
+template <class Key, class... TraitOrSignatures>
+struct with_identity<Key, caf::typed_actor<TraitOrSignatures...>>
+    : with_identity<Key, typename caf::typed_actor<TraitOrSignatures...>::signatures> {};
+
+#else
+
 template <class Key, class... In, class Out>
 struct with_identity<Key, caf::typed_mpi<caf::detail::type_list<In...>, Out>> {
   using type = caf::typed_mpi<caf::detail::type_list<Key, In...>, Out>;
@@ -99,6 +116,8 @@ template <class Key, class... Messages>
 struct with_identity<Key, caf::typed_actor<Messages...>> {
   using type = caf::typed_actor<typename with_identity<Key, Messages>::type...>;
 };
+
+#endif
 
 /// The handle of all entities whose own handle would be `Handle`: each message begins with a `Key`.
 template <class Key, class Handle = caf::actor>
@@ -112,7 +131,7 @@ class state_schema;
 /// What a node has to know of one kind of entities.
 struct entity_kind_type {
   /// Returns the identity that a message begins with, as bytes.
-  expected<byte_buffer> (*key_of)(const caf::type_erased_tuple&) = nullptr;
+  expected<byte_buffer> (*key_of)(const compat::message_content&) = nullptr;
   actor_interface interface;
   /// Spawns an entity. Empty on nodes that only talk to entities.
   std::function<caf::strong_actor_ptr(caf::actor_system&, std::shared_ptr<entity_home>)> make;
@@ -141,11 +160,11 @@ template <class Key>
   return describe_key_type(
       [](caf::serializer& sink) {
         Key key{};
-        return sink(key);
+        return compat::apply(sink, key);
       },
       [](caf::deserializer& source) {
         Key key{};
-        return source(key);
+        return compat::apply(source, key);
       });
 }
 
@@ -163,7 +182,7 @@ template <class Key>
 [[nodiscard]] bool is_key_affected(const entity_states_lost& event, const byte_buffer& key);
 
 template <class Key>
-[[nodiscard]] expected<byte_buffer> identity_in(const caf::type_erased_tuple& what) {
+[[nodiscard]] expected<byte_buffer> identity_in(const compat::message_content& what) {
   if (what.size() < 2 || !what.match_element<Key>(0))
     return fail(errc::invalid_argument,
                 "a message for an entity has to begin with its identity, of the type that "

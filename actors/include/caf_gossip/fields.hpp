@@ -1,4 +1,4 @@
-/// How CAF 0.17 serializes and prints the structs of this library: one line per struct.
+/// How CAF serializes and prints the structs of this library: one line per struct.
 #pragma once
 
 #include <algorithm>
@@ -11,18 +11,30 @@
 
 #include <caf/deep_to_string.hpp>
 #include <caf/error.hpp>
-#include <caf/meta/load_callback.hpp>
+
+#include "caf_gossip/caf_version.hpp"
+
+#if CAF_GOSSIP_CAF_1
+#  include <caf/inspector_access.hpp>
+
+#  include "caf_gossip/type_ids.hpp"
+#else
+#  include <caf/meta/load_callback.hpp>
+#endif
 
 /// Lets CAF serialize and print a struct. Name all its fields in their order: the compiler refuses
 /// a wrong number of them. The namespace must be `caf_gossip`.
 #define CAF_GOSSIP_FIELDS(type, ...)                                                               \
   template <class Inspector>                                                                       \
-  typename Inspector::result_type inspect(Inspector& f, [[maybe_unused]] type& whole) {            \
+  ::caf_gossip::compat::inspect_result<Inspector> inspect(Inspector& f,                            \
+                                                          [[maybe_unused]] type& whole) {          \
     __VA_OPT__(auto& [__VA_ARGS__] = whole;)                                                       \
     return inspect_fields(f, #type, #__VA_ARGS__ __VA_OPT__(, ) __VA_ARGS__);                      \
   }
 
 namespace caf_gossip {
+
+#if !CAF_GOSSIP_CAF_1
 
 /// CAF 0.17 knows nothing of std::optional: it travels as a flag and a value.
 template <class T>
@@ -50,6 +62,8 @@ template <class T>
 optional_field<T> field_of(std::optional<T>& field) {
   return {field};
 }
+
+#endif
 
 /// A text that CAF prints without quotes.
 struct plain_text {
@@ -89,6 +103,61 @@ inline std::string_view take_field_name(std::string_view& names) {
   return result + ')';
 }
 
+/// An enumeration of this library: it has a name for each value.
+template <class T>
+concept named_enum = std::is_enum_v<T> && requires(T value) {
+  { to_string(value) } -> std::same_as<std::string_view>;
+};
+
+#if CAF_GOSSIP_CAF_1
+
+template <class Inspector, class T>
+bool inspect_field(Inspector& f, std::string_view name, T& field) {
+  return f.field(name, field)(f);
+}
+
+/// The bytes are those of CAF 0.17: a flag, and a value also if there is none.
+template <class Inspector, class T>
+bool inspect_field(Inspector& f, std::string_view name, std::optional<T>& field) {
+  if (f.has_human_readable_format())
+    return f.field(name, field)(f);
+  bool is_set = field.has_value();
+  T value = field.value_or(T{});
+  if (!f.begin_field(name) || !f.apply(is_set) || !f.apply(value))
+    return false;
+  if constexpr (Inspector::is_loading)
+    field = is_set ? std::optional<T>{std::move(value)} : std::nullopt;
+  return f.end_field();
+}
+
+template <class Inspector, class... Fields>
+bool inspect_fields(Inspector& f, [[maybe_unused]] std::string_view type,
+                    [[maybe_unused]] std::string_view names, Fields&... fields) {
+  if constexpr (requires { f.read(names, fields...); })
+    return f.read(names, fields...), true; // an inspector of ours that wants the names too
+  else if constexpr (std::is_same_v<Inspector, caf::detail::stringification_inspector>)
+    return f.apply(plain_text{print_fields(type, names, {print_field(fields)...})});
+  else
+    return f.begin_object(caf::invalid_type_id, type)
+           && (inspect_field(f, take_field_name(names), fields) && ...) && f.end_object();
+}
+
+/// CAF 1.x serializes no enumeration without an `inspect`. This writes the number.
+template <class Inspector, class Enum>
+requires std::is_enum_v<Enum>
+bool inspect(Inspector& f, Enum& value) {
+  if constexpr (named_enum<
+                    Enum> && std::is_same_v<Inspector, caf::detail::stringification_inspector>) {
+    return f.apply(plain_text{std::string{to_string(value)}});
+  } else {
+    using number = std::underlying_type_t<Enum>;
+    return f.apply([&value] { return static_cast<number>(value); },
+                   [&value](number loaded) { value = static_cast<Enum>(loaded); });
+  }
+}
+
+#else
+
 template <class Inspector, class... Fields>
 typename Inspector::result_type inspect_fields(Inspector& f, [[maybe_unused]] std::string_view type,
                                                [[maybe_unused]] std::string_view names,
@@ -101,16 +170,12 @@ typename Inspector::result_type inspect_fields(Inspector& f, [[maybe_unused]] st
     return f(field_of(fields)...);
 }
 
-/// An enumeration of this library: it has a name for each value.
-template <class T>
-concept named_enum = std::is_enum_v<T> && requires(T value) {
-  { to_string(value) } -> std::same_as<std::string_view>;
-};
-
 /// Lets CAF print the name; without it, CAF prints "<unprintable>".
 template <named_enum Enum>
 void inspect(caf::detail::stringification_inspector& f, Enum& what) {
   f(plain_text{std::string{to_string(what)}});
 }
+
+#endif
 
 } // namespace caf_gossip

@@ -2,10 +2,15 @@
 /// template.
 #pragma once
 
-#include <cstdint>
-#include <string>
+#include "caf_gossip/caf_version.hpp"
 
-#include <caf/error.hpp>
+// Only CAF 0.17 needs it.
+#if !CAF_GOSSIP_CAF_1
+
+#  include <cstdint>
+#  include <string>
+
+#  include <caf/error.hpp>
 
 namespace caf_gossip {
 
@@ -38,3 +43,5 @@ private:
 };
 
 } // namespace caf_gossip
+
+#endif

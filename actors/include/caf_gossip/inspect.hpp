@@ -2,6 +2,7 @@
 #pragma once
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/fields.hpp"
 #include "caf_gossip/membership/event.hpp"
 #include "caf_gossip/membership/snapshot.hpp"
@@ -29,13 +30,18 @@ CAF_GOSSIP_FIELDS(membership_metrics, members, quarantined, tombstones, local_he
                   suspicion_reports_refused, flap_histories_dropped, messages_refused)
 
 template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, entry_signature& x) {
+compat::inspect_result<Inspector> inspect(Inspector& f, entry_signature& x) {
+#if CAF_GOSSIP_CAF_1
+  return f.apply([&x] { return std::string{x.bytes()}; },
+                 [&x](std::string bytes) { x = entry_signature{std::move(bytes)}; });
+#else
   std::string bytes{x.bytes()};
   const auto load = [&]() -> caf::error {
     x = entry_signature{std::move(bytes)};
     return {};
   };
   return f(bytes, caf::meta::load_callback(load));
+#endif
 }
 
 CAF_GOSSIP_FIELDS(gossip_key_value, value, sequence_number, local_timestamp_unix_milliseconds,

@@ -15,7 +15,6 @@
 #include <string>
 #include <utility>
 
-#include <caf/make_message.hpp>
 #include <caf/message.hpp>
 #include <caf/scheduled_actor.hpp>
 
@@ -31,7 +30,7 @@ void set_reminder_message(caf::scheduled_actor* self, const std::string& name,
                           const caf::message& message);
 
 /// Sends the values to this entity once, after `delay`. Replaces a reminder of the same name. The
-/// values need `add_message_type` like those of a remote message, and cannot be actor handles.
+/// values' types must be registered like those of a remote message, and cannot be actor handles.
 template <class Value, class... Values>
 void set_reminder(caf::scheduled_actor* self, const std::string& name,
                   std::chrono::milliseconds delay, Value&& first, Values&&... rest) {

@@ -11,9 +11,8 @@
 #include <utility>
 #include <variant>
 
-#include <caf/type_erased_tuple.hpp>
-
 #include "caf_gossip/base/gossip/hashing.hpp"
+#include "caf_gossip/caf_version.hpp"
 
 namespace caf_gossip {
 
@@ -36,7 +35,7 @@ struct least_loaded {
 struct by_key {
   /// Calculates the key of a message. It is called in the thread of the sender, or of the
   /// connection that brought the message. If it throws, the message fails as `not_delivered`.
-  std::function<std::uint64_t(const caf::type_erased_tuple&)> key;
+  std::function<std::uint64_t(const compat::message_content&)> key;
 };
 
 /// All of them. To a request the first answer counts.
@@ -64,7 +63,7 @@ struct idle {
 /// All other messages share one key.
 template <class Message, class KeyOf>
 [[nodiscard]] by_key by_key_of(KeyOf key_of) {
-  return {[key_of = std::move(key_of)](const caf::type_erased_tuple& what) -> std::uint64_t {
+  return {[key_of = std::move(key_of)](const compat::message_content& what) -> std::uint64_t {
     return what.size() > 0 && what.match_element<Message>(0)
                ? hash_key(key_of(what.get_as<Message>(0)))
                : 0;

@@ -14,6 +14,7 @@
 #include <caf/fwd.hpp>
 
 #include "caf_gossip/any_actor.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/start_with.hpp"
 #include "caf_gossip/state/gossiper_interface.hpp"
 #include "caf_gossip/state/liveness/member_heartbeat.hpp"
@@ -75,7 +76,8 @@ public:
     if (!bytes)
       return tl::unexpected<error>{bytes.error()};
     if constexpr (serializable<T>)
-      if (auto checked = require_no_message([&](caf::serializer& sink) { return sink(value); });
+      if (auto checked =
+              require_no_message([&](caf::serializer& sink) { return compat::apply(sink, value); });
           !checked)
         return checked;
     return set_state(key, std::move(*bytes));

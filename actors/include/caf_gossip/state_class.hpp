@@ -15,6 +15,7 @@
 #include <caf/serializer.hpp>
 
 #include "caf_gossip/bit_vector_reader.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/serializable.hpp"
 #include "caf_gossip/std_optional.hpp"
 
@@ -28,6 +29,15 @@ struct state_class {
   caf::error (*read)(caf::deserializer&, void* state) = nullptr;
 };
 
+#if CAF_GOSSIP_CAF_1
+
+template <class State, class Inspector>
+caf::error inspect_state(Inspector& f, void* address) {
+  return compat::apply(f, *static_cast<State*>(address));
+}
+
+#else
+
 /// As in `caf::stateful_actor`, the state's own `inspect` comes first.
 template <class State, class Inspector>
 caf::error inspect_state(Inspector& f, void* address) {
@@ -40,6 +50,8 @@ caf::error inspect_state(Inspector& f, void* address) {
     return caf::make_error(caf::sec::invalid_argument, "its `inspect` takes no deserializer");
 }
 
+#endif
+
 template <class State>
 std::shared_ptr<void> construct_state() {
   if constexpr (std::is_default_constructible_v<State>)
@@ -50,12 +62,16 @@ std::shared_ptr<void> construct_state() {
 
 template <class State>
 caf::error read_state(caf::deserializer& source, void* address) {
+#if CAF_GOSSIP_CAF_1
+  return inspect_state<State>(source, address);
+#else
   if constexpr (needs_bit_vector_reader<State>) {
     bit_vector_reader reader{source};
     return inspect_state<State>(reader, address);
   } else {
     return inspect_state<State>(source, address);
   }
+#endif
 }
 
 template <class State>

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/serializable.hpp"
 #include "caf_gossip/state_class.hpp"
@@ -32,11 +33,16 @@ enum class state_support : std::uint8_t {
   missing,
 };
 
+#if CAF_GOSSIP_CAF_1
+template <class State>
+concept has_inspect_of_program = has_inspect<State>;
+#else
 template <class State>
 concept has_inspect_of_program = has_inspect<State> &&(
     !is_instance_of<State, std::optional> || requires(own_inspect_probe & f, State& state) {
       inspect(f, state);
     });
+#endif
 
 template <class State>
 constexpr state_support support_of_state() {

@@ -2,13 +2,18 @@
 /// serialization.md.
 #pragma once
 
-#include <concepts>
-#include <optional>
+#include "caf_gossip/caf_version.hpp"
 
-#include <caf/error.hpp>
-#include <caf/serializer.hpp>
+// Only CAF 0.17 needs it.
+#if !CAF_GOSSIP_CAF_1
 
-#include "caf_gossip/serializable.hpp"
+#  include <concepts>
+#  include <optional>
+
+#  include <caf/error.hpp>
+#  include <caf/serializer.hpp>
+
+#  include "caf_gossip/serializable.hpp"
 
 namespace caf_gossip {
 
@@ -38,3 +43,5 @@ requires std::same_as<typename Inspector::result_type,
 }
 
 } // namespace caf
+
+#endif

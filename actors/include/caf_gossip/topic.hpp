@@ -6,7 +6,6 @@
 #include <type_traits>
 #include <utility>
 
-#include <caf/make_message.hpp>
 #include <caf/message.hpp>
 
 #include "caf_gossip/any_actor.hpp"

@@ -9,12 +9,12 @@
 #include <utility>
 
 #include <caf/deserializer.hpp>
-#include <caf/make_message.hpp>
 #include <caf/message.hpp>
 #include <caf/serializer.hpp>
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/fields.hpp"
 #include "caf_gossip/serializable.hpp"
 #include "caf_gossip/state/event.hpp"
@@ -33,11 +33,11 @@ written_by(const std::function<caf::error(caf::serializer&)>& write);
                                      const std::function<caf::error(caf::serializer&)>& write = {});
 
 /// Errors: invalid_argument, when the type's own inspect fails or throws, and when the value holds
-/// the handle of an actor, which no other node could read. CAF omits a `caf::message` and the
-/// context of a `caf::error` without an error; `cluster::set` detects both.
+/// the handle of an actor, which no other node could read. CAF 0.17 omits a `caf::message` and
+/// the context of a `caf::error` without an error; `cluster::set` detects both.
 template <class T>
 [[nodiscard]] expected<byte_buffer> to_bytes(const T& value) {
-  return written_by([&](caf::serializer& sink) { return sink(value); });
+  return written_by([&](caf::serializer& sink) { return compat::apply(sink, value); });
 }
 
 /// Errors: invalid_argument, when `bytes` are not exactly one T, or CAF would change an empty
@@ -47,8 +47,9 @@ template <class T>
   T result{};
   std::function<caf::error(caf::serializer&)> write;
   if constexpr (serializable<T>)
-    write = [&](caf::serializer& sink) { return sink(result); };
-  auto done = read_by([&](caf::deserializer& source) { return source(result); }, bytes, write);
+    write = [&](caf::serializer& sink) { return compat::apply(sink, result); };
+  auto done = read_by([&](caf::deserializer& source) { return compat::apply(source, result); },
+                      bytes, write);
   if (!done)
     return tl::unexpected<error>{done.error()};
   return result;
@@ -66,7 +67,7 @@ struct state_changed {
 };
 
 template <class Inspector, class T>
-typename Inspector::result_type inspect(Inspector& f, state_changed<T>& x) {
+compat::inspect_result<Inspector> inspect(Inspector& f, state_changed<T>& x) {
   return inspect_fields(f, "state_changed", "member_id, key, map_key, value", x.member_id, x.key,
                         x.map_key, x.value);
 }
@@ -76,6 +77,10 @@ using update_decoder = caf::message (*)(const gossip_update&);
 
 template <class T>
 [[nodiscard]] caf::message decode_update(const gossip_update& what) {
+#if CAF_GOSSIP_CAF_1
+  static_assert(caf::has_type_id_v<state_changed<T>>,
+                "add caf_gossip::state_changed<T> to a block of type ids, or use observe_state");
+#endif
   state_changed<T> result{what.member_id, what.key, what.map_key, std::nullopt};
   if (!what.removed) {
     auto value = from_bytes<T>(what.value);

@@ -4,7 +4,6 @@
 #include <string>
 #include <utility>
 
-#include <caf/make_message.hpp>
 #include <caf/message.hpp>
 
 #include "actors/links/node_identity.hpp"

@@ -11,12 +11,12 @@ namespace caf_gossip::test {
 
 void end_module(caf::actor_system& sys) {
   const auto* owner = cluster_module::of(sys);
-  auto& scheduler = dynamic_cast<caf::scheduler::test_coordinator&>(sys.scheduler());
+  auto& scheduler = dynamic_cast<virtual_scheduler&>(sys.scheduler());
   scheduler.run();
   if (owner == nullptr)
     return;
   for (const auto& who : owner->actors()) {
-    caf::anon_send_exit(who, caf::exit_reason::user_shutdown);
+    compat::send_exit(who, caf::exit_reason::user_shutdown);
     scheduler.run();
   }
 }
@@ -81,7 +81,7 @@ caf::behavior recording(const std::shared_ptr<std::vector<cluster_event>>& to,
 
 void recorder::end() {
   if (*actor_)
-    caf::anon_send_exit(*actor_, caf::exit_reason::kill);
+    compat::send_exit(*actor_, caf::exit_reason::kill);
   *actor_ = nullptr;
 }
 
@@ -97,7 +97,6 @@ std::vector<std::uint64_t> recorder::sequences() const {
 virtual_node::virtual_node(deterministic_actors& world, std::string id, const settings& options,
                            bool with_module)
     : world_(world), id_(std::move(id)), where_(deterministic_actors::at(world.count())) {
-  cfg_.set("scheduler.policy", caf::atom("testing"));
   if (world.configure)
     world.configure(cfg_);
   if (with_module) {
@@ -119,7 +118,7 @@ virtual_node::virtual_node(deterministic_actors& world, std::string id, const se
       caf::put(cfg_.content, "gossip." + name, value);
   }
   sys_.emplace(cfg_);
-  scheduler_ = &dynamic_cast<caf::scheduler::test_coordinator&>(sys_->scheduler());
+  scheduler_ = &dynamic_cast<virtual_scheduler&>(sys_->scheduler());
   scheduler_->clock().current_time = world.now();
 }
 

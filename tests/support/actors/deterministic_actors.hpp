@@ -1,6 +1,6 @@
 /// Whole nodes, actor system and all, in one thread and in virtual time.
 ///
-/// Every node is an actor system under CAF's testing scheduler; their networks are transports of
+/// Every node is an actor system under a virtual scheduler; their networks are transports of
 /// one memory network. Nothing happens but inside `settle` and `advance`.
 #pragma once
 
@@ -19,15 +19,16 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/event_based_actor.hpp>
 #include <caf/message.hpp>
-#include <caf/scheduler/test_coordinator.hpp>
-#include <caf/send.hpp>
 
 #include "actors/error.hpp"
 #include "actors/module/module.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/messages.hpp"
 #include "caf_gossip/net/memory_transport.hpp"
+#include "seam/sending.hpp"
 #include "simulator/printing.hpp"
+#include "test_seam/types.hpp"
+#include "test_seam/virtual_system.hpp"
 #include "tests/support/actors/virtual_letters.hpp"
 
 namespace caf_gossip::test {
@@ -158,7 +159,7 @@ public:
   virtual_node& operator=(const virtual_node&) = delete;
 
   caf::actor_system& sys() { return *sys_; }
-  caf::scheduler::test_coordinator& scheduler() { return *scheduler_; }
+  virtual_scheduler& scheduler() { return *scheduler_; }
   cluster facade() { return cluster::of(*sys_); }
   cluster_module& owner() { return *cluster_module::of(*sys_); }
   recording_transport& network() { return *network_; }
@@ -192,8 +193,8 @@ private:
   authority where_;
   std::shared_ptr<recording_transport> network_;
   caf::actor_system_config cfg_;
-  std::optional<caf::actor_system> sys_;
-  caf::scheduler::test_coordinator* scheduler_ = nullptr;
+  std::optional<virtual_system> sys_;
+  virtual_scheduler* scheduler_ = nullptr;
   std::vector<recorder> recorders_;
 };
 
@@ -251,11 +252,11 @@ answer<T> virtual_node::request(const caf::actor& whom, const caf::message& what
     const auto failed = [result](const caf::error& why) {
       result.set(tl::unexpected<error>{from_caf(why)});
     };
-    auto asked = self->request(whom, caf::infinite, what);
+    auto asked = compat::request(self, whom, caf::infinite, what);
     if constexpr (std::is_void_v<T>)
-      asked.then([result]() { result.set({}); }, failed);
+      std::move(asked).then([result]() { result.set({}); }, failed);
     else
-      asked.then([result](T& value) { result.set(std::move(value)); }, failed);
+      std::move(asked).then([result](T& value) { result.set(std::move(value)); }, failed);
   });
   world_.settle();
   return result;

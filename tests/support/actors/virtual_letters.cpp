@@ -1,26 +1,24 @@
 #include "tests/support/actors/virtual_letters.hpp"
 
 #include <caf/resumable.hpp>
-#include <caf/scheduler/abstract_coordinator.hpp>
 
 #include "actors/links/node_identity.hpp"
 #include "actors/links/relay/relay_frame.hpp"
+#include "seam/runtime.hpp"
 
 namespace caf_gossip::test {
 
 namespace {
 
 /// Something that an actor system does in its turn.
-class task final : public caf::resumable, public caf::ref_counted {
+class task final : public compat::job {
 public:
   explicit task(std::function<void()> what) : what_(std::move(what)) {}
 
-  resume_result resume(caf::execution_unit*, std::size_t) override {
+  resume_result resume(compat::execution_unit*, std::size_t) override {
     what_();
     return awaiting_message;
   }
-  void intrusive_ptr_add_ref_impl() override { ref(); }
-  void intrusive_ptr_release_impl() override { deref(); }
 
 private:
   const std::function<void()> what_;
@@ -88,7 +86,7 @@ private:
     return is_broken_ || wires_.silent.contains(node_);
   }
 
-  void soon(std::function<void()> what) { system_.scheduler().enqueue(new task(std::move(what))); }
+  void soon(std::function<void()> what) { compat::schedule(system_, new task(std::move(what))); }
 
   void take(const std::vector<std::uint64_t>& data) {
     std::span<const std::uint8_t> from{reinterpret_cast<const std::uint8_t*>(data.data()),

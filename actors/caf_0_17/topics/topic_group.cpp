@@ -1,4 +1,4 @@
-#include "actors/topics/topic_group.hpp"
+#include "actors/caf_0_17/topics/topic_group.hpp"
 
 #include <caf/abstract_group.hpp>
 #include <caf/actor_system.hpp>

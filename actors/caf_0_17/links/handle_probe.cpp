@@ -1,4 +1,4 @@
-#include "actors/links/handle_probe.hpp"
+#include "actors/caf_0_17/links/handle_probe.hpp"
 
 #include <cassert>
 #include <utility>

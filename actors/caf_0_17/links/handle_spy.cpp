@@ -1,4 +1,4 @@
-#include "actors/links/handle_spy.hpp"
+#include "actors/caf_0_17/links/handle_spy.hpp"
 
 #include <cstddef>
 #include <string>
@@ -10,7 +10,7 @@
 #include <caf/node_id.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/links/node_identity.hpp"
+#include "seam/node_ids.hpp"
 
 namespace caf_gossip {
 
@@ -53,7 +53,8 @@ handle_spy::logger_guard::~logger_guard() {
 
 handle_spy::handle_spy(caf::actor_system& sys, std::function<void()> on_handle)
     : logger_(sys), system_(without_threads(config_, sys)), unit_(&system_) {
-  replace_node_id(system_, caf::node_id{caf::make_counted<reporting_node>(std::move(on_handle))});
+  compat::replace_node_id(system_,
+                          caf::node_id{caf::make_counted<reporting_node>(std::move(on_handle))});
 }
 
 } // namespace caf_gossip

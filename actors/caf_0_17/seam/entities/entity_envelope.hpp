@@ -1,4 +1,4 @@
-/// A message for an entity as a mailbox element of CAF and as a payload of the core.
+/// A message for an entity as a mailbox element of CAF 0.17 and as a payload of the core.
 #pragma once
 
 #include <cstddef>
@@ -14,17 +14,19 @@
 #include <caf/type_erased_tuple.hpp>
 #include <caf/type_nr.hpp>
 
-#include "actors/entities/activation_signals.hpp"
+#include "actors/messages/activation_signals.hpp"
 #include "actors/messages/entity_messages.hpp"
-#include "actors/passed_message.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
+#include "seam/mailbox.hpp"
 
 namespace caf_gossip {
 
 /// Carries a message for an entity through one process without copying its values. An activation
 /// sees them without the entity id; another region sees the header in place of the id.
-class entity_envelope final : public passed_message, public entity_payload, caf::type_erased_tuple {
+class entity_envelope final : public compat::passed_message,
+                              public entity_payload,
+                              caf::type_erased_tuple {
 public:
   enum class addressee : std::uint8_t { region, activation };
 
@@ -43,14 +45,18 @@ public:
     return caf::mailbox_element_ptr{self};
   }
 
-  /// Was it returned by `address`? Then `unwrap` reverses that.
-  [[nodiscard]] static bool is_envelope(const caf::mailbox_element& element) {
-    return typeid(element) == typeid(entity_envelope);
+  /// Returns the envelope if `address` has returned this element, and `unwrap` can reverse that.
+  [[nodiscard]] static entity_envelope* in(caf::mailbox_element& element) {
+    return typeid(element) == typeid(entity_envelope) ? static_cast<entity_envelope*>(&element)
+                                                      : nullptr;
   }
   [[nodiscard]] static entity_message unwrap(caf::mailbox_element_ptr element) {
     auto* self = static_cast<entity_envelope*>(element.release());
     return {std::move(self->header()), std::unique_ptr<entity_payload>{self}};
   }
+
+  /// The sender, the id and the stages. After `address`, also the values for the activation.
+  [[nodiscard]] caf::mailbox_element& element() { return *this; }
 
   [[nodiscard]] bool is_command() const override {
     return values_.size() == 2 && values_.match_element<entity_command>(1);

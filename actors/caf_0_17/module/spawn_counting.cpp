@@ -1,4 +1,4 @@
-#include "actors/module/spawn_counting.hpp"
+#include "actors/caf_0_17/module/spawn_counting.hpp"
 
 #include <caf/actor_config.hpp>
 #include <caf/actor_system_config.hpp>

@@ -3,8 +3,6 @@
 
 #include <string>
 
-#include <caf/allowed_unsafe_message_type.hpp>
-
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 
@@ -26,7 +24,3 @@ struct publication_mark {
 };
 
 } // namespace caf_gossip
-
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::publication_mark)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::wakeup_signal)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::passivation_signal)

@@ -1,0 +1,35 @@
+#include <filesystem>
+#include <sstream>
+#include <system_error>
+
+#include "seam/module/options.hpp"
+
+namespace caf_gossip::compat {
+
+std::optional<std::string> ini_file(caf::actor_system_config& cfg,
+                                    const std::optional<std::string>& named) {
+  std::error_code ignored;
+  if (named || !std::filesystem::exists(cfg.config_file_path, ignored))
+    return named;
+  return cfg.config_file_path;
+}
+
+caf::error parse_arguments(caf::actor_system_config& cfg, int argc, char** argv, bool) {
+  std::istringstream nothing;
+  return cfg.parse(argc, argv, nothing);
+}
+
+parse_position position_of(const caf::error& failure) {
+  if (!failure || failure.context().empty() || !failure.context().match_element<caf::settings>(0))
+    return {};
+  const auto& place = failure.context().get_as<caf::settings>(0);
+  if (const auto argument = caf::get_if<std::string>(&place, "argument"))
+    return {*argument, std::nullopt};
+  const auto line = caf::get_if<std::int64_t>(&place, "line");
+  const auto column = caf::get_if<std::int64_t>(&place, "column");
+  if (!line || !column)
+    return {};
+  return {std::nullopt, std::pair{*line, *column}};
+}
+
+} // namespace caf_gossip::compat

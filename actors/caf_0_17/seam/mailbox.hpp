@@ -1,0 +1,167 @@
+/// Mailbox elements of CAF 0.17: their marks, and the stages that a response passes.
+#pragma once
+
+#include <typeinfo>
+#include <utility>
+
+#include <caf/actor_config.hpp>
+#include <caf/actor_control_block.hpp>
+#include <caf/actor_system.hpp>
+#include <caf/mailbox_element.hpp>
+#include <caf/make_actor.hpp>
+#include <caf/message.hpp>
+#include <caf/message_id.hpp>
+
+#include "seam/actors.hpp"
+
+namespace caf_gossip::compat {
+
+[[nodiscard]] inline caf::mailbox_element_ptr
+make_element(caf::strong_actor_ptr sender, caf::message_id id, caf::message content) {
+  return caf::make_mailbox_element(std::move(sender), id, {}, std::move(content));
+}
+
+/// Sends without a check of the types. `receiver` is any handle, or a pointer to an actor.
+template <class Handle>
+void enqueue(const Handle& receiver, caf::strong_actor_ptr sender, caf::message_id id,
+             caf::message content, execution_unit* ctx) {
+  receiver->enqueue(std::move(sender), id, std::move(content), ctx);
+}
+
+[[nodiscard]] inline caf::message take_content(caf::mailbox_element& element) {
+  return element.move_content_to_message();
+}
+[[nodiscard]] inline caf::message copy_content(const caf::mailbox_element& element) {
+  return element.copy_content_to_message();
+}
+
+// -- marks ----------------------------------------------------------------------------------------
+
+class passed_message : public caf::mailbox_element {
+public:
+  passed_message(caf::strong_actor_ptr from, caf::message_id id, caf::message content,
+                 bool may_be_seen)
+      : caf::mailbox_element(std::move(from), id, {}),
+        content_(std::move(content)),
+        may_be_seen_(may_be_seen) {}
+
+  caf::type_erased_tuple& content() override { return content_; }
+  const caf::type_erased_tuple& content() const override { return content_; }
+  caf::message move_content_to_message() override { return std::move(content_); }
+  caf::message copy_content_to_message() const override { return content_; }
+
+  [[nodiscard]] bool may_be_seen() const { return may_be_seen_; }
+
+private:
+  caf::message content_;
+  const bool may_be_seen_;
+};
+
+class trailing_message final : public passed_message {
+public:
+  using passed_message::passed_message;
+};
+
+/// A message that this library passes on in the name of its sender.
+[[nodiscard]] inline caf::mailbox_element_ptr make_passed(caf::strong_actor_ptr sender,
+                                                          caf::message_id id, caf::message content,
+                                                          bool may_be_seen) {
+  return caf::mailbox_element_ptr{
+      new passed_message(std::move(sender), id, std::move(content), may_be_seen)};
+}
+
+/// Overtakes nothing that this process has sent to the node of its receiver, whoever has sent it.
+[[nodiscard]] inline caf::mailbox_element_ptr make_trailing(caf::strong_actor_ptr sender,
+                                                            caf::message content) {
+  return caf::mailbox_element_ptr{
+      new trailing_message(std::move(sender), caf::make_message_id(), std::move(content), false)};
+}
+
+[[nodiscard]] inline bool is_trailing(const caf::mailbox_element& element) {
+  return typeid(element) == typeid(trailing_message);
+}
+
+/// Returns the `may_be_seen` of a passed message, and `otherwise` for any other.
+[[nodiscard]] inline bool is_marked_as_seen(const caf::mailbox_element& element, bool otherwise) {
+  const auto* passed = dynamic_cast<const passed_message*>(&element);
+  return passed == nullptr ? otherwise : passed->may_be_seen();
+}
+
+// -- stages ---------------------------------------------------------------------------------------
+
+/// What a response needs besides the `sender` and `mid` of its request.
+using stage_list = caf::mailbox_element::forwarding_stack;
+
+[[nodiscard]] inline const stage_list& stages_of(const caf::mailbox_element& element) {
+  return element.stages;
+}
+[[nodiscard]] inline stage_list take_stages(caf::mailbox_element& element) {
+  return std::exchange(element.stages, {});
+}
+inline void set_stages(caf::mailbox_element& element, stage_list stages) {
+  element.stages = std::move(stages);
+}
+
+/// Does the response pass an actor before it reaches the requester?
+[[nodiscard]] inline bool has_stages(const caf::mailbox_element& element) {
+  return !element.stages.empty();
+}
+
+/// The actor that the `sender` of an element stands for.
+[[nodiscard]] inline const caf::strong_actor_ptr&
+requester_of(const caf::strong_actor_ptr& sender) {
+  return sender;
+}
+
+/// Gets the response to one request before the earlier stages and the requester do.
+class response_stage : public mailboxless_actor {
+public:
+  using mailboxless_actor::mailboxless_actor;
+
+protected:
+  /// The element has the `sender`, `mid` and stages that the request had before this stage.
+  virtual void on_response(caf::mailbox_element_ptr response, execution_unit* ctx) = 0;
+
+private:
+  void on_enqueue(caf::mailbox_element_ptr response, execution_unit* ctx) final {
+    on_response(std::move(response), ctx);
+  }
+};
+
+/// Creates a `response_stage` for a request, and returns it.
+template <class Stage, class... Arguments>
+caf::strong_actor_ptr push_stage(caf::actor_system& sys, caf::mailbox_element& request,
+                                 Arguments&&... arguments) {
+  caf::actor_config cfg;
+  return request.stages.emplace_back(caf::make_actor<Stage, caf::strong_actor_ptr>(
+      sys.next_actor_id(), sys.node(), &sys, cfg, std::forward<Arguments>(arguments)...));
+}
+
+/// Reverses `push_stage`. Returns false if a promise has taken the stage.
+[[nodiscard]] inline bool pop_stage(caf::mailbox_element& request,
+                                    const caf::strong_actor_ptr& stage) {
+  if (request.stages.empty() || request.stages.back() != stage)
+    return false;
+  request.stages.pop_back();
+  return true;
+}
+
+/// The handler of the request has returned.
+inline void release_stage(caf::strong_actor_ptr& stage) {
+  stage = nullptr;
+}
+
+/// Sends a response to the last of `stages`. Returns false, and does nothing, if there is none.
+[[nodiscard]] inline bool pass_to_stage(const caf::strong_actor_ptr& requester,
+                                        caf::message_id request, stage_list& stages,
+                                        caf::message& content, execution_unit* ctx) {
+  if (stages.empty())
+    return false;
+  const auto next = std::move(stages.back());
+  stages.pop_back();
+  next->enqueue(
+      caf::make_mailbox_element(requester, request, std::move(stages), std::move(content)), ctx);
+  return true;
+}
+
+} // namespace caf_gossip::compat

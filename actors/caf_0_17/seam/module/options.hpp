@@ -1,0 +1,114 @@
+/// The options and the configuration file of CAF 0.17.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <caf/actor_system_config.hpp>
+#include <caf/config_option.hpp>
+#include <caf/config_value.hpp>
+#include <caf/make_config_option.hpp>
+
+namespace caf_gossip::compat {
+
+/// Does CAF itself read INI files, and does `--help` show only the options without a group?
+inline constexpr bool reads_ini_files = true;
+inline constexpr bool has_short_help = true;
+
+[[nodiscard]] inline caf::string_view view(std::string_view text) {
+  return {text.data(), text.size()};
+}
+
+/// Parses like CAF on the command line.
+template <class T>
+[[nodiscard]] std::optional<caf::config_value> parse_as(std::string_view text) {
+  auto value = caf::detail::option_meta_state_instance<T>()->parse(nullptr, view(text));
+  return value ? std::optional{std::move(*value)} : std::nullopt;
+}
+
+/// Converts only between integers.
+template <class T>
+[[nodiscard]] std::optional<T> value_as(const caf::config_value& value) {
+  const auto result = caf::get_if<T>(&value);
+  return result ? std::optional<T>{*result} : std::nullopt;
+}
+
+/// Returns an option for a `T` that accepts every value. `Parse` turns any text into a value.
+template <class T, auto Parse>
+[[nodiscard]] caf::config_option lenient_option(std::string_view group, std::string_view name,
+                                                const std::string& description) {
+  static const auto state = [] {
+    auto result = *caf::detail::option_meta_state_instance<T>();
+    result.check = [](const caf::config_value&) { return caf::error{}; };
+    result.store = [](void*, const caf::config_value&) {};
+    result.parse = [](void*, caf::string_view text) -> caf::expected<caf::config_value> {
+      return Parse({text.data(), text.size()});
+    };
+    // Under its own name for the type, CAF has flags that can only be switched on.
+    if constexpr (std::is_same_v<T, bool>)
+      result.type_name = "true or false";
+    return result;
+  }();
+  return {view(group), view(name), description, &state};
+}
+
+/// Is it an option for a `T`, which is `bool` or `caf::timespan`?
+template <class T>
+[[nodiscard]] bool takes(const caf::config_option& option) {
+  return !option.check(caf::config_value{T{}});
+}
+[[nodiscard]] inline bool accepts(const caf::config_option& option,
+                                  const caf::config_value& value) {
+  return !option.check(value);
+}
+/// Writes an accepted value into the variable of the option.
+inline void store(const caf::config_option& option, caf::config_value& value) {
+  option.store(value);
+}
+
+/// The file that the configuration has been read from, or would be.
+[[nodiscard]] inline std::string config_file(const caf::actor_system_config& cfg) {
+  return cfg.config_file_path;
+}
+inline void set_config_file(caf::actor_system_config& cfg, const std::string& path) {
+  cfg.config_file_path = path;
+}
+
+/// Returns the INI file that the library has to read, or nothing if there is none or it is CAF's.
+/// `named` is the file on the command line.
+[[nodiscard]] std::optional<std::string> ini_file(caf::actor_system_config& cfg,
+                                                  const std::optional<std::string>& named);
+
+/// Returns the name that a setting in an INI file has for CAF.
+[[nodiscard]] inline std::string name_of_ini_setting(const std::string& name) {
+  return name;
+}
+
+/// Reads the command line. Unless `has_read_file`, CAF may read a file in its own syntax.
+[[nodiscard]] caf::error parse_arguments(caf::actor_system_config& cfg, int argc, char** argv,
+                                         bool has_read_file);
+
+[[nodiscard]] inline std::vector<std::string> remainder(const caf::actor_system_config& cfg) {
+  return cfg.remainder;
+}
+[[nodiscard]] inline bool has_printed_help(const caf::actor_system_config& cfg) {
+  return cfg.cli_helptext_printed;
+}
+
+/// Where `parse` has stopped: at an argument, or at a line and a column of the file.
+struct parse_position {
+  std::optional<std::string> argument;
+  std::optional<std::pair<std::int64_t, std::int64_t>> line_and_column;
+};
+[[nodiscard]] parse_position position_of(const caf::error& failure);
+
+/// Says what CAF has ignored without an error, apart from the end of an INI file.
+[[nodiscard]] inline std::optional<std::string> ignored_input(const caf::actor_system_config&) {
+  return std::nullopt;
+}
+
+} // namespace caf_gossip::compat

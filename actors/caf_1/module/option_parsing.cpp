@@ -1,0 +1,170 @@
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <sstream>
+#include <system_error>
+
+#include <caf/config_option_set.hpp>
+#include <caf/pec.hpp>
+
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/net/text_file.hpp"
+#include "seam/module/options.hpp"
+#include "seam/runtime.hpp"
+
+namespace caf_gossip::compat {
+
+namespace {
+
+constexpr const char* default_ini_file = "caf-application.ini";
+
+bool is_regular_file(const std::string& path) {
+  std::error_code ignored;
+  return std::filesystem::is_regular_file(path, ignored);
+}
+
+/// A pipe cannot be read twice, so it counts as an INI file, which it is with CAF 0.17.
+bool is_ini_file(const std::string& path) {
+  if (path.ends_with(".ini") || !is_regular_file(path))
+    return true;
+  std::istringstream lines{net::read_text_file(path).value_or("[gossip]")};
+  for (std::string line; std::getline(lines >> std::ws, line);)
+    if (!line.starts_with('#') && !line.starts_with("//"))
+      return line.starts_with('[') || line.starts_with(';');
+  return false;
+}
+
+/// CAF takes the end of the file inside of a string or a group for success, and drops the group.
+bool is_truncated(const std::string& path) {
+  if (!is_regular_file(path) || is_ini_file(path))
+    return false;
+  std::istringstream longer{net::read_raw_file(path).value_or("") + "\nend-of-file = true\n"};
+  const auto whole = caf::actor_system_config::parse_config(longer);
+  return !whole || !whole->contains("end-of-file");
+}
+
+/// CAF ignores the last argument if it is an option that lacks its value.
+std::optional<std::string> option_without_value(const caf::actor_system_config& cfg,
+                                                const std::vector<std::string>& arguments) {
+  if (arguments.empty() || !arguments.back().starts_with('-'))
+    return std::nullopt;
+  caf::config_option_set options; // without the variables that CAF would write to
+  static const caf::config_option::meta_state flag{
+      [](void*, caf::config_value&) { return caf::error{}; }, nullptr, "bool"};
+  static const caf::config_option::meta_state other{flag.sync, nullptr, "value"};
+  for (const auto& option : const_cast<caf::actor_system_config&>(cfg).custom_options())
+    options.add({(option.has_flat_cli_name() ? "?" : "") + std::string{option.category()},
+                 std::string{option.long_name()}.append(",").append(option.short_names()), "",
+                 option.is_flag() ? &flag : &other});
+  caf::settings unused;
+  const auto [code, position] = options.parse(unused, arguments);
+  if (code != caf::pec::missing_argument || position != arguments.end())
+    return std::nullopt;
+  return arguments.back();
+}
+
+/// Returns nothing unless the configuration has been parsed from them, as `CAF_MAIN` does.
+std::vector<std::string> process_arguments(const caf::actor_system_config& cfg) {
+  std::istringstream text{net::read_raw_file("/proc/self/cmdline").value_or("")};
+  std::string program;
+  std::vector<std::string> arguments;
+  if (std::getline(text, program, '\0') && program == cfg.program_name())
+    for (std::string argument; std::getline(text, argument, '\0');)
+      arguments.push_back(argument);
+  return arguments;
+}
+
+} // namespace
+
+std::string parse_text(std::string_view text) {
+  if (text.size() >= 2 && text.starts_with('"') && text.ends_with('"'))
+    if (const auto value = caf::config_value::parse(text))
+      return value_as<std::string>(*value).value_or(std::string{text});
+  return std::string{text};
+}
+
+std::vector<std::string> parse_texts(std::string_view text) {
+  // "[::1]:7946" is one address.
+  if (text.starts_with('[') && text.ends_with(']'))
+    text = text.substr(1, text.size() - 2);
+  std::vector<std::string> texts;
+  bool is_quoted = false;
+  std::size_t begin = 0;
+  for (std::size_t end = 0; end <= text.size(); ++end) {
+    is_quoted ^= end < text.size() && text[end] == '"';
+    if (end < text.size() && (is_quoted || text[end] != ','))
+      continue;
+    const auto item = text.substr(begin, end - begin);
+    if (const auto first = item.find_first_not_of(' '); first != std::string_view::npos)
+      texts.push_back(parse_text(item.substr(first, item.find_last_not_of(' ') + 1 - first)));
+    begin = end + 1;
+  }
+  return texts;
+}
+
+/// For a service named "gossip", Kubernetes sets GOSSIP_PORT to a URL such as tcp://10.0.0.1:7946.
+std::string declared_name(std::string_view, std::string_view name) {
+  const char* const port = name == "port" ? std::getenv("GOSSIP_PORT") : nullptr;
+  const bool is_url = port != nullptr && std::string_view{port}.find("://") != std::string::npos;
+  return std::string{name} + (is_url ? ",," : "");
+}
+
+std::optional<std::string> ini_file(caf::actor_system_config& cfg,
+                                    const std::optional<std::string>& named) {
+  if (named)
+    return is_ini_file(*named) ? named : std::nullopt;
+  if (const char* const path = std::getenv("CONFIG_FILE"))
+    return is_ini_file(path) ? std::optional<std::string>{path} : std::nullopt;
+  std::vector<std::string> paths{cfg.config_file_paths().begin(), cfg.config_file_paths().end()};
+  if (paths.empty())
+    paths = {"caf-application.conf", default_ini_file};
+  const auto first = std::ranges::find_if(paths, is_regular_file);
+  return first != paths.end() && is_ini_file(*first) ? std::optional{*first} : std::nullopt;
+}
+
+std::string name_of_ini_setting(const std::string& name) {
+  for (const auto* group : {"scheduler.", "work-stealing.", "middleman."})
+    if (name.starts_with(group))
+      return option_name(name);
+  return name;
+}
+
+caf::error parse_arguments(caf::actor_system_config& cfg, int argc, char** argv,
+                           bool has_read_file) {
+  if (const auto last = option_without_value(cfg, {argv + std::min(argc, 1), argv + argc}))
+    return caf::make_error(caf::pec::missing_argument, *last);
+  std::istringstream nothing;
+  return has_read_file ? cfg.parse(argc, argv, nothing) : cfg.parse(argc, argv);
+}
+
+parse_position position_of(const caf::error& failure) {
+  const auto text = failure.what();
+  if (text.starts_with('-'))
+    return {std::string{text}, std::nullopt};
+  constexpr std::string_view before_line = "invalid syntax in line ";
+  const auto found = text.find(before_line);
+  if (found == std::string_view::npos)
+    return {};
+  std::istringstream rest{std::string{text.substr(found + before_line.size())}};
+  std::pair<std::int64_t, std::int64_t> place;
+  std::string word;
+  rest >> place.first >> word >> place.second;
+  return {std::nullopt, place};
+}
+
+std::optional<std::string> ignored_input(const caf::actor_system_config& cfg) {
+  const auto path = config_file(cfg);
+  if (is_truncated(path))
+    return "the configuration file '" + printable(path) + "' ends inside of a value or a group";
+  if (cfg.program_name().empty())
+    return std::nullopt;
+  if (const auto last = option_without_value(cfg, process_arguments(cfg)))
+    return *last + " needs a value: " + *last + "=...";
+  if (path.empty()
+      && net::read_text_file(default_ini_file).value_or("").find("[gossip]") != std::string::npos)
+    return std::string{"CAF 1.x does not read "} + default_ini_file
+           + "; move its settings to caf-application.conf, or call caf_gossip::parse";
+  return std::nullopt;
+}
+
+} // namespace caf_gossip::compat

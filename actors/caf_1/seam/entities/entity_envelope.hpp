@@ -1,0 +1,91 @@
+/// A message for an entity as a mailbox element of CAF 1.x and as a payload of the core. The header
+/// for 0.17 has the comments.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include <caf/mailbox_element.hpp>
+#include <caf/message.hpp>
+
+#include "actors/messages.hpp"
+#include "actors/messages/activation_signals.hpp"
+#include "actors/messages/entity_messages.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/entities/entity_message.hpp"
+#include "seam/mailbox.hpp"
+#include "seam/messages.hpp"
+
+namespace caf_gossip {
+
+/// The values move into a new message, without the entity id or with the header in its place. On
+/// the way to an activation, the envelope itself travels in a `local_box`.
+class entity_envelope final : public entity_payload {
+public:
+  enum class addressee : std::uint8_t { region, activation };
+
+  entity_envelope(caf::mailbox_element_ptr original, bool may_be_seen)
+      : element_(std::move(original)), may_be_seen_(may_be_seen) {
+    const auto& values = element_->payload;
+    is_command_ = values.size() == 2 && values.match_element<entity_command>(1);
+    if (values.match_element<publication_mark>(0))
+      topic_ = values.get_as<publication_mark>(0).topic;
+    compat::element_mark{compat::element_mark::passed(may_be_seen)}.put_on(*element_);
+  }
+
+  [[nodiscard]] static caf::mailbox_element_ptr address(addressee to, entity_message message) {
+    auto& self = static_cast<entity_envelope&>(*message.payload);
+    auto& element = *self.element_;
+    message.header.may_be_seen = self.may_be_seen_;
+    if (to == addressee::region) {
+      element.payload = compat::splice(caf::make_message(std::move(message.header)),
+                                       std::move(element.payload), self.has_id_ ? 1 : 0);
+      return std::move(self.element_);
+    }
+    if (std::exchange(self.has_id_, false)) {
+      if (!element.payload.unique())
+        self.original_ = element.payload;
+      element.payload = compat::splice({}, std::move(element.payload), 1);
+    }
+    return compat::make_element(
+        element.sender, element.mid,
+        caf::make_message(local_box{std::make_shared<entity_message>(std::move(message))}));
+  }
+
+  /// Only for an element that was addressed to an activation.
+  [[nodiscard]] static entity_envelope* in(const caf::mailbox_element& element) {
+    return element.content().match_elements<local_box>()
+               ? static_cast<entity_envelope*>(boxed_in(element).payload.get())
+               : nullptr;
+  }
+  [[nodiscard]] static entity_message unwrap(caf::mailbox_element_ptr element) {
+    return std::move(boxed_in(*element));
+  }
+
+  [[nodiscard]] caf::mailbox_element& element() { return *element_; }
+
+  [[nodiscard]] bool is_command() const override { return is_command_; }
+  [[nodiscard]] const std::string* topic() const { return topic_ ? &*topic_ : nullptr; }
+  [[nodiscard]] bool is_request() const override {
+    return element_->sender && element_->mid.is_request();
+  }
+
+private:
+  static entity_message& boxed_in(const caf::mailbox_element& element) {
+    return *static_cast<entity_message*>(element.content().get_as<local_box>(0).value.get());
+  }
+
+  caf::mailbox_element_ptr element_;
+  /// A message from another node counts as unread while this lives.
+  caf::message original_;
+  std::optional<std::string> topic_;
+  const bool may_be_seen_;
+  bool is_command_ = false;
+  bool has_id_ = true;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,115 @@
+/// An actor system whose scheduler runs when it is told to, and whose clock stands still. A shared
+/// CAF 1.x does not export its own test scheduler.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <deque>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include <caf/action.hpp>
+#include <caf/actor_clock.hpp>
+#include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
+#include <caf/detail/actor_system_access.hpp>
+#include <caf/disposable.hpp>
+#include <caf/scheduler.hpp>
+
+#include "seam/runtime.hpp"
+
+namespace caf_gossip::test {
+
+class virtual_clock final : public caf::actor_clock {
+public:
+  time_point current_time{duration_type{1}};
+
+  [[nodiscard]] time_point now() const noexcept override { return current_time; }
+
+  using caf::actor_clock::schedule;
+  caf::disposable schedule(time_point due, caf::action call) override {
+    return timers_.emplace(due, std::move(call))->second.as_disposable();
+  }
+
+  /// The first timer has not been cancelled.
+  const auto& schedule() {
+    while (!timers_.empty() && timers_.begin()->second.disposed())
+      timers_.erase(timers_.begin());
+    return timers_;
+  }
+
+  bool trigger_timeout() {
+    if (schedule().empty())
+      return false;
+    auto first = timers_.extract(timers_.begin());
+    current_time = std::max(current_time, first.key());
+    first.mapped().run();
+    return true;
+  }
+
+  /// Dropping a timer may terminate an actor, which may set or cancel others.
+  void clear() {
+    while (!timers_.empty())
+      timers_.extract(timers_.begin()).mapped().dispose();
+  }
+
+private:
+  std::multimap<time_point, caf::action> timers_;
+};
+
+class virtual_scheduler final : public caf::scheduler {
+public:
+  explicit virtual_scheduler(virtual_clock& clock) : clock_(clock) {}
+
+  virtual_clock& clock() { return clock_; }
+
+  /// Returns how many turns there were.
+  std::size_t run() {
+    std::size_t turns = 0;
+    for (; !jobs_.empty(); ++turns) {
+      auto* const job = jobs_.front();
+      jobs_.pop_front();
+      if (job->resume(this, 1) == caf::resumable::resume_later)
+        jobs_.push_front(job);
+      else
+        job->deref_resumable();
+    }
+    return turns;
+  }
+
+  void trigger_timeouts() {
+    while (clock_.trigger_timeout()) {
+    }
+  }
+
+  void schedule(caf::resumable* job) override { jobs_.push_back(job); }
+  void delay(caf::resumable* job) override { jobs_.push_back(job); }
+  void start() override {}
+  void stop() override {
+    do {
+      run();
+      clock_.clear();
+    } while (!jobs_.empty());
+  }
+
+private:
+  virtual_clock& clock_;
+  std::deque<caf::resumable*> jobs_;
+};
+
+class virtual_system final : public caf::actor_system {
+public:
+  explicit virtual_system(caf::actor_system_config& cfg)
+      : caf::actor_system((compat::set_policy(cfg, "testing"), cfg), set_up, nullptr) {}
+
+private:
+  static void set_up(caf::actor_system& sys, caf::actor_system_config&, void*) {
+    auto clock = std::make_unique<virtual_clock>();
+    caf::detail::actor_system_access access{sys};
+    access.scheduler(std::make_unique<virtual_scheduler>(*clock));
+    access.clock(std::move(clock));
+  }
+};
+
+} // namespace caf_gossip::test
