@@ -23,7 +23,7 @@
   [[maybe_unused]] constexpr const char* test_type_name(std::type_identity<__VA_ARGS__>) {         \
     return name;                                                                                   \
   }                                                                                                \
-  [[maybe_unused]] static const bool CAF_PP_CAT(has_test_type_, __LINE__) =                        \
+  [[maybe_unused]] static const bool CAF_PP_PASTE(has_test_type_, __LINE__) =                      \
       ::caf_gossip::test::add_meta_object<__VA_ARGS__>();
 
 namespace caf_gossip::test {
