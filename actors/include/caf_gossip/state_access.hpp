@@ -189,6 +189,8 @@ protected:
   [[nodiscard]] cluster_module* owner() const { return module_; }
 
 private:
+  friend struct state_flow_access;
+
   /// Without `decoder` the subscriber gets the gossip_updates themselves.
   [[nodiscard]] expected<void> subscribe_to(const any_actor& who, std::string key, bool is_prefix,
                                             start_with first, update_decoder decoder) const;

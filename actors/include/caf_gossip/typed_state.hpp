@@ -75,20 +75,27 @@ compat::inspect_result<Inspector> inspect(Inspector& f, state_changed<T>& x) {
 /// Makes the message for a subscriber, an empty one when the value is of another type.
 using update_decoder = caf::message (*)(const gossip_update&);
 
+/// Returns nothing when the value is of another type.
+template <class T>
+[[nodiscard]] std::optional<state_changed<T>> change_in(const gossip_update& update) {
+  state_changed<T> change{update.member_id, update.key, update.map_key, std::nullopt};
+  if (!update.removed) {
+    auto value = from_bytes<T>(update.value);
+    if (!value)
+      return std::nullopt;
+    change.value = std::move(*value);
+  }
+  return change;
+}
+
 template <class T>
 [[nodiscard]] caf::message decode_update(const gossip_update& what) {
 #if CAF_GOSSIP_CAF_1
   static_assert(caf::has_type_id_v<state_changed<T>>,
                 "add caf_gossip::state_changed<T> to a block of type ids, or use observe_state");
 #endif
-  state_changed<T> result{what.member_id, what.key, what.map_key, std::nullopt};
-  if (!what.removed) {
-    auto value = from_bytes<T>(what.value);
-    if (!value)
-      return {};
-    result.value = std::move(*value);
-  }
-  return caf::make_message(std::move(result));
+  auto change = change_in<T>(what);
+  return change ? caf::make_message(std::move(*change)) : caf::message{};
 }
 
 } // namespace caf_gossip
