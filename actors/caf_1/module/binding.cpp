@@ -10,8 +10,10 @@
 #include <caf/init_global_meta_objects.hpp>
 #include <caf/thread_hook.hpp>
 
+#include "actors/caf_1/module/metrics_export.hpp"
 #include "actors/module/module.hpp"
 #include "actors/module/options.hpp"
+#include "actors/spawn_blocking.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/errors.hpp"
@@ -109,7 +111,8 @@ void compat::module_base::bind(caf::actor_system_config& cfg,
 }
 
 void compat::module_base::on_started() {
-  (void)system_;
+  if (!is_deterministic(system_)) // There nobody would run the actor that the export waits for.
+    cluster_module::of(system_)->add(spawn_metrics_export(system_));
 }
 
 } // namespace caf_gossip
