@@ -20,6 +20,7 @@
 #include "caf_gossip/caf_error.hpp"
 #include "seam/errors.hpp"
 #include "seam/links/counted_message.hpp"
+#include "seam/mailbox.hpp"
 #include "seam/runtime.hpp"
 
 namespace caf_gossip {
@@ -215,6 +216,7 @@ time_point remoting::poll(time_point now) {
     if (!peer->is_in_use() && peer->is_monitored())
       peer->demand_connection();
   compat::release_read_messages();
+  compat::poll_stages(system_);
   return next_poll_ = now + poll_interval;
 }
 

@@ -151,6 +151,9 @@ inline void release_stage(caf::strong_actor_ptr& stage) {
   stage = nullptr;
 }
 
+/// If `needs_polling`: passes the monitors of stages that an actor has stored on to the requesters.
+inline void poll_stages(const caf::actor_system&) {}
+
 /// Sends a response to the last of `stages`. Returns false, and does nothing, if there is none.
 [[nodiscard]] inline bool pass_to_stage(const caf::strong_actor_ptr& requester,
                                         caf::message_id request, stage_list& stages,

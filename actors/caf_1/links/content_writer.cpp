@@ -25,14 +25,28 @@ bool content_writer::message(const caf::message& values, message_types::trace* t
       if (!visit_numbers(numbers, write_list))
         return refuse(caf::sec::end_of_stream);
     } else if (!meta.save(*this, next)) {
-      return get_error() == caf::sec::unsafe_type
-             && refuse(caf::make_error(caf::sec::unknown_type, std::string{meta.type_name}));
+      return get_error() == caf::sec::unsafe_type && refuse_unsafe_type(values, index);
     }
     next += meta.padded_size;
   }
   if (types_ != nullptr)
     types_->set_fingerprint(output_.fingerprint().value());
   return true;
+}
+
+/// CAF does not tell which type it has refused, so a nested message is written again by itself.
+bool content_writer::refuse_unsafe_type(const caf::message& values, std::size_t index) {
+  caf::message nested;
+  if (values.match_element<caf::message>(index))
+    nested = values.get_as<caf::message>(index);
+  else if (values.match_element<caf::error>(index))
+    nested = values.get_as<caf::error>(index).context();
+  std::vector<char> bytes;
+  if (content_writer trial{context(), nullptr, bytes, content_use::message};
+      !trial.message(nested, nullptr))
+    return refuse(trial.get_error());
+  return refuse(caf::make_error(caf::sec::unknown_type,
+                                std::string{caf::query_type_name(values.type_at(index))}));
 }
 
 bool content_writer::write_type_names(const compat::message_layout& layout) {

@@ -117,6 +117,7 @@ private:
     return false;
   }
 
+  bool refuse_unsafe_type(const caf::message& values, std::size_t index);
   bool write_type_names(const compat::message_layout& layout);
   bool begin_nested_message();
   void export_handle();

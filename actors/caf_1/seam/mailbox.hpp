@@ -124,6 +124,8 @@ public:
   [[nodiscard]] const caf::strong_actor_ptr& previous() const { return previous_; }
 
   void pass_observers_on();
+  /// The stage outlives the handler, so it may get monitors later. `poll_stages` passes those on.
+  void keep_passing_observers();
 
 protected:
   virtual void on_response(caf::mailbox_element_ptr response, execution_unit* ctx) = 0;
@@ -173,9 +175,11 @@ caf::strong_actor_ptr push_stage(caf::actor_system& sys, caf::mailbox_element& r
 
 inline void release_stage(caf::strong_actor_ptr& stage) {
   if (stage && stage->strong_refs > 1)
-    response_stage::of(stage)->pass_observers_on();
+    response_stage::of(stage)->keep_passing_observers();
   stage = nullptr;
 }
+
+void poll_stages(const caf::actor_system& sys);
 
 [[nodiscard]] inline bool pass_to_stage(const caf::strong_actor_ptr&, caf::message_id, stage_list&,
                                         caf::message&, execution_unit*) {

@@ -368,8 +368,10 @@ template <class Key, class State>
 struct state_factory {
   using actor = caf::stateful_actor<State, typename caf::actor_from_state_t<State>::base_type>;
 
+  /// An aggregate would take the key for its first member.
   static constexpr bool passes_key =
-      std::is_constructible_v<State, Key> || std::is_constructible_v<State, actor*, Key>;
+      !std::is_aggregate_v<
+          State> && (std::is_constructible_v<State, Key> || std::is_constructible_v<State, actor*, Key>);
 
   typename actor::behavior_type operator()(actor* self, const Key&) const {
     return self->state().make_behavior();
