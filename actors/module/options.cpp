@@ -439,6 +439,7 @@ expected<caf::config_value> value_of_line(const caf::actor_system_config& cfg,
     return refuse("nobody reads " + what.name + "; it belongs below [gossip]");
   auto value = value_for(option, what.value);
   const bool has_no_quotes = value && what.value.is == file_value::kind::word
+                             && !what.value.source.starts_with('\'')
                              && caf::holds_alternative<std::string>(*value);
   if (!value || has_no_quotes || (option != nullptr && !compat::accepts(*option, *value)))
     return refuse(
@@ -490,6 +491,14 @@ std::vector<std::string> files_named_in(const std::vector<std::string>& argument
   return paths;
 }
 
+bool has_options_below(const caf::actor_system_config& cfg, const std::string& group) {
+  const auto& options = config_access::options(cfg);
+  return std::any_of(options.begin(), options.end(), [&](const auto& option) {
+    const auto name = option.full_name();
+    return std::string_view{name.data(), name.size()}.starts_with(group + '.');
+  });
+}
+
 /// `group` is the full name of `settings`, and empty for all settings.
 // NOLINTNEXTLINE(misc-no-recursion): as deep as the groups that CAF's parser has read
 std::string unread_setting_in(const caf::actor_system_config& cfg, const std::string& group,
@@ -499,7 +508,7 @@ std::string unread_setting_in(const caf::actor_system_config& cfg, const std::st
       continue;
     auto full_name = std::string{group}.append(group.empty() ? "" : ".").append(name);
     const auto* inner = caf::get_if<caf::settings>(&value);
-    if (inner == nullptr)
+    if (inner == nullptr || (!group.empty() && !has_options_below(cfg, full_name)))
       return full_name;
     if (auto unread = unread_setting_in(cfg, full_name, *inner); !unread.empty())
       return unread;

@@ -12,8 +12,9 @@ namespace caf_gossip::test {
 
 namespace {
 
-// New ids belong at the end of the block.
-static_assert(caf::type_id<entity_states_lost>::value - caf::type_id<authority>::value == 118);
+// No id travels, so only their range matters: programs keep their own ids out of it.
+static_assert(caf::id_block::caf_gossip::begin == first_type_id);
+static_assert(caf::id_block::caf_gossip_internal::end <= end_type_id);
 
 const member_ref someone{"someone", 4711, {"host", 80}};
 const event_stamp stamp{7, unix_time{milliseconds{1234567}}};
@@ -156,22 +157,24 @@ auto plain_samples() {
 }
 
 struct serializing_fixture {
+  using buffer = caf::binary_serializer::container_type;
+
   deterministic_actors world;
   virtual_node& node = world.add("a");
 
   template <class T>
-  std::vector<char> write(T value) {
-    std::vector<char> result;
+  buffer write(T value) {
+    buffer result;
     caf::binary_serializer sink{node.sys(), result};
-    BOOST_TEST(!sink(value));
+    BOOST_TEST(!compat::apply(sink, value));
     return result;
   }
 
   template <class T>
-  T read(const std::vector<char>& bytes) {
+  T read(const buffer& bytes) {
     T result;
     caf::binary_deserializer source{node.sys(), bytes};
-    BOOST_TEST(!source(result));
+    BOOST_TEST(!compat::apply(source, result));
     BOOST_TEST(source.remaining() == 0U);
     return result;
   }
@@ -202,7 +205,7 @@ BOOST_FIXTURE_TEST_CASE(brings_every_value_and_event_back, serializing_fixture) 
 
 BOOST_FIXTURE_TEST_CASE(brings_every_message_back, serializing_fixture) {
   const auto check = [&]<class T>(T value) {
-    BOOST_TEST(write(travel(value)) == write(value), typeid(T).name());
+    BOOST_TEST((write(travel(value)) == write(value)), typeid(T).name());
   };
   std::apply([&](const auto&... value) { (check(value), ...); }, plain_samples());
 }
@@ -235,11 +238,10 @@ BOOST_FIXTURE_TEST_CASE(refuses_what_is_cut_off, serializing_fixture) {
   const auto whole =
       write(member_status_changed{stamp, someone, member_status::up, member_status::dead, why});
   for (std::size_t length = 0; length < whole.size(); ++length) {
-    const std::vector<char> part(whole.begin(),
-                                 whole.begin() + static_cast<std::ptrdiff_t>(length));
+    const buffer part(whole.begin(), whole.begin() + static_cast<std::ptrdiff_t>(length));
     member_status_changed result;
     caf::binary_deserializer source{node.sys(), part};
-    BOOST_TEST(!!source(result), "after " << length << " bytes");
+    BOOST_TEST(!!compat::apply(source, result), "after " << length << " bytes");
   }
 }
 

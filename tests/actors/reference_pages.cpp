@@ -28,11 +28,13 @@ std::string section(const std::string& page, std::string_view name) {
 
 /// Takes the names of a struct and of its fields from CAF_GOSSIP_FIELDS.
 struct field_names {
-  using result_type = std::string;
+  using result_type = void;
+
+  std::string text;
 
   template <class... Fields>
-  std::string read(std::string_view names, const Fields&...) {
-    return std::string{names};
+  void read(std::string_view names, const Fields&...) {
+    text = names;
   }
 };
 
@@ -45,7 +47,8 @@ void check(const std::string& words) {
   const auto text = section("events.md", name);
   BOOST_TEST(text.find(words) != std::string::npos, name << ": " << words);
   field_names names;
-  std::istringstream fields{inspect(names, event)};
+  inspect(names, event);
+  std::istringstream fields{names.text};
   for (std::string field; std::getline(fields >> std::ws, field, ',');)
     BOOST_TEST((field == "stamp" || text.find("`" + field) != std::string::npos),
                name << "::" << field);

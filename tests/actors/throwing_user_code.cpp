@@ -6,6 +6,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/entities.hpp"
+#include "caf_gossip/fields.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "tests/actors/started_nodes.hpp"
 
@@ -19,21 +20,25 @@ struct fragile {
 };
 
 template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, fragile& x) {
+compat::inspect_result<Inspector> inspect(Inspector& f, fragile& x) {
   if (x.number < 0)
     throw x.number;
-  return f(x.number);
+  return inspect_fields(f, "fragile", "number", x.number);
 }
 
+CAF_GOSSIP_TEST_TYPE("fragile", fragile)
+
+/// Throws when it has loaded a number other than 0.
 struct unreadable {
   int number = 0;
 };
 
 template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, unreadable& x) {
-  if (Inspector::writes_state)
+compat::inspect_result<Inspector> inspect(Inspector& f, unreadable& x) {
+  auto result = inspect_fields(f, "unreadable", "number", x.number);
+  if (x.number != 0)
     throw x.number;
-  return f(x.number);
+  return result;
 }
 
 struct unconstructible {
@@ -41,10 +46,8 @@ struct unconstructible {
   int number = 0;
 };
 
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, unconstructible& x) {
-  return f(x.number);
-}
+CAF_GOSSIP_TEST_FIELDS(unconstructible, x.number)
+CAF_GOSSIP_TEST_TYPE("state_changed<unconstructible>", state_changed<unconstructible>)
 
 struct two_workers : reaching_nodes {
   counting_actor role;

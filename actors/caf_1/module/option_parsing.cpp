@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <iterator>
 #include <sstream>
 #include <system_error>
 
@@ -23,44 +24,66 @@ bool is_regular_file(const std::string& path) {
   return std::filesystem::is_regular_file(path, ignored);
 }
 
+/// Skips white space and the comments of CAF's syntax.
+std::string_view from_first_token(std::string_view text) {
+  for (;;) {
+    text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
+    if (!text.starts_with('#'))
+      return text;
+    text.remove_prefix(std::min(text.find('\n'), text.size()));
+  }
+}
+
 /// A pipe cannot be read twice, so it counts as an INI file, which it is with CAF 0.17.
 bool is_ini_file(const std::string& path) {
   if (path.ends_with(".ini") || !is_regular_file(path))
     return true;
-  std::istringstream lines{net::read_text_file(path).value_or("[gossip]")};
-  for (std::string line; std::getline(lines >> std::ws, line);)
-    if (!line.starts_with('#') && !line.starts_with("//"))
-      return line.starts_with('[') || line.starts_with(';');
-  return false;
+  const auto text = net::read_text_file(path);
+  return !text || from_first_token(*text).starts_with('[')
+         || from_first_token(*text).starts_with(';');
 }
 
 /// CAF takes the end of the file inside of a string or a group for success, and drops the group.
 bool is_truncated(const std::string& path) {
   if (!is_regular_file(path) || is_ini_file(path))
     return false;
-  std::istringstream longer{net::read_raw_file(path).value_or("") + "\nend-of-file = true\n"};
+  const auto raw = net::read_raw_file(path).value_or("");
+  const std::string text{from_first_token(raw)};
+  // Nothing may follow the braces around a whole file, so they become those of a group.
+  std::istringstream longer{(text.starts_with('{') ? "file = " : "") + text
+                            + "\nend-of-file = true\n"};
   const auto whole = caf::actor_system_config::parse_config(longer);
   return !whole || !whole->contains("end-of-file");
 }
 
-/// CAF ignores the last argument if it is an option that lacks its value.
-std::optional<std::string> option_without_value(const caf::actor_system_config& cfg,
-                                                const std::vector<std::string>& arguments) {
-  if (arguments.empty() || !arguments.back().starts_with('-'))
-    return std::nullopt;
-  caf::config_option_set options; // without the variables that CAF would write to
+/// Returns the options without the variables that CAF would write to.
+caf::config_option_set detached_options(const caf::actor_system_config& cfg) {
   static const caf::config_option::meta_state flag{
       [](void*, caf::config_value&) { return caf::error{}; }, nullptr, "bool"};
   static const caf::config_option::meta_state other{flag.sync, nullptr, "value"};
+  caf::config_option_set options;
   for (const auto& option : const_cast<caf::actor_system_config&>(cfg).custom_options())
     options.add({(option.has_flat_cli_name() ? "?" : "") + std::string{option.category()},
                  std::string{option.long_name()}.append(",").append(option.short_names()), "",
                  option.is_flag() ? &flag : &other});
-  caf::settings unused;
-  const auto [code, position] = options.parse(unused, arguments);
-  if (code != caf::pec::missing_argument || position != arguments.end())
-    return std::nullopt;
-  return arguments.back();
+  return options;
+}
+
+/// CAF ignores the last argument if it is an option that lacks its value. Before the last one, it
+/// takes the next option for the value, which only the program's own options may want.
+std::optional<std::string> option_without_value(const caf::actor_system_config& cfg,
+                                                const std::vector<std::string>& arguments) {
+  const auto options = detached_options(cfg);
+  for (auto argument = arguments.begin(); argument != arguments.end(); ++argument) {
+    const auto next = std::next(argument);
+    if (next != arguments.end() && !(argument->starts_with("--gossip.") && next->starts_with("--")))
+      continue;
+    caf::settings unused;
+    const auto [code, position] = options.parse(unused, arguments.begin(), next);
+    if (code == caf::pec::missing_argument && position == next)
+      return *argument;
+  }
+  return std::nullopt;
 }
 
 /// Returns nothing unless the configuration has been parsed from them, as `CAF_MAIN` does.
@@ -102,10 +125,13 @@ std::vector<std::string> parse_texts(std::string_view text) {
   return texts;
 }
 
-/// For a service named "gossip", Kubernetes sets GOSSIP_PORT to a URL such as tcp://10.0.0.1:7946.
-std::string declared_name(std::string_view, std::string_view name) {
-  const char* const port = name == "port" ? std::getenv("GOSSIP_PORT") : nullptr;
-  const bool is_url = port != nullptr && std::string_view{port}.find("://") != std::string::npos;
+/// For a service named "gossip", Kubernetes sets GOSSIP_PORT to a URL such as tcp://10.0.0.1:7946,
+/// and for "gossip-actors" it sets GOSSIP_ACTORS_PORT. An empty name of the variable disables it.
+std::string declared_name(std::string_view group, std::string_view name) {
+  const caf::config_option by_default{group, name, "", nullptr};
+  const char* const value = std::getenv(by_default.env_var_name_cstr());
+  const bool is_url = name.ends_with("port") && value != nullptr
+                      && std::string_view{value}.find("://") != std::string::npos;
   return std::string{name} + (is_url ? ",," : "");
 }
 

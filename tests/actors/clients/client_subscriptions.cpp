@@ -7,14 +7,13 @@
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
-#include <caf/group.hpp>
-#include <caf/group_manager.hpp>
 
 #include "actors/directory/published_actor.hpp"
 #include "actors/topics/topic_registry.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/topic.hpp"
 #include "caf_gossip/typed_state.hpp"
+#include "seam/mailbox.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/actors/topics/topic_peers.hpp"
 
@@ -110,25 +109,6 @@ BOOST_AUTO_TEST_CASE(get_messages_of_members_clients_and_earlier_releases_once) 
   BOOST_TEST(warnings().empty());
 }
 
-BOOST_AUTO_TEST_CASE(work_through_the_group_and_keep_the_sender) {
-  const auto group = [](virtual_node& on) {
-    return on.sys().groups().get("cluster", "prices").value();
-  };
-  auto responder = spawn_role(client.sys(), [&](caf::event_based_actor* self) {
-    self->join(group(client));
-    return caf::behavior{[this, self](int) { got.push_back(self->current_sender() ? 1 : 0); }};
-  });
-  world.advance(1s);
-  auto sender = spawn_role(nodes[0]->sys(), [&](caf::event_based_actor* self) {
-    self->send(group(*nodes[0]), 7);
-    return caf::behavior{[](int) {}};
-  });
-  world.settle();
-  BOOST_TEST(got == std::vector{1});
-  kill(world, responder);
-  kill(world, sender);
-}
-
 BOOST_AUTO_TEST_CASE(end_at_the_gateway_with_the_last_subscriber_and_with_the_client) {
   subscribe();
   BOOST_TEST(client.facade().topic("prices")->unsubscribe(actor).has_value());
@@ -183,7 +163,7 @@ BOOST_AUTO_TEST_CASE(drop_what_an_earlier_gateway_has_delivered) {
   const auto relays = nodes[gateway()]->owner().directory()->index().find("caf.topic/prices");
   const auto& relay = relays->front()->local;
   const auto arrive = [&](const caf::message& delayed) {
-    relay->enqueue(nullptr, caf::make_message_id(), delayed, nullptr);
+    compat::enqueue(relay, nullptr, caf::make_message_id(), delayed, nullptr);
     world.settle();
   };
   arrive(to_message(topic_publication{origin, 1, {}, nullptr, caf::make_message(1)}));

@@ -6,13 +6,13 @@
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
-#include <caf/group.hpp>
-#include <caf/group_manager.hpp>
 
 #include "actors/clients/notes.hpp"
 #include "actors/ending.hpp"
 #include "actors/links/node_identity.hpp"
 #include "caf_gossip/entities.hpp"
+#include "caf_gossip/topic.hpp"
+#include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -25,20 +25,17 @@ struct visits {
   int count = 0;
 };
 
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, visits& x) {
-  return f(x.count);
-}
+CAF_GOSSIP_TEST_FIELDS(visits, x.count)
 
 caf::behavior count_visits(caf::stateful_actor<visits>* self, const std::string&) {
-  return {[self](int more) { return self->state.count += more; }};
+  return {[self](int more) { return compat::state_of(self).count += more; }};
 }
 
 /// Answers a number with itself, after so many milliseconds.
 caf::behavior slow_echo(caf::event_based_actor* self) {
   const auto promises = std::make_shared<std::vector<caf::response_promise>>();
   return {[=](int wait) {
-            self->delayed_send(self, milliseconds{wait}, promises->size(), wait);
+            compat::send_after(self, self, milliseconds{wait}, promises->size(), wait);
             return promises->emplace_back(self->make_response_promise());
           },
           [=](std::size_t which, int wait) { promises->at(which).deliver(wait); }};
@@ -172,16 +169,14 @@ BOOST_AUTO_TEST_CASE(are_told_what_only_members_can_do) {
 }
 
 BOOST_AUTO_TEST_CASE(send_to_the_subscribers_of_a_topic) {
-  const auto orders = [](virtual_node& on) {
-    return on.sys().groups().get("cluster", "orders").value();
-  };
+  const auto orders = [](virtual_node& on) { return on.facade().topic("orders").value(); };
   std::vector<int> got;
   auto subscriber = spawn_role(nodes[1]->sys(), [&](caf::event_based_actor* self) {
-    self->join(orders(*nodes[1]));
+    BOOST_TEST(orders(*nodes[1]).subscribe(self).has_value());
     return caf::behavior{[&got](int number) { got.push_back(number); }};
   });
   world.advance(1s);
-  caf::anon_send(orders(*client), 7);
+  orders(*client).publish(7);
   world.settle();
   BOOST_TEST(got == std::vector{7});
   kill(world, subscriber);
@@ -226,7 +221,7 @@ BOOST_AUTO_TEST_CASE(get_the_answer_of_a_member_that_they_have_not_asked) {
   BOOST_REQUIRE(facade(other).publish("counter", counter.in(*nodes[other])));
   world.advance(1s);
   const auto pass_on = [to = facade(guide).find("counter").value()](caf::event_based_actor* self) {
-    return caf::behavior{[=](int what) { return self->delegate(to, what); }};
+    return caf::behavior{[=](int what) { return compat::delegate(self, to, what); }};
   };
   BOOST_REQUIRE(facade(guide).publish("desk", spawn_role(nodes[guide]->sys(), pass_on)));
   world.wires->cut(nodes[other]->sys().node(), client->sys().node());

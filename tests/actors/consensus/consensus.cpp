@@ -13,6 +13,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/consensus/consensus_actor.hpp"
+#include "seam/sending.hpp"
 #include "tests/support/actors/deterministic_actors.hpp"
 
 namespace caf_gossip::test {
@@ -291,7 +292,7 @@ BOOST_FIXTURE_TEST_CASE(is_evaluated_once_for_many_changes, checking_node) {
     return dynamic_cast<caf_gossip::consensus_actor*>(who->get()) != nullptr;
   });
   BOOST_REQUIRE((checker != all.end()));
-  caf::anon_send(caf::actor_cast<consensus_actor_handle>(*checker), consensus_due{});
+  compat::tell(caf::actor_cast<consensus_actor_handle>(*checker), consensus_due{});
   world.settle();
   BOOST_TEST(calls == 1U); // nothing has changed
 }

@@ -10,6 +10,7 @@
 #include "actors/directory/published_actor.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/typed_state.hpp"
+#include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -80,7 +81,7 @@ BOOST_AUTO_TEST_CASE(says_what_is_wrong) {
              != std::string::npos);
   BOOST_TEST(facade.publish("nothing", caf::actor{}).error().code == errc::invalid_argument);
   BOOST_TEST(facade.withdraw("counter", mine).error().code == errc::actor_not_found);
-  caf::anon_send_exit(mine, caf::exit_reason::kill);
+  compat::send_exit(mine, caf::exit_reason::kill);
   world.settle();
   BOOST_TEST(facade.publish("dead", mine).error().text.find("has ended") != std::string::npos);
 }
@@ -103,7 +104,7 @@ BOOST_AUTO_TEST_CASE(tells_watchers_of_names_and_members) {
   const auto another = role.in(*nodes[2]);
   BOOST_TEST(facade(2).publish("counter", another).has_value());
   world.advance(1s);
-  caf::anon_send_exit(another, caf::exit_reason::user_shutdown);
+  compat::send_exit(another, caf::exit_reason::user_shutdown);
   world.advance(1s);
   here = {}; // it must not outlive its system
   world.remove(*nodes[0]);
@@ -123,7 +124,7 @@ BOOST_AUTO_TEST_CASE(bounds_the_monitors_of_members_and_forgets_those_that_have_
   const auto refused = facade(1).monitor_node(another, "a");
   BOOST_TEST(refused.error().code == errc::limit_reached);
   BOOST_TEST(refused.error().text == "there are 4096 monitors of members; no more are allowed");
-  caf::anon_send_exit(many, caf::exit_reason::user_shutdown);
+  compat::send_exit(many, caf::exit_reason::user_shutdown);
   world.settle();
   BOOST_TEST(facade(1).monitor_node(another, "a").has_value());
 }
@@ -134,7 +135,7 @@ BOOST_AUTO_TEST_CASE(ends_handles_and_open_requests_with_their_actor) {
   found(1)->attach_functor([&has_ended](const caf::error&) { has_ended = true; });
   const auto open = nodes[2]->ask<int>(found(2), std::string{"never answered"});
   BOOST_TEST(!open.arrived());
-  caf::anon_send_exit(here, caf::exit_reason::user_shutdown);
+  compat::send_exit(here, caf::exit_reason::user_shutdown);
   world.advance(100ms);
   BOOST_TEST(open.code() == errc::not_started);
   BOOST_TEST(has_ended);
@@ -146,7 +147,7 @@ BOOST_AUTO_TEST_CASE(ends_handles_of_an_actor_that_was_withdrawn_before) {
   BOOST_TEST(facade(0).withdraw("counter", here).has_value());
   world.advance(1s);
   BOOST_TEST(!has_ended);
-  caf::anon_send_exit(here, caf::exit_reason::user_shutdown);
+  compat::send_exit(here, caf::exit_reason::user_shutdown);
   world.advance(1s);
   BOOST_TEST(has_ended);
 }
@@ -190,7 +191,7 @@ BOOST_AUTO_TEST_CASE(counts_what_could_not_be_delivered) {
   world.wires->cut(nodes[0]->sys().node(), nodes[1]->sys().node());
   world.wires->unreachable.insert(nodes[0]->sys().node());
   world.settle();
-  caf::anon_send(handle, 1);
+  compat::tell(handle, 1);
   world.advance(10s);
   // The search for a relay has opened the second connection, to the third node.
   const actor_metrics expected{facade(1).actor_metrics().names, 2, 1, 1, 1, 0};

@@ -10,6 +10,7 @@
 
 #include "actors/directory/name_index.hpp"
 #include "actors/entities/published_stats.hpp"
+#include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -38,7 +39,7 @@ BOOST_AUTO_TEST_CASE(of_routers_that_buffer_a_message) {
     counting_actor role;
     const auto seconds = cpu_seconds([&] {
       for (std::size_t i = 0; i < count; ++i) {
-        caf::anon_send(alone.facade(0).router("worker").value(), 1);
+        compat::tell(alone.facade(0).router("worker").value(), 1);
         alone.world.settle();
       }
     });

@@ -6,10 +6,10 @@
 #include <boost/test/unit_test.hpp>
 
 #include <caf/event_based_actor.hpp>
-#include <caf/group.hpp>
-#include <caf/group_manager.hpp>
 #include <caf/response_promise.hpp>
 
+#include "caf_gossip/topic.hpp"
+#include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -56,7 +56,7 @@ struct leaving_fixture : reaching_nodes {
   std::shared_ptr<caf::error> fail(std::size_t node, const caf::actor& whom) {
     auto result = std::make_shared<caf::error>();
     spawn_role(nodes[node]->sys(), [=](caf::event_based_actor* self) {
-      self->request(whom, caf::infinite, 7)
+      compat::request(self, whom, caf::infinite, 7)
           .then([](int) {}, [result](const caf::error& why) { *result = why; });
     });
     world.settle();
@@ -82,7 +82,7 @@ BOOST_AUTO_TEST_CASE(gives_the_answers_that_others_wait_for_before_the_node_leav
     BOOST_TEST(nodes[2]->ask<int>(router, i).value() == i + 1);
   BOOST_TEST(quick.numbers.size() == 10U);
   BOOST_TEST(!before.arrived());
-  caf::anon_send(worker, caf::ok_atom::value);
+  compat::tell(worker, caf::ok_atom{});
   world.settle();
   BOOST_TEST(before.value() == 2);
   world.advance(100ms);
@@ -97,7 +97,7 @@ BOOST_AUTO_TEST_CASE(gives_the_answers_over_a_connection_that_the_leaving_node_h
   const auto left = nodes[0]->stop();
   world.advance(1s);
   BOOST_TEST(!left.arrived());
-  caf::anon_send(worker, caf::ok_atom::value);
+  compat::tell(worker, caf::ok_atom{});
   world.advance(100ms);
   BOOST_TEST(open.value() == 3);
   BOOST_TEST(left.code() == errc::none);
@@ -108,7 +108,7 @@ BOOST_AUTO_TEST_CASE(waits_for_the_answers_to_requests_of_the_leaving_node_too) 
   const auto left = nodes[1]->stop();
   world.advance(1s);
   BOOST_TEST(!left.arrived());
-  caf::anon_send(worker, caf::ok_atom::value);
+  compat::tell(worker, caf::ok_atom{});
   world.advance(100ms);
   BOOST_TEST(open.value() == 2);
   BOOST_TEST(left.code() == errc::none);
@@ -116,7 +116,7 @@ BOOST_AUTO_TEST_CASE(waits_for_the_answers_to_requests_of_the_leaving_node_too) 
 
 BOOST_AUTO_TEST_CASE(takes_no_time_when_nothing_is_open) {
   const auto open = nodes[2]->ask<int>(found(2), 1);
-  caf::anon_send(worker, caf::ok_atom::value);
+  compat::tell(worker, caf::ok_atom{});
   world.settle();
   BOOST_TEST(open.value() == 2);
   const auto left = nodes[0]->stop();
@@ -170,18 +170,16 @@ BOOST_AUTO_TEST_CASE(lets_others_answer_what_waits_for_a_connection_to_a_member_
 
 BOOST_AUTO_TEST_CASE(brings_messages_of_topics_until_the_end) {
   std::vector<int> got;
-  const auto topic = [&](std::size_t i) {
-    return nodes[i]->sys().groups().get("cluster", "orders").value();
-  };
+  const auto topic = [&](std::size_t i) { return facade(i).topic("orders").value(); };
   auto subscriber = spawn_role(nodes[0]->sys(), [&](caf::event_based_actor* self) {
-    self->join(topic(0));
+    BOOST_TEST(topic(0).subscribe(self).has_value());
     return caf::behavior{[&got](int number) { got.push_back(number); }};
   });
   world.advance(1s);
   const auto open = nodes[2]->ask<int>(found(2), 1);
   (void)nodes[0]->stop();
   world.advance(1s);
-  caf::anon_send(topic(2), 7);
+  topic(2).publish(7);
   world.settle();
   BOOST_TEST(got == std::vector<int>{7});
   kill(world, subscriber);
@@ -203,7 +201,7 @@ BOOST_AUTO_TEST_CASE(publishes_everything_again_when_the_node_starts_again) {
 
 BOOST_AUTO_TEST_CASE(delivers_what_waits_for_a_connection) {
   world.wires->unreachable = {nodes[0]->sys().node()};
-  caf::anon_send(found(2), 1);
+  compat::tell(found(2), 1);
   const auto left = nodes[2]->stop();
   world.wires->unreachable.clear();
   world.advance(500ms);
@@ -217,8 +215,8 @@ BOOST_AUTO_TEST_CASE(delivers_what_is_sent_to_a_further_node_while_it_leaves) {
   const auto asked = nodes[2]->ask<int>(found(2), 1);
   const auto left = nodes[0]->stop();
   world.wires->unreachable = {nodes[1]->sys().node()};
-  caf::anon_send(facade(0).find("log").value(), 1);
-  caf::anon_send(worker, caf::ok_atom::value);
+  compat::tell(facade(0).find("log").value(), 1);
+  compat::tell(worker, caf::ok_atom{});
   world.settle();
   BOOST_TEST(asked.value() == 2);
   world.wires->unreachable.clear();
@@ -234,7 +232,7 @@ BOOST_AUTO_TEST_CASE(of_two_nodes_at_once_waits_for_answers_but_not_for_farewell
   const auto second = nodes[1]->stop();
   world.advance(100ms);
   BOOST_TEST(!first.arrived());
-  caf::anon_send(worker, caf::ok_atom::value);
+  compat::tell(worker, caf::ok_atom{});
   world.advance(400ms);
   BOOST_TEST(asked.value() == 2);
   BOOST_TEST(first.arrived());
@@ -243,11 +241,11 @@ BOOST_AUTO_TEST_CASE(of_two_nodes_at_once_waits_for_answers_but_not_for_farewell
 
 BOOST_AUTO_TEST_CASE(waits_for_its_messages_to_a_node_that_leaves_too) {
   const auto whom = found(2);
-  caf::anon_send(whom, 1);
+  compat::tell(whom, 1);
   const auto asked = nodes[1]->ask<int>(found(1), 1);
   const auto first = nodes[0]->stop();
   world.wires->silent = {nodes[2]->sys().node()};
-  caf::anon_send(whom, 2);
+  compat::tell(whom, 2);
   const auto second = nodes[2]->stop();
   world.advance(1s);
   BOOST_TEST(!second.arrived());

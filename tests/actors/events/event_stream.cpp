@@ -3,8 +3,10 @@
 #include <numeric>
 
 #include <boost/test/unit_test.hpp>
-#include <caf/group_manager.hpp>
 
+#include "seam/actors.hpp"
+#include "seam/event_group.hpp"
+#include "seam/sending.hpp"
 #include "tests/actors/started_node.hpp"
 #include "tests/support/actors/deterministic_actors.hpp"
 
@@ -16,15 +18,15 @@ struct lonely_stream {
   deterministic_actors world;
   virtual_node& node = world.add("alone", {}, false);
   event_stream_actor_handle sut =
-      node.sys().spawn<event_stream_actor, caf::hidden>(node.sys().groups().get_local("events"));
+      node.sys().spawn<event_stream_actor, caf::hidden>(compat::event_group{node.sys()});
 
   ~lonely_stream() {
-    caf::anon_send_exit(sut, caf::exit_reason::kill);
+    compat::send_exit(sut, caf::exit_reason::kill);
     world.settle();
   }
 
   void publish(std::vector<cluster_event> events) {
-    caf::anon_send(sut, publish_events{std::move(events)});
+    compat::tell(sut, publish_events{std::move(events)});
     world.settle();
   }
 
@@ -197,10 +199,10 @@ BOOST_FIXTURE_TEST_CASE(brings_each_event_once_to_a_subscriber_that_asks_twice, 
 BOOST_FIXTURE_TEST_CASE(brings_each_event_once_across_replay_and_live, lonely_stream) {
   auto all = node.record();
   for (int i = 0; i < 5; ++i)
-    caf::anon_send(sut, publish_events{{shutdown{}, startup{}}});
-  caf::anon_send(sut, subscribe_events{all.handle(), start_with::replay});
+    compat::tell(sut, publish_events{{shutdown{}, startup{}}});
+  compat::tell(sut, subscribe_events{all.handle(), start_with::replay});
   for (int i = 0; i < 5; ++i)
-    caf::anon_send(sut, publish_events{{shutdown{}, startup{}}});
+    compat::tell(sut, publish_events{{shutdown{}, startup{}}});
   world.settle();
   BOOST_TEST(all.sequences() == from_to(1, 20));
 }
@@ -286,28 +288,14 @@ BOOST_FIXTURE_TEST_CASE(survives_a_subscriber_that_crashes, lonely_stream) {
 // S3.5.5: whoever does not read keeps nobody waiting.
 BOOST_FIXTURE_TEST_CASE(does_not_wait_for_a_slow_subscriber, lonely_stream) {
   auto slow = spawn([](caf::event_based_actor* self) -> caf::behavior {
-    self->set_default_handler(caf::skip);
+    compat::set_default_handler(*self, caf::skip);
     return {[](int) {}};
   });
   (void)add(slow, start_with::live);
   auto all = subscribe(start_with::live);
   publish_kept(1000);
   BOOST_TEST(all.events().size() == 1000U);
-  caf::anon_send_exit(slow, caf::exit_reason::kill);
-  world.settle();
-}
-
-// A subscriber of the group itself sees the same stream.
-BOOST_FIXTURE_TEST_CASE(publishes_to_the_group, lonely_stream) {
-  std::vector<std::uint64_t> seen;
-  auto who = spawn_role(node.sys(), [&](caf::event_based_actor* self) -> caf::behavior {
-    self->join(self->system().groups().get_local("events"));
-    return {[&](const startup& what) { seen.push_back(what.stamp.sequence); }};
-  });
-  world.settle();
-  publish({startup{}, startup{}});
-  BOOST_TEST(seen == from_to(1, 2));
-  caf::anon_send_exit(who, caf::exit_reason::kill);
+  compat::send_exit(slow, caf::exit_reason::kill);
   world.settle();
 }
 
@@ -315,7 +303,7 @@ BOOST_FIXTURE_TEST_CASE(publishes_to_the_group, lonely_stream) {
 BOOST_FIXTURE_TEST_CASE(lets_everybody_go_when_it_ends, lonely_stream) {
   for (int i = 0; i < 10; ++i)
     (void)subscribe(start_with::live);
-  caf::anon_send_exit(sut, caf::exit_reason::user_shutdown);
+  compat::send_exit(sut, caf::exit_reason::user_shutdown);
   world.settle();
   BOOST_TEST(node.ask<event_stats>(sut, get_event_stats{}).code() == errc::not_started);
 }
@@ -351,9 +339,9 @@ BOOST_FIXTURE_TEST_CASE(keeps_subscribers_alive_that_nobody_else_knows, lonely_s
   const auto listen = [this, &told](caf::event_based_actor* self, bool to_state) -> caf::behavior {
     const auto me = caf::actor_cast<caf::strong_actor_ptr>(self);
     if (to_state)
-      caf::anon_send(sut, subscribe_state{me, "key"});
+      compat::tell(sut, subscribe_state{me, "key"});
     else
-      caf::anon_send(sut, subscribe_events{me, start_with::live, only<startup>()});
+      compat::tell(sut, subscribe_events{me, start_with::live, only<startup>()});
     return {[&](const startup&) { ++told; }, [&](const gossip_update&) { ++told; }};
   };
   for (const bool to_state : {true, false})
@@ -368,7 +356,7 @@ BOOST_FIXTURE_TEST_CASE(keeps_subscribers_alive_that_nobody_else_knows, lonely_s
 
 BOOST_FIXTURE_TEST_CASE(tells_all_subscribers_of_the_end_once_and_lets_them_end, lonely_stream) {
   const auto has_ended = [](const recorder& who) {
-    return who.handle()->get()->getf(caf::abstract_actor::is_cleaned_up_flag);
+    return compat::is_terminated(*who.handle()->get());
   };
   auto before = subscribe(start_with::live);
   publish({startup{}, shutdown{}});

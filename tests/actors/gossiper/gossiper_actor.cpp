@@ -10,6 +10,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "seam/sending.hpp"
 #include "tests/support/actors/deterministic_actors.hpp"
 
 namespace caf_gossip::test {
@@ -109,7 +110,7 @@ struct lonely_gossiper {
 
   ~lonely_gossiper() {
     for (const auto& who : actors)
-      caf::anon_send_exit(who, caf::exit_reason::kill);
+      compat::send_exit(who, caf::exit_reason::kill);
     world.settle();
   }
 
@@ -127,7 +128,7 @@ struct lonely_gossiper {
       return {[=](const bind_transport& what) -> caf::result<authority> {
                 seen->calls.emplace_back("bind");
                 if (seen->bind_is_silent)
-                  return self->make_response_promise<authority>();
+                  return unanswered<authority>(self);
                 if (seen->bind_fails)
                   return seen->bind_fails;
                 return authority{what.where.host, 4711};
@@ -148,7 +149,7 @@ struct lonely_gossiper {
               [=](const leave_cluster&) -> caf::result<leave_finished> {
                 seen->calls.emplace_back("leave");
                 if (seen->leave_is_silent)
-                  return self->make_response_promise<leave_finished>();
+                  return unanswered<leave_finished>(self);
                 return leave_finished{1, 1};
               },
               [=](const shut_down_membership&) { seen->calls.emplace_back("shut down"); },
@@ -462,7 +463,7 @@ BOOST_FIXTURE_TEST_CASE(answers_a_stop_when_it_is_ended_in_the_middle_of_it, lon
   (void)start();
   seen->leave_is_silent = true;
   const auto stopping = stop();
-  caf::anon_send_exit(sut, caf::exit_reason::user_shutdown);
+  compat::send_exit(sut, caf::exit_reason::user_shutdown);
   world.settle();
   BOOST_REQUIRE(stopping.arrived());
   BOOST_TEST(stopping.code() == errc::network_error);
@@ -472,7 +473,7 @@ BOOST_FIXTURE_TEST_CASE(answers_a_stop_when_it_is_ended_in_the_middle_of_it, lon
 // S1.2.5
 BOOST_FIXTURE_TEST_CASE(stops_although_the_membership_is_dead, lonely_gossiper) {
   (void)start();
-  caf::anon_send_exit(actors[1], caf::exit_reason::kill);
+  compat::send_exit(actors[1], caf::exit_reason::kill);
   world.settle();
   const auto stopping = stop();
   BOOST_REQUIRE(stopping.arrived());

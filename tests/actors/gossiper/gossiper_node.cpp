@@ -4,6 +4,7 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/actor_registry.hpp>
 
+#include "seam/runtime.hpp"
 #include "tests/support/actors/deterministic_actors.hpp"
 
 namespace caf_gossip::test {
@@ -11,7 +12,7 @@ namespace caf_gossip::test {
 namespace {
 
 bool is_registered(virtual_node& node, const std::string& name = "gossip") {
-  return node.sys().registry().get(caf::atom_from_string(name))
+  return node.sys().registry().get(compat::registry_key(name))
          == caf::actor_cast<caf::strong_actor_ptr>(node.facade().gossiper());
 }
 

@@ -10,11 +10,11 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
-#include <caf/scheduler/test_coordinator.hpp>
-#include <caf/send.hpp>
 #include <nlohmann/json.hpp>
 
 #include "actors/type_ids.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/virtual_system.hpp"
 
 namespace caf_gossip::test {
 
@@ -24,7 +24,7 @@ namespace {
 class json_log {
 public:
   ~json_log() {
-    caf::anon_send_exit(writer_, caf::exit_reason::user_shutdown);
+    compat::send_exit(writer_, caf::exit_reason::user_shutdown);
     scheduler().run();
     std::filesystem::remove(path_);
   }
@@ -38,7 +38,7 @@ public:
 
   template <class Event>
   void tell(const Event& what) {
-    caf::anon_send(writer_, what);
+    compat::tell(writer_, what);
     scheduler().run();
   }
 
@@ -52,19 +52,12 @@ public:
   }
 
 private:
-  static caf::actor_system_config& under_test(caf::actor_system_config& cfg) {
-    cfg.set("scheduler.policy", caf::atom("testing"));
-    return cfg;
-  }
-
-  caf::scheduler::test_coordinator& scheduler() {
-    return dynamic_cast<caf::scheduler::test_coordinator&>(sys_.scheduler());
-  }
+  virtual_scheduler& scheduler() { return dynamic_cast<virtual_scheduler&>(sys_.scheduler()); }
 
   const std::filesystem::path path_ =
       std::filesystem::temp_directory_path() / ("caf_gossip_log_" + std::to_string(::getpid()));
   caf::actor_system_config cfg_;
-  caf::actor_system sys_{under_test(cfg_)};
+  virtual_system sys_{cfg_};
   caf::actor writer_ = sys_.spawn<caf::hidden>(
       caf_gossip::event_writer,
       std::make_shared<line_output>(line_output::open(path_, true).value()));

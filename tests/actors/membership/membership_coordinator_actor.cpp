@@ -5,6 +5,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "seam/sending.hpp"
 #include "tests/actors/started_node.hpp"
 
 namespace caf_gossip::test {
@@ -224,7 +225,7 @@ BOOST_FIXTURE_TEST_CASE(answers_a_leave_that_a_shutdown_cuts_short, started_node
 BOOST_FIXTURE_TEST_CASE(answers_a_leave_when_it_is_ended, started_node) {
   add(peer);
   const auto leaving = node.ask<leave_finished>(node.owner().membership(), leave_cluster{});
-  caf::anon_send_exit(node.owner().membership(), caf::exit_reason::user_shutdown);
+  compat::send_exit(node.owner().membership(), caf::exit_reason::user_shutdown);
   world.settle();
   BOOST_REQUIRE(leaving.arrived());
   BOOST_TEST(leaving.code() == errc::already_stopped);
@@ -343,7 +344,7 @@ BOOST_FIXTURE_TEST_CASE(applies_a_topology_before_subscribers_see_it, started_no
   std::vector<bool> was_applied;
   const auto facade = node.facade();
   auto witness = spawn_role(node.sys(), [&](caf::event_based_actor* self) -> caf::behavior {
-    self->set_default_handler(caf::drop);
+    compat::set_default_handler(*self, caf::drop);
     return {[&, facade](const topology_updated& what) {
       was_applied.push_back(facade.members() == what.update.members
                             && facade.snapshot()->members.size() == what.update.members.size());
@@ -355,7 +356,7 @@ BOOST_FIXTURE_TEST_CASE(applies_a_topology_before_subscribers_see_it, started_no
   arrive(peer, delta{0, 1, {record_of(other, member_status::up)}});
   world.advance(1s);
   BOOST_TEST(was_applied == (std::vector<bool>{true, true}));
-  caf::anon_send_exit(witness, caf::exit_reason::kill);
+  compat::send_exit(witness, caf::exit_reason::kill);
   world.settle();
 }
 

@@ -6,10 +6,14 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 
 #include "actors/module/options.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "seam/module/options.hpp"
+#include "seam/runtime.hpp"
+#include "tests/support/actors/command_line.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace caf_gossip::test {
@@ -32,16 +36,13 @@ struct program : caf::actor_system_config {
 
 struct fixture {
   temporary_folder folder;
-  std::string path = folder.file("settings");
+  std::string path = folder.file("settings.ini");
   program cfg;
 
   expected<void> read(const std::string& text, std::vector<std::string> arguments = {}) {
     std::ofstream{path, std::ios::binary} << text;
-    arguments.insert(arguments.begin(), {"program", "--config-file=" + path});
-    std::vector<char*> pointers;
-    for (auto& one : arguments)
-      pointers.push_back(one.data());
-    return parse(cfg, static_cast<int>(pointers.size()), pointers.data());
+    arguments.insert(arguments.begin(), "--config-file=" + path);
+    return parse_command_line(cfg, std::move(arguments));
   }
 
   std::string refusal_of(const std::string& text, std::vector<std::string> arguments = {}) {
@@ -77,7 +78,7 @@ BOOST_AUTO_TEST_CASE(is_taken_as_it_was_meant) {
   BOOST_TEST(now.node_id == "x");
   BOOST_TEST(cfg.hook == "a b");
   BOOST_TEST((cfg.limit == std::chrono::seconds{5}));
-  BOOST_TEST(caf::get<std::int64_t>(cfg.content, "mine.x.a") == 1, "groups of the program stay");
+  BOOST_TEST(caf::get_or(cfg.content, "mine.x.a", 0) == 1, "groups of the program stay");
   BOOST_TEST(unread_setting(cfg) == "mine.x");
 }
 
@@ -90,18 +91,54 @@ BOOST_AUTO_TEST_CASE(has_the_same_numbers_and_times_in_other_groups) {
   BOOST_REQUIRE(read("[tool]\nloud=yes\nlimit=1500us\n[mine]\nx=-010\n"));
   BOOST_TEST(cfg.is_loud);
   BOOST_TEST((cfg.limit == std::chrono::microseconds{1500}));
-  BOOST_TEST(caf::get<std::int64_t>(cfg.content, "mine.x") == -10);
+  BOOST_TEST(caf::get_or(cfg.content, "mine.x", 0) == -10);
 }
 
 BOOST_AUTO_TEST_CASE(is_only_one) {
   BOOST_TEST(refusal_of("", {"--config-file=more"}).find("more than once") != std::string::npos);
 }
 
+BOOST_AUTO_TEST_CASE(may_be_named_in_an_argument_of_its_own) {
+  std::ofstream{path} << "[gossip]\nport=7\n";
+  BOOST_REQUIRE(parse_command_line(cfg, {"--config-file", path, "--gossip.fan-out=2", "word"}));
+  BOOST_TEST(taken().port == 7);
+  BOOST_TEST(taken().gossip_fan_out == 2U);
+  BOOST_TEST((compat::remainder(cfg) == std::vector<std::string>{"word"}));
+  BOOST_TEST(refusal_of("", {"--config-file", path}).find("more than once") != std::string::npos);
+  BOOST_TEST(parse_command_line(cfg, {"--config-file"}).error().text
+             == "--config-file needs a value: --config-file=...");
+}
+
+BOOST_AUTO_TEST_CASE(is_an_ini_file_under_any_name) {
+  path = folder.file("gossipd.conf");
+  for (const std::string start : {"", "; ours\n", "\n# ours\n ", "\xef\xbb\xbf# ours\r\n"})
+    BOOST_TEST(refusal_of(start + "[gossip]\nprot=1").find("did you mean gossip.port?")
+                   != std::string::npos,
+               start);
+}
+
+BOOST_AUTO_TEST_CASE(sets_the_scheduler_of_caf) {
+  BOOST_REQUIRE(read("[scheduler]\nmax-threads=3\npolicy='sharing'\n"));
+  BOOST_TEST(unread_setting(cfg).empty());
+  caf::actor_system sys{cfg};
+  BOOST_TEST(compat::worker_count(sys) == 3U);
+  BOOST_TEST(compat::has_policy(sys, "sharing"));
+}
+
+BOOST_AUTO_TEST_CASE(does_not_hide_an_option_without_a_value) {
+  for (const std::vector<std::string>& arguments :
+       {std::vector<std::string>{"--gossip.port=1", "--gossip.node-id"},
+        {"--gossip.node-id", "--gossip.port=1"}})
+    BOOST_TEST(refusal_of("", arguments) == "--gossip.node-id needs a value: --gossip.node-id=...");
+  BOOST_TEST(refusal_of("", {"--tool.hook"}) == "--tool.hook needs a value: --tool.hook=...");
+  BOOST_TEST(refusal_of("", {"--tool.loud"}).empty());
+}
+
 BOOST_AUTO_TEST_CASE(gives_way_to_the_command_line) {
   BOOST_REQUIRE(read("[gossip]\nport=1\nfan-out=7\n", {"--gossip.port=02", "word"}));
   BOOST_TEST(taken().port == 2);
   BOOST_TEST(taken().gossip_fan_out == 7U);
-  BOOST_TEST((cfg.remainder == std::vector<std::string>{"word"}));
+  BOOST_TEST((compat::remainder(cfg) == std::vector<std::string>{"word"}));
 }
 
 BOOST_AUTO_TEST_CASE(is_refused_with_line_and_cause) {
@@ -157,27 +194,10 @@ BOOST_AUTO_TEST_CASE(is_not_blamed_for_a_value_of_the_command_line) {
   BOOST_TEST(with_line(cfg, why).text == why.text);
 }
 
-// CAF's own parser returns no error for these.
-BOOST_AUTO_TEST_CASE(loses_nothing_when_the_program_has_read_it_with_caf) {
-  for (const auto* last : {"seeds=[\"a:1\"", "node-id=\"a", "interval=250m", "autostart"}) {
-    std::ofstream{path} << "[gossip]\nsecurity-keyring-file=\"keys\"\n" << last;
-    program old;
-    (void)old.parse(std::vector<std::string>{}, path.c_str());
-    const auto said = check_nothing_lost(old);
-    BOOST_TEST(!said.has_value(), last);
-    BOOST_TEST(said.error().text.find("was not read to its end: line 3") != std::string::npos,
-               last);
-  }
-  std::ofstream{path} << "[gossip]\nport=1\nport=2\n";
-  program old;
-  (void)old.parse(std::vector<std::string>{}, path.c_str());
-  BOOST_TEST(check_nothing_lost(old).has_value(), "the second one counts there");
-}
-
 BOOST_AUTO_TEST_CASE(does_not_matter_to_a_program_that_never_reads_it) {
   std::ofstream{path} << "# made by hand\n[gossip]\nport=1 # free\n";
   program old;
-  old.config_file_path = path;
+  compat::set_config_file(old, path);
   BOOST_TEST(check_nothing_lost(old).has_value());
 }
 

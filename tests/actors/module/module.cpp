@@ -36,7 +36,6 @@ BOOST_FIXTURE_TEST_CASE(is_missed_politely, world_fixture) {
   BOOST_TEST(facade.await_joined(1h).error().code == errc::not_started);
   BOOST_TEST(facade.members().empty());
   BOOST_TEST(*facade.snapshot() == membership_snapshot{});
-  BOOST_TEST(facade.events() == caf::group{});
   facade.subscribe(nullptr, start_with::replay);
 }
 
@@ -132,7 +131,7 @@ BOOST_FIXTURE_TEST_CASE(lets_its_gossiper_be_spawned_by_name, world_fixture) {
   BOOST_TEST(*spawned == node.facade().gossiper());
   BOOST_TEST(node.ask<void>(*spawned, start_gossip{}).code() == errc::none);
   // A part of the interface will do.
-  using starter = caf::typed_actor<caf::replies_to<start_gossip>::with<void>>;
+  using starter = caf::typed_actor<compat::signature<start_gossip>>;
   BOOST_TEST(!!node.sys().spawn<starter>("gossip", caf::make_message()));
 }
 
@@ -181,7 +180,7 @@ struct plain_system {
 
   ~plain_system() { end_module(sys); }
 
-  caf::actor_system sys;
+  virtual_system sys;
 };
 
 } // namespace
@@ -189,7 +188,6 @@ struct plain_system {
 BOOST_AUTO_TEST_CASE(may_be_loaded_twice) {
   net::memory_network network;
   caf::actor_system_config cfg;
-  cfg.set("scheduler.policy", caf::atom("testing"));
   int made = 0;
   const auto factory = [&](const config&) {
     ++made;
@@ -206,7 +204,6 @@ BOOST_AUTO_TEST_CASE(may_be_loaded_twice) {
 BOOST_AUTO_TEST_CASE(lets_one_configuration_serve_two_systems) {
   net::memory_network network;
   caf::actor_system_config cfg;
-  cfg.set("scheduler.policy", caf::atom("testing"));
   load(cfg, [&](const config&) { return std::make_shared<net::memory_transport>(network); });
   for (int i = 0; i < 2; ++i) {
     plain_system host{cfg};

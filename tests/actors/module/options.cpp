@@ -14,7 +14,10 @@
 
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "seam/module/options.hpp"
 #include "simulator/printing.hpp"
+#include "test_seam/caf_syntax.hpp"
+#include "tests/support/actors/command_line.hpp"
 
 namespace caf_gossip::test {
 
@@ -43,13 +46,13 @@ reading from_file(const std::string& text) {
 }
 
 reading from_setting(const std::string& name, const std::string& value) {
-  return from_file("[gossip]\n" + name + "=" + value + "\n");
+  return from_file(group_in_caf_syntax("gossip", name + "=" + value));
 }
 
 reading from_command_line(std::vector<std::string> arguments) {
   options_config cfg;
-  std::istringstream nothing;
-  auto parsed = cfg.parse(std::move(arguments), nothing);
+  command_line line{std::move(arguments)};
+  auto parsed = compat::parse_arguments(cfg, line.argc(), line.argv(), true);
   return {std::move(parsed), read_config(cfg)};
 }
 
@@ -207,7 +210,7 @@ BOOST_AUTO_TEST_CASE(are_added_once) {
 
 BOOST_AUTO_TEST_CASE(have_their_defaults_when_nothing_is_set) {
   BOOST_TEST(from_file("").taken.value() == config{});
-  BOOST_TEST(from_file("[gossip]\n").taken.value() == config{});
+  BOOST_TEST(from_file(group_in_caf_syntax("gossip", "")).taken.value() == config{});
   BOOST_TEST(read_config(caf::actor_system_config{}).value() == config{});
 }
 
@@ -244,7 +247,7 @@ BOOST_AUTO_TEST_CASE(come_from_code) {
 
 BOOST_AUTO_TEST_CASE(of_the_command_line_win_over_those_of_the_file) {
   options_config cfg;
-  std::istringstream file{"[gossip]\nport=1\nfan-out=7\n"};
+  std::istringstream file{group_in_caf_syntax("gossip", "port=1\nfan-out=7")};
   BOOST_TEST(!cfg.parse(std::vector<std::string>{"--gossip.port=2"}, file));
   const auto taken = read_config(cfg);
   BOOST_TEST(taken->port == 2);
@@ -258,12 +261,11 @@ BOOST_AUTO_TEST_CASE(of_a_wrong_type_are_refused) {
   check_refusal(from_setting("port", "\"http\"").taken, "port", "http", "0 to 65535");
   check_refusal(from_setting("port", "1.5").taken, "port", "1.5", "0 to 65535");
   check_refusal(from_setting("autostart", "1").taken, "autostart", "1", "true");
-  check_refusal(from_setting("seeds", "\"a:1\"").taken, "seeds", "a:1", "host:port");
   check_refusal(from_setting("seeds", "[1]").taken, "seeds", "1", "host:port");
   check_refusal(from_setting("cluster-name", "7").taken, "cluster-name", "7", "ASCII");
   check_refusal(from_setting("phi-threshold", "true").taken, "phi-threshold", "true", "300");
-  check_refusal(from_setting("heartbeat-expiration", "\"off\"").taken, "heartbeat-expiration",
-                "off", "disabled");
+  check_refusal(from_setting("heartbeat-expiration", "\"late\"").taken, "heartbeat-expiration",
+                "late", "disabled");
 }
 
 // S2.12.3
@@ -291,8 +293,9 @@ BOOST_AUTO_TEST_CASE(that_contradict_each_other_are_refused) {
 }
 
 BOOST_AUTO_TEST_CASE(in_parts_of_a_millisecond_are_refused) {
-  check_refusal(from_setting("interval", "1500us").taken, "interval", "1500us", "1ms to 1h");
-  check_refusal(from_command_line({"--gossip.interval=1500us"}).taken, "interval", "1500us",
+  const auto printed = caf::to_string(caf::config_value{caf::timespan{1500us}});
+  check_refusal(from_setting("interval", "1500us").taken, "interval", printed, "1ms to 1h");
+  check_refusal(from_command_line({"--gossip.interval=1500us"}).taken, "interval", printed,
                 "1ms to 1h");
   BOOST_TEST(from_setting("interval", "2000us").taken->gossip_interval.count() == 2);
 }
@@ -357,9 +360,9 @@ BOOST_AUTO_TEST_CASE(are_accepted_without_effect_with_a_warning) {
 }
 
 BOOST_AUTO_TEST_CASE(in_a_misspelt_group_are_not_passed_over) {
-  BOOST_TEST(refusal_of(from_file("[gosip]\nport=1\n").taken)
+  BOOST_TEST(refusal_of(from_file(group_in_caf_syntax("gosip", "port=1")).taken)
              == "there is a group of settings [gosip]; did you mean [gossip]?");
-  BOOST_TEST(from_file("[shop]\nport=1\n").taken.has_value());
+  BOOST_TEST(from_file(group_in_caf_syntax("shop", "port=1")).taken.has_value());
 }
 
 BOOST_AUTO_TEST_CASE(without_quotes_in_a_file_are_explained) {

@@ -5,8 +5,9 @@
 #include <boost/test/unit_test.hpp>
 
 #include <caf/actor_registry.hpp>
-#include <caf/make_message.hpp>
+#include <caf/message.hpp>
 
+#include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -58,8 +59,23 @@ BOOST_AUTO_TEST_CASE(publishes_the_actor_if_it_gets_a_name) {
   auto made = spawn("b", "adder", caf::make_message(5), "five").value();
   world.advance(1s);
   BOOST_TEST(nodes[0]->ask<int>(facade(0).find("five").value(), 1).value() == 6);
-  caf::anon_send_exit(made, caf::exit_reason::kill);
+  compat::send_exit(made, caf::exit_reason::kill);
   world.settle();
+}
+
+BOOST_AUTO_TEST_CASE(counts_the_actor_in_the_heartbeat_of_its_node) {
+  const auto adders_on = [this](const node_id& member) {
+    world.advance(1s);
+    const auto heartbeat = facade(0).get_state(member, heartbeat_key).value();
+    return decode_heartbeat(heartbeat.value).value().actor_counts["adder"];
+  };
+  auto first = caf::actor_cast<caf::actor>(spawn("b", "adder", caf::make_message(1)).value());
+  BOOST_TEST(spawn("b", "adder", caf::make_message(2)).code() == errc::none);
+  BOOST_TEST(spawn("b", "adder", caf::make_message("three")).code() != errc::none);
+  BOOST_TEST(adders_on("a") == 0);
+  BOOST_TEST(adders_on("b") == 2);
+  kill(world, first);
+  BOOST_TEST(adders_on("b") == 1);
 }
 
 BOOST_AUTO_TEST_CASE(lets_a_policy_choose_the_member) {

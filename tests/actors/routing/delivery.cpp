@@ -4,6 +4,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "seam/sending.hpp"
 #include "tests/actors/routing/job_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -25,7 +26,7 @@ struct failing_nodes : job_nodes {
 
   caf::actor delegating(std::size_t node, const caf::actor& to) {
     return spawn_role(nodes[node]->sys(), [to](caf::event_based_actor* self) {
-      return caf::behavior{[=](int job) { return self->delegate(to, job); }};
+      return caf::behavior{[=](int job) { return compat::delegate(self, to, job); }};
     });
   }
 };
@@ -90,7 +91,7 @@ BOOST_AUTO_TEST_CASE(is_unknown_when_the_actor_answers_with_the_error_of_its_own
   publish(1, spawn_role(nodes[1]->sys(), [next = dead_end(1)](caf::event_based_actor* self) {
             return caf::behavior{[=](int job) {
               auto answer = self->make_response_promise();
-              self->request(next, caf::infinite, job)
+              compat::request(self, next, caf::infinite, job)
                   .then([](int) {}, [answer](caf::error& why) mutable { answer.deliver(why); });
               return answer;
             }};

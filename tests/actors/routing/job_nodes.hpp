@@ -1,6 +1,7 @@
 /// Nodes with workers that answer when a test tells them to.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <deque>
 #include <map>
@@ -12,6 +13,7 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/response_promise.hpp>
 
+#include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -31,6 +33,13 @@ struct job_nodes : reaching_nodes {
   ~job_nodes() {
     for (auto& one : askers_)
       kill(world, one);
+    // With CAF 1.x a dropped promise responds, and then its worker may get a waiting job.
+    const auto is_busy = [](const worker& hired) { return !hired.open.empty(); };
+    while (std::ranges::any_of(workers, is_busy)) {
+      for (auto& hired : workers)
+        hired.open.clear();
+      world.settle();
+    }
   }
 
   void publish(std::size_t node, const caf::actor& who, const std::string& name = "worker") {
@@ -57,7 +66,7 @@ struct job_nodes : reaching_nodes {
 
   /// Lets a worker answer its oldest job.
   void finish(const worker& who) {
-    caf::anon_send(who.handle, caf::ok_atom::value);
+    compat::tell(who.handle, caf::ok_atom{});
     world.settle();
   }
 
@@ -65,7 +74,7 @@ struct job_nodes : reaching_nodes {
   void ask(const caf::actor& whom, int job) {
     fate[job] = "open";
     askers_.push_back(spawn_role(nodes[0]->sys(), [=, this](caf::event_based_actor* self) {
-      self->request(whom, caf::infinite, job)
+      compat::request(self, whom, caf::infinite, job)
           .then([=, this](int answer) { fate[job] = answer == job + 1 ? "done" : "wrong"; },
                 [=, this](const caf::error& why) {
                   fate[job] = not_delivered(why) ? "not delivered" : "unknown";

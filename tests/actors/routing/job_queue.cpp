@@ -5,12 +5,14 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "seam/sending.hpp"
 #include "tests/actors/routing/job_nodes.hpp"
 
-/// Has no name, so it cannot travel.
+/// Has no `inspect`, so it cannot travel.
 struct unsendable {};
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(unsendable)
+CAF_GOSSIP_TEST_TYPE("unsendable_job", unsendable)
 
 namespace caf_gossip::test {
 
@@ -98,7 +100,7 @@ BOOST_AUTO_TEST_CASE(loses_only_the_jobs_of_a_worker_that_ends) {
       if (is_killed)
         kill(world, one.handle);
       else
-        caf::anon_send(one.handle, caf::close_atom::value);
+        compat::tell(one.handle, caf::close_atom{});
       world.advance(1s);
       ++job;
       BOOST_TEST(one.seen == jobs{job});
@@ -117,7 +119,7 @@ BOOST_AUTO_TEST_CASE(holds_no_node_up_with_the_job_of_a_worker_that_has_ended) {
   ask(sut, 1);
   BOOST_REQUIRE(facade(1).withdraw("worker", one.handle).has_value());
   world.advance(1s);
-  caf::anon_send(one.handle, caf::close_atom::value);
+  compat::tell(one.handle, caf::close_atom{});
   world.advance(1s);
   BOOST_TEST(fate[1] == "unknown");
   const auto left = nodes[1]->stop();
@@ -175,7 +177,7 @@ BOOST_AUTO_TEST_CASE(lets_others_pass_a_job_that_waits_for_a_busy_worker) {
   const auto sut = router(route::idle{});
   give(sut, {1});
   const auto& far = hire(1);
-  caf::anon_send(sut, unsendable{});
+  compat::tell(sut, unsendable{});
   give(sut, {2});
   world.advance(1s);
   BOOST_TEST(busy.seen == jobs{1});
@@ -199,9 +201,9 @@ BOOST_AUTO_TEST_CASE(takes_jobs_that_nobody_waits_for) {
                                  [&](caf::close_atom) { seen.push_back(0); }};
           }));
   const auto sut = router(route::idle{});
-  caf::anon_send(sut, 1);
-  caf::anon_send(sut, caf::close_atom::value);
-  caf::anon_send(sut, 2);
+  compat::tell(sut, 1);
+  compat::tell(sut, caf::close_atom{});
+  compat::tell(sut, 2);
   world.settle();
   BOOST_TEST(seen == (jobs{1, 0, 2}));
 }
@@ -219,7 +221,7 @@ BOOST_AUTO_TEST_CASE(finishes_its_jobs_when_it_is_ended_and_takes_no_more) {
   const auto& one = hire(1);
   const auto sut = router(route::idle{});
   give(sut, {1, 2});
-  caf::anon_send_exit(sut, caf::exit_reason::user_shutdown);
+  compat::send_exit(sut, caf::exit_reason::user_shutdown);
   give(sut, {3});
   BOOST_TEST(fate[3] == "not delivered");
   finish(one);
@@ -231,7 +233,7 @@ BOOST_AUTO_TEST_CASE(ends_after_its_last_job_when_nobody_holds_it) {
   const auto& one = hire(1);
   const auto& known_to_others = nodes[0]->owner().directory()->wire()->exposed();
   const auto before = known_to_others.size();
-  caf::anon_send(router(route::idle{}), 1);
+  compat::tell(router(route::idle{}), 1);
   world.settle();
   BOOST_TEST(known_to_others.size() == before + 1);
   finish(one);

@@ -5,6 +5,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -123,7 +124,7 @@ BOOST_AUTO_TEST_CASE(fails_messages_that_have_waited_for_too_long) {
 
 BOOST_AUTO_TEST_CASE(can_be_ended_without_ending_who_is_behind_it) {
   auto sut = router(0, route::round_robin{});
-  caf::anon_send_exit(sut, caf::exit_reason::user_shutdown);
+  compat::send_exit(sut, caf::exit_reason::user_shutdown);
   world.settle();
   BOOST_TEST(nodes[0]->ask<int>(all[0], 1).value() == 2);
 }

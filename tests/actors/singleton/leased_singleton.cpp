@@ -12,6 +12,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -109,8 +110,8 @@ struct leasing_nodes : reaching_nodes {
                                  std::size_t node, fencing_token token,
                                  std::chrono::seconds exit_delay) {
     auto actor = spawn_role(sys, [exit_delay](caf::event_based_actor* self) {
-      self->set_exit_handler([self, exit_delay](const caf::exit_msg&) {
-        self->delayed_send(self, exit_delay, caf::ok_atom::value);
+      compat::set_exit_handler(*self, [self, exit_delay](caf::scheduled_actor*, caf::exit_msg&) {
+        compat::send_after(self, self, exit_delay, caf::ok_atom{});
       });
       return caf::behavior{[self](caf::ok_atom) { self->quit(); }};
     });

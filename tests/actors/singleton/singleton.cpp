@@ -6,6 +6,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -40,8 +41,8 @@ struct singleton_fixture : reaching_nodes {
 
   static caf::actor slow_actor(caf::actor_system& sys, std::chrono::seconds end) {
     return spawn_role(sys, [end](caf::event_based_actor* self) {
-      self->set_exit_handler([self, end](const caf::exit_msg&) {
-        self->delayed_send(self, end, caf::ok_atom::value);
+      compat::set_exit_handler(*self, [self, end](caf::scheduled_actor*, caf::exit_msg&) {
+        compat::send_after(self, self, end, caf::ok_atom{});
       });
       return caf::behavior{[self](caf::ok_atom) { self->quit(); }};
     });

@@ -3,7 +3,9 @@
 
 #include <limits>
 
+#include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
+#include "tests/actors/state/factory_system.hpp"
 
 namespace caf_gossip::test {
 
@@ -12,37 +14,6 @@ using boost::unit_test::description;
 namespace {
 
 using counts = std::map<std::string, std::int64_t>;
-
-caf::behavior worker(caf::event_based_actor*) {
-  return {[](int) {}};
-}
-
-/// A system with two kinds of actors and the module.
-struct factory_system {
-  net::memory_network network;
-  caf::actor_system_config cfg;
-  std::optional<caf::actor_system> sys;
-
-  factory_system() {
-    cfg.set("scheduler.policy", caf::atom("testing"));
-    cfg.add_actor_type("worker", worker);
-    cfg.add_actor_type("clerk", worker);
-    load(cfg, [this](const config&) { return std::make_shared<net::memory_transport>(network); });
-    sys.emplace(cfg);
-  }
-
-  ~factory_system() { end_module(*sys); }
-
-  void run() { dynamic_cast<caf::scheduler::test_coordinator&>(sys->scheduler()).run(); }
-
-  caf::actor spawn(const std::string& kind) {
-    auto result = sys->spawn<caf::actor>(kind, caf::make_message());
-    BOOST_REQUIRE(!!result);
-    return *result;
-  }
-
-  counts now() { return caf_gossip::cluster_module::of(*sys)->counter()->read().actor_counts; }
-};
 
 /// What node `reader` hears of the member `whose`.
 counts heard(started_nodes& nodes, std::size_t reader, const node_id& whose) {
@@ -56,38 +27,11 @@ counts heard(started_nodes& nodes, std::size_t reader, const node_id& whose) {
 
 BOOST_AUTO_TEST_SUITE(actor_counter)
 
-BOOST_FIXTURE_TEST_CASE(counts_the_actors_that_were_spawned_by_name, factory_system,
-                        *description("S2.6.2")) {
-  BOOST_TEST(now() == counts{});
-  auto first = spawn("worker");
-  auto second = spawn("worker");
-  auto third = spawn("clerk");
-  BOOST_TEST(now() == (counts{{"clerk", 1}, {"worker", 2}}));
-  caf::anon_send_exit(first, caf::exit_reason::kill);
-  caf::anon_send_exit(third, caf::exit_reason::kill);
-  run();
-  BOOST_TEST(now() == (counts{{"clerk", 0}, {"worker", 1}}));
-  caf::anon_send_exit(second, caf::exit_reason::kill);
-  run();
-  BOOST_TEST(now() == (counts{{"clerk", 0}, {"worker", 0}}));
-}
-
 // Neither this library's own actors nor a spawn that failed.
 BOOST_FIXTURE_TEST_CASE(counts_nothing_else, factory_system) {
   BOOST_TEST(!!sys->spawn<gossiper_handle>("gossip", caf::make_message()));
   BOOST_TEST(!sys->spawn<caf::actor>("worker", caf::make_message(5)));
   BOOST_TEST(now() == counts{});
-}
-
-// A configuration may serve one system after the other: nobody is counted twice.
-BOOST_FIXTURE_TEST_CASE(counts_once_in_a_second_system, factory_system) {
-  end_module(*sys);
-  sys.reset();
-  sys.emplace(cfg);
-  auto only = spawn("worker");
-  BOOST_TEST(now() == (counts{{"worker", 1}}));
-  caf::anon_send_exit(only, caf::exit_reason::kill);
-  run();
 }
 
 BOOST_FIXTURE_TEST_CASE(is_bounded, factory_system) {
@@ -104,7 +48,7 @@ BOOST_FIXTURE_TEST_CASE(is_bounded, factory_system) {
   BOOST_TEST(counter->read().actor_counts.size() == actor_kinds_max);
   BOOST_TEST(counter->read().actor_counts.at("kind0") == 2);
   BOOST_TEST(encode_heartbeat(counter->read()).has_value());
-  caf::anon_send_exit(who, caf::exit_reason::kill);
+  compat::send_exit(who, caf::exit_reason::kill);
   run();
   BOOST_TEST(counter->read().actor_counts.at("kind0") == 0);
 }

@@ -1,5 +1,6 @@
 // The facade's calls for state: typed values, waiting, and being called from everywhere.
 #include "actors/module/module.hpp"
+#include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -15,10 +16,7 @@ struct load_report {
   friend bool operator==(const load_report&, const load_report&) = default;
 };
 
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, load_report& x) {
-  return f(x.users, x.rooms);
-}
+CAF_GOSSIP_TEST_FIELDS(load_report, x.users, x.rooms)
 
 struct one_node : started_nodes {
   one_node() : started_nodes(1) {}
@@ -166,7 +164,7 @@ BOOST_FIXTURE_TEST_CASE(may_be_called_from_the_handlers_of_events, two_nodes,
   (void)facade(0).set_state("question", bytes_of("42"));
   BOOST_TEST(world.advance_until([&] { return seen(0, "b", "answer") == "42"; }, 5s));
   BOOST_TEST(calls == 1);
-  caf::anon_send_exit(handler, caf::exit_reason::kill);
+  compat::send_exit(handler, caf::exit_reason::kill);
   world.settle();
 }
 

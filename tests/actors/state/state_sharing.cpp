@@ -1,6 +1,7 @@
 // Two and more whole nodes share their state, and compare it by hashes.
 #include <boost/test/unit_test.hpp>
 
+#include "seam/sending.hpp"
 #include "tests/actors/started_node.hpp"
 #include "tests/actors/started_nodes.hpp"
 
@@ -175,7 +176,7 @@ BOOST_FIXTURE_TEST_CASE(tells_of_a_change_after_it_can_be_seen, two_nodes,
   (void)facade(0).set_state("key", bytes_of("v"));
   world.advance(3s);
   BOOST_TEST(read == (texts{"v"}));
-  caf::anon_send_exit(watcher, caf::exit_reason::kill);
+  compat::send_exit(watcher, caf::exit_reason::kill);
   world.settle();
 }
 

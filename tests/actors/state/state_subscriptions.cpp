@@ -1,7 +1,13 @@
 // Subscriptions to keys: who gets which updates, how often, and in which order.
 #include "actors/events/state_subscriptions.hpp"
 
+#include "caf_gossip/typed_state.hpp"
+#include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
+
+namespace caf_gossip {
+CAF_GOSSIP_TEST_TYPE("state_changed<string>", state_changed<std::string>)
+}
 
 namespace caf_gossip::test {
 
@@ -113,12 +119,12 @@ BOOST_FIXTURE_TEST_CASE(bring_each_change_once_while_it_happens, with_subscriber
   };
   auto first = change("1", 1000);
   auto second = change("2", 1001);
-  caf::anon_send(stream, publish_events{std::move(first)});
-  caf::anon_send(stream, subscribe_state{subscriber.handle(), "key", false, start_with::snapshot});
-  caf::anon_send(stream, publish_events{std::move(second)});
+  compat::tell(stream, publish_events{std::move(first)});
+  compat::tell(stream, subscribe_state{subscriber.handle(), "key", false, start_with::snapshot});
+  compat::tell(stream, publish_events{std::move(second)});
   world.settle();
   BOOST_TEST(got() == (texts{"key=2"}));
-  caf::anon_send(stream, publish_events{change("3", 1002)});
+  compat::tell(stream, publish_events{change("3", 1002)});
   world.settle();
   BOOST_TEST(got() == (texts{"key=2", "key=3"}));
 }
@@ -261,7 +267,7 @@ BOOST_FIXTURE_TEST_CASE(bring_decoded_values_to_those_who_name_a_type, with_subs
   const auto id = nodes[0]->id();
   BOOST_TEST(got_values == (texts{id + ".key=first", id + ".key=second", id + ".key=none"}));
   BOOST_TEST(facade(1).undecodable() == 1U);
-  caf::anon_send_exit(reader, caf::exit_reason::kill);
+  compat::send_exit(reader, caf::exit_reason::kill);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

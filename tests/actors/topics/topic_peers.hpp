@@ -6,9 +6,10 @@
 #include <string>
 #include <vector>
 
-#include <caf/make_message.hpp>
+#include <caf/message.hpp>
 
 #include "actors/topics/topic_relay.hpp"
+#include "seam/mailbox.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -18,7 +19,8 @@ inline void publish_unsequenced(virtual_node& from, const std::string& topic, in
   const auto relays = from.owner().directory()->index().find(relay_name(topic));
   for (const auto& relay : *relays)
     if (!relay->local)
-      relay->handle()->enqueue(nullptr, caf::make_message_id(), caf::make_message(number), nullptr);
+      compat::enqueue(relay->handle(), nullptr, caf::make_message_id(), caf::make_message(number),
+                      nullptr);
 }
 
 /// Returns 1, 2, ..., `last`.

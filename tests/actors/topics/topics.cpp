@@ -1,18 +1,16 @@
-// Publish/subscribe between members, by handles and by CAF groups.
+// Publish/subscribe between members, by handles.
 #include <string>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
 
-#include <caf/group.hpp>
-#include <caf/group_manager.hpp>
 #include <caf/response_promise.hpp>
 #include <caf/scoped_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
-#include "actors/topics/topic_group.hpp"
 #include "actors/topics/topic_registry.hpp"
 #include "caf_gossip/topic.hpp"
+#include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -20,25 +18,23 @@ namespace caf_gossip::test {
 namespace {
 
 struct topic_fixture : reaching_nodes {
-  caf::group orders(std::size_t node) {
-    return nodes[node]->sys().groups().get("cluster", "orders").value();
-  }
+  topic_handle orders(std::size_t node) { return facade(node).topic("orders").value(); }
 
   /// A hidden actor that follows the topic.
   caf::actor subscriber(std::size_t node, std::vector<int>& got) {
     return spawn_role(nodes[node]->sys(), [&, topic = orders(node)](caf::event_based_actor* self) {
-      self->join(topic);
+      BOOST_TEST(topic.subscribe(self).has_value());
       return caf::behavior{[&got](int number) { got.push_back(number); }};
     });
   }
 
   void publish(std::size_t node, int number) {
-    caf::anon_send(orders(node), number);
+    orders(node).publish(number);
     world.settle();
   }
 };
 
-using number_sink = caf::typed_actor<caf::reacts_to<int>>;
+using number_sink = caf::typed_actor<compat::signature<int>>;
 
 number_sink::behavior_type typed_subscriber(number_sink::pointer self, const topic_handle& topic,
                                             std::vector<int>* got) {
@@ -50,7 +46,7 @@ number_sink::behavior_type typed_subscriber(number_sink::pointer self, const top
 
 BOOST_FIXTURE_TEST_SUITE(topics, topic_fixture)
 
-BOOST_AUTO_TEST_CASE(reach_typed_untyped_and_blocking_actors_and_group_members) {
+BOOST_AUTO_TEST_CASE(reach_typed_untyped_and_blocking_actors) {
   const auto topic = facade(1).topic("orders").value();
   BOOST_TEST(topic.name() == "orders");
   std::vector<std::vector<int>> got(4);
@@ -103,6 +99,12 @@ BOOST_AUTO_TEST_CASE(reject_invalid_arguments) {
   BOOST_TEST(world.add("without_actors").facade().topic("a").error().code == errc::disabled);
 }
 
+BOOST_AUTO_TEST_CASE(have_names_of_up_to_245_bytes) {
+  BOOST_TEST(facade(0).topic(std::string(245, 'x')).has_value());
+  BOOST_TEST(facade(0).topic(std::string(246, 'x')).error().text.find("up to 245")
+             != std::string::npos);
+}
+
 BOOST_AUTO_TEST_CASE(reach_all_subscribers_once_and_in_order) {
   std::vector<int> first;
   std::vector<int> second;
@@ -145,15 +147,15 @@ BOOST_AUTO_TEST_CASE(leave_out_a_subscriber_that_does_not_keep_up) {
   });
   std::size_t got_late = 0;
   auto slow = spawn_role(small.sys(), [&](caf::event_based_actor* self) {
-    self->join(orders(3));
-    self->request(brake, caf::infinite, caf::ok_atom::value).await([](int) {});
+    BOOST_TEST(orders(3).subscribe(self).has_value());
+    compat::request(self, brake, caf::infinite, caf::ok_atom{}).await([](int) {});
     return caf::behavior{[&](int) { ++got_late; }};
   });
   world.advance(1s);
   const recorder events = small.subscribed(start_with::live);
   for (int i = 0; i < 1100; ++i) // A quarter of the bytes above may wait, and each counts 256 more.
     publish(0, i);
-  caf::anon_send(brake, 1);
+  compat::tell(brake, 1);
   world.settle();
   BOOST_TEST(got.size() == 1100U);
   BOOST_TEST((got_late > 900U && got_late <= 1024U));
@@ -206,20 +208,13 @@ BOOST_AUTO_TEST_CASE(say_when_another_process_has_the_name_of_their_node_and_try
   kill(world, second);
 }
 
-BOOST_AUTO_TEST_CASE(have_names_of_up_to_245_bytes) {
-  auto& groups = nodes[0]->sys().groups();
-  BOOST_TEST(groups.get("cluster", std::string(245, 'x')).engaged());
-  BOOST_TEST(from_caf(groups.get("cluster", std::string(246, 'x')).error()).text.find("up to 245")
-             != std::string::npos);
-}
-
 BOOST_AUTO_TEST_CASE(say_at_the_start_when_the_state_has_no_room_for_them) {
   auto& small = world.add("small", {{"actors-enabled", caf::config_value{true}},
                                     {"state-keys-max", caf::config_value{16}}});
   const recorder events = small.subscribed(start_with::live);
   auto one = spawn_role(small.sys(), [](caf::event_based_actor* self) {
     for (int i = 0; i < 20; ++i)
-      self->join(self->system().groups().get("cluster", std::to_string(i)).value());
+      BOOST_TEST(cluster::of(self->system()).topic(std::to_string(i))->subscribe(self).has_value());
     return caf::behavior{[](int) {}};
   });
   world.settle();
@@ -227,26 +222,6 @@ BOOST_AUTO_TEST_CASE(say_at_the_start_when_the_state_has_no_room_for_them) {
   world.advance(1s);
   BOOST_TEST(!events.told<gossip_input_refused>().empty());
   kill(world, one);
-}
-
-BOOST_AUTO_TEST_CASE(are_forgotten_when_nobody_holds_them_or_has_joined) {
-  auto& groups = nodes[0]->sys().groups();
-  const auto held = groups.get("cluster", "held").value();
-  std::vector<int> got;
-  auto one = subscriber(0, got);
-  world.settle();
-  for (int i = 0; i < 1000; ++i)
-    BOOST_REQUIRE(static_cast<bool>(groups.get("cluster", std::to_string(i))));
-  BOOST_TEST(static_cast<topic_module&>(held.get()->module()).size() < 10U);
-  BOOST_TEST((groups.get("cluster", "held").value().get() == held.get()));
-  publish(0, 7);
-  BOOST_TEST(got == std::vector{7});
-  kill(world, one);
-}
-
-BOOST_AUTO_TEST_CASE(need_a_name) {
-  BOOST_TEST(!nodes[0]->sys().groups().get("cluster", "a\nb"));
-  BOOST_TEST(!nodes[0]->sys().groups().get("cluster", std::string(256, 't')));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -3,6 +3,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "seam/sending.hpp"
 #include "tests/support/actors/deterministic_actors.hpp"
 #include "tests/support/net/frames.hpp"
 
@@ -19,7 +20,7 @@ struct endpoint {
   transport_handle sut = node.sys().spawn<class transport_actor, caf::hidden>(network);
 
   ~endpoint() {
-    caf::anon_send_exit(sut, caf::exit_reason::kill);
+    compat::send_exit(sut, caf::exit_reason::kill);
     world.settle();
   }
 
@@ -59,7 +60,7 @@ BOOST_FIXTURE_TEST_CASE(can_be_stopped_again_and_started_again, host) {
 
 BOOST_FIXTURE_TEST_CASE(closes_when_it_is_ended, host) {
   (void)here.bind();
-  caf::anon_send_exit(here.sut, caf::exit_reason::user_shutdown);
+  compat::send_exit(here.sut, caf::exit_reason::user_shutdown);
   world.settle();
   BOOST_TEST(!here.network->running);
 }

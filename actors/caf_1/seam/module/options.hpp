@@ -79,9 +79,10 @@ template <class T>
 [[nodiscard]] bool takes(const caf::config_option& option) {
   return option.type_name() == caf::config_value::mapped_type_name<T>();
 }
-/// CAF cannot check a value without storing it.
+/// CAF cannot check a value without storing it, and would convert between strings and numbers.
 [[nodiscard]] inline bool accepts(const caf::config_option& option, caf::config_value value) {
-  return !option.sync(value);
+  const bool is_string = caf::holds_alternative<std::string>(value);
+  return !option.sync(value) && caf::holds_alternative<std::string>(value) == is_string;
 }
 inline void store(const caf::config_option& option, caf::config_value& value) {
   (void)option.sync(value);

@@ -1,0 +1,182 @@
+// Settings from files in the syntax of CAF 1.x, and from the environment.
+#include <chrono>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+#include <caf/actor_system_config.hpp>
+
+#include "actors/module/options.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "tests/support/actors/command_line.hpp"
+#include "tests/support/temporary_folder.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+/// Runs a test in an empty directory, and removes the variables that it has set.
+class program_start {
+public:
+  program_start() { std::filesystem::current_path(directory_.file(".")); }
+  ~program_start() {
+    for (const auto& name : variables_)
+      ::unsetenv(name.c_str());
+    std::filesystem::current_path(previous_);
+  }
+
+  program_start(const program_start&) = delete;
+  program_start& operator=(const program_start&) = delete;
+
+  void set_variable(const std::string& name, const std::string& value) {
+    ::setenv(variables_.emplace_back(name).c_str(), value.c_str(), 1);
+  }
+
+private:
+  const std::filesystem::path previous_ = std::filesystem::current_path();
+  const temporary_folder directory_;
+  std::vector<std::string> variables_;
+};
+
+enum class parser { library, caf };
+
+/// Returns the settings that the module would start with.
+expected<config> settings_by(parser chosen, std::vector<std::string> arguments = {}) {
+  caf::actor_system_config cfg;
+  cfg.load<caf_gossip::node_module>();
+  command_line line{std::move(arguments)};
+  if (chosen == parser::library) {
+    if (const auto parsed = parse(cfg, line.argc(), line.argv()); !parsed)
+      return tl::unexpected{parsed.error()};
+  } else if (const auto failure = cfg.parse(line.argc(), line.argv())) {
+    return fail(errc::invalid_config, explain(failure));
+  }
+  return check_nothing_lost(cfg).and_then([&] { return read_config(cfg); });
+}
+
+void write_conf(const std::string& text) {
+  std::ofstream{"caf-application.conf"} << text;
+}
+
+void check_refusal(const expected<config>& result, const std::string& part) {
+  BOOST_REQUIRE_MESSAGE(!result, "expected a refusal with: " << part);
+  BOOST_TEST(result.error().text.find(part) != std::string::npos, result.error().text);
+}
+
+void check_both_refuse(const std::string& text, const std::string& part) {
+  BOOST_TEST_INFO_SCOPE(text);
+  write_conf(text);
+  for (const auto chosen : {parser::library, parser::caf})
+    check_refusal(settings_by(chosen), part);
+}
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(conf_file, program_start)
+
+BOOST_AUTO_TEST_CASE(is_read_in_each_form_that_caf_accepts) {
+  for (const auto* text :
+       {"# ours\ngossip {\n  port = 7\n  interval = 2s\n  seeds = [\"a:1\"]\n}\n",
+        "gossip.port = 7\ngossip.interval = 2s\ngossip.seeds = \"a:1\" # no newline",
+        "gossip { port = 7, interval = \"2s\", seeds = [\n\"a:1\",\n] }",
+        "# JSON\n{\"gossip\": {\"port\": 7, \"interval\": \"2s\", \"seeds\": [\"a:1\"]}}\n"}) {
+    write_conf(text);
+    for (const auto chosen : {parser::library, parser::caf}) {
+      const auto read = settings_by(chosen);
+      BOOST_REQUIRE_MESSAGE(read, text << ": " << (read ? "" : read.error().text));
+      BOOST_TEST(read->port == 7);
+      BOOST_TEST((read->gossip_interval == std::chrono::seconds{2}));
+      BOOST_TEST((read->seeds == std::vector<std::string>{"a:1"}));
+    }
+  }
+}
+
+BOOST_AUTO_TEST_CASE(is_refused_with_the_wrong_name_or_value) {
+  check_both_refuse("gossip { prot = 1 }", "gossip.prot is no option; did you mean gossip.port?");
+  check_both_refuse("gosip { port = 1 }", "did you mean [gossip]?");
+  check_both_refuse("gossip { port = 99999 }", "gossip.port = 99999; allowed are 0 to 65535");
+  check_both_refuse("gossip { interval = 500 }", "a time has a unit: ms, s, min or h");
+  check_both_refuse("gossip {\n  node-id = a\n}\n", "cannot be read at line 2");
+}
+
+BOOST_AUTO_TEST_CASE(is_refused_if_it_ends_too_early) {
+  for (const std::string start : {"gossip {\n", "{ gossip {\n"})
+    for (const auto* end : {"", "port = 1\n", "port = ", "node-id = \"a", "seeds = [\"a:1\","})
+      check_both_refuse(start + "security-keyring-file = \"keys\"\n" + end,
+                        "'caf-application.conf' ends inside of a value or a group");
+}
+
+BOOST_AUTO_TEST_CASE(may_be_named_on_the_command_line_or_in_the_environment) {
+  write_conf("gossip { port = 1 }");
+  std::ofstream{"second.conf"} << "gossip { port = 2 }";
+  std::ofstream{"third.conf"} << "gossip { port = 3 }";
+  set_variable("CONFIG_FILE", "second.conf");
+  for (const auto chosen : {parser::library, parser::caf}) {
+    BOOST_TEST(settings_by(chosen).value().port == 2);
+    BOOST_TEST(settings_by(chosen, {"--config-file=third.conf"}).value().port == 3);
+    BOOST_TEST(settings_by(chosen, {"--config-file", "third.conf"}).value().port == 3);
+  }
+  std::ofstream{"fourth.ini"} << "[gossip]\nport = 4\n";
+  BOOST_TEST(settings_by(parser::library, {"--config-file=fourth.ini"}).value().port == 4);
+}
+
+BOOST_AUTO_TEST_CASE(takes_the_place_of_an_ini_file_which_is_otherwise_read_or_refused) {
+  std::ofstream{"caf-application.ini"} << "[gossip]\nport = 1\n";
+  BOOST_TEST(settings_by(parser::library).value().port == 1);
+  check_refusal(settings_by(parser::caf), "CAF 1.x does not read caf-application.ini");
+  write_conf("gossip { port = 2 }");
+  for (const auto chosen : {parser::library, parser::caf})
+    BOOST_TEST(settings_by(chosen).value().port == 2);
+}
+
+BOOST_AUTO_TEST_CASE(has_no_unread_setting_in_the_groups_of_caf) {
+  write_conf("caf { scheduler { max-threads = 2 }, logger { console { colored = true } } }");
+  caf::actor_system_config cfg;
+  load(cfg);
+  BOOST_REQUIRE(parse_command_line(cfg, {}));
+  BOOST_TEST(unread_setting(cfg).empty());
+  caf::put(cfg.content, "caf.scheduler.threads", 2);
+  BOOST_TEST(unread_setting(cfg) == "caf.scheduler.threads");
+}
+
+BOOST_AUTO_TEST_CASE(is_overridden_by_the_environment_and_that_by_the_command_line) {
+  set_variable("GOSSIP_NODE_ID", "007");
+  set_variable("GOSSIP_SEEDS", "a:1, [::1]:2");
+  set_variable("GOSSIP_PORT", "7000");
+  const auto check = [](parser chosen) {
+    const auto read = settings_by(chosen).value();
+    BOOST_TEST(read.node_id == "007");
+    BOOST_TEST((read.seeds == std::vector<std::string>{"a:1", "[::1]:2"}));
+    BOOST_TEST(read.port == 7000);
+    BOOST_TEST(read.gossip_fan_out == 7U);
+    BOOST_TEST(settings_by(chosen, {"--gossip.port=2"}).value().port == 2);
+  };
+  std::ofstream{"caf-application.ini"} << "[gossip]\nport = 1\nfan-out = 7\n";
+  check(parser::library);
+  write_conf("gossip { port = 1, fan-out = 7 }");
+  check(parser::library);
+  check(parser::caf);
+}
+
+BOOST_AUTO_TEST_CASE(is_not_overridden_by_the_service_links_of_kubernetes) {
+  write_conf("gossip { port = 1 }");
+  set_variable("GOSSIP_PORT", "tcp://10.0.0.1:7946");
+  set_variable("GOSSIP_ACTORS_PORT", "tcp://10.0.0.2:7946");
+  for (const auto chosen : {parser::library, parser::caf}) {
+    BOOST_TEST(settings_by(chosen).value().port == 1);
+    BOOST_TEST(settings_by(chosen, {"--gossip.port=2"}).value().port == 2);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(does_not_hide_a_wrong_value_in_the_environment) {
+  set_variable("GOSSIP_PORT", "http");
+  check_both_refuse("gossip { port = 1 }", "http; allowed are 0 to 65535");
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
