@@ -189,7 +189,8 @@ BOOST_AUTO_TEST_CASE(counts_what_could_not_be_delivered) {
   const auto handle = found(1);
   const auto open = nodes[1]->ask<int>(handle, std::string{"never answered"});
   world.wires->cut(nodes[0]->sys().node(), nodes[1]->sys().node());
-  world.wires->unreachable.insert(nodes[0]->sys().node());
+  // In both directions: a promise that the first node keeps holds a proxy of the requester.
+  world.wires->unreachable = {nodes[0]->sys().node(), nodes[1]->sys().node()};
   world.settle();
   compat::tell(handle, 1);
   world.advance(10s);
