@@ -9,17 +9,31 @@
 
 #include <caf/all.hpp>
 
+#include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/postgres_store.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/sqlite_store.hpp"
+#include "example_seam/portable.hpp"
 #include "examples/node_process.hpp"
 
+namespace examples = caf_gossip::examples;
 using namespace std::chrono_literals;
-using transfer_atom = caf::atom_constant<caf::atom("transfer")>;
-using deposit_atom = caf::atom_constant<caf::atom("deposit")>;
-using order_atom = caf::atom_constant<caf::atom("order")>;
+using caf_gossip::compat::state_of;
+using examples::mail;
+
+// Unlike atoms, empty structs are the same type for all versions of CAF, also in a stored reminder.
+struct transfer_tag {};
+struct deposit_tag {};
+struct order_tag {};
+
+CAF_BEGIN_TYPE_ID_BLOCK(bank, first_custom_type_id)
+CAF_ADD_TYPE_ID(bank, (transfer_tag))
+CAF_ADD_TYPE_ID(bank, (deposit_tag))
+CAF_ADD_TYPE_ID(bank, (order_tag))
+CAF_END_TYPE_ID_BLOCK(bank)
+
 constexpr int account_count = 20;
 constexpr int opening_balance = 100;
 constexpr auto or_throw = [](const caf_gossip::error& x) { throw std::runtime_error{x.text}; };
@@ -31,35 +45,36 @@ struct account {
 
 template <class Inspector>
 auto inspect(Inspector& f, account& x) {
-  return f(x.balance, x.debits, x.credits);
+  return examples::fields(f, x.balance, x.debits, x.credits);
 }
 
 caf::behavior make_account(caf::stateful_actor<account>* self, int /*number*/) {
   const auto accounts = caf_gossip::cluster::of(self->system()).entities<int>("account").value();
-  auto& state = self->state;
+  auto& state = state_of(self);
   const auto debit = [&state](std::uint64_t id, int amount) {
     if (state.debits.emplace(id, amount <= state.balance ? amount : 0).second)
       state.balance -= state.debits[id];
     return state.debits[id]; // 0 if the balance was too low
   };
-  const auto deposit = [&state](deposit_atom, std::uint64_t id, int amount) {
+  const auto deposit = [&state](deposit_tag, std::uint64_t id, int amount) {
     state.balance += state.credits.emplace(id, amount).second ? amount : 0;
     return amount; // The library holds each response until the state is committed.
   };
-  const auto transfer = [=](transfer_atom, std::uint64_t id, int payee, int amount) {
+  const auto transfer = [=](transfer_tag, std::uint64_t id, int payee, int amount) {
     auto promise = self->make_response_promise();
     const auto fail = [promise](const caf::error& reason) mutable { promise.deliver(reason); };
     const auto pay = [=, debited = debit(id, amount)] {
-      self->request(accounts, 10s, payee, deposit_atom::value, id, debited)
+      mail(self, payee, deposit_tag{}, id, debited)
+          .request(accounts, 10s)
           .then([promise = promise](int credited) mutable { promise.deliver(credited); }, fail);
     };
     caf_gossip::when_durable(self).then(pay, fail); // so that no crash undoes a debit that is paid
     return promise;
   };
   // An order reserves money until it expires. The reminder is committed together with the debit.
-  const auto order = [=](order_atom, std::uint64_t id, int amount) {
-    caf_gossip::set_reminder(self, std::to_string(id), 2s, deposit_atom{}, id, debit(id, amount));
-    return self->state.debits[id];
+  const auto order = [=](order_tag, std::uint64_t id, int amount) {
+    caf_gossip::set_reminder(self, std::to_string(id), 2s, deposit_tag{}, id, debit(id, amount));
+    return state_of(self).debits[id];
   };
   return {transfer, deposit, order, [&state](caf::get_atom) { return state.balance; }};
 }
@@ -67,12 +82,17 @@ caf::behavior make_account(caf::stateful_actor<account>* self, int /*number*/) {
 /// A failed request may or may not have been applied. Ours are idempotent, so a retry is safe.
 template <class... Ts>
 int call(caf::actor_system& sys, const caf::actor& accounts, const Ts&... message) {
+  const caf::scoped_actor self{sys};
   for (int attempt = 1;; ++attempt) {
-    const auto result = caf::make_function_view(accounts, caf::duration{15s})(message...);
-    if (result)
-      return result->template get_as<int>(0);
+    int result = 0;
+    caf::error failure;
+    mail(self, message...)
+        .request(accounts, 15s)
+        .receive([&](int x) { result = x; }, [&](const caf::error& reason) { failure = reason; });
+    if (!failure)
+      return result;
     if (attempt == 50)
-      throw std::runtime_error{sys.render(result.error())};
+      throw std::runtime_error{to_string(caf_gossip::from_caf(failure))};
     std::this_thread::sleep_for(100ms);
   }
 }
@@ -80,10 +100,10 @@ int call(caf::actor_system& sys, const caf::actor& accounts, const Ts&... messag
 int run_bank(caf::actor_system& sys, caf_gossip::cluster node, std::vector<std::string> options) {
   const auto accounts = node.entities<int>("account").value();
   options.push_back("--gossip.seeds=[\"" + to_string(node.self().address) + "\"]");
-  std::deque<caf_gossip::examples::node_process> hosts; // Removing a host kills its process.
+  std::deque<examples::node_process> hosts; // Removing a host kills its process.
   const auto start_hosts = [&] {
     while (hosts.size() < 3)
-      hosts.emplace_back(caf_gossip::examples::sibling_program("bank"), options);
+      hosts.emplace_back(examples::sibling_program("bank"), options);
     if (!node.await_actors("caf.entities/account", 3, 30s))
       throw std::runtime_error{"a host has not joined: " + hosts.back().errors()};
   };
@@ -91,8 +111,8 @@ int run_bank(caf::actor_system& sys, caf_gossip::cluster node, std::vector<std::
     std::mt19937_64 random{std::random_device{}()};
     const auto pick = [&] { return std::uniform_int_distribution{1, account_count}(random); };
     for (int i = 0; i < 25; ++i)
-      call(sys, accounts, pick(), transfer_atom::value, std::uint64_t{random()}, pick(), pick());
-    call(sys, accounts, pick(), order_atom::value, std::uint64_t{random()}, pick());
+      call(sys, accounts, pick(), transfer_tag{}, std::uint64_t{random()}, pick(), pick());
+    call(sys, accounts, pick(), order_tag{}, std::uint64_t{random()}, pick());
   };
   for (int round = 0; round < 5; ++round) {
     start_hosts();
@@ -111,7 +131,7 @@ int run_bank(caf::actor_system& sys, caf_gossip::cluster node, std::vector<std::
     std::this_thread::sleep_for(500ms); // The last orders have not expired yet.
     total = 0;
     for (int number = 1; number <= account_count; ++number)
-      total += call(sys, accounts, number, caf::get_atom::value);
+      total += call(sys, accounts, number, caf::get_atom_v);
   }
   std::cout << "1000 transfers, 40 expired orders, 8 killed hosts: the total is " << total << '\n';
   return total == account_count * opening_balance ? 0 : 1;
@@ -131,10 +151,11 @@ int main(int argc, char** argv) try {
   struct settings : caf::actor_system_config {
     settings() { custom_options_.add<std::string>("global", "postgres", "connection string"); }
   } cfg;
-  cfg.set("scheduler.policy", caf::atom("sharing"));
+  examples::use_work_sharing(cfg);
+  examples::add_message_types<caf::id_block::bank>(cfg);
   caf_gossip::load(cfg);
   caf_gossip::parse(cfg, argc, argv).or_else(or_throw);
-  if (cfg.cli_helptext_printed)
+  if (examples::helptext_printed(cfg))
     return 0;
   const auto store = open_store(get_or(cfg, "postgres", ""));
   caf::actor_system sys{cfg};

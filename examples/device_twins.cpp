@@ -11,10 +11,19 @@
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/reminders.hpp"
+#include "example_seam/portable.hpp"
 #include "examples/node_process.hpp"
 
+namespace examples = caf_gossip::examples;
 using namespace std::chrono_literals;
-using alarm_atom = caf::atom_constant<caf::atom("alarm")>;
+using caf_gossip::compat::state_of;
+using examples::mail;
+
+struct silence {};
+
+CAF_BEGIN_TYPE_ID_BLOCK(twins, first_custom_type_id)
+CAF_ADD_TYPE_ID(twins, (silence))
+CAF_END_TYPE_ID_BLOCK(twins)
 
 struct twin {
   double temperature = 0;
@@ -23,32 +32,33 @@ struct twin {
 
 template <class Inspector>
 auto inspect(Inspector& f, twin& x) {
-  return f(x.temperature, x.alarms);
+  return examples::fields(f, x.temperature, x.alarms);
 }
 
 caf::behavior make_twin(caf::stateful_actor<twin>* self, int /*device*/) {
   const auto report = [self](double temperature) {
-    self->state.temperature = temperature;
+    state_of(self).temperature = temperature;
     // Replaces the reminder of the previous report. It moves and is replicated with the state.
-    caf_gossip::set_reminder(self, "silence", 3s, alarm_atom::value);
-    return self->state.alarms;
+    caf_gossip::set_reminder(self, "silence", 3s, silence{});
+    return state_of(self).alarms;
   };
-  return {report, [self](alarm_atom) { ++self->state.alarms; },
-          [self](caf::get_atom) { return self->state.alarms; }};
+  return {report, [self](silence) { ++state_of(self).alarms; },
+          [self](caf::get_atom) { return state_of(self).alarms; }};
 }
 
 int run_fleet(caf::actor_system& sys, const caf_gossip::cluster& node, const caf::actor& twins) {
   const std::vector seeds{"--gossip.seeds=[\"" + to_string(node.self().address) + "\"]"};
-  std::deque<caf_gossip::examples::node_process> hosts;
+  std::deque<examples::node_process> hosts;
   const auto add_host = [&] {
-    hosts.emplace_back(caf_gossip::examples::sibling_program("device_twins"), seeds);
+    hosts.emplace_back(examples::sibling_program("device_twins"), seeds);
     if (!node.await_actors("caf.entities/twin", hosts.size() + 1, 30s))
       throw std::runtime_error{"a host has not joined: " + hosts.back().errors()};
   };
   caf::scoped_actor self{sys};
   const auto call = [&](int device, const auto& message) { // Returns the alarms, or -1.
     int alarms = -1;
-    self->request(twins, 10s, device, message)
+    mail(self, device, message)
+        .request(twins, 10s)
         .receive([&](int x) { alarms = x; }, [](caf::error&) {});
     return alarms;
   };
@@ -69,7 +79,7 @@ int run_fleet(caf::actor_system& sys, const caf_gossip::cluster& node, const caf
   int fired = 0;
   const auto deadline = std::chrono::steady_clock::now() + 60s;
   while (fired < devices && std::chrono::steady_clock::now() < deadline)
-    if (call(fired, caf::get_atom::value) == 1)
+    if (call(fired, caf::get_atom_v) == 1)
       ++fired;
     else
       std::this_thread::sleep_for(100ms);
@@ -79,11 +89,12 @@ int run_fleet(caf::actor_system& sys, const caf_gossip::cluster& node, const caf
 
 int main(int argc, char** argv) try {
   caf::actor_system_config cfg;
-  cfg.set("scheduler.policy", caf::atom("sharing"));
+  examples::use_work_sharing(cfg);
+  examples::add_message_types<caf::id_block::twins>(cfg);
   caf_gossip::load(cfg);
   if (const auto parsed = caf_gossip::parse(cfg, argc, argv); !parsed)
     throw std::runtime_error{parsed.error().text};
-  if (cfg.cli_helptext_printed)
+  if (examples::helptext_printed(cfg))
     return 0;
   caf::actor_system sys{cfg};
   auto node = caf_gossip::cluster::of(sys);

@@ -16,6 +16,7 @@
 #include <nlohmann/json.hpp>
 
 #include "caf_gossip/cluster.hpp"
+#include "example_seam/portable.hpp"
 #include "examples/node_process.hpp"
 
 using namespace caf_gossip;
@@ -33,8 +34,8 @@ struct load {
 };
 
 template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, load& x) {
-  return f(x.jobs, x.jobs_per_second);
+auto inspect(Inspector& f, load& x) {
+  return examples::fields(f, x.jobs, x.jobs_per_second);
 }
 
 struct node_config : caf::actor_system_config {
@@ -42,8 +43,7 @@ struct node_config : caf::actor_system_config {
 
   node_config() {
     opt_group{custom_options_, "global"}.add(jobs, "jobs", "how busy this node is");
-    set("scheduler.policy", caf::atom("sharing"));
-    set("scheduler.max-threads", 2);
+    examples::use_work_sharing(*this);
     caf_gossip::load(*this);
   }
 };

@@ -12,9 +12,13 @@
 
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
+#include "example_seam/portable.hpp"
 #include "examples/node_process.hpp"
 
+namespace examples = caf_gossip::examples;
 using namespace std::chrono_literals;
+using caf_gossip::compat::state_of;
+using examples::mail;
 
 struct session {
   int clicks = 0;
@@ -23,11 +27,11 @@ struct session {
 
 template <class Inspector>
 auto inspect(Inspector& f, session& x) {
-  return f(x.clicks, x.last_round);
+  return examples::fields(f, x.clicks, x.last_round);
 }
 
 caf::behavior make_session(caf::stateful_actor<session>* self, const std::string& /*user*/) {
-  return {[&state = self->state](int round) {
+  return {[&state = state_of(self)](int round) {
     state.clicks += round > state.last_round ? 1 : 0;
     state.last_round = round;
     return state.clicks;
@@ -38,18 +42,20 @@ caf::behavior make_session(caf::stateful_actor<session>* self, const std::string
 int click(caf::scoped_actor& self, const caf::actor& users, const std::string& who, int round) {
   int total = 0;
   for (int tries = 0; total == 0 && tries < 5; ++tries)
-    self->request(users, 10s, who, round).receive([&](int x) { total = x; }, [](caf::error&) {});
+    mail(self, who, round)
+        .request(users, 10s)
+        .receive([&](int x) { total = x; }, [](caf::error&) {});
   return total;
 }
 
 int show(caf::actor_system& sys, const caf_gossip::cluster& node, const caf::actor& users) {
   const std::vector seeds{"--gossip.seeds=[\"" + to_string(node.self().address) + "\"]"};
-  std::deque<caf_gossip::examples::node_process> others;
+  std::deque<examples::node_process> others;
   caf::scoped_actor self{sys};
   int wrong = 0;
   for (int round = 1; round <= 30; ++round) {
     if (round % 5 == 0 && round < 20) {
-      others.emplace_back(caf_gossip::examples::sibling_program("sessions"), seeds);
+      others.emplace_back(examples::sibling_program("sessions"), seeds);
       if (!node.await_actors("caf.entities/user", others.size() + 1, 30s))
         return std::cerr << "sessions: a node has not come: " << others.back().errors() << '\n', 1;
     }
@@ -68,11 +74,11 @@ int show(caf::actor_system& sys, const caf_gossip::cluster& node, const caf::act
 // NOLINTNEXTLINE(bugprone-exception-escape): an exception ends the example
 int main(int argc, char** argv) {
   caf::actor_system_config cfg;
-  cfg.set("scheduler.policy", caf::atom("sharing"));
+  examples::use_work_sharing(cfg);
   caf_gossip::load(cfg);
   if (const auto done = caf_gossip::parse(cfg, argc, argv); !done)
     return std::cerr << "sessions: " << done.error().text << '\n', 2;
-  if (cfg.cli_helptext_printed)
+  if (examples::helptext_printed(cfg))
     return 0;
   caf::actor_system sys{cfg};
   auto node = caf_gossip::cluster::of(sys);

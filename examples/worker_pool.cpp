@@ -20,6 +20,7 @@
 #include <caf/scoped_actor.hpp>
 
 #include "caf_gossip/cluster.hpp"
+#include "example_seam/portable.hpp"
 #include "examples/node_process.hpp"
 
 using namespace caf_gossip;
@@ -35,7 +36,7 @@ struct config : caf::actor_system_config {
 
   config() {
     opt_group{custom_options_, "global"}.add(is_worker, "worker", "be a worker");
-    set("scheduler.policy", caf::atom("sharing"));
+    examples::use_work_sharing(*this);
     caf_gossip::load(*this);
   }
 };
@@ -68,7 +69,8 @@ int ask(caf::actor_system& sys, const caf::actor& workers, node_process& victim)
     const auto customer = "customer " + std::to_string(i % 20);
     for (bool again = true; again;) {
       again = false;
-      self->request(workers, patience, customer, i)
+      examples::mail(self, customer, i)
+          .request(workers, patience)
           .receive([&](const std::string& who) { ++done[who]; },
                    [&](const caf::error&) { again = ++failed < requests; });
     }
