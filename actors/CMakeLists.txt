@@ -33,11 +33,13 @@ target_sources(caf_gossip_actors PRIVATE "${page}")
 set_source_files_properties("${page}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # For programs that use CAF's middleman besides, and for those of earlier versions.
-add_library(caf_gossip_remote INTERFACE)
-add_library(caf_gossip::remote ALIAS caf_gossip_remote)
-set_target_properties(caf_gossip_remote PROPERTIES EXPORT_NAME remote)
-target_link_libraries(caf_gossip_remote INTERFACE caf_gossip_actors CAF::io)
-set_property(GLOBAL APPEND PROPERTY CAF_GOSSIP_LAYERS remote)
+if(TARGET CAF::io)
+  add_library(caf_gossip_remote INTERFACE)
+  add_library(caf_gossip::remote ALIAS caf_gossip_remote)
+  set_target_properties(caf_gossip_remote PROPERTIES EXPORT_NAME remote)
+  target_link_libraries(caf_gossip_remote INTERFACE caf_gossip_actors CAF::io)
+  set_property(GLOBAL APPEND PROPERTY CAF_GOSSIP_LAYERS remote)
+endif()
 
 # postgres_store is a library of its own, so that only its users need libpq.
 if(CAF_GOSSIP_POSTGRES STREQUAL "AUTO")

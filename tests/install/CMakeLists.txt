@@ -7,11 +7,18 @@ endif()
 
 set(flags "${CMAKE_CXX_FLAGS}")
 
+# The projects of these tests find the CAF of this build. Debian's has no package configuration.
+set(caf_dir "")
+if(CAF_DIR)
+  set(caf_dir "${CAF_DIR}")
+endif()
+
 find_program(PKG_CONFIG_PROGRAM NAMES pkg-config)
 
-# caf_gossip_install_test(<consumer> [CHECK_HEADERS] [PKG_CONFIG <package> <source>]
+# caf_gossip_install_test(<folder> [CHECK_HEADERS] [PKG_CONFIG <package> <source>]
 #                         [CONFIGURE_ARGS <argument>...])
-function(caf_gossip_install_test consumer)
+function(caf_gossip_install_test folder)
+  cmake_path(GET folder FILENAME consumer)
   cmake_parse_arguments(PARSE_ARGV 1 arg "CHECK_HEADERS" "" "PKG_CONFIG;CONFIGURE_ARGS")
   set(pkg_config "")
   if(arg_PKG_CONFIG)
@@ -22,13 +29,14 @@ function(caf_gossip_install_test consumer)
     NAME install.${consumer}
     COMMAND
       "${CMAKE_COMMAND}" "-DBUILD_DIR=${PROJECT_BINARY_DIR}"
-      "-DCONSUMER=${CMAKE_CURRENT_SOURCE_DIR}/${consumer}"
+      "-DCONSUMER=${CMAKE_CURRENT_SOURCE_DIR}/${folder}" "-DCAF_DIR=${caf_dir}"
       "-DWORK_DIR=${CMAKE_CURRENT_BINARY_DIR}/${consumer}" "-DGENERATOR=${CMAKE_GENERATOR}"
       "-DCXX=${CMAKE_CXX_COMPILER}" "-DCXX_FLAGS=${flags}" "-DBUILD_TYPE=${CMAKE_BUILD_TYPE}"
       "-DINCLUDE_DIR=${CAF_GOSSIP_INCLUDEDIR}" "-DCHECK_HEADERS=${arg_CHECK_HEADERS}"
       "-DPROGRAMS=$<AND:$<TARGET_EXISTS:gossipd>,$<TARGET_EXISTS:gossip_sim>>"
       "-DPKG_CONFIG=${pkg_config}" "-DPKG_CONFIG_PACKAGE=${package}"
       "-DPKG_CONFIG_SOURCE=${CMAKE_CURRENT_SOURCE_DIR}/${source}" "-DFORBIDDEN=${forbidden}"
+      "-DCAF_INCLUDE_DIRS=${CAF_GOSSIP_CAF_INCLUDE_DIRS}"
       "-DCONFIGURE_ARGS=${arg_CONFIGURE_ARGS}" -P
       "${CMAKE_CURRENT_SOURCE_DIR}/check_install.cmake")
   # They take longest, so they start first.
@@ -43,36 +51,49 @@ if(CAF_GOSSIP_CORE_ONLY)
 else()
   set(forbidden "/include/(boost|asio|flatbuffers|postgresql)/")
   caf_gossip_install_test(core_consumer CONFIGURE_ARGS -DCMAKE_DISABLE_FIND_PACKAGE_CAF=ON)
-  caf_gossip_install_test(consumer CHECK_HEADERS PKG_CONFIG caf_gossip ../packaging/program.cpp
+  if(CAF_GOSSIP_CAF_1)
+    set(pkg_config_source caf_1/consumer/main.cpp)
+  else()
+    set(pkg_config_source ../packaging/program.cpp)
+    caf_gossip_install_test(caf_0_17/program_of_dfeead9)
+    caf_gossip_install_test(caf_0_17/program_of_78c9fd3)
+  endif()
+  caf_gossip_install_test(${CAF_GOSSIP_SEAM}/consumer CHECK_HEADERS PKG_CONFIG caf_gossip ${pkg_config_source}
                           CONFIGURE_ARGS -DCMAKE_DISABLE_FIND_PACKAGE_PostgreSQL=ON)
   if(TARGET caf_gossip_postgres)
     caf_gossip_install_test(postgres_consumer
                             PKG_CONFIG caf_gossip-postgres postgres_consumer/main.cpp)
   endif()
-  caf_gossip_install_test(program_of_dfeead9)
-  caf_gossip_install_test(program_of_78c9fd3)
   # The same as a part of another project, whose compiler is strict. Nothing is linked.
-  add_test(
-    NAME install.subproject
-    COMMAND
-      "${CMAKE_CTEST_COMMAND}" --build-and-test "${CMAKE_CURRENT_SOURCE_DIR}/subproject"
-      "${CMAKE_CURRENT_BINARY_DIR}/subproject" --build-generator "${CMAKE_GENERATOR}" --build-noclean
-      --build-target CMakeFiles/subproject.dir/main.cpp.o --build-target caf_gossip_core
-      --build-target caf_gossip_wire --build-target caf_gossip_net --build-options -Werror=dev
-      "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_GOSSIP_SOURCE_DIR=${PROJECT_SOURCE_DIR}"
-      "-DCMAKE_CXX_FLAGS=-Wall -Wextra -Wconversion -Wold-style-cast -Wshadow -Werror")
-  set_tests_properties(install.subproject PROPERTIES LABELS integration TIMEOUT 600 COST 1000)
+  if(TARGET caf_gossip_remote)
+    add_test(
+      NAME install.subproject
+      COMMAND
+        "${CMAKE_CTEST_COMMAND}" --build-and-test "${CMAKE_CURRENT_SOURCE_DIR}/subproject"
+        "${CMAKE_CURRENT_BINARY_DIR}/subproject" --build-generator "${CMAKE_GENERATOR}" --build-noclean
+        --build-target CMakeFiles/subproject.dir/main.cpp.o --build-target caf_gossip_core
+        --build-target caf_gossip_wire --build-target caf_gossip_net --build-options -Werror=dev
+        "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_GOSSIP_SOURCE_DIR=${PROJECT_SOURCE_DIR}"
+        "-DCAF_DIR=${caf_dir}" "-DCMAKE_CXX_FLAGS=-Wall -Wextra -Wconversion -Wold-style-cast -Wshadow -Werror")
+    set_tests_properties(install.subproject PROPERTIES LABELS integration TIMEOUT 600 COST 1000)
+  endif()
   # Every C++ snippet of README.md and docs/, as a reader would try it.
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   add_test(NAME install.snippets
            COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_snippets.py"
                    "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}"
-                   "${CMAKE_CURRENT_BINARY_DIR}/snippets" "${CMAKE_CXX_COMPILER}" "${flags}")
+                   "${CMAKE_CURRENT_BINARY_DIR}/snippets" "${CMAKE_CXX_COMPILER}" "${flags}"
+                   "${CAF_GOSSIP_SEAM}" "${caf_dir}")
   set_tests_properties(install.snippets PROPERTIES LABELS integration TIMEOUT 900 COST 1000)
   # What the compiler says to wrong uses of entities.
   add_test(NAME install.diagnostics
            COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_diagnostics.py"
                    "${CMAKE_CXX_COMPILER}" "${PROJECT_SOURCE_DIR}"
-                   "${PROJECT_SOURCE_DIR}/actors/include")
-  set_tests_properties(install.diagnostics PROPERTIES LABELS integration TIMEOUT 600)
+                   "${PROJECT_SOURCE_DIR}/actors/include" "${CMAKE_CURRENT_SOURCE_DIR}/${CAF_GOSSIP_SEAM}"
+                   ${CAF_GOSSIP_CAF_INCLUDE_DIRS})
+  # Which installation of CAF is selected or refused.
+  add_test(NAME install.caf_selection
+           COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_caf_selection.py"
+                   "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}" "${CAF_VERSION}")
+  set_tests_properties(install.diagnostics install.caf_selection PROPERTIES LABELS integration TIMEOUT 600)
 endif()

@@ -14,14 +14,22 @@ function(run)
   set(output "${text}" PARENT_SCOPE)
 endfunction()
 
-# Compiles one header alone and fails when it reaches a folder matching FORBIDDEN.
+# Empty if the compiler finds CAF by itself.
+list(TRANSFORM CAF_INCLUDE_DIRS PREPEND -isystem OUTPUT_VARIABLE caf_flags)
+
+# Compiles one header alone and fails when it reaches a folder matching FORBIDDEN, or two installations of CAF.
 function(check_header root header)
   set(depends "${WORK_DIR}/depends.txt")
-  run("${CXX}" -std=c++20 -fsyntax-only -Wall -Wextra -Wpedantic -x c++ "-I${root}" -MD -MF
-      "${depends}" -include "${header}" /dev/null)
+  run("${CXX}" -std=c++20 -fsyntax-only -Wall -Wextra -Wpedantic -x c++ "-I${root}" ${caf_flags}
+      -MD -MF "${depends}" -include "${header}" /dev/null)
   file(READ "${depends}" text)
   if(text MATCHES "[^ ]*${FORBIDDEN}[^ ]*")
     message(FATAL_ERROR "installed header ${header} includes ${CMAKE_MATCH_0}")
+  endif()
+  string(REGEX MATCHALL "[^ \n]*/include/caf/" installations "${text}")
+  list(REMOVE_DUPLICATES installations)
+  if(installations MATCHES ";")
+    message(FATAL_ERROR "installed header ${header} mixes the headers in ${installations}")
   endif()
   # Typed actors and CAF's scheduler took most of the time that a user's program needs to compile.
   if(header STREQUAL "caf_gossip/cluster.hpp"
@@ -48,6 +56,8 @@ endif()
 foreach(program IN ITEMS gossipd gossip_sim)
   if(PROGRAMS AND NOT EXISTS "${prefix}/bin/${program}")
     message(FATAL_ERROR "${program} was not installed")
+  elseif(PROGRAMS)
+    run("${prefix}/bin/${program}" --help) # It finds its libraries.
   endif()
 endforeach()
 if(CHECK_HEADERS)
@@ -58,7 +68,7 @@ if(CHECK_HEADERS)
 endif()
 if(CHECK_HEADERS AND "caf_gossip/cluster.hpp" IN_LIST headers)
   set(source "${CMAKE_CURRENT_LIST_DIR}/unused_results.cpp")
-  run("${CXX}" -std=c++20 -fsyntax-only "-I${root}" "${source}")
+  run("${CXX}" -std=c++20 -fsyntax-only "-I${root}" ${caf_flags} "${source}")
   file(READ "${source}" calls)
   string(REGEX MATCHALL "// warns" calls "${calls}")
   string(REGEX MATCHALL "-Wunused-result" warnings "${output}")
@@ -69,7 +79,8 @@ if(CHECK_HEADERS AND "caf_gossip/cluster.hpp" IN_LIST headers)
   endif()
 endif()
 
-run("${CMAKE_COMMAND}" -S "${CONSUMER}" -B "${WORK_DIR}/build" -G "${GENERATOR}"
+file(COPY "${CONSUMER}/" DESTINATION "${WORK_DIR}/source")
+run("${CMAKE_COMMAND}" -S "${WORK_DIR}/source" -B "${WORK_DIR}/build" -G "${GENERATOR}" "-DCAF_DIR=${CAF_DIR}"
     "-DCMAKE_CXX_COMPILER=${CXX}" "-DCMAKE_CXX_FLAGS=${CXX_FLAGS}"
     "-DCMAKE_BUILD_TYPE=${BUILD_TYPE}" "-DCMAKE_PREFIX_PATH=${prefix}" ${CONFIGURE_ARGS})
 run("${CMAKE_COMMAND}" --build "${WORK_DIR}/build")
@@ -80,12 +91,13 @@ message(STATUS "${name}: ${output}")
 if(PKG_CONFIG)
   file(GLOB_RECURSE description "${prefix}/caf_gossip.pc")
   cmake_path(GET description PARENT_PATH folder)
-  cmake_path(GET folder PARENT_PATH libraries)
   set(ENV{PKG_CONFIG_PATH} "${folder}")
   run("${PKG_CONFIG}" --cflags --libs "${PKG_CONFIG_PACKAGE}")
   separate_arguments(flags UNIX_COMMAND "${CXX_FLAGS} ${output}")
-  run("${CXX}" -std=c++20 "${PKG_CONFIG_SOURCE}" -o
-      "${WORK_DIR}/program" ${flags} "-Wl,-rpath,${libraries}")
+  set(run_paths ${flags})
+  list(FILTER run_paths INCLUDE REGEX "^-L")
+  list(TRANSFORM run_paths REPLACE "^-L" "-Wl,-rpath,")
+  run("${CXX}" -std=c++20 "${PKG_CONFIG_SOURCE}" -o "${WORK_DIR}/program" ${flags} ${run_paths})
   run("${WORK_DIR}/program")
   message(STATUS "built by pkg-config: ${output}")
 endif()

@@ -1,11 +1,14 @@
 #!/usr/bin/env python3
 """Builds and runs every C++ snippet of the documentation, literally, against the installed package.
 
-usage: check_snippets.py SOURCE_DIR BUILD_DIR WORK_DIR CXX CXX_FLAGS
+usage: check_snippets.py SOURCE_DIR BUILD_DIR WORK_DIR CXX CXX_FLAGS SEAM CAF_DIR
 
 Each snippet is the main.cpp of a project whose CMakeLists.txt is that of the README. The program must end
 by itself with 0. That of the README also runs with the settings of the README. A snippet without `main`
 continues the program before it on its page, and is only compiled.
+
+SEAM is caf_1 or caf_0_17. A block that opens with "```cpp caf_1" is for that version only, and the programs in
+examples/caf_0_17/manual/ stand for such blocks with CAF 0.17.
 """
 
 import pathlib
@@ -15,8 +18,13 @@ import socket
 import subprocess
 import sys
 
-BLOCK = re.compile(r"^```(\w+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+BLOCK = re.compile(r"^```(\w+)(?: (\w+))?\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 SECONDS_MAX = 60
+# For each version: the configuration file, the language of its block in the README, and a further setting.
+SETTINGS = {
+    "caf_1": ("caf-application.conf", "hocon", "gossip.autostart = true\n"),
+    "caf_0_17": ("caf-application.ini", "ini", "autostart=true\n"),
+}
 # What docs/stores.md tells readers to link when they include these headers.
 STORES = {
     "sqlite_store.hpp": "find_package(SQLite3 REQUIRED)\n"
@@ -25,13 +33,19 @@ STORES = {
 }
 
 
-def blocks(page, language):
-    return [text for name, text in BLOCK.findall(page.read_text("utf-8")) if name == language]
+def blocks(page, language, seam=""):
+    found = BLOCK.findall(page.read_text("utf-8"))
+    for _, version, _ in found:
+        if version not in ("", *SETTINGS):
+            sys.exit(f"{page.name}: a block is for '{version}'; expected one of {', '.join(SETTINGS)}")
+    return [text for name, version, text in found if name == language and version in ("", seam)]
 
 
-def programs(page):
+def programs(page, seam):
+    if page.suffix == ".cpp":
+        return [page.read_text("utf-8")]
     found = []
-    for text in blocks(page, "cpp"):
+    for text in blocks(page, "cpp", seam):
         if "int main(" in text or "CAF_MAIN(" in text:
             found.append(text)
         elif found:
@@ -78,27 +92,29 @@ def write_project(folder, listing, program):
     (folder / "src" / "actors" / "messages.hpp").write_text('#error "this is not yours"\n')
 
 
-def build(folder, prefix, cxx, flags):
+def build(folder, prefix, cxx, flags, caf_dir):
     run("cmake", "-S", folder, "-B", folder / "build", "-G", "Ninja", f"-DCMAKE_CXX_COMPILER={cxx}",
-        f"-DCMAKE_CXX_FLAGS={flags} -I{folder}/src", f"-DCMAKE_PREFIX_PATH={prefix}")
+        f"-DCMAKE_CXX_FLAGS={flags} -Werror=deprecated-declarations -I{folder}/src", f"-DCMAKE_PREFIX_PATH={prefix}", f"-DCAF_DIR={caf_dir}")
     run("cmake", "--build", folder / "build")
     return folder / "build" / "my_program"
 
 
-def check_readme(program, settings):
+def check_readme(program, readme, seam):
+    file, language, autostart = SETTINGS[seam]
+    settings = blocks(readme, language)[0]
     alone = run_program(program)
     if alone.count("hello world, this is node-") != 4:
         sys.exit(f"the README's program did not greet four times:\n{alone}")
     port = free_port()
     with_settings = settings.replace("4711", port).replace("4712", free_port())
-    for more in ("", "autostart=true\n"):
-        program.with_name("caf-application.ini").write_text(with_settings + more)
+    for more in ("", autostart):
+        program.with_name(file).write_text(with_settings + more)
         if "this is a\n" not in run_program(program):
             sys.exit("the README's program did not read the README's settings")
-    program.with_name("caf-application.ini").unlink()
+    program.with_name(file).unlink()
 
 
-def main(source, build_dir, work, cxx, flags):
+def main(source, build_dir, work, cxx, flags, seam, caf_dir):
     source, work = pathlib.Path(source), pathlib.Path(work)
     shutil.rmtree(work, ignore_errors=True)
     prefix = work / "prefix"
@@ -106,21 +122,23 @@ def main(source, build_dir, work, cxx, flags):
     readme = source / "README.md"
     listing = blocks(readme, "cmake")[0]
     count = 0
-    for page in [readme, *sorted((source / "docs").rglob("*.md"))]:
-        for text in programs(page):
+    has_checked_readme = False
+    for page in [readme, *sorted((source / "docs").rglob("*.md")), *sorted(source.glob(f"examples/{seam}/manual/*.cpp"))]:
+        for text in programs(page, seam):
             if "postgres_store.hpp" in text and not any(prefix.rglob("postgres_store.hpp")):
                 print(f"{page.name}: a snippet needs caf_gossip::postgres, which was not built")
                 continue
             count += 1
             folder = work / f"{page.stem}_{count}"
             write_project(folder, listing, text)
-            program = build(folder, prefix, cxx, flags)
-            if page == readme:
-                check_readme(program, blocks(readme, "ini")[0])
+            program = build(folder, prefix, cxx, flags, caf_dir)
+            if page.stem.lower() == "readme":
+                check_readme(program, readme, seam)
+                has_checked_readme = True
             else:
                 run_program(program)
-    if count < 4:
-        sys.exit(f"only {count} snippets were found")
+    if count < 15 or not has_checked_readme:
+        sys.exit(f"only {count} snippets were found, or none for the README")
     shutil.rmtree(work)
     print(f"{count} snippets do what they say")
 

@@ -5,13 +5,14 @@
 #include <optional>
 #include <span>
 #include <string>
-#include <type_traits>
 #include <vector>
 
 #include <caf_gossip/cluster.hpp>
 
 #ifndef MISSING_INCLUDE
 #  include <caf_gossip/entities.hpp>
+
+#  include "install_seam/entity_uses.hpp"
 #endif
 
 #ifdef MISSING_INCLUDE
@@ -36,31 +37,18 @@ struct extended_map : std::map<int, int> {
   int total = 0;
 };
 
-struct handmade {
-  caf::error save(caf::serializer&);
-  caf::error load(caf::deserializer&);
-};
-
-template <class Inspector>
-caf::error inspect(Inspector& f, handmade& x) {
-  if constexpr (std::is_same_v<Inspector, caf::deserializer>)
-    return x.load(f);
-  else
-    return x.save(f);
-}
-
 template <class State>
 caf::behavior make(caf::stateful_actor<State>*, int) {
   return {[](int) {}};
 }
 
-using counter = caf::typed_actor<caf::replies_to<int>::with<int>>;
+using counter = caf::typed_actor<caf_gossip::compat::signature<int, int>>;
 
 #  ifndef WRONG_USES
 
 counter::behavior_type make_typed(counter::stateful_pointer<int> self, const std::string&) {
   return {[self](int amount) {
-    return self->delegate(caf_gossip::entities_handle_of<std::string>(self), std::string{}, amount);
+    return pass_on(self, caf_gossip::entities_handle_of<std::string>(self), std::string{}, amount);
   }};
 }
 
@@ -68,7 +56,7 @@ void host(caf_gossip::cluster& node) {
   (void)node.entities<std::string>("a", make_typed);
   (void)node.entities<int>("a", make<cache>);
   (void)node.entities<int>("a", make<handmade>);
-  (void)node.entities<int>("a", make<std::vector<caf::optional<forgetful>>>); // warning: transient
+  (void)node.entities<int>("a", make<std::vector<caf_optional<forgetful>>>); // warning: transient
   (void)node.entities<int>("a", make<stateless>);
   (void)node.entities<int>("a", make<std::optional<std::map<int, std::string>>>);
   (void)node.entities<int>("a", make<forgetful>);                // warning: transient_state

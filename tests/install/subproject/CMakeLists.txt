@@ -2,7 +2,9 @@
 cmake_minimum_required(VERSION 3.25)
 project(subproject LANGUAGES CXX)
 
-add_subdirectory("${CAF_GOSSIP_SOURCE_DIR}" caf_gossip)
+include(FetchContent)
+FetchContent_Declare(caf_gossip SOURCE_DIR "${CAF_GOSSIP_SOURCE_DIR}")
+FetchContent_MakeAvailable(caf_gossip)
 add_executable(subproject main.cpp)
 target_link_libraries(subproject PRIVATE caf_gossip::remote)
 
