@@ -54,7 +54,8 @@ CAF_ADD_TYPE_ID(shop, (order_placed))
 CAF_END_TYPE_ID_BLOCK(shop)
 
 struct cart_trait {
-  using signatures = caf::type_list<caf::result<std::int32_t>(add_item), caf::result<void>(check_out)>;
+  using signatures =
+      caf::type_list<caf::result<std::int32_t>(add_item), caf::result<void>(check_out)>;
 };
 using cart_actor = caf::typed_actor<cart_trait>;
 
@@ -84,7 +85,9 @@ bool inspect(Inspector& f, cart_state& x) {
 void observe_shop(caf::event_based_actor* self, const caf::actor& display) {
   using caf_gossip::start_with, caf_gossip::topology_updated;
   auto cluster = caf_gossip::cluster::of(self->system());
-  const auto show = [self, display](std::string line) { self->mail(std::move(line)).send(display); };
+  const auto show = [self, display](std::string line) {
+    self->mail(std::move(line)).send(display);
+  };
   caf_gossip::observe<topology_updated>(cluster, self, start_with::snapshot)
       .map([](const topology_updated& event) { return event.update.members.size(); })
       .for_each([show](std::size_t count) { show("members: " + std::to_string(count)); });
@@ -113,14 +116,16 @@ bool display(caf::scoped_actor& self, std::set<std::string> missing) {
   return missing.empty();
 }
 
-bool go_shopping(caf::actor_system& sys, const caf_gossip::entities_handle<std::string, cart_actor>& carts) {
+bool go_shopping(caf::actor_system& sys,
+                 const caf_gossip::entities_handle<std::string, cart_actor>& carts) {
   const auto cluster = caf_gossip::cluster::of(sys);
   caf::scoped_actor self{sys};
   sys.spawn(observe_shop, caf::actor{self});
   if (!display(self, {"observing"}))
     return false;
   const caf_gossip::examples::node_process second{
-      caf_gossip::examples::sibling_program("shop"), {"--gossip.seeds=" + to_string(cluster.self().address)}};
+      caf_gossip::examples::sibling_program("shop"),
+      {"--gossip.seeds=" + to_string(cluster.self().address)}};
   if (!display(self, {"members: 2", "another node is in eu"}))
     return std::cerr << second.errors(), false;
   // The id comes first in each message. The cart runs on either node.
@@ -133,7 +138,8 @@ bool go_shopping(caf::actor_system& sys, const caf_gossip::entities_handle<std::
 int caf_main(caf::actor_system& sys) {
   const caf_gossip::leave_on_return leaving{sys}; // completes the observables, too
   auto cluster = caf_gossip::cluster::of(sys);
-  const auto carts = cluster.entities<std::string>("cart", caf::actor_from_state<cart_state>, {.copies = 1});
+  const auto carts =
+      cluster.entities<std::string>("cart", caf::actor_from_state<cart_state>, {.copies = 1});
   const auto joined = carts.and_then([&](const auto&) { return cluster.start(); })
                           .and_then([&] { return cluster.await_joined(30s); })
                           .and_then([&] { return cluster.set("region", "eu"s); });
