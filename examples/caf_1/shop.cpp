@@ -84,6 +84,7 @@ bool inspect(Inspector& f, cart_state& x) {
 /// Sends one line to `display` for each item of three observables.
 void observe_shop(caf::event_based_actor* self, const caf::actor& display) {
   using caf_gossip::start_with, caf_gossip::topology_updated;
+  using region_changed = caf_gossip::state_changed<std::string>;
   auto cluster = caf_gossip::cluster::of(self->system());
   const auto show = [self, display](std::string line) {
     self->mail(std::move(line)).send(display);
@@ -92,8 +93,9 @@ void observe_shop(caf::event_based_actor* self, const caf::actor& display) {
       .map([](const topology_updated& event) { return event.update.members.size(); })
       .for_each([show](std::size_t count) { show("members: " + std::to_string(count)); });
   caf_gossip::observe_state<std::string>(cluster, self, "region", start_with::snapshot)
-      .filter([](const auto& change) { return change.value.has_value(); })
-      .for_each([show](const auto& change) { show("another node is in " + *change.value); });
+      .filter([](const region_changed& change) { return change.value.has_value(); })
+      .for_each(
+          [show](const region_changed& change) { show("another node is in " + *change.value); });
   caf_gossip::observe_topic<order_placed>(cluster.topic("orders").value(), self)
       .for_each([show](const order_placed& order) {
         show(order.user + " has paid " + std::to_string(order.cents));

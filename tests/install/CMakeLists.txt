@@ -89,7 +89,7 @@ else()
   add_test(NAME install.diagnostics
            COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_diagnostics.py"
                    "${CMAKE_CXX_COMPILER}" "${PROJECT_SOURCE_DIR}"
-                   "${PROJECT_SOURCE_DIR}/actors/include" "${CMAKE_CURRENT_SOURCE_DIR}/${CAF_GOSSIP_SEAM}"
+                   "${PROJECT_SOURCE_DIR}/actors/include" "${PROJECT_SOURCE_DIR}/tests/${CAF_GOSSIP_SEAM}"
                    ${CAF_GOSSIP_CAF_INCLUDE_DIRS})
   # Which installation of CAF is selected or refused.
   add_test(NAME install.caf_selection
