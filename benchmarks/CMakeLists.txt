@@ -5,6 +5,9 @@ add_library(caf_gossip_benchmark_support STATIC comparison.cpp samples.cpp)
 target_link_libraries(caf_gossip_benchmark_support PUBLIC caf_gossip_core benchmark::benchmark)
 caf_gossip_options(caf_gossip_benchmark_support)
 
+# What differs between the versions of CAF, included as "test_seam/...".
+set(test_seam "${PROJECT_SOURCE_DIR}/tests/${CAF_GOSSIP_SEAM}")
+
 # Builds them all.
 add_custom_target(benchmarks)
 
@@ -13,12 +16,16 @@ function(caf_gossip_benchmark name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;LIBRARIES")
   add_executable(bench_${name} ${arg_SOURCES})
   target_link_libraries(bench_${name} PRIVATE ${arg_LIBRARIES})
+  target_include_directories(bench_${name} PRIVATE "${test_seam}")
   caf_gossip_options(bench_${name})
   add_dependencies(benchmarks bench_${name})
 endfunction()
 
-caf_gossip_benchmark(frame_codec SOURCES net/frame_codec.cpp
-                     LIBRARIES caf_gossip_benchmark_support caf_gossip_actors)
+if(CAF_GOSSIP_SEAM STREQUAL "caf_0_17")
+  # It compares with the serializer of that version.
+  caf_gossip_benchmark(frame_codec SOURCES net/frame_codec.cpp
+                       LIBRARIES caf_gossip_benchmark_support caf_gossip_actors)
+endif()
 caf_gossip_benchmark(table_merge SOURCES core/table_merge.cpp
                      LIBRARIES caf_gossip_benchmark_support caf_gossip_wire)
 caf_gossip_benchmark(sealed_frames SOURCES net/sealed_frames.cpp
@@ -39,6 +46,7 @@ caf_gossip_benchmark(routing SOURCES actors/routing.cpp
 function(caf_gossip_benchmark_program name source library)
   add_executable(${name} ${source})
   target_link_libraries(${name} PRIVATE ${library})
+  target_include_directories(${name} PRIVATE "${test_seam}")
   caf_gossip_options(${name})
   add_dependencies(benchmarks ${name})
 endfunction()

@@ -17,10 +17,11 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 #include <caf/event_based_actor.hpp>
-#include <caf/send.hpp>
 
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/leaving.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
 
 using namespace caf_gossip;
 using std::chrono::steady_clock;
@@ -35,13 +36,13 @@ std::atomic<std::uint64_t> suspicions{0};
 caf::behavior sender(caf::event_based_actor* self, const std::vector<caf::actor>& others,
                      steady_clock::time_point end) {
   const std::string text(100, 'x');
-  self->send(self, caf::ok_atom::value);
+  compat::send(self, self, caf::ok_atom{});
   return {[=](caf::ok_atom) {
     for (const auto& whom : others)
       for (int i = 0; i < 100; ++i)
-        self->send(whom, text);
+        compat::send(self, whom, text);
     if (steady_clock::now() < end)
-      self->send(self, caf::ok_atom::value);
+      compat::send(self, self, caf::ok_atom{});
   }};
 }
 
@@ -59,8 +60,8 @@ int main(int argc, char** argv) {
   const std::string name = argv[1];
   const auto members = std::stoul(argv[3]);
   caf::actor_system_config cfg;
-  cfg.set("scheduler.policy", caf::atom("sharing"));
-  cfg.set("scheduler.max-threads", 2);
+  compat::set_policy(cfg, "sharing");
+  cfg.set(compat::option_name("scheduler.max-threads"), 2);
   cfg.set("gossip.actors-dispatch", "inline");
   load(cfg);
   cfg.set("gossip.node-id", name);

@@ -16,6 +16,7 @@
 #include <caf/actor_system_config.hpp>
 
 #include "caf_gossip/cluster.hpp"
+#include "seam/runtime.hpp"
 
 using namespace caf_gossip;
 using namespace std::chrono_literals;
@@ -39,8 +40,8 @@ void require(const expected<void>& done) {
 class node {
 public:
   explicit node(const std::string& seed) {
-    cfg_.set("scheduler.policy", caf::atom("sharing"));
-    cfg_.set("scheduler.max-threads", 2);
+    compat::set_policy(cfg_, "sharing");
+    cfg_.set(compat::option_name("scheduler.max-threads"), 2);
     cfg_.set("gossip.actors-dispatch", "inline");
     load(cfg_);
     const auto put = [&](const std::string& name, auto value) {

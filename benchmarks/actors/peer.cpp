@@ -25,6 +25,9 @@
 
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/types.hpp"
 
 using namespace caf_gossip;
 using std::chrono::steady_clock;
@@ -43,12 +46,12 @@ void say(const std::string& event, const std::string& what, std::int64_t number 
 
 caf::behavior worker(caf::event_based_actor* self, int pid) {
   // It goes on when the actors that are linked to it are gone.
-  self->set_exit_handler([self](const caf::exit_msg& what) {
+  compat::set_exit_handler(*self, [self](caf::scheduled_actor*, caf::exit_msg& what) {
     if (what.reason != caf::exit_reason::remote_link_unreachable)
       self->quit(what.reason);
   });
   return {[pid](int) { return pid; },
-          [self](const std::string&) { return self->make_response_promise(); }};
+          [self](const std::string&) { return test::unanswered(self); }};
 }
 
 caf::behavior watcher(caf::event_based_actor*, const std::string& name) {
@@ -60,7 +63,7 @@ caf::behavior watcher(caf::event_based_actor*, const std::string& name) {
 /// Ends when the actor that it is linked to does.
 caf::behavior linked(caf::event_based_actor* self, const caf::actor& whom) {
   self->link_to(whom);
-  self->set_exit_handler([self](const caf::exit_msg& what) {
+  compat::set_exit_handler(*self, [self](caf::scheduled_actor*, caf::exit_msg& what) {
     say("fired", "link");
     self->quit(what.reason);
   });
@@ -68,9 +71,10 @@ caf::behavior linked(caf::event_based_actor* self, const caf::actor& whom) {
 }
 
 caf::behavior holder(caf::event_based_actor* self, const caf::actor& whom) {
-  self->monitor(whom);
-  self->set_down_handler([](const caf::down_msg&) { say("fired", "monitor"); });
-  self->request(whom, caf::infinite, std::string{"wait"})
+  compat::monitor(*self, caf::actor_cast<caf::strong_actor_ptr>(whom));
+  compat::set_down_handler(*self,
+                           [](caf::scheduled_actor*, caf::down_msg&) { say("fired", "monitor"); });
+  compat::request(self, whom, caf::infinite, std::string{"wait"})
       .then([](int) {}, [](const caf::error&) { say("fired", "request"); });
   return {[](int) {}};
 }
@@ -80,7 +84,7 @@ void call(caf::actor_system& sys, const std::string& name) {
   if (!whom)
     return say("called", whom.error().text);
   const caf::scoped_actor self{sys, true};
-  self->request(*whom, caf::infinite, 1)
+  compat::request(self, *whom, caf::infinite, 1)
       .receive([](int pid) { say("called", "answered", pid); },
                [](const caf::error& why) { say("called", from_caf(why).text); });
 }
@@ -97,7 +101,7 @@ void ask(caf::actor_system& sys, const std::string& name, std::chrono::milliseco
   for (const auto end = steady_clock::now() + span; steady_clock::now() < end;) {
     const auto begun = steady_clock::now();
     // No limit of its own: whatever happens, there is an answer or an error.
-    self->request(workers, caf::infinite, 1)
+    compat::request(self, workers, caf::infinite, 1)
         .receive([&](int) { ++answered; }, [&](const caf::error&) { ++failed; });
     longest = std::max(longest, steady_clock::now() - begun);
     std::this_thread::sleep_for(pause);
@@ -110,8 +114,8 @@ void ask(caf::actor_system& sys, const std::string& name, std::chrono::milliseco
 
 struct config : caf::actor_system_config {
   config() {
-    set("scheduler.policy", caf::atom("sharing"));
-    set("scheduler.max-threads", 2);
+    compat::set_policy(*this, "sharing");
+    set(compat::option_name("scheduler.max-threads"), 2);
     set("gossip.actors-dispatch", "inline");
     caf_gossip::load(*this);
   }

@@ -16,6 +16,7 @@
 
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/leaving.hpp"
+#include "seam/runtime.hpp"
 
 using namespace caf_gossip;
 using std::chrono::steady_clock;
@@ -28,7 +29,7 @@ double milliseconds_since(steady_clock::time_point begun) {
 
 void measure(std::size_t names) {
   caf::actor_system_config cfg;
-  cfg.set("scheduler.policy", caf::atom("sharing"));
+  compat::set_policy(cfg, "sharing");
   load(cfg);
   cfg.set("gossip.state-keys-max", 1'000'000);
   caf::actor_system sys{cfg};

@@ -14,6 +14,8 @@
 
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/remote.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
 
 using namespace caf_gossip;
 
@@ -28,8 +30,8 @@ caf::behavior echo(caf::event_based_actor*, int more) {
 
 struct system_config : caf::actor_system_config {
   explicit system_config(const std::string& seed) {
-    set("scheduler.policy", caf::atom("sharing"));
-    set("scheduler.max-threads", 1);
+    compat::set_policy(*this, "sharing");
+    set(compat::option_name("scheduler.max-threads"), 1);
     caf_gossip::load_remote(*this);
     put(content, "gossip.state-keys-max", std::int64_t{2 * names});
     if (!seed.empty())
@@ -71,7 +73,7 @@ void ask(benchmark::State& state, const caf::actor& whom) {
   caf::scoped_actor self{*systems().client, true};
   for (auto _ : state) {
     for (int i = 0; i < window; ++i)
-      self->send(whom, i);
+      compat::send(self, whom, i);
     for (int i = 0; i < window; ++i)
       self->receive([](int) {});
   }

@@ -27,12 +27,17 @@
 #include <libpq-fe.h>
 
 #include "benchmarks/entities/shared.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/postgres_store.hpp"
+#include "seam/errors.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/types.hpp"
 
 namespace {
 
+namespace compat = caf_gossip::compat;
 using namespace std::chrono_literals;
 using namespace entity_benchmark;
 using std::chrono::steady_clock;
@@ -111,13 +116,10 @@ struct counter {
   std::string padding = std::string(state_bytes - 5, 'x');
 };
 
-template <class Inspector>
-auto inspect(Inspector& f, counter& x) {
-  return f(x.total, x.padding);
-}
+CAF_GOSSIP_TEST_FIELDS(counter, x.total, x.padding)
 
 caf::behavior make_counter(caf::stateful_actor<counter>* self, std::int32_t /*key*/) {
-  return {[self](std::int32_t more) { return self->state.total += more; }};
+  return {[self](std::int32_t more) { return compat::state_of(self).total += more; }};
 }
 
 struct load {
@@ -143,10 +145,11 @@ public:
 private:
   void send_next() {
     const auto sent = steady_clock::now();
-    request(plan_.region, caf::infinite, plan_.first_key + sent_++ % plan_.keys, std::int32_t{1})
+    compat::request(this, plan_.region, caf::infinite, plan_.first_key + sent_++ % plan_.keys,
+                    std::int32_t{1})
         .then([this, sent](std::int32_t) { complete(sent); },
               [this, sent](const caf::error& reason) {
-                ++result_.errors[system().render(reason)];
+                ++result_.errors[compat::render(system(), reason)];
                 complete(sent);
               });
   }

@@ -32,9 +32,14 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/scoped_actor.hpp>
 
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
 #include "examples/node_process.hpp"
+#include "seam/errors.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/types.hpp"
 
 using namespace caf_gossip;
 using namespace std::chrono_literals;
@@ -69,18 +74,15 @@ struct session {
   ~session() { *place = 0; }
 };
 
-template <class Inspector>
-auto inspect(Inspector& f, session& x) {
-  return f(x.total, x.rest);
-}
+CAF_GOSSIP_TEST_FIELDS(session, x.total, x.rest)
 
 caf::behavior make_session(caf::stateful_actor<session>* self, std::size_t user) {
   static const int process = ::getpid();
-  self->state.place = &shared->runs.at(user);
-  if (const auto other = self->state.place->exchange(process);
+  compat::state_of(self).place = &shared->runs.at(user);
+  if (const auto other = compat::state_of(self).place->exchange(process);
       other != 0 && other != shared->killed)
     ++shared->twice;
-  return {[self](int more) { return self->state.total += more; }};
+  return {[self](int more) { return compat::state_of(self).total += more; }};
 }
 
 caf::behavior make_plain(caf::event_based_actor*) {
@@ -89,8 +91,8 @@ caf::behavior make_plain(caf::event_based_actor*) {
 
 struct settings : caf::actor_system_config {
   explicit settings(const std::vector<std::string>& seeds = {}) {
-    set("scheduler.policy", caf::atom("sharing"));
-    set("scheduler.max-threads", 2);
+    compat::set_policy(*this, "sharing");
+    set(compat::option_name("scheduler.max-threads"), 2);
     set("gossip.actors-dispatch", "inline");
     caf_gossip::load(*this);
     add_actor_type("plain", make_plain);
@@ -132,12 +134,13 @@ void ask_all(
     const std::function<void(std::size_t, int)>& answered = [](std::size_t, int) {}) {
   const caf::scoped_actor self{sys};
   for (std::size_t first = 0; first < count; first += 256) {
-    std::vector<decltype(self->request(users, caf::infinite, first, more))> open;
+    std::vector<decltype(compat::request(self, users, caf::infinite, first, more))> open;
     for (auto user = first; user < std::min(count, first + 256); ++user)
-      open.push_back(self->request(users, caf::infinite, user, more));
+      open.push_back(compat::request(self, users, caf::infinite, user, more));
     for (std::size_t i = 0; i < open.size(); ++i)
-      open[i].receive([&](int total) { answered(first + i, total); },
-                      [&](const caf::error& why) { throw std::runtime_error{sys.render(why)}; });
+      std::move(open[i]).receive(
+          [&](int total) { answered(first + i, total); },
+          [&](const caf::error& why) { throw std::runtime_error{compat::render(sys, why)}; });
   }
 }
 
@@ -222,7 +225,7 @@ private:
     const caf::scoped_actor self{on_.sys};
     for (auto user = lane; !end.stop_requested(); user = (user + results_.size()) % least_.size()) {
       const auto begun = steady_clock::now();
-      self->request(on_.users, caf::infinite, user, 1)
+      compat::request(self, on_.users, caf::infinite, user, 1)
           .receive(
               [&](int total) {
                 ++least_[user];
@@ -234,7 +237,7 @@ private:
                 most_[user] += not_delivered(why) ? 0 : 1;
                 own.failed.push_back(begun);
                 if (shared->killed == 0 && ++own.needless < 3)
-                  std::cerr << on_.sys.render(why) + "\n";
+                  std::cerr << compat::render(on_.sys, why) + "\n";
               });
       own.longest_ms = std::max(own.longest_ms, ms_since(begun));
     }
@@ -274,7 +277,7 @@ bool churn(int runs) {
     victim.signal(SIGKILL);
     const caf::scoped_actor self{at.sys};
     for (bool is_back = false; !is_back;)
-      self->request(at.users, caf::infinite, user, 0)
+      compat::request(self, at.users, caf::infinite, user, 0)
           .receive([&](int) { is_back = shared->runs[user] != victim.pid(); },
                    [](const caf::error&) {});
     back_ms.push_back(ms_since(killed));
@@ -334,9 +337,9 @@ struct asker {
     const auto next = [this](int) { ask(); };
     const auto failed = [](const caf::error&) { std::abort(); };
     if (!entities)
-      self->request(plain[left % users], caf::infinite, 1).then(next, failed);
+      compat::request(self, plain[left % users], caf::infinite, 1).then(next, failed);
     else
-      self->request(entities, caf::infinite, left % users, 1).then(next, failed);
+      compat::request(self, entities, caf::infinite, left % users, 1).then(next, failed);
   }
 };
 
@@ -366,9 +369,10 @@ bool latency(std::size_t copies) {
   const caf::scoped_actor self{at.sys};
   const auto timed = [&](const caf::actor& whom, auto... what) {
     const auto begun = steady_clock::now();
-    self->request(whom, caf::infinite, what...)
-        .receive([](int) {},
-                 [&](const caf::error& why) { throw std::runtime_error{at.sys.render(why)}; });
+    compat::request(self, whom, caf::infinite, what...)
+        .receive(
+            [](int) {},
+            [&](const caf::error& why) { throw std::runtime_error{compat::render(at.sys, why)}; });
     return 1000 * ms_since(begun);
   };
   std::vector<double> first;

@@ -30,6 +30,7 @@
 #include <caf/stateful_actor.hpp>
 
 #include "benchmarks/entities/shared.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/conditional_store.hpp"
 #include "caf_gossip/entities.hpp"
@@ -38,9 +39,13 @@
 #include "caf_gossip/postgres_store.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/sqlite_store.hpp"
+#include "seam/errors.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/types.hpp"
 
 namespace {
 
+namespace compat = caf_gossip::compat;
 using namespace std::chrono_literals;
 using namespace entity_benchmark;
 using std::chrono::steady_clock;
@@ -58,23 +63,20 @@ struct alarm_clock {
   std::int32_t rings = 0;
 };
 
-template <class Inspector>
-auto inspect(Inspector& f, alarm_clock& x) {
-  return f(x.rings);
-}
+CAF_GOSSIP_TEST_FIELDS(alarm_clock, x.rings)
 
 caf::behavior make_alarm_clock(caf::stateful_actor<alarm_clock>* self, std::int32_t /*key*/) {
   return {
       [self](caf::timestamp due) {
-        caf_gossip::set_reminder(self, "alarm", due, caf::tick_atom::value);
+        caf_gossip::set_reminder(self, "alarm", due, caf::tick_atom{});
         return true;
       },
       [self](caf::tick_atom) {
-        ++self->state.rings;
+        ++compat::state_of(self).rings;
         ++fired;
       },
       [self](caf::get_atom) { return caf_gossip::reminder_due(self, "alarm").has_value(); },
-      [self](std::int32_t rings) { return self->state.rings == rings; },
+      [self](std::int32_t rings) { return compat::state_of(self).rings == rings; },
   };
 }
 
@@ -99,14 +101,14 @@ struct host {
   void ask_each(std::int32_t first, std::int32_t end, Value value) {
     caf::scoped_actor self{sys};
     while (first < end) {
-      std::vector<decltype(self->request(clocks, caf::infinite, first, value))> responses;
+      std::vector<decltype(compat::request(self, clocks, caf::infinite, first, value))> responses;
       for (const auto last = std::min(end, first + requests_in_flight); first < last; ++first)
-        responses.push_back(self->request(clocks, caf::infinite, first, value));
+        responses.push_back(compat::request(self, clocks, caf::infinite, first, value));
       std::string failure;
       for (auto& response : responses)
-        response.receive(
+        std::move(response).receive(
             [&](bool holds) { failure = holds ? failure : "an entity has a wrong state"; },
-            [&](const caf::error& reason) { failure = sys.render(reason); });
+            [&](const caf::error& reason) { failure = compat::render(sys, reason); });
       if (!failure.empty())
         throw std::runtime_error{failure};
     }
@@ -176,7 +178,7 @@ void idle_with(const store_opener& open, std::int32_t count) {
   std::printf("  idle with %d pending: %.2f %% of a core (goal: below 1), %.2f MiB of heap\n",
               count, 100 * (cpu_seconds() - cpu_before) / seconds_since(begin),
               heap_mib() - heap_before);
-  member.ask_each(count - 1, count, caf::get_atom::value);
+  member.ask_each(count - 1, count, caf::get_atom{});
 }
 
 void measure(const char* title, const store_opener& open, std::int32_t count) {

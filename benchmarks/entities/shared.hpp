@@ -8,10 +8,10 @@
 #include <vector>
 
 #include <caf/actor_system_config.hpp>
-#include <caf/atom.hpp>
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "seam/runtime.hpp"
 
 namespace entity_benchmark {
 
@@ -29,7 +29,7 @@ inline double seconds_since(std::chrono::steady_clock::time_point begin) {
 struct settings : caf::actor_system_config {
   explicit settings(const std::vector<std::string>& seeds = {}) {
     caf_gossip::load(*this);
-    set("scheduler.policy", caf::atom("sharing"));
+    caf_gossip::compat::set_policy(*this, "sharing");
     set("gossip.seeds", seeds);
   }
 };

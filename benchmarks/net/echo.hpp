@@ -9,7 +9,8 @@
 #include <vector>
 
 #include <caf/actor_system_config.hpp>
-#include <caf/atom.hpp>
+
+#include "seam/runtime.hpp"
 
 namespace caf_gossip::benchmarks {
 
@@ -47,8 +48,8 @@ std::unique_ptr<echo> make_middleman_echo();
 /// What both kinds of systems run with.
 struct echo_config : caf::actor_system_config {
   echo_config() {
-    set("scheduler.policy", caf::atom("sharing"));
-    set("scheduler.max-threads", std::size_t{2});
+    compat::set_policy(*this, "sharing");
+    set(compat::option_name("scheduler.max-threads"), std::size_t{2});
   }
 };
 

@@ -16,6 +16,7 @@
 
 #include "actors/module/module.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "seam/runtime.hpp"
 
 namespace caf_gossip::benchmarks {
 
@@ -65,7 +66,7 @@ struct node {
   std::uint64_t written = 0;
 
   node() {
-    cfg.set("scheduler.policy", caf::atom("sharing"));
+    compat::set_policy(cfg, "sharing");
     load(cfg, [this](const config&) { return network; });
     put(cfg.content, "gossip.interval", caf::timespan{std::chrono::hours{1}});
     put(cfg.content, "gossip.heartbeat-expiration", "disabled");

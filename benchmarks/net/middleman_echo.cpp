@@ -5,6 +5,8 @@
 #include <caf/send.hpp>
 
 #include "benchmarks/net/asking_actor.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/middleman.hpp"
 
 namespace caf_gossip::benchmarks {
 
@@ -13,7 +15,7 @@ namespace {
 constexpr auto loopback = "127.0.0.1";
 
 struct middleman_config : echo_config {
-  middleman_config() { load<caf::io::middleman>(); }
+  middleman_config() { test::load_middleman(*this); }
 };
 
 caf::behavior answering() {
@@ -26,7 +28,7 @@ struct ask_remote_actor {
 
   template <class Done>
   void operator()(caf::event_based_actor& self, Done done) const {
-    self.request(server, caf::infinite, payload)
+    compat::request(&self, server, caf::infinite, payload)
         .then(
             [done, size = payload.size()](const std::string& answer) mutable {
               done(answer.size() == size ? "" : "the answer is not what was sent");

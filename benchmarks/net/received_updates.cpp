@@ -24,6 +24,8 @@
 
 #include "actors/module/module.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
 #include "tests/support/net/raw_socket.hpp"
 
 namespace caf_gossip::benchmarks {
@@ -68,7 +70,7 @@ constexpr std::chrono::milliseconds aftermath{20};
 class receiving_node {
 public:
   receiving_node() {
-    cfg_.set("scheduler.policy", caf::atom("sharing"));
+    compat::set_policy(cfg_, "sharing");
     load(cfg_);
     const auto put_option = [&](const std::string& name, auto value) {
       caf::put(cfg_.content, "gossip." + name, value);
@@ -142,7 +144,7 @@ private:
     self_ = facade().self();
     caf::scoped_actor self{*sys_, true};
     const record joining{peer_.id, peer_.address, peer_.incarnation, 1, member_status::joining, {}};
-    self->request(facade().membership(), 10s, join_member{joining})
+    compat::request(self, facade().membership(), 10s, join_member{joining})
         .receive([] {}, [](const caf::error&) { std::abort(); });
     send(frame_with(membership_payload{heartbeat{1}}));
     while (facade().members().size() < 2)
@@ -157,7 +159,7 @@ private:
     };
     user_ = sys_->spawn<caf::hidden>(
         [](caf::event_based_actor* me, const std::function<void()>& got) -> caf::behavior {
-          me->set_default_handler(caf::drop);
+          compat::set_default_handler(*me, caf::drop);
           return {[got](const gossip_update&) { got(); },
                   [got](const member_status_changed&) { got(); }};
         },

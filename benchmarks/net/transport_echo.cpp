@@ -11,7 +11,10 @@
 #include "actors/notify.hpp"
 #include "actors/transport/transport_actor.hpp"
 #include "benchmarks/net/asking_actor.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/net/asio_transport.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/types.hpp"
 
 namespace caf_gossip::benchmarks {
 
@@ -31,6 +34,9 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::benchmarks::response_frame)
 
 namespace caf_gossip::benchmarks {
 
+CAF_GOSSIP_TEST_TYPE("request_frame", request_frame)
+CAF_GOSSIP_TEST_TYPE("response_frame", response_frame)
+
 namespace {
 
 /// One side: an actor system with a transport.
@@ -49,7 +55,7 @@ public:
   /// Starts to listen.
   void bind() {
     caf::scoped_actor self{sys_};
-    self->request(actor_, caf::infinite, bind_transport{head_.sender.address})
+    compat::request(self, actor_, caf::infinite, bind_transport{head_.sender.address})
         .receive([this](const authority& bound) { head_.sender.address = bound; },
                  [](const caf::error& what) {
                    throw std::runtime_error{"bind: " + caf::to_string(what)};
@@ -82,7 +88,7 @@ net::outbound answer_to(const envelope& head, wire::frame& question) {
   return result;
 }
 
-using answering_handle = caf::typed_actor<caf::reacts_to<frames_arrived>>;
+using answering_handle = caf::typed_actor<compat::signature<frames_arrived>>;
 
 /// Reads the requests from its inbox, as the actors of a node do.
 answering_handle::behavior_type answering_reader(answering_handle::pointer self, const side* here) {
@@ -98,8 +104,8 @@ answering_handle::behavior_type answering_reader(answering_handle::pointer self,
 
 // -- the side that asks -------------------------------------------------------------------------
 
-using frame_asker = caf::typed_actor<caf::replies_to<request_frame>::with<response_frame>,
-                                     caf::reacts_to<frames_arrived>>;
+using frame_asker = caf::typed_actor<compat::signature<request_frame, response_frame>,
+                                     compat::signature<frames_arrived>>;
 
 /// Sends requests for other actors, and gives them the answers.
 frame_asker::behavior_type ask_for_others(frame_asker::pointer self, const side* here) {
@@ -138,7 +144,7 @@ struct ask_transport {
 
   template <class Done>
   void operator()(caf::event_based_actor& self, Done done) const {
-    self.request(network, caf::infinite, request_frame{question})
+    compat::request(&self, network, caf::infinite, request_frame{question})
         .then([done](const response_frame& answer) mutable { done(problem_of(answer.frame)); },
               [done](const caf::error& what) mutable { done(caf::to_string(what)); });
   }

@@ -12,6 +12,7 @@
 #include <future>
 #include <iostream>
 #include <memory>
+#include <optional>
 #include <sstream>
 #include <string>
 #include <thread>
@@ -22,14 +23,20 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 #include <caf/event_based_actor.hpp>
-#include <caf/send.hpp>
 #include <caf/stateful_actor.hpp>
 
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
+#include "seam/errors.hpp"
+#include "seam/module/options.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/standard_types.hpp"
+#include "test_seam/types.hpp"
 
 namespace {
 
+namespace compat = caf_gossip::compat;
 using namespace std::chrono_literals;
 using steady = std::chrono::steady_clock;
 
@@ -55,8 +62,8 @@ caf::behavior echo(caf::stateful_actor<std::int64_t>* self) {
   return {[](const std::string& text) { return text; },
           [](const std::vector<char>& bytes) { return std::int64_t{std::ssize(bytes)}; },
           [](const std::vector<double>& numbers) { return std::int64_t{std::ssize(numbers)}; },
-          [self](caf::put_atom, const std::string&) { ++self->state; },
-          [self](caf::get_atom) { return std::exchange(self->state, 0); }};
+          [self](caf::put_atom, const std::string&) { ++compat::state_of(self); },
+          [self](caf::get_atom) { return std::exchange(compat::state_of(self), 0); }};
 }
 
 struct account {
@@ -64,15 +71,12 @@ struct account {
   std::string last_text;
 };
 
-template <class Inspector>
-auto inspect(Inspector& f, account& x) {
-  return f(x.requests, x.last_text);
-}
+CAF_GOSSIP_TEST_FIELDS(account, x.requests, x.last_text)
 
 caf::behavior make_account(caf::stateful_actor<account>* self, std::int64_t /*id*/) {
   return {[self](const std::string& text) {
-    self->state.last_text = text;
-    return ++self->state.requests;
+    compat::state_of(self).last_text = text;
+    return ++compat::state_of(self).requests;
   }};
 }
 
@@ -87,9 +91,12 @@ struct requester {
 
   template <class Response, class... Values>
   void request(std::int64_t messages, const Values&... values) {
-    self->request(target, timeout, values...)
+    (timeout ? compat::request(self, target, *timeout, values...)
+             : compat::request(self, target, caf::infinite, values...))
         .then([this, messages](const Response&) { complete(messages); },
-              [this](const caf::error& reason) { abort_run(self->system().render(reason)); });
+              [this](const caf::error& reason) {
+                abort_run(compat::render(self->system(), reason));
+              });
   }
 
   void complete(std::int64_t messages) {
@@ -103,7 +110,7 @@ struct requester {
 
   caf::actor target;
   std::function<void(requester&)> send_request;
-  caf::duration timeout{};
+  std::optional<std::chrono::milliseconds> timeout{};
   bool is_paced = false;
   caf::event_based_actor* self = nullptr;
   steady::time_point deadline{};
@@ -131,9 +138,9 @@ void follow_pacer(const caf::actor& worker, steady::time_point deadline, std::ui
   if (::bind(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
     abort_run("cannot bind the port of the pacer");
   for (char byte = 0; steady::now() < deadline && ::recv(socket, &byte, 1, 0) == 1;)
-    caf::anon_send(worker, 1);
+    compat::tell(worker, 1);
   ::close(socket);
-  caf::anon_send(worker, caf::close_atom::value);
+  compat::tell(worker, caf::close_atom{});
 }
 
 std::function<void(requester&)> request_of(const std::string& kind, std::size_t bytes) {
@@ -141,8 +148,8 @@ std::function<void(requester&)> request_of(const std::string& kind, std::size_t 
   if (kind == "stream")
     return [text](requester& from) {
       for (std::int64_t count = 0; count < stream_batch; ++count)
-        from.self->send(from.target, caf::put_atom::value, text);
-      from.request<std::int64_t>(stream_batch, caf::get_atom::value);
+        compat::send(from.self, from.target, caf::put_atom{}, text);
+      from.request<std::int64_t>(stream_batch, caf::get_atom{});
     };
   if (kind == "entities") // 7919 is prime, so this visits all ids.
     return [text, sent = std::int64_t{0}](requester& from) mutable {
@@ -165,7 +172,7 @@ std::string run_load(caf::actor_system& sys, const caf::actor& target, std::istr
   arguments >> kind >> milliseconds >> in_flight_or_port >> bytes >> timeout;
   requester state{target, request_of(kind, bytes)};
   if (timeout > 0)
-    state.timeout = caf::duration{std::chrono::milliseconds{timeout}};
+    state.timeout = std::chrono::milliseconds{timeout};
   state.is_paced = kind == "paced";
   const auto begin = steady::now();
   const auto deadline = state.deadline = begin + std::chrono::milliseconds{milliseconds};
@@ -175,7 +182,7 @@ std::string run_load(caf::actor_system& sys, const caf::actor& target, std::istr
   if (kind == "paced")
     follow_pacer(worker, deadline, static_cast<std::uint16_t>(in_flight_or_port));
   else
-    caf::anon_send(worker, in_flight_or_port);
+    compat::tell(worker, in_flight_or_port);
   has_ended->get_future().wait();
   const auto took = std::chrono::duration_cast<std::chrono::microseconds>(steady::now() - begin);
   return std::to_string(state.completed) + " " + std::to_string(took.count());
@@ -195,8 +202,10 @@ bool have_two_hosts_settled(const caf_gossip::cluster& node) {
 int main(int argc, char** argv) {
   caf::actor_system_config cfg;
   caf_gossip::load(cfg);
-  cfg.add_message_type<std::vector<double>>("doubles");
+  caf_gossip::test::add_number_lists(cfg);
   required(caf_gossip::parse(cfg, argc, argv));
+  if (compat::has_printed_help(cfg))
+    return 0;
   caf::actor_system sys{cfg};
   auto node = caf_gossip::cluster::of(sys);
   required(node.start().and_then([&] { return node.await_joined(60s); }));

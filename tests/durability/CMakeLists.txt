@@ -1,7 +1,7 @@
 # The fault test of entities: docs/fault-test.md.
 find_package(SQLite3 REQUIRED)
 add_executable(durability_node durability_node.cpp)
-target_link_libraries(durability_node PRIVATE caf_gossip_actors SQLite::SQLite3)
+target_link_libraries(durability_node PRIVATE caf_gossip_test_seam SQLite::SQLite3)
 caf_gossip_options(durability_node)
 caf_gossip_sanitize_fast(durability_node)
 set(options --without-postgres)

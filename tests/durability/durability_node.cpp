@@ -28,9 +28,15 @@
 #include <caf/stateful_actor.hpp>
 
 #include "caf_gossip/caf_error.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/sqlite_store.hpp"
+#include "seam/errors.hpp"
+#include "seam/module/options.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/types.hpp"
 
 #ifdef CAF_GOSSIP_WITH_POSTGRES
 #  include "caf_gossip/postgres_store.hpp"
@@ -41,6 +47,7 @@
 
 namespace {
 
+namespace compat = caf_gossip::compat;
 using namespace std::chrono_literals;
 using regions = std::map<std::string, caf::actor>;
 using store_ptr = std::shared_ptr<caf_gossip::entity_store>;
@@ -48,14 +55,20 @@ using store_ptr = std::shared_ptr<caf_gossip::entity_store>;
 /// Longer than `entity_options::wait`, so that the library's own errors arrive first.
 constexpr auto request_timeout = 8s;
 
+/// The message of a reminder. A stored atom could not be read with the other version of CAF.
+struct alarm_rings {};
+CAF_GOSSIP_TEST_FIELDS(alarm_rings)
+CAF_GOSSIP_TEST_TYPE("alarm_rings", alarm_rings)
+
 struct settings : caf::actor_system_config {
   settings() {
     opt_group{custom_options_, "global"}
         .add(types, "types", "entity types; the words sqlite, postgres and replicas configure them")
         .add(sqlite, "sqlite", "path of the SQLite file")
         .add(postgres, "postgres", "PostgreSQL connection string");
-    set("scheduler.policy", caf::atom("sharing"));
-    set("scheduler.max-threads", 2);
+    caf_gossip::test::add_type<alarm_rings>(*this);
+    compat::set_policy(*this, "sharing");
+    set(compat::option_name("scheduler.max-threads"), 2);
   }
 
   std::vector<std::string> types;
@@ -104,13 +117,10 @@ struct list_state {
   void append(const std::string& value) { values += (values.empty() ? "" : ",") + value; }
 };
 
-template <class Inspector>
-auto inspect(Inspector& f, list_state& x) {
-  return f(x.values);
-}
+CAF_GOSSIP_TEST_FIELDS(list_state, x.values)
 
 caf::behavior make_list(caf::stateful_actor<list_state>* self, std::int32_t /*key*/) {
-  return {[&state = self->state](std::int32_t value) {
+  return {[&state = compat::state_of(self)](std::int32_t value) {
     if (value != 0)
       state.append(std::to_string(value));
     return state.values;
@@ -126,14 +136,14 @@ caf::behavior make_requester(caf::event_based_actor* self, const regions& types)
     std::int32_t value = 0;
     std::istringstream{line} >> id >> type >> key >> value;
     const auto fields = R"("id":)" + id + R"(,"begin":)" + now();
-    self->request(types.at(type), request_timeout, key, value)
+    compat::request(self, types.at(type), request_timeout, key, value)
         .then(
             [fields](const std::string& values) {
               print("ok", fields + R"(,"values":[)" + values + ']');
             },
             [self, fields](const caf::error& reason) {
               print(caf_gossip::not_delivered(reason) ? "not_delivered" : "failed",
-                    fields + R"(,"reason":)" + json_string(self->system().render(reason)));
+                    fields + R"(,"reason":)" + json_string(compat::render(self->system(), reason)));
             });
   }};
 }
@@ -152,14 +162,15 @@ caf::behavior make_alarm(caf::stateful_actor<list_state>* self, const std::strin
   const auto request = [self](std::int32_t value) {
     if (value < 0)
       caf_gossip::cancel_reminder(self, "alarm");
-    else if (value > 0 && self->state.values.empty()) // A retry must not set a second one.
-      caf_gossip::set_reminder(self, "alarm", value * 1ms, caf::tick_atom::value,
+    else if (value > 0
+             && compat::state_of(self).values.empty()) // A retry must not set a second one.
+      caf_gossip::set_reminder(self, "alarm", value * 1ms, alarm_rings{},
                                monotonic_time() + std::int64_t{value} * 1'000'000);
-    return self->state.values;
+    return compat::state_of(self).values;
   };
-  const auto fire = [self, fields](caf::tick_atom, std::int64_t due) {
+  const auto fire = [self, fields](alarm_rings, std::int64_t due) {
     const auto time = monotonic_time();
-    self->state.append(std::to_string(time));
+    compat::state_of(self).append(std::to_string(time));
     const auto event = fields + R"(,"late":)" + std::to_string(time - due);
     caf_gossip::when_durable(self).then([event] { print("fired", event); }, [](caf::error&) {});
   };
@@ -168,10 +179,10 @@ caf::behavior make_alarm(caf::stateful_actor<list_state>* self, const std::strin
 
 /// A list that reports twice a second that it is active, from a timer of its activation.
 caf::behavior make_remembered(caf::stateful_actor<list_state>* self, const std::string& fields) {
-  self->send(self, caf::tick_atom::value);
+  compat::send(self, self, caf::tick_atom{});
   const caf::message_handler timer{[self, fields](caf::tick_atom tick) {
     print("active", fields);
-    self->delayed_send(self, 500ms, tick);
+    compat::send_after(self, self, 500ms, tick);
   }};
   return timer.or_else(make_list(self, 0));
 }
@@ -203,10 +214,10 @@ caf::actor add_timed_type(caf_gossip::cluster&, const std::string&,
 
 /// Reports every 50 ms that it runs.
 caf::behavior make_lease_holder(caf::event_based_actor* self, const std::string& fields) {
-  self->send(self, caf::tick_atom::value);
+  compat::send(self, self, caf::tick_atom{});
   return {[self, fields](caf::tick_atom tick) {
     print("lease", fields);
-    self->delayed_send(self, 50ms, tick);
+    compat::send_after(self, self, 50ms, tick);
   }};
 }
 
@@ -290,7 +301,7 @@ int run(settings& cfg) {
   const std::jthread reporter{report_members, node};
   const auto requester = sys.spawn(make_requester, types);
   for (std::string line; std::getline(std::cin, line);)
-    caf::anon_send(requester, line);
+    compat::tell(requester, line);
   const auto stopped = node.stop();
   for (const auto& actor : {requester, subscriber})
     caf::anon_send_exit(actor, caf::exit_reason::kill);
@@ -308,7 +319,7 @@ int main(int argc, char** argv) try {
   caf_gossip::load(cfg);
   if (const auto parsed = caf_gossip::parse(cfg, argc, argv); !parsed)
     throw std::runtime_error{parsed.error().text};
-  return cfg.cli_helptext_printed ? 0 : run(cfg);
+  return compat::has_printed_help(cfg) ? 0 : run(cfg);
 } catch (const std::exception& failure) {
   std::cerr << "durability_node: " << failure.what() << '\n';
   return 2;

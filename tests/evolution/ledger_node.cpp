@@ -23,12 +23,18 @@
 #include <caf/send.hpp>
 #include <caf/stateful_actor.hpp>
 
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/sqlite_store.hpp"
+#include "seam/errors.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/types.hpp"
 
 namespace {
 
+namespace compat = caf_gossip::compat;
 using namespace std::chrono_literals;
 using regions = std::map<std::string, caf::actor>;
 
@@ -38,10 +44,7 @@ struct ledger_v1 {
   std::vector<std::int32_t> entries;
 };
 
-template <class Inspector>
-auto inspect(Inspector& f, ledger_v1& x) {
-  return f(x.euros, x.count, x.entries);
-}
+CAF_GOSSIP_TEST_FIELDS(ledger_v1, x.euros, x.count, x.entries)
 
 #if LEDGER_VERSION == 1
 
@@ -68,10 +71,7 @@ struct ledger {
   std::vector<std::int32_t> entries;
 };
 
-template <class Inspector>
-auto inspect(Inspector& f, ledger& x) {
-  return f(x.count, x.cents, x.entries);
-}
+CAF_GOSSIP_TEST_FIELDS(ledger, x.count, x.cents, x.entries)
 
 void add_to_sum(ledger& state, std::int64_t euros) {
   state.cents += euros * 100;
@@ -102,8 +102,8 @@ struct settings : caf::actor_system_config {
     opt_group{custom_options_, "global"}
         .add(sqlite, "sqlite", "path of the SQLite file; a node without one hosts no entities")
         .add(writes_version_1, "write-version-1", "downgrade the states before they are saved");
-    set("scheduler.policy", caf::atom("sharing"));
-    set("scheduler.max-threads", 2);
+    compat::set_policy(*this, "sharing");
+    set(compat::option_name("scheduler.max-threads"), 2);
   }
 
   std::string sqlite;
@@ -119,7 +119,7 @@ T checked(caf_gossip::expected<T> result) {
 }
 
 caf::behavior make_ledger(caf::stateful_actor<ledger>* self) {
-  return {[&state = self->state](std::int32_t euros) {
+  return {[&state = compat::state_of(self)](std::int32_t euros) {
     if (euros != 0) {
       add_to_sum(state, euros);
       ++state.count;
@@ -138,10 +138,11 @@ caf::behavior make_requester(caf::event_based_actor* self, const regions& types)
     std::int32_t key = 0;
     std::int32_t euros = 0;
     std::istringstream{line} >> type >> key >> euros;
-    self->request(types.at(type), 60s, key, euros)
+    compat::request(self, types.at(type), 60s, key, euros)
         .then([line](const std::string& text) { std::cout << line << " ok " << text << std::endl; },
               [self, line](const caf::error& reason) {
-                std::cout << line << " error " << self->system().render(reason) << std::endl;
+                std::cout << line << " error " << compat::render(self->system(), reason)
+                          << std::endl;
               });
   }};
 }
@@ -174,7 +175,7 @@ void run(settings& cfg) {
   std::cout << "ready " << node.self().address.port << std::endl;
   const auto requester = sys.spawn(make_requester, types);
   for (std::string line; std::getline(std::cin, line);)
-    caf::anon_send(requester, line);
+    compat::tell(requester, line);
   const auto stopped = node.stop();
   caf::anon_send_exit(requester, caf::exit_reason::kill);
   checked(stopped);

@@ -19,6 +19,9 @@
 
 #include "caf_gossip/net/asio_transport.hpp"
 #include "caf_gossip/net/keys/sealer.hpp"
+#include "seam/errors.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/middleman.hpp"
 #include "tests/integration/host.hpp"
 #include "tests/support/net/certificates.hpp"
 
@@ -66,7 +69,7 @@ caf::behavior counter(caf::event_based_actor*, std::atomic<int>* got) {
 int ask(host& from, const caf::actor& whom) {
   caf::scoped_actor self{from.sys()};
   int result = 0;
-  self->request(whom, patience, 1)
+  compat::request(self, whom, patience, 1)
       .receive([&](int answer) { result = answer; }, [](const caf::error&) {});
   return result;
 }
@@ -130,7 +133,7 @@ BOOST_AUTO_TEST_CASE(get_no_answer_from_a_node_with_keys) {
 
   // With CAF alone.
   caf::actor_system_config cfg;
-  cfg.load<caf::io::middleman>();
+  load_middleman(cfg);
   caf::actor_system stranger{cfg};
   const auto where = both.one.facade().self().address;
   BOOST_TEST(!stranger.middleman().connect("127.0.0.1", where.port));
@@ -167,7 +170,7 @@ BOOST_AUTO_TEST_CASE(are_those_without_a_certificate) {
   pair_in_touch both{proven(authority.issue("one")),
                      [&](const auto& seed) { return proven(authority.issue("other"), seed); }};
   caf::actor_system_config cfg;
-  cfg.load<caf::io::middleman>();
+  load_middleman(cfg);
   caf::actor_system stranger{cfg};
   const auto where = both.one.facade().self().address;
   BOOST_TEST(!stranger.middleman().connect("127.0.0.1", where.port));
@@ -182,8 +185,9 @@ BOOST_AUTO_TEST_CASE(a_message_may_be_as_long_as_the_setting_says) {
                       }};
   caf::scoped_actor self{nodes.other->sys()};
   std::string said;
-  self->request(nodes.counter_of_one, patience, std::string(2049, 'x'))
-      .receive([](int) {}, [&](const caf::error& why) { said = self->system().render(why); });
+  compat::request(self, nodes.counter_of_one, patience, std::string(2049, 'x'))
+      .receive([](int) {},
+               [&](const caf::error& why) { said = compat::render(self->system(), why); });
   BOOST_TEST(said.find("more than 2048 bytes") != std::string::npos, said);
   BOOST_TEST(ask(*nodes.other, nodes.counter_of_one) == 2);
 }

@@ -22,6 +22,7 @@
 #include "actors/lines/readable_value.hpp"
 #include "actors/module/module.hpp"
 #include "caf_gossip/state/store/map_codec.hpp"
+#include "seam/runtime.hpp"
 #include "tests/support/net/eventually.hpp"
 #include "tests/support/net/frames.hpp"
 #include "tests/support/net/http_talk.hpp"
@@ -40,7 +41,7 @@ struct administered_node {
   struct configuration : caf::actor_system_config {
     explicit configuration(const std::string& token_file) {
       caf_gossip::load(*this);
-      set("scheduler.max-threads", 2);
+      set(compat::option_name("scheduler.max-threads"), 2);
       set("gossip.node-id", "n1");
       set("gossip.admin-address", "127.0.0.1:0");
       caf::put(content, "gossip.actors-enabled", false); // they are entries of the state

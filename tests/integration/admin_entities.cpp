@@ -5,21 +5,24 @@
 #include <memory>
 #include <set>
 #include <string>
-#include <tuple>
 #include <utility>
 
 #include <sys/wait.h>
 
 #include <boost/test/unit_test.hpp>
+#include <caf/deep_to_string.hpp>
 #include <caf/scoped_actor.hpp>
-#include <caf/send.hpp>
 #include <nlohmann/json.hpp>
 
 #include "actors/entities/inspection/host_inspection.hpp"
 #include "caf_gossip/caf_error.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/sqlite_store.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/standard_types.hpp"
+#include "test_seam/types.hpp"
 #include "tests/integration/host.hpp"
 #include "tests/integration/nodes.hpp"
 #include "tests/support/conditional_stores.hpp"
@@ -32,22 +35,18 @@ namespace caf_gossip::test {
 namespace {
 
 using nlohmann::json;
-using seat_id = std::tuple<std::string, std::int16_t>;
 
 struct booking {
   int total = 0;
 };
 
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, booking& x) {
-  return f(x.total);
-}
+CAF_GOSSIP_TEST_FIELDS(booking, x.total)
 
 template <class Key>
 caf::behavior make_booking(caf::stateful_actor<booking>* self, const Key&) {
   return {[self](int amount) {
     set_reminder(self, "expiry", 1h, 0);
-    return self->state.total += amount;
+    return compat::state_of(self).total += amount;
   }};
 }
 
@@ -62,7 +61,7 @@ struct administered_host {
     auto handle = node.facade().entities<Key>(type, make_booking<Key>, {.store = store}).value();
     caf::scoped_actor self{node.sys()};
     for (const auto& id : ids)
-      self->request(handle, process_patience, id, 1)
+      compat::request(self, handle, process_patience, id, 1)
           .receive([](int) {},
                    [](const caf::error& failure) { BOOST_FAIL(from_caf(failure).text); });
     return handle;
@@ -152,7 +151,7 @@ BOOST_AUTO_TEST_CASE(show_a_locked_database_and_bound_the_listings_that_wait_for
   const auto users = create<std::string>("user", {"anna"});
   sqlite_client other{folder.file("db")};
   other.run("BEGIN IMMEDIATE");
-  caf::anon_send(users, "anna", 1);
+  compat::tell(users, "anna", 1);
   BOOST_TEST(eventually(
       [&] {
         const auto findings = http("GET /v1/doctor").body;
@@ -162,18 +161,18 @@ BOOST_AUTO_TEST_CASE(show_a_locked_database_and_bound_the_listings_that_wait_for
   std::string rejection;
   caf::scoped_actor self{node.sys()};
   const auto inspector = node.facade().entity_inspector();
-  BOOST_TEST(eventually(
-                 [&] {
-                   for (std::size_t count = 0; count < host_inspection::store_jobs_max; ++count)
-                     caf::anon_send(inspector, list_entities{"user", "string"});
-                   self->request(inspector, process_patience, list_entities{"user", "string"})
-                       .receive(
-                           [](const entity_key_page&) {},
-                           [&](const caf::error& failure) { rejection = from_caf(failure).text; });
-                   return mentions(rejection, "16 listings wait for SQLite");
-                 },
-                 process_patience),
-             rejection);
+  BOOST_TEST(
+      eventually(
+          [&] {
+            for (std::size_t count = 0; count < host_inspection::store_jobs_max; ++count)
+              compat::tell(inspector, list_entities{"user", "string"});
+            compat::request(self, inspector, process_patience, list_entities{"user", "string"})
+                .receive([](const entity_key_page&) {},
+                         [&](const caf::error& failure) { rejection = from_caf(failure).text; });
+            return mentions(rejection, "16 listings wait for SQLite");
+          },
+          process_patience),
+      rejection);
   BOOST_TEST(eventually([&] { return node.facade().entities_of().value().at(0).refused > 0; }));
   other.run("ROLLBACK");
 }
@@ -186,7 +185,8 @@ BOOST_AUTO_TEST_CASE(are_reached_through_a_gossipd_that_knows_no_key_type) {
   create<seat_id>("seat", {{"a", 2}});
   operator_console console{node, true};
   BOOST_TEST(console.run("entities list order") == "-7\n");
-  BOOST_TEST(console.run("entities list seat") == "hex:01610002\t(\"a\", 2)\n");
+  BOOST_TEST(console.run("entities list seat")
+             == "hex:01610002\t" + caf::deep_to_string(seat_id{"a", 2}) + "\n");
   std::set<std::string> ids;
   for (json page{{"next", ""}}; !page["next"].is_null();) {
     page = json::parse(console.run("--json entities list user --limit 1 --after '"
@@ -210,7 +210,7 @@ BOOST_AUTO_TEST_CASE(are_reached_through_a_gossipd_that_knows_no_key_type) {
 
 BOOST_AUTO_TEST_CASE(are_diagnosed_by_a_gossipd_without_actors) {
   BOOST_REQUIRE(store->save("user", select_entity<std::string>("", "anna").id.value(), "garbage"));
-  caf::anon_send(create<std::string>("user", {"bert"}), "anna", 1);
+  compat::tell(create<std::string>("user", {"bert"}), "anna", 1);
   operator_console console{node, false};
   BOOST_TEST(eventually([&] {
     return mentions(console.run("doctor", -1), "user on host: 1 states cannot be read");

@@ -10,6 +10,10 @@
 #include <caf/scoped_actor.hpp>
 #include <caf/send.hpp>
 
+#include "caf_gossip/entities.hpp"
+#include "seam/errors.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/middleman.hpp"
 #include "tests/integration/host.hpp"
 
 namespace caf_gossip::test {
@@ -17,10 +21,6 @@ namespace caf_gossip::test {
 namespace {
 
 constexpr std::chrono::seconds response_timeout{20};
-
-void load_middleman(caf::actor_system_config& cfg) {
-  cfg.load<caf::io::middleman>();
-}
 
 options member_of(const std::string& cluster_name, const std::string& id) {
   return {{"cluster-name", caf::config_value{cluster_name}}, {"node-id", caf::config_value{id}}};
@@ -35,9 +35,9 @@ template <class Result, class Argument>
 Result response_of(caf::actor_system& sys, const caf::actor& target, const Argument& argument) {
   Result response{};
   const caf::scoped_actor self{sys, true};
-  self->request(target, response_timeout, argument)
+  compat::request(self, target, response_timeout, argument)
       .receive([&](const Result& value) { response = value; },
-               [&](const caf::error& reason) { BOOST_ERROR(sys.render(reason)); });
+               [&](const caf::error& reason) { BOOST_ERROR(compat::render(sys, reason)); });
   return response;
 }
 
@@ -75,6 +75,18 @@ BOOST_AUTO_TEST_CASE(a_gateway_returns_the_responses_of_other_members) {
   BOOST_TEST(response_of<caf::actor>(gateway.sys(), proxy, local) == local);
   caf::anon_send_exit(local, caf::exit_reason::user_shutdown);
   caf::anon_send_exit(worker, caf::exit_reason::user_shutdown);
+}
+
+// CAF's registry then has the last handles of these actors.
+BOOST_AUTO_TEST_CASE(a_system_ends_while_the_middleman_publishes_actors_of_the_module) {
+  host gateway{member_of("east", "gateway"), true, load_middleman};
+  auto node = gateway.facade();
+  BOOST_REQUIRE(node.start().has_value());
+  for (const auto& actor :
+       {node.router("worker").value(), node.router("worker", route::idle{}).value(),
+        node.entities<std::string>("cart").value()})
+    BOOST_TEST(static_cast<bool>(gateway.sys().middleman().publish(actor, 0, "127.0.0.1")));
+  BOOST_TEST(gateway.end() < response_timeout);
 }
 
 BOOST_AUTO_TEST_CASE(members_of_two_clusters_may_have_the_same_id) {

@@ -10,9 +10,13 @@
 #include <caf/scoped_actor.hpp>
 #include <nlohmann/json.hpp>
 
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "examples/node_process.hpp"
+#include "seam/errors.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/types.hpp"
 #include "tests/integration/host.hpp"
 
 namespace caf_gossip::test {
@@ -23,13 +27,10 @@ struct account {
   int total = 0;
 };
 
-template <class Inspector>
-auto inspect(Inspector& f, account& x) {
-  return f(x.total);
-}
+CAF_GOSSIP_TEST_FIELDS(account, x.total)
 
 caf::behavior make_account(caf::stateful_actor<account>* self, int) {
-  return {[self](int more) { return self->state.total += more; }};
+  return {[self](int more) { return compat::state_of(self).total += more; }};
 }
 
 struct bank : host {
@@ -46,9 +47,9 @@ struct bank : host {
   void expect_totals(int wanted) {
     const caf::scoped_actor self{sys()};
     for (int who = 0; who < 50; ++who)
-      self->request(accounts, caf::infinite, who, 1)
+      compat::request(self, accounts, caf::infinite, who, 1)
           .receive([&](int total) { BOOST_TEST(total == wanted); },
-                   [&](const caf::error& why) { BOOST_ERROR(sys().render(why)); });
+                   [&](const caf::error& why) { BOOST_ERROR(compat::render(sys(), why)); });
   }
 
   caf::actor accounts;

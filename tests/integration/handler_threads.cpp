@@ -2,6 +2,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <exception>
 #include <functional>
 #include <future>
 #include <memory>
@@ -14,12 +15,17 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/logger.hpp>
 #include <caf/scoped_actor.hpp>
-#include <caf/send.hpp>
-#include <caf/thread_hook.hpp>
 
+#include "actors/error_number.hpp"
 #include "actors/links/flush_soon.hpp"
 #include "actors/links/inline_dispatcher.hpp"
 #include "actors/module/threading.hpp"
+#include "caf_gossip/caf_version.hpp"
+#include "seam/errors.hpp"
+#include "seam/mailbox.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/thread_hook.hpp"
 #include "tests/integration/host.hpp"
 
 namespace caf_gossip::test {
@@ -31,9 +37,8 @@ using configurator = std::function<void(caf::actor_system_config&)>;
 thread_local bool is_hooked = false;
 std::atomic<int> hooked_threads = 0;
 
-struct marking_hook final : caf::thread_hook {
-  void init(caf::actor_system&) override {}
-  void thread_started() override {
+struct marking_hook final : thread_hook {
+  void on_thread_start() override {
     is_hooked = true;
     ++hooked_threads;
   }
@@ -62,7 +67,7 @@ struct node_pair {
   [[nodiscard]] int ask(const caf::actor& target) const {
     const caf::scoped_actor self{client->sys()};
     int result = -1;
-    self->request(target, patience, 0)
+    compat::request(self, target, patience, 0)
         .receive([&](int x) { result = x; }, [](const caf::error&) {});
     return result;
   }
@@ -107,20 +112,21 @@ struct flush_counter final : net::letter_stream {
   std::atomic<int> flushes = 0;
 };
 
-struct throws_on_exit final : caf::event_based_actor {
+struct rethrowing_actor final : caf::event_based_actor {
   using caf::event_based_actor::event_based_actor;
 
   caf::behavior make_behavior() override {
-    return {[this](int) { quit(); }};
+    set_exception_handler(
+        [](std::exception_ptr& thrown) -> caf::error { std::rethrow_exception(thrown); });
+    return {[](int) { throw std::runtime_error{"handler"}; }};
   }
-  void on_exit() override { throw std::runtime_error{"on_exit"}; }
 };
 
 /// Runs the receivers of one message each as a reader thread does.
 void dispatch_to(caf::actor_system& sys, const std::vector<caf::actor>& receivers) {
   inline_dispatcher dispatcher{&sys};
   for (const auto& receiver : receivers)
-    receiver->enqueue(nullptr, caf::make_message_id(), caf::make_message(0), &dispatcher);
+    compat::enqueue(receiver, nullptr, caf::make_message_id(), caf::make_message(0), &dispatcher);
   dispatcher.take()->run();
 }
 
@@ -147,7 +153,7 @@ BOOST_AUTO_TEST_CASE(are_only_the_workers_if_max_threads_is_set) {
   BOOST_REQUIRE_EQUAL(nodes.ask(counter), 1);
   {
     const busy_workers busy{nodes.server.sys(), 2};
-    caf::anon_send(counter, 0);
+    compat::tell(counter, 0);
     BOOST_TEST(!eventually([&] { return calls > 1; }, 300ms));
   }
   BOOST_TEST(nodes.ask(counter) == 3);
@@ -156,9 +162,9 @@ BOOST_AUTO_TEST_CASE(are_only_the_workers_if_max_threads_is_set) {
 BOOST_AUTO_TEST_CASE(follow_the_settings) {
   const auto derive = [](const std::string& dispatch, bool is_limited) {
     caf::actor_system_config system_cfg;
-    system_cfg.set("scheduler.policy", caf::atom("sharing"));
+    compat::set_policy(system_cfg, "sharing");
     if (is_limited)
-      system_cfg.set("scheduler.max-threads", 2);
+      system_cfg.set(compat::option_name("scheduler.max-threads"), 2);
     caf::actor_system sys{system_cfg};
     config cfg;
     cfg.actors_dispatch = dispatch;
@@ -175,18 +181,18 @@ BOOST_AUTO_TEST_CASE(follow_the_settings) {
 }
 
 BOOST_AUTO_TEST_CASE(give_an_actor_no_more_than_max_throughput_in_a_turn) {
-  struct recording_job final : caf::resumable {
-    resume_result resume(caf::execution_unit*, std::size_t messages) override {
+  struct recording_job final : compat::job {
+    resume_result resume(compat::execution_unit*, std::size_t messages) override {
       granted = messages;
       return awaiting_message;
     }
-    void intrusive_ptr_add_ref_impl() override {}
-    void intrusive_ptr_release_impl() override {}
 
     std::atomic<std::size_t> granted = 0;
   } job;
-  host node{{}, false, [](auto& cfg) { cfg.set("scheduler.max-throughput", 3); }};
+  host node{
+      {}, false, [](auto& cfg) { cfg.set(compat::option_name("scheduler.max-throughput"), 3); }};
   inline_dispatcher dispatcher{&node.sys()};
+  job.ref();
   dispatcher.exec_later(&job);
   dispatcher.take()->run();
   BOOST_TEST(eventually([&] { return job.granted == 3; }));
@@ -198,8 +204,8 @@ BOOST_AUTO_TEST_CASE(flush_after_the_batch_and_not_after_each_actor) {
   host node;
   const auto sender = [&](caf::event_based_actor* self, int) {
     return caf::behavior{[&, self](int) {
-      flush_soon(stream, nullptr);
-      flush_soon(stream, self->context());
+      flush_soon(stream, node.sys(), nullptr);
+      flush_soon(stream, node.sys(), self->context());
       flushes_seen = stream->flushes.load();
     }};
   };
@@ -212,13 +218,15 @@ BOOST_AUTO_TEST_CASE(flush_after_the_batch_and_not_after_each_actor) {
 BOOST_AUTO_TEST_CASE(survive_an_exception_that_caf_lets_escape) {
   host node;
   const caf::scoped_actor self{node.sys()};
-  const auto thrower = node.sys().spawn<throws_on_exit, caf::lazy_init>();
+  const auto thrower = node.sys().spawn<rethrowing_actor, caf::lazy_init>();
   self->monitor(thrower);
   dispatch_to(node.sys(), {thrower});
   caf::error reason;
   self->receive([&](const caf::down_msg& msg) { reason = msg.reason; },
                 caf::after(patience) >> [] {});
-  BOOST_TEST((reason == caf::exit_reason::unhandled_exception));
+  const auto expected_reason = compat::error_of(unhandled_exception);
+  BOOST_TEST((reason && reason.category() == expected_reason.category()
+              && reason.code() == expected_reason.code()));
 }
 
 BOOST_AUTO_TEST_CASE(hold_up_no_burst_while_all_workers_are_busy) {
@@ -231,7 +239,7 @@ BOOST_AUTO_TEST_CASE(hold_up_no_burst_while_all_workers_are_busy) {
   const busy_workers busy{sys, 1};
   const auto send_and_block = [counter, end = busy.end()](caf::event_based_actor* self, int) {
     for (int i = 0; i < burst; ++i)
-      self->send(counter, i);
+      compat::send(self, counter, i);
     end.wait();
   };
   sys.spawn(send_and_block, 0);

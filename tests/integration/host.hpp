@@ -16,6 +16,7 @@
 
 #include "actors/module/module.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "seam/runtime.hpp"
 #include "tests/support/net/eventually.hpp"
 
 namespace caf_gossip::test {
@@ -41,8 +42,8 @@ public:
                 const transport_factory& make_transport = make_asio_transport) {
     if (configure)
       configure(cfg_);
-    cfg_.set("scheduler.policy", caf::atom("sharing"));
-    cfg_.set("scheduler.max-threads", 2);
+    compat::set_policy(cfg_, "sharing");
+    cfg_.set(compat::option_name("scheduler.max-threads"), 2);
     if (with_actors)
       load(cfg_);
     else

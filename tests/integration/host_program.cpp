@@ -24,6 +24,7 @@
 #include "actors/lines/readable_value.hpp"
 #include "actors/links/long_double_text.hpp"
 #include "caf_gossip/typed_state.hpp"
+#include "seam/sending.hpp"
 #include "tests/integration/host.hpp"
 #include "tests/support/net/raw_socket.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -95,7 +96,7 @@ BOOST_AUTO_TEST_CASE(passes_no_descriptor_of_the_node_to_its_children) {
   };
   BOOST_REQUIRE(server.facade().publish("echo", server.sys().spawn<caf::hidden>(echo, 0)));
   const caf::scoped_actor self{client.sys()};
-  self->request(client.facade().await("echo", patience).value(), patience, 1)
+  compat::request(self, client.facade().await("echo", patience).value(), patience, 1)
       .receive([](int) {}, [](const caf::error&) { BOOST_FAIL("no response"); });
   raw_socket http{SOCK_STREAM | SOCK_CLOEXEC};
   BOOST_REQUIRE(http.try_connect(admin_address.port));
@@ -147,13 +148,13 @@ BOOST_AUTO_TEST_CASE(exchanges_long_doubles_with_a_program_in_another_locale) {
 }
 
 BOOST_AUTO_TEST_CASE(leaves_an_ambiguous_long_double_in_a_message_to_the_locale) {
-  const auto from_c = long_double_text(1.125L, long_double_use::message).value();
+  const auto from_c = long_double_text(1.125L, content_use::message);
   const german_locale locale;
-  BOOST_TEST((parse_long_double(from_c, long_double_use::message) == 1.125L));
-  BOOST_TEST(!parse_long_double("1.125", long_double_use::message).has_value());
-  BOOST_TEST(!parse_long_double("1.125", long_double_use::entity_state).has_value());
-  BOOST_TEST(!parse_long_double("1.000", long_double_use::value).has_value());
-  BOOST_TEST(long_double_text(1.234L, long_double_use::entity_state).value() == "1234e-3");
+  BOOST_TEST((parse_long_double(from_c, content_use::message) == 1.125L));
+  BOOST_TEST((parse_long_double("1.125", content_use::message) == 1125));
+  BOOST_TEST((parse_long_double("1.125", content_use::entity_state) == 1125));
+  BOOST_TEST((parse_long_double("1.000", content_use::value) == 1000));
+  BOOST_TEST(long_double_text(1.234L, content_use::entity_state) == "1234e-3");
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -14,6 +14,7 @@
 #include <caf/scoped_actor.hpp>
 
 #include "caf_gossip/caf_error.hpp"
+#include "seam/sending.hpp"
 #include "tests/integration/host.hpp"
 
 namespace caf_gossip::test {
@@ -88,7 +89,7 @@ struct keyed_site {
   static errc ask(host& from, const caf::actor& whom) {
     caf::scoped_actor self{from.sys()};
     auto result = errc::none;
-    self->request(whom, patience, 1)
+    compat::request(self, whom, patience, 1)
         .receive([](int) {}, [&](const caf::error& why) { result = from_caf(why).code; });
     return result;
   }

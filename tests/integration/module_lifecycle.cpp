@@ -21,6 +21,10 @@
 #include "actors/module/module.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/remote.hpp"
+#include "seam/errors.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/middleman.hpp"
+#include "test_seam/subscriptions.hpp"
 #include "tests/integration/host.hpp"
 
 namespace {
@@ -88,12 +92,12 @@ BOOST_AUTO_TEST_CASE(the_membership_goes_on_while_somebody_copies_much_of_the_st
   caf::scoped_actor self{node.sys()};
   const auto fail = [](const caf::error& why) { BOOST_ERROR(from_caf(why).text); };
   // This one needs the state. All that other nodes send does so, too.
-  auto later = self->request(node.facade().gossiper(), patience, get_gossiper_status{});
-  self->request(node.facade().membership(), patience, get_membership{})
+  auto later = compat::request(self, node.facade().gossiper(), patience, get_gossiper_status{});
+  compat::request(self, node.facade().membership(), patience, get_membership{})
       .receive([](const membership_snapshot& seen) { BOOST_TEST(seen.members.size() == 1U); },
                fail);
   end.set_value();
-  later.receive([](const gossiper_status&) {}, fail);
+  std::move(later).receive([](const gossiper_status&) {}, fail);
   copying.join();
 }
 
@@ -183,9 +187,8 @@ BOOST_AUTO_TEST_CASE(waiting_ends_at_its_limit) {
 
 // design: the gossiper of another system, through the middleman
 BOOST_AUTO_TEST_CASE(a_gossiper_can_be_had_from_another_system) {
-  const auto with_middleman = [](caf::actor_system_config& cfg) { cfg.load<caf::io::middleman>(); };
-  host server{{{"node-id", caf::config_value{"served"}}}, true, with_middleman};
-  host client{{}, true, with_middleman};
+  host server{{{"node-id", caf::config_value{"served"}}}, true, load_middleman};
+  host client{{}, true, load_middleman};
   const auto port = server.sys().middleman().open(0, "127.0.0.1");
   BOOST_REQUIRE(!!port);
   const auto node = client.sys().middleman().connect("127.0.0.1", *port);
@@ -194,9 +197,11 @@ BOOST_AUTO_TEST_CASE(a_gossiper_can_be_had_from_another_system) {
                                                                     caf::make_message(), patience);
   BOOST_REQUIRE(!!far);
   caf::scoped_actor self{client.sys(), true};
-  const auto failed = [&](const caf::error& why) { BOOST_ERROR(client.sys().render(why)); };
-  self->request(*far, patience, start_gossip{}).receive([] {}, failed);
-  self->request(*far, patience, get_gossiper_status{})
+  const auto failed = [&](const caf::error& why) {
+    BOOST_ERROR(compat::render(client.sys(), why));
+  };
+  compat::request(self, *far, patience, start_gossip{}).receive([] {}, failed);
+  compat::request(self, *far, patience, get_gossiper_status{})
       .receive(
           [](const gossiper_status& status) {
             BOOST_TEST(status.state == gossiper_state::running);
@@ -205,10 +210,10 @@ BOOST_AUTO_TEST_CASE(a_gossiper_can_be_had_from_another_system) {
           failed);
   BOOST_TEST(server.facade().await_joined(patience).has_value());
   // Errors travel too.
-  self->request(*far, patience, start_gossip{})
+  compat::request(self, *far, patience, start_gossip{})
       .receive([] { BOOST_ERROR("started twice"); },
                [](const caf::error& why) { BOOST_TEST(why == errc::already_started); });
-  self->request(*far, patience, stop_gossip{}).receive([] {}, failed);
+  compat::request(self, *far, patience, stop_gossip{}).receive([] {}, failed);
 }
 
 // S2.9.4: whatever the network is like, the end of the system comes.
@@ -242,15 +247,15 @@ BOOST_AUTO_TEST_CASE(a_system_that_ends_announces_its_leave) {
   std::atomic<int> left = 0;
   std::atomic<int> dead = 0;
   auto witness = stays.sys().spawn(
-      [&](caf::event_based_actor* self, const caf::group& events) -> caf::behavior {
-        self->set_default_handler(caf::drop);
-        self->join(events);
+      [&](caf::event_based_actor* self, const cluster& node) -> caf::behavior {
+        compat::set_default_handler(*self, caf::drop);
+        subscribe_to_events(self, node);
         return {[&](const topology_updated& what) {
           left += static_cast<int>(what.update.left.size());
           dead += static_cast<int>(what.update.dead.size());
         }};
       },
-      stays.facade().events());
+      stays.facade());
   host goes{{{"seeds", list({stays.address()})}}};
   BOOST_REQUIRE(goes.facade().start().has_value());
   BOOST_REQUIRE(goes.facade().await_joined(patience).has_value());
@@ -332,8 +337,8 @@ BOOST_AUTO_TEST_CASE(the_observers_may_be_called_from_event_handlers) {
   auto facade = one.facade();
   auto witness = one.sys().spawn(
       [&agreed](caf::event_based_actor* self, cluster view) -> caf::behavior {
-        self->set_default_handler(caf::drop);
-        self->join(view.events());
+        compat::set_default_handler(*self, caf::drop);
+        subscribe_to_events(self, view);
         return {[&agreed, view](const topology_updated& what) {
           agreed = view.members() == what.update.members && view.snapshot()->joined
                    && view.self().address.port != 0;

@@ -21,16 +21,20 @@
 
 #include "actors/messages.hpp"
 #include "actors/module/module.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/leaving.hpp"
 #include "caf_gossip/messages.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/subscriptions.hpp"
 #include "tests/integration/host.hpp"
 
 namespace caf_gossip::test {
 
 namespace {
 
-using reporter = caf::typed_actor<caf::reacts_to<shutdown>, caf::reacts_to<topology_updated>>;
+using reporter = caf::typed_actor<compat::signature<shutdown>, compat::signature<topology_updated>>;
 
 const std::string hello = "hello ";
 
@@ -58,7 +62,7 @@ reporter::behavior_type stayer(reporter::pointer self, const cluster& node) {
 
 /// Hears of names, members and state, and of no shutdown.
 caf::behavior watcher(caf::event_based_actor* self, const cluster& node) {
-  self->set_default_handler(caf::drop);
+  compat::set_default_handler(*self, caf::drop);
   (void)node.watch("greeter", self);
   (void)node.monitor_node(self, node.self().id);
   (void)node.subscribe_prefix(self, "");
@@ -87,23 +91,27 @@ caf::behavior subscriber_and_watcher(caf::event_based_actor* self, const cluster
 /// The actor system waits for it until its request has failed.
 void requester(caf::event_based_actor* self, const caf::actor& receiver, const caf::message& msg,
                const std::shared_ptr<std::promise<void>>& sent) {
-  self->request(receiver, caf::infinite, msg).then([] {}, [](const caf::error&) {});
+  compat::request(self, receiver, caf::infinite, msg).then([] {}, [](const caf::error&) {});
   sent->set_value();
 }
 
-/// Its request's timeout keeps it alive until the scheduler stops, after the module.
+/// A delayed message keeps it alive until the scheduler stops, after the module.
 class uses_unit_on_exit final : public caf::event_based_actor {
 public:
   uses_unit_on_exit(caf::actor_config& cfg, caf::actor server, std::atomic<int>* progress)
       : caf::event_based_actor(cfg), server_(std::move(server)), progress_(progress) {}
 
   caf::behavior make_behavior() override {
-    request(server_, 3600s, hello).then([this](const std::string&) { ++*progress_; });
+    compat::request(this, server_, 3600s, hello).then([this](const std::string&) { ++*progress_; });
+    compat::send_after(this, caf::actor{this}, 3600s, 0);
     return {[](int) {}};
   }
 
   /// A `send` would use the unit too, but CAF leaks a receiver that is scheduled this late.
-  void on_exit() override { *progress_ += &context()->system() == &system() ? 1 : 0; }
+  void on_exit() override {
+    const bool is_alive = dynamic_cast<void*>(context()) != nullptr;
+    *progress_ += is_alive && compat::belongs_to(*context(), system()) ? 1 : 0;
+  }
 
 private:
   caf::actor server_;
@@ -174,11 +182,10 @@ BOOST_AUTO_TEST_CASE(all_that_has_to_do_with_the_cluster_ends_when_main_returns)
     sys.spawn(stayer, node);
     sys.spawn(watcher, node);
     sys.spawn(blocking_watcher, node);
-    const auto orders = sys.groups().get("cluster", "orders").value();
-    sys.spawn_in_group(orders, greeter, hello);
+    native_topic{sys, "orders"}.spawn_subscriber(sys, greeter, hello);
     const auto jobs = node.router("greeter", route::idle{}).value();
     for (int i = 0; i < 100; ++i)
-      caf::anon_send(jobs, hello);
+      compat::tell(jobs, hello);
     for (const auto& one :
          {sys.spawn(greeter, hello), sys.template spawn<caf::detached>(greeter, hello),
           sys.spawn(blocking_greeter, hello)})
@@ -199,8 +206,8 @@ BOOST_AUTO_TEST_CASE(a_subscriber_gets_the_shutdown_before_any_exit_signal) {
       sys.spawn(subscriber_and_watcher, node, ready, got_shutdown);
       ready->get_future().wait();
       // Only an exit signal that bypasses the event stream can end this wait early.
-      caf::anon_send(cluster_module::of(sys)->event_stream(),
-                     directory_call{[exited] { (void)exited.wait_for(50ms); }});
+      compat::tell(cluster_module::of(sys)->event_stream(),
+                   directory_call{[exited] { (void)exited.wait_for(50ms); }});
     }
     if (!exited.get())
       throw std::runtime_error{"the exit signal has overtaken the shutdown"};
@@ -266,8 +273,8 @@ BOOST_AUTO_TEST_CASE(a_leave_that_has_begun_is_finished_when_main_returns) {
   host one{{}, true};
   auto node = one.facade();
   const auto slow_to_end = [](caf::event_based_actor* self, int pause_ms) -> caf::behavior {
-    self->set_exit_handler([=](const caf::exit_msg&) {
-      self->delayed_send(self, std::chrono::milliseconds{pause_ms}, caf::close_atom::value);
+    compat::set_exit_handler(*self, [=](caf::scheduled_actor*, caf::exit_msg&) {
+      compat::send_after(self, self, std::chrono::milliseconds{pause_ms}, caf::close_atom{});
     });
     return {[=](caf::close_atom) { self->quit(); }};
   };
@@ -278,7 +285,7 @@ BOOST_AUTO_TEST_CASE(a_leave_that_has_begun_is_finished_when_main_returns) {
         node.singleton("slow", [=](caf::actor_system& sys) { return sys.spawn(slow_to_end, 300); })
             .has_value());
     BOOST_REQUIRE(node.await("slow", patience).has_value());
-    caf::anon_send(node.gossiper(), stop_gossip{});
+    compat::tell(node.gossiper(), stop_gossip{});
   }
   BOOST_TEST((node.snapshot()->mode == node_mode::stopped));
 }

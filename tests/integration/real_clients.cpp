@@ -10,6 +10,8 @@
 
 #include <caf/scoped_actor.hpp>
 
+#include "seam/errors.hpp"
+#include "seam/sending.hpp"
 #include "tests/integration/host.hpp"
 #include "tests/integration/keyed_site.hpp"
 #include "tests/support/net/certificates.hpp"
@@ -49,14 +51,16 @@ BOOST_AUTO_TEST_CASE(lose_no_request_while_all_members_are_replaced) {
   BOOST_REQUIRE(front->facade().await_joined(patience));
   std::atomic<int> answered = 0;
   std::vector<std::string> failures;
-  std::jthread load{[&, doubles =
-                            front->facade().router("double").value()](const std::stop_token& end) {
-    caf::scoped_actor self{front->sys()};
-    while (!end.stop_requested())
-      self->request(doubles, patience, 1)
-          .receive([&](int) { ++answered; },
-                   [&](const caf::error& why) { failures.push_back(front->sys().render(why)); });
-  }};
+  std::jthread load{
+      [&, doubles = front->facade().router("double").value()](const std::stop_token& end) {
+        caf::scoped_actor self{front->sys()};
+        while (!end.stop_requested())
+          compat::request(self, doubles, patience, 1)
+              .receive([&](int) { ++answered; },
+                       [&](const caf::error& why) {
+                         failures.push_back(compat::render(front->sys(), why));
+                       });
+      }};
   for (int i = 0; i < 5; ++i) {
     auto next = member(last.get(), patient);
     BOOST_REQUIRE(front->facade().await_actors("double", 2, patience));
@@ -136,7 +140,7 @@ BOOST_AUTO_TEST_CASE(lose_nothing_that_they_send_just_before_their_end) {
   const auto front = client(*one, {{"leave-timeout", span(patience)}});
   const auto text = caf::make_message(std::string(std::size_t{8} << 20U, 'x'));
   for (int i = 0; i < 5; ++i)
-    caf::anon_send(front->facade().await("sink", patience).value(), text);
+    compat::tell(front->facade().await("sink", patience).value(), text);
   front->end();
   BOOST_TEST(eventually([&] { return got == 5; }));
 }

@@ -8,17 +8,18 @@
 #include <boost/test/unit_test.hpp>
 
 #include <caf/event_based_actor.hpp>
-#include <caf/group.hpp>
-#include <caf/group_manager.hpp>
 #include <caf/scoped_actor.hpp>
-#include <caf/send.hpp>
 
 #include "actors/directory/published_actor.hpp"
 #include "actors/error.hpp"
 #include "actors/module/module.hpp"
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/net/asio_transport.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/typed_state.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/subscriptions.hpp"
+#include "test_seam/types.hpp"
 #include "tests/integration/host.hpp"
 
 /// A message type that one node does not know.
@@ -26,10 +27,8 @@ struct only_here {
   int number = 0;
 };
 
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, only_here& x) {
-  return f(x.number);
-}
+CAF_GOSSIP_TEST_FIELDS(only_here, x.number)
+CAF_GOSSIP_TEST_TYPE("only_here", only_here)
 
 namespace {
 
@@ -38,7 +37,7 @@ using namespace caf_gossip::test;
 
 constexpr std::chrono::seconds patience{20};
 
-using adder = caf::typed_actor<caf::replies_to<int>::with<int>>;
+using adder = caf::typed_actor<compat::signature<int, int>>;
 
 adder::behavior_type add(adder::pointer, int more) {
   return {[more](int number) { return number + more; }};
@@ -76,7 +75,7 @@ struct reaching_hosts {
 expected<int> ask(host& from, const adder& whom, int number) {
   caf::scoped_actor self{from.sys()};
   expected<int> result;
-  self->request(whom, caf::infinite, number)
+  compat::request(self, whom, caf::infinite, number)
       .receive([&](int answer) { result = answer; },
                [&](const caf::error& why) { result = tl::unexpected<error>{from_caf(why)}; });
   return result;
@@ -180,8 +179,7 @@ BOOST_AUTO_TEST_CASE(end_with_their_node) {
 BOOST_AUTO_TEST_CASE(refuse_messages_of_a_type_that_they_do_not_know) {
   reaching_hosts cluster{1};
   const options joining{{"seeds", list({cluster[0].address()})}};
-  host other{joining, true,
-             [](caf::actor_system_config& cfg) { cfg.add_message_type<only_here>("only_here"); }};
+  host other{joining, true, add_type<only_here>};
   BOOST_REQUIRE(other.facade().start().has_value());
   BOOST_REQUIRE(cluster[0]
                     .facade()
@@ -190,11 +188,12 @@ BOOST_AUTO_TEST_CASE(refuse_messages_of_a_type_that_they_do_not_know) {
   const auto found = other.facade().await("adder", patience).value();
   caf::scoped_actor self{other.sys()};
   caf::error why;
-  self->request(found, caf::infinite, only_here{7})
+  compat::request(self, found, caf::infinite, only_here{7})
       .receive([](int) {}, [&](const caf::error& answer) { why = answer; });
   BOOST_TEST(static_cast<bool>(why));
   int number = 0;
-  self->request(found, caf::infinite, 1).receive([&](int it) { number = it; }, [](caf::error&) {});
+  compat::request(self, found, caf::infinite, 1)
+      .receive([&](int it) { number = it; }, [](caf::error&) {});
   BOOST_TEST(number == 2, "the connection works on");
 }
 
@@ -208,26 +207,24 @@ BOOST_AUTO_TEST_CASE(that_cannot_exist_end_no_process) {
   const auto found = cluster[0].facade().await("nobody", patience).value();
   caf::scoped_actor self{cluster[0].sys()};
   caf::error why;
-  self->request(found, patience, 1)
+  compat::request(self, found, patience, 1)
       .receive([](int) {}, [&](const caf::error& answer) { why = answer; });
   BOOST_TEST((why == caf::sec::request_receiver_down));
 }
 
 BOOST_AUTO_TEST_CASE(follow_topics_of_the_cluster) {
   reaching_hosts cluster{2};
-  const auto topic = [&](std::size_t i) {
-    return cluster[i].sys().groups().get("cluster", "orders").value();
-  };
+  const auto topic = [&](std::size_t i) { return native_topic{cluster[i].sys(), "orders"}; };
   caf::scoped_actor self{cluster[1].sys()};
-  self->join(topic(1));
+  topic(1).subscribe(self.ptr());
   const auto is_known = [&] { return cluster[0].facade().find("caf.topic/orders").has_value(); };
   BOOST_REQUIRE(eventually(is_known));
   for (int i = 0; i < 100; ++i)
-    caf::anon_send(topic(0), i);
+    topic(0).publish(i);
   for (int i = 0; i < 100; ++i)
     self->receive([&](int number) { BOOST_TEST(number == i); },
                   caf::after(patience) >> [] { BOOST_ERROR("a message is missing"); });
-  self->leave(topic(1));
+  topic(1).unsubscribe(self.ptr());
 }
 
 BOOST_AUTO_TEST_CASE(are_disabled_by_a_setting) {
@@ -251,10 +248,10 @@ BOOST_AUTO_TEST_CASE(a_promise_is_delivered_by_another_thread) {
   const caf::scoped_actor self{nodes[1].sys()};
   for (std::size_t i = 0; i < given.size(); ++i) {
     auto promise = given[i].get_future();
-    auto asked = self->request(later, patience, i);
+    auto asked = compat::request(self, later, patience, i);
     promise.get().deliver(i);
-    asked.receive([&](std::size_t answer) { BOOST_TEST(answer == i); },
-                  [](const caf::error& why) { BOOST_FAIL(caf::to_string(why)); });
+    std::move(asked).receive([&](std::size_t answer) { BOOST_TEST(answer == i); },
+                             [](const caf::error& why) { BOOST_FAIL(caf::to_string(why)); });
   }
 }
 

@@ -10,9 +10,9 @@
 
 #include <caf/event_based_actor.hpp>
 #include <caf/response_promise.hpp>
-#include <caf/send.hpp>
 
 #include "caf_gossip/caf_error.hpp"
+#include "seam/sending.hpp"
 #include "tests/integration/host.hpp"
 
 namespace {
@@ -31,7 +31,7 @@ caf::behavior work(caf::event_based_actor* self, std::chrono::milliseconds takes
   return {[=](int) {
             open->push_back(self->make_response_promise());
             if (open->size() == 1)
-              self->delayed_send(self, takes, caf::tick_atom::value);
+              compat::send_after(self, self, takes, caf::tick_atom{});
             return open->back();
           },
           [=](caf::tick_atom) {
@@ -76,7 +76,7 @@ private:
       else
         --counted->running;
     };
-    self->request(whom, caf::infinite, 1)
+    compat::request(self, whom, caf::infinite, 1)
         .then(
             [=](int) {
               ++counted->answered;

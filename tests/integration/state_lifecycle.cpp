@@ -9,6 +9,7 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/send.hpp>
 
+#include "seam/sending.hpp"
 #include "tests/integration/host.hpp"
 
 namespace {
@@ -174,7 +175,7 @@ BOOST_AUTO_TEST_CASE(handlers_of_events_may_write) {
   pair_of_hosts nodes;
   std::atomic<int> answered = 0;
   const auto role = [&answered](caf::event_based_actor* self, cluster view) -> caf::behavior {
-    self->set_default_handler(caf::drop);
+    compat::set_default_handler(*self, caf::drop);
     // The question may be there before this subscription is.
     (void)view.subscribe_state(self, "question", start_with::snapshot);
     return {[&answered, view](const gossip_update& what) mutable {

@@ -23,6 +23,8 @@
 
 #include "actors/lines/event_lines.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "seam/module/options.hpp"
+#include "seam/runtime.hpp"
 #include "tests/node/command_input.hpp"
 #include "tests/node/node_commands.hpp"
 
@@ -35,8 +37,8 @@ struct node_config : caf::actor_system_config {
 
   node_config() {
     opt_group{custom_options_, "global"}.add(human, "human", "print sentences instead of JSON");
-    set("scheduler.policy", caf::atom("sharing"));
-    set("scheduler.max-threads", 2);
+    compat::set_policy(*this, "sharing");
+    set(compat::option_name("scheduler.max-threads"), 2);
     caf_gossip::load(*this);
   }
 };
@@ -115,7 +117,7 @@ int main(int argc, char** argv) {
     std::cerr << "cluster_node: " << read.error().text << '\n';
     return 2;
   }
-  if (cfg.cli_helptext_printed)
+  if (compat::has_printed_help(cfg))
     return 0;
   test::command_input input;
   caf::actor_system sys{cfg};

@@ -1,6 +1,6 @@
 # Topics on real processes.
 add_executable(topic_node topic_node.cpp)
-target_link_libraries(topic_node PRIVATE caf_gossip_actors)
+target_link_libraries(topic_node PRIVATE caf_gossip_test_seam)
 caf_gossip_options(topic_node)
 caf_gossip_sanitize_fast(topic_node)
 

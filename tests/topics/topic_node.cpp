@@ -14,17 +14,22 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 #include <caf/event_based_actor.hpp>
-#include <caf/group.hpp>
-#include <caf/group_manager.hpp>
 #include <caf/scoped_actor.hpp>
-#include <caf/send.hpp>
 #include <caf/stateful_actor.hpp>
 
+#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
+#include "seam/errors.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/subscriptions.hpp"
+#include "test_seam/types.hpp"
 
 namespace {
 
+namespace compat = caf_gossip::compat;
+using caf_gossip::test::native_topic;
 using namespace std::chrono_literals;
 
 template <class T>
@@ -42,35 +47,29 @@ struct tally {
   int disorder = 0;
 };
 
-template <class Inspector>
-auto inspect(Inspector& f, tally& x) {
-  return f(x.count, x.last, x.disorder);
-}
+CAF_GOSSIP_TEST_FIELDS(tally, x.count, x.last, x.disorder)
 
 struct tallies {
   std::map<std::string, tally> by_stream;
 };
 
-template <class Inspector>
-auto inspect(Inspector& f, tallies& x) {
-  return f(x.by_stream);
-}
+CAF_GOSSIP_TEST_FIELDS(tallies, x.by_stream)
 
 caf::behavior count_messages(caf::stateful_actor<tallies>* self) {
   return {[self](const std::string& stream, int number) {
-            auto& seen = self->state.by_stream[stream];
+            auto& seen = compat::state_of(self).by_stream[stream];
             ++seen.count;
             seen.disorder += number <= std::exchange(seen.last, number) ? 1 : 0;
           },
           [self](const std::string& stream) {
-            const auto& seen = self->state.by_stream[stream];
+            const auto& seen = compat::state_of(self).by_stream[stream];
             return std::to_string(seen.count) + ',' + std::to_string(seen.last) + ','
                    + std::to_string(seen.disorder) + ' ';
           }};
 }
 
-caf::behavior make_actor(caf::stateful_actor<tallies>* self, const caf::group& topic) {
-  self->join(topic);
+caf::behavior make_actor(caf::stateful_actor<tallies>* self, const native_topic& topic) {
+  topic.subscribe(self);
   return count_messages(self);
 }
 
@@ -82,26 +81,24 @@ caf::behavior make_entity(caf::stateful_actor<tallies>* self, int /*id*/) {
 }
 
 /// Publishes 1, 2, 3 and so on until it is closed, and then responds with the last number.
-caf::behavior make_publisher(caf::stateful_actor<int>* self, const caf::group& topic,
+caf::behavior make_publisher(caf::stateful_actor<int>* self, const native_topic& topic,
                              const std::string& stream, std::chrono::microseconds interval) {
-  self->state = 0;
-  self->send(self, caf::tick_atom::value);
+  compat::state_of(self) = 0;
+  compat::send(self, self, caf::tick_atom{});
   return {[=](caf::tick_atom) {
-            caf::anon_send(topic, stream, ++self->state);
-            self->delayed_send(self, interval, caf::tick_atom::value);
+            topic.publish(stream, ++compat::state_of(self));
+            compat::send_after(self, self, interval, caf::tick_atom{});
           },
           [self](caf::close_atom) {
             self->quit();
-            return std::to_string(self->state);
+            return std::to_string(compat::state_of(self));
           }};
 }
 
 class topic_node {
 public:
   explicit topic_node(caf::actor_system& sys)
-      : node_(caf_gossip::cluster::of(sys)),
-        topic_(sys.groups().get("cluster", "numbers").value()),
-        self_(sys) {}
+      : node_(caf_gossip::cluster::of(sys)), topic_(sys, "numbers"), self_(sys) {}
 
   std::string run(const std::string& line) {
     std::string command;
@@ -120,7 +117,7 @@ public:
     } else if (command == "publish") {
       publish(stream, count);
     } else if (command == "halt") {
-      result = ask(std::exchange(publisher_, nullptr), caf::close_atom::value);
+      result = ask(std::exchange(publisher_, nullptr), caf::close_atom{});
     } else if (command == "actor") {
       result = ask(subscriber_, stream);
     } else if (command == "entities") {
@@ -148,16 +145,16 @@ private:
   template <class... Values>
   std::string ask(const caf::actor& receiver, const Values&... values) {
     std::string result = "failed ";
-    self_->request(receiver, 60s, values...)
+    compat::request(self_, receiver, 60s, values...)
         .receive([&](std::string& response) { result = std::move(response); },
                  [&](const caf::error& failure) {
-                   std::cerr << "topic_node: " << self_->system().render(failure) << '\n';
+                   std::cerr << "topic_node: " << compat::render(self_->system(), failure) << '\n';
                  });
     return result;
   }
 
   caf_gossip::cluster node_;
-  caf::group topic_;
+  native_topic topic_;
   caf::scoped_actor self_;
   caf::actor subscriber_;
   caf::actor publisher_;
@@ -167,8 +164,8 @@ private:
 
 int main(int argc, char** argv) try {
   caf::actor_system_config cfg;
-  cfg.set("scheduler.policy", caf::atom("sharing"));
-  cfg.set("scheduler.max-threads", 2);
+  compat::set_policy(cfg, "sharing");
+  cfg.set(compat::option_name("scheduler.max-threads"), 2);
   caf_gossip::load(cfg);
   checked(caf_gossip::parse(cfg, argc, argv));
   caf::actor_system sys{cfg};

@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
 """Runs topics on real processes: subscribed entities migrate, and a client loses its gateway.
 
-With --old it checks instead that nodes of 7245f65 and of today exchange topic messages.
+With --old it checks instead that nodes of two builds exchange topic messages.
 """
 import argparse
 import collections
 import contextlib
 import json
+import pathlib
 import subprocess
 import sys
 import time
@@ -41,7 +42,7 @@ class Node:
 
 def require(condition, text):
     if not condition:
-        sys.exit(f"topics_test: {text}")
+        sys.exit(f"{pathlib.Path(sys.argv[0]).stem}: {text}")
 
 
 def wait_until(condition, text):
@@ -149,7 +150,7 @@ def check_releases(cleanup, program, old_program, entities, rate):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program", help="topic_node")
-    parser.add_argument("--old", help="topic_node, built against 7245f65")
+    parser.add_argument("--old", help="topic_node, built against 7245f65 or another version of CAF")
     parser.add_argument("--entities", type=int, default=20)
     parser.add_argument("--rate", type=int, default=10, help="messages a second of each publisher")
     arguments = parser.parse_args()
