@@ -11,12 +11,15 @@
 #include <caf/logger.hpp>
 #include <caf/thread_owner.hpp>
 
+#include "seam/actors.hpp"
+
 namespace caf_gossip::compat {
 
 namespace {
 
 struct module_table {
   std::mutex mutex;
+  /// Null from the `stop` of a module to its destruction.
   std::map<const caf::actor_system*, void*> addresses;
 };
 
@@ -69,10 +72,18 @@ void* module_address(caf::actor_system& sys) {
 
 void set_module_address(caf::actor_system& sys, void* address) {
   const std::lock_guard guard{modules().mutex};
-  if (address == nullptr)
-    modules().addresses.erase(&sys);
-  else
-    modules().addresses[&sys] = address;
+  modules().addresses[&sys] = address;
+}
+
+bool has_stopped_module(const caf::actor_system& sys) {
+  const std::lock_guard guard{modules().mutex};
+  const auto found = modules().addresses.find(&sys);
+  return found != modules().addresses.end() && found->second == nullptr;
+}
+
+void forget_module(const caf::actor_system& sys) {
+  const std::lock_guard guard{modules().mutex};
+  modules().addresses.erase(&sys);
 }
 
 } // namespace caf_gossip::compat

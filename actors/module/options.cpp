@@ -235,9 +235,10 @@ auto wrong_type(const setting& what, const Field& field, const std::string& writ
 
 expected<void> set_field(config& to, const setting& what, const caf::config_value& value) {
   return with_field(what, to, [&](auto& field) -> expected<void> {
-    if (!take(value, field))
-      return wrong_type(what, field, caf::to_string(value));
-    return {};
+    if (take(value, field))
+      return {};
+    const auto* text = caf::get_if<std::string>(&value); // CAF 1.x would print it without quotes.
+    return wrong_type(what, field, text ? caf::deep_to_string(*text) : caf::to_string(value));
   });
 }
 

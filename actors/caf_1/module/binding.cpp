@@ -16,6 +16,7 @@
 #include "actors/spawn_blocking.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "seam/actors.hpp"
 #include "seam/errors.hpp"
 
 namespace caf_gossip {
@@ -94,6 +95,7 @@ compat::module_base::module_base(caf::actor_system& sys) : system_(sys) {
 }
 
 compat::module_base::~module_base() {
+  forget_module(system_);
   if (is_bound_)
     return;
   system_with_module = nullptr;

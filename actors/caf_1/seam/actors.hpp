@@ -33,6 +33,12 @@ protected:
   virtual void on_enqueue(caf::mailbox_element_ptr element, execution_unit* ctx) = 0;
 };
 
+/// Is the actor system past the `stop` of the module? Then CAF clears its registry under a lock. An
+/// actor that the middleman has put there must not run its attachables, which take the same lock.
+[[nodiscard]] bool has_stopped_module(const caf::actor_system& sys);
+/// For the destructor of the module.
+void forget_module(const caf::actor_system& sys);
+
 class mailboxless_actor : public intercepting<caf::abstract_actor> {
 public:
   using intercepting::intercepting;
@@ -54,7 +60,8 @@ protected:
 
   void on_unreachable() override {
     on_destroy();
-    if (attachables_head_ != nullptr) // No other thread can reach this actor any more.
+    // No other thread can reach this actor any more.
+    if (attachables_head_ != nullptr && !has_stopped_module(home_system()))
       caf::abstract_actor::on_unreachable();
   }
 
