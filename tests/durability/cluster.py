@@ -111,7 +111,7 @@ class Cluster(contextlib.ExitStack):
         options = {
             "types": json.dumps(self.types + self.timed_types),
             "sqlite": self.directory / "entities.db",
-            "postgres": json.dumps(connection_string(*self.databases)),
+            "postgres": connection_string(*self.databases),
             "gossip.node-id": f"n{index}",
             "gossip.mode": "client" if index in CLIENTS else "member",
             "gossip.bind-address": self.network.address(index),
