@@ -16,14 +16,14 @@ PROJECT = """cmake_minimum_required(VERSION 3.25)
 project(user LANGUAGES CXX)
 {find}
 set(targets "")
-foreach(target IN ITEMS CAF::core CAF::io caf_gossip::actors caf_gossip::remote)
+foreach(target IN ITEMS CAF::io caf_gossip::actors caf_gossip::remote)
   if(TARGET ${{target}})
     string(APPEND targets " ${{target}}")
   endif()
 endforeach()
 message(STATUS "targets:${{targets}}.")
 """
-WITHOUT_IO = "targets: CAF::core caf_gossip::actors."
+WITHOUT_IO = "targets: caf_gossip::actors."
 
 
 def write(path, text):
