@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <filesystem>
 #include <sstream>
 #include <system_error>
@@ -14,9 +15,19 @@ std::optional<std::string> ini_file(caf::actor_system_config& cfg,
   return cfg.config_file_path;
 }
 
+/// CAF takes the value of a long option only behind a `=`.
 caf::error parse_arguments(caf::actor_system_config& cfg, int argc, char** argv, bool) {
+  std::vector<char*> arguments(argv, argv + argc);
+  std::string joined;
+  const auto option =
+      std::find(arguments.begin(), arguments.end(), std::string_view{"--config-file"});
+  if (arguments.end() - option > 1) {
+    joined = std::string{"--config-file="} + option[1];
+    *option = joined.data();
+    arguments.erase(option + 1);
+  }
   std::istringstream nothing;
-  return cfg.parse(argc, argv, nothing);
+  return cfg.parse(static_cast<int>(arguments.size()), arguments.data(), nothing);
 }
 
 parse_position position_of(const caf::error& failure) {
