@@ -15,12 +15,18 @@
 #include "actors/type_ids.hpp"
 #include "seam/actors.hpp"
 #include "seam/entities/entity_envelope.hpp"
+#include "seam/errors.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
 
 namespace {
+
+caf::error dropped_request() {
+  return caf::make_error(caf::sec::request_receiver_down,
+                         "the entity has got the request, and has dropped it or has ended");
+}
 
 /// Intercepts the response to one request. So the requester gets no handle of an activation, and
 /// learns when no response can come any more.
@@ -38,15 +44,16 @@ public:
   void on_response(caf::mailbox_element_ptr response, compat::execution_unit* ctx) override {
     if (!is_open_.exchange(false))
       return;
+    if (const auto& content = response->content();
+        content.match_elements<caf::error>()
+        && compat::is_broken_promise(content.get_as<caf::error>(0)))
+      response = compat::make_element(requester_, id_, caf::make_message(dropped_request()));
     activation_->respond(std::move(response), false, ctx);
     activation_->count_open_requests(-1);
   }
   void on_destroy() override {
     if (cancel())
-      fail_request(
-          requester_, id_,
-          caf::make_error(caf::sec::request_receiver_down,
-                          "the entity has got the request, and has dropped it or has ended"));
+      fail_request(requester_, id_, dropped_request());
   }
   /// Returns false if there was a response, or if it was cancelled before.
   bool cancel() {

@@ -24,6 +24,7 @@ public:
   bool end_object() override { return true; }
   bool begin_object(caf::type_id_t type, std::string_view) override {
     is_node_ = type == caf::type_id_v<caf::node_id>;
+    is_error_ = type == caf::type_id_v<caf::error>;
     return leave_bytes();
   }
   using Inspector::begin_field;
@@ -60,6 +61,10 @@ protected:
     return trace_.add_list();
   }
 
+  /// Of an optional value. An error has a code and a category instead.
+  bool add_flag() {
+    return add<std::uint8_t>() && (!std::exchange(is_error_, false) || add<std::uint64_t>());
+  }
   /// Of an optional variant, which is the content of a node id too.
   bool add_presence() { return is_node_ ? add<std::uint64_t>() : add<std::uint8_t>(); }
   [[nodiscard]] bool is_node() const { return is_node_; }
@@ -75,6 +80,7 @@ private:
   key_type_trace& trace_;
   place place_ = place::elsewhere;
   bool is_node_ = false;
+  bool is_error_ = false;
 };
 
 using type_ids = caf::span<const caf::type_id_t>;
@@ -84,7 +90,7 @@ public:
   using tracer_base::begin_field;
   using tracer_base::tracer_base;
 
-  bool begin_field(std::string_view, bool) override { return add<std::uint8_t>(); }
+  bool begin_field(std::string_view, bool) override { return add_flag(); }
   bool begin_field(std::string_view, type_ids, std::size_t) override { return add<std::uint8_t>(); }
   bool begin_field(std::string_view, bool is_present, type_ids, std::size_t) override {
     return add_presence() && (!is_present || is_node() || add<std::uint8_t>());
@@ -120,7 +126,9 @@ public:
   using tracer_base::tracer_base;
 
   bool fetch_next_object_type(caf::type_id_t&) override { return false; }
-  bool begin_field(std::string_view, bool& is_present) override { return value(is_present); }
+  bool begin_field(std::string_view, bool& is_present) override {
+    return is_present = false, add_flag();
+  }
   bool begin_field(std::string_view, type_ids, std::size_t& index) override {
     return index = 0, add<std::uint8_t>();
   }

@@ -1,11 +1,35 @@
-/// Lets CAF 0.17 serialize `std::optional`, in the format of `caf::optional`. Docs:
-/// serialization.md.
+/// Gives `std::optional` one format with both versions of CAF: that of `caf::optional` in CAF 0.17.
+/// Docs: serialization.md.
 #pragma once
 
 #include "caf_gossip/caf_version.hpp"
 
-// Only CAF 0.17 needs it.
-#if !CAF_GOSSIP_CAF_1
+#if CAF_GOSSIP_CAF_1
+
+#  include <optional>
+
+#  include <caf/inspector_access.hpp>
+#  include <caf/type_id.hpp>
+
+/// CAF 1.x would write one flag for both levels, and dereference an empty inner optional.
+template <class T>
+struct caf::inspector_access<std::optional<std::optional<T>>>
+    : caf::inspector_access_base<std::optional<std::optional<T>>> {
+  template <class Inspector>
+  static bool apply(Inspector& f, std::optional<std::optional<T>>& value) {
+    bool is_set = value.has_value();
+    if (!f.begin_object(caf::invalid_type_id, "optional") || !f.begin_field("value", is_set))
+      return false;
+    if constexpr (Inspector::is_loading) {
+      value.reset();
+      if (is_set)
+        value.emplace();
+    }
+    return (!value.has_value() || f.apply(*value)) && f.end_field() && f.end_object();
+  }
+};
+
+#else
 
 #  include <concepts>
 #  include <optional>

@@ -20,6 +20,10 @@
 #include "caf_gossip/state/event.hpp"
 #include "caf_gossip/state/message.hpp"
 
+#if CAF_GOSSIP_CAF_1
+#  include "caf_gossip/std_optional.hpp"
+#endif
+
 namespace caf_gossip {
 
 /// Calls `write` with a serializer and returns the bytes. Errors: those of `to_bytes`.
