@@ -5,7 +5,7 @@ file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 list(FILTER sources EXCLUDE REGEX "/(fuzzer|replay)\\.cpp$")
 add_library(caf_gossip_fuzz_targets STATIC ${sources})
 target_link_libraries(caf_gossip_fuzz_targets PUBLIC caf_gossip_actors caf_gossip_simulator
-                                              PRIVATE nlohmann_json::nlohmann_json)
+                                              PRIVATE caf_gossip_test_seam nlohmann_json::nlohmann_json)
 caf_gossip_options(caf_gossip_fuzz_targets)
 
 if(CAF_GOSSIP_FUZZ)

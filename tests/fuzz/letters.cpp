@@ -3,28 +3,29 @@
 #include <vector>
 
 #include <caf/actor_config.hpp>
-#include <caf/actor_proxy.hpp>
 #include <caf/actor_registry.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 #include <caf/make_actor.hpp>
 #include <caf/proxy_registry.hpp>
-#include <caf/scoped_execution_unit.hpp>
 
 #include "actors/links/content.hpp"
 #include "actors/links/exposed_actors.hpp"
 #include "actors/links/node_identity.hpp"
 #include "caf_gossip/wire/letter.hpp"
+#include "seam/actors.hpp"
+#include "test_seam/virtual_system.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace caf_gossip::fuzz {
 
 namespace {
 
-struct silent_actor final : caf::actor_proxy {
-  using caf::actor_proxy::actor_proxy;
-  void enqueue(caf::mailbox_element_ptr, caf::execution_unit*) override {}
-  void kill_proxy(caf::execution_unit*, caf::error) override {}
+struct silent_actor final : compat::proxy_base {
+  using compat::proxy_base::proxy_base;
+  void on_enqueue(caf::mailbox_element_ptr, compat::execution_unit*) override {}
+  void on_attach() override {}
+  void kill_proxy(compat::execution_unit*, caf::error) override {}
 };
 
 /// A node with two actors. The sender knows the number of one, and the id of the other.
@@ -45,7 +46,7 @@ struct receiver final : caf::proxy_registry::backend {
   [[nodiscard]] std::size_t holders() const { return kept->strong_refs + kept->weak_refs; }
 
   caf::actor_system_config cfg;
-  caf::actor_system sys{cfg.set("scheduler.policy", caf::atom("testing"))};
+  test::virtual_system sys{cfg};
   std::shared_ptr<exposed_actors> exposed;
   caf::strong_actor_ptr kept;
 };
@@ -72,16 +73,14 @@ void content(input data) {
   // CAF cannot end a system after `main`.
   static auto& node = *new receiver;
   caf::proxy_registry others{node.sys, node};
-  caf::scoped_execution_unit unit{&node.sys};
-  unit.proxy_registry_ptr(&others);
   const auto holders = node.holders();
-  const auto read =
-      load_content(unit, *node.exposed, {reinterpret_cast<const char*>(data.data()), data.size()});
+  const auto read = load_content(node.sys, &others, *node.exposed,
+                                 {reinterpret_cast<const char*>(data.data()), data.size()});
   if (!read)
     return;
   require(node.holders() == holders, "no handle of an actor comes about without its number");
   std::vector<char> again;
-  require(!save_content(unit, *node.exposed, *read, again), "what was read can be written");
+  require(!save_content(node.sys, *node.exposed, *read, again), "what was read can be written");
 }
 
 } // namespace caf_gossip::fuzz

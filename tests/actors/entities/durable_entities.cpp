@@ -9,9 +9,11 @@
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
-#include <caf/send.hpp>
 
 #include "caf_gossip/entities.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/types.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/table_store.hpp"
@@ -24,10 +26,7 @@ struct nested {
   std::vector<nested> children;
 };
 
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, nested& x) {
-  return f(x.children);
-}
+CAF_GOSSIP_TEST_FIELDS(nested, x.children)
 
 struct ledger {
   int total = 0;
@@ -40,10 +39,8 @@ struct ledger {
   nested tree;
 };
 
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, ledger& x) {
-  return f(x.total, x.padding, x.listeners, x.zero, x.wide, x.title, x.flags, x.tree);
-}
+CAF_GOSSIP_TEST_FIELDS(ledger, x.total, x.padding, x.listeners, x.zero, x.wide, x.title, x.flags,
+                       x.tree)
 
 int depth_of(const nested& tree) {
   int depth = 0;
@@ -54,18 +51,18 @@ int depth_of(const nested& tree) {
 
 template <class Key>
 caf::behavior make_ledger(caf::stateful_actor<ledger>* self, const Key&) {
-  auto& state = self->state;
+  auto& state = compat::state_of(self);
   return {
       [&state](int amount) { return state.total += amount; },
       // Adds 1, and then tells another actor.
       [self, &state](const caf::actor& observer) {
-        when_durable(self).then([=, &state] { caf::anon_send(observer, state.total); },
-                                [=](const caf::error&) { caf::anon_send(observer, -1); });
+        when_durable(self).then([=, &state] { compat::tell(observer, state.total); },
+                                [=](const caf::error&) { compat::tell(observer, -1); });
         ++state.total;
       },
       [self, &state](caf::forward_atom, const caf::actor& other) {
         ++state.total;
-        return self->delegate(other, "later");
+        return compat::delegate(self, other, "later");
       },
       [&state](caf::join_atom, const caf::actor& listener) {
         state.listeners.push_back(listener);
@@ -175,7 +172,7 @@ BOOST_AUTO_TEST_CASE(respond_to_a_burst_without_a_timer_when_its_replica_has_all
   int responses = 0;
   spawn_role(nodes[0]->sys(), [&](caf::event_based_actor* self) {
     for (int id = 0; id < 200; ++id)
-      self->request(ledgers[0], caf::infinite, std::to_string(id), 1).then([&](int) {
+      compat::request(self, ledgers[0], caf::infinite, std::to_string(id), 1).then([&](int) {
         ++responses;
       });
   });
@@ -197,14 +194,14 @@ BOOST_AUTO_TEST_CASE(continue_when_their_change_is_durable) {
   host(0, {.store = store, .save_after = 1h});
   BOOST_TEST(ask(0, "anna", 5).value() == 5);
   store->is_down = true;
-  caf::anon_send(ledgers[0], "anna", observer);
+  compat::tell(ledgers[0], "anna", observer);
   world.advance(1s);
   BOOST_TEST(observed.numbers.empty());
   store->is_down = false;
   world.advance(1s);
   BOOST_TEST((observed.numbers == std::vector{6} && store->rows.size() == 1U));
   store->is_down = true;
-  caf::anon_send(ledgers[0], "anna", observer);
+  compat::tell(ledgers[0], "anna", observer);
   world.advance(6s);
   BOOST_TEST((observed.numbers == std::vector{6, -1}));
   kill(world, observer);
@@ -222,10 +219,10 @@ BOOST_AUTO_TEST_CASE(hold_a_delegated_response_that_comes_after_their_passivatio
   for (const bool has_rival : {false, true}) {
     BOOST_TEST(ask(0, "anna", 1).code() == errc::none);
     store->is_down = true;
-    const auto delegated = ask(0, "anna", caf::forward_atom::value, other);
+    const auto delegated = ask(0, "anna", caf::forward_atom{}, other);
     world.advance(1s);
     BOOST_REQUIRE(stats_of(0).running == 0U);
-    caf::anon_send(other, 42);
+    compat::tell(other, 42);
     world.advance(1s);
     BOOST_TEST(!delegated.arrived());
     if (has_rival)
@@ -245,10 +242,10 @@ BOOST_AUTO_TEST_CASE(fail_at_once_and_roll_back_if_their_state_cannot_be_written
   for (const auto& options : std::vector<entity_options>{{}, {.copies = 1}, {.store = store}}) {
     host(0, options, std::to_string(++type));
     BOOST_TEST(ask(0, "anna", 5).value() == 5);
-    BOOST_TEST(mentions(ask(0, "anna", caf::join_atom::value, listener).text(), "actor handle"));
+    BOOST_TEST(mentions(ask(0, "anna", caf::join_atom{}, listener).text(), "actor handle"));
     BOOST_TEST(ask(0, "anna", 0).value() == 5);
     if (!options.store)
-      BOOST_TEST(mentions(ask(0, "anna", caf::add_atom::value, 1 << 20).text(), "the limit is"));
+      BOOST_TEST(mentions(ask(0, "anna", caf::add_atom{}, 1 << 20).text(), "the limit is"));
     BOOST_TEST(ask(0, "anna", 0).value() == 5);
   }
   BOOST_TEST(has_logged(events, "entity 3 \"anna\": the state cannot be serialized"));
@@ -261,10 +258,10 @@ BOOST_AUTO_TEST_CASE(check_a_large_state_after_each_message_too) {
   auto listener = role.in(*nodes[0]);
   host(0, {});
   const auto events = nodes[0]->subscribed();
-  BOOST_TEST(ask(0, "anna", caf::add_atom::value, 600'000).value() == 1);
+  BOOST_TEST(ask(0, "anna", caf::add_atom{}, 600'000).value() == 1);
   BOOST_TEST(has_logged(events, "checked_bytes_max"));
   BOOST_TEST(ask(0, "anna", 4).value() == 5);
-  BOOST_TEST(mentions(ask(0, "anna", caf::join_atom::value, listener).text(), "actor handle"));
+  BOOST_TEST(mentions(ask(0, "anna", caf::join_atom{}, listener).text(), "actor handle"));
   BOOST_TEST(ask(0, "anna", 0).value() == 5);
   std::string neighbor = "0";
   const auto shard = [](const std::string& id) {
@@ -273,10 +270,9 @@ BOOST_AUTO_TEST_CASE(check_a_large_state_after_each_message_too) {
   };
   while (shard(neighbor) != shard("anna"))
     neighbor = std::to_string(std::stoi(neighbor) + 1);
-  BOOST_TEST(
-      mentions(ask(0, neighbor, caf::add_atom::value, 600'000).text(), "its shard together"));
-  BOOST_TEST(ask(0, "anna", caf::add_atom::value, 0).value() == 6);
-  BOOST_TEST(ask(0, neighbor, caf::add_atom::value, 600'000).value() == 1);
+  BOOST_TEST(mentions(ask(0, neighbor, caf::add_atom{}, 600'000).text(), "its shard together"));
+  BOOST_TEST(ask(0, "anna", caf::add_atom{}, 0).value() == 6);
+  BOOST_TEST(ask(0, neighbor, caf::add_atom{}, 600'000).value() == 1);
   BOOST_TEST(events.told<entity_states_lost>().empty());
   kill(world, listener);
 }
@@ -286,8 +282,8 @@ BOOST_AUTO_TEST_CASE(stay_active_with_an_unchecked_state_that_cannot_be_written)
   auto listener = role.in(*nodes[0]);
   host(0, {.idle = 1s, .checked_bytes_max = 1024});
   const auto events = nodes[0]->subscribed();
-  BOOST_TEST(ask(0, "anna", caf::add_atom::value, 2000).value() == 1);
-  BOOST_TEST(ask(0, "anna", caf::join_atom::value, listener).value() == 2);
+  BOOST_TEST(ask(0, "anna", caf::add_atom{}, 2000).value() == 1);
+  BOOST_TEST(ask(0, "anna", caf::join_atom{}, listener).value() == 2);
   world.advance(5s);
   BOOST_TEST(has_logged(events, "stays active"));
   BOOST_TEST(ask(0, "anna", 0).value() == 2);
@@ -301,17 +297,17 @@ BOOST_AUTO_TEST_CASE(stay_active_with_an_unchecked_state_that_cannot_be_written)
 
 BOOST_AUTO_TEST_CASE(keep_every_value_exactly_when_they_are_passivated) {
   host(0, {.idle = 100ms});
-  BOOST_TEST(ask(0, "anna", caf::put_atom::value, 500).value() == 500);
+  BOOST_TEST(ask(0, "anna", caf::put_atom{}, 500).value() == 500);
   world.advance(1s);
   BOOST_REQUIRE(stats_of(0).running == 0U);
-  BOOST_TEST(ask(0, "anna", caf::get_atom::value).value() == 500);
+  BOOST_TEST(ask(0, "anna", caf::get_atom{}).value() == 500);
 }
 
 BOOST_AUTO_TEST_CASE(are_saved_although_a_custom_store_refuses_another_row) {
   const auto narrow = std::make_shared<narrow_store>();
   host(0, {.store = narrow});
   const auto events = nodes[0]->subscribed();
-  BOOST_TEST(ask(0, "large", caf::add_atom::value, 2000).value() == 1);
+  BOOST_TEST(ask(0, "large", caf::add_atom{}, 2000).value() == 1);
   BOOST_TEST(add_to_all(0, 1, 1) == 30);
   world.advance(2s);
   BOOST_TEST(narrow->rows.size() == 30U);
@@ -386,12 +382,10 @@ BOOST_AUTO_TEST_CASE(give_no_shards_to_a_host_with_another_key_type) {
 
 BOOST_AUTO_TEST_CASE(survive_events_that_a_busy_scheduler_delivers_after_the_module_has_stopped) {
   host(0, {});
-  auto& registry = nodes[0]->sys().runtime_settings();
-  const auto module_key = caf::atom("gossip");
-  const auto module = registry.get(module_key);
-  registry.erase(module_key); // the last step of the module's `stop`
+  auto* const module = compat::module_address(nodes[0]->sys());
+  compat::set_module_address(nodes[0]->sys(), nullptr); // the last step of the module's `stop`
   host(1, {});
-  registry.set(module_key, module);
+  compat::set_module_address(nodes[0]->sys(), module);
   host(2, {});
   world.advance(10s);
   BOOST_TEST(add_to_all(0, 5, 5) == 30);

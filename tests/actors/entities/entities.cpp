@@ -8,11 +8,13 @@
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
-#include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/entities.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/inspection.hpp"
+#include "test_seam/types.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -23,33 +25,30 @@ struct tally {
   int total = 0;
 };
 
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, tally& x) {
-  return f(x.total);
-}
+CAF_GOSSIP_TEST_FIELDS(tally, x.total)
 
 caf::behavior count_for(caf::stateful_actor<tally>* self, const std::string&) {
   return {
-      [self](int more) { return self->state.total += more; },
-      [self](int more, const std::string&) { return self->state.total += more; },
+      [self](int more) { return compat::state_of(self).total += more; },
+      [self](int more, const std::string&) { return compat::state_of(self).total += more; },
       [self](caf::delete_atom) { self->quit(); },
-      [self](caf::put_atom) { caf::anon_send(self, 5); },
-      [self](caf::forward_atom, const caf::actor& to) { return self->delegate(to, 1); },
+      [self](caf::put_atom) { compat::tell(self, 5); },
+      [self](caf::forward_atom, const caf::actor& to) { return compat::delegate(self, to, 1); },
       [self](caf::flush_atom) {
-        self->state.total = -1;
+        compat::state_of(self).total = -1;
         throw std::runtime_error{"broken"};
       },
       // Adds 1, and lets another entity answer.
       [self](caf::forward_atom, const std::string& to) {
-        ++self->state.total;
-        return self->delegate(cluster::of(self->system()).entities<std::string>("user").value(), to,
-                              1);
+        ++compat::state_of(self).total;
+        return compat::delegate(
+            self, cluster::of(self->system()).entities<std::string>("user").value(), to, 1);
       },
       // Adds what another actor answers.
       [self](const caf::actor& other) {
         auto promise = self->make_response_promise();
-        self->request(other, caf::infinite, "how much?").then([=](int more) mutable {
-          promise.deliver(self->state.total += more);
+        compat::request(self, other, caf::infinite, "how much?").then([=](int more) mutable {
+          promise.deliver(compat::state_of(self).total += more);
         });
         return promise;
       },
@@ -62,14 +61,15 @@ struct notes : transient_state {
 };
 
 caf::behavior note_for(caf::stateful_actor<notes>* self, const std::string&) {
-  return {
-      [self](int more) { return self->state.total += more; },
-      [](caf::flush_atom) { throw std::runtime_error{"broken"}; },
-      [self](entity_ends) { return caf::make_message(caf::put_atom::value, self->state.total); },
-      [self](caf::put_atom, int total) { self->state.total = total; }};
+  return {[self](int more) { return compat::state_of(self).total += more; },
+          [](caf::flush_atom) { throw std::runtime_error{"broken"}; },
+          [self](entity_ends) {
+            return caf::make_message(caf::put_atom{}, compat::state_of(self).total);
+          },
+          [self](caf::put_atom, int total) { compat::state_of(self).total = total; }};
 }
 
-using typed_counter = caf::typed_actor<caf::replies_to<int>::with<int>>;
+using typed_counter = caf::typed_actor<compat::signature<int, int>>;
 
 struct memory_store final : entity_store {
   expected<std::string> load(const std::string&, const std::string& key) override {
@@ -114,7 +114,7 @@ struct entity_fixture : started_nodes {
   caf::error failure(std::size_t node, const caf::message& what, duration within = {}) {
     const auto result = std::make_shared<caf::error>();
     spawn_role(nodes[node]->sys(), [&](caf::event_based_actor* self) {
-      self->request(users[node], caf::infinite, what)
+      compat::request(self, users[node], caf::infinite, what)
           .then([](int) {}, [=](const caf::error& why) { *result = why; });
     });
     world.settle();
@@ -302,14 +302,14 @@ BOOST_AUTO_TEST_CASE(answer_before_the_copies_have_it_only_if_told_so) {
 }
 
 BOOST_AUTO_TEST_CASE(have_typed_handles) {
-  using counters = caf::typed_actor<caf::replies_to<std::string, int>::with<int>>;
+  using counters = caf::typed_actor<signature_of<int, std::string, int>>;
   const counters here =
       facade(0)
           .entities<std::string>(
               "user",
               [](typed_counter::stateful_pointer<tally> self, const std::string&) {
                 return typed_counter::behavior_type{
-                    [self](int more) { return self->state.total += more; }};
+                    [self](int more) { return compat::state_of(self).total += more; }};
               })
           .value();
   world.advance(1s);
@@ -335,16 +335,17 @@ BOOST_AUTO_TEST_CASE(may_hand_over_handles_of_actors) {
   counting_actor role;
   auto helper = role.in(*nodes[0]);
   const auto make = [](caf::stateful_actor<contact>* self, const std::string&) {
-    return caf::behavior{[self](const caf::actor& whom) { self->state.whom = whom; },
-                         [self](int what) { return self->delegate(self->state.whom, what); },
-                         [self](entity_ends) { return self->state.whom; }};
+    return caf::behavior{
+        [self](const caf::actor& whom) { compat::state_of(self).whom = whom; },
+        [self](int what) { return compat::delegate(self, compat::state_of(self).whom, what); },
+        [self](entity_ends) { return compat::state_of(self).whom; }};
   };
   for (std::size_t node = 0; node < 3; ++node) {
     users[node] = facade(node).entities<std::string>("user", make).value();
     world.advance(1s);
     for (int i = 0; i < 20; ++i) {
       if (node == 0)
-        caf::anon_send(users[0], name(i), helper);
+        compat::tell(users[0], name(i), helper);
       BOOST_TEST(add(node, name(i), i) == i + 1);
     }
   }
@@ -375,15 +376,15 @@ BOOST_AUTO_TEST_CASE(that_quit_are_forgotten_and_later_messages_make_new_ones) {
   run_on(0);
   world.advance(1s);
   BOOST_TEST(add(0, "anna", 7) == 7);
-  caf::anon_send(users[0], "anna", caf::delete_atom::value);
-  caf::anon_send(users[0], "anna", 2);
+  compat::tell(users[0], "anna", caf::delete_atom{});
+  compat::tell(users[0], "anna", 2);
   BOOST_TEST(add(0, "anna") == 3);
 }
 
 BOOST_AUTO_TEST_CASE(that_fail_come_back_with_the_state_of_their_copies) {
   run_on_all({.copies = 1});
   BOOST_TEST(add(0, "anna", 7) == 7);
-  BOOST_TEST(!not_delivered(failure(0, caf::make_message("anna", caf::flush_atom::value))));
+  BOOST_TEST(!not_delivered(failure(0, caf::make_message("anna", caf::flush_atom{}))));
   BOOST_TEST(add(0, "anna") == 8);
 }
 
@@ -391,7 +392,7 @@ BOOST_AUTO_TEST_CASE(that_fail_without_copies_keep_a_small_state) {
   run_on(0);
   world.advance(1s);
   BOOST_TEST(add(0, "anna", 7) == 7);
-  BOOST_TEST(!not_delivered(failure(0, caf::make_message("anna", caf::flush_atom::value))));
+  BOOST_TEST(!not_delivered(failure(0, caf::make_message("anna", caf::flush_atom{}))));
   BOOST_TEST(add(0, "anna") == 8);
 }
 
@@ -400,7 +401,7 @@ BOOST_AUTO_TEST_CASE(that_fail_without_inspect_are_told_of) {
   world.advance(1s);
   const auto events = nodes[0]->subscribed();
   BOOST_TEST(add(0, "anna", 7) == 7);
-  BOOST_TEST(!not_delivered(failure(0, caf::make_message("anna", caf::flush_atom::value))));
+  BOOST_TEST(!not_delivered(failure(0, caf::make_message("anna", caf::flush_atom{}))));
   BOOST_TEST(events.told<entity_states_lost>().size() == 1U);
   BOOST_TEST(add(0, "anna") == 1);
 }
@@ -418,24 +419,22 @@ BOOST_AUTO_TEST_CASE(read_what_they_have_sent_to_themselves_before_they_end) {
   world.advance(1s);
   add(0, "bert", 0); // The first use of a shard takes longer.
   add(0, "anna", 0);
-  caf::anon_send(users[0], "anna", caf::put_atom::value);
-  caf::anon_send(users[0], "bert", 1);
+  compat::tell(users[0], "anna", caf::put_atom{});
+  compat::tell(users[0], "bert", 1);
   BOOST_TEST(add(0, "anna", 0) == 5);
 }
 
 BOOST_AUTO_TEST_CASE(have_seen_a_request_that_they_delegate_in_vain) {
   run_on(0);
   world.advance(1s);
-  BOOST_TEST(
-      !not_delivered(failure(0, caf::make_message("anna", caf::forward_atom::value, users[0]))));
+  BOOST_TEST(!not_delivered(failure(0, caf::make_message("anna", caf::forward_atom{}, users[0]))));
 }
 
 BOOST_AUTO_TEST_CASE(let_others_answer_for_them) {
   run_on_all({.copies = 1});
   for (int i = 0; i < 60; ++i)
-    BOOST_TEST(
-        nodes[0]->ask<int>(users[0], name(i), caf::forward_atom::value, name(100 + i)).value()
-        == 1);
+    BOOST_TEST(nodes[0]->ask<int>(users[0], name(i), caf::forward_atom{}, name(100 + i)).value()
+               == 1);
 }
 
 BOOST_AUTO_TEST_CASE(that_wait_in_vain_end_with_their_state_and_fail_the_request) {
@@ -445,7 +444,7 @@ BOOST_AUTO_TEST_CASE(that_wait_in_vain_end_with_their_state_and_fail_the_request
   world.advance(1s);
   BOOST_TEST(add(0, "anna", 7) == 7);
   const auto asked = nodes[0]->ask<int>(users[0], std::string{"anna"}, other);
-  caf::anon_send(users[0], "bert", 1); // It needs the place.
+  compat::tell(users[0], "bert", 1); // It needs the place.
   world.advance(2s);
   BOOST_TEST(!asked.arrived());
   world.advance(1s);
@@ -466,7 +465,7 @@ BOOST_AUTO_TEST_CASE(that_wait_in_vain_keep_their_states_when_their_node_leaves)
   for (int i = 0; i < count; ++i) {
     add(0, name(i), 7);
     if (facade(0).owner("user", name(i)).value() == "b")
-      caf::anon_send(users[1], name(i), facade(1).find("silent").value());
+      compat::tell(users[1], name(i), facade(1).find("silent").value());
   }
   const auto stopped = nodes[1]->stop();
   world.advance(10s);
@@ -484,7 +483,7 @@ BOOST_AUTO_TEST_CASE(get_the_message_of_their_predecessor_before_urgent_ones) {
   world.advance(1s);
   BOOST_TEST(add(0, "anna", 7) == 7);
   world.advance(2s);
-  caf::anon_send<caf::message_priority::high>(users[0], "anna", 1);
+  compat::tell<caf::message_priority::high>(users[0], "anna", 1);
   BOOST_TEST(add(0, "anna") == 9);
 }
 
@@ -493,7 +492,7 @@ BOOST_AUTO_TEST_CASE(get_the_message_of_their_predecessor_after_what_they_await)
   auto other = role.in(*nodes[0]);
   BOOST_REQUIRE(facade(0).publish("other", other).has_value());
   const auto ask_first = +[](caf::stateful_actor<notes>* self, const std::string& key) {
-    self->request(cluster::of(self->system()).find("other").value(), caf::infinite, 1)
+    compat::request(self, cluster::of(self->system()).find("other").value(), caf::infinite, 1)
         .await([](int) {});
     return note_for(self, key);
   };
@@ -501,7 +500,7 @@ BOOST_AUTO_TEST_CASE(get_the_message_of_their_predecessor_after_what_they_await)
   world.advance(1s);
   BOOST_TEST(add(0, "anna", 7) == 7);
   world.advance(2s);
-  caf::anon_send<caf::message_priority::high>(users[0], "anna", 1);
+  compat::tell<caf::message_priority::high>(users[0], "anna", 1);
   BOOST_TEST(add(0, "anna") == 9);
   kill(world, other);
 }
@@ -550,8 +549,8 @@ BOOST_AUTO_TEST_CASE(get_the_messages_of_a_node_before_that_has_left) {
   run_on(0, {.wait = 4s, .running_max = 1});
   users[2] = facade(2).entities<std::string>("user").value();
   world.advance(1s);
-  caf::anon_send(users[0], std::string{"anna"}, other); // It holds the only place for 2 s.
-  caf::anon_send(users[2], std::string{"bert"}, 1);
+  compat::tell(users[0], std::string{"anna"}, other); // It holds the only place for 2 s.
+  compat::tell(users[2], std::string{"bert"}, 1);
   world.settle();
   const auto left = nodes[2]->stop();
   world.advance(1500ms);
@@ -583,7 +582,7 @@ BOOST_AUTO_TEST_CASE(never_start_empty_because_of_their_store) {
   world.advance(5s);
   saved.pop_back();
   BOOST_TEST(add(0, "anna") == 9);
-  caf::anon_send(users[0], "anna", caf::delete_atom::value);
+  compat::tell(users[0], "anna", caf::delete_atom{});
   world.advance(5s);
   BOOST_TEST(store->states.empty());
 }
@@ -664,13 +663,14 @@ BOOST_AUTO_TEST_CASE(need_messages_that_have_room_for_their_states) {
 BOOST_AUTO_TEST_CASE(may_delegate_through_routers_also_to_entities) {
   run_on(0);
   const auto to_berta = spawn_role(nodes[0]->sys(), [this](caf::event_based_actor* self) {
-    return caf::behavior{[=, this](int more) { return self->delegate(users[0], "berta", more); }};
+    return caf::behavior{
+        [=, this](int more) { return compat::delegate(self, users[0], "berta", more); }};
   });
   BOOST_REQUIRE(facade(0).publish("worker", to_berta).has_value());
   world.advance(1s);
   int total = 0;
   for (const auto& how : std::vector<routing_policy>{route::idle{}, route::broadcast{}}) {
-    const auto asked = nodes[0]->ask<int>(users[0], name(1), caf::forward_atom::value,
+    const auto asked = nodes[0]->ask<int>(users[0], name(1), caf::forward_atom{},
                                           facade(0).router("worker", how).value());
     BOOST_TEST(asked.value() == ++total);
   }
@@ -686,15 +686,15 @@ BOOST_AUTO_TEST_CASE(get_long_messages_in_their_order_while_they_move) {
   auto asker = spawn_role(nodes[0]->sys(), [&](caf::event_based_actor* self) {
     return caf::behavior{[&, self](const std::string& text) {
       for (int i = 0; i < 10; ++i)
-        self->request(users[0], caf::infinite, name(i), text.empty() ? 1 : 10, text)
+        compat::request(self, users[0], caf::infinite, name(i), text.empty() ? 1 : 10, text)
             .then([&, i](int total) { totals[name(i)].push_back(total); },
                   [](const caf::error&) {});
     }};
   });
-  caf::anon_send(asker, std::string(100'000, 'x'));
+  compat::tell(asker, std::string(100'000, 'x'));
   run_on(2);
   world.advance(1s);
-  caf::anon_send(asker, std::string{});
+  compat::tell(asker, std::string{});
   world.settle();
   world.wires->go_on();
   world.advance(1s);
@@ -712,7 +712,7 @@ BOOST_AUTO_TEST_CASE(count_against_states_max_while_they_run) {
   world.advance(1s);
   BOOST_TEST(add(0, "anna") + add(0, "bert") == 2);
   BOOST_TEST(nodes[0]->ask<int>(users[0], std::string{"carl"}, 1).code() == errc::limit_reached);
-  caf::anon_send(users[0], std::string{"bert"}, caf::delete_atom::value);
+  compat::tell(users[0], std::string{"bert"}, caf::delete_atom{});
   world.settle();
   BOOST_TEST(add(0, "carl") == 1);
   BOOST_TEST(add(0, "anna") == 2);
@@ -723,7 +723,7 @@ BOOST_AUTO_TEST_CASE(move_while_their_host_takes_no_more_messages) {
                                     {"network-bytes-max", caf::config_value{1 << 20}}});
   const auto stuck = [](caf::stateful_actor<tally>* self, const std::string&) -> caf::behavior {
     return {[self](const caf::actor& other) {
-              self->request(other, caf::infinite, "?").await([](int) {});
+              compat::request(self, other, caf::infinite, "?").await([](int) {});
             },
             [](int, const std::string&) {}};
   };
@@ -732,11 +732,11 @@ BOOST_AUTO_TEST_CASE(move_while_their_host_takes_no_more_messages) {
   world.advance(1s);
   counting_actor silent;
   auto other = silent.in(small);
-  caf::anon_send(door, name(0), other);
+  compat::tell(door, name(0), other);
   for (int i = 0; i < 60; ++i)
-    caf::anon_send(users[0], name(i), 0, std::string{});
+    compat::tell(users[0], name(i), 0, std::string{});
   for (int i = 0; i < 4; ++i) // A quarter of the bytes above may wait.
-    caf::anon_send(users[0], name(0), 0, std::string(100'000, 'x'));
+    compat::tell(users[0], name(0), 0, std::string(100'000, 'x'));
   world.settle();
   BOOST_REQUIRE(small.facade().actor_metrics().messages_refused == 1U);
   run_on(1);
@@ -749,6 +749,49 @@ BOOST_AUTO_TEST_CASE(move_while_their_host_takes_no_more_messages) {
     }
   BOOST_TEST(moved > 0U);
   kill(world, other);
+}
+
+BOOST_AUTO_TEST_CASE(see_the_requester_as_the_sender_and_may_keep_its_handle) {
+  struct caller : transient_state {
+    caf::actor requester;
+    int downs = 0;
+  };
+  const auto make = [](caf::stateful_actor<caller>* self, const std::string&) {
+    auto& state = compat::state_of(self);
+    compat::set_down_handler(*self, [&state](caf::scheduled_actor*, caf::down_msg& down) {
+      state.downs += state.requester == down.source ? 1 : 100;
+    });
+    return caf::behavior{
+        [self, &state](const caf::actor& requester) {
+          state.requester = caf::actor_cast<caf::actor>(self->current_sender());
+          return state.requester == requester ? 1 : -1;
+        },
+        [&state](caf::put_atom, int number) { compat::tell(state.requester, number); },
+        [self, &state](caf::join_atom) {
+          compat::monitor(*self, caf::actor_cast<caf::strong_actor_ptr>(state.requester));
+        },
+        [&state](int) { return state.downs; }};
+  };
+  users[0] = facade(0).entities<std::string>("user", make).value();
+  users[1] = facade(1).entities<std::string>("user").value();
+  world.advance(1s);
+  for (const std::size_t node : {0U, 1U}) {
+    const auto id = name(static_cast<int>(node));
+    std::vector<int> received;
+    auto requester = spawn_role(nodes[node]->sys(), [&](caf::event_based_actor* self) {
+      const auto record = [&received](int number) { received.push_back(number); };
+      compat::request(self, users[node], caf::infinite, id, caf::actor{self}).then(record);
+      return caf::behavior{record};
+    });
+    world.settle();
+    compat::tell(users[0], id, caf::put_atom{}, 7);
+    compat::tell(users[0], id, caf::join_atom{});
+    world.advance(2s);
+    BOOST_TEST((received == std::vector{1, 7}));
+    BOOST_TEST(add(0, id) == 0);
+    kill(world, requester);
+    BOOST_TEST(add(0, id) == 1);
+  }
 }
 
 BOOST_AUTO_TEST_SUITE_END()

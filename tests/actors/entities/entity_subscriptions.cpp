@@ -9,13 +9,13 @@
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
-#include <caf/group.hpp>
-#include <caf/group_manager.hpp>
 
 #include "actors/error.hpp"
 #include "actors/topics/topic_registry.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/topic.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/types.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/actors/topics/topic_peers.hpp"
 #include "tests/support/conditional_stores.hpp"
@@ -29,19 +29,16 @@ struct listener {
   int count = 0;
 };
 
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, listener& x) {
-  return f(x.count);
-}
+CAF_GOSSIP_TEST_FIELDS(listener, x.count)
 
 using typed_listener =
-    caf::typed_actor<caf::reacts_to<int>, caf::replies_to<caf::get_atom>::with<int>>;
+    caf::typed_actor<compat::signature<int>, compat::signature<caf::get_atom, int>>;
 
 typed_listener::behavior_type make_typed_listener(typed_listener::stateful_pointer<listener> self,
                                                   const std::string&) {
   BOOST_TEST(cluster::of(self->system()).topic("news")->subscribe(self).has_value());
-  return {[self](int) { ++self->state.count; },
-          [self](caf::get_atom) { return self->state.count; }};
+  return {[self](int) { ++compat::state_of(self).count; },
+          [self](caf::get_atom) { return compat::state_of(self).count; }};
 }
 
 /// Node 0 only publishes. The others can host listeners, which subscribe on request.
@@ -55,7 +52,7 @@ struct listening_entities : reaching_nodes {
     return {
         [this, self, id](int& number) { // Its change must not reach other subscribers.
           got[id].push_back(std::exchange(number, -1));
-          ++self->state.count;
+          ++compat::state_of(self).count;
         },
         [=](caf::join_atom, const std::string& topic) {
           return to_result(node.topic(topic)->subscribe(self));
@@ -64,10 +61,10 @@ struct listening_entities : reaching_nodes {
           return to_result(node.topic(topic)->unsubscribe(self));
         },
         [=](caf::put_atom) { return to_result(node.topic("news")->subscribe(caf::actor{self})); },
-        [=](caf::open_atom) { self->join(self->system().groups().get("cluster", "news").value()); },
-        [=](caf::get_atom) { return self->state.count; },
+        [=](caf::get_atom) { return compat::state_of(self).count; },
         [=](const caf::actor& silent) {
-          self->request(silent, caf::infinite, "wait").await([](int) {}, [](const caf::error&) {});
+          compat::request(self, silent, caf::infinite, "wait")
+              .await([](int) {}, [](const caf::error&) {});
         },
         [=](caf::delete_atom) { self->quit(); },
     };
@@ -93,7 +90,7 @@ struct listening_entities : reaching_nodes {
       host(node);
     world.advance(1s);
     for (int id = 0; id < subscribers; ++id)
-      BOOST_REQUIRE(ask(std::to_string(id), caf::join_atom::value, "news").code() == errc::none);
+      BOOST_REQUIRE(ask(std::to_string(id), caf::join_atom{}, "news").code() == errc::none);
     world.advance(1s);
   }
 
@@ -194,7 +191,7 @@ BOOST_AUTO_TEST_CASE(lose_nothing_while_stored_subscribers_are_passivated_and_mi
   stream(2s);
   BOOST_TEST(stopped.code() == errc::none);
   expect_everything();
-  BOOST_TEST(ask<int>("0", caf::get_atom::value).value() == published);
+  BOOST_TEST(ask<int>("0", caf::get_atom{}).value() == published);
 }
 
 BOOST_AUTO_TEST_CASE(lose_nothing_that_the_leaving_host_has_published) {
@@ -265,14 +262,14 @@ BOOST_AUTO_TEST_CASE(survive_the_restart_of_all_hosts_with_a_store) {
 
 BOOST_AUTO_TEST_CASE(end_on_request_and_with_the_entity) {
   start({1}, 3);
-  BOOST_TEST(ask("0", caf::leave_atom::value, "news").code() == errc::none);
-  BOOST_TEST(ask("1", caf::delete_atom::value).code() == errc::none);
+  BOOST_TEST(ask("0", caf::leave_atom{}, "news").code() == errc::none);
+  BOOST_TEST(ask("1", caf::delete_atom{}).code() == errc::none);
   host(2);
   world.advance(2s);
   publish();
   BOOST_TEST(got.size() == 1U);
   BOOST_TEST(got["2"] == std::vector{1});
-  BOOST_TEST(ask("2", caf::leave_atom::value, "news").code() == errc::none);
+  BOOST_TEST(ask("2", caf::leave_atom{}, "news").code() == errc::none);
   world.advance(7s);
   BOOST_TEST(subscriptions_at(1) + subscriptions_at(2) == 0U);
   BOOST_TEST(nodes[0]->owner().directory()->index().find("caf.topic/news")->empty());
@@ -283,7 +280,7 @@ BOOST_AUTO_TEST_CASE(do_not_bring_a_deleted_entity_back_with_messages_under_way)
   const auto listeners = facade(1).entities<std::string>("listener").value();
   for (int number = 1; number <= 5; ++number)
     facade(1).topic("news")->publish(number);
-  caf::anon_send(listeners, "0", caf::delete_atom::value); // It overtakes them.
+  compat::tell(listeners, "0", caf::delete_atom{}); // It overtakes them.
   world.advance(2s);
   BOOST_TEST(got.empty());
   BOOST_TEST(facade(1).entities_of("listener").value().at(0).running == 0U);
@@ -293,7 +290,7 @@ BOOST_AUTO_TEST_CASE(work_from_the_factory_of_a_typed_entity) {
   const auto all = facade(1).entities<std::string>("typed", make_typed_listener, {.idle = 100ms});
   world.advance(1s);
   const auto count = [&] {
-    const auto response = nodes[1]->ask<int>(*all, std::string{"x"}, caf::get_atom::value);
+    const auto response = nodes[1]->ask<int>(*all, std::string{"x"}, caf::get_atom{});
     world.advance(1s);
     return response.value();
   };
@@ -303,16 +300,13 @@ BOOST_AUTO_TEST_CASE(work_from_the_factory_of_a_typed_entity) {
   BOOST_TEST(count() == 3);
 }
 
-BOOST_AUTO_TEST_CASE(are_not_made_by_a_group_or_for_a_handle) {
+BOOST_AUTO_TEST_CASE(are_not_made_for_a_handle) {
   options.idle = 2s;
   start({1}, 0);
-  BOOST_TEST(ask("0", caf::put_atom::value).code() == errc::invalid_argument);
-  BOOST_TEST(ask("0", caf::open_atom::value).code() == errc::none);
+  BOOST_TEST(ask("0", caf::put_atom{}).code() == errc::invalid_argument);
   world.advance(1s);
   publish();
-  world.advance(5s);
-  publish();
-  BOOST_TEST(got["0"] == std::vector{1});
+  BOOST_TEST(got["0"].empty());
 }
 
 BOOST_AUTO_TEST_CASE(are_limited_for_each_entity_and_host) {
@@ -321,7 +315,7 @@ BOOST_AUTO_TEST_CASE(are_limited_for_each_entity_and_host) {
   limits.entity_subscriptions = 3;
   start({1}, 1);
   const auto join = [&](const std::string& id, const std::string& topic) {
-    return ask(id, caf::join_atom::value, topic);
+    return ask(id, caf::join_atom{}, topic);
   };
   BOOST_TEST(join("0", "second").code() == errc::none);
   BOOST_TEST(join("0", "third").text().find("at most 2 topics") != std::string::npos);
@@ -337,7 +331,7 @@ BOOST_AUTO_TEST_CASE(skip_only_the_subscriber_that_does_not_keep_up) {
   start({4}, 2);
   counting_actor never_responds;
   auto silent = never_responds.in(*nodes[4]);
-  caf::anon_send(facade(4).entities<std::string>("listener").value(), "0", silent);
+  compat::tell(facade(4).entities<std::string>("listener").value(), "0", silent);
   world.settle();
   while (published < 1100) // A quarter of the bytes above may wait, and each counts 256 more.
     publish();
@@ -351,12 +345,12 @@ BOOST_AUTO_TEST_CASE(are_refused_for_a_new_topic_when_the_host_has_too_many) {
   add({{"actors-enabled", caf::config_value{true}}, {"state-keys-max", caf::config_value{16}}});
   start({4}, 1);
   for (int topic = 1; topic < 8; ++topic)
-    BOOST_REQUIRE(ask("0", caf::join_atom::value, std::to_string(topic)).code() == errc::none);
-  const auto refused = ask("0", caf::join_atom::value, "8");
+    BOOST_REQUIRE(ask("0", caf::join_atom{}, std::to_string(topic)).code() == errc::none);
+  const auto refused = ask("0", caf::join_atom{}, "8");
   BOOST_TEST(refused.code() == errc::limit_reached);
   BOOST_TEST(mentions(refused.text(), "state-keys-max"));
   BOOST_TEST(facade(4).actor_metrics().subscriptions_refused == 1U);
-  BOOST_TEST(ask("1", caf::join_atom::value, "news").code() == errc::none);
+  BOOST_TEST(ask("1", caf::join_atom{}, "news").code() == errc::none);
   BOOST_TEST(subscriptions_at(4) == 9U);
 }
 
@@ -365,14 +359,14 @@ BOOST_AUTO_TEST_CASE(say_when_a_migration_brings_too_many_topics_and_recover) {
   const auto events = nodes[4]->subscribed();
   start({1}, 1);
   for (int topic = 0; topic < 8; ++topic)
-    BOOST_REQUIRE(ask("0", caf::join_atom::value, std::to_string(topic)).code() == errc::none);
+    BOOST_REQUIRE(ask("0", caf::join_atom{}, std::to_string(topic)).code() == errc::none);
   host(4);
   world.advance(1s);
   const auto stopped = nodes[1]->stop();
   world.advance(5s);
   BOOST_REQUIRE(events.told<gossip_input_refused>().size() == 1U);
   BOOST_TEST(events.told<gossip_input_refused>()[0].what == "topic news");
-  BOOST_REQUIRE(ask("0", caf::leave_atom::value, "0").code() == errc::none);
+  BOOST_REQUIRE(ask("0", caf::leave_atom{}, "0").code() == errc::none);
   world.advance(8s);
   publish();
   BOOST_TEST(got["0"] == std::vector{1});

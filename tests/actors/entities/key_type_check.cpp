@@ -11,6 +11,8 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/entities.hpp"
+#include "seam/messages/inspection.hpp"
+#include "test_seam/types.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/table_store.hpp"
@@ -23,14 +25,11 @@ struct tally {
   int total = 0;
 };
 
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, tally& x) {
-  return f(x.total);
-}
+CAF_GOSSIP_TEST_FIELDS(tally, x.total)
 
 template <class Key>
 caf::behavior make_tally(caf::stateful_actor<tally>* self, const Key&) {
-  return {[self](int amount) { return self->state.total += amount; }};
+  return {[self](int amount) { return compat::state_of(self).total += amount; }};
 }
 
 struct tally_nodes : reaching_nodes {
@@ -98,11 +97,12 @@ BOOST_AUTO_TEST_CASE(tells_containers_apart_by_their_elements) {
 BOOST_AUTO_TEST_CASE(does_not_depend_on_the_variables_that_a_key_is_read_into) {
   const auto describe = [](bool is_flag_set, char marker) {
     std::vector<std::int32_t> parts;
-    return describe_key_type([&](caf::serializer& sink) { return sink(parts); },
+    return describe_key_type([&](caf::serializer& sink) { return compat::apply(sink, parts); },
                              [&](caf::deserializer& source) {
-                               (void)source(is_flag_set);
-                               (void)source.apply_raw(1, &marker);
-                               return is_flag_set || marker != 0 ? source(parts) : caf::error{};
+                               (void)compat::apply(source, is_flag_set);
+                               (void)compat::apply_raw(source, &marker, 1);
+                               return is_flag_set || marker != 0 ? compat::apply(source, parts)
+                                                                 : caf::error{};
                              });
   };
   BOOST_TEST(describe(true, 0) == describe(false, 0));

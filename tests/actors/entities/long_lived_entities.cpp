@@ -9,14 +9,31 @@
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
-#include <caf/send.hpp>
+#include <caf/allowed_unsafe_message_type.hpp>
 
 #include "actors/entities/reminder_codec.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/reminders.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/inspection.hpp"
+#include "test_seam/types.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/table_store.hpp"
+
+namespace alarms {
+
+/// It has no name with CAF 0.17, and cannot be written with CAF 1.x.
+struct unregistered {
+  int value = 0;
+};
+
+CAF_GOSSIP_TEST_FIELDS(unregistered, x.value)
+CAF_GOSSIP_TEST_TYPE("alarms::unregistered", unregistered)
+
+} // namespace alarms
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(alarms::unregistered)
 
 namespace caf_gossip::test {
 
@@ -27,19 +44,7 @@ struct device {
   std::string log;
 };
 
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, device& x) {
-  return f(x.log);
-}
-
-struct unregistered {
-  int value = 0;
-};
-
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, unregistered& x) {
-  return f(x.value);
-}
+CAF_GOSSIP_TEST_FIELDS(device, x.log)
 
 /// What the entities have done outside their states.
 struct observations {
@@ -52,7 +57,7 @@ struct observations {
 using std::chrono::milliseconds;
 
 caf::behavior device_behavior(caf::stateful_actor<device>* self, observations& seen) {
-  auto& log = self->state.log;
+  auto& log = compat::state_of(self).log;
   return {
       [&](int digit) {
         log += std::to_string(digit);
@@ -75,7 +80,7 @@ caf::behavior device_behavior(caf::stateful_actor<device>* self, observations& s
         if (kind == "handle")
           set_reminder(self, "r", 1s, caf::actor{self});
         else if (kind == "type")
-          set_reminder(self, "r", 1s, unregistered{});
+          set_reminder(self, "r", 1s, alarms::unregistered{});
         else if (kind == "context")
           set_reminder(self, "r", 1s, 1, caf::make_error(caf::sec::runtime_error, "cause"));
         else if (kind == "unhandled")
@@ -92,13 +97,13 @@ caf::behavior device_behavior(caf::stateful_actor<device>* self, observations& s
       [self](caf::delete_atom) { self->quit(); },
       [self](caf::tick_atom, int interval, int left) {
         if (left > 0)
-          self->delayed_send(self, milliseconds{interval}, caf::tick_atom::value, interval,
+          compat::send_after(self, self, milliseconds{interval}, caf::tick_atom{}, interval,
                              left - 1);
       },
       // Handles nothing else until the service has responded.
       [self, &log](const caf::actor& service) {
         auto promise = self->make_response_promise<std::string>();
-        self->request(service, caf::infinite, caf::get_atom::value)
+        compat::request(self, service, caf::infinite, caf::get_atom{})
             .await([&log, promise](int digit) mutable {
               promise.deliver(log += std::to_string(digit));
             });
@@ -132,10 +137,10 @@ struct device_nodes : reaching_nodes {
     return nodes[node]->ask<std::string>(devices[node], id, values...);
   }
   std::string log_of(std::size_t node, const std::string& id) {
-    return ask(node, id, caf::get_atom::value).value();
+    return ask(node, id, caf::get_atom{}).value();
   }
   void remind(const std::string& id, const std::string& name, int delay, int digit) {
-    BOOST_TEST(ask(0, id, caf::put_atom::value, name, delay, digit).value() == "set");
+    BOOST_TEST(ask(0, id, caf::put_atom{}, name, delay, digit).value() == "set");
   }
   /// Returns how many of 30 entities have this log.
   int count_logs(std::size_t node, const std::string& log) {
@@ -155,7 +160,7 @@ struct device_nodes : reaching_nodes {
     return spawn_role(nodes[0]->sys(), [delay](caf::event_based_actor* self) {
       const auto promises = std::make_shared<std::vector<caf::response_promise>>();
       return caf::behavior{[=](caf::get_atom) {
-                             self->delayed_send(self, delay, 5);
+                             compat::send_after(self, self, delay, 5);
                              return promises->emplace_back(self->make_response_promise());
                            },
                            [=](int digit) {
@@ -206,7 +211,7 @@ BOOST_AUTO_TEST_CASE(keep_reminders_through_a_crash_with_a_replica) {
 
 BOOST_AUTO_TEST_CASE(fire_missed_periods_once_after_a_restart_from_the_store) {
   host(0, {.store = store});
-  BOOST_TEST(ask(0, "anna", caf::put_atom::value, 10'000).value() == "set");
+  BOOST_TEST(ask(0, "anna", caf::put_atom{}, 10'000).value() == "set");
   world.advance(25s);
   BOOST_TEST(log_of(0, "anna") == "11");
   const auto stopped = nodes[0]->stop();
@@ -225,14 +230,14 @@ BOOST_AUTO_TEST_CASE(replace_and_cancel_reminders_and_lose_them_by_quitting) {
   remind("anna", "replaced", 3000, 2);
   remind("anna", "cancelled", 2000, 3);
   remind("anna", "same time", 3000, 4);
-  BOOST_TEST(ask(0, "anna", caf::delete_atom::value, "cancelled").value() == "2");
-  BOOST_TEST(ask(0, "anna", caf::delete_atom::value, "cancelled").value() == "0");
+  BOOST_TEST(ask(0, "anna", caf::delete_atom{}, "cancelled").value() == "2");
+  BOOST_TEST(ask(0, "anna", caf::delete_atom{}, "cancelled").value() == "0");
   remind("bert", "r", 1000, 1);
-  caf::anon_send(devices[0], "bert", caf::delete_atom::value);
+  compat::tell(devices[0], "bert", caf::delete_atom{});
   world.advance(3100ms);
   BOOST_TEST(seen->activations["bert"] == 1);
   BOOST_TEST(log_of(0, "anna") == "24");
-  BOOST_TEST(ask(0, "anna", caf::put_atom::value, "in the past").value() == "24x");
+  BOOST_TEST(ask(0, "anna", caf::put_atom{}, "in the past").value() == "24x");
   world.advance(10ms);
   BOOST_TEST(log_of(0, "anna") == "24x7");
 }
@@ -251,10 +256,10 @@ BOOST_AUTO_TEST_CASE(repeat_a_reminder_whose_handler_throws_and_change_the_state
 BOOST_AUTO_TEST_CASE(keep_and_report_a_reminder_without_a_handler) {
   host(0);
   const auto events = nodes[0]->subscribed();
-  BOOST_TEST(ask(0, "anna", caf::put_atom::value, "unhandled").value() == "x");
+  BOOST_TEST(ask(0, "anna", caf::put_atom{}, "unhandled").value() == "x");
   world.advance(20s);
   BOOST_TEST(has_logged(events, "the reminder 'r' stays due, because no handler"));
-  BOOST_TEST(ask(0, "anna", caf::delete_atom::value, "r").value() == "2");
+  BOOST_TEST(ask(0, "anna", caf::delete_atom{}, "r").value() == "2");
 }
 
 BOOST_AUTO_TEST_CASE(fire_on_time_beside_a_reminder_that_stays_due) {
@@ -262,7 +267,7 @@ BOOST_AUTO_TEST_CASE(fire_on_time_beside_a_reminder_that_stays_due) {
   seen->failures_left = 1000;
   remind("anna", "fails", 100, 9);
   world.advance(2min);
-  BOOST_TEST(ask(0, "anna", caf::put_atom::value, 2000).value() == "set");
+  BOOST_TEST(ask(0, "anna", caf::put_atom{}, 2000).value() == "set");
   world.advance(21s);
   BOOST_TEST(log_of(0, "anna") == std::string(10, '1'));
 }
@@ -279,11 +284,11 @@ BOOST_AUTO_TEST_CASE(take_their_messages_along_if_they_migrate_before_the_first_
   auto service = slow_service(3s);
   seen->in_factory = [&](caf::event_based_actor* self) {
     if (&self->system() == &nodes[0]->sys())
-      self->request(service, caf::infinite, caf::get_atom::value).await([](int) {});
+      compat::request(self, service, caf::infinite, caf::get_atom{}).await([](int) {});
   };
   host(0);
   for (int id = 0; id < 30; ++id)
-    caf::anon_send(devices[0], std::to_string(id), 1);
+    compat::tell(devices[0], std::to_string(id), 1);
   host(1);
   world.advance(5s);
   BOOST_TEST(count_logs(0, "1") == 30);
@@ -292,10 +297,10 @@ BOOST_AUTO_TEST_CASE(take_their_messages_along_if_they_migrate_before_the_first_
 
 BOOST_AUTO_TEST_CASE(fail_and_roll_back_a_message_whose_reminder_cannot_be_set) {
   host(0);
-  BOOST_TEST(mentions(ask(0, "anna", caf::put_atom::value, "handle").text(), "actor handle"));
-  BOOST_TEST(mentions(ask(0, "anna", caf::put_atom::value, "type").text(), "add_message_type"));
-  BOOST_TEST(mentions(ask(0, "anna", caf::put_atom::value, "context").text(), "with a context"));
-  BOOST_TEST(mentions(ask(0, "anna", caf::put_atom::value, 0).text(), "period must be 1ms"));
+  BOOST_TEST(mentions(ask(0, "anna", caf::put_atom{}, "handle").text(), "actor handle"));
+  BOOST_TEST(mentions(ask(0, "anna", caf::put_atom{}, "type").text(), unsafe_reminder_text));
+  BOOST_TEST(mentions(ask(0, "anna", caf::put_atom{}, "context").text(), "with a context"));
+  BOOST_TEST(mentions(ask(0, "anna", caf::put_atom{}, 0).text(), "period must be 1ms"));
   BOOST_TEST(log_of(0, "anna").empty());
 }
 
@@ -306,7 +311,8 @@ BOOST_AUTO_TEST_CASE(store_the_message_of_a_reminder_in_a_fixed_format) {
       "\2\4@i32"s + no_fingerprint + "\4\0\0\0\7\4@str"s + no_fingerprint + "\3\2ok";
   auto& sys = nodes[0]->sys();
   BOOST_TEST(encode_reminder_message(sys, caf::make_message(7, "ok")).value() == stored);
-  BOOST_TEST(to_string(decode_reminder_message(sys, stored).value()) == R"((7, "ok"))");
+  BOOST_TEST(to_string(decode_reminder_message(sys, stored).value())
+             == to_string(caf::make_message(7, "ok")));
 }
 
 BOOST_AUTO_TEST_CASE(get_no_reminders_from_a_store_that_cannot_find_them) {
@@ -318,7 +324,7 @@ BOOST_AUTO_TEST_CASE(get_no_reminders_from_a_store_that_cannot_find_them) {
                           "other", make, {.store = blind, .remember = true})),
                       "conditional_store"));
   host(0, {.store = blind});
-  BOOST_TEST(mentions(ask(0, "anna", caf::put_atom::value, 1000).text(), "conditional_store"));
+  BOOST_TEST(mentions(ask(0, "anna", caf::put_atom{}, 1000).text(), "conditional_store"));
 }
 
 BOOST_AUTO_TEST_CASE(are_reactivated_if_they_are_remembered_and_were_not_idle) {
@@ -339,7 +345,7 @@ BOOST_AUTO_TEST_CASE(are_reactivated_if_they_are_remembered_and_were_not_idle) {
 BOOST_AUTO_TEST_CASE(stay_active_while_timers_fire_or_responses_are_due) {
   auto service = slow_service(10s);
   host(0, {.idle = 1s});
-  caf::anon_send(devices[0], "ticker", caf::tick_atom::value, 900, 11);
+  compat::tell(devices[0], "ticker", caf::tick_atom{}, 900, 11);
   const auto call = ask(0, "caller", service);
   world.advance(10'500ms);
   BOOST_TEST(call.value() == "5");
@@ -354,7 +360,7 @@ BOOST_AUTO_TEST_CASE(stay_active_while_timers_fire_or_responses_are_due) {
 BOOST_AUTO_TEST_CASE(log_a_timer_that_outlives_its_activation) {
   host(0, {.idle = 1s});
   const auto events = nodes[0]->subscribed();
-  caf::anon_send(devices[0], "anna", caf::tick_atom::value, 5000, 1);
+  compat::tell(devices[0], "anna", caf::tick_atom{}, 5000, 1);
   world.advance(4s);
   BOOST_TEST(!has_logged(events, "a timer"));
   world.advance(2s);
@@ -366,11 +372,11 @@ BOOST_AUTO_TEST_CASE(log_a_timer_that_outlives_its_activation) {
 BOOST_AUTO_TEST_CASE(log_a_continuation_that_they_drop_by_quitting) {
   host(0);
   const auto events = nodes[0]->subscribed();
-  caf::anon_send(devices[0], "anna", caf::delete_atom::value);
+  compat::tell(devices[0], "anna", caf::delete_atom{});
   world.advance(2s);
   BOOST_TEST(!has_logged(events, "when_durable"));
   seen->in_factory = [](caf::event_based_actor* self) { when_durable(self).then([] {}); };
-  caf::anon_send(devices[0], "anna", caf::delete_atom::value);
+  compat::tell(devices[0], "anna", caf::delete_atom{});
   world.advance(1s);
   BOOST_TEST(has_logged(events, "quit() has dropped a continuation of when_durable"));
 }
@@ -378,10 +384,10 @@ BOOST_AUTO_TEST_CASE(log_a_continuation_that_they_drop_by_quitting) {
 BOOST_AUTO_TEST_CASE(survive_the_unwanted_result_of_a_one_way_message) {
   host(0);
   auto sender = spawn_role(nodes[0]->sys(), [this](caf::event_based_actor* self) {
-    self->set_default_handler([](caf::scheduled_actor*, caf::message_view&) {
-      return caf::result<caf::message>{caf::sec::unexpected_message};
+    compat::set_default_handler(*self, [](caf::scheduled_actor*, auto&) {
+      return caf::error{caf::sec::unexpected_message};
     });
-    self->send(devices[0], "anna", 1);
+    compat::send(self, devices[0], "anna", 1);
     return caf::behavior{[](int) {}};
   });
   world.advance(1s);
@@ -399,12 +405,12 @@ BOOST_AUTO_TEST_CASE(finish_their_calls_in_a_rebalance_and_take_unread_messages_
   std::vector<answer<std::string>> unread;
   for (int id = 0; id < 30; ++id) {
     calls.push_back(ask(0, std::to_string(id), service));
-    caf::anon_send(devices[2], std::to_string(id), 1);
+    compat::tell(devices[2], std::to_string(id), 1);
     unread.push_back(ask(2, std::to_string(id), 2));
   }
   host(1);
   for (int id = 0; id < 30; ++id)
-    caf::anon_send(devices[2], std::to_string(id), 3);
+    compat::tell(devices[2], std::to_string(id), 3);
   world.advance(20s);
   BOOST_TEST(activations() > 35, "some have migrated");
   for (std::size_t id = 0; id < 30; ++id) {
@@ -419,7 +425,7 @@ BOOST_AUTO_TEST_CASE(migrate_only_after_their_long_unread_messages) {
   auto service = slow_service(2s);
   host(0);
   for (int id = 0; id < 30; ++id) {
-    caf::anon_send(devices[0], std::to_string(id), service);
+    compat::tell(devices[0], std::to_string(id), service);
     nodes[0]->ask<std::string>(devices[0], std::to_string(id), 1, std::string(100'000, 'x'));
   }
   host(1);
@@ -436,8 +442,8 @@ BOOST_AUTO_TEST_CASE(log_a_call_that_outlasts_the_handoff_timeout) {
   host(0, {.handoff_timeout = 10s});
   const auto events = nodes[0]->subscribed();
   for (int id = 0; id < 30; ++id) {
-    caf::anon_send(devices[0], std::to_string(id), service);
-    caf::anon_send(devices[0], std::to_string(id), 1);
+    compat::tell(devices[0], std::to_string(id), service);
+    compat::tell(devices[0], std::to_string(id), 1);
   }
   host(1);
   world.advance(15s);

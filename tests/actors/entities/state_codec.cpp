@@ -10,6 +10,12 @@
 #include <caf/deserializer.hpp>
 #include <caf/serializer.hpp>
 
+#include "actors/value_search.hpp"
+#include "caf_gossip/caf_version.hpp"
+#include "test_seam/inspection.hpp"
+#include "test_seam/types.hpp"
+#include "test_seam/virtual_system.hpp"
+
 namespace caf_gossip::test {
 
 namespace {
@@ -21,35 +27,32 @@ struct chain {
 
 caf::error write_chain(caf::serializer& sink, std::size_t depth) {
   std::size_t size = depth > 0 ? 1 : 0;
-  if (auto failed = sink.begin_sequence(size))
+  if (auto failed = failure_in(sink, sink.begin_sequence(size)))
     return failed;
   if (auto failed = size > 0 ? write_chain(sink, depth - 1) : caf::error{})
     return failed;
-  return sink.end_sequence();
+  return failure_in(sink, sink.end_sequence());
 }
 
 /// Uses far more stack for each level than the writer.
 caf::error read_chain(caf::deserializer& source, chain& result, std::size_t depth) {
   volatile char ballast[2048] = {};
   std::size_t size = 0;
-  if (auto failed = source.begin_sequence(size))
+  if (auto failed = failure_in(source, source.begin_sequence(size)))
     return failed;
   result.depth = depth + static_cast<std::size_t>(ballast[0]);
   if (auto failed = size > 0 ? read_chain(source, result, depth + 1) : caf::error{})
     return failed;
-  return source.end_sequence();
+  return failure_in(source, source.end_sequence());
 }
 
 struct nothing {};
 
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, nothing&) {
-  return f();
-}
+CAF_GOSSIP_TEST_FIELDS(nothing)
 
 template <class T>
 expected<std::string> save(T value) {
-  return save_state([&](caf::serializer& sink) { return sink(value); })
+  return save_state([&](caf::serializer& sink) { return compat::apply(sink, value); })
       .map([](const saved_value& saved) { return saved.bytes; });
 }
 
@@ -76,7 +79,7 @@ BOOST_AUTO_TEST_CASE(refuses_to_write_what_could_not_be_read) {
 
 BOOST_AUTO_TEST_CASE(refuses_the_bytes_of_another_type) {
   int value = 0;
-  const auto read = [&](caf::deserializer& source) { return source(value); };
+  const auto read = [&](caf::deserializer& source) { return compat::apply(source, value); };
   BOOST_TEST(load_state(read, save(7).value()).has_value());
   BOOST_TEST(!load_state(read, save(7.0).value()).has_value());
   BOOST_TEST(!load_state(read, "x").has_value());
@@ -84,7 +87,7 @@ BOOST_AUTO_TEST_CASE(refuses_the_bytes_of_another_type) {
 
 BOOST_AUTO_TEST_CASE(stops_searching_for_messages_at_the_end_of_the_stack) {
   caf::actor_system_config cfg;
-  caf::actor_system sys{cfg.set("scheduler.policy", caf::atom("testing"))};
+  virtual_system sys{cfg};
   BOOST_TEST(
       !holds_message(sys, [](caf::serializer& sink) { return write_chain(sink, 10'000'000); }));
 }

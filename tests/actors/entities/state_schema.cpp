@@ -15,13 +15,12 @@
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
-#include <caf/meta/load_callback.hpp>
-#include <caf/optional.hpp>
-#include <caf/variant.hpp>
 
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/state_versions.hpp"
 #include "caf_gossip/typed_state.hpp"
+#include "test_seam/inspection.hpp"
+#include "test_seam/types.hpp"
 
 namespace caf_gossip::test {
 
@@ -44,28 +43,24 @@ struct switches {
   friend bool operator==(const switches&, const switches&) = default;
 };
 
-template <class Inspector>
-auto inspect(Inspector& f, switches& x) {
-  return f(x.bits);
-}
+CAF_GOSSIP_TEST_FIELDS(switches, x.bits)
+CAF_GOSSIP_TEST_TYPE("panel_switches", switches)
 
 struct panel {
   switches member;
   std::vector<switches> list;
   std::unordered_map<int, switches> map;
   std::optional<switches> standard_optional;
-  caf::optional<switches> caf_optional;
-  caf::variant<int, switches> variant;
+  caf_optional<switches> own_optional;
+  caf_variant<int, switches> variant;
   int loads = 0;
 };
 
 template <class Inspector>
 auto inspect(Inspector& f, panel& x) {
-  return f(x.member, x.list, x.map, x.standard_optional, x.caf_optional, x.variant,
-           caf::meta::load_callback([&x] {
-             ++x.loads;
-             return caf::error{};
-           }));
+  const auto count = [&x] { ++x.loads; };
+  return inspect_and_then(f, count, x.member, x.list, x.map, x.standard_optional, x.own_optional,
+                          x.variant);
 }
 
 /// Its functions hide the static type of the inspector.
@@ -73,12 +68,12 @@ struct opaque_switches {
   std::vector<bool> bits{true};
 };
 
-caf::error inspect(caf::serializer& f, opaque_switches& x) {
-  return f(x.bits);
+auto inspect(caf::serializer& f, opaque_switches& x) {
+  return inspect_values(f, x.bits);
 }
 
-caf::error inspect(caf::deserializer& f, opaque_switches& x) {
-  return f(x.bits);
+auto inspect(caf::deserializer& f, opaque_switches& x) {
+  return inspect_values(f, x.bits);
 }
 
 /// Only a load makes it fit for saving.
@@ -87,10 +82,10 @@ struct lazy_blob {
 };
 
 template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, lazy_blob& x) {
-  if (Inspector::writes_state)
+compat::inspect_result<Inspector> inspect(Inspector& f, lazy_blob& x) {
+  if (is_loading<Inspector>)
     x.content = std::make_shared<int>();
-  return f(*x.content);
+  return inspect_values(f, *x.content);
 }
 
 /// Its `inspect` exists for CAF's two inspectors only, as one in a source file does.
@@ -100,25 +95,25 @@ struct two_inspectors {
 };
 
 template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, two_inspectors& x) {
+compat::inspect_result<Inspector> inspect(Inspector& f, two_inspectors& x) {
   static_assert(
       std::is_same_v<Inspector, caf::serializer> || std::is_same_v<Inspector, caf::deserializer>);
-  return f(x.blobs);
+  return inspect_values(f, x.blobs);
 }
 
 struct reads_signed {
   std::uint32_t number = 0;
 };
 
-caf::error inspect(caf::serializer& f, reads_signed& x) {
-  return f(x.number);
+auto inspect(caf::serializer& f, reads_signed& x) {
+  return inspect_values(f, x.number);
 }
 
-caf::error inspect(caf::deserializer& f, reads_signed& x) {
+auto inspect(caf::deserializer& f, reads_signed& x) {
   std::int32_t number = 0;
-  auto failure = f(number);
+  auto result = inspect_values(f, number);
   x.number = static_cast<std::uint32_t>(number);
-  return failure;
+  return result;
 }
 
 template <class State>
@@ -286,17 +281,21 @@ BOOST_AUTO_TEST_CASE(restores_the_empty_bit_vectors_of_an_aggregate) {
   const auto again = loaded<panel>(stored).value();
   BOOST_TEST((std::tie(again.member, again.list, again.map, again.standard_optional)
               == std::tie(state.member, state.list, state.map, state.standard_optional)));
-  BOOST_TEST((again.caf_optional && again.caf_optional->bits.empty()));
-  BOOST_TEST(caf::get<switches>(again.variant).bits.empty());
+  BOOST_TEST((again.own_optional && again.own_optional->bits.empty()));
+  BOOST_TEST(alternative_in<switches>(again.variant).bits.empty());
   BOOST_TEST(again.loads == 1);
   BOOST_TEST(loaded<panel>(saved(panel{})).value().loads == 1);
 }
 
-BOOST_AUTO_TEST_CASE(refuses_an_empty_bit_vector_that_it_cannot_restore) {
+BOOST_AUTO_TEST_CASE(restores_or_refuses_an_empty_bit_vector_behind_an_opaque_inspect) {
   using state_with_list = std::pair<std::vector<opaque_switches>, std::vector<int>>;
   state_with_list state{{{}}, {}};
   BOOST_TEST(loaded<state_with_list>(saved(state)).has_value());
   state.first[0].bits.clear();
+  if constexpr (!refills_bit_vectors) {
+    BOOST_TEST(loaded<state_with_list>(saved(state)).value().first.at(0).bits.empty());
+    return;
+  }
   BOOST_TEST(fails_with(schema_of<state_with_list>().save(&state), "an empty default"));
   const auto bytes = to_bytes(state).value();
   BOOST_TEST(
@@ -320,8 +319,8 @@ BOOST_AUTO_TEST_CASE(ignores_a_fingerprint_of_another_algorithm) {
 }
 
 BOOST_AUTO_TEST_CASE(keeps_standard_optionals) {
-  BOOST_TEST((to_bytes(std::optional{5}).value() == to_bytes(caf::optional<int>{5}).value()));
-  BOOST_TEST((to_bytes(std::optional<int>{}).value() == to_bytes(caf::optional<int>{}).value()));
+  BOOST_TEST((to_bytes(std::optional{5}).value() == to_bytes(caf_optional<int>{5}).value()));
+  BOOST_TEST((to_bytes(std::optional<int>{}).value() == to_bytes(caf_optional<int>{}).value()));
   using nested = std::map<int, std::optional<std::optional<std::vector<std::optional<int>>>>>;
   nested state;
   state[1];

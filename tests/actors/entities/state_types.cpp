@@ -10,6 +10,9 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/entities.hpp"
+#include "seam/sending.hpp"
+#include "test_seam/inspection.hpp"
+#include "test_seam/types.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/table_store.hpp"
@@ -20,7 +23,8 @@ namespace {
 
 template <class Number>
 caf::behavior make_sum(caf::stateful_actor<Number>* self, const std::string&) {
-  return {[self](int amount) { return static_cast<int>(self->state += Number(amount)); }};
+  return {
+      [self](int amount) { return static_cast<int>(compat::state_of(self) += Number(amount)); }};
 }
 
 struct forgetful {
@@ -31,24 +35,12 @@ struct cache : transient_state {
   int total = 0;
 };
 
-struct legacy {
-  int total = 0;
-};
-
-template <class Processor>
-void serialize(Processor& processor, legacy& x, unsigned) {
-  processor& x.total;
-}
-
 struct outcome {
   caf::error failure;
   caf::message pending;
 };
 
-template <class Inspector>
-auto inspect(Inspector& f, outcome& x) {
-  return f(x.failure, x.pending);
-}
+CAF_GOSSIP_TEST_FIELDS(outcome, x.failure, x.pending)
 
 /// It has no default constructor.
 struct attached {
@@ -56,10 +48,7 @@ struct attached {
   int total = 0;
 };
 
-template <class Inspector>
-auto inspect(Inspector& f, attached& x) {
-  return f(x.total);
-}
+CAF_GOSSIP_TEST_FIELDS(attached, x.total)
 
 struct balance {
   int total = 0;
@@ -67,7 +56,7 @@ struct balance {
 
 template <class Inspector>
 auto inspect(Inspector& f, std::optional<balance>& x) {
-  return f((x ? *x : x.emplace()).total);
+  return inspect_values(f, (x ? *x : x.emplace()).total);
 }
 
 // Hosts of 7245f65 keep the first of these two, and drop the second.
@@ -76,7 +65,7 @@ static_assert(support_of_state<std::optional<int>>() == state_support::plain);
 
 template <class State>
 caf::behavior make_total(caf::stateful_actor<State>* self, const std::string&) {
-  return {[self](int amount) { return self->state.total += amount; }};
+  return {[self](int amount) { return compat::state_of(self).total += amount; }};
 }
 
 struct state_nodes : reaching_nodes {
@@ -146,25 +135,26 @@ BOOST_AUTO_TEST_CASE(an_old_host_keeps_a_newer_state) {
 BOOST_AUTO_TEST_CASE(all_that_caf_serializes_is_kept) {
   using table = std::map<std::string, int>;
   const auto in_map = [](caf::stateful_actor<table>* self, const std::string&) -> caf::behavior {
-    return {[self](int amount) { return self->state["apples"] += amount; }};
+    return {[self](int amount) { return compat::state_of(self)["apples"] += amount; }};
   };
   const auto in_optional = [](caf::stateful_actor<std::optional<int>>* self, const std::string&) {
-    return caf::behavior{
-        [self](int amount) { return *(self->state = self->state.value_or(0) + amount); }};
+    return caf::behavior{[self](int amount) {
+      return *(compat::state_of(self) = compat::state_of(self).value_or(0) + amount);
+    }};
   };
   BOOST_TEST(total_after_passivation("map", in_map) == 6);
   BOOST_TEST(total_after_passivation("stored map", in_map, {.store = store}) == 6);
   BOOST_TEST(total_after_passivation("optional", in_optional) == 6);
   BOOST_TEST(total_after_passivation("number", make_sum<int>) == 6);
-  BOOST_TEST(total_after_passivation("serialize", make_total<legacy>) == 6);
   BOOST_TEST(total_after_passivation("attached", make_total<attached>) == 6);
 }
 
 BOOST_AUTO_TEST_CASE(a_last_message_still_replaces_a_plain_state) {
   const auto make = [](caf::stateful_actor<int>* self, const std::string&) -> caf::behavior {
-    return {[self](int amount) { return self->state += amount; },
-            [self](entity_ends) { return caf::make_message(caf::put_atom::value, self->state); },
-            [self](caf::put_atom, int total) { self->state += 10 * total; }};
+    return {
+        [self](int amount) { return compat::state_of(self) += amount; },
+        [self](entity_ends) { return caf::make_message(caf::put_atom{}, compat::state_of(self)); },
+        [self](caf::put_atom, int total) { compat::state_of(self) += 10 * total; }};
   };
   BOOST_TEST(total_after_passivation("number", make) == 51);
 }
@@ -173,7 +163,7 @@ BOOST_AUTO_TEST_CASE(a_dropped_state_is_logged_unless_it_is_transient) {
   const auto with_handles = [](caf::stateful_actor<std::vector<caf::actor>>* self,
                                const std::string&) {
     return caf::behavior{[self](int amount) {
-      self->state.push_back(self);
+      compat::state_of(self).push_back(self);
       return amount;
     }};
   };
@@ -190,7 +180,7 @@ BOOST_AUTO_TEST_CASE(a_dropped_state_is_logged_unless_it_is_transient) {
 
 BOOST_AUTO_TEST_CASE(a_message_that_caf_would_drop_fails_its_request) {
   const auto make = [](caf::stateful_actor<outcome>* self, const std::string&) -> caf::behavior {
-    return {[&state = self->state](int amount) {
+    return {[&state = compat::state_of(self)](int amount) {
       state.failure = amount == 1 ? caf::make_error(caf::sec::runtime_error, "text")
                                   : caf::error{caf::sec::runtime_error};
       state.pending = amount == 2 ? caf::make_message(amount) : caf::message{};
@@ -216,12 +206,13 @@ BOOST_AUTO_TEST_CASE(versions_that_cannot_work_are_refused) {
 }
 
 BOOST_AUTO_TEST_CASE(an_entity_gets_the_handle_of_its_type) {
-  using counter = caf::typed_actor<caf::replies_to<int>::with<int>>;
+  using counter = caf::typed_actor<compat::signature<int, int>>;
   const auto typed = [](counter::stateful_pointer<int> self, const std::string& id) {
     if (id == "anna")
-      self->request(entities_handle_of<std::string>(self), caf::infinite, std::string{"bob"}, 7)
-          .await([self](int total) { self->state = total; });
-    return counter::behavior_type{[self](int amount) { return self->state += amount; }};
+      compat::request(self, entities_handle_of<std::string>(self), caf::infinite,
+                      std::string{"bob"}, 7)
+          .await([self](int total) { compat::state_of(self) = total; });
+    return counter::behavior_type{[self](int amount) { return compat::state_of(self) += amount; }};
   };
   const auto dynamic = [](caf::stateful_actor<int>* self, const std::string&) {
     return caf::behavior{[self](int) { return entities_handle_of(self); }};

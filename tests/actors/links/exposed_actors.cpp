@@ -3,23 +3,22 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include <caf/binary_serializer.hpp>
 #include <caf/make_actor.hpp>
-#include <caf/monitorable_actor.hpp>
-#include <caf/scoped_execution_unit.hpp>
 
 #include "actors/links/content.hpp"
+#include "seam/actors.hpp"
+#include "test_seam/inspection.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
 
 namespace {
 
-class foreign_actor final : public caf::monitorable_actor {
+class foreign_actor final : public compat::mailboxless_actor {
 public:
-  explicit foreign_actor(caf::actor_config& cfg) : caf::monitorable_actor(cfg) {}
+  explicit foreign_actor(caf::actor_config& cfg) : compat::mailboxless_actor(cfg) {}
 
-  void enqueue(caf::mailbox_element_ptr, caf::execution_unit*) override {}
+  void on_enqueue(caf::mailbox_element_ptr, compat::execution_unit*) override {}
 };
 
 struct exposed_fixture : reaching_nodes {
@@ -38,21 +37,15 @@ struct exposed_fixture : reaching_nodes {
   }
 
   std::vector<char> written(const caf::message& what) {
-    caf::scoped_execution_unit unit{&nodes[0]->sys()};
     std::vector<char> result;
-    BOOST_REQUIRE(!save_content(unit, *exposed, what, result));
+    BOOST_REQUIRE(!save_content(nodes[0]->sys(), *exposed, what, result));
     return result;
   }
-  std::vector<char> written_by_caf(const caf::message& what) {
-    caf::scoped_execution_unit unit{&nodes[0]->sys()};
-    std::vector<char> result;
-    caf::binary_serializer sink{&unit, result};
-    BOOST_REQUIRE(!what.save(sink));
-    return result;
+  std::vector<char> written_with_ids(const caf::message& values) {
+    return plain_content(nodes[0]->sys(), values);
   }
   caf::expected<caf::message> read(const std::vector<char>& from) {
-    caf::scoped_execution_unit unit{&nodes[0]->sys()};
-    return load_content(unit, *exposed, from);
+    return load_content(nodes[0]->sys(), nullptr, *exposed, from);
   }
 };
 
@@ -107,25 +100,26 @@ BOOST_AUTO_TEST_CASE(include_a_new_proxy_of_the_middleman_with_the_id_of_a_termi
 BOOST_AUTO_TEST_CASE(travel_as_numbers_inside_of_messages) {
   const auto message = caf::make_message(one, 7, one, std::string{"text"});
   const auto content = written(message);
-  BOOST_TEST(content != written_by_caf(message));
+  BOOST_TEST(content != written_with_ids(message));
   BOOST_TEST(caf::to_string(read(content).value()) == caf::to_string(message));
 }
 
 // Whoever writes the id of an actor into a message gets nothing by that.
 BOOST_AUTO_TEST_CASE(cannot_be_guessed_inside_of_messages) {
-  BOOST_TEST((read(written_by_caf(caf::make_message(one))).error() == caf::sec::invalid_argument));
+  BOOST_TEST(
+      (read(written_with_ids(caf::make_message(one))).error() == caf::sec::invalid_argument));
 }
 
 BOOST_AUTO_TEST_CASE(leave_other_values_beside_the_id_of_their_node_alone) {
   const auto node = one->node();
   const auto with_handle = written(caf::make_message(one));
   const auto message =
-      caf::make_message(node, one->id(), node, std::uint64_t{1}, node, caf::get_atom::value, node,
+      caf::make_message(node, one->id(), node, std::uint64_t{1}, node, caf::get_atom{}, node,
                         std::string(with_handle.begin(), with_handle.end()));
   auto gate = role.in(*nodes[0]);
   exposed->give(caf::actor_cast<caf::strong_actor_ptr>(gate), 1);
-  BOOST_TEST(written(message) == written_by_caf(message));
-  BOOST_TEST(written_by_caf(read(written(message)).value()) == written_by_caf(message));
+  BOOST_TEST(written(message) == written_with_ids(message));
+  BOOST_TEST(written_with_ids(read(written(message)).value()) == written_with_ids(message));
   kill(world, gate);
 }
 

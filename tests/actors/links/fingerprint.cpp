@@ -15,12 +15,11 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/config_value.hpp>
 #include <caf/node_id.hpp>
-#include <caf/optional.hpp>
-#include <caf/variant.hpp>
 
 #include "actors/links/content.hpp"
 #include "actors/links/node_identity.hpp"
 #include "caf_gossip/std_optional.hpp"
+#include "test_seam/inspection.hpp"
 
 namespace caf_gossip::test {
 
@@ -32,10 +31,9 @@ std::uint64_t fingerprint_for(Values... values) {
   std::vector<char> bytes;
   value_trace written;
   value_trace read;
-  BOOST_REQUIRE(!save_value([&](caf::serializer& sink) { return sink(values...); }, bytes,
-                            value_kind::entity_state, &written));
-  BOOST_REQUIRE(load_value([&](caf::deserializer& source) { return source(values...); }, bytes,
-                           value_kind::entity_state, &read));
+  const auto apply = [&](auto& f) { return failure_in(f, inspect_values(f, values...)); };
+  BOOST_REQUIRE(!save_value(apply, bytes, value_kind::entity_state, &written));
+  BOOST_REQUIRE(load_value(apply, bytes, value_kind::entity_state, &read));
   BOOST_TEST(read.fingerprint.value() == written.fingerprint.value());
   BOOST_TEST(fingerprint_builder::is_known(written.fingerprint.value()));
   return written.fingerprint.value();
@@ -49,8 +47,8 @@ BOOST_AUTO_TEST_CASE(is_stable) {
   BOOST_TEST(fingerprint_for(
                  1, true, 'c', std::uint16_t{}, 1.0F, 1.0, 1.0L, std::string{}, std::u16string{},
                  std::map<std::int64_t, std::vector<char>>{{1, {'a'}}}, std::vector<bool>{true},
-                 caf::variant<int, std::string>{1}, std::chrono::seconds{1})
-             == 0x6670000188e05fcdU);
+                 caf_variant<int, std::string>{1}, std::chrono::seconds{1})
+             == 0x6670000245b3629aU);
 }
 
 BOOST_AUTO_TEST_CASE(sees_the_types_and_their_order) {
@@ -74,13 +72,13 @@ BOOST_AUTO_TEST_CASE(sees_the_types_and_their_order) {
 BOOST_AUTO_TEST_CASE(ignores_values_nesting_and_the_kind_of_container) {
   BOOST_TEST(fingerprint_for(1, std::string{"a"}) == fingerprint_for(std::pair{2, std::string{}}));
   BOOST_TEST(fingerprint_for(std::vector{1, 2}) == fingerprint_for(std::list{3, 4}));
-  BOOST_TEST(fingerprint_for(std::optional{1}) == fingerprint_for(caf::optional<int>{1}));
+  BOOST_TEST(fingerprint_for(std::optional{1}) == fingerprint_for(caf_optional<int>{1}));
   BOOST_TEST(fingerprint_for(std::int8_t{}) == fingerprint_for(std::uint8_t{}));
 }
 
 BOOST_AUTO_TEST_CASE(is_the_same_when_the_types_of_caf_are_read) {
   (void)fingerprint_for(caf_node_of("a"), caf::node_id{}, caf::config_value{"text"},
-                        std::vector<char>{}, std::vector<bool>{}, caf::optional<int>{});
+                        std::vector<char>{}, std::vector<bool>{}, caf_optional<int>{});
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -10,6 +10,9 @@
 #include "actors/directory/actor_directory.hpp"
 #include "actors/ending.hpp"
 #include "actors/node/directory_actor.hpp"
+#include "seam/mailbox.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -25,9 +28,11 @@ struct switchboard {
     return spawn_role(on.sys(), [this](caf::event_based_actor* self) {
       return caf::behavior{
           [this](caf::get_atom) { return known; }, [this](const caf::actor& who) { known = who; },
-          [self](const caf::actor& whom, int number) { return self->delegate(whom, number); },
+          [self](const caf::actor& whom, int number) {
+            return compat::delegate(self, whom, number);
+          },
           [self](caf::ok_atom) {
-            self->send(caf::actor_cast<caf::actor>(self->current_sender()), 1);
+            compat::send(self, caf::actor_cast<caf::actor>(self->current_sender()), 1);
           },
           [self](caf::delete_atom) { self->quit(); }};
     });
@@ -49,6 +54,9 @@ struct handles_fixture : reaching_nodes {
   ~handles_fixture() { board.known = nullptr; }
 
   caf::actor found(const char* name) { return facade(2).find(name).value(); }
+
+  /// Lets a monitor of a handle that nobody has used open its connection.
+  void connect_monitors() { compat::needs_polling ? world.advance(1s) : world.settle(); }
 };
 
 } // namespace
@@ -56,7 +64,7 @@ struct handles_fixture : reaching_nodes {
 BOOST_FIXTURE_TEST_SUITE(handles, handles_fixture)
 
 BOOST_AUTO_TEST_CASE(of_a_third_node_lead_there_directly) {
-  const auto counter_of_a = nodes[2]->ask<caf::actor>(found("board"), caf::get_atom::value).value();
+  const auto counter_of_a = nodes[2]->ask<caf::actor>(found("board"), caf::get_atom{}).value();
   BOOST_TEST(counter_of_a == found("counter"));
   BOOST_TEST(nodes[2]->ask<int>(counter_of_a, 4).value() == 5);
   BOOST_TEST(world.wires->connected.contains({nodes[2]->sys().node(), nodes[0]->sys().node()}));
@@ -64,13 +72,13 @@ BOOST_AUTO_TEST_CASE(of_a_third_node_lead_there_directly) {
 
 BOOST_AUTO_TEST_CASE(may_be_empty_or_of_an_actor_that_has_ended) {
   const auto whom = found("board");
-  caf::anon_send(whom, caf::actor{});
+  compat::tell(whom, caf::actor{});
   world.settle();
   BOOST_TEST(!board.known);
   auto mine = counter.in(*nodes[2]);
   const auto ended = mine;
   kill(world, mine);
-  caf::anon_send(whom, ended);
+  compat::tell(whom, ended);
   world.settle();
   BOOST_REQUIRE(static_cast<bool>(board.known));
   BOOST_TEST(nodes[1]->ask<int>(board.known, 1).code() != errc::none);
@@ -80,7 +88,7 @@ BOOST_AUTO_TEST_CASE(of_senders_bring_messages_back) {
   int got = 0;
   const auto whom = found("board");
   auto caller = spawn_role(nodes[2]->sys(), [&](caf::event_based_actor* self) {
-    self->send(whom, caf::ok_atom::value);
+    compat::send(self, whom, caf::ok_atom{});
     return caf::behavior{[&got](int number) { got = number; }};
   });
   world.settle();
@@ -91,9 +99,9 @@ BOOST_AUTO_TEST_CASE(of_senders_bring_messages_back) {
 BOOST_AUTO_TEST_CASE(can_be_given_back_to_their_node) {
   auto mine = counter.in(*nodes[2]);
   const auto whom = found("board");
-  caf::anon_send(whom, mine);
+  compat::tell(whom, mine);
   world.settle();
-  BOOST_TEST(nodes[2]->ask<caf::actor>(whom, caf::get_atom::value).value() == mine);
+  BOOST_TEST(nodes[2]->ask<caf::actor>(whom, caf::get_atom{}).value() == mine);
   board.known = nullptr;
   kill(world, mine);
 }
@@ -104,7 +112,7 @@ BOOST_AUTO_TEST_CASE(take_requests_that_were_passed_on_to_another_node_or_back) 
   std::vector<int> answers;
   for (const auto& last : {found("counter"), mine}) {
     auto asker = spawn_role(nodes[2]->sys(), [&](caf::event_based_actor* self) {
-      self->request(whom, caf::infinite, last, 1).then([&](int number) {
+      compat::request(self, whom, caf::infinite, last, 1).then([&](int number) {
         answers.push_back(number);
       });
     });
@@ -118,14 +126,16 @@ BOOST_AUTO_TEST_CASE(bring_the_end_of_their_actor_to_monitors_and_links) {
   std::string seen;
   const auto whom = found("board");
   auto watcher = spawn_role(nodes[2]->sys(), [&](caf::event_based_actor* self) {
-    self->monitor(whom);
+    compat::monitor(*self, caf::actor_cast<caf::strong_actor_ptr>(whom));
     self->link_to(whom);
-    self->set_down_handler([&seen](const caf::down_msg&) { seen += "down "; });
-    self->set_exit_handler([&seen](const caf::exit_msg&) { seen += "exit "; });
+    compat::set_down_handler(
+        *self, [&seen](caf::scheduled_actor*, const caf::down_msg&) { seen += "down "; });
+    compat::set_exit_handler(
+        *self, [&seen](caf::scheduled_actor*, const caf::exit_msg&) { seen += "exit "; });
     return caf::behavior{[](int) {}};
   });
   world.settle();
-  caf::anon_send(whom, caf::delete_atom::value);
+  compat::tell(whom, caf::delete_atom{});
   world.settle();
   BOOST_TEST((seen == "down exit " || seen == "exit down "), seen);
   kill(world, watcher);
@@ -134,7 +144,7 @@ BOOST_AUTO_TEST_CASE(bring_the_end_of_their_actor_to_monitors_and_links) {
 BOOST_AUTO_TEST_CASE(end_also_if_an_attached_functor_throws) {
   const auto proxy = found("board");
   proxy->attach_functor([] { throw std::runtime_error{"broken"}; });
-  world.settle();
+  connect_monitors();
   kill(world, at_b);
   BOOST_TEST(has_ended(*proxy.operator->()));
 }
@@ -146,8 +156,8 @@ BOOST_AUTO_TEST_CASE(bring_the_text_of_a_reason_unless_it_is_long) {
     world.advance(1s);
     caf::error told;
     found("mortal")->attach_functor([&told](const caf::error& why) { told = why; });
-    world.settle();
-    caf::anon_send(mortal, caf::exit_msg{{}, caf::make_error(caf::sec::runtime_error, text)});
+    connect_monitors();
+    compat::tell(mortal, caf::exit_msg{{}, caf::make_error(caf::sec::runtime_error, text)});
     world.advance(1s);
     BOOST_REQUIRE((told == caf::sec::runtime_error));
     BOOST_TEST(caf::to_string(told.context())
@@ -191,7 +201,7 @@ BOOST_AUTO_TEST_CASE(end_a_link_also_while_there_is_no_connection) {
   world.wires->unreachable = {nodes[1]->sys().node(), nodes[2]->sys().node()};
   world.wires->cut(nodes[1]->sys().node(), nodes[2]->sys().node());
   world.settle();
-  caf::anon_send(linked, 1);
+  compat::tell(linked, 1);
   world.settle();
   world.wires->unreachable.clear();
   world.advance(1s);
@@ -209,7 +219,7 @@ BOOST_AUTO_TEST_CASE(end_a_link_before_the_exit_that_follows) {
     }};
   });
   world.advance(1s);
-  caf::anon_send(linked, 1);
+  compat::tell(linked, 1);
   world.advance(1s);
   BOOST_TEST(has_ended(*linked.operator->()));
   BOOST_TEST(!has_ended(*at_b.operator->()));
@@ -256,7 +266,8 @@ BOOST_AUTO_TEST_CASE(bring_a_copy_of_a_broadcast_back_after_the_response) {
   BOOST_REQUIRE(facade(1).publish("delayer", delayer).has_value());
   world.advance(1s);
   BOOST_TEST(nodes[2]->ask<int>(found("delayer"), worker).value() == 5);
-  board.known->enqueue(std::exchange(requester, nullptr), request, caf::make_message(3), nullptr);
+  compat::enqueue(board.known, std::exchange(requester, nullptr), request, caf::make_message(3),
+                  nullptr);
   world.settle();
   BOOST_TEST(role.numbers == std::vector{3});
   kill(world, worker);
@@ -267,7 +278,7 @@ BOOST_AUTO_TEST_CASE(that_are_monitored_connect_again_after_a_long_break) {
   counting_actor role;
   auto nameless = role.in(*nodes[1]);
   board.known = nameless;
-  const auto whom = nodes[2]->ask<caf::actor>(found("board"), caf::get_atom::value).value();
+  const auto whom = nodes[2]->ask<caf::actor>(found("board"), caf::get_atom{}).value();
   const auto is_down = std::make_shared<bool>(false);
   whom->attach_functor([is_down] { *is_down = true; });
   world.wires->unreachable = {nodes[1]->sys().node(), nodes[2]->sys().node()};
@@ -308,7 +319,7 @@ BOOST_AUTO_TEST_CASE(of_an_actor_that_does_not_keep_up_refuse_messages) {
                          [&held](int one) { held.deliver(one); }};
   });
   auto slow = spawn_role(small.sys(), [&](caf::event_based_actor* self) {
-    self->request(never, caf::infinite, caf::ok_atom::value).await([](int) {});
+    compat::request(self, never, caf::infinite, caf::ok_atom{}).await([](int) {});
     return caf::behavior{[](const std::string&) { return 1; }};
   });
   BOOST_REQUIRE(small.facade().publish("slow", slow).has_value());
@@ -322,7 +333,7 @@ BOOST_AUTO_TEST_CASE(of_an_actor_that_does_not_keep_up_refuse_messages) {
   const recorder events = small.subscribed(start_with::live);
   const recorder at_sender = nodes[1]->subscribed(start_with::live);
   for (int i = 0; i < 9; ++i) {
-    caf::anon_send(whom, text);
+    compat::tell(whom, text);
     world.settle();
   }
   BOOST_TEST(events.told<gossip_input_refused>().size() == 1U);
@@ -334,7 +345,7 @@ BOOST_AUTO_TEST_CASE(of_an_actor_that_does_not_keep_up_refuse_messages) {
     BOOST_TEST(told[1].reason.starts_with("8 messages were lost"), told[1].reason);
     BOOST_TEST(told[1].reason.find("does not keep up") != std::string::npos, told[1].reason);
   }
-  caf::anon_send(never, 1);
+  compat::tell(never, 1);
   world.settle();
   for (const auto& one : waiting)
     BOOST_TEST(one.value() == 1);
@@ -369,11 +380,12 @@ BOOST_AUTO_TEST_CASE(give_the_places_of_old_requests_to_new_ones) {
 BOOST_AUTO_TEST_CASE(that_are_only_monitored_outlive_their_connection) {
   int downs = 0;
   auto watcher = spawn_role(nodes[2]->sys(), [&](caf::event_based_actor* self) {
-    self->monitor(found("board"));
-    self->set_down_handler([&downs](const caf::down_msg&) { ++downs; });
+    compat::monitor(*self, caf::actor_cast<caf::strong_actor_ptr>(found("board")));
+    compat::set_down_handler(*self,
+                             [&downs](caf::scheduled_actor*, const caf::down_msg&) { ++downs; });
     return caf::behavior{[](int) {}};
   });
-  world.settle();
+  connect_monitors();
   world.wires->cut(nodes[2]->sys().node(), nodes[1]->sys().node());
   world.advance(1s);
   BOOST_TEST(downs == 0);
@@ -390,7 +402,7 @@ BOOST_AUTO_TEST_CASE(with_an_open_request_keep_only_so_many_farewells_waiting) {
   BOOST_REQUIRE(facade(0).publish("silent", silent).has_value());
   world.advance(1s);
   auto asker = spawn_role(nodes[2]->sys(), [&](caf::event_based_actor* self) {
-    self->request(found("silent"), caf::infinite, 1).then([](int) {});
+    compat::request(self, found("silent"), caf::infinite, 1).then([](int) {});
     return caf::behavior{[](int) {}};
   });
   world.settle();
@@ -433,7 +445,7 @@ BOOST_AUTO_TEST_CASE(bring_all_answers_that_an_actor_has_promised_before_its_nor
 BOOST_AUTO_TEST_CASE(take_a_burst_before_there_is_a_connection) {
   const auto whom = found("counter");
   for (int i = 0; i < 5000; ++i)
-    caf::anon_send(whom, i);
+    compat::tell(whom, i);
   world.settle();
   BOOST_TEST(counter.numbers.size() == 5000U);
   BOOST_TEST(std::is_sorted(counter.numbers.begin(), counter.numbers.end()));
@@ -443,10 +455,11 @@ BOOST_AUTO_TEST_CASE(bring_a_burst_before_the_end_of_its_sender) {
   std::size_t got = 0;
   std::size_t before_end = 0;
   auto listener = spawn_role(nodes[0]->sys(), [&](caf::event_based_actor* self) {
-    self->set_down_handler([&](const caf::down_msg&) { before_end = got; });
+    compat::set_down_handler(
+        *self, [&](caf::scheduled_actor*, const caf::down_msg&) { before_end = got; });
     return caf::behavior{[&got, self](int) {
       if (++got == 1)
-        self->monitor(self->current_sender());
+        compat::monitor(*self, self->current_sender());
     }};
   });
   BOOST_REQUIRE(facade(0).publish("listener", listener).has_value());
@@ -454,7 +467,7 @@ BOOST_AUTO_TEST_CASE(bring_a_burst_before_the_end_of_its_sender) {
   world.wires->holds_later = true;
   auto talker = spawn_role(nodes[2]->sys(), [&](caf::event_based_actor* self) {
     for (int i = 0; i < 5000; ++i)
-      self->send(found("listener"), i);
+      compat::send(self, found("listener"), i);
     return caf::behavior{[](int) {}};
   });
   world.settle();
@@ -469,7 +482,7 @@ BOOST_AUTO_TEST_CASE(bring_a_burst_before_the_end_of_its_sender) {
 BOOST_AUTO_TEST_CASE(bring_the_rest_of_a_burst_over_the_next_connection) {
   world.wires->holds_later = true;
   for (int i = 0; i < 5000; ++i)
-    caf::anon_send(found("counter"), i);
+    compat::tell(found("counter"), i);
   world.settle();
   BOOST_REQUIRE(facade(0).withdraw("counter", at_a).has_value()); // Now nobody holds a handle.
   world.advance(1s);
@@ -484,7 +497,7 @@ BOOST_AUTO_TEST_CASE(bring_the_rest_of_a_burst_over_the_next_connection) {
 BOOST_AUTO_TEST_CASE(bring_the_rest_of_a_burst_to_a_node_that_leaves) {
   world.wires->holds_later = true;
   for (int i = 0; i < 5000; ++i)
-    caf::anon_send(found("counter"), i);
+    compat::tell(found("counter"), i);
   const auto last = nodes[2]->ask<int>(found("counter"), 5000);
   const auto stopped = nodes[0]->stop();
   world.advance(100ms);
@@ -504,7 +517,7 @@ BOOST_AUTO_TEST_CASE(keep_only_so_many_bytes_until_there_is_a_connection) {
   const auto whom = small.facade().find("counter").value();
   const std::string text(100'000, 'x'); // a quarter of the bytes above may wait
   for (int i = 0; i < 2; ++i)
-    caf::anon_send(whom, text);
+    compat::tell(whom, text);
   BOOST_TEST(small.ask<int>(whom, text).code() == errc::limit_reached);
   BOOST_TEST(small.facade().actor_metrics().messages_failed == 1U);
   world.wires->unreachable.clear();
@@ -522,7 +535,7 @@ BOOST_AUTO_TEST_CASE(of_somebody_who_is_no_member_fail_each_time) {
     news.map_key = std::to_string(number);
     news.value = to_bytes(published_actor{"ghost", number, {}}).value();
     nodes[2]->owner().directory()->remote().entry_changed(news);
-    caf::anon_send(router, 1);
+    compat::tell(router, 1);
     world.advance(11s);
     BOOST_TEST(!facade(2).find("ghost"));
   }
@@ -550,7 +563,7 @@ BOOST_AUTO_TEST_CASE(do_not_end_by_gossip_while_letters_of_their_actor_may_come)
 BOOST_AUTO_TEST_CASE(that_miss_the_end_of_their_actor_blame_the_connection) {
   counting_actor without_name;
   board.known = without_name.in(*nodes[1]);
-  const auto whom = nodes[2]->ask<caf::actor>(found("board"), caf::get_atom::value).value();
+  const auto whom = nodes[2]->ask<caf::actor>(found("board"), caf::get_atom{}).value();
   BOOST_REQUIRE(nodes[2]->ask<int>(whom, 1).value() == 2);
   const auto reason = std::make_shared<caf::error>();
   whom->attach_functor([reason](const caf::error& why) { *reason = why; });
@@ -561,6 +574,40 @@ BOOST_AUTO_TEST_CASE(that_miss_the_end_of_their_actor_blame_the_connection) {
   world.wires->cut(nodes[2]->sys().node(), whom.node());
   world.advance(1s);
   BOOST_TEST((*reason == caf::exit_reason::remote_link_unreachable));
+}
+
+BOOST_AUTO_TEST_CASE(that_a_third_node_has_brought_can_be_monitored_without_being_used) {
+  counting_actor role;
+  board.known = role.in(*nodes[1]);
+  auto relay = board.in(*nodes[0]);
+  auto nameless = board.known;
+  board.known = nodes[0]->ask<caf::actor>(facade(0).find("board").value(), caf::get_atom{}).value();
+  BOOST_REQUIRE(facade(0).publish("relay", relay).has_value());
+  world.advance(1s);
+  const auto proxy = nodes[2]->ask<caf::actor>(found("relay"), caf::get_atom{}).value();
+  BOOST_REQUIRE(!world.wires->connected.contains({nodes[2]->sys().node(), proxy.node()}));
+  const auto reason = std::make_shared<caf::error>();
+  proxy->attach_functor([reason](const caf::error& exit) { *reason = exit; });
+  connect_monitors();
+  kill(world, nameless);
+  BOOST_TEST((*reason == caf::exit_reason::kill));
+  kill(world, relay);
+}
+
+BOOST_AUTO_TEST_CASE(come_back_from_deep_inside_of_a_message) {
+  auto mirror = spawn_role(nodes[0]->sys(), [](caf::event_based_actor*) {
+    return caf::behavior{
+        [](const caf::message& nested, int) { return nested.get_as<caf::error>(1).context(); }};
+  });
+  BOOST_REQUIRE(facade(0).publish("mirror", mirror).has_value());
+  world.advance(1s);
+  auto local = counter.in(*nodes[2]);
+  const std::vector sent{local, caf::actor{}, found("mirror"), found("board"), local};
+  const auto nested =
+      caf::make_message(local->id(), caf::make_error(caf::sec::runtime_error, sent));
+  BOOST_TEST((nodes[2]->ask<std::vector<caf::actor>>(found("mirror"), nested, 1).value() == sent));
+  kill(world, local);
+  kill(world, mirror);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

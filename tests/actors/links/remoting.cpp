@@ -4,9 +4,10 @@
 
 #include <boost/test/unit_test.hpp>
 #include <caf/scoped_actor.hpp>
-#include <caf/scoped_execution_unit.hpp>
 
 #include "actors/ending.hpp"
+#include "seam/mailbox.hpp"
+#include "seam/runtime.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -28,7 +29,7 @@ struct wire_fixture : reaching_nodes {
 
   /// Brings values to an actor, as if another node had sent it.
   void bring(std::uint64_t target, caf::message_id id, auto... values) {
-    caf::scoped_execution_unit unit{&nodes[0]->sys()};
+    compat::scheduler_unit unit{&nodes[0]->sys()};
     std::vector<char> content;
     BOOST_REQUIRE(!sut->encode(caf::make_message(values...), content));
     wire::letter what{wire::letter_kind::message, target};
@@ -36,7 +37,7 @@ struct wire_fixture : reaching_nodes {
     what.content = {reinterpret_cast<const std::uint8_t*>(content.data()), content.size()};
     what.bytes = content.size();
     what.sender = sender_number;
-    sut->receive(what, sut->peer_of(caf_node_of("other")), unit, routes);
+    (void)sut->receive(what, sut->peer_of(caf_node_of("other")), unit, routes);
   }
 
   wire_fixture() : reaching_nodes(1) {}
@@ -126,8 +127,8 @@ BOOST_AUTO_TEST_CASE(takes_no_long_context_for_the_end_of_an_actor) {
     end.reason = 1;
     end.content = {reinterpret_cast<const std::uint8_t*>(context.data()), bytes};
     end.bytes = bytes;
-    caf::scoped_execution_unit unit{&nodes[0]->sys()};
-    sut->receive(end, link, unit, routes);
+    compat::scheduler_unit unit{&nodes[0]->sys()};
+    (void)sut->receive(end, link, unit, routes);
     BOOST_REQUIRE(static_cast<bool>(told));
     BOOST_TEST(told.context().empty() == (bytes > 1024));
   }
@@ -137,11 +138,11 @@ BOOST_AUTO_TEST_CASE(takes_no_note_while_too_many_bytes_of_them_wait) {
   using wire_type = caf_gossip::remoting;
   std::vector<wire_type::note> held;
   sut->observe([&](const auto&, const auto& what) { held.push_back(what); }, [] {});
-  caf::scoped_execution_unit unit{&nodes[0]->sys()};
+  compat::scheduler_unit unit{&nodes[0]->sys()};
   const wire::letter note{wire::letter_kind::message, wire_type::note_number};
   for (std::uint64_t round = 1; round <= 2; ++round) {
     for (int i = 0; i < 2; ++i)
-      sut->receive(note, sut->peer_of(caf_node_of("other")), unit, routes);
+      (void)sut->receive(note, sut->peer_of(caf_node_of("other")), unit, routes);
     BOOST_TEST(held.size() == 1U);
     BOOST_TEST(sut->counters().messages_refused == round);
     held.clear();
@@ -176,7 +177,7 @@ BOOST_AUTO_TEST_CASE(counts_what_waits_for_all_actors_and_for_all_connections_to
     const auto far = sut->peer_of(caf_node_of(std::to_string(all.size())))->proxy_of(9, {});
     for (int i = 0; i < 5000; ++i) { // No actor runs meanwhile, and no connection comes about.
       bring(sut->exposed().give(who), {}, i);
-      far->enqueue(nullptr, caf::make_message_id(), caf::make_message(i), nullptr);
+      compat::enqueue(far, nullptr, caf::make_message_id(), caf::make_message(i), nullptr);
     }
   }
   world.settle();
@@ -211,6 +212,25 @@ BOOST_AUTO_TEST_CASE(keeps_the_reasons_of_so_many_linked_actors) {
   }
   BOOST_TEST((sut->exposed().reason_of(numbers[0]) == caf::exit_reason::unknown));
   BOOST_TEST((sut->exposed().reason_of(numbers[1]) != caf::exit_reason::unknown));
+}
+
+BOOST_AUTO_TEST_CASE(releases_the_messages_that_an_actor_has_read_without_further_mail) {
+  sut->stop();
+  sut = std::make_shared<class remoting>(nodes[0]->sys(), std::make_shared<no_network>(), 1 << 20U);
+  counting_actor role;
+  auto receiver = role.in(*nodes[0]);
+  const auto number = sut->exposed().give(caf::actor_cast<caf::strong_actor_ptr>(receiver));
+  const auto unread = sut->exposed().find(number).waiting;
+  for (int count = 0; count < 12; ++count)
+    bring(number, {}, std::string(100'000, 'x'));
+  BOOST_TEST(sut->counters().messages_refused == 1U);
+  BOOST_TEST(unread->bytes() > 1'100'000U);
+  world.advance(2s);
+  BOOST_TEST(role.texts.size() == 11U);
+  BOOST_TEST(unread->bytes() == 0U);
+  bring(number, {}, std::string(100'000, 'x'));
+  BOOST_TEST(sut->counters().messages_refused == 1U);
+  kill(world, receiver);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -22,6 +22,7 @@
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/topic.hpp"
+#include "test_seam/types.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/table_store.hpp"
@@ -36,20 +37,17 @@ struct tally {
   int total = 0;
 };
 
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, tally& x) {
-  return f(x.total);
-}
+CAF_GOSSIP_TEST_FIELDS(tally, x.total)
 
 caf::behavior make_tally(caf::stateful_actor<tally>* self, const std::string&) {
-  return {[self](int amount) { return self->state.total += amount; },
+  return {[self](int amount) { return compat::state_of(self).total += amount; },
           [self](caf::tick_atom) {
             set_periodic_reminder(self, "rent", 10s, 100);
-            return self->state.total;
+            return compat::state_of(self).total;
           },
           [self](caf::join_atom) {
             BOOST_REQUIRE(cluster::of(self->system()).topic("bonus").value().subscribe(self));
-            return self->state.total;
+            return compat::state_of(self).total;
           }};
 }
 
@@ -300,7 +298,7 @@ BOOST_AUTO_TEST_CASE(describes_an_entity_without_activating_it) {
   host_on_two({.idle = 2s, .store = store});
   BOOST_TEST(!describe("anna").value().exists);
   send("anna", 5);
-  send("anna", caf::tick_atom::value);
+  send("anna", caf::tick_atom{});
   auto info = describe("anna").value();
   BOOST_TEST(info.owner == facade(0).owner("tally", std::string{"anna"}).value());
   BOOST_TEST((info.exists && info.is_active && info.bytes == 4));
@@ -317,7 +315,7 @@ BOOST_AUTO_TEST_CASE(describes_an_entity_without_activating_it) {
 BOOST_AUTO_TEST_CASE(deletes_durably_with_the_reminders) {
   host_on_two({.store = store, .save_after = 1s});
   send("anna", 5);
-  send("anna", caf::tick_atom::value);
+  send("anna", caf::tick_atom{});
   world.advance(2s);
   BOOST_TEST(erase("anna").code() == errc::none);
   BOOST_TEST(store->rows.at(key_of("anna")).state.empty(), "also with write-behind");
@@ -333,9 +331,9 @@ BOOST_AUTO_TEST_CASE(deletes_durably_with_the_reminders) {
 
 BOOST_AUTO_TEST_CASE(ends_the_subscriptions_of_active_and_passivated_entities) {
   host_on_two({.idle = 2s});
-  send("anna", caf::join_atom::value);
+  send("anna", caf::join_atom{});
   world.advance(3s);
-  send("bert", caf::join_atom::value);
+  send("bert", caf::join_atom{});
   for (const auto* id : {"anna", "bert"}) {
     BOOST_TEST(describe(id).value().topics == std::vector<std::string>{"bonus"});
     BOOST_TEST(erase(id).code() == errc::none);
@@ -359,7 +357,7 @@ BOOST_AUTO_TEST_CASE(does_not_bring_deleted_entities_back_after_a_crash) {
 
 BOOST_AUTO_TEST_CASE(reports_reminders_that_wait_for_the_store) {
   host_on_two({.idle = 1s, .store = store});
-  send("anna", caf::tick_atom::value);
+  send("anna", caf::tick_atom{});
   world.advance(9900ms);
   store->is_down = true;
   BOOST_TEST(world.advance_until([&] { return sum(&entity_stats::overdue_reminders) == 1; }, 20s));

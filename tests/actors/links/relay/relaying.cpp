@@ -13,6 +13,7 @@
 #include "actors/directory/actor_directory.hpp"
 #include "actors/links/relay/relay_frame.hpp"
 #include "actors/links/relay/relay_router.hpp"
+#include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -111,7 +112,7 @@ struct relay_cluster : started_nodes {
 
   void send_numbers(duration span) {
     for (const auto end = world.now() + span; world.now() < end; world.advance(20ms))
-      caf::anon_send(proxy, next_number++);
+      compat::tell(proxy, next_number++);
   }
 
   void expect_all_numbers_in_order() {
@@ -121,7 +122,7 @@ struct relay_cluster : started_nodes {
   }
 
   int complete(const answer<int>& response) {
-    caf::anon_send(server, caf::ok_atom::value);
+    compat::tell(server, caf::ok_atom{});
     world.settle();
     return response.value();
   }
@@ -175,7 +176,7 @@ BOOST_AUTO_TEST_CASE(delivers_the_first_request_when_no_direct_connection_opens)
 
 BOOST_AUTO_TEST_CASE(replaces_a_connection_that_became_a_black_hole) {
   BOOST_REQUIRE(nodes[0]->ask<int>(proxy, 1).value() == 2);
-  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
+  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom{});
   break_link(0, 1);
   BOOST_TEST(time_to_success() <= 6s);
   BOOST_TEST(in_flight.arrived());
@@ -224,7 +225,7 @@ BOOST_FIXTURE_TEST_CASE(uses_one_relay_at_most, four_relay_nodes) {
 
 BOOST_AUTO_TEST_CASE(keeps_the_connection_to_a_node_that_only_pauses) {
   BOOST_REQUIRE(nodes[0]->ask<int>(proxy, 1).value() == 2);
-  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
+  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom{});
   world.wires->stalled = world.wires->silent = {id(1)};
   world.advance(8s);
   world.wires->silent.clear();
@@ -240,12 +241,12 @@ BOOST_AUTO_TEST_CASE(keeps_the_connection_to_a_node_that_only_pauses) {
 
 BOOST_AUTO_TEST_CASE(returns_to_the_direct_connection_without_failure_or_reordering) {
   start_relayed();
-  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
+  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom{});
   world.wires->black_holes.clear();
   // The relay is slow now, so anything that took the direct connection early would overtake.
   world.wires->stalled = {id(2)};
   const auto text = patterned_text(3U << 20U);
-  caf::anon_send(proxy, text);
+  compat::tell(proxy, text);
   nodes[0]->owner().directory()->wire()->call(member(1), link(0, 1), [](const error&) {});
   send_numbers(1s);
   BOOST_REQUIRE(link(0, 1)->direct_stream());
@@ -263,7 +264,7 @@ BOOST_AUTO_TEST_CASE(returns_to_the_direct_connection_without_failure_or_reorder
 BOOST_AUTO_TEST_CASE(fails_in_flight_requests_on_both_ends_when_a_hop_closes) {
   start_relayed();
   for (const std::size_t end : {0U, 1U}) {
-    const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
+    const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom{});
     world.wires->cut(id(end), id(2));
     world.settle();
     BOOST_TEST(in_flight.arrived());
@@ -284,7 +285,7 @@ BOOST_FIXTURE_TEST_CASE(replaces_a_relay_that_goes_silent, four_relay_nodes) {
 
 BOOST_FIXTURE_TEST_CASE(moves_to_another_relay_before_the_first_one_leaves, four_relay_nodes) {
   const auto relay = start_relayed();
-  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
+  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom{});
   const auto stopped = nodes[relay]->stop();
   send_numbers(5s);
   BOOST_TEST(stopped.code() == errc::none);
@@ -296,7 +297,7 @@ BOOST_FIXTURE_TEST_CASE(moves_to_another_relay_before_the_first_one_leaves, four
 
 BOOST_AUTO_TEST_CASE(lets_the_only_relay_leave) {
   start_relayed();
-  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
+  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom{});
   const auto stopped = nodes[2]->stop();
   world.advance(2s);
   BOOST_TEST(stopped.code() == errc::none);
@@ -305,7 +306,7 @@ BOOST_AUTO_TEST_CASE(lets_the_only_relay_leave) {
 
 BOOST_AUTO_TEST_CASE(lets_an_end_answer_before_it_leaves) {
   start_relayed();
-  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
+  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom{});
   const auto stopped = nodes[1]->stop();
   world.advance(1s);
   BOOST_TEST(!stopped.arrived());
@@ -319,9 +320,9 @@ BOOST_AUTO_TEST_CASE(reports_the_exit_of_an_actor_after_its_last_response) {
   start_relayed();
   const auto reason = std::make_shared<caf::error>();
   proxy->attach_functor([reason](const caf::error& exit) { *reason = exit; });
-  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
-  caf::anon_send(server, caf::ok_atom::value);
-  caf::anon_send_exit(server, caf::exit_reason::user_shutdown);
+  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom{});
+  compat::tell(server, caf::ok_atom{});
+  compat::send_exit(server, caf::exit_reason::user_shutdown);
   world.settle();
   BOOST_TEST(in_flight.value() == 42);
   BOOST_TEST((*reason == caf::exit_reason::user_shutdown));
@@ -414,7 +415,7 @@ BOOST_AUTO_TEST_CASE(closes_when_the_relay_inserts_a_frame) {
 
 BOOST_AUTO_TEST_CASE(lets_no_relay_close_a_direct_connection) {
   link(2, 1)->demand_connection();
-  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom::value);
+  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom{});
   inject(2, 1, {relay_frame_type::offer, 7, relay_payload_bytes_max}, route(member(0), member(1)));
   BOOST_REQUIRE(router(1).streams().size() == 1U);
   inject(2, 1, {relay_frame_type::fail_over, 7});

@@ -1,5 +1,5 @@
 // Only real handles are rewritten, whatever data stands beside the id of a node.
-#include "actors/links/handle_probe.hpp"
+#include "actors/caf_0_17/links/handle_probe.hpp"
 
 #include <cstdint>
 #include <map>
