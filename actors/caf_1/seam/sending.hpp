@@ -68,11 +68,10 @@ auto delegate(Self&& self, const Handle& receiver, Values&&... values) {
   return self->mail(std::forward<Values>(values)...).delegate(sendable(receiver));
 }
 
-/// CAF's own function sends it with normal priority.
 template <class Handle>
 void send_exit(const Handle& receiver, caf::exit_reason reason = caf::exit_reason::user_shutdown) {
   if (const auto actor = caf::actor_cast<caf::strong_actor_ptr>(receiver))
-    tell<caf::message_priority::high>(actor, caf::exit_msg{actor->address(), reason});
+    tell(actor, caf::exit_msg{actor->address(), reason});
 }
 
 /// A monitor with a callback cannot be removed from the monitored actor.
