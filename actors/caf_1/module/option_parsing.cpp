@@ -86,6 +86,18 @@ std::optional<std::string> option_without_value(const caf::actor_system_config& 
   return std::nullopt;
 }
 
+/// Turns --scheduler.max-threads=2 of CAF 0.17 into --caf.scheduler.max-threads=2, unless the
+/// program has an option of that name. Returns all other arguments unchanged.
+std::string with_present_name(caf::actor_system_config& cfg, const std::string& argument) {
+  if (!argument.starts_with("--"))
+    return argument;
+  const auto name = argument.substr(2, argument.find('=') - 2);
+  const auto& options = cfg.custom_options();
+  const bool is_renamed = options.cli_long_name_lookup(name) == nullptr
+                          && options.cli_long_name_lookup(name_of_ini_setting(name)) != nullptr;
+  return is_renamed ? "--" + name_of_ini_setting(argument.substr(2)) : argument;
+}
+
 /// Returns nothing unless the configuration has been parsed from them, as `CAF_MAIN` does.
 std::vector<std::string> process_arguments(const caf::actor_system_config& cfg) {
   std::istringstream text{net::read_raw_file("/proc/self/cmdline").value_or("")};
@@ -157,10 +169,17 @@ std::string name_of_ini_setting(const std::string& name) {
 
 caf::error parse_arguments(caf::actor_system_config& cfg, int argc, char** argv,
                            bool has_read_file) {
-  if (const auto last = option_without_value(cfg, {argv + std::min(argc, 1), argv + argc}))
-    return caf::make_error(caf::pec::missing_argument, *last);
+  std::vector<std::string> arguments(argv + std::min(argc, 1), argv + argc);
+  std::vector<char*> pointers(argv, argv + std::min(argc, 1));
+  for (auto& argument : arguments) {
+    argument = with_present_name(cfg, argument);
+    pointers.push_back(argument.data());
+  }
+  if (const auto option = option_without_value(cfg, arguments))
+    return caf::make_error(caf::pec::missing_argument, *option);
   std::istringstream nothing;
-  return has_read_file ? cfg.parse(argc, argv, nothing) : cfg.parse(argc, argv);
+  return has_read_file ? cfg.parse(argc, pointers.data(), nothing)
+                       : cfg.parse(argc, pointers.data());
 }
 
 parse_position position_of(const caf::error& failure) {

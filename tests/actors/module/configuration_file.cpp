@@ -118,10 +118,12 @@ BOOST_AUTO_TEST_CASE(is_an_ini_file_under_any_name) {
 }
 
 BOOST_AUTO_TEST_CASE(sets_the_scheduler_of_caf) {
-  BOOST_REQUIRE(read("[scheduler]\nmax-threads=3\npolicy='sharing'\n"));
+  BOOST_REQUIRE(
+      read("[scheduler]\nmax-threads=3\npolicy='sharing'\n", {"--scheduler.max-throughput=9"}));
   BOOST_TEST(unread_setting(cfg).empty());
   caf::actor_system sys{cfg};
   BOOST_TEST(compat::worker_count(sys) == 3U);
+  BOOST_TEST(compat::max_throughput(sys) == 9U);
   BOOST_TEST(compat::has_policy(sys, "sharing"));
 }
 

@@ -66,8 +66,8 @@ BOOST_AUTO_TEST_CASE(publishes_the_actor_if_it_gets_a_name) {
 BOOST_AUTO_TEST_CASE(counts_the_actor_in_the_heartbeat_of_its_node) {
   const auto adders_on = [this](const node_id& member) {
     world.advance(1s);
-    const auto heartbeat = facade(0).get_state(member, heartbeat_key).value();
-    return decode_heartbeat(heartbeat.value).value().actor_counts["adder"];
+    const auto entry = facade(0).get_state(member, heartbeat_key).value();
+    return decode_heartbeat(entry.value).value().actor_counts["adder"];
   };
   auto first = caf::actor_cast<caf::actor>(spawn("b", "adder", caf::make_message(1)).value());
   BOOST_TEST(spawn("b", "adder", caf::make_message(2)).code() == errc::none);
