@@ -59,9 +59,11 @@ protected:
   }
 
   void on_unreachable() override {
-    on_destroy();
     // No other thread can reach this actor any more.
-    if (attachables_head_ != nullptr && !has_stopped_module(home_system()))
+    if (attachables_head_ != nullptr && has_stopped_module(home_system()))
+      attachables_head_.reset();
+    on_destroy();
+    if (attachables_head_ != nullptr)
       caf::abstract_actor::on_unreachable();
   }
 
