@@ -4,6 +4,7 @@
 /// SIGHUP reads the keys again. SIGTERM and SIGINT leave the cluster and end the program. Exit
 /// codes: 0 = it has left, 1 = it could not start, 2 = wrong settings.
 #include <algorithm>
+#include <cerrno>
 #include <csignal>
 #include <cstddef>
 #include <cstdlib>
@@ -155,7 +156,10 @@ std::string where(cluster& node) {
 /// Returns when the program has to end.
 void serve(cluster& node, const sigset_t& signals) {
   constexpr timespec patience{10, 0};
-  if (const int first = sigtimedwait(&signals, nullptr, &patience); first > 0)
+  int first = sigtimedwait(&signals, nullptr, &patience);
+  while (first < 0 && errno == EINTR) // such as by the exit of a hook
+    first = sigtimedwait(&signals, nullptr, &patience);
+  if (first > 0)
     ::raise(first); // for the loop below
   else if (const auto joined = node.await_joined({}); !joined)
     say(joined.error().text);
