@@ -349,8 +349,10 @@ private:
 
 class job_door final : public compat::mailboxless_actor {
 public:
-  job_door(caf::actor_config& cfg, caf::actor queue)
-      : compat::mailboxless_actor(cfg), queue_(std::move(queue)) {}
+  job_door(caf::actor_config& cfg, caf::actor queue, std::weak_ptr<actor_directory> directory)
+      : compat::mailboxless_actor(cfg),
+        queue_(std::move(queue)),
+        directory_(std::move(directory)) {}
 
   [[nodiscard]] const char* name() const override { return "caf_gossip.router"; }
 
@@ -362,11 +364,17 @@ public:
     queue_->enqueue(job_envelope::wrap(caf::put_atom{}, std::move(what)), ctx);
   }
 
-  void on_destroy() override { cleanup({}, nullptr); }
+  /// A closed directory has terminated the queue. The last handle may then be the one in CAF's
+  /// registry, whose destruction must not run the registry's attachable.
+  void on_destroy() override {
+    if (const auto directory = directory_.lock(); directory && !directory->is_closed())
+      cleanup({}, nullptr);
+  }
   void on_cleanup(const caf::error&) override { compat::tell(queue_, caf::close_atom{}); }
 
 private:
   const caf::actor queue_;
+  const std::weak_ptr<actor_directory> directory_;
 };
 
 } // namespace
@@ -382,7 +390,8 @@ expected<caf::actor> make_job_queue(caf::actor_system& sys,
   const auto queue = sys.spawn<job_queue, caf::hidden>(directory->wire(), name, how, limits);
   return directory->watch(name, caf::actor_cast<caf::strong_actor_ptr>(queue)).map([&] {
     caf::actor_config cfg;
-    return caf::make_actor<job_door, caf::actor>(sys.next_actor_id(), sys.node(), &sys, cfg, queue);
+    return caf::make_actor<job_door, caf::actor>(sys.next_actor_id(), sys.node(), &sys, cfg, queue,
+                                                 directory);
   });
 }
 

@@ -22,10 +22,15 @@
 #include "caf_gossip/leaving.hpp"
 #include "seam/runtime.hpp"
 #include "seam/sending.hpp"
+#include "test_seam/types.hpp"
 
 using namespace caf_gossip;
 using std::chrono::steady_clock;
 using namespace std::chrono_literals;
+
+namespace caf_gossip {
+CAF_GOSSIP_TEST_TYPE("state_changed<int64_t>", state_changed<std::int64_t>)
+}
 
 namespace {
 

@@ -5,6 +5,7 @@
 /// for the bounds of the state. The entries have 100 bytes and are shared among the members.
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <cstdlib>
 #include <iostream>
 #include <memory>
@@ -59,7 +60,7 @@ public:
   [[nodiscard]] cluster facade() const { return cluster::of(*sys_); }
 
   void write(const std::string& key, char what = 'x') const {
-    require(facade().set_state(key, byte_buffer(value_bytes, what)));
+    require(facade().set_state(key, byte_buffer(value_bytes, static_cast<std::uint8_t>(what))));
   }
 
   /// Returns how many entries of all members this node has.
@@ -81,7 +82,7 @@ void change_one(const nodes& members, char to, const std::string& when) {
         [to](const cluster& here) {
           const auto all = here.get_state("single");
           return std::any_of(all->begin(), all->end(), [to](const auto& of) {
-            return of.second.value == byte_buffer(value_bytes, to);
+            return of.second.value == byte_buffer(value_bytes, static_cast<std::uint8_t>(to));
           });
         },
         10s));

@@ -198,7 +198,7 @@ void received_update(benchmark::State& state, wire::bytes (receiving_node::*next
     allocated += allocations - before;
     state.ResumeTiming();
   }
-  const auto updates = static_cast<double>(state.iterations() * updates_per_batch);
+  const auto updates = static_cast<double>(state.iterations()) * double{updates_per_batch};
   state.counters["allocations"] = static_cast<double>(allocated) / updates;
   state.SetItemsProcessed(static_cast<std::int64_t>(updates));
 }
