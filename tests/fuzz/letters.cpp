@@ -25,6 +25,7 @@ struct silent_actor final : compat::proxy_base {
   using compat::proxy_base::proxy_base;
   void on_enqueue(caf::mailbox_element_ptr, compat::execution_unit*) override {}
   void on_attach() override {}
+  [[nodiscard]] const char* name() const override { return "silent_actor"; }
   void kill_proxy(compat::execution_unit*, caf::error) override {}
 };
 
