@@ -75,6 +75,12 @@ bool content_reader::begin_object(caf::type_id_t type, std::string_view) {
     case caf::type_id_v<caf::node_id>:
       next_ = next_part::node;
       break;
+    case caf::type_id_v<caf::exit_reason>:
+      next_ = next_part::exit_reason;
+      break;
+    case caf::type_id_v<caf::sec>:
+      next_ = next_part::system_code;
+      break;
     case caf::type_id_v<caf::strong_actor_ptr>:
       next_ = next_part::actor_id;
       return context() != nullptr || refuse(caf::sec::no_context);
@@ -119,7 +125,10 @@ bool content_reader::begin_field(std::string_view, caf::span<const caf::type_id_
   std::uint8_t number = 0;
   if (!read(number))
     return false;
-  index = number;
+  const auto& indexes = config_value_indexes;
+  index = is_config_value(types) ? static_cast<std::size_t>(
+              std::find(indexes.begin(), indexes.end(), number) - indexes.begin())
+                                 : number;
   return index < types.size() || refuse(caf::sec::invalid_field_type);
 }
 
@@ -162,10 +171,30 @@ bool content_reader::value(bool& flag) {
 }
 
 bool content_reader::value(std::uint8_t& number) {
-  if (next_ != next_part::error_code)
-    return read(number);
-  number = error_.code;
-  next_ = next_part::error_category;
+  switch (std::exchange(next_, next_part::plain)) {
+    case next_part::error_code:
+      number = error_.code;
+      next_ = next_part::error_category;
+      return true;
+    case next_part::exit_reason:
+      return read_code(caf::exit_reason::kill, number);
+    case next_part::system_code:
+      return read_code(caf::sec::runtime_error, number);
+    default:
+      return read(number);
+  }
+}
+
+bool content_reader::read_code(const caf::error& example, std::uint8_t& code) {
+  if (!read(code))
+    return false;
+  if (code == 0)
+    return true;
+  const auto kind = compat::kind_of({code, compat::number_of(example).category});
+  if (!kind || kind->category != example.category())
+    return refuse(
+        caf::make_error(caf::sec::unknown_type, "it holds an exit reason that CAF 1.x lacks"));
+  code = kind->code;
   return true;
 }
 

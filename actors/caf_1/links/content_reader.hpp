@@ -85,6 +85,8 @@ private:
   const compat::message_layout* read_type_names(bool is_error_context);
   bool begin_nested_message();
   bool begin_error(bool& is_present);
+  /// Reads a value of the enum that the code of `example` belongs to.
+  bool read_code(const caf::error& example, std::uint8_t& code);
 
   content_input input_;
   exposed_actors* const exposed_;

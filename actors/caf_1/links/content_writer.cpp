@@ -80,6 +80,12 @@ bool content_writer::begin_object(caf::type_id_t type, std::string_view) {
     case caf::type_id_v<caf::node_id>:
       next_ = next_part::node;
       break;
+    case caf::type_id_v<caf::exit_reason>:
+      next_ = next_part::exit_reason;
+      break;
+    case caf::type_id_v<caf::sec>:
+      next_ = next_part::system_code;
+      break;
     case caf::type_id_v<caf::strong_actor_ptr>:
       handle_depth_ = depth_;
       handle_offset_ = output_.bytes().size();
@@ -121,8 +127,10 @@ bool content_writer::begin_field(std::string_view, bool is_present) {
   return write(std::uint8_t{0}) && write(atom_number("")) && begin_nested_message();
 }
 
-bool content_writer::begin_field(std::string_view, caf::span<const caf::type_id_t>,
+bool content_writer::begin_field(std::string_view, caf::span<const caf::type_id_t> types,
                                  std::size_t index) {
+  if (is_config_value(types))
+    index = config_value_indexes[index];
   return index <= UINT8_MAX ? write(static_cast<std::uint8_t>(index))
                             : refuse(caf::sec::invalid_field_type);
 }
@@ -143,11 +151,18 @@ bool content_writer::begin_sequence(std::size_t size) {
 }
 
 bool content_writer::value(std::uint8_t number) {
-  if (next_ != next_part::error_code)
-    return write(number);
-  error_code_ = number;
-  next_ = next_part::error_category;
-  return true;
+  switch (std::exchange(next_, next_part::plain)) {
+    case next_part::error_code:
+      error_code_ = number;
+      next_ = next_part::error_category;
+      return true;
+    case next_part::exit_reason:
+      return write(compat::number_of(caf::error{static_cast<caf::exit_reason>(number)}).code);
+    case next_part::system_code:
+      return write(compat::number_of(caf::error{static_cast<caf::sec>(number)}).code);
+    default:
+      return write(number);
+  }
 }
 
 bool content_writer::value(std::uint16_t number) {

@@ -1,12 +1,14 @@
 /// A serializer of CAF 1.x that writes the content format, which is that of CAF 0.17.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include <caf/config_value.hpp>
 #include <caf/serializer.hpp>
 
 #include "actors/caf_1/message_layout.hpp"
@@ -44,8 +46,8 @@ bool visit_numbers(compat::message_layout::list_of numbers, const Visit& visit) 
   }
 }
 
-/// CAF announces each object with its type. These parts of messages, errors, handles and node ids
-/// differ from what CAF would write; each comes directly after the event that sets it.
+/// CAF announces each object with its type. These parts of messages, errors, handles, node ids and
+/// enums differ from what CAF would write; each comes directly after the event that sets it.
 enum class next_part : std::uint8_t {
   plain,
   type_list,
@@ -55,7 +57,20 @@ enum class next_part : std::uint8_t {
   error_context,
   actor_id,
   node,
+  exit_reason,
+  system_code,
 };
+
+/// Are `types` the alternatives of a `caf::config_value`?
+inline bool is_config_value(caf::span<const caf::type_id_t> types) {
+  return types.size() == 9
+         && types[0]
+                == caf::type_id_v<
+                    caf::none_t> && types[8] == caf::type_id_v<caf::config_value::dictionary>;
+}
+
+/// For each of these alternatives, its index in CAF 0.17. That has an atom at 3, and lacks `none`.
+inline constexpr std::array<std::uint8_t, 9> config_value_indexes{9, 0, 1, 2, 4, 5, 6, 7, 8};
 
 class content_writer final : public caf::serializer {
 public:

@@ -21,6 +21,7 @@
 #include "caf_gossip/state/message.hpp"
 
 #if CAF_GOSSIP_CAF_1
+#  include "caf_gossip/caf_enums.hpp"
 #  include "caf_gossip/std_optional.hpp"
 #endif
 

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
+#include <caf/config_value.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/sec.hpp>
 #include <caf/system_messages.hpp>
@@ -264,6 +265,22 @@ BOOST_AUTO_TEST_CASE(structs) {
   value("published_actor", published_actor{"name", 7, {"a", "b"}, true, 8, exit_category});
   value("host_profile", host_profile{"string", store_kind::none, "identity", "name"});
   value("entity_census", entity_census{"user", "a", 1, 2, 3, {4}, {5}, 6, 7, "problem", true});
+}
+
+// The two versions of CAF number these differently.
+BOOST_AUTO_TEST_CASE(enums_and_variants_of_caf) {
+  using reason = caf::exit_reason;
+  value("exit reasons", std::tuple{reason::normal, reason::user_shutdown, reason::kill});
+  value("system codes",
+        std::tuple{caf::sec::none, caf::sec::request_timeout, caf::sec::connection_timeout});
+  const auto setting = [&](const std::string& name, auto content) {
+    value(name, caf::config_value{std::move(content)}, value_kind::gossiped, "-");
+  };
+  setting("integer setting", 5);
+  setting("boolean setting", true);
+  setting("real setting", 0.5);
+  setting("timespan setting", caf::timespan{7});
+  setting("list setting", caf::config_value::list{caf::config_value{std::string{"a"}}});
 }
 
 BOOST_AUTO_TEST_CASE(built_in_types) {

@@ -118,6 +118,17 @@ BOOST_AUTO_TEST_CASE(in_a_stored_state_is_refused_rather_than_changed) {
     BOOST_TEST(mentions(error_text(load(number)), "a kind that this program lacks"));
 }
 
+BOOST_AUTO_TEST_CASE(an_exit_reason_or_a_setting_that_only_caf_0_17_has_is_refused) {
+  const auto load = [](auto state, std::vector<char> bytes) {
+    return load_state([&](caf::deserializer& source) { return compat::apply(source, state); },
+                      {bytes.data(), bytes.size()});
+  };
+  BOOST_TEST(load(caf::exit_reason{}, {2}).has_value());
+  BOOST_TEST(mentions(error_text(load(caf::exit_reason{}, {1})), "that CAF 1.x lacks"));
+  BOOST_TEST(load(caf::config_value{}, {0, 0, 0, 0, 0, 0, 0, 0, 15}).has_value());
+  BOOST_TEST(!load(caf::config_value{}, {3, 0, 0, 0, 0, 0, 0, 0, 15}).has_value()); // an atom
+}
+
 BOOST_AUTO_TEST_CASE(has_a_limited_number_of_values) {
   BOOST_TEST(refusal_of_bytes(message_layout::values_max, 0) == "");
   BOOST_TEST(mentions(refusal_of_bytes(message_layout::values_max + 1, 0), "than 4096 values"));
