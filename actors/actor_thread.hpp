@@ -115,6 +115,7 @@ public:
 
 protected:
   void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit* ctx) override {
+    // NOLINTNEXTLINE(bugprone-parent-virtual-call): `intercepting` has called this function
     Base::enqueue(std::move(element), thread_ ? thread_->entrance() : ctx);
   }
 

@@ -87,6 +87,7 @@ public:
       return wire_->give_up(
           *what, to_caf({errc::invalid_argument,
                          "the sender of a job is its router, which takes only answers"}));
+    // NOLINTNEXTLINE(bugprone-parent-virtual-call): `intercepting` has called this function
     caf::event_based_actor::enqueue(std::move(what), ctx);
   }
 

@@ -110,7 +110,7 @@ inline void set_stages(caf::mailbox_element& element, stage_list stages) {
 /// The actor that the `sender` of an element stands for.
 [[nodiscard]] inline const caf::strong_actor_ptr&
 requester_of(const caf::strong_actor_ptr& sender) {
-  return sender;
+  return sender; // NOLINT(bugprone-return-const-ref-from-parameter): callers pass a member
 }
 
 /// Gets the response to one request before the earlier stages and the requester do.

@@ -82,7 +82,7 @@ caf::response_promise host_inspection::send_command(const entity_selector& entit
   auto response =
       compat::request(&manager_, proxy_, std::max(clamp_limit(timeout), decltype(timeout){1}),
                       entity_header{std::move(*key)}, command);
-  std::move(response).then(
+  std::move(response).then( // NOLINT(performance-move-const-arg): CAF 1.x needs an rvalue
       [promise, command](entity_info& info) mutable {
         if (command.erase)
           fulfil(promise);
