@@ -25,6 +25,7 @@
 #  include <caf/event_based_actor.hpp>
 #  include <caf/flow/observable.hpp>
 #  include <caf/flow/observable_builder.hpp>
+#  include <caf/flow/op/cold.hpp>
 #  include <caf/message_handler.hpp>
 #  include <caf/scheduled_actor/flow.hpp>
 
@@ -102,6 +103,24 @@ private:
   std::atomic<bool> is_done_ = false;
 };
 
+/// Lets the actor dispose of the subscription to `source` when it terminates. CAF 1.1 would keep
+/// the operators behind a buffer, and with them the actor, in a cycle of references.
+template <class T>
+class watched_flow final : public caf::flow::op::cold<T> {
+public:
+  watched_flow(caf::flow::coordinator* parent, caf::flow::observable<T> source)
+      : caf::flow::op::cold<T>(parent), source_(std::move(source)) {}
+
+  caf::disposable subscribe(caf::flow::observer<T> observer) override {
+    auto subscription = source_.subscribe(std::move(observer));
+    this->parent()->watch(subscription);
+    return subscription;
+  }
+
+private:
+  caf::flow::observable<T> source_;
+};
+
 /// `make_behavior(relay, feed)` returns the behavior of the relay, and `subscribe(relay)` an
 /// `expected<void>`.
 template <class T, class Self, class MakeBehavior, class Subscribe>
@@ -118,10 +137,10 @@ template <class T, class Self, class MakeBehavior, class Subscribe>
   if (const auto subscribed = subscribe(relay); !subscribed)
     feed->abort(to_caf(subscribed.error()));
   self->watch(feed->as_disposable());
-  return self->make_observable()
-      .from_resource(std::move(consumer))
-      .do_finally([feed] { feed->set_done(); })
-      .as_observable();
+  auto items = self->make_observable().from_resource(std::move(consumer)).do_finally([feed] {
+    feed->set_done();
+  });
+  return self->add_child_hdl(std::in_place_type<watched_flow<T>>, std::move(items).as_observable());
 }
 
 struct state_flow_access {
