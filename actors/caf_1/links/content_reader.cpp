@@ -1,6 +1,7 @@
 #include "actors/caf_1/links/content_reader.hpp"
 
 #include <algorithm>
+#include <cstring>
 
 #include <caf/actor_registry.hpp>
 #include <caf/actor_system.hpp>
@@ -231,6 +232,15 @@ bool content_reader::value(std::uint64_t& number) {
   if (!id && context()->registry().get(number))
     return refuse(content_errors::guessed_handle());
   number = id.value_or(0);
+  return true;
+}
+
+/// CAF aligns the values of a message to 8 bytes only.
+bool content_reader::value(long double& number) {
+  long double aligned = 0;
+  if (!read(aligned))
+    return false;
+  std::memcpy(static_cast<void*>(&number), &aligned, sizeof aligned);
   return true;
 }
 

@@ -61,7 +61,7 @@ public:
   bool value(std::uint64_t& number) override;
   bool value(float& number) override { return read(number); }
   bool value(double& number) override { return read(number); }
-  bool value(long double& number) override { return read(number); }
+  bool value(long double& number) override;
   bool value(std::string& text) override { return read(text); }
   bool value(std::u16string& text) override { return read(text); }
   bool value(std::u32string& text) override { return read(text); }

@@ -13,6 +13,7 @@
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/topic.hpp"
 #include "seam/sending.hpp"
+#include "test_seam/types.hpp"
 #include "tests/actors/started_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -36,7 +37,7 @@ caf::behavior slow_echo(caf::event_based_actor* self) {
   const auto promises = std::make_shared<std::vector<caf::response_promise>>();
   return {[=](int wait) {
             compat::send_after(self, self, milliseconds{wait}, promises->size(), wait);
-            return promises->emplace_back(self->make_response_promise());
+            return promises->emplace_back(unanswered(self));
           },
           [=](std::size_t which, int wait) { promises->at(which).deliver(wait); }};
 }

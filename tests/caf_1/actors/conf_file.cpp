@@ -15,6 +15,11 @@
 #include "tests/support/actors/command_line.hpp"
 #include "tests/support/temporary_folder.hpp"
 
+/// CAF 1.1 leaks its copy of the arguments when a test parses into the same configuration again.
+extern "C" [[gnu::visibility("default")]] const char* __lsan_default_suppressions() {
+  return "leak:caf::actor_system_config::set_remainder\n";
+}
+
 namespace caf_gossip::test {
 
 namespace {
@@ -174,7 +179,7 @@ BOOST_AUTO_TEST_CASE(is_not_overridden_by_the_service_links_of_kubernetes) {
 
 BOOST_AUTO_TEST_CASE(does_not_hide_a_wrong_value_in_the_environment) {
   set_variable("GOSSIP_PORT", "http");
-  check_both_refuse("gossip { port = 1 }", "http; allowed are 0 to 65535");
+  check_both_refuse("gossip { port = 1 }", R"("http"; allowed are 0 to 65535)");
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -12,6 +12,7 @@
 #include <caf/type_id.hpp>
 
 #include "caf_gossip/type_ids.hpp"
+#include "test_seam/virtual_system.hpp"
 
 #define CAF_GOSSIP_TEST_FIELDS(type, ...)                                                          \
   template <class Inspector>                                                                       \
@@ -74,18 +75,22 @@ template <named_type... Types>
 void add_type(caf::actor_system_config&) {}
 
 /// The promise stays until the actor terminates.
+template <class Self, class Promise>
+Promise keep_open(Self* self, Promise promise) {
+  self->attach_functor([promise] {});
+  if (auto* jobs = dynamic_cast<virtual_scheduler*>(&self->system().scheduler()))
+    jobs->actors_with_promises.push_back(self->address());
+  return promise;
+}
+
 template <class Result, class... Results, class Self>
 auto unanswered(Self* self) {
-  auto promise = self->template make_response_promise<Result, Results...>();
-  self->attach_functor([promise] {});
-  return promise;
+  return keep_open(self, self->template make_response_promise<Result, Results...>());
 }
 
 template <class Self>
 auto unanswered(Self* self) {
-  auto promise = self->make_response_promise();
-  self->attach_functor([promise] {});
-  return promise;
+  return keep_open(self, self->make_response_promise());
 }
 
 } // namespace caf_gossip::test

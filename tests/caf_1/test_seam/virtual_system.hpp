@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <utility>
+#include <vector>
 
 #include <caf/action.hpp>
 #include <caf/actor_clock.hpp>
@@ -18,6 +19,7 @@
 #include <caf/scheduler.hpp>
 
 #include "seam/runtime.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip::test {
 
@@ -64,6 +66,9 @@ public:
 
   virtual_clock& clock() { return clock_; }
 
+  /// An open promise keeps its own actor alive, so the system has to end these when it ends.
+  std::vector<caf::actor_addr> actors_with_promises;
+
   /// Returns how many turns there were.
   std::size_t run() {
     std::size_t turns = 0;
@@ -102,6 +107,13 @@ class virtual_system final : public caf::actor_system {
 public:
   explicit virtual_system(caf::actor_system_config& cfg)
       : caf::actor_system((compat::set_policy(cfg, "testing"), cfg), set_up, nullptr) {}
+
+  ~virtual_system() override {
+    auto& jobs = static_cast<virtual_scheduler&>(scheduler());
+    for (const auto& actor : std::exchange(jobs.actors_with_promises, {}))
+      compat::send_exit(actor, caf::exit_reason::kill);
+    jobs.run();
+  }
 
 private:
   static void set_up(caf::actor_system& sys, caf::actor_system_config&, void*) {
