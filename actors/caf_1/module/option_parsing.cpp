@@ -201,6 +201,8 @@ std::optional<std::string> ignored_input(const caf::actor_system_config& cfg) {
   const auto path = config_file(cfg);
   if (is_truncated(path))
     return "the configuration file '" + printable(path) + "' ends inside of a value or a group";
+  if (caf::get_if(&cfg.content, "caf.gossip") != nullptr)
+    return "the group gossip is inside of the group caf; it belongs at the top level";
   if (cfg.program_name().empty())
     return std::nullopt;
   if (const auto last = option_without_value(cfg, process_arguments(cfg)))
