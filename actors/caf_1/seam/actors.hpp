@@ -65,6 +65,8 @@ protected:
     on_destroy();
     if (attachables_head_ != nullptr)
       caf::abstract_actor::on_unreachable();
+    else
+      setf(is_terminated_flag); // CAF asserts it.
   }
 
 private:
