@@ -28,10 +28,14 @@ struct announcing_access : caf::inspector_access_base<Enum> {
 
 } // namespace caf_gossip
 
-template <>
-struct caf::inspector_access<caf::exit_reason> : caf_gossip::announcing_access<caf::exit_reason> {};
+namespace caf {
 
 template <>
-struct caf::inspector_access<caf::sec> : caf_gossip::announcing_access<caf::sec> {};
+struct inspector_access<exit_reason> : caf_gossip::announcing_access<exit_reason> {};
+
+template <>
+struct inspector_access<sec> : caf_gossip::announcing_access<sec> {};
+
+} // namespace caf
 
 #endif

@@ -11,10 +11,12 @@
 #  include <caf/inspector_access.hpp>
 #  include <caf/type_id.hpp>
 
+namespace caf {
+
 /// CAF 1.x would write one flag for both levels, and dereference an empty inner optional.
 template <class T>
-struct caf::inspector_access<std::optional<std::optional<T>>>
-    : caf::inspector_access_base<std::optional<std::optional<T>>> {
+struct inspector_access<std::optional<std::optional<T>>>
+    : inspector_access_base<std::optional<std::optional<T>>> {
   template <class Inspector>
   static bool apply(Inspector& f, std::optional<std::optional<T>>& value) {
     bool is_set = value.has_value();
@@ -28,6 +30,8 @@ struct caf::inspector_access<std::optional<std::optional<T>>>
     return (!value.has_value() || f.apply(*value)) && f.end_field() && f.end_object();
   }
 };
+
+} // namespace caf
 
 #else
 
