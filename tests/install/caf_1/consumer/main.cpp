@@ -75,7 +75,7 @@ int caf_main(caf::actor_system& sys) {
   bool is_alone = false;
   self->receive([&](bool observed) { is_alone = observed; }, caf::after(30s) >> [] {});
   const auto balance = self->mail("anna"s, deposit{7}).request(*accounts, 30s).receive();
-  std::cout << "alone: " << is_alone << ", balance: " << to_string(balance) << '\n';
+  std::cout << "alone: " << is_alone << ", balance: " << balance.value_or(-1) << '\n';
   return is_alone && balance == 7 ? 0 : 1;
 }
 
