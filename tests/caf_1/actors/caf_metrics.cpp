@@ -1,6 +1,4 @@
-#include <chrono>
 #include <string>
-#include <thread>
 
 #include <boost/test/unit_test.hpp>
 #include <caf/actor_system.hpp>
@@ -9,6 +7,7 @@
 
 #include "actors/caf_1/module/metrics_export.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "tests/support/net/eventually.hpp"
 
 namespace caf_gossip::test {
 
@@ -48,10 +47,7 @@ BOOST_AUTO_TEST_CASE(a_running_node_appears_in_the_registry_of_its_system) {
   caf::actor_system sys{cfg};
   BOOST_REQUIRE(cluster::of(sys).start().has_value());
   const auto is_shown = [&] { return shows(sys.metrics(), "caf_gossip_members{status=\"up\"} 1"); };
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds{30};
-  while (!is_shown() && std::chrono::steady_clock::now() < deadline)
-    std::this_thread::sleep_for(std::chrono::milliseconds{50});
-  BOOST_TEST(is_shown());
+  BOOST_TEST(eventually(is_shown));
   BOOST_TEST(shows(sys.metrics(), "caf_gossip_actors_messages_failed_total 0 "));
 }
 
