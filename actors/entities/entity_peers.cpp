@@ -31,8 +31,6 @@ entity_view current_entity_view(const cluster& node, actor_directory& directory,
       view.reachable.push_back({{member.id, member.incarnation, {}},
                                 hosts.contains(member.id),
                                 !gate->local && gate->revision == 0});
-    else if (!gate->local)
-      view.blocked.push_back({member.id, member.incarnation, {}});
   }
   return view;
 }

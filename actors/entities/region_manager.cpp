@@ -14,6 +14,7 @@
 #include "caf_gossip/base/config/shutdown_budget.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/state/event.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
@@ -99,6 +100,10 @@ void region_manager::refresh() {
   if (has_module_stopped())
     return;
   auto view = current_entity_view(node_, *module_.directory(), region_->name());
+  if (is_leaving()) // Only the result of a leave depends on them.
+    for (const auto& member : node_.blocks())
+      if (member.reason != block_reason::gracefully_left)
+        view.blocked.push_back({member.id, member.incarnation, {}});
   if (admission_) {
     const auto previous_problem = admission_->problem();
     if (!admission_->update(view, proxy_, is_leaving(), *this)

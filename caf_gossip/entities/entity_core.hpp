@@ -43,7 +43,7 @@ struct entity_view {
   std::vector<entity_stats> hosts{};
   /// The time of day minus the monotonic time.
   duration wall_offset{};
-  /// Members with actors that are missing from `reachable` because they are blocked.
+  /// Members that this node has blocked, unless they left gracefully. Filled only during a leave.
   std::vector<member_ref> blocked{};
 
   /// Returns the reachable members that are alive and not leaving.

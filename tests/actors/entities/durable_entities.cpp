@@ -339,6 +339,18 @@ BOOST_AUTO_TEST_CASE(make_the_last_host_of_a_running_cluster_report_their_loss) 
   BOOST_TEST(mentions(stopped.text(), "30 of type 'ledger'"), stopped.text());
 }
 
+BOOST_AUTO_TEST_CASE(make_a_host_whose_peers_are_all_blocked_report_their_loss) {
+  host(0, {});
+  BOOST_TEST(add_to_all(0, 5, 5) == 30);
+  for (const auto& member : nodes[0]->facade().members())
+    if (member.id != nodes[0]->facade().self().id)
+      BOOST_REQUIRE(nodes[0]->facade().block_members({member.id}).has_value());
+  world.advance(1s);
+  const auto stopped = nodes[0]->stop();
+  world.advance(10s);
+  BOOST_TEST(mentions(stopped.text(), "30 of type 'ledger'"), stopped.text());
+}
+
 BOOST_AUTO_TEST_CASE(give_no_shards_to_a_host_without_the_store_or_with_another) {
   host(0, {.idle = 100ms, .store = store});
   BOOST_TEST(add_to_all(0, 5, 5) == 30);
