@@ -236,7 +236,7 @@ def parse_arguments():
     parser.add_argument("--check", action="append", choices=CHECKS, help="only this check")
     parser.add_argument("--jobs", type=int, default=2, help="clusters at a time")
     parser.add_argument("--quiet-seconds", type=int, default=600, help="duration of the check 'quiet'")
-    parser.add_argument("--updates", type=int, default=5, help="of each size, in the check 'traffic'")
+    parser.add_argument("--updates", type=int, default=10, help="of each size, in the check 'traffic'")
     parser.add_argument("--rate", type=float, default=80, help="writes per second, in the check 'kill'")
     parser.add_argument("--profile", choices=("local", "lan", "wan"), help="instead of the layout's profile")
     parser.add_argument("--without-zones", action="store_true",
