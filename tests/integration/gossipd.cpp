@@ -12,6 +12,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/version.hpp"
 #include "tests/integration/nodes.hpp"
 #include "tests/support/net/eventually.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -121,7 +122,10 @@ BOOST_AUTO_TEST_CASE(shows_the_everyday_settings_in_its_help) {
 BOOST_AUTO_TEST_CASE(prints_its_version) {
   node_process service{CAF_GOSSIP_SERVICE_PROGRAM, words{"--version"}};
   BOOST_TEST(service.wait_for_exit(process_patience).value_or(-1) == 0);
-  BOOST_TEST(service.line_count() == 1U);
+  BOOST_REQUIRE(service.line_count() == 1U);
+  const auto line = service.lines().front().dump();
+  BOOST_TEST(line.find('"' + std::string{CAF_GOSSIP_VERSION_STRING} + '"') != std::string::npos,
+             line);
 }
 
 BOOST_AUTO_TEST_CASE(gives_each_event_to_its_hook) {
