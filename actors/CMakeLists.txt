@@ -1,7 +1,7 @@
 find_package(nlohmann_json 3 REQUIRED)
 
 caf_gossip_layer(actors FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}"
-                 EXCEPT "${CMAKE_CURRENT_SOURCE_DIR}/postgres"
+                 EXCEPT "${CMAKE_CURRENT_SOURCE_DIR}/stores/postgres"
                         "${CMAKE_CURRENT_SOURCE_DIR}/${CAF_GOSSIP_OTHER_SEAM}")
 # What differs between the versions of CAF, included as "seam/...".
 target_include_directories(caf_gossip_actors
@@ -48,6 +48,6 @@ elseif(CAF_GOSSIP_POSTGRES)
   find_package(PostgreSQL REQUIRED)
 endif()
 if(CAF_GOSSIP_POSTGRES AND PostgreSQL_FOUND)
-  caf_gossip_layer(postgres FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}/postgres")
+  caf_gossip_layer(postgres FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}/stores/postgres")
   target_link_libraries(caf_gossip_postgres PUBLIC caf_gossip_actors PRIVATE PostgreSQL::PostgreSQL)
 endif()

@@ -9,8 +9,8 @@
 #include <caf/scoped_actor.hpp>
 
 #include "actors/clocks.hpp"
-#include "actors/entities/published_stats.hpp"
-#include "actors/entities/shard_region.hpp"
+#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
 #include "actors/links/relay/relay_router.hpp"
 #include "actors/membership/membership_coordinator_actor.hpp"

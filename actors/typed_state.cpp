@@ -6,8 +6,8 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/sec.hpp>
 
-#include "actors/links/content.hpp"
-#include "actors/links/list_counts.hpp"
+#include "actors/serialization/content.hpp"
+#include "actors/serialization/list_counts.hpp"
 #include "actors/value_search.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/errors.hpp"

@@ -15,7 +15,7 @@
 
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
-#include "caf_gossip/entities/reminder_rules.hpp"
+#include "caf_gossip/entities/turn/reminder_rules.hpp"
 #include "simulator/connections.hpp"
 #include "simulator/reminder_history.hpp"
 #include "simulator/store_model.hpp"

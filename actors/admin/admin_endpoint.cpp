@@ -28,7 +28,7 @@
 #include "actors/admin/traffic_json.hpp"
 #include "actors/clocks.hpp"
 #include "actors/directory/published_actor.hpp"
-#include "actors/entities/published_stats.hpp"
+#include "actors/entities/region/published_stats.hpp"
 #include "actors/lines/event_lines.hpp"
 #include "actors/lines/readable_value.hpp"
 #include "actors/links/remoting.hpp"

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "actors/clocks.hpp"
-#include "actors/entities/published_stats.hpp"
+#include "actors/entities/region/published_stats.hpp"
 #include "actors/lines/event_lines.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/net/transport.hpp"

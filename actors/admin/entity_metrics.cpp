@@ -10,8 +10,8 @@
 #include "caf_gossip/base/text/decimal_text.hpp"
 
 #include "actors/entities/entity_types.hpp"
-#include "actors/entities/published_stats.hpp"
-#include "actors/entities/shard_region.hpp"
+#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/entities/store_monitor.hpp"
+#include "actors/stores/store_monitor.hpp"
 #include "caf_gossip/entities/census.hpp"
 
 namespace caf_gossip {

@@ -8,8 +8,8 @@
 #include <caf/actor_system.hpp>
 
 #include "actors/entities/entity_services.hpp"
-#include "actors/entities/state_schema.hpp"
 #include "actors/messages.hpp"
+#include "actors/serialization/state_schema.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/state/event.hpp"

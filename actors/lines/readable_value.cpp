@@ -10,7 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/directory/published_actor.hpp"
-#include "actors/entities/published_stats.hpp"
+#include "actors/entities/region/published_stats.hpp"
 #include "actors/messages/entity_messages.hpp"
 #include "caf_gossip/base/text/decimal_text.hpp"
 #include "caf_gossip/base/text/printable.hpp"

@@ -20,7 +20,7 @@
 #include <caf/node_id.hpp>
 
 #include "actors/links/byte_count.hpp"
-#include "actors/links/node_identity.hpp"
+#include "actors/serialization/node_identity.hpp"
 #include "caf_gossip/net/secret_numbers.hpp"
 #include "seam/links/counted_message.hpp"
 

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "actors/links/content.hpp"
 #include "actors/links/proxy_table.hpp"
+#include "actors/serialization/content.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/caf_version.hpp"
 

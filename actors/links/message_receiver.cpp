@@ -11,12 +11,12 @@
 #include "actors/error.hpp"
 #include "actors/links/byte_count.hpp"
 #include "actors/links/message_codec.hpp"
-#include "actors/links/node_identity.hpp"
 #include "actors/links/peer_connection.hpp"
 #include "actors/links/peer_table.hpp"
 #include "actors/links/proxy_table.hpp"
 #include "actors/links/remoting_counters.hpp"
 #include "actors/passed_message.hpp"
+#include "actors/serialization/node_identity.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "seam/mailbox.hpp"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/links/node_identity.hpp"
+#include "actors/serialization/node_identity.hpp"
 
 namespace caf_gossip {
 

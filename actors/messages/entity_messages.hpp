@@ -18,7 +18,7 @@
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
-#include "caf_gossip/entities/host_profile.hpp"
+#include "caf_gossip/entities/placement/host_profile.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entities/shard_message.hpp"
 #include "caf_gossip/entities/state_lineage.hpp"

@@ -9,12 +9,12 @@
 #include <caf/actor_config.hpp>
 
 #include "actors/error.hpp"
-#include "actors/links/node_identity.hpp"
 #include "actors/links/relay/relay_router.hpp"
 #include "actors/links/relay/route_planner.hpp"
 #include "actors/messages/topic_messages.hpp"
 #include "actors/node/node_service.hpp"
 #include "actors/notify.hpp"
+#include "actors/serialization/node_identity.hpp"
 #include "caf_gossip/base/config/shutdown_budget.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/store/key.hpp"

@@ -6,7 +6,7 @@
 #include <caf/timespan.hpp>
 
 #include "actors/directory/published_actor.hpp"
-#include "actors/entities/shard_region.hpp"
+#include "actors/entities/region/shard_region.hpp"
 #include "seam/errors.hpp"
 #include "seam/sending.hpp"
 

@@ -6,8 +6,8 @@
 #include <caf/actor_system.hpp>
 #include <caf/behavior.hpp>
 
-#include "actors/entities/storage_worker.hpp"
 #include "actors/messages.hpp"
+#include "actors/stores/storage_worker.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/sending.hpp"

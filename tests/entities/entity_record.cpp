@@ -6,8 +6,8 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "caf_gossip/entities/reminder_rules.hpp"
 #include "caf_gossip/entities/shard_message.hpp"
+#include "caf_gossip/entities/turn/reminder_rules.hpp"
 
 namespace caf_gossip::test {
 

@@ -9,9 +9,9 @@
 #include <caf/make_actor.hpp>
 #include <caf/proxy_registry.hpp>
 
-#include "actors/links/content.hpp"
 #include "actors/links/exposed_actors.hpp"
-#include "actors/links/node_identity.hpp"
+#include "actors/serialization/content.hpp"
+#include "actors/serialization/node_identity.hpp"
 #include "caf_gossip/wire/letter.hpp"
 #include "seam/actors.hpp"
 #include "test_seam/virtual_system.hpp"

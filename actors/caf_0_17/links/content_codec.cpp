@@ -23,9 +23,9 @@
 
 #include "actors/caf_0_17/links/handle_probe.hpp"
 #include "actors/caf_0_17/links/handle_spy.hpp"
-#include "actors/links/content.hpp"
 #include "actors/links/exposed_actors.hpp"
-#include "actors/links/node_identity.hpp"
+#include "actors/serialization/content.hpp"
+#include "actors/serialization/node_identity.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/for_each_value.hpp"
 

@@ -4,7 +4,7 @@
 
 #include "actors/caf_1/links/content_reader.hpp"
 #include "actors/caf_1/links/content_writer.hpp"
-#include "actors/links/content.hpp"
+#include "actors/serialization/content.hpp"
 #include "actors/value_search.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 

@@ -7,8 +7,8 @@
 #include <caf/actor_system.hpp>
 #include <caf/node_id.hpp>
 
-#include "actors/links/content.hpp"
 #include "actors/links/exposed_actors.hpp"
+#include "actors/serialization/content.hpp"
 
 namespace caf_gossip {
 

@@ -4,8 +4,8 @@
 
 #include <caf/node_id.hpp>
 
-#include "actors/links/content.hpp"
 #include "actors/links/exposed_actors.hpp"
+#include "actors/serialization/content.hpp"
 
 namespace caf_gossip {
 

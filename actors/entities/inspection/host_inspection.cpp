@@ -8,9 +8,9 @@
 #include <caf/sec.hpp>
 
 #include "actors/entities/inspection/id_text.hpp"
-#include "actors/entities/storage_worker.hpp"
 #include "actors/error.hpp"
 #include "actors/messages.hpp"
+#include "actors/stores/storage_worker.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"

@@ -13,7 +13,7 @@
 #include <caf/fwd.hpp>
 #include <caf/response_promise.hpp>
 
-#include "actors/entities/shard_region.hpp"
+#include "actors/entities/region/shard_region.hpp"
 #include "actors/messages/entity_messages.hpp"
 #include "actors/messages/inspection_messages.hpp"
 #include "caf_gossip/base/errc.hpp"

@@ -6,9 +6,9 @@
 
 #include <caf/message.hpp>
 
-#include "actors/links/node_identity.hpp"
 #include "actors/links/peer_connection.hpp"
 #include "actors/links/remoting.hpp"
+#include "actors/serialization/node_identity.hpp"
 
 namespace caf_gossip {
 

@@ -9,7 +9,7 @@
 
 #include "actors/clients/notes.hpp"
 #include "actors/ending.hpp"
-#include "actors/links/node_identity.hpp"
+#include "actors/serialization/node_identity.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/topic.hpp"
 #include "seam/sending.hpp"

@@ -9,7 +9,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/directory/name_index.hpp"
-#include "actors/entities/published_stats.hpp"
+#include "actors/entities/region/published_stats.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 

@@ -5,7 +5,7 @@
 
 #include <caf/make_actor.hpp>
 
-#include "actors/links/content.hpp"
+#include "actors/serialization/content.hpp"
 #include "seam/actors.hpp"
 #include "test_seam/inspection.hpp"
 #include "tests/actors/started_nodes.hpp"

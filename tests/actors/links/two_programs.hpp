@@ -12,9 +12,9 @@
 #include <caf/actor_system_config.hpp>
 
 #include "actors/directory/actor_directory.hpp"
-#include "actors/links/content_bytes.hpp"
-#include "actors/links/node_identity.hpp"
 #include "actors/links/remoting.hpp"
+#include "actors/serialization/content_bytes.hpp"
+#include "actors/serialization/node_identity.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "seam/errors.hpp"
 #include "seam/messages.hpp"

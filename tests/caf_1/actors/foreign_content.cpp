@@ -8,10 +8,10 @@
 #include <caf/sec.hpp>
 
 #include "actors/caf_1/message_layout.hpp"
-#include "actors/entities/reminder_codec.hpp"
-#include "actors/entities/state_codec.hpp"
 #include "actors/error_number.hpp"
-#include "actors/links/content_bytes.hpp"
+#include "actors/serialization/content_bytes.hpp"
+#include "actors/serialization/reminder_codec.hpp"
+#include "actors/serialization/state_codec.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "test_seam/types.hpp"
 #include "tests/actors/links/two_programs.hpp"

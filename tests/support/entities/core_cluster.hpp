@@ -17,7 +17,7 @@
 
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
-#include "caf_gossip/entities/reminder_rules.hpp"
+#include "caf_gossip/entities/turn/reminder_rules.hpp"
 #include "simulator/wakeup_index.hpp"
 #include "tests/support/membership/seen_roster.hpp"
 

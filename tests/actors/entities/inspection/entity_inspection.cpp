@@ -15,7 +15,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/directory/published_actor.hpp"
-#include "actors/entities/published_stats.hpp"
+#include "actors/entities/region/published_stats.hpp"
 #include "actors/messages/entity_messages.hpp"
 #include "actors/messages/inspection_messages.hpp"
 #include "caf_gossip/entities.hpp"

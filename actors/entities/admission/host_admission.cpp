@@ -1,0 +1,123 @@
+#include "actors/entities/admission/host_admission.hpp"
+
+#include <algorithm>
+#include <map>
+#include <vector>
+
+#include "actors/directory/actor_directory.hpp"
+#include "actors/directory/published_actor.hpp"
+#include "actors/messages/entity_messages.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/typed_state.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+std::map<node_id, host_profile> published_profiles(const cluster& node, std::string_view key,
+                                                   const std::string& type) {
+  std::map<node_id, host_profile> profiles;
+  if (const auto types = node.get_merged_map_state(key, type))
+    if (const auto members = types->find(type); members != types->end())
+      for (const auto& [member, bytes] : members->second)
+        if (auto profile = from_bytes<host_profile>(bytes))
+          profiles.emplace(member, std::move(*profile));
+  return profiles;
+}
+
+} // namespace
+
+bool host_admission::update(entity_view& view, const caf::strong_actor_ptr& region, bool is_leaving,
+                            caf::event_based_actor& manager) {
+  const bool is_complete = compare_profiles(view);
+  const auto name = region_name(type_);
+  if (is_excluded_ || is_leaving || view.membership->mode == node_mode::stopped) {
+    if (std::exchange(is_published_, false))
+      (void)directory_.withdraw(name, region);
+  } else if (view.is_joined && (is_published_ || (is_complete && fits_store(view, manager)))) {
+    const auto published = publish_profile(host_profile_key, profile_).and_then([&] {
+      return directory_.publish(name, region, interface_);
+    });
+    is_published_ |= published.has_value();
+    problem_ = is_published_ ? "" : "this host cannot publish itself: " + published.error().text;
+  }
+  for (auto& entry : view.reachable)
+    if (entry.member.id == view.membership->self.id)
+      entry.is_host = is_published_;
+  return is_complete;
+}
+
+bool host_admission::compare_profiles(entity_view& view) {
+  const profiled_host self{view.membership->self, profile_, is_published_};
+  const auto profiles = published_profiles(node_, host_profile_key, type_);
+  const auto is_comparable = [&](const placement_member& entry) {
+    return entry.is_host && !entry.is_legacy && entry.member.id != self.member.id;
+  };
+  std::vector<profiled_host> hosts;
+  for (const auto& entry : view.living())
+    if (const auto known = profiles.find(entry.member.id);
+        is_comparable(entry) && known != profiles.end())
+      hosts.push_back({entry.member, known->second, true});
+  // Without hosts, the excluded members still know what the hosts had agreed on.
+  if (hosts.empty() && !is_published_ && !is_excluded_)
+    for (const auto& [member, required] : published_profiles(node_, required_profile_key, type_))
+      hosts.push_back({{member, 0, {}}, required, true});
+  hosts.push_back(self);
+  if (const auto* reference = view.is_joined ? reference_host(hosts) : nullptr;
+      reference != nullptr && reference != &hosts.back())
+    follow_reference(*reference);
+  bool is_complete = true;
+  for (auto& entry : view.reachable)
+    if (!is_excluded_ && is_comparable(entry)) {
+      const auto known = profiles.find(entry.member.id);
+      is_complete = is_complete && known != profiles.end();
+      entry.is_host = known != profiles.end() && hosts_agree(profile_, known->second);
+    }
+  return is_complete;
+}
+
+/// A host records its key type only after the other hosts have accepted it. Another host with the
+/// same profile has done this check already, so a database that is away does not delay a handoff.
+bool host_admission::fits_store(const entity_view& view, caf::event_based_actor& manager) {
+  const auto agrees = [&](const placement_member& entry) {
+    return entry.is_host && !entry.is_legacy && entry.member.id != view.membership->self.id;
+  };
+  if (!store_check_ || std::ranges::any_of(view.reachable, agrees))
+    return true;
+  auto status = store_check_->poll(manager);
+  problem_ = std::move(status.problem);
+  return status.is_verified;
+}
+
+void host_admission::follow_reference(const profiled_host& reference) {
+  const auto reason = exclusion_reason(profile_, reference);
+  if (reason)
+    (void)publish_profile(required_profile_key, reference.profile);
+  else if (is_excluded_)
+    (void)node_.remove_map_state(required_profile_key, type_);
+  if (std::exchange(is_excluded_, reason.has_value()) || reason)
+    problem_ = reason.value_or("");
+}
+
+expected<void> host_admission::publish_profile(std::string_view key, const host_profile& profile) {
+  return to_bytes(profile).and_then([&](byte_buffer&& bytes) -> expected<void> {
+    if (node_.get_map_state(key, type_).value_or(std::nullopt) == bytes)
+      return {};
+    return node_.set_map_state(key, type_, std::move(bytes));
+  });
+}
+
+expected<void> check_key_type(const cluster& node, actor_directory& directory,
+                              const std::string& type, const std::string& key_type) {
+  const auto profiles = published_profiles(node, host_profile_key, type);
+  const auto regions = directory.index().find(region_name(type));
+  for (const auto& region : *regions)
+    if (const auto known = profiles.find(region->member.id);
+        known != profiles.end() && known->second.key_type != key_type)
+      return fail(errc::wrong_interface, "the entities " + in_quotes(type) + " have the key type "
+                                             + printable(known->second.key_type) + " on host "
+                                             + in_quotes(region->member.id) + ", not " + key_type);
+  return {};
+}
+
+} // namespace caf_gossip

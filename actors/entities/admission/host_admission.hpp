@@ -1,0 +1,73 @@
+/// Offers this node as a host of an entity type, if it agrees with the other hosts.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <caf/actor_control_block.hpp>
+#include <caf/fwd.hpp>
+
+#include "actors/entities/admission/key_type_check.hpp"
+#include "caf_gossip/actor_directory.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
+#include "caf_gossip/entities/placement/host_profile.hpp"
+
+namespace caf_gossip {
+
+class actor_directory;
+
+/// A host publishes its profile first, and its region only after it has compared that profile with
+/// those of all hosts, and its key type with that of the store. Senders count every published
+/// region as a host.
+///
+/// An exclusion outlasts the other hosts: a host without the store must not start entities empty
+/// when the hosts with the store are gone. Not thread-safe.
+class host_admission {
+public:
+  /// `store_check` is null without a conditional store.
+  host_admission(const cluster& node, actor_directory& directory, std::string type,
+                 host_profile profile, actor_interface interface,
+                 std::shared_ptr<key_type_check> store_check)
+      : node_(node),
+        directory_(directory),
+        type_(std::move(type)),
+        profile_(std::move(profile)),
+        interface_(std::move(interface)),
+        store_check_(std::move(store_check)) {}
+
+  /// Publishes or withdraws `region`, and removes from the view's hosts those that this node must
+  /// not exchange shards with. Returns false if a profile is missing; call it again soon then.
+  bool update(entity_view& view, const caf::strong_actor_ptr& region, bool is_leaving,
+              caf::event_based_actor& manager);
+
+  /// Why this node hosts no shards; empty if it does, or will.
+  [[nodiscard]] const std::string& problem() const { return problem_; }
+
+private:
+  /// Returns whether all hosts' profiles are known.
+  bool compare_profiles(entity_view& view);
+  /// Sets `problem_` while it returns false.
+  bool fits_store(const entity_view& view, caf::event_based_actor& manager);
+  /// Only the agreement of another host ends an exclusion.
+  void follow_reference(const profiled_host& reference);
+  [[nodiscard]] expected<void> publish_profile(std::string_view key, const host_profile& profile);
+
+  cluster node_;
+  actor_directory& directory_;
+  const std::string type_;
+  const host_profile profile_;
+  const actor_interface interface_;
+  const std::shared_ptr<key_type_check> store_check_;
+  bool is_published_ = false;
+  bool is_excluded_ = false;
+  std::string problem_;
+};
+
+/// Errors: wrong_interface if a known host of this type has another key type.
+[[nodiscard]] expected<void> check_key_type(const cluster& node, actor_directory& directory,
+                                            const std::string& type, const std::string& key_type);
+
+} // namespace caf_gossip

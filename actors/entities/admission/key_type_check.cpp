@@ -1,0 +1,102 @@
+#include "actors/entities/admission/key_type_check.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include <caf/actor_cast.hpp>
+#include <caf/actor_clock.hpp>
+#include <caf/actor_system.hpp>
+#include <caf/event_based_actor.hpp>
+
+#include "actors/stores/storage_worker.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
+#include "seam/sending.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+tl::unexpected<error> other_key_type(const conditional_store& store, const host_key_type& host,
+                                     const std::string& finding) {
+  return fail(errc::wrong_interface,
+              "this host gets no shards: its key type is " + printable(host.key_type) + ", but "
+                  + printable(store.description()) + " has " + finding
+                  + "; restart it with the earlier key type, or see \"Changing the key type\" in "
+                    "stores.md");
+}
+
+expected<std::string> record_if_keys_parse(conditional_store& store, const host_key_type& host) {
+  return store.list_keys(host.entity_type, std::nullopt, parsed_keys_max)
+      .and_then([&](const std::vector<std::string>& keys) -> expected<std::string> {
+        const auto foreign = std::ranges::count_if(keys, [&](const std::string& key) {
+          bool parses = false;
+          (void)thrown_by([&] { parses = host.is_key(key); });
+          return !parses;
+        });
+        if (foreign > 0)
+          return other_key_type(store, host,
+                                "keys of another type (" + std::to_string(foreign) + " of "
+                                    + std::to_string(keys.size()) + " checked)");
+        return store.record_key_type(host.entity_type, host.key_type);
+      });
+}
+
+} // namespace
+
+expected<void> verify_key_type(conditional_store& store, const host_key_type& host) {
+  return store.load_key_type(host.entity_type)
+      .and_then([&](const std::optional<std::string>& recorded) {
+        return recorded ? expected<std::string>{*recorded} : record_if_keys_parse(store, host);
+      })
+      .and_then([&](const std::string& recorded) -> expected<void> {
+        if (recorded != host.key_type)
+          return other_key_type(store, host, "the key type " + printable(recorded));
+        return {};
+      });
+}
+
+key_type_check::key_type_check(std::shared_ptr<conditional_store> store, host_key_type host,
+                               caf::actor worker)
+    : store_(std::move(store)), host_(std::move(host)), worker_(std::move(worker)) {
+  assert(store_ && worker_ && host_.is_key != nullptr);
+}
+
+key_type_check::status key_type_check::poll(caf::event_based_actor& manager) {
+  std::unique_lock guard{mutex_};
+  auto current = status_;
+  if (manager.clock().now() < next_attempt_)
+    return current;
+  assert(!status_.is_verified);
+  next_attempt_ = never;
+  guard.unlock();
+  submit_storage_job(worker_, [self = shared_from_this(), handle = caf::actor_cast<caf::actor>(
+                                                              &manager)] { self->run(handle); });
+  return current;
+}
+
+void key_type_check::run(const caf::actor& manager) {
+  expected<void> verified;
+  if (const auto thrown = thrown_by([&] { verified = verify_key_type(*store_, host_); }))
+    verified = fail(errc::invalid_state, "the store has thrown: " + *thrown);
+  auto& clock = manager->home_system().clock();
+  const auto next_attempt = verified ? never : clock.now() + retry_interval;
+  status result{verified.has_value(), verified ? "" : verified.error().text};
+  if (!verified && verified.error().code != errc::wrong_interface)
+    result.problem = "this host gets no shards until it can read the key type from "
+                     + printable(describe_store(*store_)) + ": " + result.problem;
+  {
+    const std::lock_guard guard{mutex_};
+    assert(next_attempt_ == never);
+    status_ = std::move(result);
+    next_attempt_ = next_attempt;
+  }
+  compat::tell(manager, caf::tick_atom{});
+  if (!verified) // The manager sends itself this message at this time.
+    compat::tell(manager, caf::timespan{next_attempt.time_since_epoch()}, caf::tick_atom{});
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,53 @@
+#include "actors/entities/region/entity_peers.hpp"
+
+#include <set>
+#include <utility>
+#include <variant>
+
+#include <caf/message.hpp>
+
+#include "actors/directory/actor_directory.hpp"
+#include "actors/directory/published_actor.hpp"
+#include "actors/messages/entity_messages.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "seam/mailbox.hpp"
+
+namespace caf_gossip {
+
+entity_view current_entity_view(const cluster& node, actor_directory& directory,
+                                const std::string& type) {
+  entity_view view{node.snapshot(), {}, node.is_joined()};
+  // The node may have restarted between the two calls.
+  view.is_joined = view.is_joined && view.membership->joined;
+  const auto gates = directory.index().find(gate_name);
+  const auto regions = directory.index().find(region_name(type));
+  std::set<node_id> hosts;
+  for (const auto& region : *regions)
+    hosts.insert(region->member.id);
+  for (const auto& gate : *gates) {
+    const auto& member = gate->local ? view.membership->self : gate->member;
+    if (gate->local ? !directory.is_leaving() : !gate->link->is_blocked())
+      view.reachable.push_back({{member.id, member.incarnation, {}},
+                                hosts.contains(member.id),
+                                !gate->local && gate->revision == 0});
+  }
+  return view;
+}
+
+void send_control(const listed_actor& gate, const std::string& type,
+                  entity_action::send_control action, compat::execution_unit* ctx) {
+  const control_header header{type, std::move(action.from)};
+  const auto bare = [&](auto& alternative) {
+    return caf::make_message(header, std::move(alternative));
+  };
+  if (gate.revision == 0)
+    strip_plain_headers(action.message);
+  compat::enqueue(gate.handle(), nullptr, caf::make_message_id(),
+                  gate.revision == 0 ? std::visit(bare, action.message)
+                                     : caf::make_message(
+                                         header, extended_shard_message{std::move(action.message)}),
+                  ctx);
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,155 @@
+#include "actors/entities/region/region_manager.hpp"
+
+#include <chrono>
+#include <utility>
+
+#include <caf/actor_cast.hpp>
+
+#include "actors/directory/actor_directory.hpp"
+#include "actors/directory/published_actor.hpp"
+#include "actors/entities/entity_services.hpp"
+#include "actors/entities/region/entity_peers.hpp"
+#include "actors/entities/region/published_stats.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/base/config/shutdown_budget.hpp"
+#include "caf_gossip/base/time.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/state/event.hpp"
+#include "seam/sending.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+constexpr std::chrono::milliseconds handoff_poll{5};
+/// A host's profile may arrive after its region, and no event announces it.
+constexpr std::chrono::milliseconds admission_poll{20};
+constexpr std::chrono::milliseconds stats_poll{500};
+
+} // namespace
+
+region_manager::region_manager(caf::actor_config& cfg, std::shared_ptr<shard_region> region,
+                               caf::strong_actor_ptr proxy, caf::actor storage_worker,
+                               std::optional<host_profile> profile,
+                               std::shared_ptr<key_type_check> store_check)
+    : caf::event_based_actor(cfg),
+      module_(*entity_services::of(system())),
+      node_(cluster::of(system())),
+      region_(std::move(region)),
+      proxy_(std::move(proxy)) {
+  inspection_.emplace(*this, region_, caf::actor_cast<caf::actor>(proxy_),
+                      std::move(storage_worker));
+  if (profile)
+    admission_.emplace(node_, *module_.directory(), region_->name(), std::move(*profile),
+                       region_->type().interface, std::move(store_check));
+}
+
+void region_manager::on_exit() {
+  std::exchange(region_, nullptr)->close();
+  proxy_ = nullptr;
+  inspection_.reset();
+  handoff_promises_.clear();
+}
+
+caf::behavior region_manager::make_behavior() {
+  node_.subscribe<member_status_changed, startup, shutdown, state_received>(this);
+  (void)node_.watch(gate_name, this);
+  (void)node_.watch(region_name(region_->name()), this);
+  return {
+      [this](const member_status_changed& change) {
+        region_->decide([&](entity_core& core, time_point) { core.observe(change); });
+        refresh();
+      },
+      [this](const startup&) { refresh(); },
+      [this](const shutdown&) { refresh(); },
+      [this](const state_received&) { refresh(); },
+      [this](const actor_up&) { refresh(); },
+      [this](const actor_down&) { refresh(); },
+      [this](caf::timespan when, caf::tick_atom) {
+        compat::send_at(this, this, time_point{when}, caf::tick_atom{});
+      },
+      [this](caf::timespan when, caf::update_atom) {
+        compat::send_at(this, this, time_point{when}, caf::update_atom{});
+      },
+      [this](caf::tick_atom) { refresh(); },
+      [this](caf::join_atom) {
+        is_polling_admission_ = false;
+        refresh();
+      },
+      [this](const hand_over&) { return begin_handoff(); },
+      [this](caf::flush_atom) { poll_handoff(); },
+      [this](caf::update_atom) { publish_stats(); },
+      [this](caf::get_atom) {
+        is_polling_stats_ = false;
+        publish_stats();
+      },
+      [this](const key_batch_request& request) {
+        publish_stats_soon();
+        return inspection_->handle(request);
+      },
+      [this](const describe_entity& request) { return inspection_->handle(request); },
+      [this](const delete_entity& request) { return inspection_->handle(request); },
+  };
+}
+
+bool region_manager::has_module_stopped() const {
+  return entity_services::of(system()) == nullptr;
+}
+
+void region_manager::refresh() {
+  if (has_module_stopped())
+    return;
+  auto view = current_entity_view(node_, *module_.directory(), region_->name());
+  if (is_leaving()) // Only the result of a leave depends on them.
+    for (const auto& member : node_.blocks())
+      if (member.reason != block_reason::gracefully_left)
+        view.blocked.push_back({member.id, member.incarnation, {}});
+  if (admission_) {
+    const auto previous_problem = admission_->problem();
+    if (!admission_->update(view, proxy_, is_leaving(), *this)
+        && !std::exchange(is_polling_admission_, true))
+      compat::send_after(this, this, admission_poll, caf::join_atom{});
+    if (const auto& problem = admission_->problem();
+        !problem.empty() && problem != previous_problem)
+      region_->warn(problem);
+  }
+  region_->refresh(std::move(view), context());
+}
+
+caf::result<void> region_manager::begin_handoff() {
+  const auto incarnation = node_.self().incarnation;
+  if (std::exchange(leaving_, incarnation) != incarnation)
+    region_->begin_leave(shutdown_budget_of(*module_.status()).drain, context());
+  else // The first round must not wait for these, because draining the peers comes after it.
+    region_->drive(context(), [](entity_core& core, time_point now) { core.await_delivery(now); });
+  if (handoff_promises_.empty())
+    compat::send(this, this, caf::flush_atom{});
+  refresh();
+  return handoff_promises_.emplace_back(make_response_promise<void>());
+}
+
+void region_manager::poll_handoff() {
+  if (is_leaving() && !region_->is_empty())
+    return compat::send_after(this, this, handoff_poll, caf::flush_atom{});
+  for (auto& promise : std::exchange(handoff_promises_, {}))
+    fulfil(promise);
+}
+
+void region_manager::publish_stats() {
+  if (has_module_stopped())
+    return;
+  auto stats = region_->stats();
+  if (admission_ && !admission_->problem().empty())
+    stats.problem = admission_->problem();
+  stats.refused += inspection_->rejected();
+  if (region_->store().monitor().add_to(stats, std::chrono::steady_clock::now()))
+    publish_stats_soon();
+  publish_entity_stats(node_, stats);
+}
+
+void region_manager::publish_stats_soon() {
+  if (!std::exchange(is_polling_stats_, true))
+    compat::send_after(this, this, stats_poll, caf::get_atom{});
+}
+
+} // namespace caf_gossip

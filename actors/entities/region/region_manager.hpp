@@ -1,0 +1,65 @@
+/// The actor that tells a shard region about members and time, and publishes what others must know.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <caf/behavior.hpp>
+#include <caf/event_based_actor.hpp>
+
+#include "actors/entities/admission/host_admission.hpp"
+#include "actors/entities/inspection/host_inspection.hpp"
+#include "actors/entities/region/shard_region.hpp"
+#include "actors/error.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/entities/placement/host_profile.hpp"
+
+namespace caf_gossip {
+
+class entity_services;
+
+/// Responds to `hand_over` when the region is empty, and to the requests of inspectors. Closes the
+/// region when it terminates.
+class region_manager final : public caf::event_based_actor {
+public:
+  /// `profile` is set on hosts.
+  region_manager(caf::actor_config& cfg, std::shared_ptr<shard_region> region,
+                 caf::strong_actor_ptr proxy, caf::actor storage_worker,
+                 std::optional<host_profile> profile, std::shared_ptr<key_type_check> store_check);
+
+  void on_exit() override;
+  [[nodiscard]] const char* name() const override { return "caf_gossip.region_manager"; }
+
+protected:
+  caf::behavior make_behavior() override;
+
+private:
+  [[nodiscard]] bool is_leaving() const { return leaving_ == node_.self().incarnation; }
+  /// The module does not wait for ever for this actor to end, so a busy scheduler may run it later.
+  [[nodiscard]] bool has_module_stopped() const;
+  void refresh();
+  caf::result<void> begin_handoff();
+  void poll_handoff();
+  void publish_stats();
+  /// For changes of the statistics that are no input of the region.
+  void publish_stats_soon();
+
+  /// Lives as long as the scheduler.
+  entity_services& module_;
+  cluster node_;
+  std::shared_ptr<shard_region> region_;
+  caf::strong_actor_ptr proxy_;
+  std::optional<host_admission> admission_;
+  bool is_polling_admission_ = false;
+  /// Empty only after `on_exit`.
+  std::optional<host_inspection> inspection_;
+  bool is_polling_stats_ = false;
+  /// The incarnation of this node that leaves. The node may start again.
+  std::optional<std::uint64_t> leaving_;
+  std::vector<void_promise> handoff_promises_;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,673 @@
+#include "actors/entities/region/shard_region.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <chrono>
+#include <random>
+#include <utility>
+#include <variant>
+
+#include <caf/actor_config.hpp>
+#include <caf/exit_reason.hpp>
+#include <caf/make_actor.hpp>
+#include <caf/message.hpp>
+#include <caf/sec.hpp>
+
+#include "actors/directory/actor_directory.hpp"
+#include "actors/directory/published_actor.hpp"
+#include "actors/ending.hpp"
+#include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/entity_services.hpp"
+#include "actors/entities/region/entity_peers.hpp"
+#include "actors/error.hpp"
+#include "actors/links/remote_proxy.hpp"
+#include "actors/messages/activation_signals.hpp"
+#include "actors/passed_message.hpp"
+#include "actors/spawn_blocking.hpp"
+#include "actors/topics/topic_registry.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/base/time.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/entities/entity_record.hpp"
+#include "seam/entities/entity_envelope.hpp"
+#include "seam/mailbox.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+/// Each change of the statistics is gossiped to all members.
+constexpr std::chrono::milliseconds stats_delay{500};
+
+/// The regions whose executor this thread is. Such a thread must never wait for another executor.
+thread_local std::size_t executing_regions = 0;
+
+entity_config entity_config_for(const config& node, const entity_options& options, bool is_host) {
+  constexpr std::size_t overhead = shard_placement::batch_bytes + (std::size_t{64} << 10U);
+  entity_config result{.idle = clamp_limit(options.idle),
+                       .wait = clamp_limit(options.wait),
+                       .handoff_timeout = clamp_limit(options.handoff_timeout),
+                       .replicas = options.copies,
+                       .wait_for_replicas = options.wait_for_copies,
+                       .stale_reads = options.stale_reads,
+                       .remember = options.remember,
+                       .checked_bytes_max = options.checked_bytes_max,
+                       .running_max = options.running_max,
+                       .states_max = options.states_max};
+  if (is_host)
+    result.shard_bytes_max = node.actors_message_bytes_max - overhead;
+  if (!is_host || !options.store)
+    return result;
+  const auto* conditional = dynamic_cast<const conditional_store*>(options.store.get());
+  result.store = conditional != nullptr ? store_kind::conditional : store_kind::unconditional;
+  result.store_name = conditional != nullptr ? conditional->description() : "the custom store";
+  if (options.save_after != entity_options::write_through)
+    result.save_after = clamp_limit(options.save_after);
+  else if (conditional == nullptr)
+    result.save_after = std::chrono::seconds{1};
+  else // Replicas could only save a load.
+    result.replicas = 0;
+  return result;
+}
+
+std::uint64_t random_origin() {
+  std::random_device device;
+  return std::uniform_int_distribution<std::uint64_t>{1}(device);
+}
+
+caf::mailbox_element_ptr for_region(entity_message message) {
+  return entity_envelope::address(entity_envelope::addressee::region, std::move(message));
+}
+
+/// As the last stage of a request, it makes the response pass through this node.
+class response_forwarder final : public compat::response_stage {
+public:
+  explicit response_forwarder(caf::actor_config& cfg) : response_stage(cfg) {}
+
+  void on_response(caf::mailbox_element_ptr response, compat::execution_unit* ctx) override {
+    answer_request(*response, nullptr, compat::take_content(*response), ctx);
+  }
+};
+
+/// A client can get responses only from the members that it has connected to.
+void keep_response_route(remoting& wire, entity_envelope& message) {
+  auto& request = message.element();
+  const auto link = message.is_request() ? wire.find_peer(request.sender->node()) : nullptr;
+  if (link && wire.is_client(*link))
+    compat::push_stage<response_forwarder>(wire.system(), request);
+}
+
+} // namespace
+
+shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind_type type,
+                           const entity_options& options)
+    : system_(sys),
+      module_(*entity_services::of(sys)),
+      name_(std::move(name)),
+      type_(std::move(type)),
+      config_(entity_config_for(*module_.status(), options, type_.make != nullptr)),
+      has_virtual_clock_(is_deterministic(sys)),
+      subscriptions_(sys, *this),
+      store_(options.store, name_),
+      core_(std::make_unique<entity_core>(
+          config_, policy_of(*module_.status(), options.needs_majority), random_origin())) {}
+
+void shard_region::open(support_actors actors) {
+  const std::lock_guard guard{mutex_};
+  routes_ = std::make_shared<const routes>(routes{std::move(actors), {}, {}});
+}
+
+void shard_region::close() {
+  std::unique_lock guard{mutex_};
+  ++executor_.successors;
+  executor_done_.wait(guard, [this] { return !executor_.is_running; });
+  --executor_.successors;
+  // Their destructors may send messages.
+  const auto core = std::move(core_);
+  const auto known = std::move(routes_);
+  const auto entities = std::move(entities_);
+  guard.unlock();
+  subscriptions_.close();
+  for (const auto& entity : entities)
+    if (entity.actor)
+      compat::send_exit(entity.actor, caf::exit_reason::kill);
+}
+
+remoting& shard_region::wire() const {
+  return *module_.directory()->wire();
+}
+
+time_point shard_region::now() const {
+  return system_.clock().now();
+}
+
+duration shard_region::time_of_day() const {
+  constexpr std::chrono::years virtual_start{50};
+  return has_virtual_clock_ ? now().time_since_epoch() + virtual_start
+                            : std::chrono::system_clock::now().time_since_epoch();
+}
+
+caf::strong_actor_ptr shard_region::proxy() {
+  const std::lock_guard guard{mutex_};
+  return routes_ ? routes_->own.proxy : nullptr;
+}
+
+node_id shard_region::own_id() const {
+  return module_.status()->node_id;
+}
+
+// -- inputs ---------------------------------------------------------------------------------------
+
+void shard_region::receive(caf::mailbox_element_ptr element, compat::execution_unit* ctx) {
+  const auto& content = element->content();
+  if (content.size() == 1 && content.match_element<caf::exit_msg>(0))
+    return; // The proxy outlives the actors that are linked to it.
+  const bool has_header = content.size() > 1 && content.match_element<entity_header>(0);
+  entity_message message;
+  if (has_header)
+    message.header = content.get_as<entity_header>(0);
+  else if (const auto key = type_.key_of(content))
+    message.header = {{key->begin(), key->end()}, 0, 0, 0, may_be_seen(*element)};
+  else
+    return wire().give_up(*element, to_caf(key.error()));
+  if (has_header && entity_envelope::in(*element) != nullptr) // It could not be sent.
+    message = entity_envelope::unwrap(std::move(element));
+  else
+    message.payload =
+        std::make_unique<entity_envelope>(std::move(element), message.header.may_be_seen);
+  // A tool that knows an id only as bytes sends a header without an origin or a number.
+  const bool is_new = message.header.origin == 0 && !message.header.is_inherited();
+  route(std::move(message), is_new, ctx);
+}
+
+void shard_region::send(std::string key, caf::mailbox_element_ptr element,
+                        compat::execution_unit* ctx) {
+  const bool is_seen = may_be_seen(*element);
+  route({{std::move(key), 0, 0, 0, is_seen},
+         std::make_unique<entity_envelope>(std::move(element), is_seen)},
+        true, ctx);
+}
+
+void shard_region::route(entity_message message, bool is_new, compat::execution_unit* ctx) {
+  drive(ctx, [&](entity_core& core, time_point at) {
+    if (is_new)
+      core.send(std::move(message.header.key), std::move(message.payload), at);
+    else
+      core.receive(std::exchange(message, {}), at);
+  });
+  if (message.payload)
+    turn_back(*for_region(std::move(message)),
+              to_caf({errc::already_stopped, "this program is terminating"}));
+}
+
+void shard_region::recall(const message_recall& request, const caf::strong_actor_ptr& origin,
+                          compat::execution_unit* ctx) {
+  const auto link = origin ? wire().find_peer(origin->node()) : nullptr;
+  std::optional<std::vector<entity_message>> recalled;
+  if (link)
+    drive(ctx, [&](entity_core& core, time_point) { recalled = core.recall(request); });
+  if (!recalled)
+    return;
+  for (auto& message : *recalled)
+    origin->enqueue(for_region(std::move(message)), ctx);
+  link->proxy_of(remoting::gate_number, {})
+      ->enqueue(compat::make_trailing(nullptr, caf::make_message(control_header{name_, {}},
+                                                                 recall_ack{request.number})),
+                ctx);
+}
+
+void shard_region::refresh(entity_view view, compat::execution_unit* ctx) {
+  std::shared_ptr<const routes> previous; // is released without the lock
+  bool is_stopped = false;
+  decide([&](const entity_core& core, time_point) {
+    previous = routes_;
+    is_stopped = core.is_stopped();
+  });
+  if (!previous)
+    return;
+  if (is_stopped)
+    view.hosts = cluster::of(system_).entities_of(name_).value_or(view.hosts);
+  std::set<node_id> members;
+  for (const auto& member : view.membership->members)
+    members.insert(member.rec.id);
+  const auto renew = [&](std::map<node_id, listed_actor_ptr>& known, const std::string& name) {
+    const auto listing = module_.directory()->index().find(name);
+    for (const auto& listed : *listing)
+      known.insert_or_assign(listed->member.id, listed);
+    std::erase_if(known, [&](const auto& item) { return !members.contains(item.first); });
+  };
+  const auto next = std::make_shared<routes>(*previous);
+  renew(next->gates, gate_name);
+  renew(next->proxies, region_name(name_));
+  drive(ctx, [&](entity_core& core, time_point at) {
+    routes_ = next;
+    timers_.erase(timers_.begin(), timers_.upper_bound(at));
+    view.wall_offset = time_of_day() - now().time_since_epoch();
+    core.set_view(view, at);
+    core.tick(at);
+  });
+}
+
+void shard_region::begin_leave(duration limit, compat::execution_unit* ctx) {
+  drive(ctx, [&](entity_core& core, time_point at) {
+    states_dropped_ = 0;
+    core.begin_leave(limit, at);
+  });
+}
+
+bool shard_region::is_empty() {
+  const std::lock_guard guard{mutex_};
+  return !core_ || (core_->is_empty() && !executor_.is_running && core_->pending_actions() == 0);
+}
+
+std::size_t shard_region::finish_leave(compat::execution_unit* ctx) {
+  std::size_t count = 0;
+  drive(ctx, [&](entity_core& core, time_point) { count = core.finish_leave() + states_dropped_; });
+  return count;
+}
+
+// -- reports and queries --------------------------------------------------------------------------
+
+void shard_region::report_dropped_states(const std::vector<std::string>& keys,
+                                         const std::string& reason) {
+  assert(!keys.empty());
+  bool is_open = false;
+  decide([&](entity_core&, time_point) {
+    is_open = true;
+    states_dropped_ += keys.size();
+  });
+  entity_states_lost event{{}, name_, {}, label(keys.front()) + reason};
+  for (const auto& key : keys)
+    if (const auto shard = shard_of(key, shard_count); std::ranges::count(event.slots, shard) == 0)
+      event.slots.push_back(shard);
+  if (is_open)
+    publish(std::move(event));
+}
+
+void shard_region::report_load(const std::string& key, state_type stored,
+                               const expected<void>& result) {
+  if (result)
+    return reports_.clear_unreadable(key);
+  reports_.set_unreadable(key, result.error().text);
+  publish(entity_state_unreadable{
+      {}, name_, printed_id(key), stored.version, type_.state_version, result.error().text});
+}
+
+void shard_region::report_missed(const std::string& key, std::size_t count,
+                                 const std::string& text) {
+  caf::actor manager;
+  decide([&](const entity_core&, time_point) { manager = routes_->own.manager; });
+  const auto total = manager ? reports_.add_missed(count, now()) : std::nullopt;
+  if (!total)
+    return;
+  warn(label(key) + text
+       + (count == 0 ? "" : " (" + std::to_string(*total) + " so far for this type)"));
+  compat::tell(manager, caf::timespan{(now() + region_reports::log_interval).time_since_epoch()},
+               caf::update_atom{});
+}
+
+void shard_region::note_serialized(std::size_t bytes) {
+  constexpr std::size_t costly_bytes = std::size_t{256} << 10U;
+  if (bytes >= costly_bytes && !config_.tracks_changes() && bytes <= config_.checked_bytes_max
+      && reports_.is_first_costly_state())
+    warn("entity type " + in_quotes(name_) + " serializes " + std::to_string(bytes)
+         + " bytes after each message; if that is too slow, set entity_options::checked_bytes_max");
+}
+
+void shard_region::warn(const std::string& text) const {
+  publish(gossip_input_refused{{}, {}, name_, text});
+}
+
+std::string shard_region::label(const std::string& key) const {
+  return "entity " + name_ + " " + printed_id(key) + ": ";
+}
+
+std::string shard_region::printed_id(const std::string& key) const {
+  std::string id;
+  if (type_.print_key == nullptr || thrown_by([&] { id = type_.print_key(key); }))
+    id = "?";
+  return printable(id);
+}
+
+bool shard_region::learn_default_record(const std::string& bytes) {
+  const std::lock_guard guard{mutex_};
+  if (!default_record_)
+    default_record_ = bytes;
+  return default_record_ == bytes;
+}
+
+bool shard_region::is_default_record(const std::string& bytes) {
+  const std::lock_guard guard{mutex_};
+  return default_record_ == bytes;
+}
+
+expected<void> shard_region::check_wakeups_supported() const {
+  if (config_.store != store_kind::unconditional)
+    return {};
+  return fail(errc::invalid_state, "the store cannot find entities that have to be activated; "
+                                   "derive it from conditional_store");
+}
+
+expected<void> shard_region::admit_subscription(const std::string& topic, std::size_t topics) {
+  return check_wakeups_supported().and_then([&] {
+    return module_.topics()->admit_entity_subscription(topic, entity_relay_role(name_), topics);
+  });
+}
+
+local_keys shard_region::list_keys(shard_id first, const std::optional<std::string>& after,
+                                   std::size_t limit) {
+  const std::lock_guard guard{mutex_};
+  return core_ ? core_->list_keys(first, after, limit) : local_keys{};
+}
+
+std::optional<node_id> shard_region::owner(const std::string& key) {
+  const std::lock_guard guard{mutex_};
+  const auto* member = core_ ? core_->owner(key) : nullptr;
+  return member == nullptr ? std::nullopt : std::optional{member->id};
+}
+
+entity_stats shard_region::stats() {
+  const std::lock_guard guard{mutex_};
+  are_stats_current_ = true;
+  auto result = core_ ? core_->stats() : entity_stats{};
+  result.kind = name_;
+  result.member = own_id();
+  reports_.add_to(result);
+  return result;
+}
+
+void shard_region::publish(cluster_event event) const {
+  // An activation may outlive the module.
+  if (const auto* module = entity_services::of(system_))
+    compat::tell(module->event_stream(), publish_events{{std::move(event)}});
+}
+
+// -- the executor ---------------------------------------------------------------------------------
+
+bool shard_region::become_executor(std::unique_lock<std::mutex>& guard) {
+  if (executor_.is_running) {
+    const bool needs_help = executor_.wants_relief || core_->pending_actions() > backlog_max;
+    if (!needs_help || executing_regions > 0)
+      return false;
+    ++executor_.successors;
+    executor_done_.wait(guard, [this] { return !executor_.is_running; });
+    --executor_.successors;
+  }
+  executor_.is_running = core_ != nullptr;
+  executor_.wants_relief = false;
+  return executor_.is_running;
+}
+
+void shard_region::execute(std::unique_lock<std::mutex>& guard, compat::execution_unit* ctx) {
+  if (!core_ || !become_executor(guard))
+    return;
+  ++executing_regions;
+  for (std::size_t batches = 1; core_->pending_actions() > 0; ++batches) {
+    {
+      auto actions = core_->take_actions();
+      const auto known = routes_;
+      guard.unlock();
+      for (auto& action : actions)
+        std::visit([&](auto& alternative) { run(alternative, {*known, ctx}); }, action);
+    }
+    guard.lock();
+    assert(executor_.is_running && core_);
+    if (executor_.successors > 0)
+      break;
+    executor_.wants_relief = batches >= executor_batches_max;
+  }
+  --executing_regions;
+  executor_.is_running = false;
+  if (executor_.successors > 0)
+    executor_done_.notify_all();
+  request_timers(guard);
+}
+
+/// The manager sets the timers. CAF's clock blocks its callers while it delivers a delayed message,
+/// and that delivery may be what has called this region.
+void shard_region::request_timers(std::unique_lock<std::mutex>& guard) {
+  const auto deadline = core_->next_deadline();
+  const bool needs_tick = deadline < (timers_.empty() ? never : *timers_.begin());
+  const bool needs_stats = type_.make && std::exchange(are_stats_current_, false);
+  if (!needs_tick && !needs_stats)
+    return guard.unlock();
+  if (needs_tick)
+    timers_.insert(deadline);
+  const auto manager = routes_->own.manager;
+  guard.unlock();
+  if (needs_tick)
+    compat::tell(manager, caf::timespan{deadline.time_since_epoch()}, caf::tick_atom{});
+  if (needs_stats)
+    compat::tell(manager, caf::timespan{(now() + stats_delay).time_since_epoch()},
+                 caf::update_atom{});
+}
+
+// -- actions: messages ----------------------------------------------------------------------------
+
+void shard_region::run(entity_action::send_control& action, const action_context& context) {
+  const auto gate = context.to.gates.find(action.to.id);
+  if (gate == context.to.gates.end())
+    return;
+  if (gate->second->revision == 0 && type_.may_use_last_message)
+    if (const auto keys = remove_typed_states(action.message); !keys.empty())
+      report_dropped_states(
+          keys, "its new host runs version 0.3.0, which keeps no state without `inspect`");
+  send_control(*gate->second, name_, std::move(action), context.unit);
+}
+
+void shard_region::run(entity_action::forward& action, const action_context& context) {
+  auto& envelope = static_cast<entity_envelope&>(*action.message.payload);
+  if (const auto gate =
+          envelope.is_command() ? context.to.gates.find(action.to.id) : context.to.gates.end();
+      gate != context.to.gates.end() && gate->second->revision == 0)
+    return decide([&](entity_core& core, time_point) {
+      core.reject(std::move(action.message),
+                  {errc::invalid_state, "the entity's owner " + in_quotes(action.to.id)
+                                            + " runs a release that cannot describe or delete "
+                                              "entities; upgrade it"});
+    });
+  if (action.message.header.is_inherited())
+    keep_response_route(wire(), envelope);
+  const auto region = context.to.proxies.find(action.to.id);
+  if (region == context.to.proxies.end())
+    decide([&](entity_core& core, time_point at) { core.receive(std::move(action.message), at); });
+  else if (region->second->local)
+    region->second->local->enqueue(for_region(std::move(action.message)), context.unit);
+  else
+    remote_proxy::of(handle_of(*region->second))
+        .enqueue_for(context.to.own.proxy.get(), for_region(std::move(action.message)),
+                     context.unit);
+}
+
+caf::strong_actor_ptr shard_region::handle_of(const listed_actor& region) {
+  auto& cached = region_handles_[region.hash % region_handles_.size()];
+  auto handle = cached.lock();
+  if (!handle || handle->id() != region.id || handle->node() != region.link->node()
+      || has_ended(*handle->get())) {
+    handle = region.link->proxy_of(region.id, {});
+    cached = caf::weak_actor_ptr{handle.get()};
+  }
+  return handle;
+}
+
+/// A recall goes to the gate, because the buffered messages may have filled the proxy's quota.
+void shard_region::run(entity_action::recall& action, const action_context& context) {
+  if (const auto gate = context.to.gates.find(action.from.id); gate != context.to.gates.end())
+    gate->second->handle()->enqueue(
+        compat::make_trailing(context.to.own.proxy, caf::make_message(control_header{name_, {}},
+                                                                      std::move(action.request))),
+        context.unit);
+  else
+    decide([&](entity_core& core, time_point at) {
+      core.recall_acknowledged(action.request.number, at);
+    });
+}
+
+void shard_region::run(entity_action::reject& action, const action_context&) {
+  wire().give_up(*for_region(std::move(action.message)),
+                 to_caf({action.reason.code, name_ + ": " + action.reason.text}));
+}
+
+// -- actions: activations -------------------------------------------------------------------------
+
+void shard_region::run(entity_action::activate& action, const action_context&) {
+  std::vector<std::string> topics;
+  if (wake_times_of(action.state).on_adoption())
+    topics = decode_record(action.state).value_or(entity_record{}).topics;
+  if (!topics.empty())
+    subscriptions_.adopt(action.key, std::move(topics));
+  else if (action.was_subscribed)
+    subscriptions_.set(action.key, {});
+  entities_.resize(std::max(entities_.size(), std::size_t{action.index} + 1));
+  auto& entity = entities_[action.index];
+  assert(!entity.activation);
+  entity.activation = std::make_shared<entity_activation>(shared_from_this(), std::move(action.key),
+                                                          std::move(action.state));
+}
+
+const shard_region::hosted_entity& shard_region::start(activation_index index,
+                                                       compat::execution_unit* ctx) {
+  auto& entity = entities_[index];
+  if (!std::exchange(entity.is_started, true))
+    if (const auto thrown =
+            thrown_by([&] { entity.actor = type_.make(system_, entity.activation); }))
+      entity.activation->failed_to_spawn(*thrown, ctx);
+  return entity;
+}
+
+void shard_region::run(entity_action::deliver& action, const action_context& context) {
+  if (auto& unstarted = entities_[action.index]; !unstarted.is_started) {
+    unstarted.is_started = true;
+    if (action.message.payload->is_command())
+      return unstarted.activation->execute_without_actor(std::move(action.message), context.unit);
+    if (unstarted.activation->close_if_unsubscribed(action.message, context.unit))
+      return;
+    unstarted.is_started = false;
+  }
+  const auto& entity = start(action.index, context.unit);
+  entity.activation->deliver(entity.actor, std::move(action.message), context.unit);
+}
+
+void shard_region::run(entity_action::wake& action, const action_context& context) {
+  if (const auto& actor = start(action.index, context.unit).actor)
+    compat::enqueue(actor, nullptr, caf::make_message_id(),
+                    caf::make_message(wakeup_signal{action.now, action.attempt}), context.unit);
+}
+
+void shard_region::run(entity_action::passivate& action, const action_context& context) {
+  auto& entity = entities_[action.index];
+  if (!std::exchange(entity.is_started, true))
+    entity.activation->close_without_actor(context.unit);
+  else if (entity.actor)
+    entity.activation->passivate(entity.actor, action, context.unit);
+}
+
+void shard_region::run(entity_action::release_shard& action, const action_context&) {
+  subscriptions_.release(action.shard, action.is_revoked);
+  reports_.release(action.shard);
+}
+
+void shard_region::run(entity_action::reap& action, const action_context&) {
+  auto [unread, rejection] = std::exchange(entities_[action.index], {}).activation->take_unread();
+  decide([&, &messages = unread, &reason = rejection](entity_core& core, time_point at) {
+    if (reason)
+      for (auto& message : std::exchange(messages, {}))
+        core.reject(std::move(message), *reason);
+    core.reaped(action.key, std::move(messages), at);
+  });
+}
+
+void shard_region::run(entity_action::respond& action, const action_context& context) {
+  static_cast<entity_activation::held_response&>(*action.payload)
+      .complete(action.failure, context.unit);
+}
+
+// -- actions: the store ---------------------------------------------------------------------------
+
+template <class Call, class Finish>
+void shard_region::submit(const action_context& context, std::size_t keys, Call call,
+                          Finish finish) {
+  submit_storage_job(context.to.own.storage_worker,
+                     [this, self = shared_from_this(), keys, call = std::move(call), finish] {
+                       auto result = call();
+                       // With a unit, responses share socket writes. Without, one response saves a
+                       // thread switch.
+                       compat::scheduler_unit unit{&system_};
+                       drive(keys > 1 ? &unit : nullptr, [&](entity_core& core, time_point at) {
+                         (core.*finish)(std::move(result), at);
+                       });
+                     });
+}
+
+void shard_region::run(entity_action::load& action, const action_context& context) {
+  const auto count = action.keys.size();
+  submit(
+      context, count, [this, keys = std::move(action.keys)] { return store_.load(keys); },
+      &entity_core::loaded);
+}
+
+void shard_region::run(entity_action::check& action, const action_context& context) {
+  const auto count = action.keys.size();
+  submit(
+      context, count, [this, keys = std::move(action.keys)] { return store_.check(keys); },
+      &entity_core::checked);
+}
+
+void shard_region::run(entity_action::write& action, const action_context& context) {
+  const auto count = action.writes.size();
+  if (action.is_final)
+    return submit_storage_job(context.to.own.storage_worker,
+                              [self = shared_from_this(), writes = std::move(action.writes)] {
+                                self->store_.write_finally(writes);
+                              });
+  submit(
+      context, count, [this, writes = std::move(action.writes)] { return store_.write(writes); },
+      &entity_core::written);
+}
+
+void shard_region::run(entity_action::poll& action, const action_context& context) {
+  submit(
+      context, action.query->limit, [this, query = action.query] { return store_.poll(*query); },
+      &entity_core::polled);
+}
+
+void shard_region::run(entity_action::unfence& action, const action_context& context) {
+  submit(
+      context, 0, [this, shards = std::move(action.shards)] { return store_.unfence(shards); },
+      &entity_core::unfenced);
+}
+
+// -- actions: events ------------------------------------------------------------------------------
+
+void shard_region::run(entity_action::report_loss& action, const action_context&) {
+  const auto shards =
+      std::to_string(action.shards.size()) + " of " + std::to_string(shard_count) + " shards";
+  std::string reason;
+  switch (action.cause) {
+    case loss_cause::members_gone:
+      reason = "the members that had " + shards + " in memory are gone";
+      break;
+    case loss_cause::split_brain:
+      reason = shards + " had two owners, and the merge has dropped one of two diverged states";
+      break;
+    case loss_cause::write_conflict:
+      reason = label(action.key.value_or("")) + "its unsaved changes were dropped, because "
+               + config_.store_name + " has the state of another owner";
+  }
+  publish(entity_states_lost{{}, name_, std::move(action.shards), std::move(reason)});
+}
+
+void shard_region::run(entity_action::warn& action, const action_context&) {
+  warn(action.key ? label(*action.key) + action.text : action.text);
+}
+
+void shard_region::run(entity_action::report_side& action, const action_context&) {
+  publish(side_changed{{}, name_, action.may_run});
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,237 @@
+/// The shell of one entity type on one node: feeds the core, and executes its actions.
+///
+/// Threads: any thread with an input decides under `mutex_`, and acts outside it. One thread at a
+/// time is the *executor*, which executes the actions of all threads in order. Other threads leave
+/// their actions to it and return. An executor that has been busy for long is relieved by the next
+/// thread, which also bounds the backlog.
+///
+/// Lock order: `entity_activation::mutex_`, then `mutex_`. Nothing is sent, serialized or spawned
+/// under `mutex_`, and no code of the user runs under it.
+#pragma once
+
+#include <array>
+#include <condition_variable>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <caf/actor.hpp>
+#include <caf/actor_control_block.hpp>
+#include <caf/fwd.hpp>
+
+#include "actors/directory/name_index.hpp"
+#include "actors/entities/region/entity_subscriptions.hpp"
+#include "actors/entities/region/region_reports.hpp"
+#include "actors/messages.hpp"
+#include "actors/stores/storage_worker.hpp"
+#include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
+#include "caf_gossip/entity_options.hpp"
+
+namespace caf_gossip {
+
+class remoting;
+class entity_services;
+class entity_activation;
+
+class shard_region final : public std::enable_shared_from_this<shard_region> {
+public:
+  /// An executor asks for relief after this many batches, or with this many actions waiting.
+  static constexpr std::size_t executor_batches_max = 16;
+  static constexpr std::size_t backlog_max = 4096;
+
+  struct support_actors {
+    /// Takes the messages of users and of other regions.
+    caf::strong_actor_ptr proxy;
+    /// Follows the membership and sets the timers.
+    caf::actor manager;
+    /// Only with a store.
+    caf::actor storage_worker;
+  };
+
+  shard_region(caf::actor_system& sys, std::string name, entity_kind_type type,
+               const entity_options& options);
+
+  /// Before all other calls.
+  void open(support_actors actors);
+  /// Kills all activations, and drops every reference to this object. Later inputs are ignored.
+  void close();
+
+  /// Calls `input(core, now)` under the lock. Call `execute` afterwards, without holding a lock.
+  template <class F>
+  void decide(const F& input) {
+    if (const std::lock_guard guard{mutex_}; core_)
+      input(*core_, now());
+  }
+  void execute(compat::execution_unit* ctx) {
+    std::unique_lock guard{mutex_};
+    execute(guard, ctx);
+  }
+  /// Both in one.
+  template <class F>
+  void drive(compat::execution_unit* ctx, const F& input) {
+    std::unique_lock guard{mutex_};
+    if (core_)
+      input(*core_, now());
+    execute(guard, ctx);
+  }
+
+  /// A message has come to the proxy.
+  void receive(caf::mailbox_element_ptr element, compat::execution_unit* ctx);
+  /// Sends to an entity wherever it is. The first value of the element stands in for the id.
+  void send(std::string key, caf::mailbox_element_ptr element, compat::execution_unit* ctx);
+  /// The proxy `origin` of another process recalls its messages.
+  void recall(const message_recall& request, const caf::strong_actor_ptr& origin,
+              compat::execution_unit* ctx);
+  /// The members have changed, or time has passed.
+  void refresh(entity_view view, compat::execution_unit* ctx);
+
+  void begin_leave(duration limit, compat::execution_unit* ctx);
+  [[nodiscard]] bool is_empty();
+  /// Returns how many states the leave has neither handed over nor saved.
+  [[nodiscard]] std::size_t finish_leave(compat::execution_unit* ctx);
+
+  /// An activation has terminated without its last state.
+  void report_dropped_states(const std::vector<std::string>& keys, const std::string& reason);
+  /// An activation has tried to read its record.
+  void report_load(const std::string& key, state_type stored, const expected<void>& result);
+  /// An activation has terminated without messages that were sent to it directly.
+  void report_missed(const std::string& key, std::size_t count, const std::string& text);
+  /// An activation has serialized this many bytes after a message.
+  void note_serialized(std::size_t bytes);
+  /// Writes to the log.
+  void warn(const std::string& text) const;
+  /// Returns "entity TYPE ID: ", for messages.
+  [[nodiscard]] std::string label(const std::string& key) const;
+  [[nodiscard]] std::string printed_id(const std::string& key) const;
+  /// Do new activations of this type always start with these bytes, as far as this node has seen?
+  /// The first one takes them as those of a new activation.
+  [[nodiscard]] bool learn_default_record(const std::string& bytes);
+  [[nodiscard]] bool is_default_record(const std::string& bytes);
+  /// Errors: invalid_state, if the store cannot find the entities that need a wakeup.
+  [[nodiscard]] expected<void> check_wakeups_supported() const;
+  /// `topics` includes the new one.
+  [[nodiscard]] expected<void> admit_subscription(const std::string& topic, std::size_t topics);
+
+  [[nodiscard]] local_keys list_keys(shard_id first, const std::optional<std::string>& after,
+                                     std::size_t limit);
+  /// Since 1970. It follows a virtual clock.
+  [[nodiscard]] duration time_of_day() const;
+  /// Empty after `close`.
+  [[nodiscard]] caf::strong_actor_ptr proxy();
+  [[nodiscard]] node_id own_id() const;
+  /// Only for the storage worker, except for its counters.
+  [[nodiscard]] store_adapter& store() { return store_; }
+  [[nodiscard]] entity_subscriptions& subscriptions() { return subscriptions_; }
+  [[nodiscard]] region_reports& reports() { return reports_; }
+  [[nodiscard]] std::optional<node_id> owner(const std::string& key);
+  /// After this call, the next input makes the manager call it again a moment later.
+  [[nodiscard]] entity_stats stats();
+  [[nodiscard]] remoting& wire() const;
+  [[nodiscard]] const std::string& name() const { return name_; }
+  [[nodiscard]] const entity_kind_type& type() const { return type_; }
+  [[nodiscard]] const entity_config& config() const { return config_; }
+
+private:
+  /// Immutable, so that the executor can read it without the lock.
+  struct routes {
+    support_actors own;
+    /// Those of a leaving member stay until it is gone.
+    std::map<node_id, listed_actor_ptr> gates;
+    std::map<node_id, listed_actor_ptr> proxies;
+  };
+
+  struct hosted_entity {
+    std::shared_ptr<entity_activation> activation;
+    /// Spawned for the first message. Empty if the activation has terminated without it.
+    caf::strong_actor_ptr actor;
+    bool is_started = false;
+  };
+
+  /// What an action needs besides itself.
+  struct action_context {
+    const routes& to;
+    compat::execution_unit* unit;
+  };
+
+  [[nodiscard]] time_point now() const;
+  void execute(std::unique_lock<std::mutex>& guard, compat::execution_unit* ctx);
+  /// Returns false if the present executor will execute the caller's actions.
+  bool become_executor(std::unique_lock<std::mutex>& guard);
+  /// Unlocks.
+  void request_timers(std::unique_lock<std::mutex>& guard);
+  void publish(cluster_event event) const;
+  /// Passes a message to the core, or rejects it after `close`.
+  void route(entity_message message, bool is_new, compat::execution_unit* ctx);
+  /// Returns the handle of another node's region, if possible without a lock.
+  [[nodiscard]] caf::strong_actor_ptr handle_of(const listed_actor& region);
+  const hosted_entity& start(activation_index index, compat::execution_unit* ctx);
+  /// Runs `call` on the storage worker, and passes its result to the core's `finish`.
+  template <class Call, class Finish>
+  void submit(const action_context& context, std::size_t keys, Call call, Finish finish);
+
+  void run(entity_action::send_control& action, const action_context& context);
+  void run(entity_action::forward& action, const action_context& context);
+  void run(entity_action::recall& action, const action_context& context);
+  void run(entity_action::reject& action, const action_context& context);
+  void run(entity_action::activate& action, const action_context& context);
+  void run(entity_action::deliver& action, const action_context& context);
+  void run(entity_action::wake& action, const action_context& context);
+  void run(entity_action::release_shard& action, const action_context& context);
+  void run(entity_action::passivate& action, const action_context& context);
+  void run(entity_action::reap& action, const action_context& context);
+  void run(entity_action::respond& action, const action_context& context);
+  void run(entity_action::load& action, const action_context& context);
+  void run(entity_action::check& action, const action_context& context);
+  void run(entity_action::write& action, const action_context& context);
+  void run(entity_action::poll& action, const action_context& context);
+  void run(entity_action::unfence& action, const action_context& context);
+  void run(entity_action::report_loss& action, const action_context& context);
+  void run(entity_action::warn& action, const action_context& context);
+  void run(entity_action::report_side& action, const action_context& context);
+
+  caf::actor_system& system_;
+  entity_services& module_;
+  const std::string name_;
+  const entity_kind_type type_;
+  const entity_config config_;
+  const bool has_virtual_clock_;
+  entity_subscriptions subscriptions_;
+  region_reports reports_;
+
+  /// Only for the storage worker.
+  store_adapter store_;
+  /// Only for the executor. By activation index.
+  std::vector<hosted_entity> entities_;
+
+  /// Only for the executor. A cache of handles, indexed by `listed_actor::hash`.
+  std::array<caf::weak_actor_ptr, 64> region_handles_;
+
+  /// Guards everything below.
+  std::mutex mutex_;
+  std::condition_variable executor_done_;
+  /// Empty after `close`.
+  std::unique_ptr<entity_core> core_;
+  std::shared_ptr<const routes> routes_;
+  struct {
+    bool is_running = false;
+    bool wants_relief = false;
+    std::size_t successors = 0;
+  } executor_;
+  /// There has been no input since the last call of `stats`.
+  bool are_stats_current_ = true;
+  /// Since the leave began.
+  std::size_t states_dropped_ = 0;
+  std::optional<std::string> default_record_;
+  /// CAF's timers cannot be cancelled.
+  std::set<time_point> timers_;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,41 @@
+/// Saves and loads the states of one C++ type. Whatever it saves, it loads exactly.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string_view>
+
+#include "actors/serialization/state_codec.hpp"
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/state_class.hpp"
+
+namespace caf_gossip {
+
+/// Immutable, so any thread may use it. Only `write` throws. All errors are invalid_argument.
+class state_format {
+public:
+  explicit state_format(const state_class& operations) : operations_(&operations) {}
+
+  [[nodiscard]] bool has_type_of(const state_format& other) const;
+  /// Are these the bytes of equal states? It may miss that for unordered containers.
+  [[nodiscard]] bool are_equal(std::string_view converted, std::string_view original) const;
+
+  /// Lets any serializer see the state. It may throw.
+  caf::error write(caf::serializer& sink, void* state) const {
+    return operations_->write(sink, state);
+  }
+  [[nodiscard]] expected<saved_value> save(void* state) const;
+  /// `state` is newly constructed. After an error its value is unspecified.
+  [[nodiscard]] expected<void> load(void* state, std::string_view bytes,
+                                    std::uint64_t fingerprint) const;
+  [[nodiscard]] expected<std::shared_ptr<void>> load(std::string_view bytes,
+                                                     std::uint64_t fingerprint) const;
+
+private:
+  /// Returns null for a type without a default constructor.
+  [[nodiscard]] expected<std::shared_ptr<void>> construct() const;
+
+  const state_class* operations_;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,69 @@
+/// The versions of one entity type's state: which stored states this program can read, how it
+/// upgrades them, and in which version it writes. Docs: serialization.md.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/serialization/state_codec.hpp"
+#include "actors/serialization/state_format.hpp"
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entity_options.hpp"
+#include "caf_gossip/state_class.hpp"
+#include "caf_gossip/state_conversion.hpp"
+
+namespace caf_gossip {
+
+/// Immutable, so any thread may use it. Only `write` throws.
+///
+/// Invariants:
+/// * Each upgrade raises the version, and leads to the present type or to another upgrade.
+/// * A state is written in an earlier version only if upgrading those bytes gives the same state.
+class state_schema {
+public:
+  /// Errors: invalid_argument, if the conversions in `options` do not fit `state` or each other.
+  [[nodiscard]] static expected<state_schema> make(const state_class& state,
+                                                   const entity_options& options);
+
+  caf::error write(caf::serializer& sink, void* state) const { return format_.write(sink, state); }
+  /// Errors: invalid_argument.
+  [[nodiscard]] expected<typed_bytes> save(void* state) const;
+  /// `state` is newly constructed. Errors: invalid_argument, with both versions and the remedy.
+  [[nodiscard]] expected<void> load(void* state, state_type stored, std::string_view bytes) const;
+
+private:
+  struct step {
+    explicit step(const state_conversion& declared)
+        : conversion(declared), source(*declared.source), target(*declared.target) {}
+
+    [[nodiscard]] std::string name() const;
+    /// Converts a state, and saves the result.
+    [[nodiscard]] expected<saved_value> apply(void* state) const;
+
+    state_conversion conversion;
+    state_format source;
+    state_format target;
+  };
+
+  state_schema(const state_class& state, const entity_options& options);
+
+  [[nodiscard]] expected<void> check_upgrade(const step& upgrade) const;
+  [[nodiscard]] expected<void> check_downgrade(const step& downgrade) const;
+  /// Returns the upgrade that takes the result of `previous`, or null.
+  [[nodiscard]] const step* upgrade_after(const step& previous) const;
+  [[nodiscard]] expected<const step*> first_upgrade(std::uint32_t version,
+                                                    const saved_value& state) const;
+  /// Returns the state in the present version.
+  [[nodiscard]] expected<saved_value> apply_upgrades(const step& first, saved_value state) const;
+
+  std::uint32_t version_;
+  state_format format_;
+  std::vector<step> upgrades_;
+  std::optional<step> downgrade_;
+};
+
+} // namespace caf_gossip

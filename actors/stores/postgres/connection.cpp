@@ -1,0 +1,256 @@
+#include "actors/stores/postgres/connection.hpp"
+
+#include <poll.h>
+#include <sys/ioctl.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <limits>
+#include <optional>
+#include <utility>
+
+#include "caf_gossip/base/gossip/hashing.hpp"
+
+namespace caf_gossip::postgres {
+
+namespace {
+
+// A pooler invents the process id that it reports at the start. A cached plan outlives the
+// statistics of a small table, so the settings leave the planner only ordered index scans. Their
+// penalties on other plans would trigger JIT compilation.
+constexpr const char* claim_session_sql = R"(
+SELECT set_config('plan_cache_mode', 'force_generic_plan', false), set_config('jit', 'off', false),
+       set_config('enable_seqscan', 'off', false), set_config('enable_bitmapscan', 'off', false),
+       set_config('enable_sort', 'off', false)
+WHERE pg_backend_pid()::text = $1::text)";
+
+/// The time allowed for a transfer, at 4 MiB a second. Without it a large state could never be
+/// written or loaded.
+std::chrono::microseconds transfer_time(std::size_t bytes) {
+  return std::chrono::microseconds{static_cast<std::int64_t>(bytes * 1'000'000 / (4U << 20U))};
+}
+
+std::size_t unread_bytes(const PGconn* handle) {
+  int bytes = 0;
+  return ::ioctl(PQsocket(handle), FIONREAD, &bytes) == 0 ? static_cast<std::size_t>(bytes) : 0;
+}
+
+/// libpq's messages have several lines and tabs.
+std::string single_line(std::string_view message) {
+  std::string line;
+  for (const char letter : message)
+    if (static_cast<unsigned char>(letter) > ' ')
+      line += letter;
+    else if (!line.empty() && line.back() != ' ')
+      line += ' ';
+  if (line.ends_with(' '))
+    line.pop_back();
+  return line;
+}
+
+std::string_view error_field(const PGresult* response, int field) {
+  const char* value = PQresultErrorField(response, field);
+  return value != nullptr ? value : "";
+}
+
+/// The codes are in appendix A of the PostgreSQL manual.
+failure_kind classify(const PGresult* response) {
+  const auto code = error_field(response, PG_DIAG_SQLSTATE);
+  if (code.empty() || code.starts_with("08") || code.starts_with("57P") || code == "25006")
+    return failure_kind::connection;
+  if (code == "26000" || code == "42P05") // The session no longer matches `prepared_`.
+    return failure_kind::connection;
+  if (code == "42P01")
+    return failure_kind::outdated_schema;
+  // A row security policy rejects a row with the code of a missing privilege.
+  if (error_field(response, PG_DIAG_SOURCE_FUNCTION) == "ExecWithCheckOptions")
+    return failure_kind::data;
+  // A trigger may raise any code, so this lists the classes that do not depend on the values.
+  constexpr std::array<std::string_view, 15> classes{"0A", "25", "26", "28", "3D", "3F", "40", "42",
+                                                     "53", "55", "57", "58", "72", "F0", "XX"};
+  return std::ranges::count(classes, code.substr(0, 2)) != 0 ? failure_kind::statement
+                                                             : failure_kind::data;
+}
+
+result<row_set> to_row_set(PGresult* response) {
+  row_set rows{response};
+  const auto status = PQresultStatus(response);
+  if (status == PGRES_TUPLES_OK || status == PGRES_COMMAND_OK)
+    return rows;
+  // The other fields can quote a whole state.
+  const auto primary = error_field(response, PG_DIAG_MESSAGE_PRIMARY);
+  return tl::unexpected<failure>{failure{
+      classify(response), single_line(primary.empty() ? PQresultErrorMessage(response) : primary)}};
+}
+
+} // namespace
+
+tl::unexpected<failure> connection_failure(std::string message) {
+  return tl::unexpected<failure>{failure{failure_kind::connection, std::move(message)}};
+}
+
+std::size_t row_set::size() const {
+  return static_cast<std::size_t>(PQntuples(rows_.get()));
+}
+
+bool row_set::is_null(std::size_t row, int column) const {
+  return PQgetisnull(rows_.get(), static_cast<int>(row), column) != 0;
+}
+
+std::string_view row_set::bytes(std::size_t row, int column) const {
+  const auto index = static_cast<int>(row);
+  return {PQgetvalue(rows_.get(), index, column),
+          static_cast<std::size_t>(PQgetlength(rows_.get(), index, column))};
+}
+
+std::uint64_t row_set::number(std::size_t row, int column) const {
+  std::uint64_t value = 0;
+  for (const char byte : bytes(row, column))
+    value = value << 8U | static_cast<unsigned char>(byte);
+  return value;
+}
+
+result<connection> connection::open(const std::map<std::string, std::string>& parameters,
+                                    deadline_clock::time_point deadline) {
+  std::vector<const char*> keywords;
+  std::vector<const char*> values;
+  for (const auto& [keyword, value] : parameters) {
+    keywords.push_back(keyword.c_str());
+    values.push_back(value.c_str());
+  }
+  keywords.push_back(nullptr);
+  values.push_back(nullptr);
+  connection opened{PQconnectStartParams(keywords.data(), values.data(), 0)};
+  auto* handle = opened.handle_.get();
+  if (PQstatus(handle) == CONNECTION_BAD)
+    return opened.last_failure();
+  // The default prints notices to stderr.
+  PQsetNoticeProcessor(
+      handle, [](void*, const char*) {}, nullptr);
+  for (auto state = PGRES_POLLING_WRITING; state != PGRES_POLLING_OK;
+       state = PQconnectPoll(handle)) {
+    if (state == PGRES_POLLING_FAILED)
+      return opened.last_failure();
+    if (!opened.await_socket(state == PGRES_POLLING_READING ? POLLIN : POLLOUT, deadline))
+      return connection_failure(std::string{"timed out connecting to "} + PQhost(handle) + ":"
+                                + PQport(handle));
+  }
+  if (PQsetnonblocking(handle, 1) != 0)
+    return opened.last_failure();
+  return opened;
+}
+
+result<void> connection::prepare_if_direct(deadline_clock::time_point& deadline) {
+  return execute({claim_session_sql, {std::to_string(PQbackendPID(handle_.get()))}}, deadline)
+      .map([this](const row_set& claimed) { is_direct_ = claimed.size() == 1; });
+}
+
+result<row_set> connection::execute(const statement& request,
+                                    deadline_clock::time_point& deadline) {
+  return (is_direct_ ? prepare(request, deadline) : result<const char*>{nullptr})
+      .and_then([&](const char* name) { return send(request, name, deadline); })
+      .and_then([&] { return complete(deadline); });
+}
+
+result<const char*> connection::prepare(const statement& request,
+                                        deadline_clock::time_point& deadline) {
+  if (const auto known = prepared_.find(request.sql); known != prepared_.end())
+    return known->second.c_str();
+  // Even in a session that is shared after all, a name then cannot stand for another statement.
+  auto name = "caf_gossip_" + std::to_string(content_hash{request.sql}.finish());
+  if (PQsendPrepare(handle_.get(), name.c_str(), request.sql, 0, nullptr) == 0)
+    return last_failure();
+  return complete(deadline).map([&](const row_set&) {
+    return prepared_.emplace(request.sql, std::move(name)).first->second.c_str();
+  });
+}
+
+result<row_set> connection::complete(deadline_clock::time_point& deadline) {
+  if (const auto sent = flush(deadline); !sent)
+    return tl::unexpected<failure>{sent.error()};
+  // The rows arrive before the commit, which can still fail. So the first error wins.
+  std::optional<result<row_set>> outcome;
+  for (;;) {
+    if (const auto ready = await_result(deadline); !ready)
+      return tl::unexpected<failure>{ready.error()};
+    auto* response = PQgetResult(handle_.get());
+    if (response == nullptr)
+      break;
+    if (auto rows = to_row_set(response); !outcome || outcome->has_value())
+      outcome.emplace(std::move(rows));
+  }
+  if (!outcome || PQtransactionStatus(handle_.get()) != PQTRANS_IDLE)
+    return connection_failure("the server did not complete the transaction: "
+                              + last_failure().value().message);
+  return std::move(*outcome);
+}
+
+result<void> connection::send(const statement& request, const char* name,
+                              deadline_clock::time_point& deadline) {
+  std::vector<const char*> values;
+  std::vector<int> lengths;
+  for (const auto& parameter : request.parameters) {
+    if (parameter.size() > std::size_t{std::numeric_limits<int>::max()})
+      return tl::unexpected<failure>{failure{failure_kind::data, "a parameter exceeds 2 GiB"}};
+    values.push_back(parameter.data());
+    lengths.push_back(static_cast<int>(parameter.size()));
+    deadline += transfer_time(parameter.size());
+  }
+  const std::vector<int> binary(values.size(), 1);
+  const auto count = static_cast<int>(values.size());
+  const int is_queued = name != nullptr
+                            ? PQsendQueryPrepared(handle_.get(), name, count, values.data(),
+                                                  lengths.data(), binary.data(), 1)
+                            : PQsendQueryParams(handle_.get(), request.sql, count, nullptr,
+                                                values.data(), lengths.data(), binary.data(), 1);
+  if (is_queued == 0)
+    return last_failure();
+  return {};
+}
+
+result<void> connection::flush(deadline_clock::time_point deadline) {
+  for (int pending = PQflush(handle_.get()); pending != 0; pending = PQflush(handle_.get())) {
+    if (pending < 0)
+      return last_failure();
+    if (auto ready = await_socket(POLLIN | POLLOUT, deadline); !ready)
+      return ready;
+    if (PQconsumeInput(handle_.get()) == 0)
+      return last_failure();
+  }
+  return {};
+}
+
+result<void> connection::await_result(deadline_clock::time_point& deadline) {
+  while (PQisBusy(handle_.get()) != 0) {
+    if (auto ready = await_socket(POLLIN, deadline); !ready)
+      return ready;
+    // libpq does not report how much it reads. The socket's backlog gives a lower bound.
+    const auto unread = unread_bytes(handle_.get());
+    if (PQconsumeInput(handle_.get()) == 0)
+      return last_failure();
+    deadline += transfer_time(unread - std::min(unread, unread_bytes(handle_.get())));
+  }
+  return {};
+}
+
+result<void> connection::await_socket(short events, deadline_clock::time_point deadline) const {
+  pollfd socket{PQsocket(handle_.get()), events, 0};
+  if (socket.fd < 0)
+    return last_failure();
+  for (;;) {
+    const auto left =
+        std::chrono::ceil<std::chrono::milliseconds>(deadline - deadline_clock::now());
+    const int ready = ::poll(&socket, 1, static_cast<int>(std::max<std::int64_t>(left.count(), 0)));
+    if (ready > 0)
+      return {};
+    if (ready == 0 || errno != EINTR)
+      return connection_failure("timed out waiting for the server");
+  }
+}
+
+tl::unexpected<failure> connection::last_failure() const {
+  return connection_failure(single_line(PQerrorMessage(handle_.get())));
+}
+
+} // namespace caf_gossip::postgres

@@ -1,0 +1,147 @@
+#include "actors/stores/postgres/connection_string.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <cstddef>
+#include <memory>
+#include <string_view>
+#include <utility>
+
+#include <libpq-fe.h>
+
+namespace caf_gossip::postgres {
+
+namespace {
+
+using keyword_map = std::map<std::string, std::string>;
+
+tl::unexpected<error> malformed(const std::string& reason) {
+  return fail(errc::invalid_argument, "invalid PostgreSQL connection string: " + reason);
+}
+
+bool is_secret(std::string_view keyword) {
+  return keyword.ends_with("password") || keyword.ends_with("secret");
+}
+
+/// Takes ownership of `options`.
+keyword_map to_keyword_map(PQconninfoOption* options) {
+  const std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)> owner{options, PQconninfoFree};
+  keyword_map values;
+  for (const auto* option = options; option != nullptr && option->keyword != nullptr; ++option)
+    if (option->val != nullptr)
+      values[option->keyword] = option->val;
+  return values;
+}
+
+/// libpq takes the pieces of a password with a raw '@' or '/' for the host, port or database.
+bool has_ambiguous_user_info(std::string_view text) {
+  if (!text.starts_with("postgres://") && !text.starts_with("postgresql://"))
+    return false;
+  text.remove_prefix(text.find("//") + 2);
+  const auto last = text.rfind('@');
+  return last != std::string_view::npos && text.find_first_of("@/?") != last;
+}
+
+/// Finds "user=app;password=x", "user= password=x" and a URI in a value, which errors would quote.
+bool has_misplaced_password(const keyword_map& values) {
+  return std::ranges::any_of(values, [](const auto& entry) {
+    auto value = entry.second;
+    std::erase(value, ' ');
+    for (auto& letter : value)
+      letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+    const auto contains = [&](const char* part) { return value.find(part) != std::string::npos; };
+    return !is_secret(entry.first)
+           && (contains("password=") || contains("pwd=")
+               || (contains("://") && entry.first != "oauth_issuer"));
+  });
+}
+
+/// Removes a keyword and returns its comma-separated values.
+std::vector<std::string> extract_list(keyword_map& values, const std::string& keyword) {
+  const auto entry = values.extract(keyword);
+  if (!entry || entry.mapped().empty())
+    return {};
+  std::vector<std::string> items(1);
+  for (const char letter : entry.mapped())
+    if (letter == ',')
+      items.emplace_back();
+    else
+      items.back() += letter;
+  return items;
+}
+
+expected<std::vector<server>> extract_servers(keyword_map& values) {
+  auto hosts = extract_list(values, "host");
+  auto addresses = extract_list(values, "hostaddr");
+  auto ports = extract_list(values, "port");
+  const auto count = std::max({hosts.size(), addresses.size(), std::size_t{1}});
+  if (ports.size() == 1)
+    ports.resize(count, std::string{ports.front()});
+  for (auto* list : {&hosts, &addresses, &ports}) {
+    if (!list->empty() && list->size() != count)
+      return malformed("host, hostaddr and port must list the same number of servers");
+    list->resize(count);
+  }
+  std::vector<server> servers;
+  for (std::size_t i = 0; i < count; ++i) {
+    if (ports[i].size() > 5 || ports[i].find_first_not_of("0123456789") != std::string::npos)
+      return malformed("a port must be a number of at most 5 digits");
+    if (!hosts[i].starts_with('/') && hosts[i].find('@', 1) != std::string::npos)
+      return malformed("a host name must not contain '@'");
+    servers.push_back({hosts[i], addresses[i], ports[i]});
+  }
+  return servers;
+}
+
+} // namespace
+
+expected<connection_string> connection_string::parse(const std::string& text) {
+  if (has_ambiguous_user_info(text))
+    return malformed("in a URI, write '@', '/' and '?' within a value as %40, %2F and %3F");
+  auto* options =
+      text.find('\0') == std::string::npos ? PQconninfoParse(text.c_str(), nullptr) : nullptr;
+  if (options == nullptr)
+    return malformed("expected libpq keywords such as \"host=db dbname=shop user=app\", with "
+                     "values that contain spaces in single quotes, or a percent-encoded URI such "
+                     "as \"postgresql://app@db/shop\"");
+  auto values = to_keyword_map(options);
+  if (has_misplaced_password(values))
+    return malformed("a value contains a password or a URI; separate keywords by spaces");
+  // PGHOST may list several servers too. A service file takes precedence over the environment.
+  if (!values.contains("service"))
+    for (const auto& [keyword, value] : to_keyword_map(PQconndefaults()))
+      if (keyword == "host" || keyword == "hostaddr" || keyword == "port")
+        values.try_emplace(keyword, value);
+  values["target_session_attrs"] = "read-write";
+  values.try_emplace("fallback_application_name", "caf_gossip");
+  values.try_emplace("keepalives_idle", "30"); // Seconds; firewalls drop idle connections.
+  return extract_servers(values).map([&](std::vector<server>&& list) {
+    return connection_string{std::move(list), std::move(values)};
+  });
+}
+
+std::string connection_string::description() const {
+  std::string text = "PostgreSQL database";
+  if (const auto name = parameters.find("dbname"); name != parameters.end())
+    text += " " + name->second;
+  const char* separator = " at ";
+  for (const auto& entry : servers) {
+    const auto& host = entry.host.empty() ? entry.address : entry.host;
+    text += std::exchange(separator, ",") + (host.empty() ? "the default host" : host);
+    if (!entry.port.empty())
+      text += ":" + entry.port;
+  }
+  return redact(std::move(text));
+}
+
+std::string connection_string::redact(std::string message) const {
+  constexpr std::string_view mask = "***";
+  for (const auto& [keyword, value] : parameters)
+    if (is_secret(keyword) && !value.empty())
+      for (auto at = message.find(value); at != std::string::npos;
+           at = message.find(value, at + mask.size()))
+        message.replace(at, value.size(), mask);
+  return message;
+}
+
+} // namespace caf_gossip::postgres

@@ -1,0 +1,220 @@
+#include "caf_gossip/postgres_store.hpp"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "actors/stores/postgres/connection.hpp"
+#include "actors/stores/postgres/connection_string.hpp"
+#include "actors/stores/postgres/pool.hpp"
+#include "actors/stores/postgres/statements.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+using postgres::deadline_clock;
+
+/// A batch is split above this size, which bounds the memory of one statement.
+constexpr std::size_t statement_bytes_max = std::size_t{16} << 20U;
+
+/// A batch is split above this length, so that its response fits the server's buffer of 8 KiB.
+constexpr std::size_t statement_rows_max = 4096;
+
+/// The server closes the connection when a message exceeds 1 GiB, and copies a row several times.
+constexpr std::size_t row_bytes_max = std::size_t{256} << 20U;
+
+/// The server gives up before the client, so retries do not pile up sessions behind a locked row.
+std::chrono::milliseconds lock_timeout_of(const postgres::pool& pool) {
+  return std::max(pool.timeout() / 2, std::chrono::milliseconds{1});
+}
+
+expected<postgres::row_set> run_statement(postgres::pool& pool, const postgres::statement& request,
+                                          postgres::access mode) {
+  auto deadline = deadline_clock::now() + pool.timeout();
+  auto rows = pool.execute(request, mode, deadline);
+  if (!rows)
+    return tl::unexpected<error>{pool.to_error(rows.error())};
+  return std::move(*rows);
+}
+
+/// One call of `write_rows`. It halves a batch that is too large or that the server rejects for
+/// its data, until each refused write is alone. After any other failure it sends nothing more.
+class batch_writer {
+public:
+  batch_writer(postgres::pool& pool, const std::string& type)
+      : pool_(pool), type_(type), deadline_(deadline_clock::now() + pool.timeout()) {}
+
+  std::vector<write_result> write(std::span<const store_write> writes) {
+    std::vector<write_result> results;
+    // The size of each remaining part; the last is next.
+    std::vector<std::size_t> parts{writes.size()};
+    while (results.size() < writes.size()) {
+      const auto part = writes.subspan(results.size(), parts.back());
+      parts.pop_back();
+      const auto rows = send(part);
+      if (rows)
+        append_results(part, *rows, results);
+      else if (rows.error().kind != postgres::failure_kind::data)
+        results.resize(writes.size(), {write_status::unknown, pool_.to_error(rows.error()).text});
+      else if (part.size() == 1)
+        results.push_back({write_status::refused, pool_.to_error(rows.error()).text});
+      else
+        parts.insert(parts.end(), {part.size() - part.size() / 2, part.size() / 2});
+    }
+    return results;
+  }
+
+private:
+  postgres::result<postgres::row_set> send(std::span<const store_write> part) {
+    std::size_t bytes = 0;
+    for (const auto& entry : part)
+      bytes += entry.key.size() + entry.state.size();
+    if (part.size() > 1 && (part.size() > statement_rows_max || bytes > statement_bytes_max))
+      return tl::unexpected<postgres::failure>{
+          postgres::failure{postgres::failure_kind::data, "the batch is too large"}};
+    if (bytes > row_bytes_max)
+      return tl::unexpected<postgres::failure>{
+          postgres::failure{postgres::failure_kind::data,
+                            "key and state have " + std::to_string(bytes) + " bytes; the limit is "
+                                + std::to_string(row_bytes_max)}};
+    if (deadline_clock::now() >= deadline_)
+      return postgres::connection_failure("timed out before the whole batch was sent");
+    return pool_.execute(postgres::write_statement(type_, part, lock_timeout_of(pool_)),
+                         postgres::access::write, deadline_);
+  }
+
+  static void append_results(std::span<const store_write> part, const postgres::row_set& rows,
+                             std::vector<write_result>& results) {
+    const auto flags = rows.size() == 0 ? std::string_view{} : rows.bytes(0, 0);
+    for (std::size_t i = 0; i < part.size(); ++i)
+      results.push_back(
+          {i < flags.size() && flags[i] == '1' ? write_status::done : write_status::conflict});
+  }
+
+  postgres::pool& pool_;
+  const std::string& type_;
+  deadline_clock::time_point deadline_;
+};
+
+expected<std::vector<stored_state>> load_from(postgres::pool& pool, const std::string& type,
+                                              std::span<const std::string> keys, bool with_states) {
+  if (keys.empty())
+    return {};
+  return run_statement(pool, postgres::load_statement(type, keys, with_states),
+                       postgres::access::read)
+      .map([](const postgres::row_set& rows) {
+        std::vector<stored_state> states(rows.size());
+        for (std::size_t row = 0; row < rows.size(); ++row)
+          states[row] = {std::string{rows.bytes(row, 2)}, rows.number(row, 1)};
+        return states;
+      });
+}
+
+} // namespace
+
+expected<std::shared_ptr<entity_store>> postgres_store::open(const std::string& connection_string,
+                                                             const postgres_options& options) {
+  if (options.timeout.count() < 1 || options.timeout > std::chrono::hours{1})
+    return fail(errc::invalid_argument, "postgres_options::timeout must be between 1 ms and 1 h");
+  if (options.connections_max < 2)
+    return fail(errc::invalid_argument, "postgres_options::connections_max must be at least 2");
+  auto target = postgres::connection_string::parse(connection_string);
+  if (!target)
+    return tl::unexpected<error>{target.error()};
+  auto pool = std::make_unique<postgres::pool>(std::move(*target), options);
+  if (const auto ready = pool->initialize(); !ready)
+    return tl::unexpected<error>{pool->to_error(ready.error())};
+  return std::shared_ptr<entity_store>{new postgres_store{std::move(pool)}};
+}
+
+postgres_store::postgres_store(std::unique_ptr<postgres::pool> pool) : pool_(std::move(pool)) {}
+
+postgres_store::~postgres_store() = default;
+
+std::string postgres_store::identity() const {
+  return pool_->identity();
+}
+
+std::string postgres_store::description() const {
+  return pool_->description();
+}
+
+expected<std::vector<stored_state>> postgres_store::load_rows(const std::string& type,
+                                                              std::span<const std::string> keys) {
+  return load_from(*pool_, type, keys, true);
+}
+
+expected<std::vector<write_tag>> postgres_store::load_tags(const std::string& type,
+                                                           std::span<const std::string> keys) {
+  return load_from(*pool_, type, keys, false).map([](const std::vector<stored_state>& rows) {
+    std::vector<write_tag> tags(rows.size());
+    std::ranges::transform(rows, tags.begin(), &stored_state::tag);
+    return tags;
+  });
+}
+
+std::vector<write_result> postgres_store::write_rows(const std::string& type,
+                                                     std::span<const store_write> writes) {
+  return batch_writer{*pool_, type}.write(writes);
+}
+
+expected<std::vector<wakeup>> postgres_store::load_wakeups(const std::string& type,
+                                                           const wakeup_query& query) {
+  return run_statement(*pool_, postgres::wakeups_statement(type, query), postgres::access::read)
+      .map([](const postgres::row_set& rows) {
+        std::vector<wakeup> page;
+        for (std::size_t row = 0; row < rows.size() && !rows.is_null(row, 1); ++row)
+          page.push_back(
+              {static_cast<wake_time>(rows.number(row, 1)), std::string{rows.bytes(row, 2)}});
+        return page;
+      });
+}
+
+expected<std::vector<std::string>>
+postgres_store::list_keys(const std::string& type, const std::optional<std::string>& after,
+                          std::size_t limit) {
+  return run_statement(*pool_, postgres::keys_statement(type, after, limit), postgres::access::read)
+      .map([](const postgres::row_set& rows) {
+        std::vector<std::string> keys;
+        for (std::size_t row = 0; row < rows.size() && !rows.is_null(row, 1); ++row)
+          keys.emplace_back(rows.bytes(row, 1));
+        return keys;
+      });
+}
+
+expected<std::optional<std::string>> postgres_store::load_key_type(const std::string& type) {
+  return run_statement(*pool_, postgres::load_key_type_statement(type), postgres::access::read)
+      .map([](const postgres::row_set& rows) {
+        return rows.is_null(0, 1) ? std::nullopt : std::optional{std::string{rows.bytes(0, 1)}};
+      });
+}
+
+expected<std::string> postgres_store::record_key_type(const std::string& type,
+                                                      const std::string& key_type) {
+  return run_statement(*pool_,
+                       postgres::record_key_type_statement(type, key_type, lock_timeout_of(*pool_)),
+                       postgres::access::write)
+      .map([](const postgres::row_set& rows) {
+        return rows.size() == 0 ? std::string{} : std::string{rows.bytes(0, 0)};
+      });
+}
+
+expected<std::optional<fencing_token>>
+postgres_store::acquire_lease(const std::string& name, const std::string& holder,
+                              std::chrono::milliseconds term) {
+  return run_statement(*pool_,
+                       postgres::acquire_statement(name, holder, term, lock_timeout_of(*pool_)),
+                       postgres::access::lease)
+      .map([](const postgres::row_set& rows) {
+        return rows.size() == 0 ? std::nullopt : std::optional{rows.number(0, 0)};
+      });
+}
+
+expected<void> postgres_store::release_lease(const std::string& name, const std::string& holder) {
+  return run_statement(*pool_, postgres::release_statement(name, holder, lock_timeout_of(*pool_)),
+                       postgres::access::lease)
+      .map([](const postgres::row_set&) {});
+}
+
+} // namespace caf_gossip

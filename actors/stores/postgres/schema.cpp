@@ -1,0 +1,67 @@
+#include "actors/stores/postgres/schema.hpp"
+
+#include <utility>
+
+namespace caf_gossip::postgres {
+
+namespace {
+
+// Concurrent CREATE TABLE IF NOT EXISTS statements fail, hence the lock; its key is "cafgossp".
+// An index entry holds at most 2.7 kB, hence the hash of the key. The free space in each page lets
+// updates skip the indexes. Rows without a wake time have no entry in its index, and
+// tombstones none in that of listings. An index on `state` itself would change with each update.
+constexpr const char* upgrade_tables_sql = R"(DO $$
+DECLARE table_lock_timeout text := current_setting('lock_timeout');
+BEGIN
+PERFORM set_config('synchronous_commit', 'on', true);
+PERFORM set_config('lock_timeout', '0', true);
+PERFORM pg_advisory_xact_lock(x'636166676f737370'::bigint);
+PERFORM set_config('lock_timeout', table_lock_timeout, true);
+CREATE TABLE IF NOT EXISTS caf_gossip_states (
+  type bytea NOT NULL, key_hash bytea NOT NULL, key bytea NOT NULL, shard smallint NOT NULL,
+  tag bigint NOT NULL, previous_tag bigint NOT NULL, state bytea NOT NULL,
+  PRIMARY KEY (type, key_hash)) WITH (fillfactor = 80);
+CREATE TABLE IF NOT EXISTS caf_gossip_leases (
+  name bytea PRIMARY KEY, holder bytea NOT NULL, token bigint NOT NULL,
+  expires timestamptz NOT NULL);
+CREATE TABLE IF NOT EXISTS caf_gossip_meta AS SELECT 1 AS format, gen_random_uuid() AS id;
+IF (SELECT format FROM caf_gossip_meta) = 1 THEN
+  ALTER TABLE caf_gossip_states ADD COLUMN wake_at bigint,
+    ADD COLUMN is_live boolean GENERATED ALWAYS AS (octet_length(state) > 0) STORED;
+  CREATE INDEX caf_gossip_live_keys ON caf_gossip_states (type, key_hash) WHERE is_live;
+  CREATE INDEX caf_gossip_wakeups ON caf_gossip_states (type, wake_at, key_hash) INCLUDE (shard)
+    WHERE wake_at IS NOT NULL;
+  CREATE TABLE caf_gossip_key_types (type bytea PRIMARY KEY, key_type bytea NOT NULL);
+  UPDATE caf_gossip_meta SET format = 2;
+END IF;
+END $$)";
+
+} // namespace
+
+result<std::string> read_identity(connection& database, deadline_clock::time_point& deadline) {
+  return database.execute({"SELECT format::text, id::text FROM caf_gossip_meta"}, deadline)
+      .and_then([](const row_set& meta) -> result<std::string> {
+        if (meta.size() != 1)
+          return connection_failure("caf_gossip_meta has " + std::to_string(meta.size())
+                                    + " rows, expected 1");
+        if (meta.bytes(0, 0) == "1")
+          return tl::unexpected<failure>{
+              failure{failure_kind::outdated_schema, "the tables have format 1, expected 2"}};
+        if (meta.bytes(0, 0) != "2")
+          return connection_failure("the tables have format " + std::string{meta.bytes(0, 0)}
+                                    + ", expected 2; upgrade caf_gossip on this node");
+        return "postgres:" + std::string{meta.bytes(0, 1)};
+      });
+}
+
+result<void> upgrade_tables(connection& database, deadline_clock::time_point& deadline) {
+  return database.execute({upgrade_tables_sql}, deadline)
+      .map([](const row_set&) {})
+      .map_error([](failure&& cause) {
+        cause.message =
+            "cannot create or migrate the tables, which needs their owner's role: " + cause.message;
+        return std::move(cause);
+      });
+}
+
+} // namespace caf_gossip::postgres

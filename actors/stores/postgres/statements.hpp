@@ -1,0 +1,48 @@
+/// The SQL statements of `postgres_store`, with their parameters. All are idempotent.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "actors/stores/postgres/connection.hpp"
+#include "caf_gossip/entities/store_records.hpp"
+
+namespace caf_gossip::postgres {
+
+/// Returns `pg_is_in_recovery()`, the tag and the state for each key, in order.
+[[nodiscard]] statement load_statement(const std::string& type, std::span<const std::string> keys,
+                                       bool with_states);
+
+/// `writes` must not be empty. Returns one string with '1' for each write that is done and '0' for
+/// each conflict, or no row if all conflict.
+[[nodiscard]] statement write_statement(const std::string& type,
+                                        std::span<const store_write> writes,
+                                        std::chrono::milliseconds lock_timeout);
+
+/// Returns `pg_is_in_recovery()`, the wake time and the key. An empty page is one row with NULLs.
+[[nodiscard]] statement wakeups_statement(const std::string& type, const wakeup_query& query);
+
+/// Returns `pg_is_in_recovery()` and the key. An empty page is one row with NULL.
+[[nodiscard]] statement keys_statement(const std::string& type,
+                                       const std::optional<std::string>& after, std::size_t limit);
+
+/// Returns `pg_is_in_recovery()`, and the key type or NULL.
+[[nodiscard]] statement load_key_type_statement(const std::string& type);
+
+/// Returns the recorded key type.
+[[nodiscard]] statement record_key_type_statement(const std::string& type,
+                                                  const std::string& key_type,
+                                                  std::chrono::milliseconds lock_timeout);
+
+/// Returns the token, or no row.
+[[nodiscard]] statement acquire_statement(const std::string& name, const std::string& holder,
+                                          std::chrono::milliseconds term,
+                                          std::chrono::milliseconds lock_timeout);
+
+[[nodiscard]] statement release_statement(const std::string& name, const std::string& holder,
+                                          std::chrono::milliseconds lock_timeout);
+
+} // namespace caf_gossip::postgres

@@ -1,0 +1,680 @@
+#include "caf_gossip/entities/activation/activation_table.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <chrono>
+#include <utility>
+
+#include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/state_lineage.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+/// The origin of the table's recalls, and their number for shard 0. The router counts from 1.
+constexpr std::uint64_t receipt_mark = std::uint64_t{1} << 63U;
+
+error missed_migration() {
+  return {
+      errc::already_stopped,
+      "the entity was passivated for its migration, and its next owner cannot take the message"};
+}
+
+} // namespace
+
+activation_table::activation_table(const entity_config& config, shard_placement& placement,
+                                   storage_queue& storage, entity_actions& actions,
+                                   std::uint64_t seed)
+    : config_(config),
+      placement_(placement),
+      storage_(storage),
+      actions_(actions),
+      replication_(config, placement, actions),
+      poller_(config, actions),
+      random_(seed),
+      shards_(config.shards) {}
+
+// -- messages -------------------------------------------------------------------------------------
+
+void activation_table::receive(entity_message message, time_point now) {
+  const auto shard = shard_of(message.header.key, config_.shards);
+  if (message.header.is_inherited())
+    return inherit(shard, std::move(message), now);
+  const bool is_full = buffered() >= config_.buffered_max;
+  const bool has_responses = replication_.has_responses(shard) || storage_.has_responses(shard);
+  // A shard whose responses do not wait keeps running, however much is buffered for other shards.
+  if ((!is_full || !has_responses) && try_deliver(shard, message, now))
+    return;
+  if (is_full) {
+    const auto cause = storage_.problem();
+    return reject(std::move(message),
+                  {errc::limit_reached,
+                   std::to_string(config_.buffered_max)
+                       + " messages and responses are already buffered at the entity's owner"
+                       + (cause.empty() ? "" : ": " + cause)});
+  }
+  buffer(shard, shards_[shard].messages.end(), std::move(message), now);
+  placement_.prioritize(shard);
+}
+
+bool activation_table::accepts_work(shard_id shard, time_point now) {
+  return placement_.is_running(shard) && shards_[shard].is_local
+         && (placement_.announce_use(shard, now)
+             || (config_.replicas > 0 && !config_.wait_for_replicas));
+}
+
+bool activation_table::try_deliver(shard_id shard, entity_message& message, time_point now) {
+  if (!accepts_work(shard, now))
+    return false;
+  const auto& key = message.header.key;
+  const auto found = shards_[shard].activations.find(key);
+  const bool is_new = found == shards_[shard].activations.end();
+  const bool is_command = message.payload->is_command();
+  if (const auto kept = counters_.states + counters_.unrecorded;
+      is_new && !is_command && kept >= config_.states_max
+      && placement_.find_state(shard, key) == nullptr) {
+    reject(std::move(message),
+           {errc::limit_reached, "the owner accepts no new entity, because it has "
+                                     + std::to_string(kept) + " states; states_max is "
+                                     + std::to_string(config_.states_max)});
+    return true;
+  }
+  if (is_new && !is_command && size() >= config_.running_max) {
+    make_room(shard, now);
+    return false;
+  }
+  const auto target = is_new ? create(shard, key, now) : found->second;
+  if (target->is != phase::active)
+    return false;
+  if (!is_command)
+    enter(target, phase::active, now + config_.idle);
+  actions_.emplace_back(entity_action::deliver{std::move(message), target->index});
+  return true;
+}
+
+void activation_table::deliver_buffered(shard_id shard, time_point now) {
+  counters_.messages -= shards_[shard].messages.remove_if(
+      [&](buffered_message& entry) { return try_deliver(shard, entry.message, now); });
+}
+
+void activation_table::buffer(shard_id shard, std::list<buffered_message>::iterator before,
+                              entity_message message, time_point now) {
+  ++counters_.messages;
+  next_expiry_ = std::min(next_expiry_, now + config_.wait);
+  shards_[shard].messages.insert(before, {now + config_.wait, std::move(message)});
+}
+
+/// They were accepted before, so only the limit of the connection's bytes applies to them.
+void activation_table::inherit(shard_id shard, entity_message message, time_point now) {
+  if (shards_[shard].is_local) // Later messages of its sender may have been delivered.
+    return reject(std::move(message), missed_migration());
+  buffer(shard, shards_[shard].messages.end(), std::move(message), now);
+  placement_.prioritize(shard);
+}
+
+void activation_table::adopt_inherited(shard_id shard) {
+  const auto& content = placement_.content(shard);
+  auto& messages = shards_[shard].messages;
+  std::list<buffered_message> inherited;
+  for (auto next = messages.begin(); next != messages.end();) {
+    const auto entry = next++;
+    auto& header = entry->message.header;
+    if (!header.is_inherited())
+      continue;
+    if (std::exchange(header.number, content.version.epoch) == content.base.epoch) {
+      inherited.splice(inherited.end(), messages, entry);
+      continue;
+    }
+    reject(std::move(entry->message), missed_migration());
+    messages.erase(entry);
+    --counters_.messages;
+  }
+  messages.splice(messages.begin(), inherited);
+}
+
+/// A grant could overtake a long message, but a recall does not.
+bool activation_table::pass_on_inherited(shard_id shard, time_point now) {
+  const auto* heir = placement_.heir(shard);
+  if (heir != nullptr && placement_.is_wanted(shard))
+    return true;
+  auto& entry = shards_[shard];
+  const auto count = entry.messages.remove_if([&](buffered_message& buffered) {
+    if (!buffered.message.header.is_inherited())
+      return false;
+    if (heir != nullptr)
+      actions_.emplace_back(entity_action::forward{*heir, std::move(buffered.message)});
+    else
+      reject(std::move(buffered.message), missed_migration());
+    return true;
+  });
+  counters_.messages -= count;
+  if (count > 0 && heir != nullptr) {
+    actions_.emplace_back(entity_action::recall{*heir, {receipt_mark, receipt_mark | shard, {}}});
+    entry.receipt_deadline = now + config_.wait / 2;
+  }
+  if (now >= entry.receipt_deadline || heir == nullptr)
+    return true;
+  next_expiry_ = std::min(next_expiry_, entry.receipt_deadline);
+  return false;
+}
+
+bool activation_table::inherited_received(std::uint64_t number, time_point now) {
+  if (number < receipt_mark || number - receipt_mark >= shards_.size())
+    return false;
+  const auto shard = static_cast<shard_id>(number - receipt_mark);
+  shards_[shard].receipt_deadline = {};
+  try_handoff(shard, now);
+  return true;
+}
+
+bool activation_table::has_messages_before(const message_recall& request) const {
+  const auto is_earlier = [&](const buffered_message& entry) {
+    const auto& header = entry.message.header;
+    return header.origin == request.origin && header.number < request.number;
+  };
+  return std::ranges::any_of(shards_, [&](const shard_entry& entry) {
+    return std::ranges::any_of(entry.messages, is_earlier);
+  });
+}
+
+std::vector<entity_message> activation_table::recall(const message_recall& request) {
+  if (last_recalls_.size() >= origins_max && !last_recalls_.contains(request.origin))
+    last_recalls_.clear();
+  std::vector<entity_message> recalled;
+  // Messages sent after the first acknowledgment may have overtaken a retransmitted recall.
+  if (!request.shards.empty()
+      && std::exchange(last_recalls_[request.origin], request.number) == request.number)
+    return recalled;
+  for (const auto shard : request.shards)
+    if (shard < shards_.size())
+      counters_.messages -= shards_[shard].messages.remove_if([&](buffered_message& entry) {
+        const bool is_recalled = entry.message.header.origin == request.origin;
+        if (is_recalled)
+          recalled.push_back(std::move(entry.message));
+        return is_recalled;
+      });
+  return recalled;
+}
+
+void activation_table::reject(entity_message message, error reason) {
+  ++counters_.rejected;
+  actions_.emplace_back(entity_action::reject{std::move(message), std::move(reason)});
+}
+
+// -- states and responses -------------------------------------------------------------------------
+
+void activation_table::finish_turn(const std::string& key, std::optional<std::string> state,
+                                   std::vector<entity_response> responses, time_point now) {
+  const auto shard = shard_of(key, config_.shards);
+  auto& source = *shards_[shard].activations.at(key);
+  assert(source.is != phase::loading);
+  if (state && !source.is_fenced)
+    record_state(shard, source, std::move(*state), now);
+  else if (!responses.empty() && config_.waits_for_replicas() && !config_.stale_reads)
+    placement_.probe_replicas(shard);
+  for (auto& response : responses)
+    respond(shard, source, std::move(response), now);
+}
+
+void activation_table::record_state(shard_id shard, activation& source, std::string state,
+                                    time_point now) {
+  const auto& key = source.key;
+  const auto& content = placement_.content(shard);
+  const auto* previous = placement_.find_state(shard, key);
+  // With a store, an empty state hides the stored one until the tombstone is written.
+  const bool is_erased = state.empty() && !config_.has_store();
+  counters_.states += is_erased ? 0 : 1;
+  counters_.states -= previous == nullptr ? 0 : 1;
+  set_unrecorded(source, is_erased);
+  if (placement_.is_running(shard))
+    wakeups_.record({shard, key}, wake_times_of(state));
+  if (is_erased)
+    return placement_.erase_state(shard, key);
+  state_lineage lineage;
+  if (previous != nullptr) {
+    lineage = previous->lineage;
+    if (previous->version.epoch == content.version.epoch)
+      ++lineage.own.last;
+    else
+      lineage.branch(state_lineage::tag_from(random_.bits()));
+  } else {
+    lineage.own.first = lineage.own.last = state_lineage::tag_from(random_.bits());
+    if (config_.has_store())
+      lineage.stored = storage_.stored_tag(shard, key);
+    else
+      lineage.gap_epoch = content.gap_epoch;
+  }
+  lineage.is_acknowledged |= !config_.is_write_through();
+  placement_.set_state(shard, key, std::move(state), std::move(lineage));
+  if (config_.has_store())
+    storage_.changed(shard, key, now);
+}
+
+bool activation_table::fits_into_shard(const std::string& key, std::size_t bytes) {
+  const auto shard = shard_of(key, config_.shards);
+  const auto* previous = placement_.find_state(shard, key);
+  const auto replaced = previous == nullptr ? 0 : previous->bytes.size();
+  return bytes <= replaced
+         || shard_placement::byte_size(placement_.content(shard).states) - replaced + bytes
+                <= config_.shard_bytes_max;
+}
+
+void activation_table::set_unrecorded(activation& target, bool is_unrecorded) {
+  counters_.unrecorded += is_unrecorded ? 1 : 0;
+  counters_.unrecorded -= std::exchange(target.is_unrecorded, is_unrecorded) ? 1 : 0;
+}
+
+void activation_table::respond(shard_id shard, const activation& source, entity_response response,
+                               time_point now) {
+  auto& [payload, is_barrier] = response;
+  const bool needs_store = config_.is_write_through() || (is_barrier && config_.has_store());
+  const bool needs_replicas = config_.waits_for_replicas() || (is_barrier && config_.replicas > 0);
+  if (source.is_fenced
+      || (placement_.is_revoked(shard) && (config_.has_store() || needs_replicas))) {
+    actions_.emplace_back(entity_action::respond{
+        std::move(payload),
+        error{errc::invalid_state,
+              "the request was processed by an activation that no longer owns the entity"}});
+    return;
+  }
+  if (needs_store)
+    storage_.respond(shard, source.key, std::move(payload), now);
+  else if (needs_replicas)
+    replication_.respond(shard, std::move(payload), now);
+  else
+    actions_.emplace_back(entity_action::respond{std::move(payload)});
+  next_expiry_ = std::min(next_expiry_, now + config_.wait);
+}
+
+void activation_table::apply(storage_progress progress, time_point now) {
+  for (const auto& key : progress.erased) {
+    --counters_.states;
+    const auto shard = shard_of(key, config_.shards);
+    const auto& activations = shards_[shard].activations;
+    if (const auto found = activations.find(key); found != activations.end())
+      set_unrecorded(*found->second, true);
+    else
+      unload_wakeup(shard, key, now);
+  }
+  for (const auto& key : progress.discarded) {
+    wakeups_.discarded({shard_of(key, config_.shards), key}, wall(now));
+    poller_.rescan();
+  }
+  for (const auto& key : progress.fenced) {
+    const auto target = find(key);
+    target->is_fenced = true;
+    passivate(target, phase::stopping, now);
+  }
+  for (auto& item : progress.loaded) {
+    const auto& key = item.first;
+    auto& state = item.second;
+    const auto shard = shard_of(key, config_.shards);
+    if (state) {
+      start(find(key), std::move(*state), now);
+      deliver_buffered(shard, now);
+      continue;
+    }
+    counters_.messages -= shards_[shard].messages.remove_if([&](buffered_message& entry) {
+      const bool is_affected = entry.message.header.key == key;
+      if (is_affected)
+        reject(std::move(entry.message), state.error());
+      return is_affected;
+    });
+    remove(find(key), now);
+  }
+  if (!progress.loaded.empty() && !crowded_.empty())
+    make_room(crowded_.front(), now);
+  for (const auto shard : progress.draining)
+    try_handoff(shard, now);
+}
+
+// -- activations ----------------------------------------------------------------------------------
+
+std::size_t activation_table::size() const {
+  std::size_t count = 0;
+  for (const auto& list : lists_)
+    count += list.size();
+  return count;
+}
+
+activation_table::activation_list::iterator activation_table::find(const std::string& key) {
+  return shards_[shard_of(key, config_.shards)].activations.at(key);
+}
+
+void activation_table::enter(activation_list::iterator target, phase next, time_point deadline) {
+  list_of(next).splice(list_of(next).end(), list_of(target->is), target);
+  target->is = next;
+  target->deadline = deadline;
+}
+
+activation_table::activation_list::iterator
+activation_table::create(shard_id shard, const std::string& key, time_point now) {
+  auto index = static_cast<activation_index>(size());
+  if (!free_indexes_.empty()) {
+    index = free_indexes_.back();
+    free_indexes_.pop_back();
+  }
+  auto& loading = list_of(phase::loading);
+  const auto target = loading.insert(
+      loading.end(), {key, phase::loading, false, false, false, index, now + config_.wait});
+  shards_[shard].activations.emplace(target->key, target);
+  const auto* known = placement_.find_state(shard, key);
+  set_unrecorded(*target, known == nullptr);
+  if (!config_.has_store())
+    start(target, known == nullptr ? std::string{} : known->bytes, now);
+  else if (auto state = storage_.activate(shard, key, now))
+    start(target, std::move(*state), now);
+  return target;
+}
+
+void activation_table::make_room(shard_id shard, time_point now) {
+  constexpr std::size_t share = 64; // Several passivate at a time, so a slow one blocks nothing.
+  if (!std::exchange(shards_[shard].is_crowded, true))
+    crowded_.push_back(shard);
+  if (!list_of(phase::active).empty()
+      && list_of(phase::evicting).size() + list_of(phase::terminated).size()
+             <= config_.running_max / share)
+    passivate(list_of(phase::active).begin(), phase::evicting, now);
+}
+
+void activation_table::start(activation_list::iterator target, std::string state, time_point now) {
+  assert(target->is == phase::loading);
+  enter(target, phase::active, now + config_.idle);
+  const wakeup_schedule::entity id{shard_of(target->key, config_.shards), target->key};
+  const bool was_subscribed = wakeups_.stored(id) < first_reminder_time;
+  wakeups_.record(id, wake_times_of(state));
+  actions_.emplace_back(
+      entity_action::activate{target->key, std::move(state), target->index, was_subscribed});
+  if (target->wants_wake && wakeups_.stored(id) != no_wake)
+    wake(target, now);
+}
+
+void activation_table::passivate(activation_list::iterator target, phase next, time_point now) {
+  if (target->is == phase::loading || target->is >= next)
+    return;
+  auto mode = passivation_mode::drain;
+  duration limit{};
+  if (next == phase::idling) {
+    mode = passivation_mode::if_idle;
+  } else if (next == phase::evicting) {
+    limit = config_.wait / 2; // Half of the time that messages wait for its place.
+  } else if (next == phase::draining) {
+    limit = config_.wait / 10; // The other entities of its shard wait for it.
+  } else if (next == phase::finishing) {
+    limit = config_.handoff_timeout;
+    if (placement_.heir(shard_of(target->key, config_.shards)) != nullptr)
+      mode = passivation_mode::finish;
+  } else {
+    mode = passivation_mode::at_once;
+  }
+  const bool is_forgotten = next <= phase::evicting
+                            || (target->is == phase::evicting && !target->is_fenced
+                                && placement_.is_running(shard_of(target->key, config_.shards)));
+  constexpr std::chrono::milliseconds mailbox_time{20};
+  enter(target, next,
+        std::min<time_point>(now + limit, std::max<time_point>(hurry_at_, now + mailbox_time)));
+  if (next != phase::finishing || mode == passivation_mode::finish)
+    actions_.emplace_back(entity_action::passivate{target->key, mode, is_forgotten, target->index});
+}
+
+bool activation_table::cancel_passivation(const std::string& key, time_point now) {
+  const auto shard = shard_of(key, config_.shards);
+  const auto target = find(key);
+  if (target->is_fenced || !placement_.is_running(shard))
+    return false;
+  enter(target, phase::active, now + config_.idle);
+  deliver_buffered(shard, now);
+  if (!crowded_.empty() && list_of(phase::active).size() > 1)
+    make_room(crowded_.front(), now);
+  return true;
+}
+
+void activation_table::hurry_at(time_point when) {
+  hurry_at_ = when;
+  next_expiry_ = std::min(next_expiry_, when);
+  for (const auto timed : {phase::evicting, phase::draining, phase::finishing})
+    for (auto& target : list_of(timed))
+      target.deadline = std::min(target.deadline, when);
+}
+
+void activation_table::terminated(const std::string& key) {
+  const auto target = find(key);
+  assert(target->is != phase::loading && target->is != phase::terminated);
+  enter(target, phase::terminated, never);
+  actions_.emplace_back(entity_action::reap{key, target->index});
+}
+
+void activation_table::reaped(const std::string& key, std::vector<entity_message> unread,
+                              time_point now) {
+  const auto shard = shard_of(key, config_.shards);
+  assert(find(key)->is == phase::terminated);
+  const auto later_messages = shards_[shard].messages.begin();
+  for (auto& message : unread) {
+    // Its origin may have recalled later messages already, so it must stay with the shard.
+    message.header.origin = 0;
+    message.header.number = placement_.content(shard).version.epoch;
+    buffer(shard, later_messages, std::move(message), now);
+  }
+  remove(find(key), now);
+}
+
+void activation_table::remove(activation_list::iterator target, time_point now) {
+  const auto shard = shard_of(target->key, config_.shards);
+  if (config_.has_store())
+    storage_.deactivate(shard, target->key, now);
+  set_unrecorded(*target, false);
+  shards_[shard].activations.erase(target->key);
+  wakeups_.deactivated({shard, target->key});
+  unload_wakeup(shard, target->key, now);
+  free_indexes_.push_back(target->index);
+  list_of(target->is).erase(target);
+  while (!crowded_.empty() && size() < config_.running_max) {
+    const auto next = crowded_.front();
+    crowded_.pop_front();
+    shards_[next].is_crowded = false;
+    deliver_buffered(next, now);
+  }
+  deliver_buffered(shard, now);
+  if (!crowded_.empty())
+    make_room(crowded_.front(), now);
+  try_handoff(shard, now);
+}
+
+// -- shards ---------------------------------------------------------------------------------------
+
+bool activation_table::update_shard(shard_id shard, time_point now) {
+  auto& entry = shards_[shard];
+  const bool is_draining = placement_.is_draining(shard);
+  if (!is_draining && !placement_.is_running(shard))
+    return false;
+  const bool is_new_phase = !entry.is_local || (is_draining && entry.draining_since == never);
+  if (!std::exchange(entry.is_local, true))
+    adopt(shard, now);
+  if (!is_draining) {
+    replication_.release(shard, now);
+    deliver_buffered(shard, now);
+    return is_new_phase;
+  }
+  const bool is_revoked = placement_.is_revoked(shard);
+  if (config_.has_store()
+      && (entry.draining_since == never || is_revoked || !placement_.has_hosts()))
+    storage_.flush(shard, now);
+  entry.draining_since = std::min(entry.draining_since, now);
+  wakeups_.release(shard);
+  poller_.release(shard);
+  expire_responses(shard, now);
+  std::vector<activation_list::iterator> loading;
+  for (const auto& [key, target] : entry.activations) {
+    passivate(target, is_revoked ? phase::stopping : phase::draining, now);
+    if (target->is == phase::loading)
+      loading.push_back(target);
+  }
+  for (const auto target : loading)
+    remove(target, now);
+  try_handoff(shard, now);
+  return is_new_phase;
+}
+
+void activation_table::adopt(shard_id shard, time_point now) {
+  const auto& states = placement_.content(shard).states;
+  counters_.states += states.size();
+  if (config_.has_store())
+    storage_.adopt(shard, now);
+  adopt_inherited(shard);
+  for (const auto& [key, state] : states)
+    if (const auto times = wake_times_of(state.bytes); times.stored() != no_wake)
+      wakeups_.adopt({shard, key}, times);
+  poller_.adopt(shard);
+}
+
+void activation_table::try_handoff(shard_id shard, time_point now) {
+  auto& entry = shards_[shard];
+  if (entry.draining_since == never || !entry.activations.empty()
+      || replication_.has_responses(shard))
+    return;
+  if (config_.has_store()
+      && !storage_.prepare_handoff(shard, entry.draining_since, hurry_at_ != never, now)) {
+    if (const auto grace_end = entry.draining_since + storage_queue::handoff_grace; now < grace_end)
+      next_expiry_ = std::min<time_point>(next_expiry_, grace_end);
+    return;
+  }
+  if (!placement_.is_replicated(shard, placement_.content(shard).version.changes)
+      && !placement_.is_revoked(shard) && placement_.has_hosts())
+    return placement_.prioritize(shard);
+  if (!pass_on_inherited(shard, now))
+    return;
+  if (config_.has_store())
+    storage_.release(shard);
+  actions_.emplace_back(entity_action::release_shard{shard, placement_.is_revoked(shard)});
+  entry.is_local = false;
+  entry.draining_since = never;
+  entry.activations.rehash(0);
+  counters_.states -= placement_.content(shard).states.size();
+  placement_.drained(shard);
+}
+
+// -- time -----------------------------------------------------------------------------------------
+
+void activation_table::tick(time_point now) {
+  const auto is_due = [&](phase which) {
+    return !list_of(which).empty() && list_of(which).front().deadline <= now;
+  };
+  const auto advance = [&](phase from, phase to) {
+    while (is_due(from))
+      passivate(list_of(from).begin(), to, now);
+  };
+  last_tick_ = now;
+  wake_due_entities(now);
+  advance(phase::active, phase::idling);
+  advance(phase::evicting, phase::stopping);
+  advance(phase::draining, now >= hurry_at_ ? phase::stopping : phase::finishing);
+  advance(phase::finishing, phase::stopping);
+  if (now >= next_expiry_)
+    expire(now);
+  while (is_due(phase::loading)) // Messages that still wait start another load.
+    remove(list_of(phase::loading).begin(), now);
+}
+
+void activation_table::expire(time_point now) {
+  constexpr std::chrono::milliseconds scan_interval{50};
+  next_expiry_ = hurry_at_ > now ? hurry_at_ : never;
+  for (std::size_t index = 0; index < shards_.size(); ++index) {
+    const auto shard = static_cast<shard_id>(index);
+    const auto next = std::min(expire_messages(shard, now), expire_responses(shard, now));
+    next_expiry_ = std::min(next_expiry_, next);
+    try_handoff(shard, now);
+  }
+  next_expiry_ = std::max<time_point>(next_expiry_, now + scan_interval);
+}
+
+/// A rebalance waits for a busy entity. Meanwhile requests fail, because their senders can repeat
+/// them. Other messages would be lost.
+bool activation_table::may_wait_longer(shard_id shard, const buffered_message& entry) const {
+  if (entry.is_extended || placement_.is_running(shard))
+    return false;
+  const bool is_inherited = entry.message.header.is_inherited();
+  return placement_.is_wanted(shard) ? is_inherited || !entry.message.payload->is_request()
+                                     : is_inherited && placement_.is_draining(shard);
+}
+
+time_point activation_table::expire_messages(shard_id shard, time_point now) {
+  auto next = never;
+  const auto& activations = shards_[shard].activations;
+  counters_.messages -= shards_[shard].messages.remove_if([&](buffered_message& entry) {
+    if (entry.deadline <= now && may_wait_longer(shard, entry)) {
+      entry.is_extended = true;
+      entry.deadline += config_.handoff_timeout;
+    }
+    if (entry.deadline > now) {
+      next = std::min(next, entry.deadline);
+      return false;
+    }
+    const auto found = activations.find(entry.message.header.key);
+    std::string reason = "the entity has not migrated in time: a member does not respond, or an "
+                         "entity of its shard is still busy";
+    if (found != activations.end() && found->second->is == phase::loading)
+      reason = "the entity was not loaded in time: " + storage_.delay_cause();
+    else if (placement_.is_running(shard))
+      reason = "the entity was not activated in time: it waits for an entity that does not "
+               "terminate, or does not load";
+    reject(std::move(entry.message), {errc::timeout, std::move(reason)});
+    return true;
+  });
+  return next;
+}
+
+time_point activation_table::expire_responses(shard_id shard, time_point now) {
+  const bool is_revoked = placement_.is_revoked(shard);
+  const bool is_hurried = placement_.is_draining(shard) && now >= hurry_at_;
+  return std::min(replication_.release(shard, is_revoked ? never : now),
+                  storage_.expire_responses(shard, is_revoked || is_hurried ? never : now, now));
+}
+
+time_point activation_table::next_deadline() const {
+  auto next = std::min(next_expiry_, next_wakeup());
+  for (const auto timed :
+       {phase::loading, phase::active, phase::evicting, phase::draining, phase::finishing})
+    if (const auto& list = lists_[static_cast<std::size_t>(timed)]; !list.empty())
+      next = std::min(next, list.front().deadline);
+  return next;
+}
+
+std::size_t activation_table::buffered() const {
+  return counters_.messages + replication_.buffered_responses() + storage_.buffered_responses();
+}
+
+local_keys activation_table::list_keys(shard_id first, const std::optional<std::string>& after,
+                                       std::size_t limit) const {
+  local_keys result;
+  for (std::size_t index = 0; index < shards_.size(); ++index) {
+    const auto shard = static_cast<shard_id>(index);
+    result.shards[shard] = shards_[shard].is_local && !placement_.is_revoked(shard);
+    if (!result.shards[shard] || shard < first || result.keys.size() >= limit)
+      continue;
+    std::vector<std::string_view> keys;
+    for (const auto& [key, state] : placement_.content(shard).states)
+      if (!state.bytes.empty())
+        keys.emplace_back(key);
+    for (const auto& [key, target] : shards_[shard].activations)
+      if (target->is_unrecorded && !config_.has_store() && target->is != phase::terminated)
+        keys.push_back(key);
+    std::ranges::sort(keys);
+    for (const auto key : keys)
+      if ((shard > first || !after || key > *after) && result.keys.size() < limit)
+        result.keys.emplace_back(key);
+  }
+  return result;
+}
+
+void activation_table::add_to(entity_stats& stats) const {
+  stats.running = size();
+  stats.states = counters_.states;
+  stats.waiting += buffered();
+  stats.refused = counters_.rejected;
+  stats.unsaved = config_.has_store() ? counters_.states : 0;
+  stats.overdue_reminders = wakeups_.overdue(wall(last_tick_));
+  stats.problem = poller_.problem();
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,232 @@
+/// The activations in the shards that this member runs: when they start and stop, the messages that
+/// wait for them, and when a draining shard can be handed over.
+///
+///     loading -> active -> idling | evicting | draining -> finishing -> stopping -> terminated
+///
+/// Phases may be skipped, and a passivation may be cancelled. Invariants:
+/// * An entity has at most one activation, and only in a running or draining shard.
+/// * Messages are delivered only to an active activation in a running shard, in order of arrival.
+/// * Inherited messages come before all others of their entity, and are delivered only in the epoch
+///   that they were left in or in its direct successor.
+/// * No change or response of a fenced activation has any effect.
+/// * A shard is handed over only without activations and buffered responses.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <list>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/base/random.hpp"
+#include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/activation/replication_barrier.hpp"
+#include "caf_gossip/entities/activation/wakeup_poller.hpp"
+#include "caf_gossip/entities/activation/wakeup_schedule.hpp"
+#include "caf_gossip/entities/census.hpp"
+#include "caf_gossip/entities/entity_action.hpp"
+#include "caf_gossip/entities/entity_config.hpp"
+#include "caf_gossip/entities/entity_message.hpp"
+#include "caf_gossip/entities/placement/shard_placement.hpp"
+#include "caf_gossip/entities/shard.hpp"
+#include "caf_gossip/entities/storage/storage_queue.hpp"
+#include "caf_gossip/entities/store_records.hpp"
+
+namespace caf_gossip {
+
+/// One page of the entity ids in a member's memory.
+struct local_keys {
+  /// Ordered by shard and key.
+  std::vector<std::string> keys;
+  /// The shards that the member has had at that moment.
+  shard_set shards;
+};
+
+/// `entity_core` explains the inputs.
+class activation_table {
+public:
+  /// The last recall of this many processes is remembered. One more clears the table.
+  static constexpr std::size_t origins_max = 4096;
+
+  /// Wakeups that were read ahead from the store. The next page waits until there are fewer.
+  static constexpr std::size_t prefetched_max = 16 * wakeup_poller::page_rows;
+
+  /// All references must outlive this object. `seed` is the source of the tags.
+  activation_table(const entity_config& config, shard_placement& placement, storage_queue& storage,
+                   entity_actions& actions, std::uint64_t seed);
+
+  /// Buffers a message until its entity is active here, or its origin recalls it.
+  void receive(entity_message message, time_point now);
+  [[nodiscard]] std::vector<entity_message> recall(const message_recall& request);
+  /// Is a message of that origin with a lower number buffered here?
+  [[nodiscard]] bool has_messages_before(const message_recall& request) const;
+  void reject(entity_message message, error reason);
+  /// Returns false unless the recall with this number was the table's: its acknowledgment says that
+  /// the inherited messages of a shard have arrived.
+  bool inherited_received(std::uint64_t number, time_point now);
+
+  void finish_turn(const std::string& key, std::optional<std::string> state,
+                   std::vector<entity_response> responses, time_point now);
+  [[nodiscard]] bool cancel_passivation(const std::string& key, time_point now);
+  void terminated(const std::string& key);
+  void reaped(const std::string& key, std::vector<entity_message> unread, time_point now);
+  [[nodiscard]] bool fits_into_shard(const std::string& key, std::size_t bytes);
+
+  /// `offset` is the time of day minus the monotonic time.
+  void set_clock(duration offset) { wall_offset_ = offset; }
+  void expect_reminder(const std::string& key, wake_time due);
+  void rescan() { poller_.rescan(); }
+  /// Requests the next page of wakeups from the store if that is due.
+  void poll(time_point now);
+  void polled(const expected<std::vector<wakeup>>& rows, time_point now);
+
+  void apply(storage_progress progress, time_point now);
+  /// The placement has advanced a shard. Returns whether it has begun to run or to drain.
+  bool update_shard(shard_id shard, time_point now);
+  /// The node leaves: from `when` on, shards wait for nothing that can fail instead. `never`
+  /// cancels that.
+  void hurry_at(time_point when);
+
+  void tick(time_point now);
+  [[nodiscard]] time_point next_deadline() const;
+  /// Messages and responses.
+  [[nodiscard]] std::size_t buffered() const;
+  /// Activations without a state in their shard's content.
+  [[nodiscard]] std::size_t unrecorded() const { return counters_.unrecorded; }
+  [[nodiscard]] local_keys list_keys(shard_id first, const std::optional<std::string>& after,
+                                     std::size_t limit) const;
+  void add_to(entity_stats& stats) const;
+
+private:
+  /// Indexes of `lists_`.
+  enum class phase : std::uint8_t {
+    loading,
+    active,
+    /// It has been asked whether it is idle.
+    idling,
+    /// It handles its mailbox, because its place is needed or because its shard migrates.
+    evicting,
+    draining,
+    /// Its shard migrates, and it waits for the responses to its requests.
+    finishing,
+    stopping,
+    terminated,
+  };
+
+  struct activation {
+    std::string key;
+    phase is = phase::loading;
+    /// The shard's content has no state of this entity.
+    bool is_unrecorded = false;
+    bool is_fenced = false;
+    /// It gets a wakeup when it has loaded.
+    bool wants_wake = false;
+    activation_index index = 0;
+    /// When it has taken too long to load, is idle, or has taken too long to passivate.
+    time_point deadline{};
+  };
+  using activation_list = std::list<activation>;
+
+  struct buffered_message {
+    time_point deadline{};
+    entity_message message;
+    /// It has outlasted `wait` while its entity migrates.
+    bool is_extended = false;
+  };
+
+  struct shard_entry {
+    std::unordered_map<std::string_view, activation_list::iterator> activations;
+    std::list<buffered_message> messages;
+    /// It is running or draining here.
+    bool is_local = false;
+    /// It is in `crowded_`.
+    bool is_crowded = false;
+    time_point draining_since = never;
+    /// Its inherited messages may be in transit until then.
+    time_point receipt_deadline{};
+  };
+
+  struct counters {
+    std::size_t states = 0;
+    std::size_t unrecorded = 0;
+    std::size_t messages = 0;
+    std::uint64_t rejected = 0;
+  };
+
+  [[nodiscard]] bool accepts_work(shard_id shard, time_point now);
+  /// Delivers or rejects a message. Returns false if it has to be buffered.
+  bool try_deliver(shard_id shard, entity_message& message, time_point now);
+  void deliver_buffered(shard_id shard, time_point now);
+  void buffer(shard_id shard, std::list<buffered_message>::iterator before, entity_message message,
+              time_point now);
+  void inherit(shard_id shard, entity_message message, time_point now);
+  /// Moves the inherited messages of a shard that has arrived to the front, or rejects them.
+  void adopt_inherited(shard_id shard);
+  /// Returns whether the shard can follow its inherited messages now.
+  bool pass_on_inherited(shard_id shard, time_point now);
+  [[nodiscard]] bool may_wait_longer(shard_id shard, const buffered_message& entry) const;
+  void expire(time_point now);
+  time_point expire_messages(shard_id shard, time_point now);
+  /// Releases what is confirmed and fails what can wait no longer. Returns the next deadline.
+  time_point expire_responses(shard_id shard, time_point now);
+
+  void record_state(shard_id shard, activation& source, std::string state, time_point now);
+  void set_unrecorded(activation& target, bool is_unrecorded);
+  void respond(shard_id shard, const activation& source, entity_response response, time_point now);
+
+  [[nodiscard]] activation_list& list_of(phase which) {
+    return lists_[static_cast<std::size_t>(which)];
+  }
+  [[nodiscard]] std::size_t size() const;
+  [[nodiscard]] activation_list::iterator find(const std::string& key);
+  void enter(activation_list::iterator target, phase next, time_point deadline);
+  activation_list::iterator create(shard_id shard, const std::string& key, time_point now);
+  void make_room(shard_id shard, time_point now);
+  void start(activation_list::iterator target, std::string state, time_point now);
+  /// Moves an activation on to a later phase of its passivation, unless it is there already.
+  void passivate(activation_list::iterator target, phase next, time_point now);
+  void remove(activation_list::iterator target, time_point now);
+  void adopt(shard_id shard, time_point now);
+  void try_handoff(shard_id shard, time_point now);
+
+  // activation_wakeups.cpp
+  [[nodiscard]] wake_time wall(time_point now) const;
+  void wake_due_entities(time_point now);
+  /// Returns false if the entity needs an activation, and there is no room for it.
+  bool try_wake(shard_id shard, const std::string& key, time_point now);
+  void wake(activation_list::iterator target, time_point now);
+  /// Forgets a distant reminder of an entity that is only in the store.
+  void unload_wakeup(shard_id shard, const std::string& key, time_point now);
+  [[nodiscard]] time_point next_wakeup() const;
+
+  const entity_config& config_;
+  shard_placement& placement_;
+  storage_queue& storage_;
+  entity_actions& actions_;
+  replication_barrier replication_;
+  wakeup_schedule wakeups_;
+  wakeup_poller poller_;
+  random_source random_;
+  std::vector<shard_entry> shards_;
+  /// One for each phase, ordered by deadline.
+  std::array<activation_list, 8> lists_;
+  std::vector<activation_index> free_indexes_;
+  /// Shards with messages that wait until there are fewer activations.
+  std::deque<shard_id> crowded_;
+  /// The number of the last recall, by origin.
+  std::unordered_map<std::uint64_t, std::uint64_t> last_recalls_;
+  counters counters_;
+  time_point next_expiry_ = never;
+  time_point hurry_at_ = never;
+  duration wall_offset_{};
+  time_point last_tick_{};
+  time_point wakeups_paused_until_{};
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,59 @@
+#include "caf_gossip/entities/placement/host_profile.hpp"
+
+#include <string_view>
+#include <tuple>
+
+#include "caf_gossip/base/text/printable.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+template <class Predicate>
+const profiled_host* oldest_host(std::span<const profiled_host> hosts, const Predicate& qualifies) {
+  const auto rank = [](const profiled_host& host) {
+    return std::tuple{!host.is_hosting, host.member.incarnation, std::string_view{host.member.id}};
+  };
+  const profiled_host* oldest = nullptr;
+  for (const auto& host : hosts)
+    if (qualifies(host) && (oldest == nullptr || rank(host) < rank(*oldest)))
+      oldest = &host;
+  return oldest;
+}
+
+std::string store_text(const host_profile& profile) {
+  return profile.store == store_kind::none ? "no store" : printable(profile.store_name);
+}
+
+} // namespace
+
+bool hosts_agree(const host_profile& left, const host_profile& right) {
+  return left.key_type == right.key_type && left.store == right.store
+         && left.store_identity == right.store_identity;
+}
+
+const profiled_host* reference_host(std::span<const profiled_host> hosts) {
+  const auto* oldest = oldest_host(hosts, [](const auto& host) { return host.is_hosting; });
+  if (oldest == nullptr)
+    return nullptr;
+  const auto* with_store = oldest_host(hosts, [&](const auto& host) {
+    return host.profile.key_type == oldest->profile.key_type
+           && host.profile.store != store_kind::none;
+  });
+  return with_store != nullptr ? with_store : oldest;
+}
+
+std::optional<std::string> exclusion_reason(const host_profile& profile,
+                                            const profiled_host& reference) {
+  if (hosts_agree(profile, reference.profile))
+    return std::nullopt;
+  const auto others = ", but according to " + in_quotes(reference.member.id) + " the hosts use ";
+  if (profile.key_type != reference.profile.key_type)
+    return "this host gets no shards: its key type is " + printable(profile.key_type) + others
+           + printable(reference.profile.key_type) + "; restart it with the same key type";
+  return "this host gets no shards: it uses " + store_text(profile) + others
+         + (profile.store == store_kind::none ? "" : "another store, ")
+         + store_text(reference.profile) + "; restart it with the same store";
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,146 @@
+// How `shard_placement` responds to the claims of other members.
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+#include "caf_gossip/entities/placement/shard_placement.hpp"
+
+namespace caf_gossip {
+
+void shard_placement::on(peer& from, shard_claim& claim) {
+  for (const auto& entry : claim.shards) {
+    if (entry.shard >= shards_.size())
+      continue;
+    from.pending_claims.insert_or_assign(entry.shard, entry);
+    if (entry.won_by > 0 && phases_.owned[entry.shard]
+        && entry.version > content(entry.shard).version)
+      revoke(entry.shard);
+  }
+  from.known_members = std::move(claim.members);
+  is_dirty_ = true;
+}
+
+/// A member that the claimant does not know may run the shards, so the claimant must know all.
+void shard_placement::send_grants(peer& to) {
+  if (to.pending_claims.empty() || !view_.may_run
+      || !std::ranges::includes(to.known_members, view_.hashes))
+    return;
+  // If an owner crashes, its successor must know the replicas, which may have only just joined.
+  const bool may_confirm = config_.replicas == 0 || to.known_members.size() == view_.hashes.size();
+  const auto is_window_full = [&] { return to.granted_bytes >= window_batches * batch_bytes; };
+  const bool was_window_full = is_window_full();
+  shard_grant grant;
+  std::size_t bytes = 0;
+  const auto flush = [&] {
+    if (!grant.shards.empty())
+      send(to, std::exchange(grant, {}));
+    to.granted_bytes += std::exchange(bytes, 0);
+  };
+  std::erase_if(to.pending_claims, [&](const auto& item) {
+    const auto& [shard, claim] = item;
+    const bool is_from_owner = claim.won_by > 0;
+    const auto newest = shards_[shard].newest;
+    const bool is_unused = shards_[shard].is_newest_unused;
+    if (phases_.unfencing[shard]
+        || (is_from_owner ? !may_confirm || !confirm_owner(to, claim)
+                          : !release_to(to, shard) || is_window_full()))
+      return false;
+    // A large shard travels alone, because its message may be refused.
+    if (!is_from_owner && byte_size(content(shard).states) >= batch_bytes)
+      flush();
+    grant.shards.push_back({shard, claim.claim, newest, orphans_.contains(shard), is_unused});
+    phases_.unfenced.reset(shard);
+    if (!is_from_owner)
+      bytes += add_content(to, claim, grant);
+    if (bytes >= batch_bytes)
+      flush();
+    return true;
+  });
+  flush();
+  if (is_window_full() && !was_window_full)
+    send_echo(to);
+}
+
+bool shard_placement::release_to(const peer& claimant, shard_id shard) {
+  if (const auto* wanted = owner(shard);
+      phases_.owned[shard] && wanted != nullptr && *wanted == claimant.member)
+    drain(shard);
+  if (phases_.claimed[shard] || phases_.owned[shard] || phases_.draining[shard])
+    return false;
+  // A living owner unfences its own shard, after its last write.
+  if (!claimant.is_legacy || config_.store != store_kind::conditional || phases_.unfenced[shard]
+      || is_owned_by_peer(shard))
+    return true;
+  phases_.unfencing.set(shard);
+  unfence_requests_.push_back(shard);
+  return false;
+}
+
+bool shard_placement::is_owned_by_peer(shard_id shard) const {
+  const auto epoch = shards_[shard].newest.epoch;
+  return epoch > 0 && std::ranges::any_of(peers_, [&](const auto& item) {
+           return member_hash(item.second.member) % epoch_step == epoch % epoch_step;
+         });
+}
+
+void shard_placement::unfenced(const std::vector<shard_id>& shards) {
+  for (const auto shard : shards) {
+    phases_.unfencing.reset(shard);
+    phases_.unfenced[shard] = !phases_.owned[shard];
+  }
+  is_dirty_ = true;
+}
+
+std::size_t shard_placement::add_content(const peer& claimant, const claimed_shard& claim,
+                                         shard_grant& grant) {
+  std::size_t bytes = 0;
+  if (const auto& own = content(claim.shard); own.version > claim.version)
+    bytes += byte_size(grant.contents.emplace_back(own).states);
+  if (const auto orphaned = orphans_.find(claim.shard); orphaned != orphans_.end()) {
+    orphaned->second.sent_to = claimant.member;
+    orphaned->second.claim = claim.claim;
+    bytes += byte_size(grant.orphans[claim.shard] = orphaned->second.states);
+  }
+  return bytes;
+}
+
+bool shard_placement::confirm_owner(const peer& sender, const claimed_shard& claim) {
+  const auto shard = claim.shard;
+  if (claim.version.epoch < shards_[shard].newest.epoch)
+    return true; // The grant tells the sender of the later owner.
+  note_version(shard, claim.version, claim.is_unused);
+  if (phases_.owned[shard])
+    revoke(shard);
+  if (phases_.draining[shard])
+    return false;
+  if (const auto orphaned = orphans_.find(shard); orphaned != orphans_.end()
+                                                  && orphaned->second.sent_to == sender.member
+                                                  && orphaned->second.claim == claim.won_by)
+    orphans_.erase(orphaned);
+  if (const auto epoch = content(shard).version.epoch;
+      !claim.is_replica && epoch > 0 && epoch <= claim.version.epoch) {
+    supersede(shard, claim.version.epoch, claim.base, claim.history);
+    drop_content(shard);
+    phases_.claimed.reset(shard); // A new claim tells the others that this member has nothing.
+  }
+  shards_[shard].replicated_since = claim.version;
+  return true;
+}
+
+std::optional<shard_message>
+shard_placement::respond_without_shards(const member_ref& from, const shard_message& message,
+                                        const std::vector<placement_member>& members) {
+  if (std::ranges::find(members, from, &placement_member::member) == members.end())
+    return std::nullopt;
+  if (const auto* echo = std::get_if<shard_echo>(&message); echo != nullptr && !echo->is_response)
+    return shard_echo{echo->number, true};
+  const auto* claim = std::get_if<shard_claim>(&message);
+  if (claim == nullptr || !std::ranges::includes(claim->members, sorted_hashes(members)))
+    return std::nullopt;
+  shard_grant grant;
+  for (const auto& entry : claim->shards)
+    grant.shards.push_back({entry.shard, entry.claim, {}, false});
+  return grant;
+}
+
+} // namespace caf_gossip

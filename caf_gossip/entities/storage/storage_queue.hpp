@@ -1,0 +1,221 @@
+/// Schedules the loads, tag checks and writes of one entity type, and holds responses until the
+/// store has confirmed them.
+///
+/// One batch is in flight at a time; whatever arrives meanwhile forms the next batch (group
+/// commit). The unsaved states themselves are the shard's content in `shard_placement`, so they are
+/// replicated and migrate with the shard. A saved state is erased there.
+///
+/// Invariants:
+/// * A response is released only by an operation on its key that *started after* the response was
+///   submitted. That makes reads linearizable as well as writes.
+/// * A write replaces only an ancestor of its state. After a conflict the row's tag is read: an
+///   ancestor's tag means that an earlier attempt has landed, and any other tag discards the state.
+/// * With replicas, a state is written only after they have it. So a former owner can only write
+///   ancestors of what its successor has.
+/// * A row exists while its entity is active, or has an unsaved state or a buffered response. It is
+///   in at most one queue, and in none while it is in flight.
+#pragma once
+
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <list>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/entity_action.hpp"
+#include "caf_gossip/entities/entity_config.hpp"
+#include "caf_gossip/entities/entity_message.hpp"
+#include "caf_gossip/entities/placement/shard_placement.hpp"
+#include "caf_gossip/entities/shard.hpp"
+#include "caf_gossip/entities/store_records.hpp"
+
+namespace caf_gossip {
+
+/// What follows from a finished batch for the activations.
+struct storage_progress {
+  /// Entities that can start from this state, or cannot start.
+  std::vector<std::pair<std::string, expected<std::string>>> loaded;
+  /// Entities whose state was erased from memory, because it is saved or discarded.
+  std::vector<std::string> erased;
+  /// Entities whose last record was dropped in favor of the store's.
+  std::vector<std::string> discarded;
+  /// Entities whose activation has a state that the store will never accept.
+  std::vector<std::string> fenced;
+  /// Draining shards that may be ready for their handoff.
+  std::vector<shard_id> draining;
+};
+
+class storage_queue {
+public:
+  /// Keys in one batch. An unconditional store may need a round trip for each key.
+  static constexpr std::size_t batch_keys_max = 1024;
+  static constexpr std::size_t unconditional_writes_max = 256;
+  static constexpr std::size_t unconditional_loads_max = 16;
+  static constexpr std::size_t batch_bytes_max = std::size_t{8} << 20U;
+  /// A draining shard waits this long for its writes. Then its states migrate in memory.
+  static constexpr std::chrono::milliseconds handoff_grace{250};
+  /// A state with a write in doubt stays in memory this long, and is then written again.
+  static constexpr std::chrono::minutes doubt_period{5};
+
+  /// All references must outlive this object. Without a store, no input may be called.
+  storage_queue(const entity_config& config, shard_placement& placement, entity_actions& actions);
+
+  // -- activations --------------------------------------------------------------------------------
+
+  /// Returns the state to start from, or nothing if it will come as `storage_progress::loaded`.
+  [[nodiscard]] std::optional<std::string> activate(shard_id shard, const std::string& key,
+                                                    time_point now);
+  void deactivate(shard_id shard, const std::string& key, time_point now);
+  /// The tag that the store had when an active entity was last loaded or saved.
+  [[nodiscard]] write_tag stored_tag(shard_id shard, const std::string& key) const;
+  /// The shard's content has a new state of an active entity.
+  void changed(shard_id shard, const std::string& key, time_point now);
+  /// Buffers a response of an active entity until its changes so far are committed.
+  void respond(shard_id shard, const std::string& key, std::unique_ptr<entity_payload> payload,
+               time_point now);
+  /// Fences an active entity if another owner has changed its row.
+  void verify(shard_id shard, const std::string& key, time_point now);
+
+  // -- shards -------------------------------------------------------------------------------------
+
+  /// A shard has started to run. The states that came with it are unsaved.
+  void adopt(shard_id shard, time_point now);
+  /// Writes the shard's unsaved states without further delay.
+  void flush(shard_id shard, time_point now);
+  /// Returns whether a draining shard without activations can be handed over now.
+  [[nodiscard]] bool prepare_handoff(shard_id shard, time_point draining_since, bool is_leaving,
+                                     time_point now);
+  /// Forgets the shard's rows, and ignores the results of their operations in flight.
+  void release(shard_id shard);
+  /// Fails the shard's responses whose deadline is not after `limit`. Returns the next deadline.
+  time_point expire_responses(shard_id shard, time_point limit, time_point now);
+  void unfence(const std::vector<shard_id>& shards);
+  /// The node stops. Submits these states for a last attempt, whose results nobody reads.
+  void write_finally(const std::vector<const entity_states*>& unsaved);
+
+  // -- the store ----------------------------------------------------------------------------------
+
+  /// Submits the next batch if one is due and none is in flight.
+  void dispatch(time_point now);
+  /// Each finishes the batch in flight, with one result for each key.
+  [[nodiscard]] storage_progress loaded(std::vector<expected<stored_state>> rows, time_point now);
+  [[nodiscard]] storage_progress checked(const expected<std::vector<write_tag>>& tags,
+                                         time_point now);
+  [[nodiscard]] storage_progress written(const std::vector<write_result>& results, time_point now);
+  void unfenced(const expected<void>& result, time_point now);
+
+  // -- queries ------------------------------------------------------------------------------------
+
+  [[nodiscard]] time_point next_deadline() const;
+  [[nodiscard]] std::size_t buffered_responses() const { return responses_; }
+  [[nodiscard]] bool has_responses(shard_id shard) const {
+    return !shards_.empty() && shards_[shard].responses > 0;
+  }
+  /// The last error of the store while operations are retried; otherwise empty.
+  [[nodiscard]] std::string problem() const;
+  /// Names the store, and why an operation has not finished.
+  [[nodiscard]] std::string delay_cause() const;
+
+private:
+  /// The first three are indexes of `queues_`.
+  enum class operation : std::uint8_t { load, check, write, unfence, none };
+
+  struct row;
+  using row_entry = std::pair<const std::string, row>;
+  using schedule = std::multimap<time_point, row_entry*>;
+
+  struct buffered_response {
+    time_point deadline{};
+    std::unique_ptr<entity_payload> payload;
+  };
+
+  struct row {
+    shard_id shard = 0;
+    bool is_active = false;
+    bool wants_load = false;
+    bool wants_check = false;
+    /// The last write had a conflict, and the row's tag has to be read.
+    bool has_conflict = false;
+    bool is_refused = false;
+    operation queued = operation::none;
+    operation in_flight = operation::none;
+    schedule::iterator position{};
+    write_tag stored = no_row;
+    write_tag writing = no_row;
+    /// `never` while nothing is to be written.
+    time_point write_due = never;
+    time_point pinned_until{};
+    /// A state that waits for its replicas, so that later changes cannot delay it for ever.
+    std::unique_ptr<entity_state> staged{};
+    time_point staged_since{};
+    /// The operation in flight releases the first `covered` of them.
+    std::list<buffered_response> responses{};
+    std::size_t covered = 0;
+  };
+
+  struct shard_rows {
+    std::unordered_map<std::string, row> rows;
+    std::size_t responses = 0;
+  };
+
+  struct queue {
+    schedule rows;
+    time_point paused_until{};
+    /// Of the last batch; empty if it succeeded.
+    std::string error;
+  };
+
+  struct batch {
+    operation kind = operation::none;
+    time_point started{};
+    std::vector<std::pair<shard_id, std::string>> keys{};
+    std::vector<shard_id> unfencing{};
+  };
+
+  [[nodiscard]] queue& queue_of(operation kind) { return queues_[static_cast<std::size_t>(kind)]; }
+  [[nodiscard]] row_entry& entry_of(shard_id shard, const std::string& key);
+  [[nodiscard]] bool verifies_reads() const;
+  /// Queues the row's next operation, or erases the row.
+  void reschedule(row_entry& entry, time_point now);
+  void dequeue(row& target);
+  void release_responses(row& target, std::size_t count, const std::optional<error>& failure = {});
+
+  bool dispatch_reads(operation kind, time_point now);
+  bool dispatch_writes(time_point now);
+  /// Returns nothing while the state waits for its replicas.
+  [[nodiscard]] std::optional<store_write> next_write(row_entry& entry, time_point now);
+  void begin_operation(row_entry& entry, operation kind);
+  /// Ends the batch, and calls `finish(entry, index, progress)` for the rows that still exist.
+  template <class F>
+  storage_progress finish_batch(operation kind, time_point now, const F& finish);
+  void record_error(operation kind, std::string text, time_point now);
+  void on_saved(row_entry& entry, storage_progress& progress, time_point now);
+  void on_refused(row_entry& entry, const std::string& reason, storage_progress& progress,
+                  time_point now);
+  void on_tag(row_entry& entry, write_tag tag, storage_progress& progress, time_point now);
+  void discard(row_entry& entry, const error& failure, storage_progress& progress);
+
+  const entity_config& config_;
+  shard_placement& placement_;
+  entity_actions& actions_;
+  std::vector<shard_rows> shards_;
+  std::array<queue, 3> queues_;
+  std::vector<shard_id> unfence_requests_;
+  batch batch_;
+  /// The queue that was served last.
+  std::size_t turn_ = 0;
+  /// When the changes that write-behind has collected are due.
+  time_point flush_at_{};
+  std::size_t responses_ = 0;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,88 @@
+#include "caf_gossip/entities/turn/reminder_rules.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "caf_gossip/base/text/printable.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+/// The end of the year 9999. Sums of two such times do not overflow.
+constexpr wake_time last_reminder_time = 253'402'300'799'999;
+/// Less than the delay of a repeated wakeup, so such a reminder has not been tried yet.
+constexpr wake_time fresh_reminder_age = 500;
+
+} // namespace
+
+expected<void> put_reminder(record_header& header, reminder_entry reminder) {
+  const auto refuse = [&](errc code, const std::string& text) {
+    return fail(code, "cannot set the reminder " + in_quotes(reminder.name) + ": " + text);
+  };
+  if (reminder.name.empty() || reminder.name.size() > reminder_name_bytes_max)
+    return refuse(errc::invalid_argument,
+                  "its name must have 1 to " + std::to_string(reminder_name_bytes_max) + " bytes");
+  if (reminder.message.size() > reminder_message_bytes_max)
+    return refuse(errc::limit_reached, "its message has " + std::to_string(reminder.message.size())
+                                           + " bytes; the limit is "
+                                           + std::to_string(reminder_message_bytes_max));
+  reminder.due = std::clamp(reminder.due, first_reminder_time, last_reminder_time);
+  reminder.period = std::clamp<std::int64_t>(reminder.period, 0, last_reminder_time);
+  if (const auto known = std::ranges::find(header.reminders, reminder.name, &reminder_entry::name);
+      known != header.reminders.end())
+    *known = std::move(reminder);
+  else if (header.reminders.size() < reminders_max)
+    header.reminders.push_back(std::move(reminder));
+  else
+    return refuse(errc::limit_reached,
+                  "the entity has the maximum of " + std::to_string(reminders_max) + " reminders");
+  return {};
+}
+
+bool remove_reminder(record_header& header, std::string_view name) {
+  return std::erase_if(header.reminders, [&](const auto& entry) { return entry.name == name; }) > 0;
+}
+
+const reminder_entry* find_reminder(const record_header& header, std::string_view name) {
+  const auto found = std::ranges::find(header.reminders, name, &reminder_entry::name);
+  return found == header.reminders.end() ? nullptr : &*found;
+}
+
+const reminder_entry* due_reminder(const record_header& header, wake_time now, unsigned attempt) {
+  std::vector<std::pair<wake_time, std::size_t>> due;
+  for (std::size_t index = 0; index < header.reminders.size(); ++index)
+    if (header.reminders[index].due <= now)
+      due.emplace_back(header.reminders[index].due, index);
+  std::ranges::sort(due);
+  if (due.empty())
+    return nullptr;
+  const auto fresh = std::find_if(due.begin() + 1, due.end(), [now](const auto& entry) {
+    return entry.first > now - fresh_reminder_age;
+  });
+  const auto& chosen = attempt > 0 && fresh != due.end() ? *fresh : due[attempt % due.size()];
+  return &header.reminders[chosen.second];
+}
+
+wake_time next_reminder_time(const record_header& header, wake_time now) {
+  auto next = no_wake;
+  for (const auto& reminder : header.reminders)
+    if (reminder.due > now)
+      next = std::min(next, reminder.due);
+  return next;
+}
+
+void advance_reminder(record_header& header, std::string_view name, wake_time now) {
+  const auto fired = std::ranges::find(header.reminders, name, &reminder_entry::name);
+  assert(fired != header.reminders.end() && fired->due <= now);
+  if (fired->period > 0)
+    fired->due += ((now - fired->due) / fired->period + 1) * fired->period;
+  else
+    header.reminders.erase(fired);
+}
+
+} // namespace caf_gossip

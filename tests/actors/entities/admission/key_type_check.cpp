@@ -1,0 +1,149 @@
+// Hosts whose key type differs from that of the rows in their store.
+#include "actors/entities/admission/key_type_check.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/entities.hpp"
+#include "seam/messages/inspection.hpp"
+#include "test_seam/types.hpp"
+#include "tests/actors/started_nodes.hpp"
+#include "tests/support/conditional_stores.hpp"
+#include "tests/support/table_store.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+struct tally {
+  int total = 0;
+};
+
+CAF_GOSSIP_TEST_FIELDS(tally, x.total)
+
+template <class Key>
+caf::behavior make_tally(caf::stateful_actor<tally>* self, const Key&) {
+  return {[self](int amount) { return compat::state_of(self).total += amount; }};
+}
+
+struct tally_nodes : reaching_nodes {
+  template <class Key>
+  caf::actor host(std::size_t node, bool with_store = true) {
+    auto tallies = facade(node).entities<Key>("tally", make_tally<Key>,
+                                              {.store = with_store ? store : nullptr});
+    world.advance(1s);
+    return tallies.value();
+  }
+
+  /// Writes a row with an int32 key, and stops its only host.
+  void run_earlier_cluster() {
+    BOOST_TEST(nodes[2]->ask<int>(host<int>(2), 7, 5).value() == 5);
+    const auto stopped = nodes[2]->stop();
+    world.advance(10s);
+    BOOST_TEST(stopped.code() == errc::none);
+  }
+
+  entity_stats stats_of(std::size_t node) { return facade(0).entities_of().value().at(node); }
+
+  std::shared_ptr<table_store> store = std::make_shared<table_store>();
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(key_type_check, tally_nodes)
+
+BOOST_AUTO_TEST_CASE(refuses_another_key_type_until_the_operator_changes_the_record) {
+  run_earlier_cluster();
+  BOOST_CHECK(store->key_type == "int32");
+  const auto events = nodes[0]->subscribed();
+  const auto tallies = host<std::string>(0);
+  const auto refused = nodes[0]->ask<int>(tallies, std::string{"7"}, 1);
+  world.advance(10s);
+  BOOST_TEST((refused.arrived() && refused.code() != errc::none));
+  const std::string reason = "its key type is string, but table 1 has the key type int32; restart";
+  BOOST_TEST(mentions(stats_of(0).problem, reason), stats_of(0).problem);
+  BOOST_TEST(
+      std::ranges::count_if(events.told<gossip_input_refused>(),
+                            [&](const auto& event) { return mentions(event.reason, reason); })
+      == 1);
+  BOOST_TEST(store->rows.size() == 1U);
+  store->key_type = "string";
+  world.advance(2s);
+  BOOST_TEST(nodes[0]->ask<int>(tallies, std::string{"7"}, 1).value() == 1);
+  BOOST_TEST(stats_of(0).problem == "");
+}
+
+BOOST_AUTO_TEST_CASE(parses_the_stored_keys_if_no_key_type_is_recorded) {
+  run_earlier_cluster();
+  store->key_type.reset();
+  (void)host<std::string>(0);
+  BOOST_TEST(mentions(stats_of(0).problem, "keys of another type (1 of 1"), stats_of(0).problem);
+  BOOST_TEST(!store->key_type);
+  BOOST_TEST(nodes[1]->ask<int>(host<int>(1), 7, 1).value() == 6);
+  BOOST_CHECK(store->key_type == "int32");
+}
+
+BOOST_AUTO_TEST_CASE(tells_containers_apart_by_their_elements) {
+  BOOST_TEST(key_type_of<std::vector<std::int32_t>>() == "list (list+int32)");
+  BOOST_TEST(key_type_of<std::vector<std::int64_t>>() == "list (list+int64)");
+}
+
+BOOST_AUTO_TEST_CASE(does_not_depend_on_the_variables_that_a_key_is_read_into) {
+  const auto describe = [](bool is_flag_set, char marker) {
+    std::vector<std::int32_t> parts;
+    return describe_key_type([&](caf::serializer& sink) { return compat::apply(sink, parts); },
+                             [&](caf::deserializer& source) {
+                               (void)compat::apply(source, is_flag_set);
+                               (void)compat::apply_raw(source, &marker, 1);
+                               return is_flag_set || marker != 0 ? compat::apply(source, parts)
+                                                                 : caf::error{};
+                             });
+  };
+  BOOST_TEST(describe(true, 0) == describe(false, 0));
+  BOOST_TEST(describe(false, 1) == describe(false, 0));
+}
+
+BOOST_AUTO_TEST_CASE(parses_a_limited_number_of_keys) {
+  const host_key_type numbers{"tally", "digits", [](const std::string& key) { return key != "x"; }};
+  store->rows["x"] = {"state", 1};
+  for (std::size_t key = 1; key < parsed_keys_max; ++key)
+    store->rows[std::to_string(key)] = {"state", 1};
+  BOOST_TEST(mentions(error_text(verify_key_type(*store, numbers)), "1 of 4096 checked"));
+  store->rows["0"] = {"state", 1};
+  BOOST_TEST(verify_key_type(*store, numbers).has_value());
+}
+
+BOOST_AUTO_TEST_CASE(lets_a_host_start_when_the_database_returns) {
+  store->is_down = true;
+  const auto tallies = host<int>(0);
+  world.advance(10s);
+  BOOST_TEST(mentions(stats_of(0).problem, "the key type from table 1: no route"));
+  const auto waiting = nodes[0]->ask<int>(tallies, 7, 5);
+  store->is_down = false;
+  world.advance(2s);
+  BOOST_TEST(waiting.value() == 5);
+}
+
+BOOST_AUTO_TEST_CASE(needs_no_database_beside_a_host_that_agrees) {
+  (void)host<int>(0);
+  store->is_down = true;
+  (void)host<int>(1);
+  BOOST_TEST(stats_of(1).slots > 0U);
+}
+
+BOOST_AUTO_TEST_CASE(records_nothing_for_a_host_that_the_others_exclude) {
+  (void)host<int>(0, false);
+  (void)host<std::string>(1);
+  world.advance(5s);
+  BOOST_TEST(!store->key_type);
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
