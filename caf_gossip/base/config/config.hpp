@@ -217,6 +217,8 @@ struct config {
   std::string profile = "lan";
   /// Not a setting: the profile that `use_profile` last applied to the timing fields.
   std::string applied_profile = "lan";
+  /// A new cluster runs no entities or singletons until it has this many members; 0 = not set.
+  std::uint32_t bootstrap_expect = 0;
 
   friend bool operator==(const config&, const config&) = default;
 };

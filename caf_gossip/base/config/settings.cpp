@@ -314,6 +314,9 @@ constexpr setting settings_table[] = {
     {"in-partition", &config::in_partition,
      "Split-brain strategy: which side keeps running singletons and entities",
      a_text(is_among<partition_names>, "everybody, majority or oldest"), everyday},
+    {"bootstrap-expect", &config::bootstrap_expect,
+     "Members that a new cluster needs before it runs entities and singletons; 0 = not set",
+     from_to(0, 16384), everyday},
     {"shutdown-timeout", &config::shutdown_timeout,
      "Upper bound for the whole graceful shutdown; 0 = derived from leave-timeout and "
      "request-timeout",
