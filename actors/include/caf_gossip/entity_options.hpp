@@ -30,8 +30,9 @@
 namespace caf_gossip {
 
 struct entity_options {
-  /// The default of `save_after`. It is no duration.
-  static constexpr std::chrono::milliseconds write_through{std::numeric_limits<int>::min()};
+  /// The default of `save_after`. It differs from an explicit second, which selects write-behind,
+  /// but by so little that programs can compute with it: `save_after *= 5` is about five seconds.
+  static constexpr std::chrono::milliseconds write_through{1001};
 
   /// An entity without messages is passivated after this time. Its next message reactivates it.
   std::chrono::milliseconds idle{std::chrono::minutes{2}};
@@ -53,7 +54,7 @@ struct entity_options {
   /// Keeps the states beyond the end of the cluster, and those of passivated entities instead of
   /// the memory. All hosts must use the same store.
   std::shared_ptr<entity_store> store{};
-  /// By default a response waits for the commit of a `conditional_store`. A duration selects
+  /// By default a response waits for the commit of a `conditional_store`. Any other value selects
   /// write-behind: a change is saved this much later, and a crash can lose it. Other stores are
   /// always write-behind, by default after one second.
   std::chrono::milliseconds save_after = write_through;
