@@ -36,10 +36,15 @@ constexpr std::array<std::string_view, errc_count> errc_names{
     "not_authentic",
 };
 
+constexpr std::array<std::string_view, 4> cause_names{"write_conflict", "store_unavailable",
+                                                      "entity_failed", "application_error"};
+
 } // namespace
 
 std::string_view to_string(errc code) {
   const auto index = static_cast<std::size_t>(code);
+  if (code >= errc::write_conflict && code <= errc::application_error)
+    return cause_names[index - static_cast<std::size_t>(errc::write_conflict)];
   return index < errc_names.size() ? errc_names[index] : std::string_view{"unknown"};
 }
 

@@ -72,9 +72,20 @@ enum class errc : std::uint8_t {
   /// What is said of a node was not signed by it, or its key may not come into the cluster. Nothing
   /// was merged.
   not_authentic = 26,
+
+  // The requester derives these from a `caf::error`: see `from_caf` and `cause_of`.
+
+  /// Another owner has the entity, or has changed it in the store.
+  write_conflict = 64,
+  /// The entity's store has failed, or has not responded in time.
+  store_unavailable = 65,
+  /// The entity's handler threw, or its turn was rolled back, or the entity could not start.
+  entity_failed = 66,
+  /// The receiver has responded with an error of the application.
+  application_error = 67,
 };
 
-/// Number of codes, `none` included. The tests walk through all of them.
+/// Number of the codes that the protocols exchange and count, `none` included.
 inline constexpr std::uint8_t errc_count = 27;
 
 /// Returns a unique lower-case name; "unknown" for values outside the enumeration.

@@ -77,6 +77,9 @@ struct entity_options {
   /// Saves states in an earlier version where that loses nothing, so that hosts of that version can
   /// still read them: `downgrade(from, to, function)`.
   std::optional<state_conversion> downgrade{};
+  /// A handler's exception rolls its turn back, and terminates the activation as it would any
+  /// actor. Without this the activation continues, with its timers and continuations.
+  bool restart_on_exception = true;
 };
 
 /// The last message of an entity that moves or is idle, if it has a handler for it. Where the state
