@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <unordered_map>
 #include <utility>
@@ -45,6 +46,9 @@ struct sim_node {
   /// The planes of `core`; null if they do not run.
   membership_coordinator* membership = nullptr;
   gossiper* state = nullptr;
+
+  /// The voters in its state directory; nothing without one.
+  std::optional<detail::saved_voters> saved_voters;
 
   /// What its clocks show more than the simulation's.
   duration steady_offset{};

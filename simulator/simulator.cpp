@@ -235,6 +235,8 @@ void simulator::settle(sim_node& who, planes which) {
   on_outcome(who, outcome, which);
   if (outcome.membership.watched)
     who.watched = std::move(*outcome.membership.watched);
+  if (outcome.membership.voters_to_save)
+    save_voters(who, *outcome.membership.voters_to_save);
   outcome.send_by([&](auto out) { send(who, to_sim_message(std::move(out))); });
   who.deadline = who.core->next_deadline();
   check_cores(who);
@@ -246,6 +248,26 @@ void simulator::settle(sim_node& who, planes which) {
   if (outcome.wakes_other_plane || !outcome.membership.replies.empty())
     turn(who, which == planes::state ? planes::membership : planes::state);
   take(who, outcome.stopping);
+}
+
+/// As in a real node, only the write of a leave blocks. A kill loses a write in flight.
+void simulator::save_voters(sim_node& who, const detail::saved_voters& voters) {
+  constexpr std::chrono::milliseconds write_time{20};
+  if (voters.has_left && !who.membership->is_joined()) {
+    who.saved_voters = voters;
+    return;
+  }
+  at(now_ + write_time, [this, voters, number = who.number, run = who.run] {
+    auto& node = nodes_[number];
+    if (!node.is_alive() || node.run != run
+        || std::holds_alternative<life::leaving>(node.membership->life()))
+      return;
+    if (node.process == process_state::paused)
+      return save_voters(node, voters);
+    node.saved_voters = voters;
+    call(number,
+         [&](sim_node& same, time_point now) { same.membership->voters_saved(voters, now); });
+  });
 }
 
 void simulator::arm(sim_node& who) {
@@ -350,6 +372,8 @@ void simulator::launch(std::uint32_t number, const node_id& id, std::uint64_t in
   own.zone = zone_name(number);
   who.core = std::make_unique<node_core>(own, random_.bits(), clock, keys_of(who.self.id));
   who.membership = &who.core->membership();
+  if (with_state_dir)
+    who.membership->persist_voters(who.saved_voters.value_or(detail::saved_voters{}));
   who.state = with_state ? &who.core->state() : nullptr;
 }
 

@@ -40,6 +40,8 @@ public:
   message_sizer sizer = estimated_frame_bytes;
   /// Nodes without the key/value plane need much less memory and time.
   bool with_state = true;
+  /// Nodes that are started from now on keep their voters across restarts.
+  bool with_state_dir = false;
   /// Makes the keys of a node; nothing = as `security-trust` says.
   std::function<std::shared_ptr<node_signatures>(const node_id&)> signatures;
   /// Checks the whole table after every input with events: for small clusters.
@@ -183,6 +185,7 @@ private:
   // The loop.
   void step();
   void run(const task& what);
+  void save_voters(sim_node& who, const detail::saved_voters& voters);
   void wake(sim_node& who, time_point at);
   void resume(sim_node& who);
   [[nodiscard]] bool defer(sim_node& who, const task& what);

@@ -12,6 +12,8 @@
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/lines/event_lines.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/membership/members/vote.hpp"
+#include "caf_gossip/membership/partition_rule.hpp"
 #include "caf_gossip/net/transport.hpp"
 
 namespace caf_gossip {
@@ -218,6 +220,25 @@ std::vector<finding> told_by_events(const membership_snapshot& now, const event_
   return result;
 }
 
+std::vector<finding> bootstrap_findings(const membership_snapshot& now, const config& cfg) {
+  if (now.mode != node_mode::member)
+    return {};
+  if (now.joined && partition_rule{partition_policy::everybody}.awaits_bootstrap(now))
+    return {{"no entities or singletons run yet: this new cluster has "
+                 + std::to_string(now.members.size())
+                 + " members, fewer than gossip.bootstrap-expect",
+             "start the other members; if they run, check the network and gossip.seeds"}};
+  const bool uses_majority = policy_of(cfg, false) == partition_policy::majority
+                             || std::ranges::any_of(now.members, [](const member_view& member) {
+                                  return vote_of(member.rec).has_value();
+                                });
+  const bool has_minimum = cfg.bootstrap_expect > (now.members.size() > 1 ? 1U : 0U);
+  if (!uses_majority || has_minimum || !cfg.state_dir.empty())
+    return {};
+  return {{"this node can found a second majority if it restarts during a partition",
+           "set gossip.state-dir, or gossip.bootstrap-expect to more than half of the members"}};
+}
+
 std::vector<finding> wrong_clocks(const membership_snapshot& now) {
   const std::string advice = "synchronize the clocks of the hosts (NTP)";
   const auto text = [](const std::string& whose, std::chrono::milliseconds ahead,
@@ -259,7 +280,8 @@ std::vector<finding> diagnose(const cluster& node, const config& cfg, const even
   const auto now = node.snapshot();
   if (auto hindrance = node.why_not_ready())
     result.push_back({std::move(hindrance->what), std::move(hindrance->advice)});
-  for (const auto& some : {told_by_events(*now, events), wrong_clocks(*now)})
+  for (const auto& some :
+       {told_by_events(*now, events), wrong_clocks(*now), bootstrap_findings(*now, cfg)})
     result.insert(result.end(), some.begin(), some.end());
   check_seeds(*now, cfg, result);
   check_deaths(node, events.lost(*now, time_of_day()), result);

@@ -36,6 +36,11 @@ struct doctor_baseline {
 [[nodiscard]] std::vector<finding> entity_findings(const std::vector<entity_stats>& hosts,
                                                    const std::vector<entity_stats>& before);
 
+/// Returns whether a new cluster still waits for members, or a restart could found a second
+/// majority.
+[[nodiscard]] std::vector<finding> bootstrap_findings(const membership_snapshot& now,
+                                                      const config& cfg);
+
 /// Returns which clocks differ, and whose is wrong.
 [[nodiscard]] std::vector<finding> wrong_clocks(const membership_snapshot& now);
 

@@ -19,6 +19,8 @@ membership_coordinator_actor::membership_coordinator_actor(caf::actor_config& cf
       clock_(context_.state->clock()),
       core_(context_.state->node().membership()),
       driver_(context_.state->node(), *context_.network) {
+  if (context_.voters)
+    core_.persist_voters(context_.voters->last);
   driver_.on_outcome = [this](node_outcome what) { carry_out(std::move(what)); };
   context_.network->on_arrival(net::inbox::membership,
                                notify<membership_actor_handle, frames_arrived>(ctrl()));
@@ -27,6 +29,7 @@ membership_coordinator_actor::membership_coordinator_actor(caf::actor_config& cf
 void membership_coordinator_actor::on_exit() {
   context_.network = nullptr;
   context_.events = nullptr;
+  context_.voters.reset();
   fail_leavers("the membership actor has terminated");
 }
 
@@ -108,6 +111,7 @@ membership_coordinator_actor::behavior_type membership_coordinator_actor::make_b
       [this](enable_voting) { drive_after(&membership_coordinator::enable_voting); },
       [this](flush_topology) { drive_after(&membership_coordinator::flush_topology); },
       [this](const remove_voter_seat& msg) { return remove_voter(msg.address); },
+      [](const directory_call& call) { call.what(); },
   };
 }
 
@@ -144,6 +148,8 @@ caf::result<void> membership_coordinator_actor::shut_down() {
 void membership_coordinator_actor::carry_out(node_outcome what) {
   if (what.wakes_other_plane)
     context_.state->wake();
+  if (what.membership.voters_to_save)
+    save_voters(std::move(*what.membership.voters_to_save));
   // Whoever gets an event can read already what it is about.
   auto& events = what.membership.events;
   for (auto& event : events)
@@ -158,6 +164,35 @@ void membership_coordinator_actor::carry_out(node_outcome what) {
   for (const auto& left : what.membership.replies)
     for (auto& promise : std::exchange(leavers_, {}))
       promise.deliver(left);
+}
+
+void membership_coordinator_actor::save_voters(detail::saved_voters voters) {
+  // The process may exit as soon as its leave is acknowledged, so this one write blocks.
+  if (voters.has_left && !core_.is_joined()) {
+    unsaved_voters_.reset();
+    return context_.voters->save(++voter_writes_, voters);
+  }
+  unsaved_voters_ = std::move(voters);
+  write_unsaved_voters();
+}
+
+void membership_coordinator_actor::write_unsaved_voters() {
+  if (!unsaved_voters_ || std::exchange(is_saving_voters_, true))
+    return;
+  const auto voters =
+      std::make_shared<const detail::saved_voters>(*std::exchange(unsaved_voters_, std::nullopt));
+  const auto finish = [this, voters] {
+    is_saving_voters_ = false;
+    core_.voters_saved(*voters, clock().now());
+    drive();
+    write_unsaved_voters();
+  };
+  const auto write = [voters, finish, number = ++voter_writes_, save = context_.voters->save,
+                      run_here = notify<membership_actor_handle, directory_call>(ctrl())] {
+    save(number, *voters);
+    run_here(finish);
+  };
+  compat::tell(context_.voters->worker, directory_call{write});
 }
 
 /// An update from elsewhere is applied, not published again, so that it cannot go in circles.

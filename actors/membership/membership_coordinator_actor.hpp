@@ -2,7 +2,10 @@
 /// publishes events, and arms one timer.
 #pragma once
 
+#include <cstdint>
+#include <functional>
 #include <memory>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -28,7 +31,16 @@ using membership_actor_handle = membership_coordinator_handle::extend<
     compat::signature<follow_guide>, compat::signature<client_refused>,
     compat::signature<frames_arrived>, compat::signature<run_round>, compat::signature<core_tick>,
     compat::signature<enable_voting>, compat::signature<flush_topology>,
-    compat::signature<remove_voter_seat>>;
+    compat::signature<remove_voter_seat>, compat::signature<directory_call>>;
+
+/// How the voters get into the state directory.
+struct voter_storage {
+  detail::saved_voters last;
+  /// Blocks, reports its own failures, and skips a number below one that it has saved.
+  std::function<void(std::uint64_t number, const detail::saved_voters&)> save;
+  /// Runs each `directory_call` on a thread that may block.
+  caf::actor worker;
+};
 
 struct membership_context {
   std::shared_ptr<net::transport> network;
@@ -39,6 +51,7 @@ struct membership_context {
   /// Returns the settings with another value, which is written as on the command line.
   expected<config> (*with_setting)(config, std::string_view name, std::string_view value) = nullptr;
   std::shared_ptr<actor_thread> thread = nullptr;
+  std::optional<voter_storage> voters{};
 };
 
 class membership_coordinator_actor : public apart<membership_actor_handle::base> {
@@ -57,6 +70,8 @@ private:
   void drive();
   void drive_after(void (membership_coordinator::*input)(time_point));
   void carry_out(node_outcome what);
+  void save_voters(detail::saved_voters voters);
+  void write_unsaved_voters();
   caf::result<void> start(const start_membership& what);
   caf::result<void> shut_down();
   caf::result<void> remove_voter(const authority& address);
@@ -71,6 +86,10 @@ private:
   membership_coordinator& core_;
   net::driver driver_;
   std::vector<caf::typed_response_promise<leave_finished>> leavers_;
+  /// One write is in flight at a time, and only the newest voters wait for it.
+  std::optional<detail::saved_voters> unsaved_voters_;
+  bool is_saving_voters_ = false;
+  std::uint64_t voter_writes_ = 0;
 };
 
 } // namespace caf_gossip

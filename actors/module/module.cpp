@@ -23,6 +23,7 @@
 #include "actors/module/options.hpp"
 #include "actors/module/threading.hpp"
 #include "actors/node/directory_actor.hpp"
+#include "actors/saved_state/voter_file.hpp"
 #include "actors/security/security_watch.hpp"
 #include "actors/seeds/seed_finder.hpp"
 #include "actors/serialization/node_identity.hpp"
@@ -111,6 +112,33 @@ actor_directory::terminator terminator_through(const event_stream_actor_handle& 
     else
       dismiss(actor);
   };
+}
+
+struct voter_writer : caf::event_based_actor {
+  using caf::event_based_actor::event_based_actor;
+
+  caf::behavior make_behavior() override {
+    return {[](const directory_call& call) { call.what(); }};
+  }
+};
+
+/// A node whose disk fails votes like a node without a state directory, and warns.
+voter_storage open_voter_storage(caf::actor_system& sys, const config& cfg,
+                                 const std::shared_ptr<saved_state>& saved,
+                                 const event_stream_actor_handle& events) {
+  const auto file = std::make_shared<voter_file>(
+      std::shared_ptr<const state_folder>{saved, &saved->folder()}, cfg.cluster_name, cfg.node_id);
+  const auto warn = [events](const std::string& reason) {
+    compat::tell(events, publish_events{{security_warning{{}, reason}}});
+  };
+  const auto last = file->load();
+  if (!last)
+    warn("this node starts without its saved voters: " + last.error().text);
+  const auto save = [file, warn](std::uint64_t number, const detail::saved_voters& voters) {
+    if (const auto written = file->save(number, voters); !written)
+      warn("this node cannot save its voters: " + written.error().text);
+  };
+  return {last.value_or(detail::saved_voters{}), save, spawn_blocking<voter_writer>(sys)};
 }
 
 /// Only the middleman can meet a member of another cluster, which may have the same id.
@@ -278,8 +306,11 @@ void cluster_module::spawn_actors(const config& cfg) {
   network_->use_node_keys(keys_);
   network_->run_in(node_thread_);
   transport_ = system_.spawn<transport_actor, caf::hidden>(network_, node_thread_);
-  membership_ = system_.spawn<membership_coordinator_actor, caf::hidden>(
-      membership_context{network_, state_, stream_, view_, with_setting, node_thread_});
+  std::optional<voter_storage> voters;
+  if (saved_)
+    add(voters.emplace(open_voter_storage(system_, cfg, saved_, stream_)).worker);
+  membership_ = system_.spawn<membership_coordinator_actor, caf::hidden>(membership_context{
+      network_, state_, stream_, view_, with_setting, node_thread_, std::move(voters)});
   const auto last = saved_ ? saved_->last() : saved_node{};
   caf::actor finder;
   if (auto sources = seed_sources(cfg); !sources.empty()) {

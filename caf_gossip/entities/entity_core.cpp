@@ -52,8 +52,8 @@ void entity_core::set_view(const entity_view& view, time_point now) {
   has_blocked_peer_ = std::ranges::any_of(
       view.blocked, [&](const member_ref& member) { return next.present.contains(member); });
   const auto is_self = [&](const placement_member& entry) { return entry.member == self; };
-  // A node that joins or rejoins does not know all members yet.
-  if (!view.is_joined && standing_.self != self)
+  // A node that joins, rejoins or founds a cluster does not know all members yet.
+  if (standing_.self != self && (!view.is_joined || partition_rule_.awaits_bootstrap(membership)))
     std::erase_if(next.living, is_self);
   if (std::ranges::any_of(next.living, is_self))
     next.self = self;

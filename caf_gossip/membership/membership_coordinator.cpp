@@ -57,16 +57,16 @@ struct membership_coordinator::protocol_set {
   caf_gossip::partition_healing partition_healing{node};
   caf_gossip::rejoin rejoin{node, dissemination, joining};
   caf_gossip::following following{node, suspicion};
-  caf_gossip::voting voting{node};
+  detail::bootstrap bootstrap{node, joining};
+  caf_gossip::voting voting{node, bootstrap};
   caf_gossip::topology_window topology_window{node.cfg.topology_emit_interval};
 
   /// In the order in which they learn of changes, because the same seed has to give the same
   /// outcome.
-  const std::array<protocol*, 16> all{
-      &heartbeats,    &reconciliation,    &probing,   &dissemination,
-      &suspicion,     &self_check,        &leaving,   &admission,
-      &joining,       &partition_healing, &rejoin,    &probe_relay,
-      &process_watch, &clock_check,       &following, &voting};
+  const std::array<protocol*, 17> all{
+      &heartbeats,    &reconciliation, &probing,   &dissemination,     &suspicion, &self_check,
+      &leaving,       &admission,      &joining,   &partition_healing, &rejoin,    &probe_relay,
+      &process_watch, &clock_check,    &following, &bootstrap,         &voting};
 };
 
 membership_coordinator::membership_coordinator(config cfg, std::uint64_t seed, unix_clock clock,
@@ -201,6 +201,15 @@ expected<void> membership_coordinator::remove_voter(const authority& address, ti
   return parts_->voting.write_off(address);
 }
 
+void membership_coordinator::persist_voters(detail::saved_voters last) {
+  parts_->voting.persist(std::move(last));
+}
+
+void membership_coordinator::voters_saved(const detail::saved_voters& voters, time_point now) {
+  if (proceed(now))
+    parts_->voting.saved(voters);
+}
+
 void membership_coordinator::enable_voting(time_point now) {
   (void)proceed(now);
   parts_->voting.enable();
@@ -333,8 +342,10 @@ expected<void> membership_coordinator::route(const membership_message& what) {
       parts_->joining.reached_itself(head.correlation);
     return fail(errc::invalid_state, "this node received its own message");
   }
-  if (const auto* asked = std::get_if<ping>(&what.payload))
+  if (const auto* asked = std::get_if<ping>(&what.payload)) {
     heed_stranger(head, asked->updates);
+    parts_->bootstrap.on_ping(head, asked->updates);
+  }
   if (const auto* updates = std::get_if<delta>(&what.payload))
     heed_stranger(head, updates->records);
   // The signature of its record is all that it needs.
@@ -709,6 +720,8 @@ void membership_coordinator::delivery_failed(std::uint64_t correlation, const au
   if (!proceed(now))
     return;
   // What this node could not even send shows nothing about others.
+  if (parts_->bootstrap.is_beacon(correlation))
+    return;
   const bool is_own_fault = why.code == errc::limit_reached || why.code == errc::network_error;
   if (is_own_fault)
     parts_->self_check.network_failed();
@@ -892,6 +905,7 @@ void membership_coordinator::tick_member() {
   parts_->heartbeats.tick();
   parts_->partition_healing.tick();
   parts_->leaving.tick();
+  parts_->bootstrap.tick();
   parts_->voting.tick();
 }
 

@@ -90,6 +90,12 @@ public:
   /// Makes the members agree on who counts for the majority, as `in-partition=majority` does.
   void enable_voting(time_point now);
 
+  /// For a shell with durable storage, before the first start: continues with the voters that were
+  /// saved last, and reports each change in `membership_outcome::voters_to_save`.
+  void persist_voters(detail::saved_voters last);
+  /// These voters of an outcome are durable. Only now does this node agree to their proposals.
+  void voters_saved(const detail::saved_voters& voters, time_point now);
+
   /// Publishes a pending topology update now, without waiting for `topology-emit-interval`.
   void flush_topology(time_point now);
 

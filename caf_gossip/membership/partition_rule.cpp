@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "caf_gossip/membership/members/bootstrap_stage.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
 
 namespace caf_gossip {
@@ -53,6 +54,24 @@ bool partition_rule::awaits_recount(const membership_snapshot& membership) const
   const auto members = std::ranges::count_if(
       membership.members, [](const auto& member) { return is_active(member.rec.status); });
   return has_majority(votes) && !is_majority_current(votes, static_cast<std::uint64_t>(members));
+}
+
+bool partition_rule::awaits_bootstrap(const membership_snapshot& membership) const {
+  namespace stage = detail::bootstrap_stage;
+  const auto is_any_at = [&](std::string_view wanted) {
+    return std::ranges::any_of(membership.members, [&](const member_view& member) {
+      return is_active(member.rec.status) && stage::of(member.rec) == wanted;
+    });
+  };
+  if (membership.mode != node_mode::member)
+    return false;
+  // The saved voters of this node may be newer than all other votes on this side.
+  if (policy_ == partition_policy::majority)
+    return std::ranges::none_of(membership.members, [&](const member_view& member) {
+      return member.rec.id == membership.self.id && vote_of(member.rec);
+    });
+  return is_any_at(stage::awaits_members) && !is_any_at(stage::done)
+         && active_votes(membership).empty();
 }
 
 bool partition_rule::follow_roster(const membership_snapshot& roster, time_point now,

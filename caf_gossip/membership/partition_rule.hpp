@@ -51,6 +51,9 @@ public:
   /// Members were lost, and the votes that let this side go on do not reflect that yet. Until they
   /// do, nothing may be taken over from the lost members.
   [[nodiscard]] bool awaits_recount(const membership_snapshot& membership) const;
+  /// This member's cluster is new, and waits for members or for the survivors of an earlier
+  /// cluster. Nothing may start yet; what already runs goes on.
+  [[nodiscard]] bool awaits_bootstrap(const membership_snapshot& membership) const;
   /// A member has announced its leave.
   void left(const node_id& who);
   /// Call it with each change of a member's status.

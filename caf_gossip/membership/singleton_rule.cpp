@@ -31,7 +31,7 @@ void singleton_rule::joined_as(std::uint64_t incarnation, time_point now) {
 
 bool singleton_rule::may_run(const membership_snapshot& now, time_point at) {
   is_on_right_side_ = side_.may_go_on(now, at, runs_elsewhere(now.self.id));
-  awaits_recount_ = side_.awaits_recount(now);
+  must_wait_ = side_.awaits_recount(now) || side_.awaits_bootstrap(now);
   const bool is_member = std::any_of(now.members.begin(), now.members.end(), [&](const auto& one) {
     return one.rec.id == now.self.id && is_active(one.rec.status);
   });
@@ -50,8 +50,7 @@ bool singleton_rule::may_run(const membership_snapshot& now, time_point at) {
 }
 
 bool singleton_rule::should_start(const node_id& self, time_point now) const {
-  return !awaits_recount_ && !runs_elsewhere(self) && joined_as_ != 0U
-         && now >= changed_at_ + settle_;
+  return !must_wait_ && !runs_elsewhere(self) && joined_as_ != 0U && now >= changed_at_ + settle_;
 }
 
 bool singleton_rule::wants_lease(const membership_snapshot& roster, bool is_running,

@@ -55,8 +55,8 @@ private:
   std::set<node_id> running_;
   partition_rule side_;
   bool is_on_right_side_ = true;
-  /// As of the last `may_run`: the votes do not reflect a loss of members yet.
-  bool awaits_recount_ = false;
+  /// As of the last `may_run`: the cluster bootstraps, or the votes do not reflect a loss yet.
+  bool must_wait_ = false;
   /// As of the last `may_run`: only the age of this node could keep it from running the actor.
   bool is_candidate_ = false;
   /// Since then this node could have started the actor.

@@ -15,6 +15,7 @@ x-node: &node
   command:
     - --gossip.port=4711
     - --gossip.seeds=["node1:4711","node2:4711","node3:4711"]
+    - --gossip.bootstrap-expect=2 # more than half of the nodes
     - --gossip.security-keyring-file=/run/secrets/keys
     - --gossip.admin-address=0.0.0.0:8558
     - --gossip.admin-token-file=/run/secrets/admin-token

@@ -49,6 +49,7 @@ spec:
             - --gossip.bind-address=$(POD_IP)
             - --gossip.port=4711
             - --gossip.seeds=["dns:counters.$(POD_NAMESPACE).svc.cluster.local:4711"]
+            - --gossip.bootstrap-expect=2 # more than half of the replicas
             - --gossip.security-keyring-file=/run/secrets/counters/keys
             - --gossip.admin-address=0.0.0.0:8558
             - --gossip.admin-token-file=/run/secrets/counters/admin-token

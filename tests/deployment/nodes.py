@@ -58,8 +58,7 @@ class Deployment:
             return admin.getresponse().status == 200
         return False
 
-    def start(self, container, number):
-        """`number` counts the starts of all nodes, as the service's durable counter must."""
+    def start(self, container):
         words = [*(container.entrypoint or self.programs.entrypoint),
                  *(word.replace("0.0.0.0", container.address) for word in container.arguments)]
         with open(self.log(container), "w") as log:
@@ -69,7 +68,14 @@ class Deployment:
         assert not container.live_path or self.succeeds(container, [container.live_path])
         self.ready.append(container)
         self.write_hosts()
-        wait_until(lambda: f"start number {number}\n" in self.log(container).read_text(), f"start number {number}")
+
+    def start_all(self, containers, first_number):
+        """The service's durable counter numbers the starts, once the cluster has its bootstrap-expect members."""
+        for container in containers:
+            self.start(container)
+        for number in range(first_number, first_number + len(containers)):
+            line = f"start number {number}\n"
+            wait_until(lambda: any(line in self.log(container).read_text() for container in containers), line.strip())
 
     def stop(self, container):
         self.ready.remove(container)
@@ -87,15 +93,15 @@ class Deployment:
 
     def check(self):
         first, *others = self.containers
-        for number, container in enumerate(self.containers, 1):
-            self.start(container, number)
+        self.start_all(self.containers, 1)
         self.check_members()
         self.stop(first)
-        self.start(first, 4)
+        self.start_all([first], 4)
         self.check_members()
         for container in (*others, first):
             self.stop(container)
-        self.start(first, 5)
+        self.start_all([first, others[0]], 5)
+        self.stop(others[0])
         self.stop(first)
 
 

@@ -70,6 +70,12 @@ BOOST_AUTO_TEST_CASE(runs_nothing_without_the_majority_if_it_needs_that) {
   BOOST_TEST(!sut.may_run(isolated, at(22)));
 }
 
+BOOST_AUTO_TEST_CASE(starts_nothing_before_the_first_vote) {
+  offered sut{true};
+  BOOST_TEST(sut.may_run(seen_roster("ba"), at(9)));
+  BOOST_TEST(!sut.should_start("b", at(9)));
+}
+
 BOOST_AUTO_TEST_CASE(starts_nothing_until_the_votes_are_recounted) {
   offered sut{true};
   auto roster = seen_roster("ba");

@@ -218,6 +218,16 @@ bool joining::is_missing(const authority& seed) const {
   return entry == nullptr || !is_active(entry->rec->status);
 }
 
+std::vector<authority> joining::absent_seeds() const {
+  auto absent = seeds_.others();
+  std::erase_if(absent, [this](const authority& seed) {
+    const auto* member = node_.members.table().find(seed);
+    return looked_for_.contains(seed)
+           || (member != nullptr ? member->status() == member_status::up : !is_missing(seed));
+  });
+  return absent;
+}
+
 void joining::reached_itself(std::uint64_t correlation) {
   const auto seed = schedule_.ended(correlation, node_.now);
   if (!seed)

@@ -95,6 +95,9 @@ public:
   // -- queries --------------------------------------------------------------------------------
 
   [[nodiscard]] const std::vector<authority>& seeds() const { return seeds_.others(); }
+  [[nodiscard]] bool has_seeds() const { return !seeds_.empty(); }
+  /// Returns the configured seeds at which no member is up.
+  [[nodiscard]] std::vector<authority> absent_seeds() const;
   /// Returns why seeds are missing, for people; empty if none are.
   [[nodiscard]] std::string why_seeds_missing() const { return seeds_.why_missing(); }
   /// Has this incarnation formed the cluster, and was it let into no other one since?

@@ -58,6 +58,10 @@ public:
   /// Returns all but this node itself, in the order in which they are to be asked.
   [[nodiscard]] const std::vector<authority>& others() const { return others_; }
   [[nodiscard]] bool contains(const authority& other) const;
+  /// Are there no seeds, not even this node itself?
+  [[nodiscard]] bool empty() const {
+    return given_.empty() && others_.empty() && answers_ == seed_answers{};
+  }
   /// Is this node its own first seed, or has it none?
   [[nodiscard]] bool is_first() const;
 

@@ -9,14 +9,6 @@
 
 namespace caf_gossip {
 
-namespace {
-
-/// These limits keep the text of a vote below `attribute_bytes_max`.
-constexpr std::uint64_t vote_generation_max = std::uint64_t{1} << 48U;
-constexpr std::uint64_t vote_seats_max = std::uint64_t{1} << 24U;
-
-} // namespace
-
 std::string to_string(const vote& value) {
   auto text = std::to_string(value.generation);
   for (const auto field : {value.digest, value.seats, static_cast<std::uint64_t>(value.is_voter),
@@ -41,8 +33,8 @@ std::optional<vote> vote_of(const record& member) {
   }
   const auto [generation, digest, seats, is_voter, count, proposal, proposal_digest, proposal_seats,
               narrow_count] = fields;
-  if (generation == 0 || std::max(generation, proposal) > vote_generation_max
-      || std::max({seats, proposal_seats, narrow_count}) > vote_seats_max || is_voter > 1
+  if (generation == 0 || std::max(generation, proposal) > detail::vote_generation_max
+      || std::max({seats, proposal_seats, narrow_count}) > detail::vote_seats_max || is_voter > 1
       || count > static_cast<std::uint64_t>(vote_count::blocked))
     return std::nullopt;
   return vote{

@@ -13,6 +13,14 @@ namespace caf_gossip {
 /// The attribute of a record that holds the vote.
 inline constexpr const char* vote_attribute = "vote";
 
+namespace detail {
+
+/// These limits keep the text of a vote below `attribute_bytes_max`.
+inline constexpr std::uint64_t vote_generation_max = std::uint64_t{1} << 48U;
+inline constexpr std::uint64_t vote_seats_max = std::uint64_t{1} << 24U;
+
+} // namespace detail
+
 /// The result of counting the reachable voters. The numbers are on the wire.
 enum class vote_count : std::uint8_t {
   minority = 0,

@@ -6,6 +6,8 @@
 #include <utility>
 #include <variant>
 
+#include "caf_gossip/membership/members/bootstrap_stage.hpp"
+
 namespace caf_gossip {
 
 namespace {
@@ -78,6 +80,9 @@ record node_context::new_record() const {
     result.attrs.emplace(roles_attribute, std::move(roles));
   if (!cfg.zone.empty())
     result.attrs.emplace(zone_attribute, cfg.zone);
+  if (cfg.bootstrap_expect > 1)
+    result.attrs.emplace(detail::bootstrap_stage::attribute,
+                         detail::bootstrap_stage::awaits_members);
   return result;
 }
 

@@ -26,6 +26,7 @@
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/membership/event.hpp"
 #include "caf_gossip/membership/members/member_table.hpp"
+#include "caf_gossip/membership/members/saved_voters.hpp"
 #include "caf_gossip/membership/message.hpp"
 #include "caf_gossip/membership/node/member_registry.hpp"
 #include "caf_gossip/membership/snapshot.hpp"
@@ -107,9 +108,12 @@ struct membership_outcome {
   std::vector<leave_finished> replies;
   /// The peers whose streams are kept open from now on, and whose ends the core wants to know.
   std::optional<std::set<authority>> watched;
+  /// Only after `persist_voters`. The shell saves them, and then calls `voters_saved`.
+  std::optional<detail::saved_voters> voters_to_save{};
 
   [[nodiscard]] bool empty() const {
-    return outbounds.empty() && changed.empty() && events.empty() && replies.empty() && !watched;
+    return outbounds.empty() && changed.empty() && events.empty() && replies.empty() && !watched
+           && !voters_to_save;
   }
 };
 

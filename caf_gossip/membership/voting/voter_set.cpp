@@ -1,6 +1,7 @@
 #include "caf_gossip/membership/voting/voter_set.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
@@ -24,17 +25,19 @@ std::vector<vote> votes_in(const voter_set::view& members) {
   return votes;
 }
 
-} // namespace
-
 // -- counting -----------------------------------------------------------------------------------
 
-bool voter_set::configuration::has_majority_in(const view& members) const {
+bool is_counted(const detail::voter_seat& seat) {
+  return seat.state == detail::seat_state::voting || seat.state == detail::seat_state::crashed;
+}
+
+bool reaches_majority(const detail::voter_configuration& set, const voter_set::view& members) {
   std::uint64_t reachable = 0;
-  std::uint64_t counted = seats;
+  std::uint64_t counted = set.seats;
   const node_id* lowest = nullptr;
   bool reaches_lowest = false;
-  for (const auto& [address, holder] : voters) {
-    if (holder.state == seat_state::released || holder.state == seat_state::written_off) {
+  for (const auto& [address, holder] : set.voters) {
+    if (!is_counted(holder)) {
       --counted;
       continue;
     }
@@ -46,26 +49,55 @@ bool voter_set::configuration::has_majority_in(const view& members) const {
     }
   }
   return counted == 0 || 2 * reachable > counted
-         || (2 * reachable == counted && is_complete && reaches_lowest);
+         || (2 * reachable == counted && set.is_complete && reaches_lowest);
 }
 
-std::uint64_t voter_set::configuration::seats_that_stay() const {
-  const auto is_gone = [](const auto& entry) { return entry.second.state != seat_state::voting; };
-  return seats - static_cast<std::uint64_t>(std::count_if(voters.begin(), voters.end(), is_gone));
+bool reaches_all(const detail::voter_configuration& set, const voter_set::view& members) {
+  return (set.is_complete || set.voters.size() == set.seats)
+         && std::ranges::all_of(set.voters, [&](const auto& entry) {
+              return !is_counted(entry.second) || members.contains(entry.first);
+            });
 }
+
+std::uint64_t seats_that_stay(const detail::voter_configuration& set) {
+  const auto is_gone = [](const auto& entry) {
+    return entry.second.state != detail::seat_state::voting;
+  };
+  return set.seats - static_cast<std::uint64_t>(std::ranges::count_if(set.voters, is_gone));
+}
+
+/// Moves each seat to the present address of its node. Two seats swap if that address has one.
+void follow_node_ids(detail::voter_configuration& set, const voter_set::view& members) {
+  for (const auto& [address, peer] : members) {
+    const auto here = set.voters.find(address);
+    if (here != set.voters.end() && here->second.id == peer.id)
+      continue;
+    const auto former =
+        std::ranges::find(set.voters, peer.id, [](const auto& entry) { return entry.second.id; });
+    if (former == set.voters.end())
+      continue;
+    if (here != set.voters.end())
+      std::swap(here->second, former->second);
+    else
+      set.voters.emplace(address, std::move(set.voters.extract(former).mapped()));
+  }
+}
+
+} // namespace
 
 vote voter_set::own_vote(const view& members) const {
   vote own{committed_.generation, committed_.digest, committed_.seats, committed_.is_complete};
-  if (committed_.has_majority_in(members))
+  // After this node's leave the others may have left one by one, until any of them ran alone.
+  if (reaches_majority(committed_, members) && (!has_left_ || reaches_all(committed_, members)))
     own.count = vote_count::majority;
   if (2 * members.size() <= committed_.seats)
     own.narrow_count = members.size();
   for (const auto& proposal : proposals_) {
-    if (!proposal.has_majority_in(members))
+    if (!reaches_majority(proposal, members))
       own.count = vote_count::blocked;
     own.proposal = proposal.generation;
   }
-  if (has_proposed_view()) {
+  if (has_agreed_to_view()) {
     own.proposal_digest = view_digest_;
     own.proposal_seats = proposals_.back().seats;
   }
@@ -89,6 +121,28 @@ void voter_set::set_state(const authority& address, seat_state state) {
     if (state != seat_state::crashed || found->second.state == seat_state::voting)
       found->second.state = state;
   });
+}
+
+void voter_set::restore(detail::saved_voters state) {
+  saved(state);
+  committed_ = std::move(state.committed);
+  proposals_ = std::move(state.proposals);
+  has_left_ = state.has_left;
+  is_restored_ = !empty();
+  assert(holds_invariants());
+}
+
+void voter_set::saved(const detail::saved_voters& state) {
+  saved_proposal_ = state.proposals.empty() ? 0 : state.proposals.back().generation;
+}
+
+bool voter_set::holds_invariants() const {
+  auto previous = committed_.generation;
+  return committed_.voters.size() <= committed_.seats
+         && std::ranges::all_of(proposals_, [&](const configuration& set) {
+              return set.voters.size() <= set.seats
+                     && std::exchange(previous, set.generation) < set.generation;
+            });
 }
 
 bool voter_set::is_voter(const authority& address) const {
@@ -133,10 +187,12 @@ expected<void> voter_set::write_off(const authority& address) {
 vote voter_set::update(const view& members, time_point now) {
   if (const auto digest = digest_of_view(members); std::exchange(view_digest_, digest) != digest)
     view_since_ = now;
+  if (is_restored_) // All members may have restarted at new addresses.
+    for_each_set([&](configuration& set) { follow_node_ids(set, members); });
   for (const auto& [address, peer] : members)
     set_state(address, seat_state::voting);
   catch_up(members);
-  if (committed_.generation == 0) // No member has voted yet.
+  if (empty()) // No member has voted yet.
     committed_ = from_view(members, 1);
   deadline_ = never;
   auto votes = votes_in(members);
@@ -145,6 +201,7 @@ vote voter_set::update(const view& members, time_point now) {
     propose(members, now);
     commit_if_agreed(members);
   }
+  assert(holds_invariants());
   return own_vote(members);
 }
 
@@ -153,7 +210,7 @@ vote voter_set::update(const view& members, time_point now) {
 voter_set::configuration voter_set::from_view(const view& members, std::uint64_t generation) const {
   // Each member without a seat fills a vacant one before the set grows.
   configuration set{generation, view_digest_,
-                    std::max<std::uint64_t>(members.size(), committed_.seats_that_stay())};
+                    std::max<std::uint64_t>(members.size(), seats_that_stay(committed_))};
   for (const auto& [address, peer] : members)
     set.voters.emplace(address, seat{peer.id});
   return set;
@@ -161,6 +218,7 @@ voter_set::configuration voter_set::from_view(const view& members, std::uint64_t
 
 void voter_set::commit(configuration next) {
   committed_ = std::move(next);
+  is_restored_ = has_left_ = false;
   std::erase_if(proposals_, [this](const configuration& proposal) {
     return proposal.generation <= committed_.generation;
   });
@@ -190,8 +248,8 @@ void voter_set::catch_up(const view& members) {
 
 /// An unreachable voter alone changes nothing, so it can still vote on another side.
 bool voter_set::is_outdated(const view& members) const {
-  if (!proposals_.empty() || !committed_.is_complete
-      || committed_.seats_that_stay() != committed_.seats)
+  if (is_restored_ || !proposals_.empty() || !committed_.is_complete
+      || seats_that_stay(committed_) != committed_.seats)
     return true;
   return std::any_of(members.begin(), members.end(), [this](const auto& entry) {
     const auto& cast = entry.second.published;
@@ -205,6 +263,11 @@ bool voter_set::is_outdated(const view& members) const {
 
 bool voter_set::has_proposed_view() const {
   return !proposals_.empty() && proposals_.back().digest == view_digest_;
+}
+
+bool voter_set::has_agreed_to_view() const {
+  return has_proposed_view()
+         && (!saved_proposal_ || proposals_.back().generation <= *saved_proposal_);
 }
 
 /// Agrees to the highest proposal of this view, or makes a new one. A member never agrees to two
@@ -222,7 +285,7 @@ void voter_set::propose(const view& members, time_point now) {
     next.seats = std::clamp<std::uint64_t>(cast.proposal_seats, members.size(), next.seats);
   }
   // The vote that reported a majority is out of date. Such a proposal would block for ever.
-  if (!next.has_majority_in(members))
+  if (!reaches_majority(next, members))
     return;
   if (next.generation <= last && has_proposed_view()) {
     next.generation = last;
@@ -242,7 +305,7 @@ void voter_set::propose(const view& members, time_point now) {
 
 /// A member without a vote runs an older release, or has only just joined.
 void voter_set::commit_if_agreed(const view& members) {
-  if (!has_proposed_view())
+  if (!has_agreed_to_view())
     return;
   const auto votes = votes_in(members);
   const auto agrees = [this](const vote& cast) {

@@ -20,6 +20,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/membership/members/saved_voters.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
 
 namespace caf_gossip {
@@ -48,6 +49,14 @@ public:
   vote update(const view& members, time_point now);
   [[nodiscard]] time_point next_deadline() const { return deadline_; }
 
+  /// Continues with what an earlier process has saved. From now on this node agrees to a proposal
+  /// only after `saved`, so that a restart cannot make it forget an agreement.
+  void restore(detail::saved_voters state);
+  [[nodiscard]] detail::saved_voters state() const { return {committed_, proposals_, has_left_}; }
+  /// An earlier result of `state` is durable.
+  void saved(const detail::saved_voters& state);
+
+  [[nodiscard]] bool empty() const { return committed_.generation == 0; }
   [[nodiscard]] bool is_voter(const authority& address) const;
   /// The host has refused a connection. A firewall can do that too, so the seat is removed only by
   /// the next proposal, which needs a majority.
@@ -60,32 +69,9 @@ public:
   expected<void> write_off(const authority& address);
 
 private:
-  enum class seat_state : std::uint8_t {
-    voting,
-    crashed,
-    /// Does not count until a member has the address again.
-    released,
-    /// A vacant seat that an operator has removed. It never votes.
-    written_off,
-  };
-
-  struct seat {
-    node_id id;
-    seat_state state = seat_state::voting;
-  };
-
-  struct configuration {
-    std::uint64_t generation = 0;
-    std::uint64_t digest = 0;
-    /// The voters, plus vacant seats of members that were unreachable when the set was proposed.
-    std::uint64_t seats = 0;
-    std::map<authority, seat> voters{};
-    /// False = copied from the votes of others, so it names only the voters that this node has met.
-    bool is_complete = true;
-
-    [[nodiscard]] bool has_majority_in(const view& members) const;
-    [[nodiscard]] std::uint64_t seats_that_stay() const;
-  };
+  using seat_state = detail::seat_state;
+  using seat = detail::voter_seat;
+  using configuration = detail::voter_configuration;
 
   template <class Visitor>
   void for_each_set(const Visitor& visit);
@@ -97,10 +83,17 @@ private:
   void propose(const view& members, time_point now);
   void commit_if_agreed(const view& members);
   [[nodiscard]] bool has_proposed_view() const;
+  [[nodiscard]] bool has_agreed_to_view() const;
+  [[nodiscard]] bool holds_invariants() const;
   [[nodiscard]] vote own_vote(const view& members) const;
 
   configuration committed_;
   std::vector<configuration> proposals_;
+  /// The committed set is that of an earlier process, which may have left.
+  bool is_restored_ = false;
+  bool has_left_ = false;
+  /// The last proposal that is durable; nothing without persistence.
+  std::optional<std::uint64_t> saved_proposal_;
   std::uint64_t view_digest_ = 0;
   time_point view_since_{};
   time_point deadline_ = never;

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "caf_gossip/membership/members/bootstrap_stage.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
 
 namespace caf_gossip {
@@ -19,22 +20,44 @@ constexpr std::chrono::seconds crash_check_ttl{10};
 
 } // namespace
 
-voting::voting(node_context& node)
-    : node_(node), is_enabled_(node.cfg.in_partition == "majority") {}
+voting::voting(node_context& node, detail::bootstrap& founding)
+    : node_(node), bootstrap_(founding), is_enabled_(node.cfg.in_partition == "majority") {}
 
 void voting::enable() {
   is_enabled_ = true;
   schedule();
 }
 
+void voting::persist(detail::saved_voters state) {
+  persisted_ = std::move(state);
+  clear();
+}
+
+void voting::saved(const detail::saved_voters& state) {
+  voters_.saved(state);
+  schedule();
+}
+
+void voting::save(bool is_leaving) {
+  if (!persisted_ || voters_.empty())
+    return;
+  auto state = voters_.state();
+  state.has_left |= is_leaving;
+  if (state != *persisted_)
+    node_.outcome.voters_to_save = persisted_ = std::move(state);
+}
+
 void voting::clear() {
   voters_ = {};
+  if (persisted_)
+    voters_.restore(*persisted_);
   checks_.clear();
   due_ = never;
 }
 
 void voting::schedule() {
-  if (is_enabled_ && !node_.is<life::client>() && !node_.is<life::stopped>())
+  if ((is_enabled_ || node_.cfg.bootstrap_expect > 1) && !node_.is<life::client>()
+      && !node_.is<life::stopped>())
     due_ = std::min(due_, node_.now + recount_delay);
 }
 
@@ -43,6 +66,8 @@ void voting::changed(const member_change& change) {
   if (change.is && entry != nullptr && entry->rec->attrs.contains(vote_attribute))
     is_enabled_ = true;
   schedule();
+  if (change.id == node_.self.id && change.was && change.to == member_status::leaving)
+    save(true);
   if (!is_enabled_ || !change.was || change.is || change.id == node_.self.id || entry == nullptr)
     return;
   if (change.to != member_status::dead) {
@@ -84,14 +109,31 @@ void voting::tick() {
   if (node_.now < due_)
     return;
   due_ = never;
-  const auto& table = node_.members.table();
-  const auto* own = table.find(node_.self.id);
+  const auto* own = node_.members.table().find(node_.self.id);
   if (own == nullptr || own->rec->status != member_status::up)
     return; // The next change of this record schedules a count.
   if (!node_.has_roster)
     return schedule();
+  namespace stage = detail::bootstrap_stage;
+  const auto progress = is_enabled_ && !voters_.empty() ? detail::bootstrap::progress{stage::done}
+                                                        : bootstrap_.advance(is_enabled_);
+  auto next = *own->rec;
+  if (is_enabled_ && progress.stage == stage::done) {
+    next.attrs.erase(stage::attribute);
+    next.attrs.insert_or_assign(vote_attribute, to_string(count()));
+  } else {
+    next.attrs.insert_or_assign(stage::attribute, std::string{progress.stage});
+    due_ = progress.deadline;
+  }
+  if (next.attrs == own->rec->attrs)
+    return;
+  ++next.version;
+  node_.members.apply_own(std::move(next));
+}
+
+vote voting::count() {
   voter_set::view members;
-  table.visit([&](const member_entry& entry) {
+  node_.members.table().visit([&](const member_entry& entry) {
     const auto& rec = *entry.rec;
     if (is_active(rec.status))
       members.emplace(
@@ -100,12 +142,8 @@ void voting::tick() {
   });
   const auto cast = voters_.update(members, node_.now);
   due_ = voters_.next_deadline();
-  if (vote_of(*own->rec) == cast)
-    return;
-  auto next = *own->rec;
-  next.attrs.insert_or_assign(vote_attribute, to_string(cast));
-  ++next.version;
-  node_.members.apply_own(std::move(next));
+  save(false);
+  return cast;
 }
 
 } // namespace caf_gossip

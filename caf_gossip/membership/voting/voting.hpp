@@ -1,14 +1,17 @@
 /// Feeds a `voter_set` from the member table, and publishes this node's vote in its record.
+/// Until there is a voter set, it publishes the stage of the `bootstrap` instead.
 ///
-/// It sends nothing until `in-partition=majority`, `enable` or the vote of another member turns it
+/// It does not vote until `in-partition=majority`, `enable` or the vote of another member turns it
 /// on. Docs: protocol/voting.md.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 
 #include "caf_gossip/membership/node/node_context.hpp"
+#include "caf_gossip/membership/voting/bootstrap.hpp"
 #include "caf_gossip/membership/voting/voter_set.hpp"
 
 namespace caf_gossip {
@@ -19,10 +22,13 @@ public:
   /// keeps its seat, unless another member has seen the crash.
   static constexpr std::size_t checks_max = 64;
 
-  explicit voting(node_context& node);
+  voting(node_context& node, detail::bootstrap& founding);
 
   /// Holds for all later runs of this node, too.
   void enable();
+  /// As `membership_coordinator::persist_voters` and `voters_saved`.
+  void persist(detail::saved_voters state);
+  void saved(const detail::saved_voters& state);
   void clear() override;
   void changed(const member_change& change) override;
   void tick();
@@ -40,11 +46,16 @@ private:
   };
 
   void schedule();
+  [[nodiscard]] vote count();
+  void save(bool is_leaving);
   void check_for_crash(const member_entry& dead);
 
   node_context& node_;
+  detail::bootstrap& bootstrap_;
   bool is_enabled_;
   voter_set voters_;
+  /// What the shell was last asked to save; nothing without persistence.
+  std::optional<detail::saved_voters> persisted_;
   /// By correlation id.
   std::map<std::uint64_t, crash_check> checks_;
   time_point due_ = never;

@@ -9,6 +9,9 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/membership/members/bootstrap_stage.hpp"
+#include "tests/support/membership/seen_roster.hpp"
+
 namespace caf_gossip::test {
 
 using namespace std::chrono_literals;
@@ -133,6 +136,26 @@ BOOST_AUTO_TEST_CASE(knows_of_a_death_whose_event_is_forgotten) {
     events.add({"security_warning", "", ""});
   BOOST_TEST(events.about("b").empty());
   BOOST_TEST(events.lost({}, {}).size() == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(warns_of_a_majority_that_a_restart_can_found_again) {
+  const auto now = seen_roster("abc");
+  config cfg;
+  BOOST_TEST(bootstrap_findings(now, cfg).empty());
+  cfg.in_partition = "majority";
+  for (const auto expected : {2U, 1U, 0U}) {
+    cfg.bootstrap_expect = expected;
+    BOOST_TEST(bootstrap_findings(now, cfg).empty() == (expected == 2));
+  }
+  cfg.state_dir = "/state";
+  BOOST_TEST(bootstrap_findings(now, cfg).empty());
+}
+
+BOOST_AUTO_TEST_CASE(says_that_a_new_cluster_waits_for_members) {
+  namespace stage = detail::bootstrap_stage;
+  auto now = seen_roster("ab");
+  now.members[0].rec.attrs[stage::attribute] = stage::awaits_members;
+  BOOST_TEST(read(bootstrap_findings(now, {})).at(0).find("has 2 members") != std::string::npos);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

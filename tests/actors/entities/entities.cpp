@@ -142,7 +142,7 @@ struct entity_fixture : started_nodes {
 };
 
 struct majority_fixture : entity_fixture {
-  majority_fixture() : entity_fixture("majority") {}
+  majority_fixture() : entity_fixture("majority") { world.advance(4s); } // the founder's wait
 };
 
 /// Five hosts.
@@ -642,8 +642,17 @@ BOOST_FIXTURE_TEST_CASE(of_the_smaller_side_leave_the_store_to_the_others, major
     BOOST_TEST(add(2, name(i)) == 3);
 }
 
+BOOST_AUTO_TEST_CASE(buffer_requests_while_a_founder_waits_for_survivors) {
+  run_on_all({.needs_majority = true});
+  const auto result = nodes[0]->ask<int>(users[0], name(1), 1);
+  BOOST_TEST(!result.arrived());
+  world.advance(4s);
+  BOOST_TEST(result.value() == 1);
+}
+
 BOOST_AUTO_TEST_CASE(of_one_kind_may_need_the_majority_alone) {
   run_on_all({.needs_majority = true});
+  world.advance(4s); // the founder's wait
   const auto guests = facade(2).entities<std::string>("guest", count_for).value();
   cut_off(2);
   world.advance(30s);

@@ -136,6 +136,26 @@ BOOST_AUTO_TEST_CASE(gives_a_restarted_process_the_seat_of_its_address) {
   BOOST_TEST(sut.running({"ab"}) == "ab");
 }
 
+BOOST_AUTO_TEST_CASE(does_not_complete_an_outdated_majority_after_a_restore) {
+  voting_nodes sut{"abcde"};
+  BOOST_TEST(sut.running({"ab", "cdex"}) == "cdex");
+  const auto saved = sut.nodes['e'].voters.state();
+  sut.nodes.erase('e');
+  sut.nodes['e'].voters.restore(saved);
+  BOOST_TEST(sut.running({"abe", "cdx"}) == "cdx");
+}
+
+BOOST_AUTO_TEST_CASE(agrees_to_a_proposal_only_when_it_is_saved) {
+  voting_nodes sut{"ab"};
+  auto& voters = sut.nodes['a'].voters;
+  voters.restore(voters.state());
+  BOOST_TEST(sut.running({"abc"}) == "abc");
+  BOOST_TEST(sut.nodes['b'].published->seats == 2U);
+  voters.saved(voters.state());
+  BOOST_TEST(sut.running({"abc"}) == "abc");
+  BOOST_TEST(sut.nodes['b'].published->seats == 3U);
+}
+
 BOOST_AUTO_TEST_CASE(stops_counting_members_that_leave) {
   voting_nodes sut{"abcde"};
   for (const char name : {'a', 'b', 'c', 'd'})

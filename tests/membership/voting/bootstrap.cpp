@@ -1,0 +1,164 @@
+// Cold starts and restarts on the real membership.
+#include "caf_gossip/membership/voting/bootstrap.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/membership/partition_rule.hpp"
+#include "simulator/simulator.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+/// Five nodes, whose numbers are written as digits. Nodes 0 and 1 are the seeds.
+struct seeded_cluster : simulator {
+  explicit seeded_cluster(std::uint64_t seed = 1) : simulator(seed) {
+    cfg.in_partition = "majority";
+    while (size() < 5)
+      add();
+  }
+
+  ~seeded_cluster() override {
+    for (const auto& violation : violations())
+      BOOST_ERROR(violation);
+  }
+
+  void boot(const std::string& digits, duration span = 10s) {
+    for (const char digit : digits)
+      start(static_cast<std::uint32_t>(digit - '0'), {0, 1});
+    run_for(span);
+  }
+
+  /// Returns the nodes that may start entities.
+  std::string hosting() {
+    std::string result;
+    for (const auto number : living()) {
+      const auto view = node(number).membership->snapshot();
+      partition_rule rule{policy_of(cfg, false)};
+      if (view.joined && !rule.awaits_bootstrap(view) && rule.may_go_on(view, now()))
+        result += std::to_string(number);
+    }
+    return result;
+  }
+
+  bool first_seed_hosts_within(duration limit) {
+    return run_until([this] { return hosting().starts_with('0'); }, limit, 10ms);
+  }
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(bootstrap, seeded_cluster)
+
+BOOST_AUTO_TEST_CASE(does_not_delay_a_single_node) {
+  start(0, {});
+  BOOST_TEST(first_seed_hosts_within(20ms), "no survivor knows its port");
+  cfg.port = 7000;
+  cfg.bootstrap_expect = 1;
+  start(0, {});
+  BOOST_TEST(first_seed_hosts_within(20ms));
+  cfg = {.port = 7000};
+  start(0, {});
+  BOOST_TEST(hosting() == "0");
+}
+
+BOOST_AUTO_TEST_CASE(lets_a_founder_wait_for_survivors_even_if_clocks_differ) {
+  set_clock(1, 1h);
+  boot("01", 3900ms);
+  BOOST_TEST(hosting() == "");
+  run_for(500ms);
+  BOOST_TEST(hosting() == "01");
+}
+
+BOOST_AUTO_TEST_CASE(does_not_wait_in_a_cluster_that_has_run_without_votes) {
+  cfg.in_partition = "everybody";
+  boot("01");
+  cfg.in_partition = "majority";
+  boot("2", 1s);
+  BOOST_TEST(hosting() == "012");
+}
+
+BOOST_AUTO_TEST_CASE(lets_survivors_reach_a_restarted_seed_before_it_hosts) {
+  for (std::uint64_t seed = 1; seed <= 9; ++seed) {
+    seeded_cluster sut{seed};
+    sut.boot("01234");
+    for (const auto number : {0U, 1U})
+      if (seed % 3 == 0)
+        sut.lose_host(number);
+      else
+        BOOST_TEST(sut.stop(number).has_value());
+    sut.run_for(seed % 3 == 0 ? 0s : 5s);
+    sut.boot("0", 0s);
+    BOOST_TEST(sut.first_seed_hosts_within(20s));
+    BOOST_TEST(sut.node(0).membership->table().active_count() > 1U, "seed " << seed);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(lets_a_cold_start_wait_for_its_hosts_only_once) {
+  for (const auto policy : partition_names) {
+    seeded_cluster sut;
+    sut.cfg.in_partition = policy;
+    sut.cfg.bootstrap_expect = 3;
+    sut.boot("01", 0s);
+    BOOST_TEST(!sut.first_seed_hosts_within(10s));
+    sut.boot("2", 1s);
+    BOOST_TEST(sut.hosting() == "012");
+    BOOST_TEST((sut.stop(1) && sut.stop(2)));
+    sut.run_for(5s);
+    sut.boot("3", 1s);
+    BOOST_TEST(sut.hosting() == "03");
+  }
+}
+
+BOOST_AUTO_TEST_CASE(does_not_start_seeds_that_restart_inside_a_partition) {
+  for (const bool has_state_dir : {false, true}) {
+    seeded_cluster sut;
+    sut.with_state_dir = has_state_dir;
+    sut.cfg.bootstrap_expect = has_state_dir ? 0 : 3;
+    sut.boot("01234");
+    sut.network.set_group(0, 1);
+    sut.network.set_group(1, 1);
+    sut.boot("01", 0s);
+    BOOST_TEST(!sut.first_seed_hosts_within(20s));
+    BOOST_TEST(sut.hosting() == "234");
+    sut.network.heal();
+    sut.run_for(15s);
+    BOOST_TEST(sut.hosting() == "01234");
+  }
+}
+
+BOOST_AUTO_TEST_CASE(resumes_with_a_majority_of_the_saved_voters_at_new_addresses) {
+  with_state_dir = true;
+  boot("01234");
+  for (const auto number : living()) {
+    lose_host(number);
+    move(number);
+  }
+  boot("01");
+  BOOST_TEST(hosting() == "");
+  boot("4");
+  BOOST_TEST(hosting() == "014");
+}
+
+BOOST_AUTO_TEST_CASE(waits_for_the_member_that_left_last) {
+  with_state_dir = true;
+  boot("012");
+  for (const auto number : living()) {
+    BOOST_TEST(stop(number).has_value());
+    run_for(5s);
+  }
+  boot("01");
+  BOOST_TEST(hosting() == "", "node 2 may still run alone");
+  boot("2");
+  BOOST_TEST(hosting() == "012");
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
