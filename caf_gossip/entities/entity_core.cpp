@@ -32,7 +32,7 @@ std::vector<placement_member> entity_view::living() const {
 
 entity_core::entity_core(entity_config config, partition_policy in_partition, std::uint64_t seed)
     : config_(std::move(config)),
-      placement_(config_, actions_),
+      placement_(config_, actions_, in_partition == partition_policy::majority),
       storage_(config_, placement_, actions_),
       table_(config_, placement_, storage_, actions_, seed),
       router_(seed, config_, placement_, table_, actions_),

@@ -77,10 +77,13 @@ struct shard_content {
   /// The version that the owner of this epoch started from.
   shard_version base;
   entity_states states;
-  /// The last epoch whose owner started without the newest states; 0 = none.
+  /// The last epoch whose owner started without the newest states; 0 = none. Without a store the
+  /// first owner counts too, because an earlier cluster may have states.
   std::uint64_t gap_epoch = 0;
   /// The last few bases before `base`. The states include all changes up to each of them.
   std::vector<shard_version> history{};
+  /// The last deletions (placement/tombstones.hpp).
+  entity_states tombstones{};
 
   friend bool operator==(const shard_content&, const shard_content&) = default;
 };

@@ -31,7 +31,7 @@ struct claimed_shard {
   bool is_replica = false;
   /// From an owner: its crash would lose no acknowledged change of this shard.
   bool is_unused = false;
-  /// From an owner: `shard_content::history`.
+  /// From an owner: `shard_content::history`, and then the `gap_epoch` as the changes of epoch 0.
   std::vector<shard_version> history{};
 
   friend bool operator==(const claimed_shard&, const claimed_shard&) = default;

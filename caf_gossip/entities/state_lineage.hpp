@@ -46,6 +46,9 @@ struct state_lineage {
 
   [[nodiscard]] write_tag tag() const { return own.last; }
 
+  /// Returns the tag of the first change. All descendants of that state share it.
+  [[nodiscard]] write_tag origin() const { return (earlier.empty() ? own : earlier.front()).first; }
+
   /// Is the state with this tag this state or one of its ancestors?
   [[nodiscard]] bool descends_from(write_tag ancestor) const {
     return ancestor == stored || own.contains(ancestor)
@@ -56,7 +59,7 @@ struct state_lineage {
   /// Records the first change by a new owner.
   void branch(write_tag first) {
     if (earlier.size() >= earlier_max)
-      earlier.erase(earlier.begin());
+      earlier.erase(earlier.begin() + 1); // The first range has the origin.
     earlier.push_back(own);
     own = {first, first};
   }

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "caf_gossip/entities/placement/shard_placement.hpp"
+#include "caf_gossip/entities/placement/tombstones.hpp"
 
 namespace caf_gossip {
 
@@ -50,8 +51,10 @@ void shard_placement::send_grants(peer& to) {
       flush();
     grant.shards.push_back({shard, claim.claim, newest, orphans_.contains(shard), is_unused});
     phases_.unfenced.reset(shard);
-    if (!is_from_owner)
+    if (!is_from_owner) {
+      ++shards_[shard].open_grants;
       bytes += add_content(to, claim, grant);
+    }
     if (bytes >= batch_bytes)
       flush();
     return true;
@@ -95,11 +98,13 @@ std::size_t shard_placement::add_content(const peer& claimant, const claimed_sha
                                          shard_grant& grant) {
   std::size_t bytes = 0;
   if (const auto& own = content(claim.shard); own.version > claim.version)
-    bytes += byte_size(grant.contents.emplace_back(own).states);
+    bytes += byte_size(grant.contents.emplace_back(own).states) + byte_size(own.tombstones);
   if (const auto orphaned = orphans_.find(claim.shard); orphaned != orphans_.end()) {
     orphaned->second.sent_to = claimant.member;
     orphaned->second.claim = claim.claim;
     bytes += byte_size(grant.orphans[claim.shard] = orphaned->second.states);
+    if (const auto& tombstones = orphaned->second.tombstones; !tombstones.empty())
+      bytes += byte_size(grant.orphans[detail::tombstone_shard(claim.shard)] = tombstones);
   }
   return bytes;
 }
@@ -108,6 +113,8 @@ bool shard_placement::confirm_owner(const peer& sender, const claimed_shard& cla
   const auto shard = claim.shard;
   if (claim.version.epoch < shards_[shard].newest.epoch)
     return true; // The grant tells the sender of the later owner.
+  if (claim.version.epoch > shards_[shard].newest.epoch)
+    shards_[shard].open_grants = 0;
   note_version(shard, claim.version, claim.is_unused);
   if (phases_.owned[shard])
     revoke(shard);
@@ -119,7 +126,7 @@ bool shard_placement::confirm_owner(const peer& sender, const claimed_shard& cla
     orphans_.erase(orphaned);
   if (const auto epoch = content(shard).version.epoch;
       !claim.is_replica && epoch > 0 && epoch <= claim.version.epoch) {
-    supersede(shard, claim.version.epoch, claim.base, claim.history);
+    supersede(shard, claim.version.epoch, detail::shard_ancestry{claim});
     drop_content(shard);
     phases_.claimed.reset(shard); // A new claim tells the others that this member has nothing.
   }

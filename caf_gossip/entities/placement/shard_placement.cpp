@@ -6,7 +6,7 @@
 #include <variant>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
-#include "caf_gossip/entities/placement/state_merge.hpp"
+#include "caf_gossip/entities/placement/tombstones.hpp"
 
 namespace caf_gossip {
 
@@ -16,10 +16,16 @@ namespace {
 constexpr std::chrono::milliseconds echo_after{25};
 constexpr std::chrono::milliseconds echo_interval_max{400};
 
+/// An incarnation is a start time in microseconds. In units of 16 ms it fits into half of the
+/// rounds of an epoch for over 200 years.
+constexpr std::uint64_t incarnations_per_round = std::uint64_t{1} << 14U;
+constexpr std::uint64_t first_round_max = std::uint64_t{1} << 39U;
+
 } // namespace
 
-shard_placement::shard_placement(const entity_config& config, entity_actions& actions)
-    : config_(config), actions_(actions), shards_(config.shards) {
+shard_placement::shard_placement(const entity_config& config, entity_actions& actions,
+                                 bool runs_one_side)
+    : config_(config), actions_(actions), runs_one_side_(runs_one_side), shards_(config.shards) {
   assert(config.shards <= shard_count);
   assert(!config.is_write_through()
          || (config.replicas == 0 && config.store == store_kind::conditional));
@@ -80,6 +86,8 @@ void shard_placement::set_members(const std::vector<placement_member>& members,
     other.asked = other.granted;
   }
   choose_owners(previous);
+  if (!peers_.empty() && !std::exchange(has_had_peers_, true) && !config_.has_store())
+    forget_unused_shards();
   if (was_dead || !view_.may_run)
     for_each_shard(phases_.owned, [this](shard_id shard) { revoke(shard); });
   // Nothing would keep these states from replacing what a successor has saved.
@@ -95,6 +103,17 @@ void shard_placement::set_members(const std::vector<placement_member>& members,
   for (auto& [from, message] : std::exchange(early_, {}))
     receive(from, std::move(message));
   is_dirty_ = true;
+}
+
+/// A seed that has restarted alone has later epochs than the cluster that finds it. Announcing them
+/// would stop every activation there.
+void shard_placement::forget_unused_shards() {
+  for_each_shard(phases_.owned & ~phases_.used, [this](shard_id shard) {
+    revoke(shard);
+    drop_content(shard);
+    shards_[shard].newest = {};
+    phases_.abandoned[shard] = phases_.wanted[shard];
+  });
 }
 
 /// Rendezvous hashing (Thaler, Ravishankar 1998): a joining or leaving host moves only its own
@@ -137,6 +156,8 @@ shard_placement::peer* shard_placement::find_peer(const member_ref& member) {
 
 void shard_placement::send(const peer& to, shard_message message) {
   assert(view_.self);
+  if (!to.is_legacy)
+    detail::pack_tombstones(message);
   actions_.emplace_back(entity_action::send_control{*view_.self, to.member, std::move(message)});
 }
 
@@ -220,7 +241,8 @@ void shard_placement::send_claims(peer& to) {
                             is_owned ? entry.replicated_since : entry.content.version,
                             is_owned ? entry.won_by : 0, entry.content.base,
                             replica_at(to, shard) != nullptr, is_owned && !phases_.used[shard],
-                            is_owned ? entry.content.history : std::vector<shard_version>{}});
+                            is_owned ? detail::shard_ancestry::announced_history(entry.content)
+                                     : std::vector<shard_version>{}});
   });
   to.asked |= unsent;
   expects_response_ = true;
@@ -235,8 +257,11 @@ void shard_placement::on(peer& from, shard_grant& grant) {
     if (is_claimed(incoming.shard))
       adopt_if_newer(std::move(incoming));
   for (auto& [shard, states] : grant.orphans)
-    if (is_claimed(shard))
-      add_orphans(shard, std::move(states));
+    if (is_claimed(shard)) {
+      const auto tombstones = grant.orphans.extract(detail::tombstone_shard(shard));
+      add_orphans(shard, std::move(states),
+                  tombstones ? std::move(tombstones.mapped()) : entity_states{});
+    }
   for (const auto& [shard, claim, newest, has_orphans, is_unused] : grant.shards) {
     if (shard >= shards_.size() || shards_[shard].claim != claim)
       continue;
@@ -265,28 +290,34 @@ shard_set shard_placement::granted_by_all(shard_set shards) const {
   return shards;
 }
 
+/// The first epoch is the start time of its owner, so a cluster that is founded later has the later
+/// gap. Each open grant may have made an owner that was cut off before it could announce itself.
+std::uint64_t shard_placement::next_epoch(const shard_entry& entry) const {
+  auto round = std::max(entry.content.version, entry.newest).epoch / epoch_step;
+  if (round == 0 && !config_.has_store())
+    round = std::min(view_.self->incarnation / incarnations_per_round, first_round_max);
+  return (round + 1 + entry.open_grants) * epoch_step + member_hash(*view_.self) % epoch_step;
+}
+
 void shard_placement::take_ownership(const shard_set& shards) {
   entity_action::report_loss loss;
   for_each_shard(shards, [&](shard_id shard) {
     auto& entry = shards_[shard];
     auto& own = entry.content;
-    const auto round = std::max(own.version, entry.newest).epoch / epoch_step + 1;
-    const shard_version first{round * epoch_step + member_hash(*view_.self) % epoch_step, 0};
-    if (own.version < entry.newest) {
+    const shard_version first{next_epoch(entry), 0};
+    const bool lacks_states = own.version < entry.newest;
+    if (lacks_states || (own.version.epoch == 0 && !config_.has_store()))
       own.gap_epoch = first.epoch;
-      if (!entry.is_newest_unused)
-        loss.shards.push_back(shard);
-    }
-    if (auto orphaned = orphans_.extract(shard))
-      if (merge_states(own.states, std::move(orphaned.mapped().states)))
-        forked_.set(shard);
+    if (lacks_states && !entry.is_newest_unused)
+      loss.shards.push_back(shard);
+    adopt_orphans(shard);
     if (own.history.size() >= history_max)
       own.history.erase(own.history.begin());
     if (own.base.epoch > 0)
       own.history.push_back(own.base);
     own.base = std::exchange(own.version, first);
     entry.replicated_since = entry.newest = first;
-    entry.replicated_changes = 0;
+    entry.replicated_changes = entry.open_grants = 0;
     entry.held_as = role::source;
     entry.won_by = entry.claim;
     phases_.used[shard] =
@@ -377,47 +408,10 @@ void shard_placement::drop_content(shard_id shard) {
     shards_[shard].content = {shard, {}, {}, {}};
 }
 
-void shard_placement::supersede(shard_id shard, std::uint64_t epoch, shard_version base,
-                                const std::vector<shard_version>& history) {
-  auto& entry = shards_[shard];
-  const auto own_epoch = entry.content.version.epoch;
-  if (epoch <= own_epoch || (entry.held_as != role::source && entry.held_as != role::replica))
-    return;
-  const bool was_owner = std::exchange(entry.held_as, role::replica) == role::source;
-  const auto ancestor = std::ranges::find(history, own_epoch, &shard_version::epoch);
-  const auto included = ancestor != history.end() ? *ancestor : base;
-  // A successor that started from a replica of the same generation has every acknowledged change.
-  const bool has_acknowledged = config_.waits_for_replicas()
-                                && (was_owner ? included.changes >= entry.replicated_changes
-                                              : included >= entry.replicated_since);
-  auto states = std::exchange(entry.content.states, {});
-  if (included.epoch == own_epoch)
-    std::erase_if(states, [&](const auto& item) {
-      return has_acknowledged || item.second.version <= included;
-    });
-  if (!states.empty())
-    add_orphans(shard, std::move(states));
-}
-
-void shard_placement::add_orphans(shard_id shard, entity_states states) {
-  auto& known = orphans_[shard];
-  if (merge_states(known.states, std::move(states)))
-    forked_.set(shard);
-  known.claim = 0;
-  is_dirty_ = true;
-}
-
-void shard_placement::adopt_if_newer(shard_content&& incoming) {
-  const auto shard = incoming.shard;
-  if (incoming.version <= content(shard).version)
-    return;
-  supersede(shard, incoming.version.epoch, incoming.base, incoming.history);
-  shards_[shard].content = std::move(incoming);
-}
-
 // -- messages that arrive too early, or never -----------------------------------------------------
 
 void shard_placement::receive(const member_ref& from, shard_message message) {
+  detail::unpack_tombstones(message);
   if (auto* sender = find_peer(from); sender != nullptr && view_.self)
     return std::visit([&](auto& alternative) { on(*sender, alternative); }, message);
   if (early_.size() >= early_max)

@@ -33,6 +33,7 @@
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
+#include "caf_gossip/entities/placement/shard_ancestry.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entities/shard_message.hpp"
 #include "caf_gossip/entities/state_lineage.hpp"
@@ -70,8 +71,9 @@ public:
   /// The first activation in a shard waits at most this long until all members know of the use.
   static constexpr std::chrono::milliseconds announce_limit{250};
 
-  /// `config` and `actions` must outlive this object.
-  shard_placement(const entity_config& config, entity_actions& actions);
+  /// `config` and `actions` must outlive this object. `runs_one_side`: at most one side of a
+  /// partition runs, so the owners of a shard form one chain.
+  shard_placement(const entity_config& config, entity_actions& actions, bool runs_one_side = false);
 
   /// Responds for a member that does not know this entity type. `members` is that member's view.
   [[nodiscard]] static std::optional<shard_message>
@@ -140,6 +142,8 @@ public:
   /// About the bytes that these states take in a message.
   [[nodiscard]] static std::size_t byte_size(const entity_states& states);
   void add_to(entity_stats& stats) const;
+  /// Counts the tombstones that newer ones have displaced.
+  [[nodiscard]] std::uint64_t tombstones_dropped() const { return tombstones_dropped_; }
 
 private:
   struct replica {
@@ -165,6 +169,8 @@ private:
     /// The number of the pending claim, and of the claim that made this member the owner.
     std::uint32_t claim = 0;
     std::uint32_t won_by = 0;
+    /// Claims that this member has granted since it last learned of an owner.
+    std::uint32_t open_grants = 0;
     /// The newest version that any member has reported, and whether its owner never used the shard.
     shard_version newest;
     bool is_newest_unused = false;
@@ -178,6 +184,7 @@ private:
   /// States that the newest owner did not start from, and the claim that they were last sent for.
   struct orphans {
     entity_states states;
+    entity_states tombstones;
     member_ref sent_to;
     std::uint32_t claim = 0;
   };
@@ -240,6 +247,7 @@ private:
   };
 
   [[nodiscard]] bool holds_invariants() const;
+  void forget_unused_shards();
   void choose_owners(const view& previous);
   [[nodiscard]] peer* find_peer(const member_ref& member);
   void send(const peer& to, shard_message message);
@@ -252,6 +260,7 @@ private:
   void send_claims(peer& to);
   [[nodiscard]] shard_set granted_by_all(shard_set shards) const;
   void note_version(shard_id shard, shard_version version, bool is_unused);
+  [[nodiscard]] std::uint64_t next_epoch(const shard_entry& entry) const;
   void take_ownership(const shard_set& shards);
   void start_running(shard_id shard);
   void finish_announcement(shard_id shard);
@@ -259,14 +268,19 @@ private:
   void revoke(shard_id shard);
   void disown(shard_id shard);
   void drop_content(shard_id shard);
-  /// The owner of `epoch` started from `base`. Keeps the states that it may lack as orphans.
-  void supersede(shard_id shard, std::uint64_t epoch, shard_version base,
-                 const std::vector<shard_version>& history);
-  void add_orphans(shard_id shard, entity_states states);
-  void adopt_if_newer(shard_content&& incoming);
   void send_echo(peer& to);
   void on(peer& from, shard_grant& grant);
   void on(peer& from, const shard_echo& echo);
+
+  // shard_orphans.cpp: older copies
+  /// Keeps the changes that the owner of `epoch` may lack as orphans.
+  void supersede(shard_id shard, std::uint64_t epoch, const detail::shard_ancestry& successor);
+  void add_orphans(shard_id shard, entity_states states, entity_states tombstones);
+  /// Merges the orphans of a shard into its content.
+  void adopt_orphans(shard_id shard);
+  void merge_orphans(shard_id shard, orphans source, entity_states& states,
+                     entity_states& tombstones);
+  void adopt_if_newer(shard_content&& incoming);
 
   // shard_grants.cpp: the claims of others
   void on(peer& from, shard_claim& claim);
@@ -286,6 +300,7 @@ private:
   void update_replication(shard_id shard);
   void send_snapshots(peer& to);
   void replicate(shard_change change);
+  void apply_change(shard_change change);
   [[nodiscard]] replicated_shard version_held(shard_id shard) const;
   void on(peer& from, shard_snapshots& snapshots);
   void on(peer& from, shard_change& change);
@@ -301,7 +316,10 @@ private:
 
   const entity_config& config_;
   entity_actions& actions_;
+  const bool runs_one_side_;
   view view_;
+  bool has_had_peers_ = false;
+  std::uint64_t tombstones_dropped_ = 0;
   phases phases_;
   std::vector<shard_entry> shards_;
   std::map<shard_id, orphans> orphans_;

@@ -7,22 +7,22 @@
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/entities/placement/replica_choice.hpp"
 #include "caf_gossip/entities/placement/shard_placement.hpp"
+#include "caf_gossip/entities/placement/tombstones.hpp"
 
 namespace caf_gossip {
 
-namespace {
-
-void apply_change(shard_content& content, shard_change change) {
+void shard_placement::apply_change(shard_change change) {
+  auto& content = shards_[change.shard].content;
   content.version = change.version;
   if (change.state)
     content.states.insert_or_assign(
         std::move(change.key),
         entity_state{change.version, std::move(*change.state), std::move(change.lineage)});
+  else if (config_.replicas > 0 && !config_.has_store())
+    tombstones_dropped_ += detail::replace_by_tombstone(content, change.key);
   else
     content.states.erase(change.key);
 }
-
-} // namespace
 
 // -- as the owner ---------------------------------------------------------------------------------
 
@@ -93,7 +93,7 @@ void shard_placement::send_snapshots(peer& to) {
   const auto add = [&](shard_id shard, std::size_t window) {
     if (to.snapshots_in_transit.size() >= window)
       return;
-    const auto size = byte_size(content(shard).states);
+    const auto size = byte_size(content(shard).states) + byte_size(content(shard).tombstones);
     if (size >= batch_bytes) // A large shard travels alone, because its message may be refused.
       flush();
     batch.shards.push_back(content(shard));
@@ -139,7 +139,7 @@ void shard_placement::replicate(shard_change change) {
     if (!to.needs_snapshot[shard])
       send(to, change);
   }
-  apply_change(entry.content, std::move(change));
+  apply_change(std::move(change));
   update_replication(shard);
 }
 
@@ -203,10 +203,10 @@ void shard_placement::on(peer& from, shard_change& change) {
   const auto shard = change.shard;
   if (shard >= shards_.size())
     return;
-  auto& copy = shards_[shard].content;
+  const auto& copy = shards_[shard].content;
   if (!phases_.owned[shard] && !phases_.draining[shard]
       && change.version == shard_version{copy.version.epoch, copy.version.changes + 1})
-    apply_change(copy, std::move(change));
+    apply_change(std::move(change));
   acknowledge_change(from, shard);
 }
 

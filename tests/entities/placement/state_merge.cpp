@@ -120,7 +120,8 @@ BOOST_AUTO_TEST_CASE(remembers_a_bounded_number_of_earlier_owners) {
     lineage.branch(first);
   BOOST_TEST((lineage.descends_from(11) && !lineage.descends_from(13)));
   lineage.branch(5000);
-  BOOST_TEST((!lineage.descends_from(11) && lineage.descends_from(100)));
+  BOOST_TEST((!lineage.descends_from(100) && lineage.descends_from(200)));
+  BOOST_TEST(lineage.origin() == 10U);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -18,6 +18,7 @@
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
+#include "caf_gossip/membership/members/vote.hpp"
 #include "simulator/wakeup_index.hpp"
 #include "tests/support/membership/seen_roster.hpp"
 
@@ -41,18 +42,35 @@ struct core_cluster {
   /// The members that `show` presents as blocked.
   std::string blocked_members;
 
+  /// With `majority`, every view that `show` presents has the majority.
+  partition_policy policy = partition_policy::everybody;
+  /// How much later than the others a process has started.
+  std::map<char, std::chrono::microseconds> started_after;
+
+  member_ref member_named(char name) {
+    auto member = lettered(name);
+    member.incarnation += static_cast<std::uint64_t>(started_after[name].count());
+    return member;
+  }
+
   /// The members `to` learn who is there, and which of those are hosts.
   void show(const std::string& to, const std::string& members, const std::string& hosts) {
     for (const char name : to) {
       auto membership = seen_roster(members);
-      membership.self = lettered(name);
+      membership.self = member_named(name);
+      for (auto& member : membership.members) {
+        member.rec.incarnation = member_named(member.rec.id[0]).incarnation;
+        if (policy == partition_policy::majority)
+          member.rec.attrs[vote_attribute] =
+              to_string(caf_gossip::vote{.generation = 1, .count = vote_count::majority});
+      }
       entity_view view{std::make_shared<membership_snapshot>(membership), {}, true};
       for (const char member : members) {
         if (blocked_members.find(member) != std::string::npos)
-          view.blocked.push_back(lettered(member));
+          view.blocked.push_back(member_named(member));
         else
-          view.reachable.push_back(
-              {lettered(member), hosts.find(member) != std::string::npos, legacy.contains(member)});
+          view.reachable.push_back({member_named(member), hosts.find(member) != std::string::npos,
+                                    legacy.contains(member)});
       }
       view.wall_offset = wall_offset;
       core(name).set_view(view, now);
@@ -63,8 +81,7 @@ struct core_cluster {
 
   /// A new core takes the present `cfg`.
   caf_gossip::entity_core& core(char name) {
-    return cores.try_emplace(name, cfg, partition_policy::everybody, static_cast<unsigned>(name))
-        .first->second;
+    return cores.try_emplace(name, cfg, policy, static_cast<unsigned>(name)).first->second;
   }
 
   void send(char from, const std::string& key, const std::string& text) {
