@@ -6,8 +6,14 @@
 
 #include "actors/links/exposed_actors.hpp"
 #include "actors/serialization/content.hpp"
+#include "caf_gossip/caf_fallbacks.hpp"
 
 namespace caf_gossip {
+
+bool detail::writes_stored_value(const caf::serializer& sink) {
+  const auto* writer = dynamic_cast<const content_writer*>(&sink);
+  return writer != nullptr && writer->use() == content_use::entity_state;
+}
 
 bool content_writer::message(const caf::message& values, message_types::trace* types) {
   types_ = types;

@@ -78,11 +78,12 @@ public:
   /// `exposed`, handles keep their ids.
   content_writer(caf::actor_system* sys, exposed_actors* exposed, std::vector<char>& bytes,
                  content_use use, std::size_t bytes_max = SIZE_MAX)
-      : output_(bytes, use, bytes_max), exposed_(exposed) {
+      : output_(bytes, use, bytes_max), exposed_(exposed), use_(use) {
     context_ = sys;
   }
 
   [[nodiscard]] content_output& output() { return output_; }
+  [[nodiscard]] content_use use() const { return use_; }
 
   /// Writes a whole message. `types` may be null.
   [[nodiscard]] bool message(const caf::message& values, message_types::trace* types);
@@ -139,6 +140,7 @@ private:
 
   content_output output_;
   exposed_actors* const exposed_;
+  const content_use use_;
   message_types::trace* types_ = nullptr;
   next_part next_ = next_part::plain;
   std::size_t depth_ = 0;

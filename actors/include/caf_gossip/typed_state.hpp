@@ -22,6 +22,7 @@
 
 #if CAF_GOSSIP_CAF_1
 #  include "caf_gossip/caf_enums.hpp"
+#  include "caf_gossip/caf_fallbacks.hpp"
 #  include "caf_gossip/std_optional.hpp"
 #endif
 
