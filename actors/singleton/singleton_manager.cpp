@@ -174,12 +174,16 @@ void singleton_manager::follow_lease(bool is_wanted) {
 
 void singleton_manager::on_store_response(lease_rule::store_call call,
                                           const lease_client::result& outcome) {
+  const bool had_outdated_token = lease_.has_outdated_token();
   if (!outcome)
     lease_.failed(clock().now());
   else if (call == lease_rule::store_call::acquire)
     lease_.acquired(*outcome, clock().now());
   else
     lease_.released();
+  if (lease_.has_outdated_token() && !had_outdated_token)
+    report("the store has granted a lower fencing token than before, as after a restore; the actor "
+           "waits for a higher token");
   if (outcome && call == lease_rule::store_call::acquire)
     is_store_failing_ = false;
   if (!outcome && !std::exchange(is_store_failing_, true))

@@ -44,7 +44,7 @@ expected<void> conditional_store::save(const std::string& type, const std::strin
                                        const std::string& state) {
   constexpr int attempts_max = 16; // Each conflict means that another writer has committed.
   std::random_device device;
-  std::uniform_int_distribution<write_tag> tags{first_write_tag};
+  std::uniform_int_distribution<write_tag> tags{first_write_tag, detail::last_unordered_tag};
   for (int attempt = 0; attempt < attempts_max; ++attempt) {
     const auto result =
         load_tags(type, {&key, 1}).and_then(single_row<write_tag>).and_then([&](write_tag current) {

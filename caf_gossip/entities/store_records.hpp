@@ -22,6 +22,13 @@ inline constexpr write_tag no_row = 0;
 /// Only `sqlite_store` has such rows. Writes have this tag or a higher one.
 inline constexpr write_tag first_write_tag = write_tag{1} << 62U;
 
+namespace detail {
+
+/// Hosts derive the higher tags from the row's previous tag. Imports choose a tag up to this one.
+inline constexpr write_tag last_unordered_tag = (write_tag{1} << 63U) - 1;
+
+} // namespace detail
+
 /// Returns the tag of a row that was written without a condition. It follows from the state, so an
 /// unconditional write changes it too (FNV-1a).
 [[nodiscard]] constexpr write_tag unfenced_tag(std::string_view state) {

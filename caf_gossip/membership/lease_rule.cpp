@@ -1,5 +1,6 @@
 #include "caf_gossip/membership/lease_rule.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace caf_gossip {
@@ -38,7 +39,7 @@ lease_rule::store_call lease_rule::next_call(bool is_wanted, time_point now) {
   if (in_flight_ != store_call::none)
     return store_call::none;
   // An actor that is still terminating needs the lease, too.
-  if (is_wanted || running_with_) {
+  if ((is_wanted && !(has_outdated_token_ && may_hold_)) || running_with_) {
     if (now >= next_acquire_) {
       in_flight_ = store_call::acquire;
       requested_at_ = now;
@@ -53,17 +54,20 @@ lease_rule::store_call lease_rule::next_call(bool is_wanted, time_point now) {
 
 void lease_rule::acquired(std::optional<std::uint64_t> token, time_point now) {
   in_flight_ = store_call::none;
-  token_ = token.value_or(0);
+  has_outdated_token_ = token && *token < highest_token_;
+  token_ = has_outdated_token_ ? 0 : token.value_or(0);
+  highest_token_ = std::max(highest_token_, token_);
   may_hold_ = token.has_value();
   valid_from_ = requested_at_;
-  next_acquire_ = token ? requested_at_ + percent_of(length_, lease_renew_percent)
-                        : now + percent_of(length_, lease_retry_percent);
+  next_acquire_ = token_ != 0 ? requested_at_ + percent_of(length_, lease_renew_percent)
+                              : now + percent_of(length_, lease_retry_percent);
 }
 
 void lease_rule::released() {
   in_flight_ = store_call::none;
   may_hold_ = false;
-  next_acquire_ = {};
+  if (!has_outdated_token_)
+    next_acquire_ = {};
   ++tenure_;
 }
 

@@ -2,7 +2,8 @@
 ///
 /// A lease is counted from before its request, on the monotonic clock, so it ends here no later
 /// than in the database. Invariants: at most one store call is in flight. The actor starts only
-/// under a valid lease. The lease is released only while no actor runs. Not thread-safe.
+/// under a valid lease. The lease is released only while no actor runs. The actor never starts with
+/// a lower token than before. Not thread-safe.
 #pragma once
 
 #include <chrono>
@@ -45,6 +46,9 @@ public:
 
   /// 0 = this node does not hold the lease.
   [[nodiscard]] std::uint64_t token() const { return token_; }
+  /// The store has granted a lower token than before, so it has lost commits. The lease is
+  /// released and acquired again until the token is high enough.
+  [[nodiscard]] bool has_outdated_token() const { return has_outdated_token_; }
   /// Increases with each release. Make it part of the holder's name, so that a release which
   /// reaches the database late cannot end a later lease.
   [[nodiscard]] std::uint64_t tenure() const { return tenure_; }
@@ -56,6 +60,8 @@ public:
 private:
   const duration length_;
   std::uint64_t token_ = 0;
+  std::uint64_t highest_token_ = 0;
+  bool has_outdated_token_ = false;
   std::uint64_t tenure_ = 0;
   std::optional<std::uint64_t> running_with_;
   std::optional<time_point> stop_ordered_at_;

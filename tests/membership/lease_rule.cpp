@@ -107,6 +107,20 @@ BOOST_AUTO_TEST_CASE(releases_an_acquisition_whose_outcome_is_unknown) {
   BOOST_TEST((fresh.next_call(false, after(1s)) == call_kind::release));
 }
 
+BOOST_AUTO_TEST_CASE(acquires_again_until_a_store_that_went_back_has_caught_up) {
+  (void)sut.next_call(true, after(3s));
+  sut.acquired(6, after(3s));
+  BOOST_TEST((sut.order(true, after(3s)) == order_kind::kill));
+  sut.terminated();
+  BOOST_TEST((sut.order(true, after(3s)) == order_kind::none && sut.has_outdated_token()));
+  BOOST_TEST((sut.next_call(true, after(3s)) == call_kind::release));
+  sut.released();
+  BOOST_TEST((sut.next_call(true, after(3s)) == call_kind::none));
+  BOOST_TEST((sut.next_call(true, after(4s)) == call_kind::acquire));
+  sut.acquired(8, after(4s));
+  BOOST_TEST((sut.order(true, after(4s)) == order_kind::start));
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

@@ -1,5 +1,6 @@
 // postgres_store while its server restarts, hangs or fails over, and while connections break.
 #include <chrono>
+#include <future>
 #include <memory>
 #include <string>
 #include <vector>
@@ -56,6 +57,16 @@ struct primary_server {
     server.sql("SELECT pg_reload_conf()");
     server.await("SELECT current_setting('synchronous_standby_names') = '" + names + "'");
     server.sql("CHECKPOINT"); // The checkpointer publishes the setting.
+  }
+
+  /// Applies the SQL function `signal` to each commit that waits for the standby during `call`.
+  template <class Call>
+  [[nodiscard]] auto interrupt(const std::string& signal, const Call& call) const {
+    auto result = std::async(std::launch::async, call);
+    while (result.wait_for(10ms) != std::future_status::ready)
+      server.sql("SELECT count(" + signal
+                 + "(pid)) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
+    return result.get();
   }
 
   postgres_server server;
@@ -222,6 +233,63 @@ BOOST_AUTO_TEST_CASE(does_not_reconnect_to_other_data) {
   const auto result = write_row(*store, first_write);
   BOOST_CHECK(result.status == write_status::unknown);
   BOOST_TEST(mentions(result.reason, "the server has other data"), result.reason);
+}
+
+BOOST_AUTO_TEST_CASE(nothing_confirms_a_commit_whose_wait_for_the_standby_was_interrupted) {
+  server.sql("ALTER ROLE postgres SET client_min_messages = error");
+  const pgbouncer pooler{server};
+  const auto reader = open_probe(pooler.connection_string(), 60s).store;
+  const auto store = open_probe(server.connection_string(), 60s).store;
+  require_standby("absent");
+  const std::vector<store_write> batch{{"c", "1", no_row, 10}, {"d", "1", no_row, 10}};
+  // From the second round on, each write finds its own row.
+  for (const auto* signal : {"pg_cancel_backend", "pg_cancel_backend", "pg_terminate_backend"}) {
+    BOOST_TEST(initials({interrupt(signal, [&] { return write_row(*store, first_write); })})
+               == "u");
+    BOOST_TEST(initials(interrupt(signal, [&] { return store->write_rows("user", batch); }))
+               == "uu");
+    BOOST_TEST(!interrupt(signal, [&] { return store->acquire_lease("x", "a", 1h); }));
+    BOOST_TEST(!interrupt(signal, [&] { return store->record_key_type("user", "string"); }));
+    const auto loaded = interrupt(signal, [&] { return reader->load("user", "a"); });
+    BOOST_TEST(mentions(error_text(loaded), "standby has not confirmed"), error_text(loaded));
+  }
+  BOOST_TEST(server.sql("SELECT count(*) FROM caf_gossip_states") == "3");
+  require_standby("");
+  BOOST_CHECK(write_row(*store, first_write).status == write_status::done);
+  BOOST_TEST(load_row(*store, "a").state == "1");
+}
+
+BOOST_AUTO_TEST_CASE(loads_wait_for_the_standby_only_for_rows_that_it_may_lack) {
+  postgres_server standby{&server};
+  require_standby("*");
+  const auto probe = open_probe(server.connection_string(), 500ms);
+  BOOST_CHECK(probe.status_of(first_write) == write_status::done);
+  BOOST_TEST(probe.row("a").state == "1");
+  standby.stop();
+  BOOST_TEST(probe.row("a").state == "1");
+  BOOST_CHECK(probe.row("absent") == stored_state{});
+  server.sql("SET synchronous_commit = local; UPDATE caf_gossip_states SET state = '2'");
+  for (int attempt = 0; attempt < 3; ++attempt)
+    BOOST_TEST(!probe.store->load("user", "a"));
+  BOOST_TEST(server.sql("SELECT count(*) <= 1 FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
+             == "t");
+  require_standby("");
+  BOOST_TEST(probe.row("a").state == "2");
+}
+
+BOOST_AUTO_TEST_CASE(a_restore_does_not_lower_the_fencing_token) {
+  const auto probe = open_probe(server.connection_string(), 60s);
+  const auto acquire_after = [&](const std::string& change) {
+    server.sql(change);
+    probe.release("x", "a");
+    return probe.acquire("x", "a", 1h).value();
+  };
+  const auto first = acquire_after("SELECT 1");
+  const auto second = acquire_after("UPDATE caf_gossip_leases SET token = 1");
+  BOOST_TEST(second > first);
+  const auto third = acquire_after("TRUNCATE caf_gossip_leases");
+  BOOST_TEST(third > second);
+  BOOST_TEST(acquire_after("UPDATE caf_gossip_leases SET token = 2 * token") == 2 * third + 1);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -101,7 +101,7 @@ CREATE TABLE caf_gossip_leases (
   expires timestamptz NOT NULL);
 CREATE TABLE caf_gossip_meta AS SELECT 1 AS format, gen_random_uuid() AS id;
 INSERT INTO caf_gossip_states VALUES ('user', sha256('anna'), 'anna', 7, 10, 0, 'old');
-INSERT INTO caf_gossip_leases VALUES ('singleton', 'a', 8, '-infinity');
+INSERT INTO caf_gossip_leases VALUES ('singleton', 'a', 8000000000000000, '-infinity');
 CREATE ROLE guest LOGIN; GRANT SELECT ON caf_gossip_meta TO guest)");
   BOOST_TEST(mentions(error_text(try_open(server.connection_string("user=guest"))), "owner"));
   const auto id = server.sql("SELECT id FROM caf_gossip_meta");
@@ -110,7 +110,7 @@ CREATE ROLE guest LOGIN; GRANT SELECT ON caf_gossip_meta TO guest)");
   BOOST_TEST(store->identity() == "postgres:" + id);
   BOOST_CHECK((load_row(*store, "anna") == stored_state{"old", 10}));
   BOOST_TEST(store->list_keys("user", std::nullopt, 9).value() == std::vector<std::string>{"anna"});
-  BOOST_CHECK(store->acquire_lease("singleton", "b", 1h).value() == 9U);
+  BOOST_CHECK(store->acquire_lease("singleton", "b", 1h).value() == 8000000000000001U);
   BOOST_TEST(store->load_wakeups("user", conformance::any_wakeup()).value().empty());
   BOOST_CHECK(write_row(*store, {"anna", "new", 10, 11, 7, 5}).status == write_status::done);
   BOOST_TEST(store->load_wakeups("user", conformance::any_wakeup()).value().size() == 1U);

@@ -239,6 +239,20 @@ BOOST_AUTO_TEST_CASE(refuses_a_newer_format) {
   BOOST_TEST(mentions(error_text(store_type::open(path)), "has format 4, expected 3"));
 }
 
+BOOST_AUTO_TEST_CASE(raises_the_fencing_token_after_a_restore_and_beyond_the_clock) {
+  const conformance::store_probe probe{open(), "user", 60s};
+  sqlite_client admin{path};
+  auto token = probe.acquire("x", "a", 1h);
+  for (const auto* change :
+       {"UPDATE caf_gossip_leases SET token = 1", "DELETE FROM caf_gossip_leases",
+        "UPDATE caf_gossip_leases SET token = 2 * token", "SELECT 1"}) {
+    probe.release("x", "a");
+    BOOST_REQUIRE(admin.run_script(change));
+    const auto previous = std::exchange(token, probe.acquire("x", "a", 1h));
+    BOOST_TEST((token > previous), change);
+  }
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

@@ -170,13 +170,15 @@ BOOST_AUTO_TEST_CASE(migrates_format_2_with_its_tags_leases_and_id) {
     for (const auto* key : {"anna", "deleted"})
       old_node.run("INSERT INTO caf_gossip_tags VALUES (CAST(?1 AS TEXT), ?2, ?1, 7, 10)",
                    {"user", key});
-    old_node.run("INSERT INTO caf_gossip_leases VALUES (?, ?, 8, 0)", {"singleton", "a"});
+    old_node.run("INSERT INTO caf_gossip_leases VALUES (?, ?, 8000000000000000, 0)",
+                 {"singleton", "a"});
     old_node.run("UPDATE caf_gossip_meta SET id = 'kept'");
     const auto store = conformance::in_parallel(4, [&](auto) { return open(); }).front();
     BOOST_TEST(store->identity().starts_with("sqlite:kept:"));
     BOOST_CHECK((load_row(*store, "anna") == stored_state{"old", 10}));
     BOOST_CHECK((load_row(*store, "deleted") == stored_state{"", 10}));
-    BOOST_CHECK(store->acquire_lease("singleton", "b", std::chrono::hours{1}).value() == 9U);
+    BOOST_CHECK(store->acquire_lease("singleton", "b", std::chrono::hours{1}).value()
+                == 8000000000000001U);
     BOOST_TEST(is_done(write_row(*store, {"anna", "new", 10, 11, 7, 5})));
     BOOST_TEST(store->load_wakeups("user", conformance::any_wakeup()).value().size() == 1U);
   });

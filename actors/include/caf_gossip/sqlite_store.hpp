@@ -124,9 +124,11 @@ public:
       const std::int64_t now_us = std::chrono::duration_cast<std::chrono::microseconds>(
                                       std::chrono::system_clock::now().time_since_epoch())
                                       .count();
+      // A new token is at least the time, which a restore does not set back.
       return database_
-          .query("INSERT INTO caf_gossip_leases VALUES (?1, ?2, 1, ?3 + ?4 * 1000) ON CONFLICT "
-                 "(name) DO UPDATE SET token = token + (expires_us <= ?3), holder = ?2, expires_us "
+          .query("INSERT INTO caf_gossip_leases VALUES (?1, ?2, ?3, ?3 + ?4 * 1000) ON CONFLICT "
+                 "(name) DO UPDATE SET token = CASE WHEN expires_us <= ?3 THEN max(token + 1, ?3) "
+                 "ELSE token END, holder = ?2, expires_us "
                  "= excluded.expires_us WHERE holder = ?2 OR expires_us <= ?3 RETURNING token",
                  {name, holder, now_us, std::int64_t{term.count()}})
           .map([&](const sqlite_impl::row& granted) {
@@ -269,7 +271,7 @@ private:
                                       const std::string& state) {
     auto rows = rows_of(type);
     return rows.read(key, false).and_then([&](const sqlite_impl::entity_rows::entry& current) {
-      std::uniform_int_distribution<write_tag> tags{first_write_tag};
+      std::uniform_int_distribution<write_tag> tags{first_write_tag, detail::last_unordered_tag};
       const auto shard = static_cast<shard_id>(current.shard.value_or(shard_of(key, shard_count)));
       return rows.write({key, state, current.stored.tag, current.shard ? tags(random_) : no_row,
                          shard, wake_times_of(state).stored()},

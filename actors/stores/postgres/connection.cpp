@@ -73,6 +73,15 @@ failure_kind classify(const PGresult* response) {
                                                              : failure_kind::data;
 }
 
+/// A cancelled wait for the standby ends in success and a warning. The warning's text is localized
+/// and its code is generic, so only its origin identifies it.
+void receive_notice(void* is_unreplicated, const PGresult* notice) {
+  if (error_field(notice, PG_DIAG_SEVERITY_NONLOCALIZED) == "WARNING"
+      && (error_field(notice, PG_DIAG_SOURCE_FILE) == "syncrep.c"
+          || error_field(notice, PG_DIAG_SOURCE_FUNCTION).starts_with("SyncRep")))
+    *static_cast<bool*>(is_unreplicated) = true;
+}
+
 result<row_set> to_row_set(PGresult* response) {
   row_set rows{response};
   const auto status = PQresultStatus(response);
@@ -125,9 +134,7 @@ result<connection> connection::open(const std::map<std::string, std::string>& pa
   auto* handle = opened.handle_.get();
   if (PQstatus(handle) == CONNECTION_BAD)
     return opened.last_failure();
-  // The default prints notices to stderr.
-  PQsetNoticeProcessor(
-      handle, [](void*, const char*) {}, nullptr);
+  PQsetNoticeReceiver(handle, receive_notice, opened.is_unreplicated_.get());
   for (auto state = PGRES_POLLING_WRITING; state != PGRES_POLLING_OK;
        state = PQconnectPoll(handle)) {
     if (state == PGRES_POLLING_FAILED)
@@ -183,6 +190,10 @@ result<row_set> connection::complete(deadline_clock::time_point& deadline) {
   if (!outcome || PQtransactionStatus(handle_.get()) != PQTRANS_IDLE)
     return connection_failure("the server did not complete the transaction: "
                               + last_failure().value().message);
+  if (std::exchange(*is_unreplicated_, false))
+    return tl::unexpected<failure>{
+        failure{failure_kind::unreplicated,
+                "the commit was cancelled before the synchronous standby confirmed it"}};
   return std::move(*outcome);
 }
 

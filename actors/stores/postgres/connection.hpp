@@ -26,6 +26,8 @@ enum class failure_kind : std::uint8_t {
   outdated_schema,
   /// The server rolled the statement back for another reason, such as a lock timeout.
   statement,
+  /// The primary has committed, but has stopped waiting for its synchronous standby.
+  unreplicated,
 };
 
 struct failure {
@@ -61,7 +63,7 @@ private:
 };
 
 /// Used by one thread at a time. After a `failure_kind::connection` it must be destroyed. It never
-/// cancels a statement: a cancelled commit reports success without waiting for the standby.
+/// cancels a statement: a cancelled commit becomes visible without waiting for the standby.
 class connection {
 public:
   [[nodiscard]] static result<connection> open(const std::map<std::string, std::string>& parameters,
@@ -90,6 +92,8 @@ private:
   [[nodiscard]] result<void> await_socket(short events, deadline_clock::time_point deadline) const;
   [[nodiscard]] tl::unexpected<failure> last_failure() const;
 
+  /// libpq's notice receiver sets it, so it must keep its address and outlive `handle_`.
+  std::unique_ptr<bool> is_unreplicated_ = std::make_unique<bool>();
   std::unique_ptr<PGconn, decltype(&PQfinish)> handle_;
   bool is_direct_ = false;
   /// The names of the prepared statements, by their SQL.

@@ -96,7 +96,7 @@ result<row_set> pool::execute(const statement& request, access mode,
   auto& database = slot.database();
   const bool was_pooled = database.has_value();
   auto rows = attempt(database, request, mode, deadline);
-  if (was_pooled && !database && deadline_clock::now() < deadline)
+  if (was_pooled && !database && mode != access::barrier && deadline_clock::now() < deadline)
     return attempt(database, request, mode, deadline);
   return rows;
 }

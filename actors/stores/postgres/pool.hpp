@@ -13,6 +13,7 @@
 #include "actors/stores/postgres/connection.hpp"
 #include "actors/stores/postgres/connection_string.hpp"
 #include "actors/stores/postgres/connector.hpp"
+#include "actors/stores/postgres/replication_horizon.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/postgres_store.hpp"
 
@@ -23,6 +24,9 @@ enum class access : std::uint8_t {
   /// open connection to a standby, and a read would succeed there.
   read,
   write,
+  /// A write that confirms an earlier read. It is not sent again, because the next server may lack
+  /// what was read.
+  barrier,
   /// A write that may use the reserved connection.
   lease,
 };
@@ -46,6 +50,7 @@ public:
   [[nodiscard]] std::chrono::milliseconds timeout() const { return options_.timeout; }
   [[nodiscard]] const std::string& identity() const { return identity_; }
   [[nodiscard]] std::string description() const { return connector_.target().description(); }
+  [[nodiscard]] replication_horizon& horizon() { return horizon_; }
 
   /// Names the database and removes passwords.
   [[nodiscard]] error to_error(const failure& cause) const;
@@ -62,6 +67,7 @@ private:
   const postgres_options options_;
   connector connector_;
   std::string identity_;
+  replication_horizon horizon_;
 
   std::mutex mutex_;
   std::condition_variable released_;

@@ -97,18 +97,45 @@ private:
   deadline_clock::time_point deadline_;
 };
 
+/// Returns when the standby has the loaded rows. Otherwise an entity could confirm a change, for
+/// example to a repeated request, that a failover then undoes.
+postgres::result<void> await_standby(postgres::pool& pool, const std::string& type,
+                                     std::span<const std::string> keys,
+                                     const postgres::row_set& rows,
+                                     deadline_clock::time_point& deadline) {
+  for (std::size_t row = 0; row < rows.size() && !rows.is_null(row, 4); ++row) {
+    const auto writer = static_cast<std::uint32_t>(rows.number(row, 3));
+    if (rows.is_null(row, 3) || pool.horizon().covers(writer, rows.number(row, 4)))
+      continue;
+    const auto barrier =
+        pool.execute(postgres::barrier_statement(type, keys[row], lock_timeout_of(pool)),
+                     postgres::access::barrier, deadline);
+    if (!barrier || barrier->size() == 0)
+      return postgres::connection_failure(
+          "the synchronous standby has not confirmed a loaded state: "
+          + (barrier ? "its row is gone" : barrier.error().message));
+    pool.horizon().confirm(barrier->number(0, 0));
+    break;
+  }
+  return {};
+}
+
 expected<std::vector<stored_state>> load_from(postgres::pool& pool, const std::string& type,
                                               std::span<const std::string> keys, bool with_states) {
   if (keys.empty())
     return {};
-  return run_statement(pool, postgres::load_statement(type, keys, with_states),
-                       postgres::access::read)
-      .map([](const postgres::row_set& rows) {
-        std::vector<stored_state> states(rows.size());
-        for (std::size_t row = 0; row < rows.size(); ++row)
-          states[row] = {std::string{rows.bytes(row, 2)}, rows.number(row, 1)};
-        return states;
-      });
+  auto deadline = deadline_clock::now() + pool.timeout();
+  const auto rows = pool.execute(postgres::load_statement(type, keys, with_states),
+                                 postgres::access::read, deadline);
+  const auto confirmed = rows.and_then([&](const postgres::row_set& loaded) {
+    return await_standby(pool, type, keys, loaded, deadline);
+  });
+  if (!confirmed)
+    return tl::unexpected<error>{pool.to_error(confirmed.error())};
+  std::vector<stored_state> states(rows->size());
+  for (std::size_t row = 0; row < states.size(); ++row)
+    states[row] = {std::string{rows->bytes(row, 2)}, rows->number(row, 1)};
+  return states;
 }
 
 } // namespace

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <random>
 #include <type_traits>
 
 namespace caf_gossip::postgres {
@@ -13,9 +14,11 @@ namespace {
 
 // The lateral subquery with LIMIT forces one index lookup for each key, whatever the statistics.
 constexpr const char* load_sql = R"(
-SELECT pg_is_in_recovery(), s.tag, CASE WHEN $3::boolean THEN s.state END
+SELECT pg_is_in_recovery(), s.tag, CASE WHEN $3::boolean THEN s.state END, s.xmin,
+       (SELECT pg_snapshot_xmax(pg_current_snapshot())
+        WHERE $3 AND current_setting('synchronous_standby_names') <> '')
 FROM unnest($2::bytea[]) WITH ORDINALITY AS k(key, position) LEFT JOIN LATERAL (
-  SELECT tag, state FROM caf_gossip_states
+  SELECT tag, state, xmin FROM caf_gossip_states
   WHERE type = $1::bytea AND key_hash = sha256(k.key) LIMIT 1) s ON true
 ORDER BY k.position)";
 
@@ -46,11 +49,21 @@ SELECT pg_is_in_recovery(), (SELECT key_type FROM caf_gossip_key_types WHERE typ
 static_assert(no_wake == 9223372036854775807, "the writes store this number as NULL");
 
 // Each write has this condition, which the server evaluates before it locks a row. The settings
-// last until the commit. Behind a pooler, session settings belong to other clients.
+// last until the commit. Behind a pooler, session settings belong to other clients. A higher
+// `client_min_messages` would hide the warning of a cancelled commit.
 #define CAF_GOSSIP_WRITE_SETTINGS                                                                  \
   "set_config('lock_timeout', $1::text, true) IS NOT NULL AND set_config('synchronous_commit', "   \
   "CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE "       \
-  "'on' END, true) IS NOT NULL"
+  "'on' END, true) IS NOT NULL AND set_config('client_min_messages', 'warning', true) IS NOT NULL"
+
+// Only a transaction that has written to the log waits for the standby. The weakest row lock does
+// that, and neither blocks a writer nor fires a trigger. While the standby is away, the advisory
+// lock lets the retries of one process time out, so that they do not use up the server's sessions.
+constexpr const char* barrier_sql = R"(
+SELECT pg_snapshot_xmin(pg_current_snapshot()) FROM caf_gossip_states
+WHERE type = $2::bytea AND key_hash = sha256($3::bytea)
+  AND (SELECT pg_advisory_xact_lock($4::bigint) IS NOT NULL WHERE )" CAF_GOSSIP_WRITE_SETTINGS R"()
+FOR KEY SHARE)";
 
 // All writers lock rows in the order of their keys, so they cannot deadlock. A repeated write
 // updates its row again: its commit then waits for the standby, which the first may not have done.
@@ -97,12 +110,15 @@ INSERT INTO caf_gossip_key_types AS k (type, key_type) SELECT $2::bytea, $3::byt
 WHERE )" CAF_GOSSIP_WRITE_SETTINGS R"(
 ON CONFLICT (type) DO UPDATE SET key_type = k.key_type RETURNING k.key_type)";
 
+// A new token is at least the time in microseconds, which a restore does not set back.
 constexpr const char* acquire_sql = R"(
 INSERT INTO caf_gossip_leases AS l (name, holder, token, expires)
-SELECT $2::bytea, $3::bytea, 1, clock_timestamp() + $4::bigint * interval '1 ms'
+SELECT $2::bytea, $3::bytea, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint,
+       clock_timestamp() + $4::bigint * interval '1 ms'
 WHERE )" CAF_GOSSIP_WRITE_SETTINGS R"(
 ON CONFLICT (name) DO UPDATE
-SET token = l.token + (l.holder <> excluded.holder OR l.expires <= clock_timestamp())::int,
+SET token = CASE WHEN l.holder = excluded.holder AND l.expires > clock_timestamp() THEN l.token
+                 ELSE greatest(l.token + 1, excluded.token) END,
     holder = excluded.holder, expires = clock_timestamp() + $4::bigint * interval '1 ms'
 WHERE l.holder = excluded.holder OR l.expires <= clock_timestamp()
 RETURNING l.token)";
@@ -179,6 +195,16 @@ statement write_statement(const std::string& type, std::span<const store_write> 
        binary_array(writes, &store_write::wake_at)}};
   request.parameters.push_back(binary_array(writes, &store_write::state)); // Moves, unlike a list.
   return request;
+}
+
+statement barrier_statement(const std::string& type, const std::string& key,
+                            std::chrono::milliseconds lock_timeout) {
+  static const auto lock_of_process = [] {
+    std::random_device device;
+    return std::uniform_int_distribution<std::uint64_t>{}(device);
+  }();
+  return {barrier_sql,
+          {std::to_string(lock_timeout.count()), type, key, binary_bigint(lock_of_process)}};
 }
 
 statement wakeups_statement(const std::string& type, const wakeup_query& query) {

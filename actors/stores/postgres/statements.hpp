@@ -12,9 +12,15 @@
 
 namespace caf_gossip::postgres {
 
-/// Returns `pg_is_in_recovery()`, the tag and the state for each key, in order.
+/// Returns `pg_is_in_recovery()`, the tag, the state and `xmin` for each key, in order. With states
+/// and a synchronous standby, the last column is the snapshot's `xmax`; otherwise it is NULL.
 [[nodiscard]] statement load_statement(const std::string& type, std::span<const std::string> keys,
                                        bool with_states);
+
+/// Changes nothing, and waits for the standby. Returns its snapshot's `xmin`, or no row if the key
+/// has none.
+[[nodiscard]] statement barrier_statement(const std::string& type, const std::string& key,
+                                          std::chrono::milliseconds lock_timeout);
 
 /// `writes` must not be empty. Returns one string with '1' for each write that is done and '0' for
 /// each conflict, or no row if all conflict.
