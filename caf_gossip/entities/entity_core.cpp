@@ -53,7 +53,10 @@ void entity_core::set_view(const entity_view& view, time_point now) {
       view.blocked, [&](const member_ref& member) { return next.present.contains(member); });
   const auto is_self = [&](const placement_member& entry) { return entry.member == self; };
   // A node that joins, rejoins or founds a cluster does not know all members yet.
-  if (standing_.self != self && (!view.is_joined || partition_rule_.awaits_bootstrap(membership)))
+  if (standing_.self != self
+      && (!view.is_joined
+          || !founder_gate_.may_claim(membership, partition_rule_.awaits_bootstrap(membership),
+                                      next.living, now)))
     std::erase_if(next.living, is_self);
   if (std::ranges::any_of(next.living, is_self))
     next.self = self;

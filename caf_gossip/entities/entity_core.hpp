@@ -20,6 +20,7 @@
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
+#include "caf_gossip/entities/placement/founder_gate.hpp"
 #include "caf_gossip/entities/placement/shard_placement.hpp"
 #include "caf_gossip/entities/routing/shard_router.hpp"
 #include "caf_gossip/entities/shard.hpp"
@@ -161,6 +162,7 @@ private:
   activation_table table_;
   shard_router router_;
   partition_rule partition_rule_;
+  detail::founder_gate founder_gate_;
   standing standing_;
   /// `entity_stats::has_run` at the last `set_view`.
   bool has_run_ = false;

@@ -102,7 +102,7 @@ struct leasing_nodes : reaching_nodes {
       const singleton_options options{.needs_majority = needs_majority, .store = stores.at(node)};
       proxies.push_back(facade(node).singleton("leader", make, options).value());
     }
-    world.advance(2s);
+    world.advance(needs_majority ? 6s : 2s); // A founder waits for survivors.
     BOOST_TEST(holder() == "0:1");
   }
 

@@ -1,0 +1,36 @@
+#include "caf_gossip/entities/placement/founder_gate.hpp"
+
+#include <algorithm>
+
+#include "caf_gossip/membership/members/vote.hpp"
+
+namespace caf_gossip::detail {
+
+bool founder_gate::may_claim(const membership_snapshot& membership, bool awaits_bootstrap,
+                             const std::vector<placement_member>& living, time_point now) {
+  const auto& members = membership.members;
+  if (awaits_bootstrap) {
+    waited_until_ = now;
+    if (std::ranges::none_of(members,
+                             [](const auto& member) { return vote_of(member.rec).has_value(); })) {
+      founders_.emplace();
+      for (const auto& member : members)
+        founders_->insert(member.rec.id);
+    }
+    return false;
+  }
+  if (!founders_)
+    return true;
+  const auto survivors = std::ranges::count_if(members, [this](const auto& member) {
+    return is_active(member.rec.status) && !founders_->contains(member.rec.id);
+  });
+  const auto reachable = std::ranges::count_if(
+      living, [this](const auto& entry) { return !founders_->contains(entry.member.id); });
+  if (reachable < survivors
+      && now < waited_until_ + (reachable > 0 ? limit_without_all : limit_without_any))
+    return false;
+  founders_.reset();
+  return true;
+}
+
+} // namespace caf_gossip::detail
