@@ -1,5 +1,8 @@
 #include "actors/error.hpp"
 
+#include <algorithm>
+#include <array>
+
 #include <caf/abstract_actor.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
@@ -8,6 +11,7 @@
 #include <caf/sec.hpp>
 
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/errors.hpp"
 #include "seam/mailbox.hpp"
 
@@ -31,6 +35,22 @@ std::string text_of(const caf::error& failure) {
   return failure ? text_of_context(failure.context()) : std::string{};
 }
 
+bool is_transport_error(const caf::error& failure) {
+  constexpr std::array codes{caf::sec::unknown_type,
+                             caf::sec::end_of_stream,
+                             caf::sec::no_context,
+                             caf::sec::cannot_connect_to_node,
+                             caf::sec::cannot_open_port,
+                             caf::sec::network_syscall_failed,
+                             caf::sec::no_route_to_receiving_node,
+                             caf::sec::disconnect_during_handshake,
+                             caf::sec::socket_disconnected,
+                             caf::sec::socket_operation_failed,
+                             caf::sec::connection_timeout};
+  return compat::number_of(failure).category == atom_number("parser")
+         || std::ranges::any_of(codes, [&](caf::sec code) { return failure == code; });
+}
+
 } // namespace
 
 std::string text_of_context(const caf::message& context) {
@@ -46,6 +66,9 @@ caf::error to_caf(const error& what) {
 error from_caf(const caf::error& what) {
   const auto [code, category] = compat::number_of(what);
   const auto text = text_of(what);
+  if (const auto own = static_cast<errc>(code);
+      category == gossip_category && own >= errc::write_conflict && own <= errc::application_error)
+    return {own, text};
   if (category == gossip_category)
     return {to_errc(code).value_or(errc::network_error), text};
   if (what == caf::sec::request_timeout)
@@ -56,7 +79,18 @@ error from_caf(const caf::error& what) {
     return {errc::not_started, "the actor has dropped the request, or has terminated"};
   if (what == caf::sec::unknown_type && !what.context().empty())
     return {errc::network_error, text};
-  return {errc::network_error, printed_by([&] { return caf::to_string(what); })};
+  if (cause_in(text) == errc::entity_failed)
+    return {errc::entity_failed, text};
+  return {is_transport_error(what) ? errc::network_error : errc::application_error,
+          printed_by([&] { return caf::to_string(what); })};
+}
+
+errc cause_of(const error& failure) {
+  return cause_in(failure.text).value_or(failure.code);
+}
+
+errc cause_of(const caf::error& failure) {
+  return failure ? cause_of(from_caf(failure)) : errc::none;
 }
 
 bool not_delivered(const caf::error& what) {

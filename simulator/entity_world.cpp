@@ -15,6 +15,8 @@
 
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/turn/entity_turn.hpp"
+#include "caf_gossip/entities/turn/passivation_state.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
 #include "simulator/connections.hpp"
 #include "simulator/reminder_history.hpp"
@@ -32,6 +34,8 @@ using namespace std::chrono_literals;
 class entity_world {
 public:
   static constexpr std::size_t entity_count = 24;
+  /// The entities from this id on are deleted now and then.
+  static constexpr std::size_t first_deletable = 18;
   static constexpr std::chrono::years wall_offset{50};
 
   entity_world(simulator& nodes, const entity_config& cfg, partition_policy policy)
@@ -143,6 +147,11 @@ public:
     for (auto last = first; last < requests_.size(); ++last) {
       if (requests_[last].is != result::answered)
         report("entity " + requests_[last].key + " does not answer at the end");
+      if (deleted_lives_.contains(requests_[last].life)) {
+        ++totals_.resurrected;
+        if (!told_lost[shard_of(requests_[last].key, cfg_.shards)])
+          report("entity " + requests_[last].key + " is back after its deletion, without an event");
+      }
       std::vector<reminder_step> steps;
       for (auto id = last; id > 0; id = requests_[id].before) {
         is_kept[id] = true;
@@ -152,6 +161,9 @@ public:
       if (const auto fault = check_reminder_history(steps); !fault.empty())
         report("entity " + requests_[last].key + ": " + fault);
     }
+    for (std::size_t deletion = 1; deletion < first; ++deletion)
+      for (auto id = deletion; requests_[deletion].deletes && id > 0; id = requests_[id].before)
+        is_kept[id] = true;
     std::set<std::string> poorer;
     for (std::size_t id = 1; id < first; ++id) {
       if (requests_[id].is == result::open && parts_.contains(requests_[id].origin))
@@ -196,6 +208,10 @@ private:
     reminder_step step{};
     /// The connections whose end fails it.
     std::vector<std::pair<host, host>> ways{};
+    /// The first write of the state that it has left or deleted; 0 for no state.
+    std::size_t life = 0;
+    bool deletes = false;
+    bool is_rolled_back = false;
   };
 
   struct numbered final : entity_payload {
@@ -208,11 +224,10 @@ private:
     /// Who its node was when it began.
     member_ref began_as;
     std::deque<std::pair<entity_header, std::size_t>> mailbox;
-    record_header header{};
-    std::optional<entity_action::passivate> passivation{};
+    entity_turn turn;
+    passivation_state passivation{};
+    std::optional<entity_action::passivate> signal{};
     time_point awaits_until{};
-    bool has_run = false;
-    bool has_ended = false;
   };
 
   /// What one node has of the entities.
@@ -394,13 +409,28 @@ private:
       report("request " + std::to_string(id) + " has two results");
     if (what == result::not_delivered && requests_[id].is_seen)
       report("request " + std::to_string(id) + " was refused after it came");
-    ++(what == result::answered ? totals_.answered : totals_.failed);
+    auto& failures = requests_[id].is_rolled_back ? totals_.rolled_back : totals_.failed;
+    ++(what == result::answered ? totals_.answered : failures);
     if (what != result::answered)
       return;
     const auto& done = requests_[id];
+    if (done.is_rolled_back)
+      report("request " + std::to_string(id) + " has succeeded, although its handler has failed");
+    if (std::stoul(done.key) >= first_deletable)
+      return check_deletable(id);
     if (is_linearizable && done.writes < done.writes_acknowledged + (done.is_read ? 0 : 1))
       report("request " + std::to_string(id) + " has seen a stale state of entity " + done.key);
     acknowledged_[done.key] = std::max(acknowledged_[done.key], done.writes);
+  }
+
+  void check_deletable(std::size_t id) {
+    const auto& done = requests_[id];
+    if (const auto deleted = deleted_lives_.find(done.life);
+        is_linearizable && deleted != deleted_lives_.end() && id >= deleted->second)
+      report("request " + std::to_string(id) + " has seen a deleted state of entity " + done.key);
+    totals_.deleted += done.deletes ? 1 : 0;
+    if (done.deletes && done.life != 0)
+      deleted_lives_.try_emplace(done.life, requests_.size());
   }
 
   /// Two may run an entity if one was declared dead by mistake, or if they had no member in common.
@@ -426,46 +456,90 @@ private:
   /// An entity looks at its next message, or ends after the last one.
   void work(part& self, const std::string& key) {
     const auto found = self.actors.find(key);
-    if (found == self.actors.end() || found->second.has_ended)
+    if (found == self.actors.end() || found->second.turn.is_closed())
       return;
     auto& entity = found->second;
-    const auto mode = entity.passivation ? std::optional{entity.passivation->mode} : std::nullopt;
     const bool is_awaiting = world_.now() < entity.awaits_until;
-    if (mode == passivation_mode::if_idle && (is_awaiting || !entity.mailbox.empty())) {
-      entity.passivation.reset();
-      (void)self.core->cancel_passivation(key, world_.now());
-    } else if (mode == passivation_mode::at_once
-               || (mode && !is_awaiting
-                   && (entity.mailbox.empty() || mode == passivation_mode::finish))) {
-      return terminate(self, key, entity);
+    if (entity.signal) {
+      const auto mode = entity.signal->mode;
+      const auto step = entity.passivation.on_signal(
+          mode, is_awaiting || (mode != passivation_mode::finish && !entity.mailbox.empty()));
+      if (step == passivation_state::step::stop)
+        return stop(self, key, entity);
+      if (step == passivation_state::step::stay_active) {
+        entity.signal.reset();
+        (void)self.core->cancel_passivation(key, world_.now());
+      }
     }
     if (is_awaiting || entity.mailbox.empty())
       return;
     handle(self, key, entity);
-    if (has_slow_entities && !is_checking_ && world_.random().below(400) == 0)
+    if (has_slow_entities && !is_checking_ && world_.random().below(200) == 0)
       entity.awaits_until = world_.now() + up_to(1500ms);
-    if (!entity.mailbox.empty() || entity.passivation || entity.awaits_until > world_.now())
+    if (!entity.mailbox.empty() || entity.signal || entity.awaits_until > world_.now())
       later(self.number, std::max(up_to(1ms), entity.awaits_until - world_.now()),
             [=, this](part& same) { work(same, key); });
   }
 
-  [[nodiscard]] static std::string record_of(const actor& entity) {
-    return encode_record(entity.header, entity.state == 0 ? "" : std::to_string(entity.state));
+  [[nodiscard]] static std::size_t state_in(const std::string& record) {
+    const auto state = decode_record(record).value().state;
+    return state.empty() ? 0 : std::stoul(std::string{state});
   }
 
-  /// Returns whether that has changed the record.
-  bool start_running(actor& entity) const {
-    entity.has_run = true;
-    return std::exchange(entity.header.is_remembered, cfg_.remember) != cfg_.remember;
+  static void begin_turn(actor& entity) {
+    if (entity.turn.number() == 1)
+      entity.turn.start(std::nullopt);
+    entity.turn.begin(false);
   }
 
-  void terminate(part& self, const std::string& key, actor& entity) {
-    const bool forgets = entity.passivation->is_forgotten && entity.header.is_remembered;
-    entity.header.is_remembered &= !forgets;
-    if (forgets || (!cfg_.tracks_changes() && entity.state > 0))
-      self.core->finish_turn(key, record_of(entity), {}, world_.now());
-    entity.has_ended = true;
+  void end_turn(part& self, const std::string& key, actor& entity, turn_end end) {
+    entity.turn.prepare(end, [&]() -> serialized_state {
+      return typed_bytes{{}, entity.state == 0 ? "" : std::to_string(entity.state)};
+    });
+    auto finished = entity.turn.finish();
+    submit(self, key, finished);
+    if (finished.next == after_turn::restore)
+      entity.state = state_in(entity.turn.committed());
+    if (entity.turn.is_live())
+      return;
+    auto last = entity.turn.close({}, nullptr);
+    submit(self, key, last);
     self.core->terminated(key);
+  }
+
+  void submit(part& self, const std::string& key, turn_result& finished) {
+    if (finished.needs_core)
+      self.core->commit(key, finished, world_.now());
+    for (auto& output : finished.outputs)
+      carry_out(self, entity_action::respond{std::move(output.payload), output.failure});
+  }
+
+  void stop(part& self, const std::string& key, actor& entity) {
+    entity.turn.begin(false);
+    if (entity.signal->is_forgotten && entity.turn.header().is_remembered)
+      entity.turn.edit_header().is_remembered = false;
+    end_turn(self, key, entity, turn_end::stopped);
+  }
+
+  /// Makes the request or reminder `id` the last write of the entity's state.
+  void apply_write(actor& entity, std::size_t id) {
+    requests_[id].life = entity.state == 0 ? id : requests_[entity.state].life;
+    entity.state = id;
+  }
+
+  /// A handler fails after its changes now and then.
+  turn_end write_or_delete(actor& entity, std::size_t id) {
+    auto& write = requests_[id];
+    const auto choice = is_checking_ ? 99 : world_.random().below(100);
+    const bool quits = choice >= 2 && choice < 10 && std::stoul(write.key) >= first_deletable;
+    if (!quits)
+      apply_write(entity, id);
+    change_reminder(entity, id);
+    write.is_rolled_back = choice < 3;
+    write.deletes = quits && !write.is_rolled_back;
+    if (write.is_rolled_back)
+      entity.turn.fail({errc::entity_failed, "the handler has failed"});
+    return quits ? turn_end::quit : choice == 0 ? turn_end::thrown : turn_end::returned;
   }
 
   [[nodiscard]] wake_time wall() const {
@@ -474,26 +548,28 @@ private:
         .count();
   }
 
-  /// Returns whether the write has changed the reminder.
-  bool change_reminder(actor& entity, std::size_t id) {
+  void change_reminder(actor& entity, std::size_t id) {
     const auto choice = world_.random().below(64);
     if (choice > 4 || is_checking_ || cfg_.store == store_kind::unconditional)
-      return false;
+      return;
     requests_[id].step = {choice == 0 ? reminder_step::kind::cancel : reminder_step::kind::set, id};
     const auto delay = static_cast<wake_time>(world_.random().below(choice == 1 ? 6000 : 200));
     if (choice == 0)
-      return remove_reminder(entity.header, "only");
-    return put_reminder(entity.header, {"only", wall() + delay, 0, std::to_string(id)}).has_value();
+      remove_reminder(entity.turn.edit_header(), "only");
+    else
+      (void)put_reminder(entity.turn.edit_header(),
+                         {"only", wall() + delay, 0, std::to_string(id)});
   }
 
   void wake(part& self, const entity_action::wake& step) {
     const auto found = self.actors.find(step.key);
-    if (found == self.actors.end() || found->second.has_ended || found->second.passivation)
+    if (found == self.actors.end() || found->second.turn.is_closed() || found->second.signal)
       return;
     auto& entity = found->second;
-    const auto* due = due_reminder(entity.header, step.now, step.attempt);
-    totals_.resumed += !entity.has_run && due == nullptr && entity.header.is_remembered ? 1 : 0;
-    const bool has_changed = start_running(entity);
+    const auto* due = due_reminder(entity.turn.header(), step.now, step.attempt);
+    totals_.resumed +=
+        entity.turn.number() == 1 && due == nullptr && entity.turn.header().is_remembered ? 1 : 0;
+    begin_turn(entity);
     if (due != nullptr) {
       if (due->due > wall() || is_checking_)
         report("reminder " + due->message + " fires early, or only after a message");
@@ -507,11 +583,10 @@ private:
                            requests_[entity.state].writes + 1,
                            0,
                            {reminder_step::kind::fire, std::stoul(due->message)}});
-      entity.state = requests_.size() - 1;
-      advance_reminder(entity.header, "only", step.now);
+      apply_write(entity, requests_.size() - 1);
+      advance_reminder(entity.turn.edit_header(), "only", step.now);
     }
-    if (due != nullptr || has_changed)
-      self.core->finish_turn(step.key, record_of(entity), {}, world_.now());
+    end_turn(self, step.key, entity, turn_end::returned);
   }
 
   void handle(part& self, const std::string& key, actor& entity) {
@@ -528,18 +603,13 @@ private:
       last = std::max(last, id);
     what.before = entity.state;
     what.writes = requests_[entity.state].writes + (what.is_read ? 0 : 1);
-    bool has_new_header = start_running(entity);
-    if (!what.is_read) {
-      entity.state = id;
-      has_new_header |= change_reminder(entity, id);
-    }
-    if (!cfg_.tracks_changes() && !has_new_header)
-      return reply(self, id, result::answered);
-    std::vector<entity_response> responses;
-    responses.push_back({std::make_unique<numbered>(id)});
-    self.core->finish_turn(
-        key, what.is_read && !has_new_header ? std::nullopt : std::optional{record_of(entity)},
-        std::move(responses), world_.now());
+    what.life = requests_[entity.state].life;
+    if (requests_[entity.state].is_rolled_back)
+      report("entity " + key + " has the change of a failed handler");
+    begin_turn(entity);
+    const auto end = what.is_read ? turn_end::returned : write_or_delete(entity, id);
+    (void)entity.turn.add_output({std::make_unique<numbered>(id)}, entity.turn.number());
+    end_turn(self, key, entity, end);
   }
 
   // -- the actions of the core --------------------------------------------------------------------
@@ -588,14 +658,16 @@ private:
   }
 
   void carry_out(part& self, const entity_action::respond& step) {
-    totals_.fenced += step.failure && step.failure->code != errc::timeout ? 1 : 0;
+    totals_.fenced += step.failure && step.failure->code != errc::timeout
+                              && step.failure->code != errc::entity_failed
+                          ? 1
+                          : 0;
     reply(self, id_in(*step.payload), step.failure ? result::unknown : result::answered);
   }
 
   void carry_out(part& self, const entity_action::activate& step) {
     const auto record = decode_record(step.state).value();
-    self.actors[step.key] = {
-        record.state.empty() ? 0 : std::stoul(std::string{record.state}), self.name, {}, record};
+    self.actors.emplace(step.key, actor{state_in(step.state), self.name, {}, {cfg_, step.state}});
     if (is_checking_ && was_active_.insert(step.key).second && record.is_remembered)
       report("entity " + step.key + " is remembered, and was not reactivated");
     look_for_twin(self, step.key);
@@ -615,7 +687,7 @@ private:
   }
 
   void carry_out(part& self, const entity_action::passivate& step) {
-    self.actors.at(step.key).passivation = step;
+    self.actors.at(step.key).signal = step;
     later(self.number, 2ms + up_to(3ms), [=, this](part& same) { work(same, step.key); });
   }
 
@@ -685,6 +757,8 @@ private:
   std::map<std::string, host> last_host_;
   /// The most writes that a response has shown, by entity.
   std::map<std::string, std::size_t> acknowledged_;
+  /// By `request::life`: the first request after the deletion was acknowledged.
+  std::map<std::size_t, std::size_t> deleted_lives_;
   /// Members that somebody has declared dead while they lived.
   std::set<member_ref> disputed_;
   /// Pairs that have had no member in common since then.
@@ -829,6 +903,7 @@ entity_config config_for(entity_schedule which, random_source& random) {
     cfg.save_after = 50ms;
   }
   cfg.remember = cfg.store != store_kind::unconditional && random.below(4) == 0;
+  cfg.restart_on_exception = random.below(2) == 0;
   return cfg;
 }
 

@@ -1,12 +1,13 @@
 /// Entities on the nodes of a simulation.
 ///
-/// The nodes run the production core. Actors, their connections and the store are models. What must
-/// never happen is reported to the simulator: members that have a living one in common run the same
-/// entity; a request comes twice, too early, or although it was refused; it gets no result; an
-/// acknowledged change vanishes in silence. Where the settings promise it, no acknowledged change
-/// may be lost, no read may be stale, and no loss may be reported. Each reminder that a last state
-/// includes has changed it exactly once, without a message to the entity, and remembered entities
-/// run.
+/// The nodes run the production core and `entity_turn`. Handlers, mailboxes, connections and the
+/// store are models. What must never happen is reported to the simulator: members that have a
+/// living one in common run the same entity; a request comes twice, too early, or although it was
+/// refused; it gets no result; an acknowledged change vanishes in silence. Where the settings
+/// promise it, no acknowledged change may be lost, no read may be stale, and no loss may be
+/// reported. Each reminder that a last state includes has changed it exactly once, without a
+/// message to the entity, and remembered entities run. No state includes a rolled-back change, and
+/// no deleted state returns.
 #pragma once
 
 #include <cstdint>
@@ -49,6 +50,11 @@ struct entity_totals {
   std::uint64_t resumed = 0;
   /// Unread requests that have migrated with their shard.
   std::uint64_t inherited = 0;
+  /// Requests whose handler has failed, and acknowledged deletions.
+  std::uint64_t rolled_back = 0;
+  std::uint64_t deleted = 0;
+  /// Entities that have a deleted state at the end.
+  std::uint64_t resurrected = 0;
 };
 
 /// Starts a cluster in an empty simulator, and lets requests go on during the schedule.

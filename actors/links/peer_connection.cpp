@@ -198,10 +198,10 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
 }
 
 /// The response to a delegated request of another member goes there directly, unless a local stage
-/// has to see it first.
+/// has to see it first. For such a stage, a one-way message travels as a request too.
 expected<caf::message_id> peer_connection::track_request(std::uint64_t target,
                                                          const caf::mailbox_element& message) {
-  if (!message.sender || !message.mid.is_request()
+  if (!message.sender || (!message.mid.is_request() && compat::stages_of(message).empty())
       || (!compat::has_stages(message) && !is_served_here(message.sender, wire_->system())))
     return message.mid;
   const bool delays_drain = !is_drain_request(target, message);

@@ -8,7 +8,7 @@
 
 namespace caf_gossip {
 
-/// See `entity_action::wake`.
+/// See `entity_action::wake`. With `no_wake` it only ends the running turn.
 struct wakeup_signal {
   wake_time now = 0;
   unsigned attempt = 0;

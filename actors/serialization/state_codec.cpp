@@ -124,4 +124,20 @@ expected<void> load_entity_state(entity_body& body, const entity_kind_type& type
   return type.schema->load(body.state_address(), record.type, record.state);
 }
 
+bool has_entity_state(entity_body& body, const entity_kind_type& type, const typed_bytes& state) {
+  const auto present = save_entity_state(body, type);
+  if (!present || present->type.version != state.type.version
+      || present->bytes.size() != state.bytes.size())
+    return false;
+  const auto& format = type.schema->format();
+  return present->bytes == state.bytes
+         || (format.construct().value_or(nullptr) && format.are_equal(present->bytes, state.bytes));
+}
+
+bool reset_entity_state(entity_body& body, const entity_kind_type& type, const typed_bytes& state) {
+  return has_entity_state(body, type, state)
+         || (type.schema->load(body.state_address(), state.type, state.bytes)
+             && has_entity_state(body, type, state));
+}
+
 } // namespace caf_gossip

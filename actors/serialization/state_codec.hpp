@@ -11,6 +11,7 @@
 #include "actors/value_search.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/turn/entity_turn.hpp"
 
 namespace caf_gossip {
 
@@ -18,16 +19,18 @@ class entity_body;
 struct entity_kind_type;
 struct value_trace;
 
-struct typed_bytes {
-  state_type type;
-  std::string bytes;
-};
-
 /// Both need a portable state, and have the errors of `state_schema`.
 [[nodiscard]] expected<typed_bytes> save_entity_state(entity_body& body,
                                                       const entity_kind_type& type);
 [[nodiscard]] expected<void> load_entity_state(entity_body& body, const entity_kind_type& type,
                                                const entity_record& record);
+
+/// Does the actor's state equal `state`? It may miss that for unordered containers.
+[[nodiscard]] bool has_entity_state(entity_body& body, const entity_kind_type& type,
+                                    const typed_bytes& state);
+/// Loads `state` over a state that is in use. Returns false unless that has given exactly `state`.
+[[nodiscard]] bool reset_entity_state(entity_body& body, const entity_kind_type& type,
+                                      const typed_bytes& state);
 
 /// Whether the state holds an actor handle or a message, and so cannot be saved.
 [[nodiscard]] bool holds_handle_or_message(entity_body& body, const entity_kind_type& type);

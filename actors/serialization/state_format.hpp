@@ -30,11 +30,11 @@ public:
                                     std::uint64_t fingerprint) const;
   [[nodiscard]] expected<std::shared_ptr<void>> load(std::string_view bytes,
                                                      std::uint64_t fingerprint) const;
-
-private:
   /// Returns null for a type without a default constructor.
   [[nodiscard]] expected<std::shared_ptr<void>> construct() const;
+  [[nodiscard]] bool is_constant() const { return operations_->is_constant; }
 
+private:
   const state_class* operations_;
 };
 

@@ -34,6 +34,7 @@ public:
   [[nodiscard]] expected<typed_bytes> save(void* state) const;
   /// `state` is newly constructed. Errors: invalid_argument, with both versions and the remedy.
   [[nodiscard]] expected<void> load(void* state, state_type stored, std::string_view bytes) const;
+  [[nodiscard]] const state_format& format() const { return format_; }
 
 private:
   struct step {

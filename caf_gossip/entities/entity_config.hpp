@@ -31,6 +31,7 @@ struct entity_config {
   std::optional<duration> save_after{};
   bool stale_reads = false;
   bool remember = false;
+  bool restart_on_exception = true;
   std::size_t checked_bytes_max = std::numeric_limits<std::size_t>::max();
   std::size_t running_max = 100'000;
   std::size_t states_max = 10'000'000;

@@ -33,8 +33,9 @@ std::vector<placement_member> entity_view::living() const {
 entity_core::entity_core(entity_config config, partition_policy in_partition, std::uint64_t seed)
     : config_(std::move(config)),
       placement_(config_, actions_, in_partition == partition_policy::majority),
-      storage_(config_, placement_, actions_),
-      table_(config_, placement_, storage_, actions_, seed),
+      gate_(config_, actions_),
+      storage_(config_, placement_, gate_, actions_),
+      table_(config_, placement_, storage_, gate_, actions_, seed),
       router_(seed, config_, placement_, table_, actions_),
       partition_rule_(in_partition) {
   assert(seed != 0);
@@ -156,9 +157,8 @@ void entity_core::recall_acknowledged(std::uint64_t number, time_point now) {
 
 // -- activations ----------------------------------------------------------------------------------
 
-void entity_core::finish_turn(const std::string& key, std::optional<std::string> state,
-                              std::vector<entity_response> responses, time_point now) {
-  table_.finish_turn(key, std::move(state), std::move(responses), now);
+void entity_core::commit(const std::string& key, turn_result& result, time_point now) {
+  table_.commit(key, result, now);
   settle(now);
 }
 

@@ -27,6 +27,7 @@
 #include "caf_gossip/entities/shard_message.hpp"
 #include "caf_gossip/entities/storage/storage_queue.hpp"
 #include "caf_gossip/entities/store_records.hpp"
+#include "caf_gossip/entities/turn/output_gate.hpp"
 #include "caf_gossip/membership/event.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"
 #include "caf_gossip/membership/snapshot.hpp"
@@ -90,10 +91,11 @@ public:
 
   // -- activations, from `activate` until `reaped` ------------------------------------------------
 
-  /// Records the new state, if it has changed (empty: the entity is deleted), and holds the
-  /// responses until all changes so far are as durable as the settings demand.
-  void finish_turn(const std::string& key, std::optional<std::string> state,
-                   std::vector<entity_response> responses, time_point now);
+  /// Records the change of a turn, and holds its outputs until all changes so far are as durable as
+  /// the settings demand. Takes the record and the outputs out of `result`.
+  void commit(const std::string& key, turn_result& result, time_point now);
+  /// The activation takes no further message, and has half of `wait` to terminate.
+  void retire(const std::string& key, time_point now) { table_.retire(key, now); }
   /// Could the shard still migrate if the entity's record had this many bytes?
   [[nodiscard]] bool fits_into_shard(const std::string& key, std::size_t bytes) {
     return table_.fits_into_shard(key, bytes);
@@ -158,6 +160,7 @@ private:
   const entity_config config_;
   entity_actions actions_;
   shard_placement placement_;
+  output_gate gate_;
   storage_queue storage_;
   activation_table table_;
   shard_router router_;

@@ -41,12 +41,6 @@ struct entity_message {
   std::unique_ptr<entity_payload> payload;
 };
 
-struct entity_response {
-  std::unique_ptr<entity_payload> payload;
-  /// Waits for the store's commit and for the replicas, whatever the settings say.
-  bool is_barrier = false;
-};
-
 /// A process asks for its messages that are still buffered for these shards. `number` is
 /// acknowledged after them. Without shards, it is acknowledged once no earlier message is buffered.
 struct message_recall {

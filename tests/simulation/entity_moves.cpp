@@ -22,7 +22,11 @@ entity_totals totals_of(entity_schedule which, std::uint64_t seeds = 20) {
     sum.reminders_fired += one.reminders_fired;
     sum.resumed += one.resumed;
     sum.inherited += one.inherited;
+    sum.rolled_back += one.rolled_back;
+    sum.deleted += one.deleted;
   }
+  BOOST_TEST(sum.rolled_back > 20U);
+  BOOST_TEST(sum.deleted > 20U);
   BOOST_TEST(sum.moves > 100U);
   BOOST_TEST(sum.reminders_fired > 100U);
   BOOST_TEST((sum.resumed > 0U || seeds < 20), "few seeds may resume no entity");

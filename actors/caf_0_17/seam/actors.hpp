@@ -71,6 +71,11 @@ inline void push_first_message(caf::scheduled_actor& self, caf::mailbox_element_
   self.get_normal_queue().push_back(std::move(element));
 }
 
+/// Can stream handlers run without a call of `consume`?
+[[nodiscard]] inline bool has_streams(caf::scheduled_actor& self) {
+  return !self.stream_managers().empty() || !self.pending_stream_managers().empty();
+}
+
 /// Offers the skipped urgent messages again.
 inline void retry_urgent_messages(caf::scheduled_actor& self) {
   self.get_urgent_queue().flush_cache();

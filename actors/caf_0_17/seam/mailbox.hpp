@@ -11,6 +11,7 @@
 #include <caf/make_actor.hpp>
 #include <caf/message.hpp>
 #include <caf/message_id.hpp>
+#include <caf/system_messages.hpp>
 
 #include "seam/actors.hpp"
 
@@ -118,7 +119,12 @@ class response_stage : public mailboxless_actor {
 public:
   using mailboxless_actor::mailboxless_actor;
 
+  /// For `push_stage`.
+  void stand_in_for(const caf::mailbox_element& request) { requester_ = request.sender; }
+
 protected:
+  /// The `sender` that the request had before this stage.
+  [[nodiscard]] const caf::strong_actor_ptr& requester() const { return requester_; }
   /// The element has the `sender`, `mid` and stages that the request had before this stage.
   virtual void on_response(caf::mailbox_element_ptr response, execution_unit* ctx) = 0;
 
@@ -126,6 +132,8 @@ private:
   void on_enqueue(caf::mailbox_element_ptr response, execution_unit* ctx) final {
     on_response(std::move(response), ctx);
   }
+
+  caf::strong_actor_ptr requester_;
 };
 
 /// Creates a `response_stage` for a request, and returns it.
@@ -133,8 +141,10 @@ template <class Stage, class... Arguments>
 caf::strong_actor_ptr push_stage(caf::actor_system& sys, caf::mailbox_element& request,
                                  Arguments&&... arguments) {
   caf::actor_config cfg;
-  return request.stages.emplace_back(caf::make_actor<Stage, caf::strong_actor_ptr>(
-      sys.next_actor_id(), sys.node(), &sys, cfg, std::forward<Arguments>(arguments)...));
+  auto stage = caf::make_actor<Stage, caf::strong_actor_ptr>(
+      sys.next_actor_id(), sys.node(), &sys, cfg, std::forward<Arguments>(arguments)...);
+  static_cast<Stage*>(stage->get())->stand_in_for(request);
+  return request.stages.emplace_back(std::move(stage));
 }
 
 /// Reverses `push_stage`. Returns false if a promise has taken the stage.
@@ -146,12 +156,29 @@ caf::strong_actor_ptr push_stage(caf::actor_system& sys, caf::mailbox_element& r
   return true;
 }
 
-/// The handler of the request has returned.
-inline void release_stage(caf::strong_actor_ptr& stage) {
-  stage = nullptr;
+/// A handshake takes the stages for the further actors of its pipeline.
+[[nodiscard]] inline bool opens_stream(const caf::mailbox_element& element) {
+  return element.content().match_elements<caf::open_stream_msg>();
 }
 
-/// If `needs_polling`: passes the monitors of stages that an actor has stored on to the requesters.
+/// Sends the error for an exception to the sender of a one-way message, if CAF would.
+inline void report_exception(const caf::strong_actor_ptr& /*stage*/, const caf::error&,
+                             execution_unit*) {}
+
+/// Gives one actor the same `current_sender()` for all messages of a sender, whatever their stages.
+/// Only for that actor's thread.
+class sender_table {
+public:
+  /// Before the handler. `stage` is from `push_stage`, or is null and may be set.
+  void present(caf::actor_system&, caf::mailbox_element&, caf::strong_actor_ptr& /*stage*/) {}
+  /// After the handler, and before `pop_stage`.
+  void release(caf::mailbox_element&, const caf::strong_actor_ptr& /*stage*/, bool /*is_skipped*/) {
+  }
+  /// The actor terminates.
+  void clear() {}
+};
+
+/// If `needs_polling`: lets the stages that an actor has stored follow their requesters.
 inline void poll_stages(const caf::actor_system&) {}
 
 /// Sends a response to the last of `stages`. Returns false, and does nothing, if there is none.

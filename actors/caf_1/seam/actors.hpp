@@ -70,7 +70,7 @@ protected:
   }
 
 private:
-  void force_close_mailbox() final {}
+  void force_close_mailbox() override {}
 };
 
 class proxy_base : public intercepting<caf::actor_proxy> {
@@ -96,6 +96,10 @@ void drain_mailbox(caf::scheduled_actor& self, const Visit& visit) {
 
 inline void push_first_message(caf::scheduled_actor& self, caf::mailbox_element_ptr element) {
   self.mailbox().push_front(std::move(element));
+}
+
+[[nodiscard]] inline bool has_streams(caf::scheduled_actor&) {
+  return false;
 }
 
 /// That happens after each message.

@@ -2,9 +2,13 @@
 /// 0.17 has the comments.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <mutex>
+#include <unordered_map>
 #include <utility>
 
 #include <caf/actor_config.hpp>
@@ -104,7 +108,11 @@ struct stage_list {
 inline void set_stages(caf::mailbox_element&, stage_list) {}
 
 /// A handler sees it as `current_sender()`. So it has the id and the node of the requester, which
-/// makes their handles equal, and it passes other messages, monitors and links on to the requester.
+/// makes their handles equal, passes other messages on to the requester, and terminates with it.
+///
+/// Pointers are equal only for one object. So while an actor holds a stage, that stage is the
+/// *stand-in* for later messages of the same requester, and routes their responses by message id. A
+/// one-way message gets a request id, because its result would look like any other message.
 class response_stage : public mailboxless_actor {
 public:
   using mailboxless_actor::mailboxless_actor;
@@ -116,29 +124,47 @@ public:
   }
 
   /// Before any other thread knows this actor.
-  void stand_in_for(const caf::mailbox_element& request) {
-    previous_ = request.sender;
-    request_ = request.mid;
-    setf(is_stage_flag);
-  }
+  void stand_in_for(caf::mailbox_element& request);
   [[nodiscard]] const caf::strong_actor_ptr& previous() const { return previous_; }
 
-  void pass_observers_on();
-  /// The stage outlives the handler, so it may get monitors later. `poll_stages` passes those on.
-  void keep_passing_observers();
-
 protected:
+  [[nodiscard]] const caf::strong_actor_ptr& requester() const { return previous_; }
   virtual void on_response(caf::mailbox_element_ptr response, execution_unit* ctx) = 0;
 
 private:
+  friend class sender_table;
+  friend bool pop_stage(caf::mailbox_element& request, const caf::strong_actor_ptr& stage);
+  friend void report_exception(const caf::strong_actor_ptr& stage, const caf::error& reason,
+                               execution_unit* ctx);
+  friend void poll_stages(const caf::actor_system& sys);
+
   /// CAF's own flags are in the lower bits.
   static constexpr int is_stage_flag = 1 << 29;
 
   void on_enqueue(caf::mailbox_element_ptr element, execution_unit* ctx) final;
   void on_unreachable() final;
+  void force_close_mailbox() final { is_unreachable_ = true; }
+  bool add_backlink(caf::abstract_actor* other) final;
+
+  [[nodiscard]] caf::strong_actor_ptr take_later_stage(caf::message_id id);
+  /// Monitors the requester and pins this stand-in while it has monitors, links or addresses.
+  void follow_requester();
+  void set_pinned(bool is_pinned);
 
   caf::strong_actor_ptr previous_;
   caf::message_id request_;
+  /// The id that the handler sees.
+  caf::message_id presented_;
+  std::atomic<bool> is_unreachable_ = false;
+  std::atomic<bool> is_monitoring_ = false;
+  /// A `sender_table` has it.
+  std::atomic<bool> is_listed_ = false;
+
+  /// A leaf.
+  std::mutex stage_mutex_;
+  /// By request id. A request that an actor delegates to itself has several.
+  std::multimap<std::uint64_t, caf::strong_actor_ptr> later_stages_;
+  caf::strong_actor_ptr pin_;
 };
 
 [[nodiscard]] inline bool has_stages(const caf::mailbox_element& element) {
@@ -165,19 +191,35 @@ caf::strong_actor_ptr push_stage(caf::actor_system& sys, caf::mailbox_element& r
   return request.sender = std::move(stage);
 }
 
-[[nodiscard]] inline bool pop_stage(caf::mailbox_element& request,
-                                    const caf::strong_actor_ptr& stage) {
+inline bool pop_stage(caf::mailbox_element& request, const caf::strong_actor_ptr& stage) {
   if (request.sender != stage)
     return false;
   request.sender = response_stage::of(stage)->previous();
+  request.mid = response_stage::of(stage)->request_;
   return true;
 }
 
-inline void release_stage(caf::strong_actor_ptr& stage) {
-  if (stage && stage->strong_refs > 1)
-    response_stage::of(stage)->keep_passing_observers();
-  stage = nullptr;
+[[nodiscard]] inline bool opens_stream(const caf::mailbox_element&) {
+  return false;
 }
+
+void report_exception(const caf::strong_actor_ptr& stage, const caf::error& reason,
+                      execution_unit* ctx);
+
+class sender_table {
+public:
+  void present(caf::actor_system& sys, caf::mailbox_element& element, caf::strong_actor_ptr& stage);
+  void release(caf::mailbox_element& element, const caf::strong_actor_ptr& stage, bool is_skipped);
+  void clear();
+
+private:
+  /// By requester: the stand-ins that have outlived a handler. Expired entries are dropped whenever
+  /// the table has doubled.
+  std::unordered_map<const caf::actor_control_block*, caf::weak_actor_ptr> stand_ins_;
+  std::size_t sweep_size_ = 0;
+  /// Of the running handler, if an earlier message has created it.
+  caf::strong_actor_ptr reused_;
+};
 
 void poll_stages(const caf::actor_system& sys);
 

@@ -43,7 +43,7 @@ public:
                       : "fired, and its handler failed: " + render_error(home_system(), failure));
   }
   void warn(const std::string& text) const {
-    region_->warn(region_->label(key_) + "the reminder " + in_quotes(name_) + " " + text);
+    region_->reports().warn(key_, "the reminder " + in_quotes(name_) + " " + text);
   }
 
   std::atomic<bool> is_unhandled = false;
@@ -54,16 +54,6 @@ private:
   const std::string name_;
 };
 
-/// The actor must not keep a pointer to `element`, also if its handler throws.
-caf::invoke_message_result handle_in_place_of(entity_body& body, caf::mailbox_element& element,
-                                              caf::mailbox_element& original) {
-  const auto restore = [&original](caf::scheduled_actor* self) {
-    self->current_mailbox_element(&original);
-  };
-  const std::unique_ptr<caf::scheduled_actor, decltype(restore)> guard{&body.as_actor(), restore};
-  return body.handle(element);
-}
-
 wake_time wake_time_now(const shard_region& region) {
   return std::chrono::floor<std::chrono::milliseconds>(region.time_of_day()).count();
 }
@@ -72,25 +62,27 @@ wake_time wake_time_now(const shard_region& region) {
 
 void entity_activation::announce_next_reminder(compat::execution_unit* ctx) {
   const auto now = wake_time_now(*region_);
-  if (const auto next = next_reminder_time(header_, now);
-      next != no_wake && due_reminder(header_, now, 0) != nullptr)
+  if (const auto next = next_reminder_time(turn_.header(), now);
+      next != no_wake && due_reminder(turn_.header(), now, 0) != nullptr)
     region_->drive(ctx, [&](entity_core& core, time_point) { core.expect_reminder(key_, next); });
 }
 
 /// One turn fires one reminder. The core repeats the wakeup while the record stays due.
-caf::invoke_message_result entity_activation::on_wakeup(entity_body& body,
-                                                        caf::mailbox_element& signal) {
-  if (first_message_ != nullptr)
-    return caf::invoke_message_result::skipped;
-  has_read_ = true;
+void entity_activation::on_wakeup(entity_body& body, caf::mailbox_element& signal,
+                                  invocation& call) {
   auto& self = body.as_actor();
   const auto wakeup = signal.content().get_as<wakeup_signal>(0);
+  if (first_message_ != nullptr)
+    call.result = caf::invoke_message_result::skipped;
+  if (first_message_ != nullptr || wakeup.now == no_wake || actor_control::has_called_quit(self))
+    return;
+  passivation_.note_delivery();
   const auto attempt = wakeup.attempt;
   // The signal may have waited in the mailbox.
   const auto now = std::max(wakeup.now, wake_time_now(*region_));
-  const auto* due = is_draining_ ? nullptr : due_reminder(header_, now, attempt);
+  const auto* due = is_draining_ ? nullptr : due_reminder(turn_.header(), now, attempt);
   if (due == nullptr)
-    return caf::invoke_message_result::consumed;
+    return;
   const auto fired = *due;
   announce_next_reminder(self.context());
   auto& sys = self.system();
@@ -101,16 +93,15 @@ caf::invoke_message_result entity_activation::on_wakeup(entity_body& body,
   const auto& outcome = *static_cast<reminder_result*>(sink->get());
   if (!message) {
     outcome.warn("stays due, because " + message.error().text);
-    return caf::invoke_message_result::consumed;
+    return;
   }
-  advance_reminder(edit_header(), fired.name, now); // The handler may set it again.
-  const auto result = handle_in_place_of(body, *element, signal);
-  if (result == caf::invoke_message_result::skipped || outcome.is_unhandled)
-    (void)put_reminder(edit_header(), fired);
-  else if (due_reminder(header_, now, 0) != nullptr)
-    compat::enqueue(&self, nullptr, caf::make_message_id(),
-                    caf::make_message(wakeup_signal{now, attempt}), nullptr);
-  return result;
+  advance_reminder(turn_.edit_header(), fired.name, now); // The handler may set it again.
+  call_handler(body, *element, call);
+  self.current_mailbox_element(&signal);
+  if (call.result == caf::invoke_message_result::skipped || outcome.is_unhandled)
+    (void)put_reminder(turn_.edit_header(), fired);
+  else if (due_reminder(turn_.header(), now, 0) != nullptr)
+    call.next_wakeup = {now, attempt};
 }
 
 } // namespace caf_gossip

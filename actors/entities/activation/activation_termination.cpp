@@ -9,17 +9,18 @@
 #include <utility>
 #include <vector>
 
-#include <caf/behavior.hpp>
 #include <caf/sec.hpp>
 #include <caf/system_messages.hpp>
 
 #include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/activation/last_turn.hpp"
+#include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
-#include "actors/links/remoting.hpp"
 #include "actors/messages/activation_signals.hpp"
 #include "actors/serialization/state_codec.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/actors.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/mailbox.hpp"
@@ -58,24 +59,21 @@ void entity_activation::passivate(const caf::strong_actor_ptr& actor,
         caf::make_message(passivation_signal{action.mode}), ctx);
 }
 
-void entity_activation::on_passivation(entity_body& body, passivation_mode mode) {
+bool entity_activation::on_passivation(entity_body& body, passivation_mode mode) {
   auto& self = body.as_actor();
   const bool is_busy =
       body.waits_for_answers() || (!leaves_messages_unread_ && !self.mailbox().empty());
-  if (mode == passivation_mode::if_idle && (std::exchange(has_own_activity_, false) || is_busy))
+  const auto step = passivation_.on_signal(mode, is_busy);
+  if (step == passivation_state::step::stay_active)
     region_->drive(self.context(), [&](entity_core& core, time_point now) {
       (void)core.cancel_passivation(key_, now); // Otherwise another signal follows.
     });
-  else if (mode == passivation_mode::drain && is_busy)
-    owes_passivation_ = true;
-  else if (!refuses_passivation(body))
-    return stop(body, mode);
-  finish_turn(body);
+  return step == passivation_state::step::stop && !refuses_passivation(body);
 }
 
 bool entity_activation::refuses_passivation(entity_body& body) {
   const auto& type = region_->type();
-  if (!type.is_portable || type.may_use_last_message || snapshot_.is_current)
+  if (!type.is_portable || type.may_use_last_message || turn_.is_current())
     return false;
   const auto state = save_entity_state(body, type);
   bool stays = false;
@@ -85,65 +83,47 @@ bool entity_activation::refuses_passivation(entity_body& body) {
       is_draining_ = !stays;
     });
   if (stays && !std::exchange(has_warned_, true))
-    region_->warn(region_->label(key_) + state.error().text
-                  + "; the entity stays active, and cannot migrate");
+    region_->reports().warn(key_,
+                            state.error().text + "; the entity stays active, and cannot migrate");
   return stays;
 }
 
-/// Without `inspect`, the entity's response to `entity_ends` stands for its state.
-expected<typed_bytes> entity_activation::last_state(entity_body& body,
-                                                    const caf::message& response) {
-  const auto& type = region_->type();
-  if (first_message_ != nullptr || (!type.is_portable && !has_read_))
-    return decode_record(snapshot_.bytes).map([](const entity_record& record) {
-      return typed_bytes{record.type, std::string{record.state}};
-    });
-  if (type.is_portable && (!type.may_use_last_message || response.empty())) {
-    auto saved = save_entity_state(body, type);
-    if (saved || !type.may_use_last_message || !holds_handle_or_message(body, type))
-      return saved;
-    region_->warn(region_->label(key_)
-                  + "the state is dropped, because it holds actor handles or messages; keep names "
-                    "instead, or derive the state from caf_gossip::transient_state");
-  }
-  std::vector<char> bytes;
-  if (!response.empty())
-    if (const auto failure = region_->wire().encode(response, bytes))
-      return fail(errc::invalid_argument, "its last message cannot be serialized: "
-                                              + render_error(body.as_actor().system(), failure));
-  return typed_bytes{{}, {bytes.begin(), bytes.end()}};
-}
-
-void entity_activation::stop(entity_body& body, passivation_mode mode) {
+void entity_activation::stop(entity_body& body, bool is_idle) {
   auto& self = body.as_actor();
+  auto& reports = region_->reports();
+  const auto& type = region_->type();
   if (body.waits_for_answers())
-    region_->report_missed(key_, 1,
-                           "it had to terminate while it was waiting for a response; a leave waits "
-                           "for half of gossip.leave-timeout, a rebalance for handoff_timeout");
-  caf::message response;
-  auto last_message = caf::make_message(entity_ends{});
-  if (self.has_behavior())
-    if (auto returned = caf::behavior{self.bhvr_stack().back()}(last_message))
-      response = std::move(*returned);
-  const bool is_unremembered = is_forgotten_ && header_.is_remembered;
+    reports.report_missed(key_, 1,
+                          "it had to terminate while it was waiting for a response; a leave waits "
+                          "for half of gossip.leave-timeout, a rebalance for handoff_timeout");
+  begin_turn(false);
+  const auto record = decode_record(turn_.committed()).value_or(entity_record{});
+  const typed_bytes committed{record.type, std::string{record.state}};
+  const bool is_current = turn_.is_current() && turn_.number() > 1 && !streaming_actor_;
+  const auto signal = compat::make_element(nullptr, caf::make_message_id(), {});
+  self.current_mailbox_element(signal.get());
+  auto last = take_last_turn(body, *region_, key_,
+                             is_current ? committed : serialize(body).value_or(std::nullopt));
+  self.current_mailbox_element(nullptr);
+  if (last.state
+      && (first_message_ != nullptr || (!type.is_portable && !passivation_.has_taken_input())))
+    last.state = committed;
+  const bool is_unremembered = is_forgotten_ && turn_.header().is_remembered;
   if (is_unremembered)
-    edit_header().is_remembered = false;
-  if (is_unremembered && mode != passivation_mode::if_idle)
-    region_->report_missed(key_, 0, "it is no longer remembered, because running_max is reached");
-  if (!self.alive() && !self.fail_state()) {
-    delete_record();
-  } else if (const auto state =
-                 failure_ ? tl::unexpected<error>{*failure_} : last_state(body, response)) {
-    auto bytes = encode(*state);
-    // An entity that was only read leaves no state.
-    set_snapshot(is_unremembered && region_->is_default_record(bytes) ? "" : std::move(bytes));
-  } else {
-    region_->warn(region_->label(key_) + state.error().text);
-    return self.quit(to_caf(state.error()));
-  }
-  has_read_ |= !is_forgotten_; // Its messages migrate, also if its factory has taken all the time.
-  commit_turn(self.context());
-  self.quit();
+    turn_.edit_header().is_remembered = false;
+  if (is_unremembered && !is_idle)
+    reports.report_missed(key_, 0, "it is no longer remembered, because running_max is reached");
+  // An entity that was only read leaves no state.
+  const bool is_default = is_unremembered && region_->config().has_store() && type.is_portable
+                          && last.state && *last.state
+                          && region_->defaults().is_default(*type.schema, **last.state);
+  turn_.prepare(last.end, [&] { return std::move(last.state); });
+  if (is_default)
+    turn_.omit_default_record();
+  if (!is_forgotten_) // Its messages migrate, also if its factory has taken all the time.
+    passivation_.note_delivery();
+  actor_control::terminate(self, {});
+  finish_turn(body, {});
 }
 
 // -- the end --------------------------------------------------------------------------------------
@@ -163,83 +143,77 @@ std::vector<entity_message> entity_activation::drain_mailbox(caf::scheduled_acto
 }
 
 void entity_activation::missed(const caf::mailbox_element& element) {
-  if (!has_quit_ && is_missed_silently(element))
-    region_->report_missed(key_, 1,
-                           "a timer or direct message arrived after the activation terminated, and "
-                           "was dropped; use a reminder, or send through the entity type's handle");
+  if (!is_absent_ && is_missed_silently(element))
+    region_->reports().report_missed(
+        key_, 1,
+        "a timer or direct message arrived after the activation terminated, and "
+        "was dropped; use a reminder, or send through the entity type's handle");
 }
 
 void entity_activation::ended(entity_body& body, const caf::error& reason) {
   auto& self = body.as_actor();
-  const auto text = reason ? render_error(self.system(), reason) : "unexpected message";
-  if (has_read_ && !snapshot_.is_current)
-    region_->report_dropped_states({key_},
-                                   "it has failed, and restarts from an earlier state: " + text);
-  std::unique_lock guard{mutex_};
-  // The last turn has not finished, so nothing has the state that its responses speak of.
-  const bool has_failed_turn = is_in_turn_;
-  auto unfinished = std::exchange(responses_, {});
-  guard.unlock();
-  const error failure{errc::invalid_state, "the entity has failed: " + text};
-  for (auto& response : unfinished)
-    static_cast<held_response&>(*response.payload).abort(failure.text, self.context());
-  auto state = take_unrecorded();
-  const bool awaits_outcome =
-      !has_failed_turn && open_requests_ > 0 && region_->config().tracks_changes();
-  guard.lock();
-  is_closed_ = true;
-  std::vector<entity_response> marker;
-  if (awaits_outcome)
-    marker.push_back({std::make_unique<held_response>(shared_from_this(), nullptr)});
-  guard.unlock();
-  region_->decide([&](entity_core& core, time_point now) {
-    core.finish_turn(key_, std::move(state), std::exchange(marker, {}), now);
-  });
-  if (!awaits_outcome || !marker.empty())
-    settle_late_responses(has_failed_turn || awaits_outcome ? std::optional{failure} : std::nullopt,
-                          self.context());
-  close(drain_mailbox(self), failure_ ? failure_->text : text, self.context());
+  const bool has_quit = !reason && actor_control::has_called_quit(self);
+  const auto text = turn_.failure() != nullptr ? turn_.failure()->text
+                    : reason                   ? render_error(self.system(), reason)
+                                               : "it has no behavior, or has quit";
+  if (streaming_actor_ && has_quit) { // in a stream handler
+    turn_.prepare(turn_end::quit, [] { return serialized_state{}; });
+    commit(nullptr, self.context());
+  }
+  if (passivation_.has_taken_input() && !turn_.is_current())
+    region_->reports().report_dropped_states(
+        {key_}, "it has failed, and restarts from an earlier state: " + text);
+  else if (!reason && !passivation_.has_taken_input() && !turn_.is_deleted() && !is_forgotten_)
+    region_->reports().report_missed(
+        key_, 0, "it has terminated before its first message, and keeps its state: " + text);
+  senders_.clear();
+  close(&self, text, self.context());
 }
 
 bool entity_activation::is_unsubscribed(const entity_message& message) const {
   const auto* topic = static_cast<const entity_envelope&>(*message.payload).topic();
-  return topic != nullptr && std::ranges::find(header_.topics, *topic) == header_.topics.end();
+  const auto& topics = turn_.header().topics;
+  return topic != nullptr && std::ranges::find(topics, *topic) == topics.end();
 }
 
 /// A publication that was under way must not bring a deleted entity back.
 bool entity_activation::close_if_unsubscribed(const entity_message& message,
                                               compat::execution_unit* ctx) {
-  if (static_cast<const entity_envelope&>(*message.payload).topic() == nullptr)
+  if (!is_unsubscribed(message) || !decode_record(turn_.committed()))
     return false;
-  const auto record = decode_record(snapshot_.bytes);
-  if (record)
-    header_ = *record;
-  if (!record || !is_unsubscribed(message))
-    return false;
-  has_quit_ = true;
+  is_absent_ = true;
   close_without_actor(ctx);
   return true;
 }
 
 void entity_activation::close_without_actor(compat::execution_unit* ctx) {
-  has_read_ = true; // A successor can take the messages that come meanwhile.
-  close({}, {}, ctx);
+  passivation_.note_delivery(); // A successor can take the messages that come meanwhile.
+  close(nullptr, {}, ctx);
 }
 
 void entity_activation::failed_to_spawn(const std::string& exception, compat::execution_unit* ctx) {
   const auto reason = "the constructor of its state has thrown: " + exception;
-  region_->warn(region_->label(key_) + reason);
-  close({}, reason, ctx);
+  region_->reports().warn(key_, reason);
+  close(nullptr, reason, ctx);
 }
 
-void entity_activation::close(std::vector<entity_message> unread, const std::string& reason,
+void entity_activation::close(caf::scheduled_actor* self, const std::string& reason,
                               compat::execution_unit* ctx) {
   std::optional<error> rejection;
-  if (!has_read_)
-    rejection = {errc::invalid_state, "the entity " + region_->printed_id(key_)
-                                          + " has terminated before its first message: " + reason};
+  if (!passivation_.has_taken_input())
+    rejection = {errc::invalid_state,
+                 with_cause(errc::entity_failed,
+                            "the entity " + region_->reports().printed_id(key_)
+                                + " has terminated before its first message: " + reason)};
   std::unique_lock guard{mutex_};
-  is_closed_ = true;
+  streaming_actor_ = nullptr;
+  const bool expects_responses = open_requests_ > 0 && region_->config().tracks_changes();
+  auto result = turn_.close(
+      {errc::entity_failed, reason},
+      expects_responses ? std::make_unique<held_response>(shared_from_this(), nullptr) : nullptr);
+  submit(guard, result, ctx);
+  auto unread = self != nullptr ? drain_mailbox(*self) : std::vector<entity_message>{};
+  guard.lock();
   unread_.messages.insert(unread_.messages.begin(), std::make_move_iterator(unread.begin()),
                           std::make_move_iterator(unread.end()));
   unread_.rejection = std::move(rejection);
@@ -249,8 +223,8 @@ void entity_activation::close(std::vector<entity_message> unread, const std::str
 
 entity_activation::unread_messages entity_activation::take_unread() {
   const std::lock_guard guard{mutex_};
-  assert(is_closed_);
-  if (has_quit_)
+  assert(turn_.is_closed());
+  if (is_absent_)
     std::erase_if(unread_.messages, [this](const auto& unread) { return is_unsubscribed(unread); });
   return std::exchange(unread_, {});
 }

@@ -3,16 +3,17 @@
 #include <algorithm>
 #include <cassert>
 
-#include <caf/actor_config.hpp>
-#include <caf/make_actor.hpp>
 #include <caf/sec.hpp>
+#include <caf/system_messages.hpp>
 
+#include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
 #include "actors/links/remoting.hpp"
-#include "actors/passed_message.hpp"
 #include "actors/serialization/state_codec.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/actors.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/errors.hpp"
@@ -23,145 +24,63 @@ namespace caf_gossip {
 
 namespace {
 
-caf::error dropped_request() {
-  return caf::make_error(caf::sec::request_receiver_down,
-                         "the entity received the request, but dropped it or terminated");
-}
-
-/// Intercepts the response to one request. So the requester gets no handle of an activation, and
-/// learns when no response can come any more.
-class response_interceptor final : public compat::response_stage {
-public:
-  response_interceptor(caf::actor_config& cfg, std::shared_ptr<entity_activation> activation,
-                       const caf::mailbox_element& request)
-      : response_stage(cfg),
-        activation_(std::move(activation)),
-        requester_(request.sender),
-        id_(request.mid) {
-    activation_->count_open_requests(1);
-  }
-
-  void on_response(caf::mailbox_element_ptr response, compat::execution_unit* ctx) override {
-    if (!is_open_.exchange(false))
-      return;
-    if (const auto& content = response->content();
-        content.match_elements<caf::error>()
-        && compat::is_broken_promise(content.get_as<caf::error>(0)))
-      response = compat::make_element(requester_, id_, caf::make_message(dropped_request()));
-    activation_->respond(std::move(response), false, ctx);
-    activation_->count_open_requests(-1);
-  }
-  void on_destroy() override {
-    if (cancel())
-      fail_request(requester_, id_, dropped_request());
-  }
-  /// Returns false if there was a response, or if it was cancelled before.
-  bool cancel() {
-    const bool was_open = is_open_.exchange(false);
-    activation_->count_open_requests(was_open ? -1 : 0);
-    return was_open;
-  }
-
-private:
-  const std::shared_ptr<entity_activation> activation_;
-  const caf::strong_actor_ptr requester_;
-  const caf::message_id id_;
-  std::atomic<bool> is_open_{true};
-};
-
-/// Responds to a request of the entity itself once its changes are durable.
-class durability_actor final : public compat::mailboxless_actor {
-public:
-  durability_actor(caf::actor_config& cfg, std::shared_ptr<entity_activation> activation)
-      : compat::mailboxless_actor(cfg), activation_(std::move(activation)) {}
-
-  void on_enqueue(caf::mailbox_element_ptr request, compat::execution_unit* ctx) override {
-    activation_->respond(
-        compat::make_element(std::move(request->sender), request->mid, caf::make_message()), true,
-        ctx);
-  }
-
-private:
-  const std::shared_ptr<entity_activation> activation_;
-};
-
 /// A one-way message to a handler that returns a value makes CAF send that value back. If the
-/// sender has no handler for it, CAF returns an error, which must not terminate the entity.
+/// sender has no handler for it, CAF returns an error, which must not terminate the entity. For an
+/// empty error, CAF would call `quit()` without a reason, and so delete the entity.
 void on_entity_error(caf::scheduled_actor* self, caf::error& failure) {
-  if (failure != caf::sec::unexpected_message || self->current_mailbox_element()->mid.is_response())
+  if (failure
+      && (failure != caf::sec::unexpected_message
+          || self->current_mailbox_element()->mid.is_response()))
     caf::scheduled_actor::default_error_handler(self, failure);
 }
 
-void complete_all(std::vector<entity_response> responses, const std::optional<error>& failure,
-                  compat::execution_unit* ctx) {
-  for (auto& response : responses)
-    static_cast<entity_activation::held_response&>(*response.payload).complete(failure, ctx);
+/// Can a result for this message go to another actor?
+bool has_requester(const caf::scheduled_actor& self, const caf::mailbox_element& element) {
+  const auto& sender = compat::requester_of(element.sender);
+  const auto& content = element.content();
+  return sender && !element.mid.is_response() && !compat::opens_stream(element)
+         && (element.mid.is_request()
+             || (sender != self.ctrl() && !content.match_elements<caf::exit_msg>()
+                 && !content.match_elements<caf::down_msg>()));
 }
 
 } // namespace
 
-void entity_activation::held_response::complete(const std::optional<error>& failure,
-                                                compat::execution_unit* ctx) {
-  if (!element_)
-    return source_->settle_late_responses(failure, ctx);
-  if (failure) {
-    const auto reason =
-        to_caf({failure->code, source_->region_->label(source_->key_) + failure->text});
-    answer_request(*element_, nullptr, caf::make_message(reason), ctx);
-  } else if (compat::stages_of(*element_).empty()
-             && !element_->content().match_elements<caf::error>()) {
-    element_->mid = element_->mid.response_id();
-    const auto requester = std::move(element_->sender);
-    requester->enqueue(std::move(element_), ctx);
-  } else {
-    answer_request(*element_, nullptr, as_delivered(compat::take_content(*element_)), ctx);
-  }
-}
-
-void entity_activation::held_response::abort(const std::string& reason,
-                                             compat::execution_unit* ctx) {
-  if (element_->content().match_elements<caf::error>()) // such as CAF's own for an exception
-    return complete(std::nullopt, ctx);
-  answer_request(*element_, nullptr,
-                 caf::make_message(caf::make_error(caf::sec::runtime_error, reason)), ctx);
-}
-
 entity_activation::entity_activation(std::shared_ptr<shard_region> region, std::string key,
                                      std::string record)
-    : region_(std::move(region)), key_(std::move(key)) {
-  snapshot_.exists = !record.empty();
-  snapshot_.bytes = std::move(record);
-}
+    : region_(std::move(region)),
+      key_(std::move(key)),
+      turn_(region_->config(), std::move(record)) {}
 
 // -- the start ------------------------------------------------------------------------------------
 
 expected<void> entity_activation::restore(entity_body& body) {
   compat::set_error_handler(body.as_actor(), on_entity_error);
-  if (snapshot_.exists) {
-    const auto record = decode_record(snapshot_.bytes);
-    snapshot_.recorded_type = record ? record->type : state_type{};
-    const auto loaded = record.and_then([&](const auto& found) { return load(body, found); });
-    region_->report_load(key_, snapshot_.recorded_type, loaded);
+  const auto& type = region_->type();
+  const auto stored = turn_.recorded_type();
+  const auto record = decode_record(turn_.committed());
+  if (stored) {
+    auto loaded = record.and_then([&](const auto& found) { return load(body, found); });
+    region_->reports().report_load(key_, *stored, loaded);
     if (!loaded) {
-      failure_ = std::make_unique<error>(loaded.error());
+      turn_.fail(loaded.error());
       return loaded;
     }
   }
-  // Only a handler's change is written: neither a default state, nor the same state in a new form.
-  if ((snapshot_.exists || region_->config().has_store()) && region_->type().is_portable
-      && first_message_ == nullptr)
-    if (const auto state = save_entity_state(body, region_->type()))
-      if (auto bytes = encode(*state); snapshot_.exists || region_->learn_default_record(bytes))
-        snapshot_.bytes = std::move(bytes);
-  if (header_.is_remembered != region_->config().remember)
-    edit_header().is_remembered = region_->config().remember;
+  std::optional<typed_bytes> reproducible;
+  if ((stored || region_->config().has_store()) && type.is_portable && first_message_ == nullptr)
+    if (auto state = save_entity_state(body, type);
+        state
+        && (stored ? initial_states::is_reproducible(*type.schema, *record, *state)
+                   : region_->defaults().is_reproducible(*type.schema, *state)))
+      reproducible = std::move(*state);
+  turn_.start(reproducible);
   return {};
 }
 
 expected<void> entity_activation::load(entity_body& body, const entity_record& record) {
   auto& self = body.as_actor();
   const auto& type = region_->type();
-  header_ = record;
   if ((!type.is_portable || type.may_use_last_message) && record.state.empty())
     return {};
   const bool may_be_message =
@@ -189,7 +108,7 @@ caf::strong_actor_ptr entity_activation::type_handle() const {
 void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_message message,
                                 compat::execution_unit* ctx) {
   const std::lock_guard guard{mutex_};
-  if (is_closed_)
+  if (turn_.is_closed())
     unread_.messages.push_back(std::move(message));
   else
     actor->enqueue(
@@ -199,267 +118,270 @@ void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_messa
 caf::invoke_message_result entity_activation::consume(entity_body& body,
                                                       caf::mailbox_element& element) {
   auto& self = body.as_actor();
-  auto* const envelope = entity_envelope::in(element);
-  const bool is_delivered = envelope != nullptr;
-  const auto& content = element.content();
-  if (is_delivered
-      && (leaves_messages_unread_
-          || (first_message_ != nullptr && element.mid.is_urgent_message())))
-    return caf::invoke_message_result::skipped;
-  is_in_turn_.store(true, std::memory_order_relaxed);
-  const bool is_first_turn = !std::exchange(has_consumed_, true);
-  auto result = caf::invoke_message_result::consumed;
-  if (!is_delivered && content.match_elements<passivation_signal>()) {
-    self.current_mailbox_element(&element);
-    on_passivation(body, content.get_as<passivation_signal>(0).mode);
-  } else {
-    // A handler that throws leaves the snapshot as the record to go back to, if it is current.
-    if (!is_delivered && content.match_elements<wakeup_signal>())
-      result = on_wakeup(body, element);
-    else if (!is_delivered)
-      result = handle_direct(body, element);
-    else if (!envelope->is_command())
-      result = handle_delivered(body, envelope->element());
-    else if (execute(envelope->element(), true, self.context()))
-      self.quit();
-    if (&element == first_message_ && result != caf::invoke_message_result::skipped) {
-      first_message_ = nullptr;
-      compat::retry_urgent_messages(self);
-    }
-    // CAF offers a skipped message again after each other one.
-    if (result == caf::invoke_message_result::skipped && !is_first_turn && !has_header_changed_
-        && !failure_ && self.alive())
-      commit_turn(self.context());
-    else
-      finish_turn(body);
-  }
-  // Messages that have waited for a response come first, and those that it has sent to itself.
-  if (!body.waits_for_answers() && std::exchange(owes_passivation_, false))
+  auto result = caf::invoke_message_result::skipped;
+  if (turn_.number() == 1 && actor_control::has_called_quit(self)) // The factory has refused.
+    actor_control::terminate(self, self.fail_state());
+  else if (entity_envelope::in(element) != nullptr
+           && (leaves_messages_unread_ || actor_control::has_called_quit(self)
+               || (first_message_ != nullptr && element.mid.is_urgent_message())))
+    return result;
+  else
+    result = take_turn(body, element);
+  // CAF 0.17 notices the end of an actor that has skipped a message only if another one arrives.
+  const bool needs_message = result == caf::invoke_message_result::skipped && !self.alive();
+  if (body.waits_for_answers())
+    return result;
+  if (passivation_.take_request() && self.alive() && !refuses_passivation(body)) {
+    is_forgotten_ = true;
+    stop(body, true);
+  } else if (passivation_.take_deferred_signal() || needs_message) {
+    // Messages that have waited for a response come first, and those that it has sent to itself.
     compat::enqueue(&self, nullptr, caf::make_message_id(), caf::make_message(passivation_signal{}),
                     nullptr);
-  return result;
-}
-
-caf::invoke_message_result entity_activation::handle_direct(entity_body& body,
-                                                            caf::mailbox_element& element) {
-  const bool counts = !element.mid.is_response() && &element != first_message_;
-  const auto result = body.handle(element);
-  has_own_activity_ |= counts && result != caf::invoke_message_result::skipped;
-  return result;
-}
-
-caf::invoke_message_result entity_activation::handle_delivered(entity_body& body,
-                                                               caf::mailbox_element& element) {
-  has_own_activity_ = false;
-  auto interceptor = element.sender && element.mid.is_request()
-                         ? compat::push_stage<response_interceptor>(
-                             body.as_actor().system(), element, shared_from_this(), element)
-                         : nullptr;
-  const bool had_read = std::exchange(has_read_, true); // also if the handler throws
-  const auto result = body.handle(element);
-  if (result == caf::invoke_message_result::skipped) {
-    has_read_ = had_read;
-    if (interceptor && compat::pop_stage(element, interceptor))
-      static_cast<response_interceptor*>(interceptor->get())->cancel();
   }
-  compat::release_stage(interceptor);
   return result;
 }
 
-record_header& entity_activation::edit_header() {
-  has_header_changed_ = true;
-  return header_;
+void entity_activation::begin_turn(bool is_continuation) {
+  handler_thread_.store(std::this_thread::get_id(), std::memory_order_relaxed);
+  const std::lock_guard guard{mutex_};
+  turn_.begin(is_continuation);
 }
 
-void entity_activation::fail_turn(error reason) {
-  if (!failure_)
-    failure_ = std::make_unique<error>(std::move(reason));
+caf::invoke_message_result entity_activation::take_turn(entity_body& body,
+                                                        caf::mailbox_element& element) {
+  auto& self = body.as_actor();
+  auto* const envelope = entity_envelope::in(element);
+  const auto& content = element.content();
+  const bool is_wakeup = envelope == nullptr && content.match_elements<wakeup_signal>();
+  begin_turn(envelope == nullptr && !is_wakeup
+             && (!element.mid.is_request() || element.sender == self.ctrl()));
+  invocation call{actor_control::checkpoint_of(self)};
+  if (is_wakeup) {
+    on_wakeup(body, element, call);
+  } else if (envelope == nullptr && content.match_elements<passivation_signal>()) {
+    if (const auto mode = content.get_as<passivation_signal>(0).mode; on_passivation(body, mode)) {
+      stop(body, mode == passivation_mode::if_idle);
+      return call.result;
+    }
+  } else if (envelope == nullptr) {
+    handle_message(body, element, true, call);
+  } else if (!envelope->is_command()) {
+    handle_message(body, envelope->element(), false, call);
+  } else if (execute(envelope->element(), true, self.context())) {
+    self.quit();
+  }
+  if (&element == first_message_ && call.result != caf::invoke_message_result::skipped) {
+    first_message_ = nullptr;
+    compat::retry_urgent_messages(self);
+  }
+  turn_.prepare(end_of(self, call), [&] { return serialize(body); });
+  finish_turn(body, call);
+  return call.result;
+}
+
+void entity_activation::handle_message(entity_body& body, caf::mailbox_element& element,
+                                       bool is_direct, invocation& call) {
+  auto& self = body.as_actor();
+  const bool is_activity = !element.mid.is_response() && &element != first_message_;
+  if (has_requester(self, element)) {
+    const bool is_request = element.mid.is_request();
+    // Without a store and replicas, a one-way message has no commit to wait for.
+    call.is_intercepted = is_request || region_->config().tracks_changes();
+    // A request through the type's handle reveals no handle of an activation.
+    if (call.is_intercepted)
+      call.stage = compat::push_stage<response_interceptor>(
+          self.system(), element, shared_from_this(), element,
+          is_direct || !is_request ? self.ctrl() : nullptr);
+    senders_.present(self.system(), element, call.stage);
+  }
+  call_handler(body, element, call);
+  const bool is_skipped = call.result == caf::invoke_message_result::skipped;
+  if (call.stage)
+    senders_.release(element, call.stage, is_skipped);
+  if (is_skipped && call.stage && compat::pop_stage(element, call.stage) && call.is_intercepted)
+    response_interceptor::from(call.stage).cancel();
+  if (!is_skipped && !is_direct)
+    passivation_.note_delivery();
+  if (!is_skipped && is_activity)
+    passivation_.note_activity(is_direct);
+}
+
+void entity_activation::call_handler(entity_body& body, caf::mailbox_element& element,
+                                     invocation& call) {
+  try {
+    call.result = body.handle(element);
+  } catch (...) {
+    const error failure{errc::entity_failed,
+                        "its handler has thrown: " + thrown_by([] { throw; }).value_or("")};
+    turn_.fail(failure);
+    call.thrown = actor_control::handle_exception(body.as_actor());
+    if (!call.thrown)
+      call.thrown = to_response(failure);
+    else if (call.thrown.context().empty())
+      call.thrown = compat::with_context(call.thrown, to_response(failure).context());
+    else if (call.thrown == caf::sec::runtime_error
+             && call.thrown.context().match_elements<std::string>())
+      call.thrown = to_response({errc::entity_failed, text_of_context(call.thrown.context())});
+  }
+}
+
+turn_end entity_activation::end_of(caf::scheduled_actor& self, const invocation& call) const {
+  if (call.thrown)
+    return turn_end::thrown;
+  if (actor_control::has_called_quit(self))
+    return self.fail_state() ? turn_end::returned : turn_end::quit;
+  if (!self.alive())
+    return turn_end::stopped;
+  // CAF offers a skipped message again after each other one.
+  return call.result == caf::invoke_message_result::skipped && !streaming_actor_
+             ? turn_end::skipped
+             : turn_end::returned;
+}
+
+serialized_state entity_activation::serialize(entity_body& body) {
+  const auto& type = region_->type();
+  if (!type.is_portable || first_message_ != nullptr)
+    return std::nullopt;
+  auto state = save_entity_state(body, type);
+  if (!state)
+    return type.may_use_last_message ? serialized_state{} : tl::unexpected<error>{state.error()};
+  region_->reports().note_serialized(state->bytes.size());
+  return std::move(*state);
 }
 
 expected<void> entity_activation::set_subscribed(const std::string& topic, bool is_subscribed) {
-  if ((std::ranges::find(header_.topics, topic) != header_.topics.end()) == is_subscribed)
+  const auto& topics = turn_.header().topics;
+  if ((std::ranges::find(topics, topic) != topics.end()) == is_subscribed)
     return {};
-  if (!is_subscribed)
-    std::erase(edit_header().topics, topic);
-  else if (auto admitted = region_->admit_subscription(topic, header_.topics.size() + 1); !admitted)
-    return admitted;
-  else
-    edit_header().topics.push_back(topic);
-  have_topics_changed_ = true;
-  return {};
+  return (is_subscribed ? region_->admit_subscription(topic, topics.size() + 1) : expected<void>{})
+      .map([&] { turn_.set_subscribed(topic, is_subscribed); });
 }
 
-void entity_activation::finish_turn(entity_body& body) {
+void entity_activation::finish_turn(entity_body& body, const invocation& call) {
   auto& self = body.as_actor();
-  if (!failure_ && !self.alive() && !self.fail_state()) {
-    if (has_pending_barrier())
-      region_->report_missed(key_, 1,
-                             "quit() has dropped a continuation of when_durable; call quit() in "
-                             "that continuation");
-    delete_record(); // `quit()` deletes the entity.
-  } else if (const auto taken = failure_ ? tl::unexpected<error>{*failure_} : take_snapshot(body);
-             !taken) {
-    region_->warn(region_->label(key_) + taken.error().text + "; the change was rolled back");
-    return self.quit(to_caf(taken.error())); // `ended` fails the responses of this turn.
+  auto* const ctx = self.context();
+  const bool has_barrier = barrier_turn_ == turn_.number();
+  const auto result = commit(compat::has_streams(self) ? self.ctrl() : nullptr, ctx);
+  if (result.failure) {
+    region_->reports().report_rollback(key_, result.failure->text);
+    if (call.is_intercepted)
+      response_interceptor::from(call.stage)
+          .fail(call.thrown ? call.thrown
+                            : to_response({errc::entity_failed, result.failure->text}),
+                ctx);
+    if (call.thrown && call.stage)
+      compat::report_exception(call.stage, call.thrown, ctx);
+    const auto record = decode_record(turn_.committed()).value_or(entity_record{});
+    if (result.next != after_turn::restore || !actor_control::rewind(self, call.before)
+        || !reset_entity_state(body, region_->type(), {record.type, std::string{record.state}})) {
+      const auto reason = call.thrown ? call.thrown : to_caf(*result.failure);
+      actor_control::terminate(self, reason);
+      const std::lock_guard guard{mutex_};
+      turn_.abandon();
+    }
+  } else if (result.next == after_turn::terminate) {
+    actor_control::terminate(self, {});
+  } else if (actor_control::has_called_quit(self)) {
+    self.bhvr_stack().clear(); // It stays only for the requests that it has made since.
+    if (self.alive())
+      region_->drive(ctx, [&](entity_core& core, time_point now) { core.retire(key_, now); });
+    else if (has_barrier && turn_.is_deleted())
+      region_->reports().report_missed(
+          key_, 1,
+          "quit() has dropped a continuation of when_durable; call quit() in that continuation");
+  } else if (call.next_wakeup) {
+    compat::enqueue(&self, nullptr, caf::make_message_id(), caf::make_message(*call.next_wakeup),
+                    nullptr);
   }
-  commit_turn(self.context());
 }
 
-bool entity_activation::has_pending_barrier() {
-  const std::lock_guard guard{mutex_};
-  return std::ranges::any_of(responses_, [](const entity_response& response) {
-    return response.is_barrier && static_cast<held_response&>(*response.payload).is_continuation();
-  });
-}
-
-expected<void> entity_activation::take_snapshot(entity_body& body) {
-  const auto& type = region_->type();
-  const auto& config = region_->config();
-  auto* const ctx = body.as_actor().context();
-  if (type.is_portable && first_message_ == nullptr
-      && (config.tracks_changes() || has_header_changed_
-          || snapshot_.bytes.size() <= config.checked_bytes_max)) {
-    const auto state = save_entity_state(body, type);
-    if (state)
-      return set_checked_snapshot(encode(*state), ctx);
-    if (!type.may_use_last_message)
-      return tl::unexpected<error>{state.error()};
+turn_result entity_activation::commit(caf::strong_actor_ptr streaming_actor,
+                                      compat::execution_unit* ctx) {
+  handler_thread_.store({}, std::memory_order_relaxed);
+  // A subscription is in effect before its acknowledgment leaves.
+  const auto topics = turn_.prepared_topics();
+  if (topics)
+    region_->subscriptions().set(key_, *topics);
+  std::unique_lock guard{mutex_};
+  turn_result result;
+  bool is_submitted = false;
+  if (const auto size = turn_.size_to_check()) // No other commit may come between these two steps.
+    region_->decide([&](entity_core& core, time_point now) {
+      if (!core.fits_into_shard(key_, *size))
+        turn_.fail_for_size();
+      result = turn_.finish();
+      core.commit(key_, result, now);
+      is_submitted = true;
+    });
+  if (!is_submitted)
+    result = turn_.finish();
+  if (turn_.is_deleted())
+    is_absent_ = true;
+  streaming_actor_.swap(streaming_actor);
+  if (streaming_actor_)
+    turn_.begin(true);
+  if (is_submitted) {
+    guard.unlock();
+    region_->execute(ctx);
+  } else {
+    submit(guard, result, ctx);
   }
-  expected<void> result;
-  if (has_header_changed_) { // The state stays the one of the last passivation.
-    const auto previous = decode_record(snapshot_.bytes).value_or(entity_record{});
-    result = set_checked_snapshot(encode({previous.type, std::string{previous.state}}), ctx);
-  }
-  snapshot_.is_current = false;
+  if (topics && result.failure)
+    region_->subscriptions().set(key_, turn_.header().topics);
   return result;
 }
 
-std::string entity_activation::encode(const typed_bytes& state) {
-  header_.type = state.type;
-  return encode_record(header_, state.bytes);
-}
-
-expected<void> entity_activation::set_checked_snapshot(std::string bytes,
-                                                       compat::execution_unit* ctx) {
-  const auto& config = region_->config();
-  const auto size = bytes.size();
-  const auto previous_size = snapshot_.bytes.size();
-  // Smaller records would need more than this many of their kind in every shard.
-  constexpr std::size_t large_share = 256;
-  // Without replicas, a store can take a state that does not fit into a message.
-  const bool is_checked = size != previous_size && (!config.has_store() || config.replicas > 0)
-                          && std::max(size, previous_size) > config.shard_bytes_max / large_share;
-  bool fits = true;
-  if (is_checked)
-    region_->drive(ctx, [&](entity_core& core, time_point now) {
-      fits = core.fits_into_shard(key_, size);
-      if (fits) // So the next check of this shard counts it.
-        core.finish_turn(key_, bytes, {}, now);
-    });
-  if (!fits)
-    return fail(errc::limit_reached, "the state has " + std::to_string(size)
-                                         + " bytes; the limit is "
-                                         + std::to_string(config.shard_bytes_max)
-                                         + " for all states of its shard together, which follows "
-                                           "from gossip.actors-message-bytes-max");
-  region_->note_serialized(size);
-  set_snapshot(std::move(bytes));
-  if (is_checked)
-    (void)take_unrecorded();
-  return {};
-}
-
-void entity_activation::set_snapshot(std::string bytes) {
-  snapshot_.is_current = true;
-  if (bytes.empty() && !snapshot_.exists)
-    snapshot_.is_recorded = true;
-  else if (bytes != snapshot_.bytes)
-    snapshot_.is_recorded = false;
-  snapshot_.bytes = std::move(bytes);
-}
-
-std::optional<std::string> entity_activation::take_unrecorded() {
-  if (std::exchange(snapshot_.is_recorded, true))
-    return std::nullopt;
-  snapshot_.exists = !snapshot_.bytes.empty();
-  snapshot_.recorded_type = header_.type;
-  return snapshot_.bytes;
-}
-
-void entity_activation::delete_record() {
-  has_quit_ = true;
-  have_topics_changed_ |= !header_.topics.empty();
-  edit_header() = {};
-  set_snapshot({});
-}
-
-void entity_activation::commit_turn(compat::execution_unit* ctx) {
-  const bool is_tracked = region_->config().tracks_changes();
-  std::optional<std::string> state;
-  if (std::exchange(has_header_changed_, false) || is_tracked)
-    state = take_unrecorded();
-  if (std::exchange(have_topics_changed_, false))
-    region_->subscriptions().set(key_, header_.topics);
-  std::unique_lock guard{mutex_};
-  assert(!is_closed_);
-  is_in_turn_.store(false, std::memory_order_relaxed);
-  auto responses = std::exchange(responses_, {});
-  const bool needs_core = state || (is_tracked && !responses.empty());
-  if (needs_core)
-    region_->decide([&](entity_core& core, time_point now) {
-      core.finish_turn(key_, std::move(state), std::exchange(responses, {}), now);
-    });
+void entity_activation::submit(std::unique_lock<std::mutex>& guard, turn_result& result,
+                               compat::execution_unit* ctx) {
+  if (result.needs_core)
+    region_->decide([&](entity_core& core, time_point now) { core.commit(key_, result, now); });
   guard.unlock();
-  if (needs_core)
+  if (result.needs_core)
     region_->execute(ctx);
-  // A closed region has left them here.
-  complete_all(std::move(responses),
-               is_tracked ? std::optional{error{errc::already_stopped, "its node is terminating"}}
-                          : std::nullopt,
-               ctx);
+  for (auto& output : result.outputs) {
+    if (result.needs_core && region_->config().tracks_changes()) // The region has closed.
+      output.failure = {errc::already_stopped, "its node is terminating"};
+    static_cast<held_response&>(*output.payload).complete(output.failure, ctx);
+  }
 }
 
 // -- responses ------------------------------------------------------------------------------------
 
 caf::strong_actor_ptr entity_activation::durability_barrier(caf::actor_system& sys) {
-  caf::actor_config cfg;
-  return caf::make_actor<durability_actor, caf::strong_actor_ptr>(sys.next_actor_id(), sys.node(),
-                                                                  &sys, cfg, shared_from_this());
+  barrier_turn_ = turn_.number();
+  return make_durability_barrier(sys, shared_from_this());
 }
 
-void entity_activation::respond(caf::mailbox_element_ptr element, bool is_barrier,
-                                compat::execution_unit* ctx) {
-  entity_response response{std::make_unique<held_response>(shared_from_this(), std::move(element)),
-                           is_barrier};
+void entity_activation::add_output(turn_output output, turn_number origin,
+                                   compat::execution_unit* ctx) {
   std::unique_lock guard{mutex_};
-  if (is_closed_ ? !final_outcome_ : is_in_turn_.load())
-    return responses_.push_back(std::move(response));
-  std::vector<entity_response> responses;
-  responses.push_back(std::move(response));
-  std::optional<error> failure;
-  const bool needs_core = !is_closed_ && region_->config().tracks_changes();
-  if (needs_core) {
-    failure = {errc::already_stopped, "its node is terminating"};
-    region_->decide([&](entity_core& core, time_point now) {
-      core.finish_turn(key_, std::nullopt, std::exchange(responses, {}), now);
-    });
-  } else if (is_closed_ && !*final_outcome_) {
-    failure = final_outcome_->error();
-  }
+  if (auto result = turn_.add_output(std::move(output), origin))
+    return submit(guard, *result, ctx);
+  const auto actor = streaming_actor_;
   guard.unlock();
-  if (needs_core)
-    region_->execute(ctx);
-  complete_all(std::move(responses), failure, ctx);
+  if (actor && !is_in_handler())
+    compat::enqueue(actor, nullptr, caf::make_message_id(),
+                    caf::make_message(wakeup_signal{no_wake}), ctx);
 }
 
-void entity_activation::settle_late_responses(const std::optional<error>& failure,
-                                              compat::execution_unit* ctx) {
+void entity_activation::settle(const std::optional<error>& failure, compat::execution_unit* ctx) {
   std::unique_lock guard{mutex_};
-  assert(is_closed_);
-  final_outcome_ = failure ? expected<void>{tl::unexpected<error>{*failure}} : expected<void>{};
-  auto responses = std::exchange(responses_, {});
-  guard.unlock();
-  complete_all(std::move(responses), failure, ctx);
+  auto result = turn_.settle(failure);
+  submit(guard, result, ctx);
+}
+
+caf::error entity_activation::to_response(const error& failure) const {
+  const auto label = region_->reports().label(key_);
+  if (failure.code != errc::entity_failed)
+    return to_caf({failure.code, label + failure.text});
+  return caf::make_error(
+      caf::sec::runtime_error,
+      with_cause(errc::entity_failed, label + "the entity has failed: " + failure.text));
+}
+
+void entity_activation::report_withheld_result(const std::string& reason) const {
+  region_->reports().report_missed(key_, 1, "a one-way message gets no result: " + reason);
 }
 
 } // namespace caf_gossip

@@ -300,8 +300,9 @@ private:
       leave_holds_.clear();
     } else if (!leave_holds_.empty() && clock().now() >= last_progress_ + claim_patience) {
       if (std::exchange(warned_progress_, last_progress_) != last_progress_)
-        region_->warn("this host leaves before the next owners have taken over all subscriptions; "
-                      "those entities miss the messages that are published until then");
+        region_->reports().warn(
+            "this host leaves before the next owners have taken over all subscriptions; "
+            "those entities miss the messages that are published until then");
       leave_holds_.clear();
     }
     if (!polled_.empty() || !leave_holds_.empty())

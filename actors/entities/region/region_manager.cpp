@@ -111,7 +111,7 @@ void region_manager::refresh() {
       compat::send_after(this, this, admission_poll, caf::join_atom{});
     if (const auto& problem = admission_->problem();
         !problem.empty() && problem != previous_problem)
-      region_->warn(problem);
+      region_->reports().warn(problem);
   }
   region_->refresh(std::move(view), context());
 }

@@ -1,8 +1,52 @@
 #include "actors/entities/region/region_reports.hpp"
 
+#include <algorithm>
+#include <cassert>
+#include <utility>
+
+#include <caf/actor_system.hpp>
+
+#include "actors/entities/entity_services.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
+#include "seam/sending.hpp"
+
 namespace caf_gossip {
 
-void region_reports::set_unreadable(const std::string& key, const std::string& reason) {
+void region_reports::set_manager(caf::actor manager) {
+  const std::lock_guard guard{mutex_};
+  manager_.swap(manager);
+}
+
+void region_reports::publish(cluster_event event) const {
+  // An activation may outlive the module.
+  if (const auto* module = entity_services::of(system_))
+    compat::tell(module->event_stream(), publish_events{{std::move(event)}});
+}
+
+void region_reports::warn(const std::string& text) const {
+  publish(gossip_input_refused{{}, {}, name_, text});
+}
+
+std::string region_reports::label(const std::string& key) const {
+  return "entity " + name_ + " " + printed_id(key) + ": ";
+}
+
+std::string region_reports::printed_id(const std::string& key) const {
+  std::string id;
+  if (type_.print_key == nullptr || thrown_by([&] { id = type_.print_key(key); }))
+    id = "?";
+  return printable(id);
+}
+
+void region_reports::report_load(const std::string& key, state_type stored,
+                                 const expected<void>& result) {
+  if (result)
+    return clear_unreadable(key);
+  const auto& reason = result.error().text;
+  publish(entity_state_unreadable{
+      {}, name_, printed_id(key), stored.version, type_.state_version, reason});
   const std::lock_guard guard{mutex_};
   if (unreadable_.size() < unreadable_max || unreadable_.contains(key))
     unreadable_[key] = reason;
@@ -30,13 +74,55 @@ void region_reports::release(shard_id shard) {
   has_unreadable_ = !unreadable_.empty();
 }
 
-std::optional<std::uint64_t> region_reports::add_missed(std::size_t count, time_point now) {
-  const std::lock_guard guard{mutex_};
-  missed_ += count;
+void region_reports::report_dropped_states(const std::vector<std::string>& keys,
+                                           const std::string& reason) {
+  assert(!keys.empty());
+  if (const std::lock_guard guard{mutex_}; !manager_)
+    return;
+  states_dropped_ += keys.size();
+  entity_states_lost event{{}, name_, {}, label(keys.front()) + reason};
+  for (const auto& key : keys)
+    if (const auto shard = shard_of(key, shard_count); std::ranges::count(event.slots, shard) == 0)
+      event.slots.push_back(shard);
+  publish(std::move(event));
+}
+
+void region_reports::report_missed(const std::string& key, std::size_t count,
+                                   const std::string& text) {
+  std::unique_lock guard{mutex_};
+  const auto manager = manager_;
+  if (!manager)
+    return;
+  const auto total = missed_ += count;
+  const auto now = system_.clock().now();
   if (now < next_log_)
-    return std::nullopt;
+    return;
   next_log_ = now + log_interval;
-  return missed_;
+  guard.unlock();
+  warn(key, text + (count == 0 ? "" : " (" + std::to_string(total) + " so far for this type)"));
+  compat::tell(manager, caf::timespan{(now + log_interval).time_since_epoch()}, caf::update_atom{});
+}
+
+void region_reports::report_rollback(const std::string& key, const std::string& reason) {
+  std::unique_lock guard{mutex_};
+  const auto total = ++rollbacks_;
+  if (const auto now = system_.clock().now(); now >= rollback_interval_end_) {
+    rollback_interval_end_ = now + log_interval;
+    rollback_lines_ = 0;
+  }
+  if (++rollback_lines_ > rollback_lines_max)
+    return;
+  guard.unlock();
+  warn(key, reason + "; the change was rolled back (" + std::to_string(total)
+                + " so far for this type)");
+}
+
+void region_reports::note_serialized(std::size_t bytes) {
+  constexpr std::size_t costly_bytes = std::size_t{256} << 10U;
+  if (bytes >= costly_bytes && !config_.tracks_changes() && bytes <= config_.checked_bytes_max
+      && !has_costly_state_.exchange(true))
+    warn("entity type " + in_quotes(name_) + " serializes " + std::to_string(bytes)
+         + " bytes after each message; if that is too slow, set entity_options::checked_bytes_max");
 }
 
 void region_reports::add_to(entity_stats& stats) const {

@@ -1,4 +1,4 @@
-/// What the activations of one entity type have reported, for statistics and the log.
+/// What the activations of one entity type report, as events, log lines and statistics.
 ///
 /// Thread-safe. `mutex_` is the last of all locks.
 #pragma once
@@ -11,10 +11,17 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include <caf/actor.hpp>
+
+#include "actors/messages.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/census.hpp"
+#include "caf_gossip/entities/entity_config.hpp"
+#include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/shard.hpp"
+#include "caf_gossip/entity_options.hpp"
 
 namespace caf_gossip {
 
@@ -24,26 +31,60 @@ public:
   static constexpr std::size_t unreadable_max = 1000;
   /// Between two log lines about missed messages.
   static constexpr std::chrono::seconds log_interval{1};
+  /// In one such interval. Further rollbacks are only counted.
+  static constexpr std::size_t rollback_lines_max = 10;
 
-  void set_unreadable(const std::string& key, const std::string& reason);
+  /// All references must outlive this object.
+  region_reports(caf::actor_system& sys, const std::string& name, const entity_kind_type& type,
+                 const entity_config& config)
+      : system_(sys), name_(name), type_(type), config_(config) {}
+
+  /// The manager publishes the statistics. Without it, nothing counts as dropped or missed.
+  void set_manager(caf::actor manager);
+
+  void publish(cluster_event event) const;
+  /// Both write to the log.
+  void warn(const std::string& text) const;
+  void warn(const std::string& key, const std::string& text) const { warn(label(key) + text); }
+  /// Returns "entity TYPE ID: ", for messages.
+  [[nodiscard]] std::string label(const std::string& key) const;
+  [[nodiscard]] std::string printed_id(const std::string& key) const;
+
+  /// An activation has tried to read its record.
+  void report_load(const std::string& key, state_type stored, const expected<void>& result);
   void clear_unreadable(const std::string& key);
   /// Returns nothing unless the last attempt to read the entity has failed.
   [[nodiscard]] std::string unreadable_reason(const std::string& key) const;
   void release(shard_id shard);
 
-  /// Returns the total if a log line is due.
-  [[nodiscard]] std::optional<std::uint64_t> add_missed(std::size_t count, time_point now);
-  /// Returns true once.
-  [[nodiscard]] bool is_first_costly_state() { return !has_costly_state_.exchange(true); }
+  /// Activations have terminated without their last states.
+  void report_dropped_states(const std::vector<std::string>& keys, const std::string& reason);
+  /// Returns their number since the last call.
+  [[nodiscard]] std::size_t take_dropped_states() { return states_dropped_.exchange(0); }
+  /// Messages were dropped without an error for their senders.
+  void report_missed(const std::string& key, std::size_t count, const std::string& text);
+  void report_rollback(const std::string& key, const std::string& reason);
+  /// An activation has serialized this many bytes after a message.
+  void note_serialized(std::size_t bytes);
 
   void add_to(entity_stats& stats) const;
 
 private:
+  caf::actor_system& system_;
+  const std::string& name_;
+  const entity_kind_type& type_;
+  const entity_config& config_;
+
   mutable std::mutex mutex_;
+  caf::actor manager_;
   /// The reasons, by entity id.
   std::map<std::string, std::string> unreadable_;
   std::uint64_t missed_ = 0;
   time_point next_log_{};
+  std::uint64_t rollbacks_ = 0;
+  std::size_t rollback_lines_ = 0;
+  time_point rollback_interval_end_{};
+  std::atomic<std::size_t> states_dropped_ = 0;
   /// Lets activations skip the lock.
   std::atomic<bool> has_unreadable_ = false;
   std::atomic<bool> has_costly_state_ = false;

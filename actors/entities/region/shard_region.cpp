@@ -17,6 +17,7 @@
 #include "actors/directory/published_actor.hpp"
 #include "actors/ending.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/region/entity_peers.hpp"
 #include "actors/error.hpp"
@@ -56,6 +57,7 @@ entity_config entity_config_for(const config& node, const entity_options& option
                        .wait_for_replicas = options.wait_for_copies,
                        .stale_reads = options.stale_reads,
                        .remember = options.remember,
+                       .restart_on_exception = options.restart_on_exception,
                        .checked_bytes_max = options.checked_bytes_max,
                        .running_max = options.running_max,
                        .states_max = options.states_max};
@@ -113,11 +115,13 @@ shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind
       config_(entity_config_for(*module_.status(), options, type_.make != nullptr)),
       has_virtual_clock_(is_deterministic(sys)),
       subscriptions_(sys, *this),
+      reports_(sys, name_, type_, config_),
       store_(options.store, name_),
       core_(std::make_unique<entity_core>(
           config_, policy_of(*module_.status(), options.needs_majority), random_origin())) {}
 
 void shard_region::open(support_actors actors) {
+  reports_.set_manager(actors.manager);
   const std::lock_guard guard{mutex_};
   routes_ = std::make_shared<const routes>(routes{std::move(actors), {}, {}});
 }
@@ -132,6 +136,7 @@ void shard_region::close() {
   const auto known = std::move(routes_);
   const auto entities = std::move(entities_);
   guard.unlock();
+  reports_.set_manager({});
   subscriptions_.close();
   for (const auto& entity : entities)
     if (entity.actor)
@@ -255,7 +260,7 @@ void shard_region::refresh(entity_view view, compat::execution_unit* ctx) {
 
 void shard_region::begin_leave(duration limit, compat::execution_unit* ctx) {
   drive(ctx, [&](entity_core& core, time_point at) {
-    states_dropped_ = 0;
+    (void)reports_.take_dropped_states();
     core.begin_leave(limit, at);
   });
 }
@@ -267,84 +272,13 @@ bool shard_region::is_empty() {
 
 std::size_t shard_region::finish_leave(compat::execution_unit* ctx) {
   std::size_t count = 0;
-  drive(ctx, [&](entity_core& core, time_point) { count = core.finish_leave() + states_dropped_; });
+  drive(ctx, [&](entity_core& core, time_point) {
+    count = core.finish_leave() + reports_.take_dropped_states();
+  });
   return count;
 }
 
-// -- reports and queries --------------------------------------------------------------------------
-
-void shard_region::report_dropped_states(const std::vector<std::string>& keys,
-                                         const std::string& reason) {
-  assert(!keys.empty());
-  bool is_open = false;
-  decide([&](entity_core&, time_point) {
-    is_open = true;
-    states_dropped_ += keys.size();
-  });
-  entity_states_lost event{{}, name_, {}, label(keys.front()) + reason};
-  for (const auto& key : keys)
-    if (const auto shard = shard_of(key, shard_count); std::ranges::count(event.slots, shard) == 0)
-      event.slots.push_back(shard);
-  if (is_open)
-    publish(std::move(event));
-}
-
-void shard_region::report_load(const std::string& key, state_type stored,
-                               const expected<void>& result) {
-  if (result)
-    return reports_.clear_unreadable(key);
-  reports_.set_unreadable(key, result.error().text);
-  publish(entity_state_unreadable{
-      {}, name_, printed_id(key), stored.version, type_.state_version, result.error().text});
-}
-
-void shard_region::report_missed(const std::string& key, std::size_t count,
-                                 const std::string& text) {
-  caf::actor manager;
-  decide([&](const entity_core&, time_point) { manager = routes_->own.manager; });
-  const auto total = manager ? reports_.add_missed(count, now()) : std::nullopt;
-  if (!total)
-    return;
-  warn(label(key) + text
-       + (count == 0 ? "" : " (" + std::to_string(*total) + " so far for this type)"));
-  compat::tell(manager, caf::timespan{(now() + region_reports::log_interval).time_since_epoch()},
-               caf::update_atom{});
-}
-
-void shard_region::note_serialized(std::size_t bytes) {
-  constexpr std::size_t costly_bytes = std::size_t{256} << 10U;
-  if (bytes >= costly_bytes && !config_.tracks_changes() && bytes <= config_.checked_bytes_max
-      && reports_.is_first_costly_state())
-    warn("entity type " + in_quotes(name_) + " serializes " + std::to_string(bytes)
-         + " bytes after each message; if that is too slow, set entity_options::checked_bytes_max");
-}
-
-void shard_region::warn(const std::string& text) const {
-  publish(gossip_input_refused{{}, {}, name_, text});
-}
-
-std::string shard_region::label(const std::string& key) const {
-  return "entity " + name_ + " " + printed_id(key) + ": ";
-}
-
-std::string shard_region::printed_id(const std::string& key) const {
-  std::string id;
-  if (type_.print_key == nullptr || thrown_by([&] { id = type_.print_key(key); }))
-    id = "?";
-  return printable(id);
-}
-
-bool shard_region::learn_default_record(const std::string& bytes) {
-  const std::lock_guard guard{mutex_};
-  if (!default_record_)
-    default_record_ = bytes;
-  return default_record_ == bytes;
-}
-
-bool shard_region::is_default_record(const std::string& bytes) {
-  const std::lock_guard guard{mutex_};
-  return default_record_ == bytes;
-}
+// -- queries --------------------------------------------------------------------------------------
 
 expected<void> shard_region::check_wakeups_supported() const {
   if (config_.store != store_kind::unconditional)
@@ -379,12 +313,6 @@ entity_stats shard_region::stats() {
   result.member = own_id();
   reports_.add_to(result);
   return result;
-}
-
-void shard_region::publish(cluster_event event) const {
-  // An activation may outlive the module.
-  if (const auto* module = entity_services::of(system_))
-    compat::tell(module->event_stream(), publish_events{{std::move(event)}});
 }
 
 // -- the executor ---------------------------------------------------------------------------------
@@ -455,7 +383,7 @@ void shard_region::run(entity_action::send_control& action, const action_context
     return;
   if (gate->second->revision == 0 && type_.may_use_last_message)
     if (const auto keys = remove_typed_states(action.message); !keys.empty())
-      report_dropped_states(
+      reports_.report_dropped_states(
           keys, "its new host runs version 0.3.0, which keeps no state without `inspect`");
   send_control(*gate->second, name_, std::move(action), context.unit);
 }
@@ -583,8 +511,7 @@ void shard_region::run(entity_action::reap& action, const action_context&) {
 }
 
 void shard_region::run(entity_action::respond& action, const action_context& context) {
-  static_cast<entity_activation::held_response&>(*action.payload)
-      .complete(action.failure, context.unit);
+  static_cast<held_response&>(*action.payload).complete(action.failure, context.unit);
 }
 
 // -- actions: the store ---------------------------------------------------------------------------
@@ -656,18 +583,19 @@ void shard_region::run(entity_action::report_loss& action, const action_context&
       reason = shards + " had two owners, and the merge has dropped one of two diverged states";
       break;
     case loss_cause::write_conflict:
-      reason = label(action.key.value_or("")) + "its unsaved changes were dropped, because "
-               + config_.store_name + " has the state of another owner";
+      reason = reports_.label(action.key.value_or(""))
+               + "its unsaved changes were dropped, because " + config_.store_name
+               + " has the state of another owner";
   }
-  publish(entity_states_lost{{}, name_, std::move(action.shards), std::move(reason)});
+  reports_.publish(entity_states_lost{{}, name_, std::move(action.shards), std::move(reason)});
 }
 
 void shard_region::run(entity_action::warn& action, const action_context&) {
-  warn(action.key ? label(*action.key) + action.text : action.text);
+  reports_.warn(action.key ? reports_.label(*action.key) + action.text : action.text);
 }
 
 void shard_region::run(entity_action::report_side& action, const action_context&) {
-  publish(side_changed{{}, name_, action.may_run});
+  reports_.publish(side_changed{{}, name_, action.may_run});
 }
 
 } // namespace caf_gossip

@@ -30,6 +30,7 @@
 #include "actors/entities/region/entity_subscriptions.hpp"
 #include "actors/entities/region/region_reports.hpp"
 #include "actors/messages.hpp"
+#include "actors/serialization/initial_states.hpp"
 #include "actors/stores/storage_worker.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
@@ -98,23 +99,6 @@ public:
   /// Returns how many states the leave has neither handed over nor saved.
   [[nodiscard]] std::size_t finish_leave(compat::execution_unit* ctx);
 
-  /// An activation has terminated without its last state.
-  void report_dropped_states(const std::vector<std::string>& keys, const std::string& reason);
-  /// An activation has tried to read its record.
-  void report_load(const std::string& key, state_type stored, const expected<void>& result);
-  /// An activation has terminated without messages that were sent to it directly.
-  void report_missed(const std::string& key, std::size_t count, const std::string& text);
-  /// An activation has serialized this many bytes after a message.
-  void note_serialized(std::size_t bytes);
-  /// Writes to the log.
-  void warn(const std::string& text) const;
-  /// Returns "entity TYPE ID: ", for messages.
-  [[nodiscard]] std::string label(const std::string& key) const;
-  [[nodiscard]] std::string printed_id(const std::string& key) const;
-  /// Do new activations of this type always start with these bytes, as far as this node has seen?
-  /// The first one takes them as those of a new activation.
-  [[nodiscard]] bool learn_default_record(const std::string& bytes);
-  [[nodiscard]] bool is_default_record(const std::string& bytes);
   /// Errors: invalid_state, if the store cannot find the entities that need a wakeup.
   [[nodiscard]] expected<void> check_wakeups_supported() const;
   /// `topics` includes the new one.
@@ -131,6 +115,7 @@ public:
   [[nodiscard]] store_adapter& store() { return store_; }
   [[nodiscard]] entity_subscriptions& subscriptions() { return subscriptions_; }
   [[nodiscard]] region_reports& reports() { return reports_; }
+  [[nodiscard]] initial_states& defaults() { return defaults_; }
   [[nodiscard]] std::optional<node_id> owner(const std::string& key);
   /// After this call, the next input makes the manager call it again a moment later.
   [[nodiscard]] entity_stats stats();
@@ -167,7 +152,6 @@ private:
   bool become_executor(std::unique_lock<std::mutex>& guard);
   /// Unlocks.
   void request_timers(std::unique_lock<std::mutex>& guard);
-  void publish(cluster_event event) const;
   /// Passes a message to the core, or rejects it after `close`.
   void route(entity_message message, bool is_new, compat::execution_unit* ctx);
   /// Returns the handle of another node's region, if possible without a lock.
@@ -205,6 +189,7 @@ private:
   const bool has_virtual_clock_;
   entity_subscriptions subscriptions_;
   region_reports reports_;
+  initial_states defaults_;
 
   /// Only for the storage worker.
   store_adapter store_;
@@ -227,9 +212,6 @@ private:
   } executor_;
   /// There has been no input since the last call of `stats`.
   bool are_stats_current_ = true;
-  /// Since the leave began.
-  std::size_t states_dropped_ = 0;
-  std::optional<std::string> default_record_;
   /// CAF's timers cannot be cancelled.
   std::set<time_point> timers_;
 };

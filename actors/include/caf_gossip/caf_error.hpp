@@ -21,8 +21,14 @@ namespace caf_gossip {
 [[nodiscard]] caf::error to_caf(const error& what);
 
 /// Returns our view of any CAF error: ours as they were, CAF's own timeouts as `timeout`, dead
-/// receivers as `not_started`, everything else as `network_error` with CAF's text.
+/// receivers as `not_started`, failed turns of entities as `entity_failed`, CAF's errors of
+/// transport and parsing as `network_error`, and everything else as `application_error`.
 [[nodiscard]] error from_caf(const caf::error& what);
+
+/// Returns `write_conflict`, `store_unavailable` or `entity_failed` if that is why a request to an
+/// entity has failed, and otherwise the error's code.
+[[nodiscard]] errc cause_of(const caf::error& failure);
+[[nodiscard]] errc cause_of(const error& failure);
 
 /// Did a request to a router or to an actor of another node fail before an actor could see it? Then
 /// it can be repeated without being carried out twice. After all other errors that is unknown.

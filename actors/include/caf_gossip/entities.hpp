@@ -390,6 +390,21 @@ struct entities_made_by<Key, caf::actor_from_state_t<State>, void>
 
 #endif
 
+namespace detail {
+
+template <class Self>
+[[nodiscard]] auto request_flush(Self* self, const caf::strong_actor_ptr& barrier) {
+  const auto receiver =
+      caf::actor_cast<caf::typed_actor<compat::signature<caf::flush_atom>>>(barrier);
+#if CAF_GOSSIP_CAF_1
+  return self->mail(caf::flush_atom_v).request(receiver, caf::infinite);
+#else
+  return self->request(receiver, caf::infinite, caf::flush_atom::value);
+#endif
+}
+
+} // namespace detail
+
 // -- for entities ---------------------------------------------------------------------------------
 
 /// Returns the handle of all entities of this entity's type, as `entities` has returned it. A typed
@@ -406,6 +421,11 @@ template <class Key = void, class Self>
       body != nullptr ? body->home()->type_handle() : nullptr);
 }
 
+/// Ends the activation and keeps its state, whereas `quit()` deletes the entity. That happens after
+/// the present handler, or once the responses to the entity's own requests have arrived. Unread
+/// messages go to the next activation. Errors: invalid_state, if `self` is no entity.
+expected<void> passivate(caf::scheduled_actor* self);
+
 /// Lets an entity continue once its changes are durable, including those that the present handler
 /// makes later: `when_durable(self).then(on_success, on_error)`, or `.await(...)` to handle no
 /// other message meanwhile. Durable means committed to the store, also with write-behind; without a
@@ -414,15 +434,8 @@ template <class Key = void, class Self>
 /// After an error the changes may or may not be durable. If `self` is no entity, it fails at once.
 template <class Self>
 [[nodiscard]] auto when_durable(Self* self) {
-  using barrier = caf::typed_actor<compat::signature<caf::flush_atom>>;
   auto* body = dynamic_cast<entity_body*>(self);
-  const auto receiver =
-      caf::actor_cast<barrier>(body != nullptr ? body->durability_barrier() : nullptr);
-#if CAF_GOSSIP_CAF_1
-  return self->mail(caf::flush_atom_v).request(receiver, caf::infinite);
-#else
-  return self->request(receiver, caf::infinite, caf::flush_atom::value);
-#endif
+  return detail::request_flush(self, body != nullptr ? body->durability_barrier() : nullptr);
 }
 
 } // namespace caf_gossip

@@ -27,7 +27,18 @@ struct state_class {
   std::shared_ptr<void> (*construct)() = nullptr;
   caf::error (*write)(caf::serializer&, void* state) = nullptr;
   caf::error (*read)(caf::deserializer&, void* state) = nullptr;
+  /// Its default constructor is a constant expression.
+  bool is_constant = false;
 };
+
+namespace detail {
+
+template <class State>
+concept constant_state = requires {
+  typename std::bool_constant<(static_cast<void>(State()), true)>;
+};
+
+} // namespace detail
 
 #if CAF_GOSSIP_CAF_1
 
@@ -77,6 +88,6 @@ caf::error read_state(caf::deserializer& source, void* address) {
 template <class State>
 inline constexpr state_class class_of_state{&typeid(State), construct_state<State>,
                                             inspect_state<State, caf::serializer>,
-                                            read_state<State>};
+                                            read_state<State>, detail::constant_state<State>};
 
 } // namespace caf_gossip

@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/failure_cause.hpp"
 #include "caf_gossip/entities/state_lineage.hpp"
+#include <variant>
 
 namespace caf_gossip {
 
@@ -24,13 +26,14 @@ error missed_migration() {
 } // namespace
 
 activation_table::activation_table(const entity_config& config, shard_placement& placement,
-                                   storage_queue& storage, entity_actions& actions,
-                                   std::uint64_t seed)
+                                   storage_queue& storage, output_gate& gate,
+                                   entity_actions& actions, std::uint64_t seed)
     : config_(config),
       placement_(placement),
       storage_(storage),
+      gate_(gate),
       actions_(actions),
-      replication_(config, placement, actions),
+      replica_lanes_(config.replicas > 0 ? config.shards : 0),
       poller_(config, actions),
       random_(seed),
       shards_(config.shards) {}
@@ -42,9 +45,8 @@ void activation_table::receive(entity_message message, time_point now) {
   if (message.header.is_inherited())
     return inherit(shard, std::move(message), now);
   const bool is_full = buffered() >= config_.buffered_max;
-  const bool has_responses = replication_.has_responses(shard) || storage_.has_responses(shard);
   // A shard whose responses do not wait keeps running, however much is buffered for other shards.
-  if ((!is_full || !has_responses) && try_deliver(shard, message, now))
+  if ((!is_full || !gate_.holds(shard)) && try_deliver(shard, message, now))
     return;
   if (is_full) {
     const auto cause = storage_.problem();
@@ -52,7 +54,7 @@ void activation_table::receive(entity_message message, time_point now) {
                   {errc::limit_reached,
                    std::to_string(config_.buffered_max)
                        + " messages and responses are already buffered at the entity's owner"
-                       + (cause.empty() ? "" : ": " + cause)});
+                       + (cause.empty() ? "" : with_cause(errc::store_unavailable, ": " + cause))});
   }
   buffer(shard, shards_[shard].messages.end(), std::move(message), now);
   placement_.prioritize(shard);
@@ -204,17 +206,18 @@ void activation_table::reject(entity_message message, error reason) {
 
 // -- states and responses -------------------------------------------------------------------------
 
-void activation_table::finish_turn(const std::string& key, std::optional<std::string> state,
-                                   std::vector<entity_response> responses, time_point now) {
+void activation_table::commit(const std::string& key, turn_result& result, time_point now) {
   const auto shard = shard_of(key, config_.shards);
   auto& source = *shards_[shard].activations.at(key);
   assert(source.is != phase::loading);
-  if (state && !source.is_fenced)
-    record_state(shard, source, std::move(*state), now);
-  else if (!responses.empty() && config_.waits_for_replicas() && !config_.stale_reads)
+  auto* const replaced = std::get_if<record_change::replaced>(&result.record);
+  if (!std::holds_alternative<record_change::unchanged>(result.record) && !source.is_fenced)
+    record_state(shard, source, replaced != nullptr ? std::move(replaced->bytes) : "", now);
+  else if (!result.outputs.empty() && config_.waits_for_replicas() && !config_.stale_reads)
     placement_.probe_replicas(shard);
-  for (auto& response : responses)
-    respond(shard, source, std::move(response), now);
+  for (auto& output : result.outputs)
+    respond(shard, source, output, now);
+  result.outputs.clear();
 }
 
 void activation_table::record_state(shard_id shard, activation& source, std::string state,
@@ -265,26 +268,35 @@ void activation_table::set_unrecorded(activation& target, bool is_unrecorded) {
   counters_.unrecorded -= std::exchange(target.is_unrecorded, is_unrecorded) ? 1 : 0;
 }
 
-void activation_table::respond(shard_id shard, const activation& source, entity_response response,
+void activation_table::respond(shard_id shard, const activation& source, turn_output& output,
                                time_point now) {
-  auto& [payload, is_barrier] = response;
-  const bool needs_store = config_.is_write_through() || (is_barrier && config_.has_store());
-  const bool needs_replicas = config_.waits_for_replicas() || (is_barrier && config_.replicas > 0);
-  if (source.is_fenced
-      || (placement_.is_revoked(shard) && (config_.has_store() || needs_replicas))) {
-    actions_.emplace_back(entity_action::respond{
-        std::move(payload),
-        error{errc::invalid_state,
-              "the request was processed by an activation that no longer owns the entity"}});
-    return;
+  switch (gate_.admit(output, source.is_fenced, placement_.is_revoked(shard))) {
+    case output_gate::condition::none:
+      return;
+    case output_gate::condition::store:
+      storage_.respond(shard, source.key, std::move(output.payload), now);
+      break;
+    case output_gate::condition::replicas:
+      gate_.hold(shard, replica_lanes_[shard], placement_.content(shard).version.changes,
+                 std::move(output.payload), now);
+      release_replicated(shard, now);
   }
-  if (needs_store)
-    storage_.respond(shard, source.key, std::move(payload), now);
-  else if (needs_replicas)
-    replication_.respond(shard, std::move(payload), now);
-  else
-    actions_.emplace_back(entity_action::respond{std::move(payload)});
   next_expiry_ = std::min(next_expiry_, now + config_.wait);
+}
+
+time_point activation_table::release_replicated(shard_id shard, time_point limit) {
+  if (replica_lanes_.empty())
+    return never;
+  auto& lane = replica_lanes_[shard];
+  while (!lane.empty() && placement_.is_replicated(shard, lane.first_position()))
+    gate_.release(shard, lane, lane.first_position());
+  if (!lane.empty() && lane.deadline() <= limit)
+    gate_.expire(shard, lane, limit,
+                 {errc::timeout,
+                  "the request was processed, but the entity's replicas have not confirmed it"});
+  if (!lane.empty())
+    placement_.prioritize(shard);
+  return lane.deadline();
 }
 
 void activation_table::apply(storage_progress progress, time_point now) {
@@ -318,7 +330,8 @@ void activation_table::apply(storage_progress progress, time_point now) {
     counters_.messages -= shards_[shard].messages.remove_if([&](buffered_message& entry) {
       const bool is_affected = entry.message.header.key == key;
       if (is_affected)
-        reject(std::move(entry.message), state.error());
+        reject(std::move(entry.message),
+               {state.error().code, with_cause(errc::store_unavailable, state.error().text)});
       return is_affected;
     });
     remove(find(key), now);
@@ -492,7 +505,7 @@ bool activation_table::update_shard(shard_id shard, time_point now) {
   if (!std::exchange(entry.is_local, true))
     adopt(shard, now);
   if (!is_draining) {
-    replication_.release(shard, now);
+    release_replicated(shard, now);
     deliver_buffered(shard, now);
     return is_new_phase;
   }
@@ -530,8 +543,7 @@ void activation_table::adopt(shard_id shard, time_point now) {
 
 void activation_table::try_handoff(shard_id shard, time_point now) {
   auto& entry = shards_[shard];
-  if (entry.draining_since == never || !entry.activations.empty()
-      || replication_.has_responses(shard))
+  if (entry.draining_since == never || !entry.activations.empty() || gate_.holds(shard))
     return;
   if (config_.has_store()
       && !storage_.prepare_handoff(shard, entry.draining_since, hurry_at_ != never, now)) {
@@ -614,7 +626,8 @@ time_point activation_table::expire_messages(shard_id shard, time_point now) {
     std::string reason = "the entity has not migrated in time: a member does not respond, or an "
                          "entity of its shard is still busy";
     if (found != activations.end() && found->second->is == phase::loading)
-      reason = "the entity was not loaded in time: " + storage_.delay_cause();
+      reason = with_cause(errc::store_unavailable,
+                          "the entity was not loaded in time: " + storage_.delay_cause());
     else if (placement_.is_running(shard))
       reason = "the entity was not activated in time: it waits for an entity that does not "
                "terminate, or does not load";
@@ -627,7 +640,7 @@ time_point activation_table::expire_messages(shard_id shard, time_point now) {
 time_point activation_table::expire_responses(shard_id shard, time_point now) {
   const bool is_revoked = placement_.is_revoked(shard);
   const bool is_hurried = placement_.is_draining(shard) && now >= hurry_at_;
-  return std::min(replication_.release(shard, is_revoked ? never : now),
+  return std::min(release_replicated(shard, is_revoked ? never : now),
                   storage_.expire_responses(shard, is_revoked || is_hurried ? never : now, now));
 }
 
@@ -641,7 +654,7 @@ time_point activation_table::next_deadline() const {
 }
 
 std::size_t activation_table::buffered() const {
-  return counters_.messages + replication_.buffered_responses() + storage_.buffered_responses();
+  return counters_.messages + gate_.size();
 }
 
 local_keys activation_table::list_keys(shard_id first, const std::optional<std::string>& after,

@@ -26,7 +26,6 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/base/time.hpp"
-#include "caf_gossip/entities/activation/replication_barrier.hpp"
 #include "caf_gossip/entities/activation/wakeup_poller.hpp"
 #include "caf_gossip/entities/activation/wakeup_schedule.hpp"
 #include "caf_gossip/entities/census.hpp"
@@ -37,6 +36,7 @@
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entities/storage/storage_queue.hpp"
 #include "caf_gossip/entities/store_records.hpp"
+#include "caf_gossip/entities/turn/output_gate.hpp"
 
 namespace caf_gossip {
 
@@ -59,7 +59,7 @@ public:
 
   /// All references must outlive this object. `seed` is the source of the tags.
   activation_table(const entity_config& config, shard_placement& placement, storage_queue& storage,
-                   entity_actions& actions, std::uint64_t seed);
+                   output_gate& gate, entity_actions& actions, std::uint64_t seed);
 
   /// Buffers a message until its entity is active here, or its origin recalls it.
   void receive(entity_message message, time_point now);
@@ -71,8 +71,10 @@ public:
   /// the inherited messages of a shard have arrived.
   bool inherited_received(std::uint64_t number, time_point now);
 
-  void finish_turn(const std::string& key, std::optional<std::string> state,
-                   std::vector<entity_response> responses, time_point now);
+  void commit(const std::string& key, turn_result& result, time_point now);
+  void retire(const std::string& key, time_point now) {
+    passivate(find(key), phase::evicting, now);
+  }
   [[nodiscard]] bool cancel_passivation(const std::string& key, time_point now);
   void terminated(const std::string& key);
   void reaped(const std::string& key, std::vector<entity_message> unread, time_point now);
@@ -178,7 +180,9 @@ private:
 
   void record_state(shard_id shard, activation& source, std::string state, time_point now);
   void set_unrecorded(activation& target, bool is_unrecorded);
-  void respond(shard_id shard, const activation& source, entity_response response, time_point now);
+  void respond(shard_id shard, const activation& source, turn_output& output, time_point now);
+  /// Releases the outputs whose changes the replicas have, and fails those that are due at `limit`.
+  time_point release_replicated(shard_id shard, time_point limit);
 
   [[nodiscard]] activation_list& list_of(phase which) {
     return lists_[static_cast<std::size_t>(which)];
@@ -208,8 +212,10 @@ private:
   const entity_config& config_;
   shard_placement& placement_;
   storage_queue& storage_;
+  output_gate& gate_;
   entity_actions& actions_;
-  replication_barrier replication_;
+  /// By shard; empty without replicas.
+  std::vector<output_gate::lane> replica_lanes_;
   wakeup_schedule wakeups_;
   wakeup_poller poller_;
   random_source random_;

@@ -4,6 +4,7 @@
 #include <cassert>
 
 #include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/failure_cause.hpp"
 
 namespace caf_gossip {
 
@@ -25,9 +26,10 @@ std::string error_text(const error& failure) {
 } // namespace
 
 storage_queue::storage_queue(const entity_config& config, shard_placement& placement,
-                             entity_actions& actions)
+                             output_gate& gate, entity_actions& actions)
     : config_(config),
       placement_(placement),
+      gate_(gate),
       actions_(actions),
       shards_(config.has_store() ? config.shards : 0) {}
 
@@ -82,9 +84,7 @@ void storage_queue::respond(shard_id shard, const std::string& key,
   auto& entry = entry_of(shard, key);
   auto& target = entry.second;
   assert(target.is_active);
-  target.responses.push_back({now + config_.wait, std::move(payload)});
-  ++shards_[shard].responses;
-  ++responses_;
+  gate_.hold(shard, target.responses, target.operations + 1, std::move(payload), now);
   if (target.write_due != never)
     target.write_due = std::min(target.write_due, now);
   reschedule(entry, now);
@@ -106,7 +106,7 @@ void storage_queue::reschedule(row_entry& entry, time_point now) {
   const bool is_saved = target.write_due == never;
   assert(is_saved == (placement_.find_state(target.shard, key) == nullptr));
   if (is_saved && !verifies_reads())
-    release_responses(target, target.responses.size());
+    release_responses(target, output_gate::all);
   auto next = target.wants_load ? operation::load : operation::none;
   if (!is_saved && !target.has_conflict)
     next = operation::write;
@@ -130,15 +130,9 @@ void storage_queue::dequeue(row& target) {
     queue_of(kind).rows.erase(target.position);
 }
 
-void storage_queue::release_responses(row& target, std::size_t count,
+void storage_queue::release_responses(row& target, output_gate::position confirmed,
                                       const std::optional<error>& failure) {
-  assert(count <= target.responses.size());
-  target.covered -= std::min(target.covered, count);
-  shards_[target.shard].responses -= count;
-  responses_ -= count;
-  for (; count > 0; --count, target.responses.pop_front())
-    actions_.emplace_back(
-        entity_action::respond{std::move(target.responses.front().payload), failure});
+  gate_.release(target.shard, target.responses, confirmed, failure);
 }
 
 // -- shards ---------------------------------------------------------------------------------------
@@ -164,8 +158,7 @@ void storage_queue::flush(shard_id shard, time_point now) {
 
 bool storage_queue::prepare_handoff(shard_id shard, time_point draining_since, bool is_leaving,
                                     time_point now) {
-  if (has_responses(shard))
-    return false;
+  assert(!gate_.holds(shard));
   if (placement_.is_revoked(shard))
     return true;
   // Only the store can take these states.
@@ -196,7 +189,7 @@ bool storage_queue::prepare_handoff(shard_id shard, time_point draining_since, b
 }
 
 void storage_queue::release(shard_id shard) {
-  assert(!has_responses(shard));
+  assert(!gate_.holds(shard));
   for (auto& [key, target] : shards_[shard].rows)
     dequeue(target);
   shards_[shard].rows = decltype(shard_rows::rows){};
@@ -204,22 +197,22 @@ void storage_queue::release(shard_id shard) {
 
 time_point storage_queue::expire_responses(shard_id shard, time_point limit, time_point now) {
   auto next = never;
-  if (!has_responses(shard))
+  if (!config_.has_store() || !gate_.holds(shard))
     return next;
   const error failure{
       errc::timeout,
       "the request was processed, but the store has not confirmed it: "
-          + (placement_.is_revoked(shard) ? "this node no longer owns the entity" : delay_cause())};
+          + (placement_.is_revoked(shard)
+                 ? with_cause(errc::write_conflict, "this node no longer owns the entity")
+                 : with_cause(errc::store_unavailable, delay_cause()))};
   auto& rows = shards_[shard].rows;
   for (auto position = rows.begin(); position != rows.end();) {
     auto& entry = *position++; // `reschedule` may erase it
     auto& responses = entry.second.responses;
     if (responses.empty())
       continue;
-    while (!responses.empty() && responses.front().deadline <= limit)
-      release_responses(entry.second, 1, failure);
-    if (!responses.empty())
-      next = std::min(next, responses.front().deadline);
+    gate_.expire(shard, responses, limit, failure);
+    next = std::min(next, responses.deadline());
     reschedule(entry, now);
   }
   return next;
@@ -272,7 +265,7 @@ void storage_queue::begin_operation(row_entry& entry, operation kind) {
   auto& [key, target] = entry;
   dequeue(target);
   target.in_flight = kind;
-  target.covered = target.responses.size();
+  target.covered = ++target.operations;
   batch_.keys.emplace_back(target.shard, key);
 }
 
@@ -432,9 +425,11 @@ void storage_queue::on_tag(row_entry& entry, write_tag tag, storage_progress& pr
     actions_.emplace_back(
         entity_action::report_loss{{target.shard}, loss_cause::write_conflict, key});
   discard(entry,
-          {errc::invalid_state, "the request was processed, but another owner has changed the "
-                                "entity in "
-                                    + config_.store_name + "; the entity reloads its state"},
+          {errc::invalid_state,
+           with_cause(errc::write_conflict,
+                      "the request was processed, but another owner has changed the "
+                      "entity in "
+                          + config_.store_name + "; the entity reloads its state")},
           progress);
 }
 
@@ -476,7 +471,7 @@ void storage_queue::on_saved(row_entry& entry, storage_progress& progress, time_
       target.write_due = std::min(target.write_due, now);
   } else if (now < target.pinned_until && placement_.has_hosts()) {
     target.write_due = target.pinned_until;
-    release_responses(target, target.responses.size());
+    release_responses(target, output_gate::all);
   } else {
     target.write_due = never;
     placement_.erase_state(target.shard, key);
@@ -502,7 +497,7 @@ void storage_queue::on_refused(row_entry& entry, const std::string& reason,
 
 void storage_queue::discard(row_entry& entry, const error& failure, storage_progress& progress) {
   auto& [key, target] = entry;
-  release_responses(target, target.responses.size(), failure);
+  release_responses(target, output_gate::all, failure);
   target.write_due = never;
   target.staged = nullptr;
   progress.discarded.push_back(key);

@@ -1,5 +1,5 @@
-/// Schedules the loads, tag checks and writes of one entity type, and holds responses until the
-/// store has confirmed them.
+/// Schedules the loads, tag checks and writes of one entity type, and tells the output gate what
+/// the store has confirmed.
 ///
 /// One batch is in flight at a time; whatever arrives meanwhile forms the next batch (group
 /// commit). The unsaved states themselves are the shard's content in `shard_placement`, so they are
@@ -20,7 +20,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <list>
 #include <map>
 #include <memory>
 #include <optional>
@@ -37,6 +36,7 @@
 #include "caf_gossip/entities/placement/shard_placement.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entities/store_records.hpp"
+#include "caf_gossip/entities/turn/output_gate.hpp"
 
 namespace caf_gossip {
 
@@ -67,7 +67,8 @@ public:
   static constexpr std::chrono::minutes doubt_period{5};
 
   /// All references must outlive this object. Without a store, no input may be called.
-  storage_queue(const entity_config& config, shard_placement& placement, entity_actions& actions);
+  storage_queue(const entity_config& config, shard_placement& placement, output_gate& gate,
+                entity_actions& actions);
 
   // -- activations --------------------------------------------------------------------------------
 
@@ -91,7 +92,7 @@ public:
   void adopt(shard_id shard, time_point now);
   /// Writes the shard's unsaved states without further delay.
   void flush(shard_id shard, time_point now);
-  /// Returns whether a draining shard without activations can be handed over now.
+  /// Returns whether a draining shard without activations and outputs can be handed over now.
   [[nodiscard]] bool prepare_handoff(shard_id shard, time_point draining_since, bool is_leaving,
                                      time_point now);
   /// Forgets the shard's rows, and ignores the results of their operations in flight.
@@ -116,10 +117,6 @@ public:
   // -- queries ------------------------------------------------------------------------------------
 
   [[nodiscard]] time_point next_deadline() const;
-  [[nodiscard]] std::size_t buffered_responses() const { return responses_; }
-  [[nodiscard]] bool has_responses(shard_id shard) const {
-    return !shards_.empty() && shards_[shard].responses > 0;
-  }
   /// The last error of the store while operations are retried; otherwise empty.
   [[nodiscard]] std::string problem() const;
   /// Names the store, and why an operation has not finished.
@@ -132,11 +129,6 @@ private:
   struct row;
   using row_entry = std::pair<const std::string, row>;
   using schedule = std::multimap<time_point, row_entry*>;
-
-  struct buffered_response {
-    time_point deadline{};
-    std::unique_ptr<entity_payload> payload;
-  };
 
   struct row {
     shard_id shard = 0;
@@ -157,14 +149,14 @@ private:
     /// A state that waits for its replicas, so that later changes cannot delay it for ever.
     std::unique_ptr<entity_state> staged{};
     time_point staged_since{};
-    /// The operation in flight releases the first `covered` of them.
-    std::list<buffered_response> responses{};
-    std::size_t covered = 0;
+    /// A response waits for the next operation. The operation in flight confirms `covered`.
+    output_gate::lane responses{};
+    output_gate::position operations = 0;
+    output_gate::position covered = 0;
   };
 
   struct shard_rows {
     std::unordered_map<std::string, row> rows;
-    std::size_t responses = 0;
   };
 
   struct queue {
@@ -187,7 +179,8 @@ private:
   /// Queues the row's next operation, or erases the row.
   void reschedule(row_entry& entry, time_point now);
   void dequeue(row& target);
-  void release_responses(row& target, std::size_t count, const std::optional<error>& failure = {});
+  void release_responses(row& target, output_gate::position confirmed,
+                         const std::optional<error>& failure = {});
 
   bool dispatch_reads(operation kind, time_point now);
   bool dispatch_writes(time_point now);
@@ -206,6 +199,7 @@ private:
 
   const entity_config& config_;
   shard_placement& placement_;
+  output_gate& gate_;
   entity_actions& actions_;
   std::vector<shard_rows> shards_;
   std::array<queue, 3> queues_;
@@ -215,7 +209,6 @@ private:
   std::size_t turn_ = 0;
   /// When the changes that write-behind has collected are due.
   time_point flush_at_{};
-  std::size_t responses_ = 0;
 };
 
 } // namespace caf_gossip

@@ -217,11 +217,11 @@ private:
       header.topics = {"news"};
     else
       state = text == "quit" ? "" : state + text;
-    std::vector<entity_response> held;
-    held.push_back({std::make_unique<text_payload>(state), text.ends_with('!')});
-    core(at).finish_turn(key,
-                         text.empty() ? std::nullopt : std::optional{encode_record(header, state)},
-                         std::move(held), now);
+    turn_result result;
+    result.outputs.push_back({std::make_unique<text_payload>(state), text.ends_with('!')});
+    if (!text.empty())
+      result.record = record_change::replaced{encode_record(header, state)};
+    core(at).commit(key, result, now);
   }
   void execute(char at, entity_action::wake& action) {
     wakeups.push_back(action);
@@ -230,8 +230,9 @@ private:
         || due_reminder(header, action.now, action.attempt) == nullptr)
       return;
     advance_reminder(header, "r", action.now);
-    core(at).finish_turn(action.key, encode_record(header, running[at][action.key] += '*'), {},
-                         now);
+    turn_result result{
+        record_change::replaced{encode_record(header, running[at][action.key] += '*')}};
+    core(at).commit(action.key, result, now);
   }
   void execute(char at, entity_action::passivate& action) {
     BOOST_TEST(indexes[at][action.index] == action.key);

@@ -14,6 +14,9 @@ void run_entity_schedule(test::simulator& world, const options&, outcome& result
   result.add("fired reminders", static_cast<double>(totals.reminders_fired), "");
   result.add("resumed entities", static_cast<double>(totals.resumed), "");
   result.add("inherited requests", static_cast<double>(totals.inherited), "");
+  result.add("rolled-back turns", static_cast<double>(totals.rolled_back), "");
+  result.add("deletions", static_cast<double>(totals.deleted), "");
+  result.add("resurrected entities", static_cast<double>(totals.resurrected), "");
   result.add("entities that lost changes", static_cast<double>(totals.losses), "");
 }
 

@@ -1,0 +1,68 @@
+/// What an activation needs of its CAF actor beyond calling handlers. Only for the actor's thread.
+#pragma once
+
+#include <cstdint>
+#include <exception>
+#include <tuple>
+#include <utility>
+
+#include <caf/error.hpp>
+#include <caf/message_id.hpp>
+#include <caf/scheduled_actor.hpp>
+
+namespace caf_gossip {
+
+/// It has no instances. It derives from the actor to name protected members.
+class actor_control : caf::scheduled_actor {
+public:
+  /// The parts of an actor that a rollback cannot read from the record.
+  struct checkpoint {
+    std::uint64_t last_request = 0;
+    /// CAF keeps a replaced behavior until the message is consumed, so the address is unique.
+    const void* behavior = nullptr;
+  };
+
+  actor_control() = delete;
+
+  [[nodiscard]] static bool has_called_quit(const caf::scheduled_actor& self) {
+    return self.getf(is_shutting_down_flag);
+  }
+
+  /// Also after `quit()`, which CAF would not repeat.
+  static void terminate(caf::scheduled_actor& self, caf::error reason) {
+    self.unsetf(is_shutting_down_flag);
+    self.quit(std::move(reason));
+  }
+
+  /// Passes the exception that is being handled to the actor's exception handler.
+  [[nodiscard]] static caf::error handle_exception(caf::scheduled_actor& self) {
+    auto exception = std::current_exception();
+    return self.call_handler(self.*&actor_control::exception_handler_, &self, exception);
+  }
+
+  [[nodiscard]] static checkpoint checkpoint_of(caf::scheduled_actor& self) {
+    return {number_of(self.*&actor_control::last_request_id_),
+            self.bhvr_stack().empty() ? nullptr
+                                      : self.bhvr_stack().back().as_behavior_impl().get()};
+  }
+
+  /// Drops the continuations of the requests since `earlier`. Returns false, and does nothing, if
+  /// the actor has quit or has changed its behavior.
+  [[nodiscard]] static bool rewind(caf::scheduled_actor& self, const checkpoint& earlier) {
+    if (has_called_quit(self) || checkpoint_of(self).behavior != earlier.behavior)
+      return false;
+    const auto is_later = [&](const auto& pending) {
+      return number_of(std::get<0>(pending)) > earlier.last_request;
+    };
+    (self.*&actor_control::awaited_responses_).remove_if(is_later);
+    auto& multiplexed = self.*&actor_control::multiplexed_responses_;
+    for (auto pending = multiplexed.begin(); pending != multiplexed.end();)
+      pending = is_later(*pending) ? multiplexed.erase(pending) : pending + 1;
+    return true;
+  }
+
+private:
+  static std::uint64_t number_of(caf::message_id id) { return id.request_id().integer_value(); }
+};
+
+} // namespace caf_gossip

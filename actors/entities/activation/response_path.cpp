@@ -1,0 +1,134 @@
+#include "actors/entities/activation/response_path.hpp"
+
+#include <caf/actor_config.hpp>
+#include <caf/make_actor.hpp>
+#include <caf/sec.hpp>
+
+#include "actors/entities/activation/entity_activation.hpp"
+#include "actors/error.hpp"
+#include "actors/passed_message.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/entities/failure_cause.hpp"
+#include "seam/actors.hpp"
+#include "seam/errors.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+caf::error dropped_request() {
+  return caf::make_error(
+      caf::sec::request_receiver_down,
+      with_cause(errc::entity_failed,
+                 "the entity received the request, but dropped it or terminated"));
+}
+
+const caf::error* error_in(const caf::mailbox_element& element) {
+  const auto& content = element.content();
+  return content.match_elements<caf::error>() ? &content.get_as<caf::error>(0) : nullptr;
+}
+
+class durability_actor final : public compat::mailboxless_actor {
+public:
+  durability_actor(caf::actor_config& cfg, std::shared_ptr<entity_activation> activation)
+      : compat::mailboxless_actor(cfg), activation_(std::move(activation)) {}
+
+  void on_enqueue(caf::mailbox_element_ptr request, compat::execution_unit* ctx) override {
+    if (!activation_)
+      return fail_request(request->sender, request->mid,
+                          to_caf({errc::invalid_state, "only an entity can wait for its commit"}),
+                          ctx);
+    auto response =
+        compat::make_element(std::move(request->sender), request->mid, caf::make_message());
+    activation_->add_output(
+        {std::make_unique<held_response>(activation_, std::move(response)), true},
+        activation_->turn().number(), ctx);
+  }
+
+private:
+  const std::shared_ptr<entity_activation> activation_;
+};
+
+} // namespace
+
+void held_response::complete(const std::optional<error>& failure, compat::execution_unit* ctx) {
+  if (!element_)
+    return source_->settle(failure, ctx);
+  if (failure && !element_->mid.is_request()) { // CAF would terminate the receiver of the error.
+    source_->report_withheld_result(failure->text);
+  } else if (failure) {
+    answer_request(*element_, nullptr, caf::make_message(source_->to_response(*failure)), ctx);
+  } else if (compat::stages_of(*element_).empty() && error_in(*element_) == nullptr) {
+    element_->mid = element_->mid.response_id();
+    const auto requester = std::exchange(element_->sender, std::move(responder_));
+    requester->enqueue(std::move(element_), ctx);
+  } else {
+    answer_request(*element_, std::move(responder_), as_delivered(compat::take_content(*element_)),
+                   ctx);
+  }
+}
+
+response_interceptor::response_interceptor(caf::actor_config& cfg,
+                                           std::shared_ptr<entity_activation> activation,
+                                           const caf::mailbox_element& request,
+                                           caf::actor_control_block* responder)
+    : response_stage(cfg),
+      activation_(std::move(activation)),
+      responder_(responder),
+      id_(request.mid),
+      origin_(activation_->turn().number()) {
+  activation_->count_open_requests(1);
+}
+
+void response_interceptor::on_response(caf::mailbox_element_ptr response,
+                                       compat::execution_unit* ctx) {
+  if (compat::opens_stream(*response)) {
+    cancel();
+    requester()->enqueue(std::move(response), ctx);
+    return;
+  }
+  auto previous = request_status::open;
+  const bool is_first = status_.compare_exchange_strong(previous, request_status::responded);
+  // A one-way message that was delegated to a broadcast has several results.
+  if (!is_first && (id_.is_request() || previous == request_status::cancelled))
+    return;
+  const auto* failure = error_in(*response);
+  if (failure != nullptr && !id_.is_request() && !activation_->is_in_handler()
+      && cause_of(*failure) != errc::application_error) {
+    activation_->report_withheld_result(from_caf(*failure).text);
+  } else if (id_.is_request() || !response->content().empty()) {
+    if (failure != nullptr && compat::is_broken_promise(*failure))
+      response = compat::make_element(requester(), id_, caf::make_message(dropped_request()));
+    activation_->add_output(
+        {std::make_unique<held_response>(activation_, std::move(response), responder_.lock())},
+        origin_, ctx);
+  }
+  if (is_first)
+    activation_->count_open_requests(-1);
+}
+
+void response_interceptor::on_destroy() {
+  if (cancel() && id_.is_request())
+    fail_request(requester(), id_, dropped_request());
+}
+
+bool response_interceptor::cancel() {
+  const bool was_open = status_.exchange(request_status::cancelled) == request_status::open;
+  if (was_open)
+    activation_->count_open_requests(-1);
+  return was_open;
+}
+
+void response_interceptor::fail(const caf::error& reason, compat::execution_unit* ctx) {
+  if (cancel())
+    fail_request(requester(), id_, reason, ctx);
+}
+
+caf::strong_actor_ptr make_durability_barrier(caf::actor_system& sys,
+                                              std::shared_ptr<entity_activation> activation) {
+  caf::actor_config cfg;
+  return caf::make_actor<durability_actor, caf::strong_actor_ptr>(sys.next_actor_id(), sys.node(),
+                                                                  &sys, cfg, std::move(activation));
+}
+
+} // namespace caf_gossip

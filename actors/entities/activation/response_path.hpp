@@ -1,0 +1,76 @@
+/// The way of a response from an entity, or from an actor that it has delegated to, through the
+/// activation and the output gate to the requester.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include <caf/actor_control_block.hpp>
+#include <caf/error.hpp>
+#include <caf/mailbox_element.hpp>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/turn/turn_result.hpp"
+#include "seam/mailbox.hpp"
+
+namespace caf_gossip {
+
+class entity_activation;
+
+/// The payload of every output of an activation.
+class held_response final : public entity_payload {
+public:
+  /// `element` has the sender, id and stages of the request. Without an element this is the marker
+  /// of `entity_turn::close`. The requester sees `responder` as the sender.
+  held_response(std::shared_ptr<entity_activation> source, caf::mailbox_element_ptr element,
+                caf::strong_actor_ptr responder = nullptr)
+      : source_(std::move(source)),
+        element_(std::move(element)),
+        responder_(std::move(responder)) {}
+
+  void complete(const std::optional<error>& failure, compat::execution_unit* ctx);
+
+private:
+  const std::shared_ptr<entity_activation> source_;
+  caf::mailbox_element_ptr element_;
+  caf::strong_actor_ptr responder_;
+};
+
+/// Intercepts the response to one request, or the result for a one-way message. Thread-safe.
+class response_interceptor final : public compat::response_stage {
+public:
+  /// Create it in the turn that receives the request.
+  response_interceptor(caf::actor_config& cfg, std::shared_ptr<entity_activation> activation,
+                       const caf::mailbox_element& request, caf::actor_control_block* responder);
+
+  [[nodiscard]] static response_interceptor& from(const caf::strong_actor_ptr& stage) {
+    return *static_cast<response_interceptor*>(stage->get());
+  }
+
+  /// Drops all later responses. Returns whether the request was still open.
+  bool cancel();
+  /// The same, and the sender of an open request gets this error.
+  void fail(const caf::error& reason, compat::execution_unit* ctx);
+
+private:
+  enum class request_status : std::uint8_t { open, responded, cancelled };
+
+  void on_response(caf::mailbox_element_ptr response, compat::execution_unit* ctx) override;
+  void on_destroy() override;
+
+  const std::shared_ptr<entity_activation> activation_;
+  const caf::weak_actor_ptr responder_;
+  const caf::message_id id_;
+  const turn_number origin_;
+  std::atomic<request_status> status_{request_status::open};
+};
+
+/// Returns an actor that responds to the entity once the changes of its present turn are durable.
+/// Without an activation it responds with `invalid_state`.
+[[nodiscard]] caf::strong_actor_ptr
+make_durability_barrier(caf::actor_system& sys, std::shared_ptr<entity_activation> activation);
+
+} // namespace caf_gossip

@@ -1,0 +1,168 @@
+/// Decides what the turns of one activation commit, roll back or delete. A turn is the handling of
+/// one message; the factory belongs to the first turn. The actor and the simulator run this class.
+///
+///     running -> idle -> running -> ... -> closed
+///
+/// A turn is `begin`, the handler, `prepare` and `finish`.
+///
+/// Invariants:
+/// * A turn has one result, in which state, reminders and subscriptions change together.
+/// * An output is in the result of the turn that produced it, or in a later one.
+/// * A failed turn changes nothing, and all its outputs are errors.
+/// * Only `turn_end::quit` deletes. Every later output waits until the deletion is durable, and no
+///   later turn writes a record.
+/// * No result after that of `close` needs the core.
+///
+/// Threads: the shell serializes the calls under "phase and outputs". The others belong to the
+/// actor's thread, and may run beside `add_output` and `settle`.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/entity_config.hpp"
+#include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/turn/turn_result.hpp"
+
+namespace caf_gossip {
+
+struct typed_bytes {
+  state_type type;
+  std::string bytes;
+};
+
+/// Nothing stands for a state that is not serialized between messages.
+using serialized_state = expected<std::optional<typed_bytes>>;
+
+enum class turn_end : std::uint8_t {
+  /// No handler has run.
+  skipped,
+  returned,
+  /// The handler has thrown, which `fail` has been told.
+  thrown,
+  /// The entity has called `quit()` without an error, or a command deletes the entity.
+  quit,
+  /// The activation ends, and keeps its state.
+  stopped,
+};
+
+class entity_turn {
+public:
+  /// `config` must outlive this object. `record` is empty for a new entity.
+  entity_turn(const entity_config& config, std::string record);
+
+  // -- the draft ----------------------------------------------------------------------------------
+
+  /// The actor has loaded its state. `reproducible` is that state if every activation would get the
+  /// same from the record, so that only a change has to be written.
+  void start(const std::optional<typed_bytes>& reproducible);
+
+  [[nodiscard]] const record_header& header() const { return header_; }
+  [[nodiscard]] record_header& edit_header();
+  void set_subscribed(const std::string& topic, bool is_subscribed);
+  /// The turn will be rolled back. The first reason counts.
+  void fail(error reason);
+  [[nodiscard]] const error* failure() const { return draft_.failure.get(); }
+
+  /// The handler is over. Calls `save` for a `serialized_state` if the turn needs the state.
+  template <class Save>
+  void prepare(turn_end end, const Save& save) {
+    draft_.end = end;
+    prepare_record(needs_state() ? save() : serialized_state{});
+  }
+  /// The prepared state is the reproducible one of a new entity.
+  void omit_default_record();
+  /// The size of the prepared record, if its shard might no longer fit into a message.
+  [[nodiscard]] std::optional<std::size_t> size_to_check() const { return draft_.size_to_check; }
+  void fail_for_size();
+  /// The subscriptions after the prepared turn, if it changes them.
+  [[nodiscard]] std::optional<std::vector<std::string>> prepared_topics() const;
+
+  /// The record after the last committed turn that serialized the state.
+  [[nodiscard]] const std::string& committed() const { return committed_.bytes; }
+  /// No handler has run since `committed` was serialized.
+  [[nodiscard]] bool is_current() const { return committed_.is_current; }
+  /// The type in the record that the core or the store has; nothing without such a record.
+  [[nodiscard]] std::optional<state_type> recorded_type() const { return recorded_type_; }
+  [[nodiscard]] turn_number number() const { return number_; }
+  [[nodiscard]] bool is_deleted() const { return status_ == status::deleted; }
+  /// Neither deleted nor stopped: a change can still be committed.
+  [[nodiscard]] bool is_live() const { return status_ == status::live; }
+
+  // -- phase and outputs --------------------------------------------------------------------------
+
+  /// Starts a turn unless one is running. A continuation may work for any open request, so its
+  /// failure fails them all.
+  void begin(bool is_continuation);
+  /// `origin` is the turn that received the request. Returns nothing if a later result will have
+  /// the output.
+  [[nodiscard]] std::optional<turn_result> add_output(turn_output output, turn_number origin);
+  [[nodiscard]] turn_result finish();
+  /// The actor could not be restored, so its state must never be committed.
+  void abandon() { status_ = is_live() ? status::stopped : status_; }
+  /// The actor has terminated, which fails a running turn with `reason`. If delegated requests may
+  /// still get responses, pass a `marker`, and call `settle` when it is released.
+  [[nodiscard]] turn_result close(const error& reason, std::unique_ptr<entity_payload> marker);
+  [[nodiscard]] turn_result settle(const std::optional<error>& failure);
+  [[nodiscard]] bool is_running() const { return std::holds_alternative<running>(phase_); }
+  [[nodiscard]] bool is_closed() const { return std::holds_alternative<closed>(phase_); }
+
+private:
+  struct running {
+    bool is_continuation = false;
+  };
+  struct idle {};
+  struct closed {
+    /// Whether the last record has become durable, once that is known.
+    std::unique_ptr<expected<void>> outcome;
+  };
+  enum class status : std::uint8_t { live, deleted, stopped };
+
+  struct draft {
+    turn_end end = turn_end::skipped;
+    bool has_run_factory = false;
+    bool has_new_header = false;
+    bool has_new_topics = false;
+    bool has_state = false;
+    std::optional<std::string> record{};
+    std::optional<std::size_t> size_to_check{};
+    std::unique_ptr<error> failure{};
+  };
+
+  [[nodiscard]] bool has_run_code() const;
+  [[nodiscard]] bool needs_state() const;
+  void prepare_record(const serialized_state& state);
+  [[nodiscard]] std::string encode(const typed_bytes& state);
+  void commit(turn_result& result);
+  void commit_deletion(turn_result& result);
+  void roll_back(turn_result& result);
+  [[nodiscard]] record_change::any take_unrecorded();
+  /// Moves the waiting outputs into the result, and says where the result goes.
+  void release_outputs(turn_result& result);
+
+  const entity_config& config_;
+  record_header header_;
+  draft draft_;
+  struct {
+    std::string bytes;
+    bool is_current = true;
+    /// The core has these bytes, or does not need them.
+    bool is_recorded = true;
+  } committed_;
+  std::optional<state_type> recorded_type_;
+
+  std::variant<running, idle, closed> phase_{running{}};
+  status status_ = status::live;
+  turn_number number_ = 1;
+  /// The requests that were received up to this turn can no longer succeed.
+  turn_number failed_through_ = 0;
+  std::vector<turn_output> outputs_;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,59 @@
+#include "caf_gossip/entities/turn/output_gate.hpp"
+
+#include <cassert>
+#include <utility>
+
+#include "caf_gossip/entities/failure_cause.hpp"
+
+namespace caf_gossip {
+
+output_gate::output_gate(const entity_config& config, entity_actions& actions)
+    : config_(config),
+      actions_(actions),
+      shard_sizes_(config.tracks_changes() ? config.shards : 0) {}
+
+output_gate::condition output_gate::admit(turn_output& output, bool is_fenced, bool is_revoked) {
+  const bool needs_store = config_.is_write_through() || (output.is_barrier && config_.has_store());
+  const bool needs_replicas =
+      config_.waits_for_replicas() || (output.is_barrier && config_.replicas > 0);
+  if (!output.failure && (is_fenced || (is_revoked && (config_.has_store() || needs_replicas))))
+    output.failure = {
+        errc::invalid_state,
+        with_cause(errc::write_conflict,
+                   "the request was processed by an activation that no longer owns the entity")};
+  if (!output.failure && (needs_store || needs_replicas))
+    return needs_store ? condition::store : condition::replicas;
+  actions_.emplace_back(
+      entity_action::respond{std::move(output.payload), std::move(output.failure)});
+  return condition::none;
+}
+
+void output_gate::hold(shard_id shard, lane& target, position awaited,
+                       std::unique_ptr<entity_payload> payload, time_point now) {
+  assert(target.empty() || target.outputs_.back().awaited <= awaited);
+  target.outputs_.push_back({awaited, now + config_.wait, std::move(payload)});
+  ++shard_sizes_[shard];
+  ++size_;
+}
+
+void output_gate::release(shard_id shard, lane& source, position confirmed,
+                          const std::optional<error>& failure) {
+  while (!source.empty() && source.first_position() <= confirmed)
+    release_first(shard, source, failure);
+}
+
+void output_gate::expire(shard_id shard, lane& source, time_point limit, const error& failure) {
+  while (!source.empty() && source.deadline() <= limit)
+    release_first(shard, source, failure);
+}
+
+void output_gate::release_first(shard_id shard, lane& source, const std::optional<error>& failure) {
+  assert(holds(shard));
+  actions_.emplace_back(
+      entity_action::respond{std::move(source.outputs_.front().payload), failure});
+  source.outputs_.pop_front();
+  --shard_sizes_[shard];
+  --size_;
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,59 @@
+/// Everything that one turn of an entity produces. The core takes it as a whole.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/entity_message.hpp"
+
+namespace caf_gossip {
+
+/// Counts the turns of one activation, from 1.
+using turn_number = std::uint64_t;
+
+/// A response, the result for a one-way message, or the continuation of `when_durable`.
+struct turn_output {
+  std::unique_ptr<entity_payload> payload;
+  /// Waits for the store's commit or for the replicas, whatever the settings say.
+  bool is_barrier = false;
+  /// The receiver gets this error instead, at once.
+  std::optional<error> failure{};
+};
+
+namespace record_change {
+
+struct unchanged {};
+/// No bytes stand for an entity that needs no record.
+struct replaced {
+  std::string bytes;
+};
+struct deleted {};
+
+using any = std::variant<unchanged, replaced, deleted>;
+
+} // namespace record_change
+
+/// What the shell does with the actor after a turn.
+enum class after_turn : std::uint8_t {
+  proceed,
+  /// Load the committed state into the actor, or terminate the actor if that is impossible.
+  restore,
+  terminate,
+};
+
+struct turn_result {
+  record_change::any record{};
+  std::vector<turn_output> outputs{};
+  /// Otherwise the outputs have nothing to wait for, and the shell releases them itself.
+  bool needs_core = false;
+  /// Why the turn was rolled back.
+  std::optional<error> failure{};
+  after_turn next = after_turn::proceed;
+};
+
+} // namespace caf_gossip

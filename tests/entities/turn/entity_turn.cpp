@@ -1,0 +1,93 @@
+/// What a turn commits, rolls back and deletes, and which result has an output.
+#include "caf_gossip/entities/turn/entity_turn.hpp"
+
+#include <memory>
+#include <string>
+#include <variant>
+
+#include <boost/test/unit_test.hpp>
+
+namespace caf_gossip::test {
+
+namespace {
+
+struct stored_turn {
+  stored_turn() {
+    turn.start(typed_bytes{{}, "old"});
+    BOOST_TEST(change_in(run(turn_end::returned, "old")) == "unchanged");
+  }
+
+  static turn_output output() { return {std::make_unique<entity_payload>()}; }
+
+  void prepare(turn_end end, const std::string& state) {
+    turn.begin(false);
+    BOOST_TEST(!turn.add_output(output(), turn.number()));
+    turn.prepare(end, [&]() -> serialized_state { return typed_bytes{{}, state}; });
+  }
+  turn_result run(turn_end end, const std::string& state) {
+    prepare(end, state);
+    return turn.finish();
+  }
+
+  static std::string change_in(const turn_result& result) {
+    if (const auto* replaced = std::get_if<record_change::replaced>(&result.record))
+      return std::string{decode_record(replaced->bytes).value().state};
+    return std::holds_alternative<record_change::deleted>(result.record) ? "deleted" : "unchanged";
+  }
+
+  entity_config settings{.store = store_kind::conditional};
+  caf_gossip::entity_turn turn{settings, "old"};
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(entity_turn, stored_turn)
+
+BOOST_AUTO_TEST_CASE(a_failed_turn_changes_neither_state_nor_header) {
+  turn.set_subscribed("news", true);
+  turn.fail({errc::entity_failed, "declined"});
+  const auto result = run(turn_end::returned, "new");
+  BOOST_TEST(change_in(result) == "unchanged");
+  BOOST_TEST(result.outputs.at(0).failure.has_value());
+  BOOST_TEST((result.next == after_turn::restore));
+  BOOST_TEST(turn.header().topics.empty());
+  BOOST_TEST(change_in(run(turn_end::returned, "newer")) == "newer");
+}
+
+BOOST_AUTO_TEST_CASE(a_deletion_is_final_and_its_outputs_are_barriers) {
+  BOOST_TEST(change_in(run(turn_end::quit, "new")) == "deleted");
+  const auto later = run(turn_end::returned, "newer");
+  BOOST_TEST(change_in(later) == "unchanged");
+  BOOST_TEST(later.outputs.at(0).is_barrier);
+}
+
+BOOST_AUTO_TEST_CASE(a_stopped_activation_neither_deletes_nor_acknowledges) {
+  BOOST_TEST(change_in(run(turn_end::stopped, "new")) == "new");
+  const auto later = run(turn_end::quit, "newer");
+  BOOST_TEST(change_in(later) == "unchanged");
+  BOOST_TEST(later.outputs.at(0).failure.has_value());
+}
+
+BOOST_AUTO_TEST_CASE(an_output_after_the_end_shares_the_outcome_of_the_last_record) {
+  BOOST_TEST(turn.close({}, output().payload).needs_core);
+  BOOST_TEST(!turn.add_output(output(), 1));
+  const auto settled = turn.settle(error{errc::timeout, "no commit"});
+  BOOST_TEST(!settled.needs_core);
+  BOOST_TEST(settled.outputs.at(0).failure.has_value());
+  BOOST_TEST(
+      turn.add_output(output(), 1).value_or(turn_result{}).outputs.at(0).failure.has_value());
+}
+
+BOOST_AUTO_TEST_CASE(a_state_in_memory_reaches_the_core_at_the_end_and_an_oversized_one_never) {
+  settings = {.shard_bytes_max = 2560};
+  BOOST_TEST(!run(turn_end::returned, "small").needs_core);
+  prepare(turn_end::returned, std::string(3000, 'x'));
+  BOOST_TEST(turn.size_to_check().value_or(0) == 3000U);
+  turn.fail_for_size();
+  BOOST_TEST(turn.finish().failure.has_value());
+  BOOST_TEST(change_in(turn.close({}, nullptr)) == "small");
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
