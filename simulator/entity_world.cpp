@@ -88,6 +88,21 @@ public:
     start(number);
   }
 
+  /// Starts a node again whose process has ended, or ends soon. Nodes 0 and 1 are its seeds.
+  void restart(host number) {
+    for (const auto limit = world_.now() + 10s; parts_.contains(number) && world_.now() < limit;)
+      run(50ms, 25ms);
+    world_.kill(number);
+    run(50ms, 25ms); // until all have what the last process has published
+    for (std::size_t id = 1; id < requests_.size(); ++id)
+      if (requests_[id].origin == number && requests_[id].is == result::open)
+        finish(id, result::unknown);
+    for (auto& [other, node] : parts_)
+      node.hosts.erase(simulator::id_of(number));
+    world_.start(number, {0, 1});
+    start(number);
+  }
+
   void leave(host number) {
     std::erase(staying_, number);
     if (const auto begun = world_.stop(number); !begun)
@@ -242,6 +257,8 @@ private:
     time_point calm_since{};
     std::map<std::string, actor> actors;
     time_point armed = never;
+    bool has_founded = false;
+    std::map<node_id, time_point> met_at;
   };
   using action = std::function<void(part&)>;
 
@@ -257,7 +274,7 @@ private:
   void start(host number) {
     auto& self = parts_[number];
     self.number = number;
-    self.core = std::make_unique<entity_core>(cfg_, policy_, number + 1);
+    self.core = std::make_unique<entity_core>(cfg_, policy_, ++processes_);
     for (const auto other : staying_)
       self.hosts[simulator::id_of(other)] = true;
     staying_.push_back(number);
@@ -307,6 +324,13 @@ private:
     later(self.number, {}, [this](part& same) { follow(same); });
   }
 
+  /// A node that has founded a cluster sees the members that find it before it sees their actors.
+  bool knows_actors_of(part& self, const node_id& member) {
+    self.has_founded |= world_.node(self.number).run > 1 && membership(self).has_formed();
+    return !self.has_founded || member == simulator::id_of(self.number)
+           || world_.now() >= self.met_at.try_emplace(member, world_.now()).first->second + 100ms;
+  }
+
   void follow(part& self) {
     entity_view view{std::make_shared<membership_snapshot>(membership(self).snapshot()),
                      {},
@@ -314,8 +338,9 @@ private:
     view.wall_offset = wall_offset;
     for (const auto& one : view.membership->members) {
       const auto said = self.hosts.find(one.rec.id);
-      view.reachable.push_back(
-          {{one.rec.id, one.rec.incarnation, {}}, said != self.hosts.end() && said->second});
+      if (knows_actors_of(self, one.rec.id))
+        view.reachable.push_back(
+            {{one.rec.id, one.rec.incarnation, {}}, said != self.hosts.end() && said->second});
       const auto other = parts_.find(world_.number_of(one.rec.id));
       if (self.core->is_stopped() && other != parts_.end()
           && wires_.reaches(self.number, other->first))
@@ -630,6 +655,10 @@ private:
       open(id, requests_[id].origin, to);
       ++totals_.inherited;
     }
+    // The core keeps its view during a recount, but a dead member has no connection any more.
+    if (const auto* target = membership(self).table().find(step.to.id);
+        target != nullptr && target->status() == member_status::dead)
+      return break_connection(self.number, to);
     transmit(self.number, to, [=, this, header = step.message.header](part& other) {
       other.core->receive({header, std::make_unique<numbered>(id)}, world_.now());
     });
@@ -764,6 +793,7 @@ private:
   /// Pairs that have had no member in common since then.
   std::set<std::pair<member_ref, member_ref>> strangers_;
   time_point last_cut_{};
+  std::uint64_t processes_ = 0;
   /// The cluster has been calm and without messages for long. These entities were active then.
   bool is_checking_ = false;
   std::set<std::string> was_active_;
@@ -883,20 +913,94 @@ void shift_partitions(simulator& nodes, entity_world& all) {
   all.run(20s, 50ms);
 }
 
+void restart_together(simulator& nodes, entity_world& all, const std::set<host>& victims) {
+  for (const auto victim : victims)
+    if (const auto fault = nodes.random().below(4); fault == 0)
+      all.leave(victim);
+    else if (fault == 1)
+      all.lose_host(victim);
+    else
+      all.kill(victim);
+  for (const auto victim : victims) {
+    all.run(all.up_to(nodes.random().below(2) == 0 ? 100ms : 4s), 25ms);
+    all.restart(victim);
+  }
+}
+
+/// The shards change owners more often than their histories remember.
+void restart_without_one(simulator& nodes, entity_world& all) {
+  const auto away = all.any();
+  const auto restarted = away == 4 ? 3U : 4U;
+  nodes.network.set_group(away, 1);
+  all.run(10s, 50ms);
+  for (auto left = 3 + nodes.random().below(3); left > 0; --left) {
+    all.leave(restarted);
+    all.restart(restarted);
+    all.run(2s, 25ms);
+  }
+}
+
+/// Without a state directory or `bootstrap-expect`, a partition may hide the survivors from a seed.
+void restart_minorities(simulator& nodes, entity_world& all) {
+  const bool is_protected = nodes.with_state_dir || nodes.cfg.bootstrap_expect > 0;
+  for (int round = 0; round < 2; ++round) {
+    all.run(1s, 20ms); // until all have a seat
+    const auto minority =
+        nodes.random().below(2) == 0 ? std::set<host>{0, 1} : std::set{all.any(), all.any()};
+    if (const auto fault = nodes.random().below(4); fault == 0) {
+      restart_without_one(nodes, all);
+    } else if (fault == 1 || !is_protected) {
+      restart_together(nodes, all, minority);
+    } else {
+      for (const auto number : minority)
+        nodes.network.set_group(number, 1);
+      all.run(all.up_to(10s), 50ms);
+      restart_together(nodes, all,
+                       nodes.random().below(3) == 0 ? std::set{*minority.begin()} : minority);
+    }
+    all.run(all.up_to(12s), 50ms);
+    nodes.network.heal();
+    all.run(3s, 50ms);
+    all.settle_down();
+  }
+}
+
+/// Returns whether the cluster has converged.
+bool start_cluster(simulator& nodes, entity_schedule which, partition_policy policy) {
+  using enum entity_schedule;
+  nodes.cfg.in_partition = partition_names.at(static_cast<std::size_t>(policy));
+  if (which == restarts) {
+    const auto protection = nodes.random().below(3);
+    nodes.with_state_dir = protection == 0;
+    nodes.cfg.bootstrap_expect = protection == 1 ? 3 : 0;
+    while (nodes.size() < 5)
+      nodes.add();
+    for (host number = 0; number < nodes.size(); ++number)
+      nodes.start(number, {0, 1});
+  } else if (!nodes.start_converged(which <= deaths ? 4 : 5)) {
+    return false;
+  }
+  const auto has_started = [&] {
+    return nodes.converged()
+           && !partition_rule{policy}.awaits_bootstrap(nodes.node(0).membership->snapshot());
+  };
+  return nodes.run_until(has_started, 1min, 500ms);
+}
+
 entity_config config_for(entity_schedule which, random_source& random) {
   using enum entity_schedule;
   entity_config cfg;
   cfg.shards = 16;
   cfg.idle = random.below(2) == 0 ? 30ms : 2min;
   cfg.running_max = random.below(3) == 0 ? 4 : entity_world::entity_count;
-  cfg.replicas = which == shifting                             ? 2
+  cfg.replicas = which == shifting || which == restarts        ? 2
                  : which == single_deaths || which == majority ? 1
                                                                : random.below(3);
   const auto storage = random.below(6);
   if (storage < 2) {
     cfg.store = store_kind::conditional;
     cfg.replicas = 0;
-  } else if (storage < 4 && which != shifting) {
+  } else if (storage < 4 && which != shifting && which != restarts) {
     // An unconditional store needs a single owner, so it gets no wrong suspicions.
     const bool has_one_owner = which == orderly || which == single_deaths;
     cfg.store = storage == 3 && has_one_owner ? store_kind::unconditional : store_kind::conditional;
@@ -914,8 +1018,8 @@ partition_policy policy_for(entity_schedule which, const entity_config& cfg,
     return static_cast<partition_policy>(random.below(3));
   if (which == absence)
     return random.below(2) == 0 ? partition_policy::majority : partition_policy::oldest;
-  return which == majority || which == shifting ? partition_policy::majority
-                                                : partition_policy::everybody;
+  return which == majority || which == shifting || which == restarts ? partition_policy::majority
+                                                                     : partition_policy::everybody;
 }
 
 } // namespace
@@ -925,12 +1029,10 @@ entity_totals run_entities(simulator& nodes, entity_schedule which) {
   const bool splits = which == partitions || which == majority;
   const auto cfg = config_for(which, nodes.random());
   const auto policy = policy_for(which, cfg, nodes.random());
-  nodes.cfg.in_partition = partition_names.at(static_cast<std::size_t>(policy));
-  const bool has_started =
-      nodes.start_converged(splits || which == absence || which == shifting ? 5 : 4);
+  const bool has_started = start_cluster(nodes, which, policy);
   entity_world all{nodes, cfg, policy};
-  all.is_linearizable =
-      cfg.is_write_through() || which == orderly || which == single_deaths || which == shifting;
+  all.is_linearizable = cfg.is_write_through() || which == orderly || which == single_deaths
+                        || which == shifting || which == restarts;
   all.store.has_hard_faults = which != orderly;
   all.has_slow_entities = cfg.running_max == entity_world::entity_count;
   if (!has_started)
@@ -940,6 +1042,8 @@ entity_totals run_entities(simulator& nodes, entity_schedule which) {
     break_network(nodes, all);
   else if (which == shifting)
     shift_partitions(nodes, all);
+  else if (which == restarts)
+    restart_minorities(nodes, all);
   else if (which == absence)
     change_without_one(nodes, all);
   else if (which == deaths)

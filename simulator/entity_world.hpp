@@ -32,9 +32,12 @@ enum class entity_schedule : std::uint8_t {
   absence,
   /// Members change sides in a chain of partitions. With two replicas the majority loses nothing.
   shifting,
+  /// Seeds and other minorities restart, also inside a partition, with a state directory, with
+  /// `bootstrap-expect` or with neither. With two replicas the majority loses nothing.
+  restarts,
 };
 
-inline constexpr std::uint8_t entity_schedule_count = 7;
+inline constexpr std::uint8_t entity_schedule_count = 8;
 
 struct entity_totals {
   std::uint64_t answered = 0;

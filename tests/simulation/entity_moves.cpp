@@ -68,6 +68,10 @@ BOOST_AUTO_TEST_CASE(a_store_or_two_replicas_lose_nothing_in_a_chain_of_partitio
   BOOST_TEST(losses_in(entity_schedule::shifting, 8) == 0U);
 }
 
+BOOST_AUTO_TEST_CASE(restarts_of_seeds_and_minorities_lose_nothing) {
+  BOOST_TEST(losses_in(entity_schedule::restarts, 8) == 0U);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
