@@ -28,6 +28,8 @@ enum class loss_cause : std::uint8_t {
   split_brain,
   /// The store has a state that another owner wrote.
   write_conflict,
+  /// The store has an earlier state than it had before.
+  store_rollback,
 };
 
 enum class passivation_mode : std::uint8_t {

@@ -44,7 +44,7 @@ entity_core::entity_core(entity_config config, partition_policy in_partition, st
 // -- members --------------------------------------------------------------------------------------
 
 void entity_core::set_view(const entity_view& view, time_point now) {
-  table_.set_clock(view.wall_offset);
+  table_.set_clock(view.wall_offset, now);
   const auto& membership = *view.membership;
   const member_ref self{membership.self.id, membership.self.incarnation, {}};
   standing next{std::nullopt, view.living(), {}, standing_.may_run};
@@ -235,6 +235,12 @@ error entity_core::stopped_error() const {
 bool entity_core::is_empty() const {
   return placement_.is_empty() && table_.buffered() == 0
          && (router_.is_empty() || !placement_.has_hosts());
+}
+
+bool entity_core::needs_successor() const {
+  return standing_.may_run
+         && !std::ranges::all_of(placement_.states_not_handed_over(),
+                                 [](const entity_states* states) { return states->empty(); });
 }
 
 entity_stats entity_core::stats() const {

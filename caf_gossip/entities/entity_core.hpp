@@ -133,6 +133,8 @@ public:
   [[nodiscard]] bool is_stopped() const { return !standing_.may_run; }
   /// Waiting longer would not help a leaving node to lose less.
   [[nodiscard]] bool is_empty() const;
+  /// It has states that are lost unless another host takes them over.
+  [[nodiscard]] bool needs_successor() const;
   /// Returns up to `limit` ids from the shard `first` on, and in that shard from `after` on. With a
   /// store these are only the ids with unsaved states.
   [[nodiscard]] local_keys list_keys(shard_id first, const std::optional<std::string>& after,

@@ -169,8 +169,21 @@ wake_times wake_times_of(std::string_view bytes) {
     return {};
   (void)reader.number<std::uint64_t>();
   const auto flags = reader.number<std::uint8_t>();
-  return {reader.number<wake_time>(), (flags & remembered_flag) != 0,
-          flags != 0 ? wake_on_adoption + header_checksum(body) : no_wake};
+  wake_times times{reader.number<wake_time>(), (flags & remembered_flag) != 0,
+                   flags != 0 ? wake_on_adoption + header_checksum(body) : no_wake};
+  (void)reader.number<std::uint32_t>();
+  for (auto left = reader.number<std::uint32_t>(); left > 0 && !reader.has_failed(); --left) {
+    (void)reader.text();
+    const auto due = reader.number<wake_time>();
+    const auto period = reader.number<std::int64_t>();
+    (void)reader.text();
+    times.plausible_from = std::max(times.plausible_from, detail::plausible_from(due, period));
+  }
+  return times;
+}
+
+wake_time detail::plausible_from(wake_time due, std::int64_t period) {
+  return period > 0 && period < due / 2 ? due - 2 * period - clock_tolerance : 0;
 }
 
 } // namespace caf_gossip

@@ -31,6 +31,17 @@ struct reminder_entry {
   friend bool operator==(const reminder_entry&, const reminder_entry&) = default;
 };
 
+namespace detail {
+
+/// Milliseconds by which the clocks of hosts may differ, or step back, without any effect.
+inline constexpr wake_time clock_tolerance = 2000;
+
+/// A periodic reminder is set at most one period ahead. Before the returned time it is more than
+/// two periods ahead, so the clock has been set back since. Returns 0 for other reminders.
+[[nodiscard]] wake_time plausible_from(wake_time due, std::int64_t period);
+
+} // namespace detail
+
 /// Everything but the state.
 struct record_header {
   state_type type{};
@@ -71,6 +82,8 @@ struct wake_times {
   /// If it is remembered or has subscriptions: a checksum of the header, as a time before
   /// `first_reminder_time`. So an owner can tell from the store's index that a record has changed.
   wake_time adoption_mark = no_wake;
+  /// Before this time a periodic reminder is due too, because the clock has been set back.
+  wake_time plausible_from = 0;
 
   [[nodiscard]] bool on_adoption() const { return adoption_mark != no_wake; }
   /// The value of `store_write::wake_at`.

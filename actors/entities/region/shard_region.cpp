@@ -582,6 +582,10 @@ void shard_region::run(entity_action::report_loss& action, const action_context&
     case loss_cause::split_brain:
       reason = shards + " had two owners, and the merge has dropped one of two diverged states";
       break;
+    case loss_cause::store_rollback:
+      reason = config_.store_name + " has lost committed changes in " + shards
+               + ", as after a restore; other entities may be affected too";
+      break;
     case loss_cause::write_conflict:
       reason = reports_.label(action.key.value_or(""))
                + "its unsaved changes were dropped, because " + config_.store_name

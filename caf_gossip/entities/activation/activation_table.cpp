@@ -231,22 +231,26 @@ void activation_table::record_state(shard_id shard, activation& source, std::str
   counters_.states -= previous == nullptr ? 0 : 1;
   set_unrecorded(source, is_erased);
   if (placement_.is_running(shard))
-    wakeups_.record({shard, key}, wake_times_of(state));
+    wakeups_.record({shard, key}, wake_times_of(state), wall(now));
   if (is_erased)
     return placement_.erase_state(shard, key);
+  const auto first_tag = [this](write_tag ancestor) {
+    return config_.store == store_kind::conditional ? tag_after(ancestor, random_.bits())
+                                                    : state_lineage::tag_from(random_.bits());
+  };
   state_lineage lineage;
   if (previous != nullptr) {
     lineage = previous->lineage;
     if (previous->version.epoch == content.version.epoch)
       ++lineage.own.last;
     else
-      lineage.branch(state_lineage::tag_from(random_.bits()));
+      lineage.branch(first_tag(lineage.tag()));
   } else {
-    lineage.own.first = lineage.own.last = state_lineage::tag_from(random_.bits());
     if (config_.has_store())
       lineage.stored = storage_.stored_tag(shard, key);
     else
       lineage.gap_epoch = content.gap_epoch;
+    lineage.own.first = lineage.own.last = first_tag(lineage.stored);
   }
   lineage.is_acknowledged |= !config_.is_write_through();
   placement_.set_state(shard, key, std::move(state), std::move(lineage));
@@ -396,7 +400,7 @@ void activation_table::start(activation_list::iterator target, std::string state
   enter(target, phase::active, now + config_.idle);
   const wakeup_schedule::entity id{shard_of(target->key, config_.shards), target->key};
   const bool was_subscribed = wakeups_.stored(id) < first_reminder_time;
-  wakeups_.record(id, wake_times_of(state));
+  wakeups_.record(id, wake_times_of(state), wall(now));
   actions_.emplace_back(
       entity_action::activate{target->key, std::move(state), target->index, was_subscribed});
   if (target->wants_wake && wakeups_.stored(id) != no_wake)
@@ -537,7 +541,7 @@ void activation_table::adopt(shard_id shard, time_point now) {
   adopt_inherited(shard);
   for (const auto& [key, state] : states)
     if (const auto times = wake_times_of(state.bytes); times.stored() != no_wake)
-      wakeups_.adopt({shard, key}, times);
+      wakeups_.adopt({shard, key}, times, wall(now));
   poller_.adopt(shard);
 }
 

@@ -81,7 +81,7 @@ public:
   [[nodiscard]] bool fits_into_shard(const std::string& key, std::size_t bytes);
 
   /// `offset` is the time of day minus the monotonic time.
-  void set_clock(duration offset) { wall_offset_ = offset; }
+  void set_clock(duration wall_offset, time_point now);
   void expect_reminder(const std::string& key, wake_time due);
   void rescan() { poller_.rescan(); }
   /// Requests the next page of wakeups from the store if that is due.

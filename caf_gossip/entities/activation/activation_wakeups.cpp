@@ -28,6 +28,17 @@ wake_time activation_table::wall(time_point now) const {
       .count();
 }
 
+void activation_table::set_clock(duration wall_offset, time_point now) {
+  const auto before = wall(now);
+  wall_offset_ = wall_offset;
+  const auto step = before - wall(now);
+  if (step <= detail::clock_tolerance)
+    return;
+  wakeups_.clock_set_back(wall(now));
+  // The step affects periods that are shorter than itself, and those end before this time.
+  poller_.extend_scan(before + step);
+}
+
 void activation_table::wake_due_entities(time_point now) {
   if (now < wakeups_paused_until_)
     return;
@@ -103,7 +114,8 @@ void activation_table::polled(const expected<std::vector<wakeup>>& rows, time_po
       continue;
     const auto found = shards_[shard].activations.find(key);
     if (found == shards_[shard].activations.end() || found->second->is == phase::loading)
-      wakeups_.prefetch({shard, key}, wake_at);
+      wakeups_.prefetch({shard, key}, wake_at,
+                        wall(now) + wakeup_poller::lookahead.count() + detail::clock_tolerance);
     else if (!found->second->is_fenced) // Another owner has written the row.
       storage_.verify(shard, key, now);
   }

@@ -38,6 +38,8 @@ void wakeup_poller::dispatch(time_point now, wake_time wall) {
     scan_ = {is_regular_ ? running_ : unscanned_,
              is_regular_ && !is_rescan ? first_reminder_time : wake_on_adoption,
              wall + lookahead.count(), std::nullopt, page_rows};
+    if (is_regular_)
+      scan_->until = std::max(scan_->until, std::exchange(extended_until_, 0));
     if (is_rescan)
       next_rescan_ = now + rescan_interval;
     if (scan_->from == wake_on_adoption) {
@@ -46,7 +48,7 @@ void wakeup_poller::dispatch(time_point now, wake_time wall) {
     }
   }
   if (!problem_.empty()) // The scan may have waited for long.
-    scan_->until = wall + lookahead.count();
+    scan_->until = std::max(scan_->until, wall + lookahead.count());
   is_in_flight_ = true;
   actions_.emplace_back(entity_action::poll{std::make_shared<const wakeup_query>(*scan_)});
 }

@@ -7,6 +7,7 @@
 ///   starts `interval` after its end.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <optional>
@@ -39,6 +40,8 @@ public:
   void release(shard_id shard);
   /// The next scan includes remembered and subscribed entities.
   void rescan() { next_rescan_ = {}; }
+  /// The next scan of all shards includes the reminders up to this time.
+  void extend_scan(wake_time until) { extended_until_ = std::max(extended_until_, until); }
 
   /// Requests the next page if one is due. `wall` is the time of day.
   void dispatch(time_point now, wake_time wall);
@@ -65,6 +68,7 @@ private:
   time_point paused_until_{};
   time_point next_scan_{};
   time_point next_rescan_{};
+  wake_time extended_until_ = 0;
   std::string problem_;
 };
 

@@ -14,12 +14,12 @@ void set_counted_flag(bool& flag, bool value, std::size_t& count) {
 
 } // namespace
 
-void wakeup_schedule::adopt(entity id, const wake_times& times) {
-  record(id, times);
+void wakeup_schedule::adopt(entity id, const wake_times& times, wake_time now) {
+  record(id, times, now);
   reactivate(id);
 }
 
-void wakeup_schedule::record(entity id, const wake_times& times) {
+void wakeup_schedule::record(entity id, const wake_times& times, wake_time now) {
   if (times.stored() == no_wake) {
     if (const auto known = entries_.find(id); known != entries_.end())
       erase(known);
@@ -28,7 +28,8 @@ void wakeup_schedule::record(entity id, const wake_times& times) {
   const auto target = find_or_add(id);
   auto& known = target->second;
   set_counted_flag(known.is_prefetched, false, prefetched_);
-  if (std::exchange(known.times, times).reminder == times.reminder)
+  const bool was_ahead = std::exchange(known.is_ahead, now < times.plausible_from);
+  if (std::exchange(known.times, times).reminder == times.reminder && was_ahead == known.is_ahead)
     return;
   known.attempts = 0;
   known.not_before = 0;
@@ -36,14 +37,25 @@ void wakeup_schedule::record(entity id, const wake_times& times) {
   requeue(target);
 }
 
-void wakeup_schedule::prefetch(entity id, wake_time stored) {
+void wakeup_schedule::prefetch(entity id, wake_time stored, wake_time horizon) {
   const auto target = find_or_add(id);
   auto& known = target->second;
   const bool is_reminder = stored >= first_reminder_time;
   known.times = {is_reminder ? stored : no_wake, false, is_reminder ? no_wake : stored};
-  known.needs_activation = !is_reminder;
+  known.needs_activation = !is_reminder || stored > horizon;
   set_counted_flag(known.is_prefetched, true, prefetched_);
   requeue(target);
+}
+
+void wakeup_schedule::clock_set_back(wake_time now) {
+  for (auto target = entries_.begin(); target != entries_.end(); ++target) {
+    auto& known = target->second;
+    known.not_before = known.held_until = 0;
+    known.is_ahead = now < known.times.plausible_from;
+    known.needs_activation |= known.is_prefetched; // Its period is unknown.
+    set_counted_flag(known.is_stuck, false, stuck_);
+    requeue(target);
+  }
 }
 
 void wakeup_schedule::reactivate(entity id) {
@@ -69,9 +81,9 @@ void wakeup_schedule::deactivated(entity id) {
 }
 
 void wakeup_schedule::unload(entity id, wake_time horizon) {
-  if (const auto target = entries_.find(id); target != entries_.end()
-                                             && !target->second.times.on_adoption()
-                                             && target->second.times.reminder > horizon)
+  if (const auto target = entries_.find(id);
+      target != entries_.end() && !target->second.times.on_adoption() && !target->second.is_ahead
+      && target->second.times.reminder > horizon)
     erase(target);
 }
 
@@ -107,7 +119,8 @@ unsigned wakeup_schedule::woken(entity id, wake_time now) {
   if (target == entries_.end())
     return 0;
   auto& known = target->second;
-  const bool is_for_reminder = known.times.reminder <= now;
+  known.is_ahead = now < known.times.plausible_from;
+  const bool is_for_reminder = known.times.reminder <= now || known.is_ahead;
   // The last wakeup has had its effect, or had another cause.
   if (std::exchange(known.was_for_reminder, is_for_reminder) != is_for_reminder
       || now > known.not_before + retry_max.count())
@@ -154,7 +167,8 @@ void wakeup_schedule::requeue(entry_map::iterator target) {
   auto& known = target->second;
   if (known.is_queued)
     queue_.erase(known.position);
-  const auto due = known.needs_activation ? wake_on_adoption : known.times.reminder;
+  const auto due =
+      known.needs_activation || known.is_ahead ? wake_on_adoption : known.times.reminder;
   known.is_queued = due != no_wake;
   if (known.is_queued)
     known.position =

@@ -37,11 +37,14 @@ public:
   using entity = std::pair<shard_id, std::string_view>;
 
   /// A record has come with its shard.
-  void adopt(entity id, const wake_times& times);
+  void adopt(entity id, const wake_times& times, wake_time now);
   /// The newest record of an active entity.
-  void record(entity id, const wake_times& times);
-  /// The store has this row, and this member has no other record of the entity.
-  void prefetch(entity id, wake_time stored);
+  void record(entity id, const wake_times& times, wake_time now);
+  /// The store has this row, and this member has no other record of the entity. A reminder after
+  /// `horizon` was found because the clock was set back, and its entity is activated at once.
+  void prefetch(entity id, wake_time stored, wake_time horizon);
+  /// Drops the delays that were computed with the earlier clock.
+  void clock_set_back(wake_time now);
   /// The last record has been dropped in favor of the store's. The store may refuse the next one
   /// too, so the next wakeup waits for `retry_min`.
   void discarded(entity id, wake_time now);
@@ -86,6 +89,8 @@ private:
     bool needs_activation = false;
     bool was_for_reminder = false;
     bool is_prefetched = false;
+    /// A periodic reminder is due, because it is implausibly far ahead.
+    bool is_ahead = false;
     /// Its reminder was overdue at a repeated wakeup.
     bool is_stuck = false;
   };

@@ -34,9 +34,12 @@ storage_queue::storage_queue(const entity_config& config, shard_placement& place
       shards_(config.has_store() ? config.shards : 0) {}
 
 storage_queue::row_entry& storage_queue::entry_of(shard_id shard, const std::string& key) {
-  auto& entry = *shards_[shard].rows.try_emplace(key).first;
-  entry.second.shard = shard;
-  return entry;
+  const auto [entry, is_new] = shards_[shard].rows.try_emplace(key);
+  if (is_new) {
+    entry->second.shard = shard;
+    entry->second.history = shards_[shard].passivated.take(key);
+  }
+  return *entry;
 }
 
 bool storage_queue::verifies_reads() const {
@@ -50,6 +53,8 @@ std::optional<std::string> storage_queue::activate(shard_id shard, const std::st
   auto& entry = entry_of(shard, key);
   assert(!entry.second.is_active);
   entry.second.is_active = true;
+  if (config_.store == store_kind::conditional && !verifies_reads())
+    next_sweep_ = std::min<time_point>(next_sweep_, now + sweep_interval);
   // An unacknowledged state may be in conflict with the store. The load follows its write.
   if (const auto* state = placement_.find_state(shard, key);
       state != nullptr && (!config_.is_write_through() || state->lineage.is_acknowledged))
@@ -101,13 +106,15 @@ void storage_queue::verify(shard_id shard, const std::string& key, time_point no
 
 void storage_queue::reschedule(row_entry& entry, time_point now) {
   auto& [key, target] = entry;
-  if (target.in_flight != operation::none)
+  if (target.in_flight != operation::none && target.in_flight != operation::check)
     return;
   const bool is_saved = target.write_due == never;
   assert(is_saved == (placement_.find_state(target.shard, key) == nullptr));
   if (is_saved && !verifies_reads())
     release_responses(target, output_gate::all);
   auto next = target.wants_load ? operation::load : operation::none;
+  if (target.in_flight == operation::check) // A sweep must not delay the reads above.
+    return;
   if (!is_saved && !target.has_conflict)
     next = operation::write;
   else if (target.has_conflict || target.wants_check || !target.responses.empty())
@@ -119,10 +126,13 @@ void storage_queue::reschedule(row_entry& entry, time_point now) {
     return;
   dequeue(target);
   target.queued = next;
-  if (next != operation::none)
+  if (next != operation::none) {
     target.position = queue_of(next).rows.emplace(due, &entry);
-  else if (!target.is_active && is_saved && target.responses.empty())
+  } else if (!target.is_active && is_saved && target.responses.empty()) {
+    if (config_.store == store_kind::conditional)
+      shards_[target.shard].passivated.add(key, target.history);
     shards_[target.shard].rows.erase(std::string{key});
+  }
 }
 
 void storage_queue::dequeue(row& target) {
@@ -192,7 +202,7 @@ void storage_queue::release(shard_id shard) {
   assert(!gate_.holds(shard));
   for (auto& [key, target] : shards_[shard].rows)
     dequeue(target);
-  shards_[shard].rows = decltype(shard_rows::rows){};
+  shards_[shard] = shard_rows{};
 }
 
 time_point storage_queue::expire_responses(shard_id shard, time_point limit, time_point now) {
@@ -243,6 +253,8 @@ void storage_queue::write_finally(const std::vector<const entity_states*>& unsav
 void storage_queue::dispatch(time_point now) {
   if (now < next_deadline())
     return;
+  if (now >= next_sweep_)
+    sweep(now);
   batch_.started = now;
   if (!unfence_requests_.empty() && now >= queue_of(operation::write).paused_until) {
     batch_.kind = operation::unfence;
@@ -259,6 +271,18 @@ void storage_queue::dispatch(time_point now) {
       return;
     }
   }
+}
+
+void storage_queue::sweep(time_point now) {
+  const auto& checks = queue_of(operation::check).rows;
+  for (; swept_shards_ < shards_.size() && checks.size() < batch_keys_max; ++swept_shards_)
+    for (auto& [key, target] : shards_[swept_shards_].rows)
+      if (target.is_active && !target.wants_load && target.write_due == never)
+        verify(target.shard, key, now);
+  swept_shards_ %= shards_.size();
+  next_sweep_ = now + (swept_shards_ == 0 ? sweep_interval : sweep_batch_gap);
+  if (std::ranges::all_of(shards_, [](const shard_rows& shard) { return shard.rows.empty(); }))
+    next_sweep_ = never;
 }
 
 void storage_queue::begin_operation(row_entry& entry, operation kind) {
@@ -363,6 +387,12 @@ storage_progress storage_queue::finish_batch(operation kind, time_point now, con
     if (placement_.is_draining(shard))
       progress.draining.push_back(shard);
   }
+  if (!rolled_back_.empty()) {
+    std::ranges::sort(rolled_back_);
+    rolled_back_.erase(std::unique(rolled_back_.begin(), rolled_back_.end()), rolled_back_.end());
+    actions_.emplace_back(
+        entity_action::report_loss{std::exchange(rolled_back_, {}), loss_cause::store_rollback});
+  }
   return progress;
 }
 
@@ -391,6 +421,8 @@ storage_progress storage_queue::loaded(std::vector<expected<stored_state>> rows,
           return;
         entry.second.wants_load = false;
         entry.second.stored = result ? result->tag : no_row;
+        if (config_.store == store_kind::conditional && entry.second.history.observe(result->tag))
+          rolled_back_.push_back(entry.second.shard);
         progress.loaded.emplace_back(entry.first, std::move(result).map([](stored_state&& found) {
           return std::move(found.state);
         }));
@@ -414,6 +446,7 @@ void storage_queue::on_tag(row_entry& entry, write_tag tag, storage_progress& pr
   auto* state = placement_.find_state(target.shard, key);
   const bool had_conflict = std::exchange(target.has_conflict, false);
   target.wants_check = false;
+  const bool is_rollback = target.history.observe(tag);
   if (!had_conflict && tag == target.stored)
     return release_responses(target, target.covered);
   if (had_conflict && state->lineage.descends_from(tag)) {
@@ -421,7 +454,9 @@ void storage_queue::on_tag(row_entry& entry, write_tag tag, storage_progress& pr
     target.write_due = std::min(target.write_due, now);
     return;
   }
-  if (state != nullptr && state->lineage.is_acknowledged)
+  if (is_rollback)
+    rolled_back_.push_back(target.shard);
+  else if (state != nullptr && state->lineage.is_acknowledged)
     actions_.emplace_back(
         entity_action::report_loss{{target.shard}, loss_cause::write_conflict, key});
   discard(entry,
@@ -460,6 +495,7 @@ void storage_queue::on_saved(row_entry& entry, storage_progress& progress, time_
   auto& [key, target] = entry;
   auto& lineage = placement_.find_state(target.shard, key)->lineage;
   lineage.stored = target.stored = target.writing;
+  target.history.observe(target.writing);
   lineage.earlier.clear();
   target.is_refused = false;
   release_responses(target, target.covered);
@@ -522,9 +558,9 @@ void storage_queue::unfenced(const expected<void>& result, time_point now) {
 // -- queries --------------------------------------------------------------------------------------
 
 time_point storage_queue::next_deadline() const {
-  auto next = never;
   if (batch_.kind != operation::none)
-    return next;
+    return never;
+  auto next = next_sweep_;
   for (const auto& waiting : queues_)
     if (!waiting.rows.empty())
       next = std::min(next, std::max(waiting.rows.begin()->first, waiting.paused_until));

@@ -35,6 +35,7 @@
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/placement/shard_placement.hpp"
 #include "caf_gossip/entities/shard.hpp"
+#include "caf_gossip/entities/storage/tag_order.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entities/turn/output_gate.hpp"
 
@@ -65,6 +66,10 @@ public:
   static constexpr std::chrono::milliseconds handoff_grace{250};
   /// A state with a write in doubt stays in memory this long, and is then written again.
   static constexpr std::chrono::minutes doubt_period{5};
+  /// If reads do not ask the store, a *sweep* checks the tags of all active entities, so that none
+  /// stays stale. These are the pauses between two sweeps, and between the batches of one.
+  static constexpr std::chrono::milliseconds sweep_interval{5000};
+  static constexpr std::chrono::milliseconds sweep_batch_gap{250};
 
   /// All references must outlive this object. Without a store, no input may be called.
   storage_queue(const entity_config& config, shard_placement& placement, output_gate& gate,
@@ -143,6 +148,7 @@ private:
     schedule::iterator position{};
     write_tag stored = no_row;
     write_tag writing = no_row;
+    tag_history history{};
     /// `never` while nothing is to be written.
     time_point write_due = never;
     time_point pinned_until{};
@@ -156,6 +162,7 @@ private:
   };
 
   struct shard_rows {
+    recent_histories passivated;
     std::unordered_map<std::string, row> rows;
   };
 
@@ -184,6 +191,7 @@ private:
 
   bool dispatch_reads(operation kind, time_point now);
   bool dispatch_writes(time_point now);
+  void sweep(time_point now);
   /// Returns nothing while the state waits for its replicas.
   [[nodiscard]] std::optional<store_write> next_write(row_entry& entry, time_point now);
   void begin_operation(row_entry& entry, operation kind);
@@ -205,6 +213,10 @@ private:
   std::array<queue, 3> queues_;
   std::vector<shard_id> unfence_requests_;
   batch batch_;
+  /// The shards in which the finishing batch has found rows that went back.
+  std::vector<shard_id> rolled_back_;
+  time_point next_sweep_ = never;
+  std::size_t swept_shards_ = 0;
   /// The queue that was served last.
   std::size_t turn_ = 0;
   /// When the changes that write-behind has collected are due.

@@ -18,6 +18,12 @@ constexpr wake_time last_reminder_time = 253'402'300'799'999;
 /// Less than the delay of a repeated wakeup, so such a reminder has not been tried yet.
 constexpr wake_time fresh_reminder_age = 500;
 
+bool is_reminder_due(const reminder_entry& reminder, wake_time now) {
+  return reminder.due <= now
+         || std::max(now, first_reminder_time)
+                < detail::plausible_from(reminder.due, reminder.period);
+}
+
 } // namespace
 
 expected<void> put_reminder(record_header& header, reminder_entry reminder) {
@@ -56,8 +62,8 @@ const reminder_entry* find_reminder(const record_header& header, std::string_vie
 const reminder_entry* due_reminder(const record_header& header, wake_time now, unsigned attempt) {
   std::vector<std::pair<wake_time, std::size_t>> due;
   for (std::size_t index = 0; index < header.reminders.size(); ++index)
-    if (header.reminders[index].due <= now)
-      due.emplace_back(header.reminders[index].due, index);
+    if (const auto& reminder = header.reminders[index]; is_reminder_due(reminder, now))
+      due.emplace_back(reminder.due <= now ? reminder.due : 0, index);
   std::ranges::sort(due);
   if (due.empty())
     return nullptr;
@@ -71,15 +77,17 @@ const reminder_entry* due_reminder(const record_header& header, wake_time now, u
 wake_time next_reminder_time(const record_header& header, wake_time now) {
   auto next = no_wake;
   for (const auto& reminder : header.reminders)
-    if (reminder.due > now)
+    if (!is_reminder_due(reminder, now))
       next = std::min(next, reminder.due);
   return next;
 }
 
 void advance_reminder(record_header& header, std::string_view name, wake_time now) {
   const auto fired = std::ranges::find(header.reminders, name, &reminder_entry::name);
-  assert(fired != header.reminders.end() && fired->due <= now);
-  if (fired->period > 0)
+  assert(fired != header.reminders.end() && is_reminder_due(*fired, now));
+  if (fired->due > now)
+    fired->due = std::max(now + fired->period, first_reminder_time);
+  else if (fired->period > 0)
     fired->due += ((now - fired->due) / fired->period + 1) * fired->period;
   else
     header.reminders.erase(fired);

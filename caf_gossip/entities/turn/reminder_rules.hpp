@@ -28,7 +28,8 @@ bool remove_reminder(record_header& header, std::string_view name);
 
 /// Returns the earliest reminder that is due; nullptr if there is none. Each further `attempt`
 /// chooses one that has only just become due, or else the next one. So a reminder that stays due
-/// does not block the others.
+/// does not block the others. A periodic reminder is also due if the clock has been set back by
+/// more than its period (`detail::plausible_from`).
 [[nodiscard]] const reminder_entry* due_reminder(const record_header& header, wake_time now,
                                                  unsigned attempt);
 

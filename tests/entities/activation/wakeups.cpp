@@ -29,6 +29,17 @@ struct stored_cluster : core_cluster {
     return std::string{decode_record(store.at(key).state).value().state};
   }
 
+  void step_clock(duration step) {
+    wall_offset += step;
+    show("a");
+  }
+  /// Returns how often the reminder of this entity fires meanwhile.
+  std::size_t firings(const std::string& key, duration span) {
+    const auto before = state_of(key).size();
+    pass(span);
+    return state_of(key).size() - before;
+  }
+
   write_tag rows_written = 0;
 };
 
@@ -178,6 +189,46 @@ BOOST_FIXTURE_TEST_CASE(follow_a_step_of_the_time_of_day, core_cluster) {
   show("a");
   pass(25ms);
   BOOST_TEST(running['a']["anna"] == "*");
+}
+
+BOOST_AUTO_TEST_CASE(stay_periodic_after_a_clock_that_was_ahead_is_corrected) {
+  write_row("in memory", {{}, false, {{"r", wall(), 1000}}});
+  write_row("only stored", {{}, false, {{"r", wall(), 20'000}}});
+  write_row("once", {{}, false, {{"r", wall() + 5'000'000}}});
+  step_clock(1h);
+  pass(2s);
+  step_clock(-1h);
+  pass(2s);
+  BOOST_TEST(firings("in memory", 10s) == 10U);
+  BOOST_TEST(firings("only stored", 40s) == 2U);
+  BOOST_TEST(state_of("once") == "x");
+}
+
+BOOST_AUTO_TEST_CASE(resume_at_the_activation_if_the_clock_of_the_last_owner_was_ahead) {
+  write_row("anna", {{}, false, {{"r", wall() + 3'600'000, 1000}}});
+  show("a");
+  send('a', "anna", "");
+  BOOST_TEST(firings("anna", 4500ms) == 5U);
+}
+
+BOOST_AUTO_TEST_CASE(do_not_fire_again_for_a_step_that_is_shorter_than_their_period) {
+  cfg.idle = 1h;
+  write_row("anna", {{}, false, {{"r", wall(), 30'000}}});
+  show("a");
+  BOOST_TEST(firings("anna", 1s) == 1U);
+  step_clock(-20s);
+  BOOST_TEST(firings("anna", 48s) == 0U);
+  BOOST_TEST(firings("anna", 2s) == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(are_retried_although_the_clock_is_set_back) {
+  write_row("anna", {{}, false, {{"r", wall()}}});
+  ignores_wakeups = true;
+  step_clock(1h);
+  pass(2s);
+  ignores_wakeups = false;
+  step_clock(-1h);
+  BOOST_TEST(firings("anna", 2s) == 1U);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

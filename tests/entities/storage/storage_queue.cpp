@@ -92,6 +92,68 @@ BOOST_AUTO_TEST_CASE(lets_a_stale_read_skip_the_store) {
   BOOST_TEST(checks == 0U);
 }
 
+BOOST_AUTO_TEST_CASE(ends_stale_reads_in_the_background_also_with_write_behind) {
+  cfg.stale_reads = true;
+  show("a");
+  cfg.stale_reads = false;
+  show("c");
+  cfg.save_after = 1s;
+  show("b");
+  send('a', "anna", "1");
+  send('b', "anna", "");
+  pass(20s);
+  send('c', "anna", "2");
+  pass(5100ms);
+  for (const char host : {'a', 'b'}) {
+    send(host, "anna", "");
+    BOOST_TEST(response == "12");
+  }
+  BOOST_TEST(losses.empty());
+}
+
+BOOST_AUTO_TEST_CASE(paces_a_sweep_and_lets_no_stale_read_wait_for_it) {
+  cfg.stale_reads = true;
+  show("a");
+  for (int key = 0; key < 3000; ++key)
+    send('a', std::to_string(key), "");
+  pass(5100ms);
+  BOOST_TEST((checks > 0 && checks < 1500));
+  pass(1s);
+  BOOST_TEST(checks == 3000U);
+  slow_stores = {'a'};
+  pass(6s);
+  responses = 0;
+  for (int key = 0; key < 100; ++key)
+    send('a', std::to_string(key), "");
+  BOOST_TEST(responses == 100U);
+}
+
+BOOST_AUTO_TEST_CASE(reports_rows_that_a_restore_has_set_back_before_all_that_it_has_seen) {
+  cfg.idle = 1s;
+  split();
+  for (const auto* key : {"read", "written", "passivated", "unchanged"})
+    send('b', key, "1");
+  const auto backup = store;
+  for (const auto* key : {"read", "written", "passivated", "created"})
+    send('b', key, "2");
+  send('a', "passivated", "3");
+  pass(2s);
+  for (const auto* key : {"read", "written", "created", "unchanged"})
+    send('a', key, "");
+  store = backup;
+  for (const std::string key : {"read", "written", "passivated", "created"}) {
+    send('a', key, key == "written" ? "4" : "");
+    send('a', key, "");
+    BOOST_TEST(response == (key == "created" ? "" : "1"));
+    BOOST_TEST_REQUIRE(losses.size() == 1U, key);
+    BOOST_TEST((losses[0].cause == loss_cause::store_rollback));
+    BOOST_TEST(losses[0].shards == std::vector{shard_of(key, cfg.shards)});
+    losses.clear();
+  }
+  send('a', "unchanged", "");
+  BOOST_TEST(losses.empty());
+}
+
 BOOST_AUTO_TEST_CASE(covers_no_read_by_a_check_that_began_before_it) {
   show("a");
   send('a', "anna", "1");

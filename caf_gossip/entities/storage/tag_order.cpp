@@ -1,0 +1,53 @@
+#include "caf_gossip/entities/storage/tag_order.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "caf_gossip/base/gossip/hashing.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+/// The tags above the ring leave room for the increments of a `tag_range`.
+constexpr write_tag tag_ring_size = write_tag{1} << 62U;
+constexpr write_tag tag_step_max = write_tag{1} << 40U;
+
+bool is_ordered_tag(write_tag tag) {
+  return tag > detail::last_unordered_tag;
+}
+
+} // namespace
+
+write_tag tag_after(write_tag previous, std::uint64_t random_bits) {
+  const auto position =
+      is_ordered_tag(previous) ? previous + 1 + random_bits % tag_step_max : random_bits;
+  return detail::last_unordered_tag + 1 + position % tag_ring_size;
+}
+
+bool tag_history::observe(write_tag tag) {
+  const auto previous = std::exchange(latest_, tag);
+  if (is_ordered_tag(tag))
+    return is_ordered_tag(previous) && (tag - previous) % tag_ring_size > tag_ring_size / 2;
+  const bool has_returned = std::exchange(unordered_, tag) == tag && is_ordered_tag(previous);
+  // A deletion leaves a tombstone, so a fenced row never disappears.
+  return has_returned || (tag == no_row && previous >= first_write_tag);
+}
+
+void recent_histories::add(std::string_view key, const tag_history& history) {
+  if (entries_.size() == size_max)
+    entries_.erase(entries_.begin());
+  entries_.emplace_back(hash_bytes(key.data(), key.size()), history);
+}
+
+tag_history recent_histories::take(std::string_view key) {
+  const auto found = std::ranges::find(entries_, hash_bytes(key.data(), key.size()),
+                                       [](const auto& entry) { return entry.first; });
+  if (found == entries_.end())
+    return {};
+  const auto history = found->second;
+  entries_.erase(found);
+  return history;
+}
+
+} // namespace caf_gossip

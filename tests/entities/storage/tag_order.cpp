@@ -1,0 +1,57 @@
+#include "caf_gossip/entities/storage/tag_order.hpp"
+
+#include <cstdint>
+#include <initializer_list>
+
+#include <boost/test/unit_test.hpp>
+
+namespace caf_gossip::test {
+
+namespace {
+
+bool ends_in_rollback(std::initializer_list<write_tag> tags) {
+  tag_history history;
+  bool is_rollback = false;
+  for (const auto tag : tags)
+    is_rollback = history.observe(tag);
+  return is_rollback;
+}
+
+} // namespace
+
+BOOST_AUTO_TEST_SUITE(tag_order)
+
+BOOST_AUTO_TEST_CASE(holds_for_a_million_of_the_longest_steps_across_the_end_of_the_ring) {
+  const auto first = tag_after(no_row, UINT64_MAX);
+  auto last = first + 5; // as in a `tag_range`
+  BOOST_TEST((ends_in_rollback({last, first}) && !ends_in_rollback({first, last})));
+  for (int commits = 0; commits < 1'000'000; ++commits)
+    last = tag_after(last, UINT64_MAX);
+  BOOST_TEST((ends_in_rollback({last, first}) && !ends_in_rollback({first, last})));
+  BOOST_TEST(!ends_in_rollback({last, last}));
+  BOOST_TEST(tag_after(last, 0) != last);
+}
+
+BOOST_AUTO_TEST_CASE(takes_an_unordered_tag_for_a_later_write_unless_the_row_had_it_before) {
+  const auto ordered = tag_after(first_write_tag, 7);
+  BOOST_TEST(!ends_in_rollback({first_write_tag, ordered, first_write_tag + 1}));
+  BOOST_TEST(!ends_in_rollback({first_write_tag, first_write_tag}));
+  BOOST_TEST(ends_in_rollback({first_write_tag, ordered, first_write_tag}));
+  BOOST_TEST(ends_in_rollback({first_write_tag, no_row}));
+  BOOST_TEST(!ends_in_rollback({unfenced_tag("state"), no_row}));
+}
+
+BOOST_AUTO_TEST_CASE(keeps_the_histories_of_a_limited_number_of_passivated_entities) {
+  tag_history written;
+  written.observe(first_write_tag);
+  recent_histories recent;
+  for (std::size_t key = 0; key <= recent_histories::size_max; ++key)
+    recent.add(std::to_string(key), written);
+  BOOST_TEST(!recent.take("0").observe(no_row));
+  BOOST_TEST(recent.take("1").observe(no_row));
+  BOOST_TEST(!recent.take("1").observe(no_row));
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
