@@ -242,8 +242,10 @@ std::optional<hindrance> cluster::why_not_ready() const {
   auto reason = caf_gossip::why_not_ready({*now, is_stopping, state.is_whole(),
                                            owner()->view()->last_refusal(), state.entries(),
                                            state.entries_expected()});
+  if (!reason)
+    return owner()->entities().why_not_ready(*this);
   // A node that has lost its id looks dead, unjoined or stopped. These are only symptoms.
-  auto conflict = reason ? owner()->view()->id_conflict() : std::nullopt;
+  auto conflict = owner()->view()->id_conflict();
   return conflict ? conflict : reason;
 }
 

@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,9 +14,11 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entity_options.hpp"
+#include "caf_gossip/membership/readiness.hpp"
 
 namespace caf_gossip {
 
+class cluster;
 class shard_region;
 
 /// Thread-safe.
@@ -39,6 +42,8 @@ public:
   /// Spawns the inspector at the first call. Returns nullptr after `clear`.
   [[nodiscard]] caf::actor inspector(caf::actor_system& sys);
   [[nodiscard]] std::vector<entry> all() const;
+  /// A node is not ready while it cannot take over the entities of a type with a store.
+  [[nodiscard]] std::optional<hindrance> why_not_ready(const cluster& node) const;
   /// The time for handing shards over has ended. Errors: invalid_state, with the number of states
   /// of each type that were neither handed over nor saved.
   [[nodiscard]] expected<void> finish_leave(compat::execution_unit* ctx) const;

@@ -129,7 +129,8 @@ std::string readable_value(const gossip_update& what) {
   if (what.key == entity_health_key)
     if (const auto text = health_text(what.value))
       return without_controls(*text);
-  if (what.key == host_profile_key || what.key == required_profile_key)
+  if (what.key == host_profile_key || what.key == required_profile_key
+      || what.key == candidate_profile_key)
     if (const auto profile = from_bytes<host_profile>(what.value))
       return without_controls(
           "key type " + profile->key_type

@@ -56,6 +56,8 @@ inline constexpr std::string_view host_profile_key = "caf.hosts";
 /// An excluded host publishes here the profile that it does not match. None of the three keys may
 /// be longer than 12 bytes, so that the longest type name fits.
 inline constexpr std::string_view required_profile_key = "caf.required";
+/// The same for a member that intends to host with a store, from before it has checked that store.
+inline constexpr std::string_view candidate_profile_key = "caf.candidate";
 
 // CAF registers a type under the name that type_ids.hpp spells, and that name travels.
 using letter_head = entity_header;

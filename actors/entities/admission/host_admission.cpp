@@ -41,10 +41,29 @@ bool host_admission::update(entity_view& view, const caf::strong_actor_ptr& regi
     is_published_ |= published.has_value();
     problem_ = is_published_ ? "" : "this host cannot publish itself: " + published.error().text;
   }
+  announce_candidacy(!is_excluded_ && !is_leaving);
   for (auto& entry : view.reachable)
     if (entry.member.id == view.membership->self.id)
       entry.is_host = is_published_;
   return is_complete;
+}
+
+/// The announcement outlasts the admission, because other members may learn of the region later.
+void host_admission::announce_candidacy(bool intends_to_host) {
+  if (intends_to_host && store_check_ && !is_published_)
+    is_candidate_ |= publish_profile(candidate_profile_key, profile_).has_value();
+  else if (!intends_to_host && std::exchange(is_candidate_, false))
+    (void)node_.remove_map_state(candidate_profile_key, type_);
+}
+
+bool host_admission::expects_successor() const {
+  return std::ranges::any_of(
+      published_profiles(node_, candidate_profile_key, type_), [&](const auto& candidate) {
+        const auto& [member, profile] = candidate;
+        const bool adds_store =
+            profile_.store == store_kind::none && profile_.key_type == profile.key_type;
+        return member != node_.self().id && (adds_store || hosts_agree(profile_, profile));
+      });
 }
 
 bool host_admission::compare_profiles(entity_view& view) {
@@ -105,6 +124,11 @@ expected<void> host_admission::publish_profile(std::string_view key, const host_
       return {};
     return node_.set_map_state(key, type_, std::move(bytes));
   });
+}
+
+bool awaits_admission(const cluster& node, const std::string& type) {
+  return !node.get_map_state(host_profile_key, type).value_or(std::nullopt)
+         && !node.get_map_state(required_profile_key, type).value_or(std::nullopt);
 }
 
 expected<void> check_key_type(const cluster& node, actor_directory& directory,

@@ -46,7 +46,11 @@ public:
   /// Why this node hosts no shards; empty if it does, or will.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 
+  /// Is another member about to become a host that can take this host's states?
+  [[nodiscard]] bool expects_successor() const;
+
 private:
+  void announce_candidacy(bool intends_to_host);
   /// Returns whether all hosts' profiles are known.
   bool compare_profiles(entity_view& view);
   /// Sets `problem_` while it returns false.
@@ -62,9 +66,13 @@ private:
   const actor_interface interface_;
   const std::shared_ptr<key_type_check> store_check_;
   bool is_published_ = false;
+  bool is_candidate_ = false;
   bool is_excluded_ = false;
   std::string problem_;
 };
+
+/// Has this node been neither admitted nor excluded as a host of the type?
+[[nodiscard]] bool awaits_admission(const cluster& node, const std::string& type);
 
 /// Errors: wrong_interface if a known host of this type has another key type.
 [[nodiscard]] expected<void> check_key_type(const cluster& node, actor_directory& directory,

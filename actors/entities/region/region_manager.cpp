@@ -128,8 +128,14 @@ caf::result<void> region_manager::begin_handoff() {
   return handoff_promises_.emplace_back(make_response_promise<void>());
 }
 
+bool region_manager::awaits_successor() {
+  bool is_needed = false;
+  region_->decide([&](const entity_core& core, time_point) { is_needed = core.needs_successor(); });
+  return is_needed && admission_ && !has_module_stopped() && admission_->expects_successor();
+}
+
 void region_manager::poll_handoff() {
-  if (is_leaving() && !region_->is_empty())
+  if (is_leaving() && (!region_->is_empty() || awaits_successor()))
     return compat::send_after(this, this, handoff_poll, caf::flush_atom{});
   for (auto& promise : std::exchange(handoff_promises_, {}))
     fulfil(promise);

@@ -42,6 +42,7 @@ private:
   [[nodiscard]] bool has_module_stopped() const;
   void refresh();
   caf::result<void> begin_handoff();
+  [[nodiscard]] bool awaits_successor();
   void poll_handoff();
   void publish_stats();
   /// For changes of the statistics that are no input of the region.

@@ -144,6 +144,41 @@ BOOST_AUTO_TEST_CASE(records_nothing_for_a_host_that_the_others_exclude) {
   BOOST_TEST(!store->key_type);
 }
 
+BOOST_AUTO_TEST_CASE(
+    delays_the_readiness_of_a_host_that_adds_a_store_and_the_leave_of_the_last_host) {
+  BOOST_TEST(nodes[1]->ask<int>(host<int>(1, false), 7, 5).value() == 5);
+  store->is_down = true;
+  const auto tallies = host<int>(0);
+  BOOST_TEST((!facade(0).is_ready() && facade(1).is_ready()));
+  world.advance(500ms);
+  const auto stopped = nodes[1]->stop();
+  world.advance(300ms);
+  store->is_down = false;
+  world.advance(10s);
+  BOOST_TEST(stopped.code() == errc::none);
+  BOOST_TEST(facade(0).is_ready());
+  BOOST_TEST(nodes[0]->ask<int>(tallies, 7, 0).value() == 5);
+  BOOST_TEST(store->rows.size() == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(fails_the_leave_of_the_last_host_if_it_never_ends) {
+  BOOST_TEST(nodes[1]->ask<int>(host<int>(1, false), 7, 5).value() == 5);
+  store->is_down = true;
+  (void)host<int>(0);
+  const auto stopped = nodes[1]->stop();
+  world.advance(30s);
+  BOOST_TEST(mentions(stopped.text(), "neither handed over nor saved"));
+}
+
+BOOST_AUTO_TEST_CASE(does_not_delay_the_leave_of_a_host_without_states) {
+  (void)host<int>(1, false);
+  store->is_down = true;
+  (void)host<int>(0);
+  const auto stopped = nodes[1]->stop();
+  world.advance(500ms);
+  BOOST_TEST(stopped.arrived());
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
