@@ -2,6 +2,7 @@
 
 import collections
 import contextlib
+import dataclasses
 import itertools
 import json
 import os
@@ -11,7 +12,7 @@ import threading
 import time
 
 from credentials import security_options
-from history import LeaseTick, Request
+from history import DELETE, LeaseTick, Request
 from network import Network
 from postgres_server import PostgresServer, connection_string
 
@@ -19,13 +20,21 @@ HOSTS = (0, 1, 2, 3, 4)
 CLIENTS = (5, 6)
 PRIMARY, STANDBY = 7, 8
 PORT = 7946
-APPEND, READ = None, 0  # APPEND stands for a unique number
+APPEND, THROW, READ = None, "throw", 0  # APPEND and THROW stand for a unique number
 PATIENCE = 90  # seconds; generous, because builds may be sanitized and the machine busy
 WAKE_UP = 2  # seconds in which a singleton may still run after its process was frozen
 
 
 class Failure(Exception):
     """The cluster did not do what the test requires."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Bootstrap:
+    """What a host knows of the cluster when it starts."""
+    seeds: tuple = HOSTS
+    has_state_dir: bool = False
+    expect: int = 0  # the setting bootstrap-expect
 
 
 class Node:
@@ -77,6 +86,7 @@ class Cluster(contextlib.ExitStack):
         super().__init__()
         self.directory, self.programs, self.types, self.in_partition = directory, list(programs), types, in_partition
         self.security = security
+        self.bootstrap = Bootstrap()
         self.timed_types = []  # see alarms.py
         self.firings = {}  # by (type, key): how many seconds late the reminder has fired
         self.last_firing = 0
@@ -108,6 +118,7 @@ class Cluster(contextlib.ExitStack):
         self.databases.append(self.enter_context(server))
 
     def _command(self, index):
+        bootstrap = self.bootstrap if index in HOSTS else Bootstrap()
         options = {
             "types": json.dumps(self.types + self.timed_types),
             "sqlite": self.directory / "entities.db",
@@ -116,21 +127,28 @@ class Cluster(contextlib.ExitStack):
             "gossip.mode": "client" if index in CLIENTS else "member",
             "gossip.bind-address": self.network.address(index),
             "gossip.port": PORT,
-            "gossip.seeds": json.dumps([f"{self.network.address(host)}:{PORT}" for host in HOSTS]),
+            "gossip.seeds": json.dumps([f"{self.network.address(host)}:{PORT}" for host in bootstrap.seeds]),
             "gossip.in-partition": self.in_partition,
             "gossip.leave-timeout": "20s",  # a busy machine needs more than the default for the handoff
             "gossip.log-file": "stderr",
             "gossip.admin-address": f"unix:{self.directory}/n{index}.admin",
             **security_options(self.security, self.directory, f"n{index}", self.network.address(index)),
         }
+        if bootstrap.has_state_dir:
+            options["gossip.state-dir"] = self.directory / f"n{index}.state"
+        if bootstrap.expect:
+            options["gossip.bootstrap-expect"] = bootstrap.expect
         return [*self.network.inside(index), "setpriv", "--pdeathsig=KILL", self.programs[index],
                 *(f"--{name}={value}" for name, value in options.items())]
 
-    def start(self, *indexes):
-        """Returns when these nodes have joined."""
+    def spawn(self, *indexes):
         for index in indexes:
             self.nodes[index] = Node(f"n{index}#{next(self._process_ids)}", self._command(index),
                                      self.directory / f"n{index}.log", self._on_event)
+
+    def start(self, *indexes):
+        """Returns when these nodes have joined."""
+        self.spawn(*indexes)
         self.wait(f"nodes {indexes} join", lambda: all(self.nodes[index].members for index in indexes))
 
     def kill(self, *indexes):
@@ -164,9 +182,10 @@ class Cluster(contextlib.ExitStack):
         self.freezes.append((node.name, node.frozen_since, time.monotonic() + WAKE_UP))
 
     def request(self, index, entity_type, key, value):
-        """Returns the request; its result is filled in when it arrives. `value` may be APPEND or READ."""
+        """Returns the request; its result is filled in when it arrives. `value` may be APPEND or THROW."""
         number = next(self._request_ids)
-        request = Request(index, entity_type, key, number if value is APPEND else value, time.monotonic())
+        value = {APPEND: number, THROW: DELETE - number}.get(value, value)
+        request = Request(index, entity_type, key, value, time.monotonic())
         if node := self.nodes.get(index):
             self.requests[number] = request
             node.send(f"{number} {entity_type} {key} {request.value}")

@@ -1,14 +1,18 @@
 /// A host or client of the fault test. Each entity is a list of numbers. Docs: fault-test.md.
 ///
 /// Reads requests from standard input, one per line: "ID TYPE KEY VALUE" appends VALUE to a list,
-/// or reads the list if VALUE is 0. Prints results and events as JSON lines, with times in
-/// nanoseconds of the monotonic clock. At the end of its input it leaves the cluster.
+/// or reads the list if VALUE is 0. -1 deletes the list. A lower VALUE is appended, and then the
+/// handler throws. Prints results and events as JSON lines, with times in nanoseconds of the
+/// monotonic clock. At the end of its input it leaves the cluster.
 ///
 /// The types "*-alarms" and "*-remembered" have other entities, which take the same requests.
 ///
-/// scripts/check_released compiles this file against the release 7245f65 too.
+/// scripts/check_released compiles this file against the releases 7245f65 and adfde30 too.
+#include <unistd.h>
+
 #include <chrono>
 #include <cstdint>
+#include <cstdio>
 #include <iostream>
 #include <map>
 #include <memory>
@@ -101,12 +105,15 @@ std::string json_string(std::string text) {
   return '"' + text + '"';
 }
 
+/// The original standard output.
+int event_output = STDOUT_FILENO;
+
 /// `fields` are further members of the JSON object. Thread-safe.
 void print(const std::string& event, const std::string& fields) {
   static std::mutex mutex;
   const auto line = R"({"event":")" + event + R"(","time":)" + now() + ',' + fields + "}\n";
   const std::lock_guard guard{mutex};
-  std::cout << line << std::flush;
+  ::dprintf(event_output, "%s", line.c_str());
 }
 
 // -- entities and their clients -------------------------------------------------------------------
@@ -121,9 +128,13 @@ struct list_state {
 CAF_GOSSIP_TEST_FIELDS(list_state, x.values)
 
 caf::behavior make_list(caf::stateful_actor<list_state>* self, std::int32_t /*key*/) {
-  return {[&state = compat::state_of(self)](std::int32_t value) {
-    if (value != 0)
+  return {[self, &state = compat::state_of(self)](std::int32_t value) {
+    if (value == -1)
+      self->quit();
+    else if (value != 0)
       state.append(std::to_string(value));
+    if (value < -1)
+      throw std::runtime_error{"planned failure"};
     return state.values;
   }};
 }
@@ -289,6 +300,9 @@ caf::behavior make_loss_reporter(caf::event_based_actor* /*self*/, const std::st
 }
 
 int run(settings& cfg) {
+  // CAF prints the exceptions of handlers to the standard output.
+  event_output = ::dup(STDOUT_FILENO);
+  ::dup2(STDERR_FILENO, STDOUT_FILENO);
   caf::actor_system sys{cfg};
   auto node = caf_gossip::cluster::of(sys);
   regions types;
@@ -314,7 +328,7 @@ int run(settings& cfg) {
 } // namespace
 
 int main(int argc, char** argv) try {
-  // Reading would otherwise flush std::cout without the lock.
+  // Reading would otherwise flush std::cout while CAF writes to it.
   std::cin.tie(nullptr);
   settings cfg;
   caf_gossip::load(cfg);

@@ -11,9 +11,9 @@ import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 from alarms import REMINDER_TYPES
-from cluster import CLIENTS, HOSTS
+from cluster import CLIENTS, HOSTS, Bootstrap
 from credentials import SECURITY
-from faults import DATABASE_FAULTS, FAULTS, RELAYED_FAULTS, database_failover, kill_all
+from faults import BOOTSTRAPS, DATABASE_FAULTS, FAULTS, RELAYED_FAULTS, database_failover, kill_all
 from runner import argument_parser, report, require_namespaces, run_all
 from scenario import Plan
 
@@ -54,7 +54,8 @@ def make_plans(arguments):
         reminders = tuple(name for name in arguments.reminders or REMINDER_TYPES if name in types)
         for security in arguments.security or (SECURITY if arguments.all and name in RELAYED_FAULTS else SECURITY[:1]):
             yield Plan(name, fault, strategy, types, [arguments.program] * len(HOSTS + CLIENTS), arguments.rate,
-                       with_standby=fault is database_failover, security=security, reminders=reminders)
+                       with_standby=fault is database_failover, security=security, reminders=reminders,
+                       bootstrap=BOOTSTRAPS.get(name, Bootstrap()))
 
 
 def main():
@@ -69,9 +70,11 @@ def main():
     print(f"{passed} of {len(results)} runs passed in {time.monotonic() - begin:.0f} s: "
           f"{sum(found.acknowledged for found in findings)} acknowledged appends, "
           f"{sum(found.reads for found in findings)} reads, "
+          f"{sum(found.deletions for found in findings)} deletions, "
+          f"{sum(found.thrown for found in findings)} failed handlers, "
           f"{sum(len(found.failed_present) for found in findings)} failed but present,",
           ", ".join(f"{sum(len(getattr(found, name)) for found in findings)} {name}"
-                    for name in ("lost", "duplicated", "stale")))
+                    for name in ("lost", "duplicated", "stale", "resurrected")))
     alarms = [found for result in results for found in result.alarm_findings.values()]
     print(f"{sum(found.acknowledged for found in alarms)} acknowledged reminders:",
           ", ".join(f"{sum(len(getattr(found, name)) for found in alarms)} {name.replace('_', ' ')}"

@@ -7,8 +7,8 @@ import signal
 import sqlite3
 import time
 
-from cluster import APPEND, CLIENTS, HOSTS, PATIENCE, PRIMARY, STANDBY, Failure
-from history import OK
+from cluster import APPEND, CLIENTS, HOSTS, PATIENCE, PRIMARY, STANDBY, Bootstrap, Failure
+from history import DELETE, OK
 
 LEFT, RIGHT = CLIENTS
 FAILOVER_TIME = 10  # seconds after which a broken link must not fail requests any more
@@ -19,6 +19,7 @@ def between(side, other_side):
     return [*itertools.product(side, other_side), *itertools.product(other_side, side)]
 
 
+TWO_SEEDS = (0, 1)
 TWO_AND_THREE = between((0, 1, LEFT), (2, 3, 4, RIGHT))
 
 
@@ -116,8 +117,9 @@ def one_way(run):
 
 
 def await_requests_since(run, begin):
-    """Returns the requests that have begun so far, as soon as all of them are complete."""
-    requests = [request for request in list(run.cluster.requests.values()) if begin <= request.begin]
+    """Returns the requests that have begun so far and can succeed, as soon as all of them are complete."""
+    requests = [request for request in list(run.cluster.requests.values())
+                if begin <= request.begin and not request.must_fail()]
     run.cluster.wait("all requests complete", lambda: all(request.end < float("inf") for request in requests))
     return requests
 
@@ -135,6 +137,52 @@ def partial_partition(run, routes):
     run.notes.append(f"last failed request began after {max((r.begin - begin for r in failed), default=0):.1f} s")
     if late:
         run.problems.append(f"{len(late)} requests failed more than {FAILOVER_TIME} s after the link broke: {late[0]}")
+    run.network.block()
+
+
+# -- restarts --------------------------------------------------------------------------------------
+
+def append_through(run, hosts, seconds):
+    """A host that has founded a cluster of its own would acknowledge these appends."""
+    senders, run.workload.senders = run.workload.senders, run.workload.senders + hosts * 8
+    time.sleep(seconds)
+    run.workload.senders = senders
+
+
+def restart_hosts(run, hosts, pauses):
+    """After the longer pause the survivors have removed these hosts, and contact them only now and then."""
+    for pause in pauses:
+        run.cluster.kill(*hosts)
+        time.sleep(pause)
+        run.cluster.spawn(*hosts)
+        append_through(run, hosts, 5)
+        run.cluster.await_members()
+        run.expect_service(RIGHT)
+
+
+def restart_in_partition(run):
+    """The minority has all seeds. It restarts, and stays cut off for longer than a founder waits."""
+    run.network.block(TWO_AND_THREE)
+    time.sleep(2)
+    run.cluster.kill(*TWO_SEEDS)
+    run.cluster.spawn(*TWO_SEEDS)
+    append_through(run, TWO_SEEDS, 25)
+    run.network.block()
+
+
+def delete_in_partition(run):
+    """Host 4 is cut off with its states. The majority deletes them, and moves their shards many times."""
+    run.workload.deletes = False
+    run.workload.sweep_deleted(LEFT, APPEND)
+    run.network.block(between([4], HOSTS[:4] + CLIENTS))
+    run.workload.sweep_deleted(LEFT, DELETE)
+    for host in HOSTS[:4] * 3:
+        run.cluster.wait("the majority has four hosts",
+                         lambda: all(run.cluster.nodes[index].members == 4 for index in HOSTS[:4]))
+        run.expect_service(LEFT)
+        run.cluster.leave(host)
+        run.cluster.start(host)
+        time.sleep(1)
     run.network.block()
 
 
@@ -208,10 +256,21 @@ FAULTS = {
     "one-way": one_way,
     "flapping": flapping,
     "rolling-restart": rolling_restart,
+    "restart-seeds": functools.partial(restart_hosts, hosts=TWO_SEEDS, pauses=(0, 8)),
+    "restart-minority": functools.partial(restart_hosts, hosts=(0, 3), pauses=(0, 8)),
+    "restart-in-partition": restart_in_partition,
+    "delete-in-partition": delete_in_partition,
     "database-restart": database_restart,
     "database-unreachable": database_unreachable,
     "unknown-commit": unknown_commit,
     "database-failover": database_failover,
 }
+BOOTSTRAPS = {
+    "restart-seeds": Bootstrap(TWO_SEEDS),
+    "restart-minority": Bootstrap(TWO_SEEDS),
+    "restart-in-partition": Bootstrap(TWO_SEEDS, expect=3),
+}
+FAULTS |= {f"{name}-state-dir": FAULTS[name] for name in BOOTSTRAPS}
+BOOTSTRAPS |= {f"{name}-state-dir": Bootstrap(TWO_SEEDS, has_state_dir=True) for name in BOOTSTRAPS}
 RELAYED_FAULTS = ("broken-link", "bridge")
 DATABASE_FAULTS = (database_restart, database_unreachable, unknown_commit, database_failover)

@@ -9,13 +9,16 @@ import itertools
 import math
 
 OK, FAILED, NOT_DELIVERED = "ok", "failed", "not_delivered"
-VIOLATIONS = ("lost", "duplicated", "stale", "dirty", "reordered", "phantom", "not_delivered_present")
+VIOLATIONS = ("lost", "duplicated", "stale", "dirty", "reordered", "phantom", "not_delivered_present", "resurrected",
+              "not_rolled_back")
+DELETE = -1
 
 
 @dataclasses.dataclass
 class Request:
     """Appends a unique `value` to a list, or reads the list if `value` is 0. Both return the whole list.
 
+    DELETE deletes the list. A lower value is appended by a handler that then throws.
     A request that has no result counts as failed."""
     node: int
     type: str
@@ -28,6 +31,9 @@ class Request:
     reason: str = "no result"
     is_final: bool = False  # a read after the fault, which must contain every acknowledged value
 
+    def must_fail(self):
+        return self.value < DELETE
+
 
 @dataclasses.dataclass
 class Findings:
@@ -35,6 +41,10 @@ class Findings:
     acknowledged: int = 0
     reads: int = 0
     failed: int = 0
+    deletions: int = 0  # acknowledged
+    thrown: int = 0  # requests that got the exception of their handler
+    resurrected: list = dataclasses.field(default_factory=list)  # read after it was known to be deleted
+    not_rolled_back: list = dataclasses.field(default_factory=list)  # of a handler that has thrown, but visible
     lost: list = dataclasses.field(default_factory=list)  # acknowledged, but missing from a later final read
     duplicated: list = dataclasses.field(default_factory=list)  # twice in one response
     stale: list = dataclasses.field(default_factory=list)  # lacks a value that an earlier response had
@@ -60,6 +70,10 @@ def check_lists(requests, durable_since=-math.inf):
 
 
 def _check_list(history, durable_since, findings):
+    deletions = [request for request in history if request.value == DELETE and request.outcome != NOT_DELIVERED]
+    history = [request for request in history if request.value != DELETE]
+    findings.deletions += sum(request.outcome == OK for request in deletions)
+    findings.thrown += sum(request.must_fail() and "runtime_error" in request.reason for request in history)
     appends = {request.value: request for request in history if request.value}
     responses = sorted((request for request in history if request.outcome == OK), key=lambda request: request.end)
     finals = [response for response in responses if response.is_final]
@@ -67,7 +81,7 @@ def _check_list(history, durable_since, findings):
         raise ValueError(f"the history of key {history[0].key} has no final read")
     findings.acknowledged += sum(response.value != 0 for response in responses)
     findings.reads += sum(response.value == 0 for response in responses)
-    findings.failed += len(history) - len(responses)
+    findings.failed += sum(request.outcome != OK and not request.must_fail() for request in history)
 
     first_seen = {}  # in the order of time
     for response in responses:
@@ -83,15 +97,34 @@ def _check_list(history, durable_since, findings):
         if append is None or time < append.begin:
             findings.phantom.append(value)
             continue
+        if append.must_fail():
+            findings.not_rolled_back.append(value)
+            continue
         if append.outcome != OK:
             (findings.failed_present if append.outcome == FAILED else findings.not_delivered_present).append(value)
         if append.begin < durable_since:
             continue
-        if any(final.begin > time and value not in final.values for final in finals):
+        # A deletion with an unknown outcome may take effect at any later time.
+        if later := [deletion for deletion in deletions if deletion.outcome != OK or deletion.end > append.begin]:
+            _check_deleted(append, time, later, responses, findings)
+        elif any(final.begin > time and value not in final.values for final in finals):
             (findings.lost if append.outcome == OK else findings.dirty).append(value)
         else:
             surviving[value] = time
     _check_order(responses, surviving, finals[-1], findings)
+
+
+def _check_deleted(append, first_seen, deletions, responses, findings):
+    """The value must stay until one of the deletions begins. Once it is known to be gone, it must stay gone."""
+    missed = min((response.end for response in responses
+                  if response.begin > first_seen and append.value not in response.values), default=math.inf)
+    if missed < min(deletion.begin for deletion in deletions):
+        (findings.lost if append.outcome == OK else findings.dirty).append(append.value)
+        return
+    gone = min([missed, *(deletion.end for deletion in deletions
+                          if deletion.outcome == OK and deletion.begin > first_seen)])
+    if any(response.begin > gone and append.value in response.values for response in responses):
+        findings.resurrected.append(append.value)
 
 
 def _check_order(responses, surviving, last_read, findings):

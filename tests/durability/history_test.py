@@ -4,7 +4,7 @@
 import unittest
 
 from alarm_history import CANCEL, check_alarms
-from history import FAILED, NOT_DELIVERED, OK, LeaseTick, Request, check_leases, check_lists
+from history import DELETE, FAILED, NOT_DELIVERED, OK, LeaseTick, Request, check_leases, check_lists
 
 
 def append(value, begin, values=(), outcome=OK, key=0):
@@ -40,6 +40,26 @@ class Lists(unittest.TestCase):
 
     def test_finds_an_acknowledged_value_that_no_response_contains(self):
         self.expect([append(1, 0, []), final([])], lost=[1])
+
+    def test_finds_the_change_of_a_handler_that_has_thrown(self):
+        self.expect([append(-2, 0, outcome=FAILED), final([])])
+        self.expect([append(-2, 0, outcome=FAILED), read(2, [-2]), final([])], not_rolled_back=[-2])
+        self.expect([append(-2, 0), final([])], not_rolled_back=[-2])
+
+    def test_finds_a_value_that_returns_after_its_deletion(self):
+        self.expect([append(1, 0, [1]), append(DELETE, 2), append(2, 4, [2]), final([2])])
+        self.expect([append(1, 0, [1]), append(DELETE, 2), final([1])], resurrected=[1])
+        self.expect([append(1, 0, [1]), append(DELETE, 2, outcome=FAILED), read(4, []), final([1])], resurrected=[1])
+
+    def test_a_concurrent_or_failed_deletion_has_either_outcome(self):
+        for values in ([], [1]):
+            self.expect([append(1, 0, [1]), append(DELETE, 0.5), final(values)])
+            self.expect([append(1, 0, [1]), append(DELETE, 2, outcome=FAILED), final(values)])
+
+    def test_a_deletion_excuses_no_other_loss(self):
+        self.expect([append(DELETE, 0), append(1, 2, [1]), final([])], lost=[1])
+        self.expect([append(1, 0, [1]), read(2, []), append(DELETE, 4), final([])], lost=[1])
+        self.expect([append(1, 0, [1]), append(DELETE, 2, outcome=NOT_DELIVERED), final([])], lost=[1])
 
     def test_finds_a_duplicate(self):
         self.expect([append(1, 0, outcome=FAILED), final([1, 1])], duplicated=[1])

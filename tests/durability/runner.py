@@ -58,7 +58,8 @@ def report(result, passed):
     for name, found in result.findings.items():
         print(f"  {name:16}{found.acknowledged:5} acknowledged {found.reads:5} reads {found.failed:5} failed "
               f"{len(found.failed_present):3} failed but present {len(found.lost):4} lost "
-              f"{len(found.duplicated):2} duplicated {len(found.stale):3} stale")
+              f"{len(found.duplicated):2} duplicated {len(found.stale):3} stale {found.thrown:3} thrown "
+              f"{found.deletions:3} deletions {len(found.resurrected):2} resurrected")
     for name, found in result.alarm_findings.items():
         print(f"  {name:16}{found.acknowledged:5} acknowledged {found.fired:5} fired {found.cancelled:5} cancelled "
               f"{len(found.never_fired):3} never fired {len(found.fired_twice):2} twice "

@@ -10,9 +10,9 @@ import time
 import typing
 
 from alarms import Alarms, timed_types
-from cluster import CLIENTS, HOSTS, Cluster, Failure
-from history import check_leases, check_lists
-from workload import Workload
+from cluster import APPEND, CLIENTS, HOSTS, READ, THROW, Bootstrap, Cluster, Failure
+from history import DELETE, check_leases, check_lists
+from workload import DELETED_KEYS, KEYS, Workload
 
 LOAD_SECONDS = 3  # before and after the fault
 SETTLE_SECONDS = 3  # for late saves to do their damage, and for write-behind to save
@@ -30,7 +30,8 @@ class Plan:
     with_standby: bool = False
     security: str = "keyring"
     reminders: tuple = ()  # those of `types` that are also tested with reminders and remembered entities
-    with_old_nodes: bool = False  # of 7245f65, which have no leases and report losses that did not happen
+    with_old_nodes: bool = False  # of 7245f65, which have no leases or rollbacks, and report false losses
+    bootstrap: Bootstrap = Bootstrap()
 
 
 @dataclasses.dataclass
@@ -55,6 +56,8 @@ class Scenario:
         self.plan, self.cluster = plan, cluster
         self.in_partition = plan.in_partition
         self.workload = Workload(cluster, plan.rate)
+        self.workload.throws = self.workload.deletes = not plan.with_old_nodes
+        cluster.bootstrap = plan.bootstrap
         self.alarms = Alarms(cluster, self.workload)
         self.timed_types = cluster.timed_types = timed_types(plan.reminders)
         self.workload.send_alarm = self.alarms.send_next if self.timed_types else None
@@ -89,6 +92,8 @@ class Scenario:
         self.cluster.callback(self.workload.stop)
         self._await_recovery()
         self.alarms.activate_remembered()
+        if not self.plan.with_old_nodes:
+            self._throw_and_delete()
         self.workload.start()
         time.sleep(LOAD_SECONDS)
         self.workload.burst()
@@ -113,6 +118,13 @@ class Scenario:
             self.expect_service(CLIENTS[0], self.stored_types)
         self.cluster.check_processes()
 
+    def _throw_and_delete(self):
+        """Even the shortest run has a failing handler and a deletion of each type."""
+        self.workload.sweep_deleted(CLIENTS[0], APPEND)
+        for name in self.plan.types:
+            self.cluster.request(CLIENTS[0], name, KEYS[0], THROW)
+            self.workload.complete([(CLIENTS[0], name, DELETED_KEYS[0], DELETE)])
+
     def _await_recovery(self):
         self.cluster.await_members()
         if not self.is_quiet:
@@ -126,7 +138,8 @@ class Scenario:
         return [] if self.plan.with_old_nodes else [name for name in self.plan.types if not name.endswith("replicas")]
 
     def _read_all(self, types):
-        for request in self.workload.sweep(CLIENTS, is_append=False, types=types):
+        reads = self.workload.sweep(CLIENTS, is_append=False, types=types)
+        for request in reads + self.workload.sweep_deleted(CLIENTS[1], READ):
             request.is_final = True
         self.alarms.await_remembered()
         self.alarms.read_all()
@@ -136,9 +149,11 @@ class Scenario:
         findings = {name: check_lists([request for request in requests if request.type == name], self.durable_since)
                     for name in self.plan.types}
         for name, found in findings.items():
-            sent = sum(request.type == name and request.value != 0 for request in requests)
+            sent = sum(request.type == name and request.value > 0 for request in requests)
             if found.acknowledged < ACKNOWLEDGED_MIN * sent:
                 self.problems.append(f"{name}: only {found.acknowledged} of {sent} appends were acknowledged")
+            if self.workload.throws and not found.thrown:
+                self.problems.append(f"{name}: no request has failed with the exception of its handler")
             if name in self.reported_losses and not found.lost and not self.plan.with_old_nodes:
                 self.problems.append(f"{name}: entity_states_lost was emitted, although nothing was lost")
         for name in self._singletons():

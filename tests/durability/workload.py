@@ -6,10 +6,12 @@ import random
 import threading
 import time
 
-from cluster import APPEND, CLIENTS, HOSTS, PATIENCE, READ, Failure
-from history import OK
+from cluster import APPEND, CLIENTS, HOSTS, PATIENCE, READ, THROW, Failure
+from history import DELETE, OK
 
 KEYS = range(20)  # of each entity type
+DELETED_KEYS = range(100, 120)  # further lists; a deletion would hide an earlier loss in those above
+THROW_SHARE, DELETED_SHARE = 0.05, 0.1  # further requests, for each request to one of KEYS
 ALARM_SHARE = 0.15  # how many reminders are set for each request to a list
 SWEEP_IN_FLIGHT = 40
 SWEEP_RETRY = 0.5  # seconds
@@ -22,6 +24,7 @@ class Workload:
     def __init__(self, cluster, rate):
         self.cluster, self.rate = cluster, rate
         self.senders = HOSTS + CLIENTS * 5
+        self.throws = self.deletes = False
         self.send_alarm = None  # takes the sender
         self._stopped = threading.Event()
         self._thread = None
@@ -38,10 +41,20 @@ class Workload:
 
     def _send(self):
         while not self._stopped.wait(random.expovariate(self.rate)):
-            self.cluster.request(random.choice(self.senders), random.choice(self.cluster.types), random.choice(KEYS),
-                                 random.choice((APPEND, READ)))
+            self._send_one(KEYS, (APPEND, READ))
+            if self.throws and random.random() < THROW_SHARE:
+                self._send_one(KEYS, (THROW,))
+            if self.deletes and random.random() < DELETED_SHARE:
+                self._send_one(DELETED_KEYS, (DELETE, DELETE, APPEND, READ))
             if self.send_alarm and random.random() < ALARM_SHARE:
                 self.send_alarm(random.choice(self.senders))
+
+    def _send_one(self, keys, values):
+        self.cluster.request(*map(random.choice, (self.senders, self.cluster.types, keys, values)))
+
+    def sweep_deleted(self, sender, value):
+        """The same as `sweep`, for DELETED_KEYS."""
+        return self.complete(list(itertools.product([sender], self.cluster.types, DELETED_KEYS, [value])))
 
     def burst(self):
         """Appends to every key without waiting, so that the next fault meets writes in flight."""
