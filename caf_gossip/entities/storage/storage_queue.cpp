@@ -459,12 +459,12 @@ void storage_queue::on_tag(row_entry& entry, write_tag tag, storage_progress& pr
   else if (state != nullptr && state->lineage.is_acknowledged)
     actions_.emplace_back(
         entity_action::report_loss{{target.shard}, loss_cause::write_conflict, key});
+  const std::string cause = is_rollback ? "a restore has set back" : "another owner has changed";
   discard(entry,
           {errc::invalid_state,
-           with_cause(errc::write_conflict,
-                      "the request was processed, but another owner has changed the "
-                      "entity in "
-                          + config_.store_name + "; the entity reloads its state")},
+           with_cause(errc::write_conflict, "the request was processed, but " + cause
+                                                + " the entity in " + config_.store_name
+                                                + "; the entity reloads its state")},
           progress);
 }
 
