@@ -204,6 +204,9 @@ public:
   bool is_linearizable = false;
   /// Now and then an entity handles no message while it awaits a response.
   bool has_slow_entities = false;
+  /// If set, it collects the deleted entities, which then get only reads. A new state would hide a
+  /// deleted one that returns.
+  std::optional<std::set<std::string>> kept_deleted;
 
 private:
   enum class result : std::uint8_t { open, answered, not_delivered, unknown };
@@ -407,6 +410,7 @@ private:
   // -- requests -----------------------------------------------------------------------------------
 
   void send(part& from, const std::string& key, bool is_read) {
+    is_read |= kept_deleted && kept_deleted->contains(key);
     requests_.push_back({from.number, key, result::open, false, 0, is_read, 0, acknowledged_[key]});
     from.core->send(key, std::make_unique<numbered>(requests_.size() - 1), world_.now());
     settle(from);
@@ -454,6 +458,8 @@ private:
         is_linearizable && deleted != deleted_lives_.end() && id >= deleted->second)
       report("request " + std::to_string(id) + " has seen a deleted state of entity " + done.key);
     totals_.deleted += done.deletes ? 1 : 0;
+    if (done.deletes && kept_deleted)
+      kept_deleted->insert(done.key);
     if (done.deletes && done.life != 0)
       deleted_lives_.try_emplace(done.life, requests_.size());
   }
@@ -731,10 +737,11 @@ private:
   /// The store acts after one delay, and its result arrives after another. A node may freeze or die
   /// in either.
   template <class Call, class Finish>
-  void call_store(const part& self, duration limit, const Call& call, Finish finish) {
+  void call_store(const part& self, duration limit, const Call& call, Finish on_result) {
     later(self.number, up_to(limit), [=, this](const part& caller) {
-      later(caller.number, up_to(limit),
-            [=, this, result = call()](part& same) { (*same.core.*finish)(result, world_.now()); });
+      later(caller.number, up_to(limit), [=, this, result = call()](part& same) {
+        (*same.core.*on_result)(result, world_.now());
+      });
     });
   }
 
@@ -932,6 +939,7 @@ void restart_without_one(simulator& nodes, entity_world& all) {
   const auto away = all.any();
   const auto restarted = away == 4 ? 3U : 4U;
   nodes.network.set_group(away, 1);
+  all.kept_deleted.emplace();
   all.run(10s, 50ms);
   for (auto left = 3 + nodes.random().below(3); left > 0; --left) {
     all.leave(restarted);
@@ -962,6 +970,7 @@ void restart_minorities(simulator& nodes, entity_world& all) {
     nodes.network.heal();
     all.run(3s, 50ms);
     all.settle_down();
+    all.kept_deleted.reset();
   }
 }
 
