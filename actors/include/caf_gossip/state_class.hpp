@@ -27,16 +27,33 @@ struct state_class {
   std::shared_ptr<void> (*construct)() = nullptr;
   caf::error (*write)(caf::serializer&, void* state) = nullptr;
   caf::error (*read)(caf::deserializer&, void* state) = nullptr;
-  /// Its default constructor is a constant expression.
+  /// Its default constructor is a constant expression, or the type declares it constant.
   bool is_constant = false;
 };
 
 namespace detail {
 
+/// On the heap, because g++ 12 accepts no temporary with a container here.
 template <class State>
-concept constant_state = requires {
-  typename std::bool_constant<(static_cast<void>(State()), true)>;
-};
+constexpr bool construct_and_destroy() {
+  std::allocator<State> heap;
+  auto* const state = std::construct_at(heap.allocate(1));
+  std::destroy_at(state);
+  heap.deallocate(state, 1);
+  return true;
+}
+
+template <class State>
+constexpr bool has_constant_default() {
+  if constexpr (requires { State::has_constant_default; })
+    return State::has_constant_default;
+  else if constexpr (std::is_default_constructible_v<State> && !std::is_array_v<State>)
+    return requires {
+      typename std::bool_constant<construct_and_destroy<State>()>;
+    };
+  else
+    return false;
+}
 
 } // namespace detail
 
@@ -86,8 +103,8 @@ caf::error read_state(caf::deserializer& source, void* address) {
 }
 
 template <class State>
-inline constexpr state_class class_of_state{&typeid(State), construct_state<State>,
-                                            inspect_state<State, caf::serializer>,
-                                            read_state<State>, detail::constant_state<State>};
+inline constexpr state_class class_of_state{
+    &typeid(State), construct_state<State>, inspect_state<State, caf::serializer>,
+    read_state<State>, detail::has_constant_default<State>()};
 
 } // namespace caf_gossip

@@ -97,8 +97,8 @@ public:
 
   // -- phase and outputs --------------------------------------------------------------------------
 
-  /// Starts a turn unless one is running. A continuation may work for any open request, so its
-  /// failure fails them all.
+  /// Starts a turn unless one is running. A turn without a requester of its own counts as a
+  /// continuation. It may work for any open request, so its failure fails them all.
   void begin(bool is_continuation);
   /// `origin` is the turn that received the request. Returns nothing if a later result will have
   /// the output.

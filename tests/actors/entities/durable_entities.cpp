@@ -29,6 +29,8 @@ struct nested {
 CAF_GOSSIP_TEST_FIELDS(nested, x.children)
 
 struct ledger {
+  [[maybe_unused]] static constexpr bool has_constant_default = true;
+
   int total = 0;
   std::string padding;
   std::vector<caf::actor> listeners;
