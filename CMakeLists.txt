@@ -30,7 +30,7 @@ if(NOT DEFINED CMAKE_UNITY_BUILD)
 endif()
 
 # All at once take less still, but on one core, and again after each change. See CONTRIBUTING.md.
-if(DEFINED ENV{CAF_GOSSIP_MERGE_ALL})
+if(DEFINED ENV{CAF_GOSSIP_MERGE_ALL} OR EXISTS "${PROJECT_BINARY_DIR}/merge-all")
   set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
 endif()
 
