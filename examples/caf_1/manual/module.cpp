@@ -1,0 +1,31 @@
+/// Loads the module, spawns the gossiper by name, and receives the topology as a subscriber.
+#include <chrono>
+#include <iostream>
+
+#include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
+#include <caf/scoped_actor.hpp>
+#include <caf_gossip/cluster.hpp>
+#include <caf_gossip/messages.hpp>
+
+int main() {
+  constexpr std::chrono::seconds timeout{10};
+  caf::actor_system_config cfg;
+  caf_gossip::load(cfg);
+  caf::actor_system sys{cfg};
+  const auto gossiper = sys.spawn<caf_gossip::gossiper_handle>("gossip", caf::make_message());
+  if (!gossiper)
+    return std::cerr << to_string(gossiper.error()) << '\n', 1;
+  caf::scoped_actor self{sys};
+  caf_gossip::cluster::of(sys).subscribe(self);
+  self->mail(caf_gossip::start_gossip{})
+      .request(*gossiper, timeout)
+      .receive([] {}, [](const caf::error& failure) { std::cerr << to_string(failure) << '\n'; });
+  int result = 0;
+  self->receive(
+      [](const caf_gossip::topology_updated& event) {
+        std::cout << caf::deep_to_string(event) << '\n';
+      },
+      caf::after(timeout) >> [&] { result = 1; });
+  return result;
+}
