@@ -82,6 +82,9 @@ BOOST_AUTO_TEST_CASE(explain_every_error) {
     const auto name = to_string(static_cast<errc>(code));
     BOOST_TEST(!section("errors.md", name).empty(), name);
   }
+  for (const auto cause : {errc::write_conflict, errc::store_unavailable, errc::entity_failed,
+                           errc::application_error})
+    BOOST_TEST(!section("errors.md", to_string(cause)).empty(), to_string(cause));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -76,7 +76,8 @@ void load(caf::actor_system_config& cfg);
 ///
 /// Calls that only read, and everything about state (state_access.hpp) and about the actors of
 /// other nodes (actor_access.hpp), never wait and may be called from anywhere, event handlers
-/// included. Commands and questions send a message and wait for its answer, so they are not for the
+/// included. The exceptions are `await`, `await_actors` and `spawn_on`, which block.
+/// Commands and questions send a message and wait for its answer, so they are not for the
 /// handlers of actors: these send the messages of messages.hpp to `gossiper()` and `membership()`.
 /// Each returns `timeout` when no answer came within its limit, and `not_started` when the module
 /// is not loaded.
