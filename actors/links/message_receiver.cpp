@@ -66,7 +66,8 @@ caf::error message_receiver::deliver(const wire::letter& envelope, peer_connecti
   // An actor that responds has seen the request, even if it passes on the error of another one.
   if (request && id.is_response() && (envelope.sender != 0 || request->may_be_seen))
     content = as_delivered(std::move(content));
-  if (request && id.is_response() && !request->stages.empty()) {
+  // The result for a one-way message is a response only on the wire.
+  if (request && caf::message_id{envelope.message_id}.is_response() && !request->stages.empty()) {
     answer_request(request->asker, request->id, std::move(request->stages), nullptr,
                    std::move(content), &unit);
   } else if (target.waiting) {

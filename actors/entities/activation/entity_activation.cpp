@@ -153,11 +153,9 @@ caf::invoke_message_result entity_activation::take_turn(entity_body& body,
   auto& self = body.as_actor();
   auto* const envelope = entity_envelope::in(element);
   const auto& content = element.content();
-  const bool is_wakeup = envelope == nullptr && content.match_elements<wakeup_signal>();
-  begin_turn(envelope == nullptr && !is_wakeup
-             && (!element.mid.is_request() || element.sender == self.ctrl()));
+  begin_turn(!element.mid.is_request() || element.sender == self.ctrl());
   invocation call{actor_control::checkpoint_of(self)};
-  if (is_wakeup) {
+  if (envelope == nullptr && content.match_elements<wakeup_signal>()) {
     on_wakeup(body, element, call);
   } else if (envelope == nullptr && content.match_elements<passivation_signal>()) {
     if (const auto mode = content.get_as<passivation_signal>(0).mode; on_passivation(body, mode)) {
