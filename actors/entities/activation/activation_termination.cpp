@@ -88,6 +88,12 @@ bool entity_activation::refuses_passivation(entity_body& body) {
   return stays;
 }
 
+void entity_activation::terminate(caf::scheduled_actor& self, caf::error reason) {
+  terminating_thread_ = std::this_thread::get_id();
+  actor_control::terminate(self, std::move(reason));
+  terminating_thread_ = std::thread::id{};
+}
+
 void entity_activation::stop(entity_body& body, bool is_idle) {
   auto& self = body.as_actor();
   auto& reports = region_->reports();
@@ -102,7 +108,7 @@ void entity_activation::stop(entity_body& body, bool is_idle) {
   const bool is_current = turn_.is_current() && turn_.number() > 1 && !streaming_actor_;
   const auto signal = compat::make_element(nullptr, caf::make_message_id(), {});
   self.current_mailbox_element(signal.get());
-  auto last = take_last_turn(body, *region_, key_,
+  auto last = take_last_turn(body, turn_, *region_, key_,
                              is_current ? committed : serialize(body).value_or(std::nullopt));
   self.current_mailbox_element(nullptr);
   if (last.state
@@ -122,7 +128,7 @@ void entity_activation::stop(entity_body& body, bool is_idle) {
     turn_.omit_default_record();
   if (!is_forgotten_) // Its messages migrate, also if its factory has taken all the time.
     passivation_.note_delivery();
-  actor_control::terminate(self, {});
+  terminate(self, {});
   finish_turn(body, {});
 }
 

@@ -28,6 +28,10 @@ public:
     return self.getf(is_shutting_down_flag);
   }
 
+  [[nodiscard]] static bool is_awaiting(const caf::scheduled_actor& self) {
+    return !(self.*&actor_control::awaited_responses_).empty();
+  }
+
   /// Also after `quit()`, which CAF would not repeat.
   static void terminate(caf::scheduled_actor& self, caf::error reason) {
     self.unsetf(is_shutting_down_flag);
@@ -47,9 +51,10 @@ public:
   }
 
   /// Drops the continuations of the requests since `earlier`. Returns false, and does nothing, if
-  /// the actor has quit or has changed its behavior.
+  /// the actor has quit, has changed its behavior, or has lost a handler.
   [[nodiscard]] static bool rewind(caf::scheduled_actor& self, const checkpoint& earlier) {
-    if (has_called_quit(self) || checkpoint_of(self).behavior != earlier.behavior)
+    if (has_called_quit(self) || checkpoint_of(self).behavior != earlier.behavior
+        || !has_all_handlers(self))
       return false;
     const auto is_later = [&](const auto& pending) {
       return number_of(std::get<0>(pending)) > earlier.last_request;
@@ -62,6 +67,12 @@ public:
   }
 
 private:
+  /// CAF takes such a handler out for its call, and does not put it back after an exception.
+  static bool has_all_handlers(const caf::scheduled_actor& self) {
+    return self.*&actor_control::default_handler_ && self.*&actor_control::down_handler_
+           && self.*&actor_control::exit_handler_ && self.*&actor_control::error_handler_;
+  }
+
   static std::uint64_t number_of(caf::message_id id) { return id.request_id().integer_value(); }
 };
 

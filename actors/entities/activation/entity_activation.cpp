@@ -40,7 +40,8 @@ bool has_requester(const caf::scheduled_actor& self, const caf::mailbox_element&
   const auto& content = element.content();
   return sender && !element.mid.is_response() && !compat::opens_stream(element)
          && (element.mid.is_request()
-             || (sender != self.ctrl() && !content.match_elements<caf::exit_msg>()
+             || (sender != self.ctrl() && !actor_control::has_called_quit(self)
+                 && !content.match_elements<caf::exit_msg>()
                  && !content.match_elements<caf::down_msg>()));
 }
 
@@ -120,26 +121,38 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
   auto& self = body.as_actor();
   auto result = caf::invoke_message_result::skipped;
   if (turn_.number() == 1 && actor_control::has_called_quit(self)) // The factory has refused.
-    actor_control::terminate(self, self.fail_state());
-  else if (entity_envelope::in(element) != nullptr
-           && (leaves_messages_unread_ || actor_control::has_called_quit(self)
-               || (first_message_ != nullptr && element.mid.is_urgent_message())))
+    terminate(self, self.fail_state());
+  else if (must_wait(self, element))
     return result;
   else
     result = take_turn(body, element);
-  // CAF 0.17 notices the end of an actor that has skipped a message only if another one arrives.
-  const bool needs_message = result == caf::invoke_message_result::skipped && !self.alive();
   if (body.waits_for_answers())
     return result;
   if (passivation_.take_request() && self.alive() && !refuses_passivation(body)) {
     is_forgotten_ = true;
     stop(body, true);
-  } else if (passivation_.take_deferred_signal() || needs_message) {
+  }
+  // CAF 0.17 notices the end of an actor that has skipped a message only if another one arrives.
+  if (passivation_.take_deferred_signal()
+      || (result == caf::invoke_message_result::skipped && !self.alive())) {
     // Messages that have waited for a response come first, and those that it has sent to itself.
     compat::enqueue(&self, nullptr, caf::make_message_id(), caf::make_message(passivation_signal{}),
                     nullptr);
   }
   return result;
+}
+
+bool entity_activation::must_wait(const caf::scheduled_actor& self, caf::mailbox_element& element) {
+  auto* const envelope = entity_envelope::in(element);
+  if (envelope == nullptr)
+    return false;
+  const bool is_command = envelope->is_command();
+  has_waiting_message_ = actor_control::is_awaiting(self) && (has_waiting_message_ || !is_command);
+  if (is_command && has_waiting_message_
+      && envelope->element().content().get_as<entity_command>(0).erase)
+    return true;
+  return leaves_messages_unread_ || actor_control::has_called_quit(self)
+         || (first_message_ != nullptr && element.mid.is_urgent_message());
 }
 
 void entity_activation::begin_turn(bool is_continuation) {
@@ -207,6 +220,7 @@ void entity_activation::handle_message(entity_body& body, caf::mailbox_element& 
 
 void entity_activation::call_handler(entity_body& body, caf::mailbox_element& element,
                                      invocation& call) {
+  const bool is_timeout = element.content().match_elements<caf::timeout_msg>();
   try {
     call.result = body.handle(element);
   } catch (...) {
@@ -214,6 +228,8 @@ void entity_activation::call_handler(entity_body& body, caf::mailbox_element& el
                         "its handler has thrown: " + thrown_by([] { throw; }).value_or("")};
     turn_.fail(failure);
     call.thrown = actor_control::handle_exception(body.as_actor());
+    if (is_timeout) // CAF 1.x has dropped the idle handler.
+      body.as_actor().quit(caf::sec::runtime_error);
     if (!call.thrown)
       call.thrown = to_response(failure);
     else if (call.thrown.context().empty())
@@ -274,12 +290,12 @@ void entity_activation::finish_turn(entity_body& body, const invocation& call) {
     if (result.next != after_turn::restore || !actor_control::rewind(self, call.before)
         || !reset_entity_state(body, region_->type(), {record.type, std::string{record.state}})) {
       const auto reason = call.thrown ? call.thrown : to_caf(*result.failure);
-      actor_control::terminate(self, reason);
+      terminate(self, reason);
       const std::lock_guard guard{mutex_};
       turn_.abandon();
     }
   } else if (result.next == after_turn::terminate) {
-    actor_control::terminate(self, {});
+    terminate(self, {});
   } else if (actor_control::has_called_quit(self)) {
     self.bhvr_stack().clear(); // It stays only for the requests that it has made since.
     if (self.alive())

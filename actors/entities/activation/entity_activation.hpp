@@ -91,6 +91,10 @@ public:
   void count_open_requests(int change) { open_requests_ += change; }
   /// Is the calling thread in a handler of this activation?
   [[nodiscard]] bool is_in_handler() const { return handler_thread_ == std::this_thread::get_id(); }
+  /// Is it terminating the actor? What cancelled flows and streams then change is not saved.
+  [[nodiscard]] bool is_terminating() const {
+    return terminating_thread_ == std::this_thread::get_id();
+  }
   [[nodiscard]] caf::error to_response(const error& failure) const;
   void report_withheld_result(const std::string& reason) const;
 
@@ -110,6 +114,7 @@ private:
 
   // entity_activation.cpp: turns
   [[nodiscard]] expected<void> load(entity_body& body, const entity_record& record);
+  [[nodiscard]] bool must_wait(const caf::scheduled_actor& self, caf::mailbox_element& element);
   void begin_turn(bool is_continuation);
   caf::invoke_message_result take_turn(entity_body& body, caf::mailbox_element& element);
   void handle_message(entity_body& body, caf::mailbox_element& element, bool is_direct,
@@ -138,6 +143,7 @@ private:
   [[nodiscard]] bool on_passivation(entity_body& body, passivation_mode mode);
   /// Returns true if the state cannot be serialized and the activation stays instead.
   bool refuses_passivation(entity_body& body);
+  void terminate(caf::scheduled_actor& self, caf::error reason);
   void stop(entity_body& body, bool is_idle);
   [[nodiscard]] bool is_unsubscribed(const entity_message& message) const;
   [[nodiscard]] std::vector<entity_message> drain_mailbox(caf::scheduled_actor& self);
@@ -146,6 +152,7 @@ private:
   const std::shared_ptr<shard_region> region_;
   const std::string key_;
   std::atomic<std::thread::id> handler_thread_{};
+  std::atomic<std::thread::id> terminating_thread_{};
   std::atomic<int> open_requests_ = 0;
   /// A signal with `passivation_mode::drain` is on its way, or waits for responses.
   std::atomic<bool> is_draining_ = false;
@@ -157,6 +164,8 @@ private:
   // -- only for the actor -------------------------------------------------------------------------
 
   passivation_state passivation_;
+  /// A delivered message waits behind an awaited response, and a deletion must not overtake it.
+  bool has_waiting_message_ = false;
   bool has_warned_ = false;
   compat::sender_table senders_;
   /// The last turn that has called `when_durable`.

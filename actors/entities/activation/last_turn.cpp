@@ -1,5 +1,6 @@
 #include "actors/entities/activation/last_turn.hpp"
 
+#include <memory>
 #include <utility>
 #include <vector>
 
@@ -24,42 +25,56 @@ struct reaction {
   bool is_handled = false;
   bool has_quit = false;
   caf::message result{};
-  std::optional<std::string> exception{};
+  std::unique_ptr<error> failure{};
+  record_header header{};
 };
 
-reaction reaction_to(caf::message message, caf::behavior& behavior, caf::scheduled_actor& self) {
-  reaction seen;
+/// Leaves the draft of the turn as it was.
+reaction reaction_to(caf::message message, caf::behavior& behavior, entity_turn& turn,
+                     caf::scheduled_actor& self) {
+  reaction seen{.header = turn.header()};
+  auto earlier_failure = turn.take_failure();
   self.unsetf(caf::abstract_actor::is_shutting_down_flag);
-  seen.exception = thrown_by([&] {
+  const auto exception = thrown_by([&] {
     auto returned = behavior(message);
     seen.is_handled = static_cast<bool>(returned);
     if (returned && !returned->match_elements<caf::error>())
       seen.result = std::move(*returned);
   });
   seen.has_quit = actor_control::has_called_quit(self) && !self.fail_state();
-  seen.is_handled |= seen.exception || seen.has_quit;
+  if (exception)
+    turn.fail({errc::entity_failed, "its handler for entity_ends has thrown: " + *exception});
+  seen.failure = turn.take_failure();
+  if (earlier_failure)
+    turn.fail(*earlier_failure);
+  if (seen.header != turn.header())
+    std::swap(seen.header, turn.edit_header());
+  seen.is_handled |= seen.failure || seen.has_quit;
   return seen;
 }
 
 /// CAF does not reveal which handler has matched. So the behavior also gets a message that no
 /// program knows, and the effects that both messages have are attributed to a catch-all handler.
-void discount_catch_all(entity_body& body, const entity_kind_type& type, caf::behavior& behavior,
-                        const std::optional<typed_bytes>& before, reaction& ends,
-                        expected<typed_bytes>& state) {
+/// So is every `quit()`, because a deletion cannot be undone.
+void discount_catch_all(entity_body& body, entity_turn& turn, const entity_kind_type& type,
+                        caf::behavior& behavior, const std::optional<typed_bytes>& before,
+                        reaction& ends, expected<typed_bytes>& state) {
   const auto probe = [&] {
-    return reaction_to(caf::make_message(passivation_signal{}), behavior, body.as_actor());
+    return reaction_to(caf::make_message(passivation_signal{}), behavior, turn, body.as_actor());
   };
   const bool has_changed = before && (!state || state->bytes != before->bytes);
   if (!ends.is_handled
-      || (!has_changed && !ends.has_quit && !ends.exception && ends.result.empty()))
+      || (!has_changed && !ends.has_quit && !ends.failure && ends.header == turn.header()
+          && ends.result.empty()))
     return;
   const auto unknown = probe();
   if (!unknown.is_handled)
     return;
-  const bool is_refused =
-      (ends.has_quit && unknown.has_quit) || (ends.exception && unknown.exception);
+  const bool is_refused = ends.has_quit || (ends.failure && unknown.failure);
   if (is_refused)
     ends = {};
+  if (is_refused || ends.header == unknown.header)
+    ends.header = turn.header();
   if (before || ends.result.match_elements<entity_ends>()
       || text_of_context(ends.result) == text_of_context(unknown.result))
     ends.result = {};
@@ -72,17 +87,18 @@ void discount_catch_all(entity_body& body, const entity_kind_type& type, caf::be
 
 } // namespace
 
-last_turn take_last_turn(entity_body& body, shard_region& region, const std::string& key,
-                         const std::optional<typed_bytes>& before) {
+last_turn take_last_turn(entity_body& body, entity_turn& turn, shard_region& region,
+                         const std::string& key, const std::optional<typed_bytes>& before) {
   auto& self = body.as_actor();
   const auto& type = region.type();
   auto behavior = self.bhvr_stack().empty() ? caf::behavior{} : self.bhvr_stack().back();
-  auto ends = reaction_to(caf::make_message(entity_ends{}), behavior, self);
+  auto ends = reaction_to(caf::make_message(entity_ends{}), behavior, turn, self);
   auto state = type.is_portable ? save_entity_state(body, type) : typed_bytes{};
-  discount_catch_all(body, type, behavior, before, ends, state);
-  if (ends.exception)
-    return {.state = fail(errc::entity_failed,
-                          "its handler for entity_ends has thrown: " + *ends.exception)};
+  discount_catch_all(body, turn, type, behavior, before, ends, state);
+  if (ends.failure)
+    return {.state = tl::unexpected<error>{*ends.failure}};
+  if (ends.header != turn.header())
+    turn.edit_header() = std::move(ends.header);
   if (ends.has_quit)
     return {turn_end::quit};
   // Without `inspect`, the result for `entity_ends` stands for the state.

@@ -19,7 +19,7 @@ struct last_turn {
 
 /// `before` is the present state, if it can be serialized. What a catch-all handler does with
 /// `entity_ends` has no effect on the result.
-[[nodiscard]] last_turn take_last_turn(entity_body& body, shard_region& region,
+[[nodiscard]] last_turn take_last_turn(entity_body& body, entity_turn& turn, shard_region& region,
                                        const std::string& key,
                                        const std::optional<typed_bytes>& before);
 

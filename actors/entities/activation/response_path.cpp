@@ -87,6 +87,8 @@ void response_interceptor::on_response(caf::mailbox_element_ptr response,
     requester()->enqueue(std::move(response), ctx);
     return;
   }
+  if (activation_->is_terminating() && error_in(*response) == nullptr)
+    return fail(dropped_request(), ctx);
   auto previous = request_status::open;
   const bool is_first = status_.compare_exchange_strong(previous, request_status::responded);
   // A one-way message that was delegated to a broadcast has several results.

@@ -127,12 +127,27 @@ protected:
 
   /// What the entity's flows do in reaction belongs to the same turn.
   caf::invoke_message_result call_handler_for(caf::mailbox_element& element) {
-    const auto result = Actor::consume(element);
-    this->run_actions();
+    auto result = caf::invoke_message_result::consumed;
+    try {
+      result = Actor::consume(element);
+    } catch (...) {
+      run_flows();
+      throw;
+    }
+    run_flows();
     return result;
   }
 
 private:
+  void run_flows() {
+    try {
+      this->run_actions();
+    } catch (...) {
+      this->quit(caf::sec::runtime_error); // CAF would run no further action of this actor.
+      throw;
+    }
+  }
+
   /// Returns false if the message is skipped.
   bool consume_next(caf::mailbox_element_ptr element) {
     const auto& metrics = this->builtin_metrics();

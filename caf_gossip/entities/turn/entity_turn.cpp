@@ -146,8 +146,8 @@ turn_result entity_turn::finish() {
     commit_deletion(result);
   else if (is_live())
     commit(result);
-  if (result.next == after_turn::terminate)
-    abandon();
+  if (result.next == after_turn::terminate && is_live())
+    status_ = status::stopped;
   draft_ = {};
   phase_ = idle{};
   ++number_;
@@ -180,14 +180,20 @@ void entity_turn::commit_deletion(turn_result& result) {
 void entity_turn::roll_back(turn_result& result) {
   result.failure = std::move(*draft_.failure);
   fail_outputs(outputs_, {errc::entity_failed, result.failure->text});
-  if (std::get<running>(phase_).is_continuation)
-    failed_through_ = number_;
   header_ = decode_record(committed_.bytes).value_or(entity_record{});
   const bool may_continue = draft_.end == turn_end::returned || draft_.end == turn_end::skipped
                             || (draft_.end == turn_end::thrown && !config_.restart_on_exception);
   // The first turn includes the factory, whose changes the behavior relies on.
   const bool can_restore = is_live() && number_ > 1 && committed_.is_current;
   result.next = may_continue && can_restore ? after_turn::restore : after_turn::terminate;
+  if (std::get<running>(phase_).is_continuation || result.next == after_turn::terminate)
+    failed_through_ = number_;
+}
+
+void entity_turn::abandon() {
+  failed_through_ = number_;
+  if (is_live())
+    status_ = status::stopped;
 }
 
 record_change::any entity_turn::take_unrecorded() {

@@ -22,6 +22,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -69,6 +70,8 @@ public:
   /// The turn will be rolled back. The first reason counts.
   void fail(error reason);
   [[nodiscard]] const error* failure() const { return draft_.failure.get(); }
+  /// Withdraws the call of `fail`.
+  std::unique_ptr<error> take_failure() { return std::move(draft_.failure); }
 
   /// The handler is over. Calls `save` for a `serialized_state` if the turn needs the state.
   template <class Save>
@@ -104,8 +107,8 @@ public:
   /// the output.
   [[nodiscard]] std::optional<turn_result> add_output(turn_output output, turn_number origin);
   [[nodiscard]] turn_result finish();
-  /// The actor could not be restored, so its state must never be committed.
-  void abandon() { status_ = is_live() ? status::stopped : status_; }
+  /// The actor could not be restored. Its state is never committed, and its open requests fail.
+  void abandon();
   /// The actor has terminated, which fails a running turn with `reason`. If delegated requests may
   /// still get responses, pass a `marker`, and call `settle` when it is released.
   [[nodiscard]] turn_result close(const error& reason, std::unique_ptr<entity_payload> marker);

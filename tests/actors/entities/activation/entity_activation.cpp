@@ -10,6 +10,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/entity_context.hpp"
+#include "caf_gossip/entity_inspection.hpp"
 #include "seam/runtime.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/entities/activation/stored_entity_nodes.hpp"
@@ -211,6 +212,47 @@ BOOST_AUTO_TEST_CASE(passivate_keeps_the_state_and_waits_for_responses) {
   BOOST_TEST(total() == 106);
   BOOST_TEST(total() == 106);
   BOOST_TEST(activations == 3);
+}
+
+BOOST_AUTO_TEST_CASE(a_deletion_does_not_overtake_a_message_that_waits) {
+  start();
+  change_and([this](basket_actor* self) {
+    compat::request(self, silent, 1s, std::string{}).await([](int) {}, [](const caf::error&) {});
+  });
+  const auto write = ask(1, 1);
+  const auto deletion = caller().ask<void>(facade(0).entity_inspector(),
+                                           delete_entity{select_entity<int>("subject", 1)});
+  world.advance(2s);
+  BOOST_TEST(write.value() == 106);
+  BOOST_TEST(deletion.code() == errc::none);
+  BOOST_TEST(stored_states() == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(an_exception_fails_an_earlier_request_that_its_turn_has_delegated) {
+  start();
+  caf::response_promise promise;
+  script = [&](basket_actor* self) {
+    promise = self->make_response_promise();
+    return caf::delegated<int>{};
+  };
+  const auto earlier = ask(1, caf::update_atom{});
+  change_and([&](basket_actor*) {
+    promise.delegate(silent, 1);
+    throw std::runtime_error{"broken"};
+  });
+  BOOST_TEST(earlier.code() == errc::entity_failed);
+}
+
+BOOST_AUTO_TEST_CASE(a_message_that_is_skipped_for_a_passivation_goes_to_the_successor) {
+  start();
+  change_and([](basket_actor* self) {
+    self->become([](double) {});
+    compat::set_default_handler(*self, [](caf::scheduled_actor* actor, auto&) {
+      passivate(actor);
+      return caf::skip_t{};
+    });
+  });
+  BOOST_TEST(total() == 105);
 }
 
 BOOST_AUTO_TEST_CASE(the_context_refuses_an_actor_that_is_no_entity) {
