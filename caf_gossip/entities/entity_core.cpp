@@ -106,6 +106,10 @@ bool entity_core::may_run(const entity_view& view, std::size_t living, time_poin
 }
 
 void entity_core::receive(const member_ref& from, shard_message message, time_point now) {
+  if (const auto* claim = std::get_if<shard_claim>(&message))
+    for (const auto& claimed : claim->shards)
+      if (claimed.won_by != 0)
+        table_.redirect_inherited(claimed.shard, from);
   placement_.receive(from, std::move(message));
   settle(now);
 }

@@ -135,13 +135,8 @@ void activation_table::adopt_inherited(shard_id shard) {
   messages.splice(messages.begin(), inherited);
 }
 
-/// A grant could overtake a long message, but a recall does not.
-bool activation_table::pass_on_inherited(shard_id shard, time_point now) {
-  const auto* heir = placement_.heir(shard);
-  if (heir != nullptr && placement_.is_wanted(shard))
-    return true;
-  auto& entry = shards_[shard];
-  const auto count = entry.messages.remove_if([&](buffered_message& buffered) {
+std::size_t activation_table::forward_inherited(shard_id shard, const member_ref* heir) {
+  const auto count = shards_[shard].messages.remove_if([&](buffered_message& buffered) {
     if (!buffered.message.header.is_inherited())
       return false;
     if (heir != nullptr)
@@ -151,6 +146,23 @@ bool activation_table::pass_on_inherited(shard_id shard, time_point now) {
     return true;
   });
   counters_.messages -= count;
+  return count;
+}
+
+void activation_table::redirect_inherited(shard_id shard, const member_ref& owner) {
+  if (shard >= shards_.size() || shards_[shard].is_local || shards_[shard].messages.empty())
+    return;
+  if (const auto* heir = placement_.heir(shard); heir != nullptr && *heir == owner)
+    forward_inherited(shard, heir);
+}
+
+/// A grant could overtake a long message, but a recall does not.
+bool activation_table::pass_on_inherited(shard_id shard, time_point now) {
+  const auto* heir = placement_.heir(shard);
+  if (heir != nullptr && placement_.is_wanted(shard))
+    return true;
+  auto& entry = shards_[shard];
+  const auto count = forward_inherited(shard, heir);
   if (count > 0 && heir != nullptr) {
     actions_.emplace_back(entity_action::recall{*heir, {receipt_mark, receipt_mark | shard, {}}});
     entry.receipt_deadline = now + config_.wait / 2;

@@ -70,6 +70,9 @@ public:
   /// Returns false unless the recall with this number was the table's: its acknowledgment says that
   /// the inherited messages of a shard have arrived.
   bool inherited_received(std::uint64_t number, time_point now);
+  /// `owner` announces a shard that this member was expected to get. Its inherited messages follow
+  /// the shard, ahead of the confirmation that lets it run.
+  void redirect_inherited(shard_id shard, const member_ref& owner);
 
   void commit(const std::string& key, turn_result& result, time_point now);
   void retire(const std::string& key, time_point now) {
@@ -170,6 +173,8 @@ private:
   void inherit(shard_id shard, entity_message message, time_point now);
   /// Moves the inherited messages of a shard that has arrived to the front, or rejects them.
   void adopt_inherited(shard_id shard);
+  /// Rejects them without an heir. Returns their number.
+  std::size_t forward_inherited(shard_id shard, const member_ref* heir);
   /// Returns whether the shard can follow its inherited messages now.
   bool pass_on_inherited(shard_id shard, time_point now);
   [[nodiscard]] bool may_wait_longer(shard_id shard, const buffered_message& entry) const;
