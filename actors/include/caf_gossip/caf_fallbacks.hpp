@@ -8,6 +8,7 @@
 
 #include "caf_gossip/caf_version.hpp"
 
+/// @cond
 #if CAF_GOSSIP_CAF_1
 
 #  include <string>
@@ -129,3 +130,4 @@ caf::save_inspector::object_t<caf::serializer>::on_save(Callback callback) && {
 #  endif
 
 #endif
+/// @endcond
