@@ -9,6 +9,7 @@ so it shows whether an acknowledged entry is lost, and whether the sums were mis
 import collections
 import contextlib
 import itertools
+import os
 import pathlib
 import subprocess
 import sys
@@ -18,6 +19,7 @@ import unittest
 
 TYPES = ("memory", "replicas", "sqlite")
 LEDGERS = [(name, key) for name in TYPES for key in range(30)]
+ROLLED_BACK = [0, 1] if "CAF_GOSSIP_ALL_ROUNDS" in os.environ else [0]
 PATIENCE = 120  # seconds
 
 
@@ -134,8 +136,8 @@ class RollingUpgrade(unittest.TestCase):
     def test_in_two_steps_no_request_fails(self):
         cluster = self.cluster
         for old, new in (VERSION_1, VERSION_2_WRITING_1), (VERSION_2_WRITING_1, VERSION_2):
-            cluster.replace([0, 1], new)
-            cluster.replace([1, 0], old)
+            cluster.replace(ROLLED_BACK, new)
+            cluster.replace(reversed(ROLLED_BACK), old)
             cluster.replace([0, 1, 2], new)
         self.assertEqual(cluster.errors, [])
         self.assertNotIn("state_unreadable", cluster.logs())

@@ -1,4 +1,5 @@
 /// Hundreds of members: how fast, how much in a message, how much in a round, and who is chosen.
+#include <cstdlib>
 #include <map>
 #include <set>
 #include <string>
@@ -60,14 +61,20 @@ run_of_many run_many(std::uint64_t seed) {
   return {nodes.trace(), nodes.largest_message(), nodes.violations()};
 }
 
+std::map<int, std::uint64_t> seeds_by_size() {
+  std::map<int, std::uint64_t> seeds{{10, 10}, {100, 1}};
+  if (std::getenv("CAF_GOSSIP_ALL_ROUNDS") != nullptr)
+    seeds[300] = 1;
+  return seeds;
+}
+
 } // namespace
 
 BOOST_AUTO_TEST_SUITE(state_scale)
 
 BOOST_AUTO_TEST_CASE(an_update_reaches_hundreds_in_a_few_rounds,
                      *description("S2.8.5 S2.8.6: at most fan_out requests per round")) {
-  const std::map<int, std::uint64_t> runs{{10, 10}, {100, 1}, {300, 1}};
-  for (const auto& [count, seeds] : runs) {
+  for (const auto& [count, seeds] : seeds_by_size()) {
     std::map<bool, std::map<long, int>> rounds;
     for_state_seeds("rounds of " + std::to_string(count), seeds,
                     [&, count = count](trial& run, state_cluster& nodes) {
@@ -86,8 +93,7 @@ BOOST_AUTO_TEST_CASE(an_update_reaches_hundreds_in_a_few_rounds,
 
 BOOST_AUTO_TEST_CASE(an_update_reaches_hundreds_at_once,
                      *description("S2.4.2 S2.8.5: by broadcast, without waiting for the round")) {
-  const std::map<int, std::uint64_t> runs{{10, 10}, {100, 1}, {300, 1}};
-  for (const auto& [count, seeds] : runs)
+  for (const auto& [count, seeds] : seeds_by_size())
     for_state_seeds("broadcast to " + std::to_string(count), seeds,
                     [&, count = count](trial& run, state_cluster& nodes) {
                       start_settled(nodes, count);
