@@ -63,7 +63,8 @@ BOOST_AUTO_TEST_CASE(does_not_delay_a_single_node) {
   cfg.bootstrap_expect = 1;
   start(0, {});
   BOOST_TEST(first_seed_hosts_within(20ms));
-  cfg = {.port = 7000};
+  cfg = {};
+  cfg.port = 7000;
   start(0, {});
   BOOST_TEST(hosting() == "0");
 }
