@@ -230,13 +230,13 @@ std::vector<entity_types::entry> entity_types::all() const {
   return result;
 }
 
-std::optional<hindrance> entity_types::why_not_ready(const cluster& node) const {
+std::optional<not_ready_reason> entity_types::why_not_ready(const cluster& node) const {
   for (const auto& known : all())
     if (const auto& name = known.region->name();
         known.region->config().store == store_kind::conditional && awaits_admission(node, name))
-      return hindrance{"this node does not host the entity type " + in_quotes(name)
-                           + " yet, because it has not verified its key type in the store",
-                       "run gossipctl entities, and check the database"};
+      return not_ready_reason{"this node does not host the entity type " + in_quotes(name)
+                                  + " yet, because it has not verified its key type in the store",
+                              "run gossipctl entities, and check the database"};
   return std::nullopt;
 }
 

@@ -43,7 +43,7 @@ public:
   [[nodiscard]] caf::actor inspector(caf::actor_system& sys);
   [[nodiscard]] std::vector<entry> all() const;
   /// A node is not ready while it cannot take over the entities of a type with a store.
-  [[nodiscard]] std::optional<hindrance> why_not_ready(const cluster& node) const;
+  [[nodiscard]] std::optional<not_ready_reason> why_not_ready(const cluster& node) const;
   /// The time for handing shards over has ended. Errors: invalid_state, with the number of states
   /// of each type that were neither handed over nor saved.
   [[nodiscard]] expected<void> finish_leave(compat::execution_unit* ctx) const;

@@ -35,6 +35,7 @@ struct hindrance {
   /// What people can do about it.
   std::string advice;
 };
+using not_ready_reason = hindrance;
 
 /// Why nobody has let this node in since its start, as the events of its membership say it.
 class join_failures {
