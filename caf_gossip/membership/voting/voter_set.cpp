@@ -83,6 +83,22 @@ void follow_node_ids(detail::voter_configuration& set, const voter_set::view& me
   }
 }
 
+/// No member has agreed to the first set, so the others know only its digest. They need its voters
+/// if the founder fails before the second set commits. The voters are the oldest members.
+void recognize_first_voters(detail::voter_configuration& set, const voter_set::view& members) {
+  if (set.generation != 1 || set.voters.size() == set.seats || members.size() < set.seats)
+    return;
+  std::vector<std::pair<authority, voter_set::member>> by_age{members.begin(), members.end()};
+  std::ranges::stable_sort(by_age, {}, [](const auto& entry) { return entry.second.incarnation; });
+  by_age.resize(set.seats);
+  const voter_set::view oldest{by_age.begin(), by_age.end()};
+  if (digest_of_view(oldest) != set.digest)
+    return;
+  for (const auto& [address, peer] : oldest)
+    if (set.voters.size() < set.seats)
+      set.voters.emplace(address, detail::voter_seat{peer.id});
+}
+
 } // namespace
 
 vote voter_set::own_vote(const view& members) const {
@@ -239,6 +255,7 @@ void voter_set::catch_up(const view& members) {
   }
   if (committed_.is_complete)
     return;
+  recognize_first_voters(committed_, members);
   for (const auto& [address, peer] : members)
     if (const auto& cast = peer.published;
         cast && cast->is_voter && cast->generation == committed_.generation

@@ -31,6 +31,7 @@ public:
     node_id id;
     /// Nothing for this node, and for a member that has published no vote.
     std::optional<vote> published;
+    std::uint64_t incarnation = 0;
   };
   /// The active members, including this node. A seat belongs to an address, so a restarted process
   /// takes over the seat of its predecessor.

@@ -136,9 +136,10 @@ vote voting::count() {
   node_.members.table().visit([&](const member_entry& entry) {
     const auto& rec = *entry.rec;
     if (is_active(rec.status))
-      members.emplace(
-          rec.address,
-          voter_set::member{rec.id, rec.id == node_.self.id ? std::nullopt : vote_of(rec)});
+      members.emplace(rec.address,
+                      voter_set::member{rec.id,
+                                        rec.id == node_.self.id ? std::nullopt : vote_of(rec),
+                                        rec.incarnation});
   });
   const auto cast = voters_.update(members, node_.now);
   due_ = voters_.next_deadline();

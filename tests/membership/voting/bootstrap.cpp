@@ -101,6 +101,35 @@ BOOST_AUTO_TEST_CASE(lets_survivors_reach_a_restarted_seed_before_it_hosts) {
   }
 }
 
+BOOST_AUTO_TEST_CASE(keeps_the_majority_if_both_seeds_fail_right_after_the_founding) {
+  for (int seed = 0; seed < 16; ++seed) {
+    seeded_cluster sut{static_cast<std::uint64_t>(seed)};
+    sut.with_state_dir = seed % 2 == 0;
+    sut.boot("01234", 0s);
+    BOOST_REQUIRE(sut.first_seed_hosts_within(10s));
+    sut.run_for(seed * 20ms);
+    sut.lose_host(0);
+    sut.lose_host(1);
+    sut.run_for(20s);
+    BOOST_TEST(sut.hosting() == "234", "seed " << seed << ": " << sut.hosting());
+  }
+}
+
+BOOST_AUTO_TEST_CASE(keeps_the_majority_if_the_founder_fails_while_members_join) {
+  for (int seed = 0; seed < 16; ++seed) {
+    seeded_cluster sut{static_cast<std::uint64_t>(seed)};
+    sut.cfg.bootstrap_expect = 3;
+    sut.boot("01", 5s);
+    for (const auto* digit : {"2", "3", "4"})
+      sut.boot(digit, seed % 8 * 3ms);
+    BOOST_REQUIRE(sut.first_seed_hosts_within(10s));
+    sut.run_for(seed % 5 * 40ms);
+    sut.lose_host(0);
+    sut.run_for(20s);
+    BOOST_TEST(sut.hosting() == "1234", "seed " << seed << ": " << sut.hosting());
+  }
+}
+
 BOOST_AUTO_TEST_CASE(lets_a_cold_start_wait_for_its_hosts_only_once) {
   for (const auto policy : partition_names) {
     seeded_cluster sut;
