@@ -72,9 +72,9 @@ BOOST_AUTO_TEST_CASE(a_flow_changes_nothing_outside_a_committed_turn) {
             [self](caf::open_atom) {
               auto promise = self->make_response_promise();
               self->make_observable()
-                  .never<int>()
+                  .interval(1h)
                   .do_finally([self, promise]() mutable { promise.deliver(self->state() += 100); })
-                  .for_each([](int) {});
+                  .for_each([](auto) {});
               return promise;
             }};
   });
