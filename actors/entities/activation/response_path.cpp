@@ -28,6 +28,24 @@ const caf::error* error_in(const caf::mailbox_element& element) {
   return content.match_elements<caf::error>() ? &content.get_as<caf::error>(0) : nullptr;
 }
 
+/// A handler that passes on the failure of another entity commits, so its response must not report
+/// a rollback.
+void remove_rollback_cause(caf::mailbox_element_ptr& response) {
+  const auto& failure = *error_in(*response);
+  if (cause_of(failure) != errc::entity_failed)
+    return;
+  auto text = text_of_context(failure.context());
+  if (cause_in(text))
+    text.erase(text.rfind(" ["));
+  auto stages = compat::take_stages(*response);
+  response = compat::make_element(
+      response->sender, response->mid,
+      caf::make_message(failure == errc::entity_failed
+                            ? to_caf({errc::application_error, text})
+                            : compat::with_context(failure, caf::make_message(text))));
+  compat::set_stages(*response, std::move(stages));
+}
+
 class durability_actor final : public compat::mailboxless_actor {
 public:
   durability_actor(caf::actor_config& cfg, std::shared_ptr<entity_activation> activation)
@@ -101,6 +119,8 @@ void response_interceptor::on_response(caf::mailbox_element_ptr response,
   } else if (id_.is_request() || !response->content().empty()) {
     if (failure != nullptr && compat::is_broken_promise(*failure))
       response = compat::make_element(requester(), id_, caf::make_message(dropped_request()));
+    else if (failure != nullptr && activation_->is_in_handler())
+      remove_rollback_cause(response);
     activation_->add_output(
         {std::make_unique<held_response>(activation_, std::move(response), responder_.lock())},
         origin_, ctx);

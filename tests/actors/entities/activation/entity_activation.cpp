@@ -350,6 +350,27 @@ BOOST_AUTO_TEST_CASE(links_to_a_sender_work_in_both_directions_until_they_are_re
   kill(world, survivor);
 }
 
+BOOST_AUTO_TEST_CASE(reports_no_rollback_for_a_forwarded_failure_of_another_entity) {
+  host([this](caf::stateful_actor<int>* self, int) -> caf::behavior {
+    return {[self](int amount) { return compat::state_of(self) += amount; },
+            [](caf::put_atom) -> int { throw std::runtime_error{"broken"}; },
+            [this, self](caf::open_atom) {
+              auto promise = self->make_response_promise();
+              compat::request(self, local, 5s, 2, caf::put_atom_v)
+                  .then([](int) {},
+                        [self, promise](const caf::error& failure) mutable {
+                          compat::state_of(self) = cause_of(failure) == errc::entity_failed ? 7 : 1;
+                          promise.deliver(failure);
+                        });
+              return promise;
+            }};
+  });
+  const auto response = ask(1, caf::open_atom_v);
+  BOOST_TEST(cause(response) == errc::application_error);
+  BOOST_TEST(mentions(response.text(), "broken"));
+  BOOST_TEST(ask(1, 0).value() == 7);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
