@@ -232,7 +232,7 @@ std::vector<finding> bootstrap_findings(const membership_snapshot& now, const co
                              || std::ranges::any_of(now.members, [](const member_view& member) {
                                   return vote_of(member.rec).has_value();
                                 });
-  const bool has_minimum = cfg.bootstrap_expect > (now.members.size() > 1 ? 1U : 0U);
+  const bool has_minimum = cfg.bootstrap_expect > now.members.size() / 2;
   if (!uses_majority || has_minimum || !cfg.state_dir.empty())
     return {};
   return {{"this node can found a second majority if it restarts during a partition",

@@ -147,8 +147,11 @@ BOOST_AUTO_TEST_CASE(warns_of_a_majority_that_a_restart_can_found_again) {
     cfg.bootstrap_expect = expected;
     BOOST_TEST(bootstrap_findings(now, cfg).empty() == (expected == 2));
   }
+  cfg.bootstrap_expect = 2;
+  const auto grown = seen_roster("abcd");
+  BOOST_TEST(bootstrap_findings(grown, cfg).size() == 1U);
   cfg.state_dir = "/state";
-  BOOST_TEST(bootstrap_findings(now, cfg).empty());
+  BOOST_TEST(bootstrap_findings(grown, cfg).empty());
 }
 
 BOOST_AUTO_TEST_CASE(says_that_a_new_cluster_waits_for_members) {
