@@ -1,6 +1,7 @@
 /// The wire format of what nodes send each other about entities.
 #pragma once
 
+#include <algorithm>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -53,11 +54,14 @@ struct entity_command {
 /// Hosts publish an `entity_stats` and a `host_profile` for each type, as maps under these keys.
 inline constexpr std::string_view entity_stats_key = "caf.census";
 inline constexpr std::string_view host_profile_key = "caf.hosts";
-/// An excluded host publishes here the profile that it does not match. None of the three keys may
-/// be longer than 12 bytes, so that the longest type name fits.
+/// An excluded host publishes here the profile that it does not match.
 inline constexpr std::string_view required_profile_key = "caf.required";
 /// The same for a member that intends to host with a store, from before it has checked that store.
-inline constexpr std::string_view candidate_profile_key = "caf.candidate";
+inline constexpr std::string_view candidate_profile_key = "caf.pending";
+static_assert(std::max({entity_stats_key.size(), host_profile_key.size(),
+                        required_profile_key.size(), candidate_profile_key.size()})
+                  <= 12,
+              "the longest type name must fit behind each key");
 
 // CAF registers a type under the name that type_ids.hpp spells, and that name travels.
 using letter_head = entity_header;
