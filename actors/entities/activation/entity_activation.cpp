@@ -45,6 +45,15 @@ bool has_requester(const caf::scheduled_actor& self, const caf::mailbox_element&
                  && !content.match_elements<caf::down_msg>()));
 }
 
+/// Among many entities, each turn finds its activation and actor outside the CPU's cache. Loading
+/// them at once overlaps the misses.
+template <class T>
+void prefetch(const T& object) {
+  constexpr std::size_t cache_line_bytes = 64;
+  for (std::size_t offset = 0; offset < sizeof(T); offset += cache_line_bytes)
+    __builtin_prefetch(reinterpret_cast<const char*>(&object) + offset, 1);
+}
+
 } // namespace
 
 entity_activation::entity_activation(std::shared_ptr<shard_region> region, std::string key,
@@ -119,6 +128,8 @@ void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_messa
 caf::invoke_message_result entity_activation::consume(entity_body& body,
                                                       caf::mailbox_element& element) {
   auto& self = body.as_actor();
+  prefetch(*this);
+  prefetch(self);
   auto result = caf::invoke_message_result::skipped;
   if (turn_.number() == 1 && actor_control::has_called_quit(self)) // The factory has refused.
     terminate(self, self.fail_state());
