@@ -43,9 +43,9 @@ endif()
 
 # postgres_store is a library of its own, so that only its users need libpq.
 if(CAF_GOSSIP_POSTGRES STREQUAL "AUTO")
-  find_package(PostgreSQL)
+  find_package(PostgreSQL 14)
 elseif(CAF_GOSSIP_POSTGRES)
-  find_package(PostgreSQL REQUIRED)
+  find_package(PostgreSQL 14 REQUIRED)
 endif()
 if(CAF_GOSSIP_POSTGRES AND PostgreSQL_FOUND)
   caf_gossip_layer(postgres FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}/stores/postgres")

@@ -3,6 +3,7 @@
 #include <future>
 #include <memory>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
@@ -67,6 +68,14 @@ struct primary_server {
       server.sql("SELECT count(" + signal
                  + "(pid)) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
     return result.get();
+  }
+
+  /// Leaves a transaction open.
+  [[nodiscard]] auto begin(const std::string& sql) const {
+    std::unique_ptr<PGconn, decltype(&PQfinish)> session{
+        PQconnectdb(server.connection_string().c_str()), PQfinish};
+    PQclear(PQexec(session.get(), ("BEGIN; " + sql).c_str()));
+    return session;
   }
 
   postgres_server server;
@@ -157,18 +166,99 @@ BOOST_AUTO_TEST_CASE(returned_rows_do_not_count_if_the_session_dies_before_the_c
   BOOST_CHECK(load_row(*store, "a") == stored_state{});
 }
 
-BOOST_AUTO_TEST_CASE(a_locked_row_ends_in_the_servers_lock_timeout) {
-  const auto probe = open_probe(server.connection_string(), 4s);
+BOOST_AUTO_TEST_CASE(locked_rows_fail_alone_and_delay_only_the_first_batch) {
+  const pgbouncer pooler{server};
+  for (const auto& target : {server.connection_string(), pooler.connection_string()}) {
+    const auto probe = open_probe(target, 6s);
+    server.sql("TRUNCATE caf_gossip_states");
+    (void)probe.write({first_write, {"b", "1", no_row, 10}, {"c", "1", no_row, 10}});
+    const std::vector<store_write> batch{second_write,
+                                         {"b", "2", 10, 11},
+                                         {"c", "2", 10, 11},
+                                         {"d", "1", no_row, 10},
+                                         {"e", "1", 9, 10}};
+    auto session = begin("DELETE FROM caf_gossip_states WHERE key <> 'b'");
+    const auto write_batch = [&] {
+      const auto results = probe.store->write_rows("user", batch);
+      BOOST_TEST(initials(results) == "ududc");
+      BOOST_TEST(mentions(results[0].reason, "lock timeout"), results[0].reason);
+    };
+    write_batch();
+    BOOST_CHECK(time_of(write_batch) < 2s);
+    session.reset();
+    BOOST_CHECK(probe.status_of(second_write) == write_status::done);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_table_lock_leaves_no_waiting_session) {
+  const pgbouncer pooler{server};
+  for (const auto& target : {server.connection_string(), pooler.connection_string()}) {
+    const auto store = open_probe(target, 600ms).store;
+    const auto session = begin("LOCK TABLE caf_gossip_states, caf_gossip_leases");
+    BOOST_TEST(!store->load("user", "a"));
+    BOOST_TEST(!store->load_wakeups("user", {}));
+    BOOST_TEST(!store->acquire_lease("x", "a", 1h));
+    BOOST_CHECK(write_row(*store, first_write).status == write_status::unknown);
+    server.await("SELECT count(*) = 0 FROM pg_stat_activity WHERE wait_event_type = 'Lock'");
+  }
+}
+
+BOOST_AUTO_TEST_CASE(writes_that_time_out_leave_a_bounded_number_of_sessions) {
+  const auto probe = open_probe(server.connection_string(), 300ms);
+  require_standby("absent");
+  for (int key = 0; key < 10; ++key)
+    BOOST_CHECK(write_row(*probe.store, {std::to_string(key), "1", no_row, 10}).status
+                == write_status::unknown);
+  BOOST_TEST(server.sql("SELECT count(*) <= 3 FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
+             == "t");
+  require_standby("");
   BOOST_CHECK(probe.status_of(first_write) == write_status::done);
-  auto* session = PQconnectdb(server.connection_string().c_str());
-  PQclear(PQexec(session, "BEGIN; SELECT FROM caf_gossip_states FOR UPDATE"));
-  auto results = probe.store->write_rows("user", std::vector{second_write, {"b", "1", no_row, 10}});
-  results.push_back(write_row(*probe.store, second_write));
-  PQfinish(session);
-  BOOST_TEST(initials(results) == "uuu");
-  for (const auto& result : results)
-    BOOST_TEST(mentions(result.reason, "lock timeout"), result.reason);
+}
+
+BOOST_AUTO_TEST_CASE(loads_from_its_only_server_while_that_is_read_only) {
+  const auto probe = open_probe(server.connection_string(), 60s);
+  BOOST_CHECK(probe.status_of(first_write) == write_status::done);
+  server.sql("ALTER SYSTEM SET default_transaction_read_only = on");
+  server.stop();
+  server.start();
+  BOOST_CHECK(write_row(*probe.store, second_write).status == write_status::unknown);
+  BOOST_TEST(load_row(*probe.store, "a").state == "1");
+  BOOST_TEST(!postgres_store::open(listed_after(server.port())));
+  server.sql("ALTER SYSTEM RESET default_transaction_read_only");
+  server.sql("SELECT pg_reload_conf()");
   BOOST_CHECK(probe.status_of(second_write) == write_status::done);
+}
+
+BOOST_AUTO_TEST_CASE(backs_off_while_connections_fail) {
+  const auto probe = open_probe(server.connection_string(), 60s);
+  server.sql("UPDATE caf_gossip_meta SET format = 3");
+  server.stop();
+  server.start();
+  const auto sessions_during = [&](std::chrono::seconds period) {
+    const auto* sessions = "SELECT sum(sessions) FROM pg_stat_database";
+    const auto before = std::stoi(server.sql(sessions));
+    for (const auto end = std::chrono::steady_clock::now() + period;
+         std::chrono::steady_clock::now() < end; std::this_thread::sleep_for(1ms))
+      BOOST_TEST_REQUIRE(mentions(error_text(probe.store->load("user", "a")), "format 3"));
+    return std::stoi(server.sql(sessions)) - before;
+  };
+  sessions_during(2s);
+  BOOST_TEST(sessions_during(1s) < 15);
+  server.sql("UPDATE caf_gossip_meta SET format = 2");
+  BOOST_CHECK(probe.status_of(first_write) == write_status::done);
+}
+
+BOOST_AUTO_TEST_CASE(open_waits_for_the_database_if_told_to) {
+  const auto open = [this](std::chrono::milliseconds limit) {
+    return postgres_store::open(server.connection_string(),
+                                {.timeout = 60s, .wait_for_database = limit});
+  };
+  server.stop();
+  BOOST_TEST(mentions(error_text(open(-1s)), "wait_for_database must be"));
+  auto waiting = std::async(std::launch::async, open, 60s);
+  BOOST_CHECK(time_of([&] { BOOST_TEST(!open(500ms)); }) >= 500ms);
+  server.start();
+  BOOST_TEST(waiting.get().has_value());
 }
 
 BOOST_AUTO_TEST_CASE(commits_wait_for_the_standby_although_the_session_default_is_off) {

@@ -81,6 +81,33 @@ BOOST_AUTO_TEST_CASE(conforms_behind_pgbouncer_and_leaves_its_sessions_unchanged
                == "off 0 on 0 0");
 }
 
+BOOST_AUTO_TEST_CASE(loads_responses_of_any_size_in_large_tls_records) {
+  const pgbouncer pooler{server, true};
+  std::vector<std::string> keys;
+  std::vector<store_write> writes;
+  while (keys.size() < 240)
+    writes.push_back(
+        {keys.emplace_back(std::to_string(keys.size())), std::string(100, 'x'), no_row, 10});
+  BOOST_TEST(initials(open()->write_rows("user", writes)) == std::string(keys.size(), 'd'));
+  for (; !keys.empty(); keys.resize(keys.size() - 6))
+    BOOST_TEST_REQUIRE(as_conditional(try_open(pooler.connection_string("sslmode=require")))
+                           ->load_rows("user", keys)
+                           .has_value());
+}
+
+BOOST_AUTO_TEST_CASE(refuses_a_row_at_the_commit_behind_pgbouncer) {
+  const pgbouncer pooler{server};
+  const auto store = as_conditional(try_open(pooler.connection_string()));
+  on_write("IF NEW.key = 'b' THEN RAISE 'forbidden'; END IF", "DEFERRED");
+  const std::vector<store_write> batch{{"a", "1", no_row, 10}, {"b", "1", no_row, 10}};
+  BOOST_TEST(initials(store->write_rows("user", batch)) == "dr");
+}
+
+BOOST_AUTO_TEST_CASE(creates_the_tables_in_a_publication) {
+  server.sql("CREATE PUBLICATION changes FOR ALL TABLES");
+  BOOST_CHECK(write_row(*open(), {"a", "1", no_row, 10}).status == write_status::done);
+}
+
 BOOST_AUTO_TEST_CASE(five_nodes_create_the_tables_at_once) {
   for (int round = 0; round < 10; ++round) {
     const auto identities = conformance::in_parallel(5, [&](auto) { return open()->identity(); });

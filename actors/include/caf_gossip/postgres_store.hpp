@@ -30,6 +30,9 @@ struct postgres_options {
   /// Uses prepared statements on connections that lead to one server process. Poolers are detected;
   /// turn this off for a proxy that shares sessions but reports the server's process id.
   bool prepare_statements = true;
+  /// `open` keeps trying to connect for this long, for a database that starts beside the node. Must
+  /// be between 0 and 24 h.
+  std::chrono::milliseconds wait_for_database{0};
 };
 
 /// Thread-safe; all mutable state is in the connection pool. Each call is one statement in its own

@@ -22,8 +22,11 @@ namespace {
 constexpr const char* claim_session_sql = R"(
 SELECT set_config('plan_cache_mode', 'force_generic_plan', false), set_config('jit', 'off', false),
        set_config('enable_seqscan', 'off', false), set_config('enable_bitmapscan', 'off', false),
-       set_config('enable_sort', 'off', false)
+       set_config('enable_sort', 'off', false), set_config('lock_timeout', $2::text, false)
 WHERE pg_backend_pid()::text = $1::text)";
+
+/// libpq can leave a part of a large TLS record inside OpenSSL, where `poll` does not see it.
+constexpr std::chrono::milliseconds tls_read_interval{10};
 
 /// The time allowed for a transfer, at 4 MiB a second. Without it a large state could never be
 /// written or loaded.
@@ -61,6 +64,8 @@ failure_kind classify(const PGresult* response) {
     return failure_kind::connection;
   if (code == "26000" || code == "42P05") // The session no longer matches `prepared_`.
     return failure_kind::connection;
+  if (code == "55P03")
+    return failure_kind::locked;
   if (code == "42P01")
     return failure_kind::outdated_schema;
   // A row security policy rejects a row with the code of a missing privilege.
@@ -148,20 +153,40 @@ result<connection> connection::open(const std::map<std::string, std::string>& pa
   return opened;
 }
 
-result<void> connection::prepare_if_direct(deadline_clock::time_point& deadline) {
-  return execute({claim_session_sql, {std::to_string(PQbackendPID(handle_.get()))}}, deadline)
+result<void> connection::prepare_if_direct(std::chrono::milliseconds lock_timeout,
+                                           deadline_clock::time_point& deadline) {
+  return execute(
+             {claim_session_sql,
+              {std::to_string(PQbackendPID(handle_.get())), std::to_string(lock_timeout.count())}},
+             deadline)
       .map([this](const row_set& claimed) { is_direct_ = claimed.size() == 1; });
 }
 
-result<row_set> connection::execute(const statement& request,
-                                    deadline_clock::time_point& deadline) {
-  return (is_direct_ ? prepare(request, deadline) : result<const char*>{nullptr})
-      .and_then([&](const char* name) { return send(request, name, deadline); })
-      .and_then([&] { return complete(deadline); });
+result<row_set> connection::execute(const statement& request, deadline_clock::time_point& deadline,
+                                    const statement* preamble) {
+  const auto checked = [this](int is_done) {
+    return is_done != 0 ? result<void>{} : last_failure();
+  };
+  const auto send_all = [&](const char* name) {
+    if (preamble == nullptr)
+      return send(request, name, deadline);
+    return prepare(*preamble, deadline).and_then([&](const char* preamble_name) {
+      return checked(PQenterPipelineMode(handle_.get()))
+          .and_then([&] { return send(*preamble, preamble_name, deadline); })
+          .and_then([&] { return send(request, name, deadline); })
+          .and_then([&] { return checked(PQpipelineSync(handle_.get())); })
+          .or_else([](const failure& cause) -> result<void> {
+            return connection_failure(cause.message);
+          }); // The pipeline is unfinished.
+    });
+  };
+  return prepare(request, deadline).and_then(send_all).and_then([&] { return complete(deadline); });
 }
 
 result<const char*> connection::prepare(const statement& request,
                                         deadline_clock::time_point& deadline) {
+  if (!is_direct_)
+    return nullptr;
   if (const auto known = prepared_.find(request.sql); known != prepared_.end())
     return known->second.c_str();
   // Even in a session that is shared after all, a name then cannot stand for another statement.
@@ -178,16 +203,24 @@ result<row_set> connection::complete(deadline_clock::time_point& deadline) {
     return tl::unexpected<failure>{sent.error()};
   // The rows arrive before the commit, which can still fail. So the first error wins.
   std::optional<result<row_set>> outcome;
-  for (;;) {
+  // In a pipeline, a null result ends only one statement.
+  const auto is_pipelined = [this] { return PQpipelineStatus(handle_.get()) != PQ_PIPELINE_OFF; };
+  for (int nulls = 0; nulls < (is_pipelined() ? 2 : 1);) {
     if (const auto ready = await_result(deadline); !ready)
       return tl::unexpected<failure>{ready.error()};
     auto* response = PQgetResult(handle_.get());
+    nulls = response == nullptr ? nulls + 1 : 0;
     if (response == nullptr)
+      continue;
+    if (PQresultStatus(response) == PGRES_PIPELINE_SYNC) {
+      PQclear(response);
+      PQexitPipelineMode(handle_.get());
       break;
+    }
     if (auto rows = to_row_set(response); !outcome || outcome->has_value())
       outcome.emplace(std::move(rows));
   }
-  if (!outcome || PQtransactionStatus(handle_.get()) != PQTRANS_IDLE)
+  if (!outcome || is_pipelined() || PQtransactionStatus(handle_.get()) != PQTRANS_IDLE)
     return connection_failure("the server did not complete the transaction: "
                               + last_failure().value().message);
   if (std::exchange(*is_unreplicated_, false))
@@ -234,7 +267,10 @@ result<void> connection::flush(deadline_clock::time_point deadline) {
 
 result<void> connection::await_result(deadline_clock::time_point& deadline) {
   while (PQisBusy(handle_.get()) != 0) {
-    if (auto ready = await_socket(POLLIN, deadline); !ready)
+    const auto until = PQsslInUse(handle_.get()) != 0
+                           ? std::min(deadline, deadline_clock::now() + tls_read_interval)
+                           : deadline;
+    if (auto ready = await_socket(POLLIN, until); !ready && until == deadline)
       return ready;
     // libpq does not report how much it reads. The socket's backlog gives a lower bound.
     const auto unread = unread_bytes(handle_.get());

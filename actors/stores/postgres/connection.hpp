@@ -24,7 +24,9 @@ enum class failure_kind : std::uint8_t {
   data,
   /// A table does not exist, or has an earlier format.
   outdated_schema,
-  /// The server rolled the statement back for another reason, such as a lock timeout.
+  /// The server rolled the statement back, because another transaction holds a lock.
+  locked,
+  /// The server rolled the statement back for another reason.
   statement,
   /// The primary has committed, but has stopped waiting for its synchronous standby.
   unreplicated,
@@ -70,17 +72,21 @@ public:
                                                deadline_clock::time_point deadline);
 
   /// If this connection has a server process to itself, later statements are prepared at their
-  /// first use. Behind a pooler it changes nothing.
-  result<void> prepare_if_direct(deadline_clock::time_point& deadline);
+  /// first use, and have this lock timeout. Behind a pooler it changes nothing.
+  result<void> prepare_if_direct(std::chrono::milliseconds lock_timeout,
+                                 deadline_clock::time_point& deadline);
+  [[nodiscard]] bool is_direct() const { return is_direct_; }
 
   /// Runs a statement in its own transaction, and returns after the commit. Extends
-  /// `deadline` by the time that is allowed for the bytes transferred.
-  result<row_set> execute(const statement& request, deadline_clock::time_point& deadline);
+  /// `deadline` by the time that is allowed for the bytes transferred. A `preamble` runs first, in
+  /// the same transaction and round trip.
+  result<row_set> execute(const statement& request, deadline_clock::time_point& deadline,
+                          const statement* preamble = nullptr);
 
 private:
   explicit connection(PGconn* handle) : handle_(handle, PQfinish) {}
 
-  /// Returns the name of the prepared statement.
+  /// Returns the name of the prepared statement, or null behind a pooler.
   result<const char*> prepare(const statement& request, deadline_clock::time_point& deadline);
   /// Without a `name` the statement is unnamed.
   result<void> send(const statement& request, const char* name,

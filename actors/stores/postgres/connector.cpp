@@ -76,6 +76,10 @@ result<connection> connector::connect_to_host(std::size_t index,
   parameters["host"] = target_.servers[index].host; // TLS and the password file need the name.
   parameters["port"] = target_.servers[index].port;
   return resolve(index, deadline).and_then([&](const std::vector<std::string>& addresses) {
+    // The only server may be read-only, as with a full disk, and still serves loads. Among several,
+    // a read-only server may be a former primary.
+    if (hosts_.size() == 1 && addresses.size() == 1 && !parameters.contains("service"))
+      parameters["target_session_attrs"] = "primary";
     return try_each(addresses.size(), hosts_[index].first_address, deadline,
                     [&](std::size_t address, auto until) {
                       parameters["hostaddr"] = addresses[address];

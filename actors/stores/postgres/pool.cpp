@@ -1,6 +1,8 @@
 #include "actors/stores/postgres/pool.hpp"
 
+#include <algorithm>
 #include <cassert>
+#include <thread>
 #include <utility>
 
 #include "actors/stores/postgres/schema.hpp"
@@ -11,6 +13,9 @@ namespace {
 
 /// A migration rewrites the whole table.
 constexpr std::chrono::minutes migration_time{5};
+/// Several retries of a locked row fit into it.
+constexpr std::chrono::seconds lock_memory{10};
+constexpr std::chrono::milliseconds open_retry{250};
 
 } // namespace
 
@@ -61,20 +66,37 @@ private:
 };
 
 pool::pool(connection_string target, const postgres_options& options)
-    : options_(options), connector_(std::move(target)) {}
+    : options_(options),
+      lock_preamble_(lock_timeout_preamble(lock_timeout())),
+      locks_(make_writer_locks(options.connections_max - 1)),
+      connector_(std::move(target)) {}
+
+std::chrono::milliseconds pool::lock_timeout() const {
+  return std::max(timeout() / 3, std::chrono::milliseconds{1});
+}
+
+void pool::note_locked_rows() {
+  locks_expected_until_ = deadline_clock::now() + lock_memory;
+}
 
 result<void> pool::initialize() {
-  auto deadline = deadline_clock::now() + timeout();
-  return connector_.connect(deadline).and_then([&](connection&& database) {
-    deadline = deadline_clock::now() + timeout();
+  const auto wait_end = deadline_clock::now() + options_.wait_for_database;
+  auto opened = connector_.connect(deadline_clock::now() + timeout());
+  for (detail::outage_backoff backoff; !opened && deadline_clock::now() < wait_end;) {
+    backoff.failed(deadline_clock::now(), open_retry, random_.fraction());
+    std::this_thread::sleep_until(std::min(backoff.paused_until(), wait_end));
+    opened = connector_.connect(deadline_clock::now() + timeout());
+  }
+  return std::move(opened).and_then([&](connection&& database) {
+    auto deadline = deadline_clock::now() + timeout();
     // Reading first lets a role without the CREATE privilege use existing tables.
-    auto found = read_identity(database, deadline);
+    auto found = read_identity(database, lock_preamble_, deadline);
     if (!found && found.error().kind == failure_kind::outdated_schema) {
       deadline += migration_time;
       const auto upgraded = upgrade_tables(database, deadline);
       // Under repeatable read, the upgrade fails if another node has completed it meanwhile.
       if (upgraded || upgraded.error().kind != failure_kind::connection)
-        found = read_identity(database, deadline);
+        found = read_identity(database, lock_preamble_, deadline);
       if (!found && !upgraded)
         found = tl::unexpected<failure>{upgraded.error()};
     }
@@ -104,11 +126,11 @@ result<row_set> pool::execute(const statement& request, access mode,
 result<row_set> pool::attempt(std::optional<connection>& database, const statement& request,
                               access mode, deadline_clock::time_point& deadline) {
   // The connection is outside `database` while in use, so an exception closes it.
-  auto active = database ? result<connection>{std::move(*database)} : connect(deadline);
+  auto active = database ? result<connection>{std::move(*database)} : reconnect(mode, deadline);
   database.reset();
   if (!active)
     return connection_failure(active.error().message);
-  auto rows = active->execute(request, deadline);
+  auto rows = active->execute(request, deadline, active->is_direct() ? nullptr : &lock_preamble_);
   if (rows && mode == access::read && (rows->size() == 0 || rows->number(0, 0) != 0))
     rows = connection_failure("the server is a standby; expected the primary");
   if (rows || rows.error().kind != failure_kind::connection) {
@@ -122,11 +144,27 @@ result<row_set> pool::attempt(std::optional<connection>& database, const stateme
   return rows;
 }
 
+result<connection> pool::reconnect(access mode, deadline_clock::time_point& deadline) {
+  std::unique_lock lock{mutex_};
+  if (mode != access::lease && deadline_clock::now() < connect_backoff_.paused_until())
+    return connection_failure(connect_error_);
+  lock.unlock();
+  auto database = connect(deadline);
+  lock.lock();
+  if (database) {
+    connect_backoff_.succeeded();
+  } else {
+    connect_backoff_.failed(deadline_clock::now(), {}, random_.fraction());
+    connect_error_ = database.error().message;
+  }
+  return database;
+}
+
 result<connection> pool::connect(deadline_clock::time_point& deadline) {
   auto database = connector_.connect(deadline);
   if (!database)
     return database;
-  const auto found = read_identity(*database, deadline);
+  const auto found = read_identity(*database, lock_preamble_, deadline);
   if (!found)
     return tl::unexpected<failure>{found.error()};
   if (*found != identity_)
@@ -136,7 +174,8 @@ result<connection> pool::connect(deadline_clock::time_point& deadline) {
 }
 
 result<void> pool::configure(connection& database, deadline_clock::time_point& deadline) const {
-  return options_.prepare_statements ? database.prepare_if_direct(deadline) : result<void>{};
+  return options_.prepare_statements ? database.prepare_if_direct(lock_timeout(), deadline)
+                                     : result<void>{};
 }
 
 error pool::to_error(const failure& cause) const {

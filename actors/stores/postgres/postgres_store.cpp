@@ -24,11 +24,6 @@ constexpr std::size_t statement_rows_max = 4096;
 /// The server closes the connection when a message exceeds 1 GiB, and copies a row several times.
 constexpr std::size_t row_bytes_max = std::size_t{256} << 20U;
 
-/// The server gives up before the client, so retries do not pile up sessions behind a locked row.
-std::chrono::milliseconds lock_timeout_of(const postgres::pool& pool) {
-  return std::max(pool.timeout() / 2, std::chrono::milliseconds{1});
-}
-
 expected<postgres::row_set> run_statement(postgres::pool& pool, const postgres::statement& request,
                                           postgres::access mode) {
   auto deadline = deadline_clock::now() + pool.timeout();
@@ -39,7 +34,8 @@ expected<postgres::row_set> run_statement(postgres::pool& pool, const postgres::
 }
 
 /// One call of `write_rows`. It halves a batch that is too large or that the server rejects for
-/// its data, until each refused write is alone. After any other failure it sends nothing more.
+/// its data, until each refused write is alone, and leaves out locked rows. After any other failure
+/// it sends nothing more.
 class batch_writer {
 public:
   batch_writer(postgres::pool& pool, const std::string& type)
@@ -54,7 +50,7 @@ public:
       parts.pop_back();
       const auto rows = send(part);
       if (rows)
-        append_results(part, *rows, results);
+        results.insert(results.end(), rows->begin(), rows->end());
       else if (rows.error().kind != postgres::failure_kind::data)
         results.resize(writes.size(), {write_status::unknown, pool_.to_error(rows.error()).text});
       else if (part.size() == 1)
@@ -66,7 +62,14 @@ public:
   }
 
 private:
-  postgres::result<postgres::row_set> send(std::span<const store_write> part) {
+  using outcome = postgres::result<std::vector<write_result>>;
+
+  static bool is_flagged(const postgres::row_set& rows, std::size_t index) {
+    const auto flags = rows.size() == 0 ? std::string_view{} : rows.bytes(0, 0);
+    return index < flags.size() && flags[index] == '1';
+  }
+
+  outcome send(std::span<const store_write> part) {
     std::size_t bytes = 0;
     for (const auto& entry : part)
       bytes += entry.key.size() + entry.state.size();
@@ -80,16 +83,48 @@ private:
                                 + std::to_string(row_bytes_max)}};
     if (deadline_clock::now() >= deadline_)
       return postgres::connection_failure("timed out before the whole batch was sent");
-    return pool_.execute(postgres::write_statement(type_, part, lock_timeout_of(pool_)),
-                         postgres::access::write, deadline_);
+    if (pool_.expects_locked_rows())
+      return send_unlocked(part);
+    auto results = send_whole(part);
+    if (results || results.error().kind != postgres::failure_kind::locked)
+      return results;
+    pool_.note_locked_rows();
+    return part.size() == 1 ? results : send_unlocked(part);
   }
 
-  static void append_results(std::span<const store_write> part, const postgres::row_set& rows,
-                             std::vector<write_result>& results) {
-    const auto flags = rows.size() == 0 ? std::string_view{} : rows.bytes(0, 0);
+  outcome send_whole(std::span<const store_write> part) {
+    return pool_
+        .execute(postgres::write_statement(type_, part, pool_.lock_timeout(), pool_.locks()),
+                 postgres::access::write, deadline_)
+        .map([&](const postgres::row_set& done) {
+          std::vector<write_result> results(part.size());
+          for (std::size_t i = 0; i < part.size(); ++i)
+            results[i].status = is_flagged(done, i) ? write_status::done : write_status::conflict;
+          return results;
+        });
+  }
+
+  outcome send_unlocked(std::span<const store_write> part) {
+    const auto locked = pool_.execute(postgres::locked_rows_statement(type_, part),
+                                      postgres::access::write, deadline_);
+    if (!locked)
+      return postgres::connection_failure(locked.error().message);
+    std::vector<store_write> unlocked;
     for (std::size_t i = 0; i < part.size(); ++i)
-      results.push_back(
-          {i < flags.size() && flags[i] == '1' ? write_status::done : write_status::conflict});
+      if (!is_flagged(*locked, i))
+        unlocked.push_back(part[i]);
+    if (unlocked.size() < part.size())
+      pool_.note_locked_rows();
+    return (unlocked.empty() ? outcome{} : send_whole(unlocked))
+        .map([&](const std::vector<write_result>& written) {
+          const auto reason =
+              pool_.description() + ": lock timeout: another transaction has locked the row";
+          std::vector<write_result> results(part.size(), {write_status::unknown, reason});
+          for (std::size_t i = 0, next = 0; i < part.size(); ++i)
+            if (!is_flagged(*locked, i))
+              results[i] = written[next++];
+          return results;
+        });
   }
 
   postgres::pool& pool_;
@@ -108,7 +143,7 @@ postgres::result<void> await_standby(postgres::pool& pool, const std::string& ty
     if (rows.is_null(row, 3) || pool.horizon().covers(writer, rows.number(row, 4)))
       continue;
     const auto barrier =
-        pool.execute(postgres::barrier_statement(type, keys[row], lock_timeout_of(pool)),
+        pool.execute(postgres::barrier_statement(type, keys[row], pool.lock_timeout()),
                      postgres::access::barrier, deadline);
     if (!barrier || barrier->size() == 0)
       return postgres::connection_failure(
@@ -146,6 +181,9 @@ expected<std::shared_ptr<entity_store>> postgres_store::open(const std::string& 
     return fail(errc::invalid_argument, "postgres_options::timeout must be between 1 ms and 1 h");
   if (options.connections_max < 2)
     return fail(errc::invalid_argument, "postgres_options::connections_max must be at least 2");
+  if (options.wait_for_database.count() < 0 || options.wait_for_database > std::chrono::hours{24})
+    return fail(errc::invalid_argument,
+                "postgres_options::wait_for_database must be between 0 and 24 h");
   auto target = postgres::connection_string::parse(connection_string);
   if (!target)
     return tl::unexpected<error>{target.error()};
@@ -220,7 +258,7 @@ expected<std::optional<std::string>> postgres_store::load_key_type(const std::st
 expected<std::string> postgres_store::record_key_type(const std::string& type,
                                                       const std::string& key_type) {
   return run_statement(*pool_,
-                       postgres::record_key_type_statement(type, key_type, lock_timeout_of(*pool_)),
+                       postgres::record_key_type_statement(type, key_type, pool_->lock_timeout()),
                        postgres::access::write)
       .map([](const postgres::row_set& rows) {
         return rows.size() == 0 ? std::string{} : std::string{rows.bytes(0, 0)};
@@ -231,7 +269,7 @@ expected<std::optional<fencing_token>>
 postgres_store::acquire_lease(const std::string& name, const std::string& holder,
                               std::chrono::milliseconds term) {
   return run_statement(*pool_,
-                       postgres::acquire_statement(name, holder, term, lock_timeout_of(*pool_)),
+                       postgres::acquire_statement(name, holder, term, pool_->lock_timeout()),
                        postgres::access::lease)
       .map([](const postgres::row_set& rows) {
         return rows.size() == 0 ? std::nullopt : std::optional{rows.number(0, 0)};
@@ -239,7 +277,7 @@ postgres_store::acquire_lease(const std::string& name, const std::string& holder
 }
 
 expected<void> postgres_store::release_lease(const std::string& name, const std::string& holder) {
-  return run_statement(*pool_, postgres::release_statement(name, holder, lock_timeout_of(*pool_)),
+  return run_statement(*pool_, postgres::release_statement(name, holder, pool_->lock_timeout()),
                        postgres::access::lease)
       .map([](const postgres::row_set&) {});
 }

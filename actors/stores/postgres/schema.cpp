@@ -10,6 +10,7 @@ namespace {
 // An index entry holds at most 2.7 kB, hence the hash of the key. The free space in each page lets
 // updates skip the indexes. Rows without a wake time have no entry in its index, and
 // tombstones none in that of listings. An index on `state` itself would change with each update.
+// In a publication, a table without a primary key needs a replica identity for its update.
 constexpr const char* upgrade_tables_sql = R"(DO $$
 DECLARE table_lock_timeout text := current_setting('lock_timeout');
 BEGIN
@@ -32,14 +33,17 @@ IF (SELECT format FROM caf_gossip_meta) = 1 THEN
   CREATE INDEX caf_gossip_wakeups ON caf_gossip_states (type, wake_at, key_hash) INCLUDE (shard)
     WHERE wake_at IS NOT NULL;
   CREATE TABLE caf_gossip_key_types (type bytea PRIMARY KEY, key_type bytea NOT NULL);
+  ALTER TABLE caf_gossip_meta REPLICA IDENTITY FULL;
   UPDATE caf_gossip_meta SET format = 2;
 END IF;
 END $$)";
 
 } // namespace
 
-result<std::string> read_identity(connection& database, deadline_clock::time_point& deadline) {
-  return database.execute({"SELECT format::text, id::text FROM caf_gossip_meta"}, deadline)
+result<std::string> read_identity(connection& database, const statement& preamble,
+                                  deadline_clock::time_point& deadline) {
+  return database
+      .execute({"SELECT format::text, id::text FROM caf_gossip_meta"}, deadline, &preamble)
       .and_then([](const row_set& meta) -> result<std::string> {
         if (meta.size() != 1)
           return connection_failure("caf_gossip_meta has " + std::to_string(meta.size())

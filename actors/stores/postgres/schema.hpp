@@ -9,7 +9,8 @@ namespace caf_gossip::postgres {
 
 /// Returns the random id of the database. Fails if the tables have another format; with
 /// `failure_kind::outdated_schema` if `upgrade_tables` can help.
-result<std::string> read_identity(connection& database, deadline_clock::time_point& deadline);
+result<std::string> read_identity(connection& database, const statement& preamble,
+                                  deadline_clock::time_point& deadline);
 
 /// Creates or migrates the tables. Safe when several nodes call it at once.
 result<void> upgrade_tables(connection& database, deadline_clock::time_point& deadline);

@@ -12,6 +12,15 @@ namespace caf_gossip::postgres {
 
 namespace {
 
+// It changes no data, so its commit waits for neither the disk nor the standby.
+constexpr const char* locked_rows_sql = R"(
+SELECT string_agg(CASE
+  WHEN (SELECT true FROM caf_gossip_states WHERE type = $1::bytea AND key_hash = sha256(k.key))
+   AND (SELECT true FROM caf_gossip_states WHERE type = $1::bytea AND key_hash = sha256(k.key)
+        FOR NO KEY UPDATE SKIP LOCKED) IS NULL THEN '1' ELSE '0' END, '' ORDER BY position),
+  set_config('synchronous_commit', 'off', true)
+FROM unnest($2::bytea[]) WITH ORDINALITY AS k(key, position))";
+
 // The lateral subquery with LIMIT forces one index lookup for each key, whatever the statistics.
 constexpr const char* load_sql = R"(
 SELECT pg_is_in_recovery(), s.tag, CASE WHEN $3::boolean THEN s.state END, s.xmin,
@@ -56,6 +65,13 @@ static_assert(no_wake == 9223372036854775807, "the writes store this number as N
   "CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE "       \
   "'on' END, true) IS NOT NULL AND set_config('client_min_messages', 'warning', true) IS NOT NULL"
 
+// Takes a free one of the `writer_locks`, or waits for the first. In a preamble, the lock would be
+// held while the rest of the request is lost in a partition.
+#define CAF_GOSSIP_ROW_SETTINGS                                                                    \
+  CAF_GOSSIP_WRITE_SETTINGS                                                                        \
+      " AND coalesce((SELECT true FROM generate_series($9::bigint, $10::bigint) AS id WHERE "      \
+      "pg_try_advisory_xact_lock(id) LIMIT 1), (SELECT pg_advisory_xact_lock($9) IS NOT NULL))"
+
 // Only a transaction that has written to the log waits for the standby. The weakest row lock does
 // that, and neither blocks a writer nor fires a trigger. While the standby is away, the advisory
 // lock lets the retries of one process time out, so that they do not use up the server's sessions.
@@ -78,7 +94,7 @@ WITH done AS (
         FROM unnest($3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[], $7::bigint[], $8::bytea[])
           AS w(key, shard, tag, expected, wake_at, state)
         ORDER BY key OFFSET 0) w
-  WHERE (SELECT )" CAF_GOSSIP_WRITE_SETTINGS R"() AND (w.expected = 0 OR
+  WHERE (SELECT )" CAF_GOSSIP_ROW_SETTINGS R"() AND (w.expected = 0 OR
     (SELECT true FROM caf_gossip_states WHERE type = $2::bytea AND key_hash = w.key_hash))
   ORDER BY w.key
   ON CONFLICT (type, key_hash) DO UPDATE
@@ -96,13 +112,13 @@ UPDATE caf_gossip_states
 SET shard = $4::bigint, tag = $5::bigint, previous_tag = $6::bigint, state = $8::bytea,
     wake_at = nullif($7::bigint, 9223372036854775807)
 WHERE type = $2::bytea AND key_hash = sha256($3::bytea) AND (tag = $6 OR tag = $5)
-  AND )" CAF_GOSSIP_WRITE_SETTINGS " RETURNING '1'";
+  AND )" CAF_GOSSIP_ROW_SETTINGS " RETURNING '1'";
 
 constexpr const char* insert_row_sql = R"(
 INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at)
 SELECT $2::bytea, sha256($3::bytea), $3, $4::bigint, $5::bigint, $6::bigint, $8::bytea,
        nullif($7::bigint, 9223372036854775807)
-WHERE )" CAF_GOSSIP_WRITE_SETTINGS R"(
+WHERE )" CAF_GOSSIP_ROW_SETTINGS R"(
 ON CONFLICT (type, key_hash) DO UPDATE SET tag = s.tag WHERE s.tag = $5 RETURNING '1')";
 
 constexpr const char* record_key_type_sql = R"(
@@ -127,6 +143,7 @@ constexpr const char* release_sql = R"(
 UPDATE caf_gossip_leases SET expires = '-infinity'
 WHERE )" CAF_GOSSIP_WRITE_SETTINGS " AND name = $2::bytea AND holder = $3::bytea";
 
+#undef CAF_GOSSIP_ROW_SETTINGS
 #undef CAF_GOSSIP_WRITE_SETTINGS
 
 void append_big_endian(std::string& bytes, std::uint64_t value, unsigned size) {
@@ -173,7 +190,27 @@ std::string binary_array(std::span<const Item> items, Field field) {
   return bytes;
 }
 
+std::uint64_t random_lock_id() {
+  std::random_device device;
+  return std::uniform_int_distribution<std::uint64_t>{0, std::uint64_t{1} << 62U}(device);
+}
+
 } // namespace
+
+statement lock_timeout_preamble(std::chrono::milliseconds lock_timeout) {
+  return {"SELECT set_config('lock_timeout', $1::text, true)",
+          {std::to_string(lock_timeout.count())}};
+}
+
+writer_locks make_writer_locks(std::size_t count) {
+  constexpr std::size_t count_max = 256; // The server lists all ids for each write.
+  const auto first = random_lock_id();
+  return {first, first + std::min(count, count_max) - 1};
+}
+
+statement locked_rows_statement(const std::string& type, std::span<const store_write> writes) {
+  return {locked_rows_sql, {type, binary_array(writes, &store_write::key)}};
+}
 
 statement load_statement(const std::string& type, std::span<const std::string> keys,
                          bool with_states) {
@@ -181,12 +218,13 @@ statement load_statement(const std::string& type, std::span<const std::string> k
 }
 
 statement write_statement(const std::string& type, std::span<const store_write> writes,
-                          std::chrono::milliseconds lock_timeout) {
+                          std::chrono::milliseconds lock_timeout, writer_locks locks) {
   if (const auto& write = writes.front(); writes.size() == 1)
     return {write.expected_tag == no_row ? insert_row_sql : update_row_sql,
             {std::to_string(lock_timeout.count()), type, write.key, binary_bigint(write.shard),
              binary_bigint(write.tag), binary_bigint(write.expected_tag),
-             binary_bigint(write.wake_at), write.state}};
+             binary_bigint(write.wake_at), write.state, binary_bigint(locks.first),
+             binary_bigint(locks.last)}};
   statement request{
       write_batch_sql,
       {std::to_string(lock_timeout.count()), type, binary_array(writes, &store_write::key),
@@ -194,15 +232,14 @@ statement write_statement(const std::string& type, std::span<const store_write> 
        binary_array(writes, &store_write::expected_tag),
        binary_array(writes, &store_write::wake_at)}};
   request.parameters.push_back(binary_array(writes, &store_write::state)); // Moves, unlike a list.
+  request.parameters.push_back(binary_bigint(locks.first));
+  request.parameters.push_back(binary_bigint(locks.last));
   return request;
 }
 
 statement barrier_statement(const std::string& type, const std::string& key,
                             std::chrono::milliseconds lock_timeout) {
-  static const auto lock_of_process = [] {
-    std::random_device device;
-    return std::uniform_int_distribution<std::uint64_t>{}(device);
-  }();
+  static const auto lock_of_process = random_lock_id();
   return {barrier_sql,
           {std::to_string(lock_timeout.count()), type, key, binary_bigint(lock_of_process)}};
 }

@@ -181,13 +181,19 @@ void postgres_server::await(const std::string& query) const {
     throw std::runtime_error{"never became true: " + query};
 }
 
-pgbouncer::pgbouncer(const postgres_server& server) {
+pgbouncer::pgbouncer(const postgres_server& server, bool has_tls) {
+  if (has_tls)
+    run({"/bin/sh", "-c",
+         "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=db -keyout key -out certificate"});
   // The shell creates the file, so that the server's user can read it under any umask.
   run({"/bin/sh", "-c", "printf %s \"$0\" >pgbouncer.ini",
        "[databases]\npostgres = " + server.connection_string()
            + "\n[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = " + port_
            + "\nunix_socket_dir =\nauth_type = any\npool_mode = transaction\n"
-             "default_pool_size = 2\nserver_round_robin = 1\nserver_login_retry = 0\n"});
+             "default_pool_size = 2\nserver_round_robin = 1\nserver_login_retry = 0\n"
+           + (has_tls ? "pkt_buf = 16384\nclient_tls_sslmode = require\nclient_tls_key_file = "
+                        "key\nclient_tls_cert_file = certificate\n"
+                      : "")});
   start({"/usr/sbin/pgbouncer", "pgbouncer.ini"});
 }
 

@@ -70,7 +70,8 @@ public:
 /// In transaction mode, with two server connections.
 class pgbouncer : public server_process {
 public:
-  explicit pgbouncer(const postgres_server& server);
+  /// With TLS, it sends records of 16 KiB.
+  explicit pgbouncer(const postgres_server& server, bool has_tls = false);
 };
 
 } // namespace caf_gossip::test
