@@ -253,6 +253,19 @@ BOOST_AUTO_TEST_CASE(raises_the_fencing_token_after_a_restore_and_beyond_the_clo
   }
 }
 
+BOOST_AUTO_TEST_CASE(keeps_the_log_small_beside_other_writers) {
+  const auto keeps_log = open();
+  conformance::in_parallel(3, [&](auto writer) {
+    const conformance::store_probe probe{open(), "user", 60s};
+    for (write_tag tag = 0; tag < 150; ++tag)
+      (void)probe.write({{std::to_string(writer),
+                          std::string(200'000, static_cast<char>('a' + tag % 2)), tag, tag + 1}});
+    return 0;
+  });
+  BOOST_TEST(load_row(*keeps_log, "2").tag == 150U);
+  BOOST_TEST(std::filesystem::file_size(path + "-wal") < 16U << 20U);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

@@ -181,13 +181,19 @@ private:
   static constexpr std::chrono::seconds lock_timeout{2};
   /// Longer, because no caller retries `open`.
   static constexpr std::chrono::seconds open_timeout{10};
+  /// SQLite's default.
+  static constexpr int checkpoint_pages = 1000;
 
   explicit sqlite_store(std::string path) : path_(std::move(path)) {}
 
   expected<void> connect() {
     database_.deadline(sqlite_impl::connection::clock::now() + open_timeout);
     return database_.open(path_)
-        .and_then([&] { return sqlite_impl::migrate(database_); })
+        .and_then([&] { return checkpointer_.open(database_.file_name()); })
+        .and_then([&] {
+          database_.track_log();
+          return sqlite_impl::migrate(database_);
+        })
         .and_then([&](const std::string& id) {
           identity_ = "sqlite:" + id + ":" + sqlite_impl::file_location(database_.file_name());
           return database_.query("PRAGMA encoding");
@@ -204,7 +210,18 @@ private:
     database_.deadline(deadline);
     if (const auto done = database_.transact(begin, body); !done)
       return tl::unexpected<error>{to_error(done.error())};
+    if (database_.take_log_pages() >= checkpoint_pages)
+      checkpoint();
     return {};
+  }
+
+  /// Holds the write lock meanwhile. Beside other writers, a checkpoint never reaches the end of
+  /// the log, and up to SQLite 3.51.2 it can lose commits (sqlite.org/wal.html#walresetbug).
+  /// SQLite's blocking modes go on without that lock when they time out. The next commit repeats a
+  /// failure.
+  void checkpoint() {
+    (void)database_.transact(
+        begin_write, [&] { return checkpointer_.execute("PRAGMA wal_checkpoint(PASSIVE)"); });
   }
 
   /// Returns the first column of the first row.
@@ -292,6 +309,8 @@ private:
 
   std::mutex mutex_;
   sqlite_impl::connection database_;
+  /// A connection cannot run a checkpoint within its own transaction.
+  sqlite_impl::connection checkpointer_;
   std::random_device random_;
 };
 

@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <thread>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -60,6 +61,11 @@ public:
     sqlite3_busy_handler(handle_, on_busy, this);
     return {};
   }
+
+  /// Turns SQLite's automatic checkpoints off, and tracks the size of the log instead.
+  void track_log() { sqlite3_wal_hook(handle_, on_commit, this); }
+  /// The pages in the log after this connection's last commit; 0 without one since the last call.
+  [[nodiscard]] int take_log_pages() { return std::exchange(log_pages_, 0); }
 
   /// Later calls wait for the locks of other connections until `deadline`.
   void deadline(clock::time_point deadline) { deadline_ = deadline; }
@@ -143,6 +149,11 @@ private:
     return static_cast<const connection*>(self)->back_off(attempt) ? 1 : 0;
   }
 
+  static int on_commit(void* self, sqlite3*, const char*, int pages) {
+    static_cast<connection*>(self)->log_pages_ = pages;
+    return SQLITE_OK;
+  }
+
   static int bind(sqlite3_stmt* statement, int index, const parameter& value) {
     const auto* bytes = std::get_if<std::string_view>(&value);
     if (bytes == nullptr)
@@ -177,6 +188,7 @@ private:
 
   sqlite3* handle_ = nullptr;
   clock::time_point deadline_;
+  int log_pages_ = 0;
   std::map<const char*, sqlite3_stmt*> statements_;
 };
 
