@@ -34,7 +34,7 @@ entity_core::entity_core(entity_config config, partition_policy in_partition, st
     : config_(std::move(config)),
       placement_(config_, actions_, in_partition == partition_policy::majority),
       gate_(config_, actions_),
-      storage_(config_, placement_, gate_, actions_),
+      storage_(config_, placement_, gate_, actions_, ~seed),
       table_(config_, placement_, storage_, gate_, actions_, seed),
       router_(seed, config_, placement_, table_, actions_),
       partition_rule_(in_partition) {

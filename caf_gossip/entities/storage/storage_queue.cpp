@@ -10,7 +10,7 @@ namespace caf_gossip {
 
 namespace {
 
-/// After a failed batch. An unconditional store is never on the path of a response.
+/// The least pause after a failed batch. An unconditional store is never on the path of a response.
 constexpr std::chrono::milliseconds store_retry{100};
 constexpr std::chrono::seconds unconditional_store_retry{1};
 constexpr std::chrono::seconds refused_row_retry{5};
@@ -26,12 +26,23 @@ std::string error_text(const error& failure) {
 } // namespace
 
 storage_queue::storage_queue(const entity_config& config, shard_placement& placement,
-                             output_gate& gate, entity_actions& actions)
+                             output_gate& gate, entity_actions& actions, std::uint64_t seed)
     : config_(config),
       placement_(placement),
       gate_(gate),
       actions_(actions),
-      shards_(config.has_store() ? config.shards : 0) {}
+      shards_(config.has_store() ? config.shards : 0),
+      random_(seed) {}
+
+time_point storage_queue::queue::due(const lane& source) const {
+  return source.rows.empty()
+             ? never
+             : std::max({source.rows.begin()->first, paused_until, source.backoff.paused_until()});
+}
+
+storage_queue::schedule& storage_queue::schedule_of(operation kind, const row& target) {
+  return (target.has_failed ? queue_of(kind).retries : queue_of(kind).first_attempts).rows;
+}
 
 storage_queue::row_entry& storage_queue::entry_of(shard_id shard, const std::string& key) {
   const auto [entry, is_new] = shards_[shard].rows.try_emplace(key);
@@ -127,7 +138,7 @@ void storage_queue::reschedule(row_entry& entry, time_point now) {
   dequeue(target);
   target.queued = next;
   if (next != operation::none) {
-    target.position = queue_of(next).rows.emplace(due, &entry);
+    target.position = schedule_of(next, target).emplace(due, &entry);
   } else if (!target.is_active && is_saved && target.responses.empty()) {
     if (config_.store == store_kind::conditional)
       shards_[target.shard].passivated.add(key, target.history);
@@ -137,7 +148,7 @@ void storage_queue::reschedule(row_entry& entry, time_point now) {
 
 void storage_queue::dequeue(row& target) {
   if (const auto kind = std::exchange(target.queued, operation::none); kind != operation::none)
-    queue_of(kind).rows.erase(target.position);
+    schedule_of(kind, target).erase(target.position);
 }
 
 void storage_queue::release_responses(row& target, output_gate::position confirmed,
@@ -262,10 +273,12 @@ void storage_queue::dispatch(time_point now) {
     actions_.emplace_back(entity_action::unfence{batch_.unfencing});
     return;
   }
-  for (auto left = queues_.size(); left > 0; --left) {
-    turn_ = (turn_ + 1) % queues_.size();
-    const auto kind = static_cast<operation>(turn_);
-    if (now >= queues_[turn_].paused_until
+  for (auto left = 2 * queues_.size(); left > 0; --left) {
+    turn_ = (turn_ + 1) % (2 * queues_.size());
+    const auto kind = static_cast<operation>(turn_ / 2);
+    auto& waiting = queue_of(kind);
+    batch_.source = turn_ % 2 == 0 ? &waiting.retries : &waiting.first_attempts;
+    if (now >= waiting.due(*batch_.source)
         && (kind == operation::write ? dispatch_writes(now) : dispatch_reads(kind, now))) {
       batch_.kind = kind;
       return;
@@ -274,7 +287,7 @@ void storage_queue::dispatch(time_point now) {
 }
 
 void storage_queue::sweep(time_point now) {
-  const auto& checks = queue_of(operation::check).rows;
+  const auto& checks = queue_of(operation::check).first_attempts.rows;
   for (; swept_shards_ < shards_.size() && checks.size() < batch_keys_max; ++swept_shards_)
     for (auto& [key, target] : shards_[swept_shards_].rows)
       if (target.is_active && !target.wants_load && target.write_due == never)
@@ -291,14 +304,16 @@ void storage_queue::begin_operation(row_entry& entry, operation kind) {
   target.in_flight = kind;
   target.covered = ++target.operations;
   batch_.keys.emplace_back(target.shard, key);
+  ++batch_.size.rows;
 }
 
 bool storage_queue::dispatch_reads(operation kind, time_point now) {
   const auto limit =
       config_.store == store_kind::conditional ? batch_keys_max : unconditional_loads_max;
   std::vector<std::string> keys;
-  for (auto& rows = queue_of(kind).rows;
-       !rows.empty() && rows.begin()->first <= now && keys.size() < limit;) {
+  for (auto& rows = batch_.source->rows; !rows.empty() && rows.begin()->first <= now
+                                         && keys.size() < limit
+                                         && !batch_.source->limit.is_full(batch_.size);) {
     keys.push_back(rows.begin()->second->first);
     begin_operation(*rows.begin()->second, kind);
   }
@@ -315,12 +330,11 @@ bool storage_queue::dispatch_writes(time_point now) {
   const auto limit =
       config_.store == store_kind::conditional ? batch_keys_max : unconditional_writes_max;
   entity_action::write action;
-  std::size_t bytes = 0;
-  for (auto& rows = queue_of(operation::write).rows; !rows.empty() && rows.begin()->first <= now
-                                                     && action.writes.size() < limit
-                                                     && bytes < batch_bytes_max;)
+  for (auto& rows = batch_.source->rows; !rows.empty() && rows.begin()->first <= now
+                                         && action.writes.size() < limit
+                                         && !batch_.source->limit.is_full(batch_.size);)
     if (auto write = next_write(*rows.begin()->second, now)) {
-      bytes += write->key.size() + write->state.size();
+      batch_.size.bytes += write->key.size() + write->state.size();
       action.writes.push_back(std::move(*write));
     }
   if (action.writes.empty())
@@ -347,7 +361,7 @@ std::optional<store_write> storage_queue::next_write(row_entry& entry, time_poin
     }
     const auto delay =
         std::clamp<duration>(now - target.staged_since, staged_poll_min, staged_poll_max);
-    auto& rows = queue_of(operation::write).rows;
+    auto& rows = schedule_of(operation::write, target);
     rows.erase(target.position);
     target.position = rows.emplace(now + delay, &entry);
     return std::nullopt;
@@ -370,9 +384,43 @@ std::optional<store_write> storage_queue::next_write(row_entry& entry, time_poin
 
 // -- finishing batches ----------------------------------------------------------------------------
 
-template <class F>
-storage_progress storage_queue::finish_batch(operation kind, time_point now, const F& finish) {
-  assert(batch_.kind == kind);
+void storage_queue::adapt_lanes(std::size_t failures, time_point now) {
+  auto& source = *batch_.source;
+  auto& retries = queue_of(batch_.kind).retries;
+  if (failures < batch_.size.rows)
+    source.backoff.succeeded();
+  if (failures == 0)
+    return source.limit.succeeded(batch_.size, now - batch_.started);
+  const auto jitter = random_.fraction();
+  if (failures == batch_.size.rows) {
+    source.limit.failed(batch_.size);
+    source.backoff.failed(now, store_retry, jitter);
+  }
+  // Further first attempts must not postpone the retries that already wait.
+  if (&source == &retries ? failures < batch_.size.rows : retries.rows.empty()) {
+    retries.limit = source.limit;
+    retries.backoff = {};
+    retries.backoff.failed(now, store_retry, jitter);
+  }
+}
+
+template <class ErrorOf, class Finish>
+storage_progress storage_queue::finish_batch(operation kind, time_point now,
+                                             const ErrorOf& error_of, const Finish& finish) {
+  assert(batch_.kind == kind && batch_.size.rows == batch_.keys.size());
+  std::size_t failures = 0;
+  std::string first_error;
+  for (std::size_t index = 0; index < batch_.size.rows; ++index)
+    if (auto text = error_of(index); !text.empty() && failures++ == 0)
+      first_error = std::move(text);
+  record_error(kind, std::move(first_error), now);
+  const bool is_conditional = config_.store == store_kind::conditional;
+  if (is_conditional)
+    adapt_lanes(failures, now);
+  // A row is the cause if it fails again while others succeed. Each batch names at most one.
+  const bool had_succeeded =
+      std::exchange(queue_of(kind).has_succeeded, failures < batch_.size.rows);
+  bool may_blame = failures < batch_.size.rows || (failures == 1 && had_succeeded);
   storage_progress progress;
   const auto keys = std::exchange(batch_, {}).keys;
   for (std::size_t index = 0; index < keys.size(); ++index) {
@@ -380,9 +428,19 @@ storage_progress storage_queue::finish_batch(operation kind, time_point now, con
     const auto found = shards_[shard].rows.find(key);
     if (found == shards_[shard].rows.end() || found->second.in_flight != kind)
       continue;
-    found->second.in_flight = operation::none;
+    auto& target = found->second;
+    target.in_flight = operation::none;
+    const auto failure = is_conditional ? error_of(index) : std::string{};
+    if (!failure.empty() && target.has_failed && !target.is_blamed
+        && std::exchange(may_blame, false)) {
+      target.is_blamed = true;
+      actions_.emplace_back(
+          entity_action::warn{"its row fails while others work: " + failure, key});
+    }
+    target.has_failed = !failure.empty();
+    target.is_blamed &= target.has_failed;
     finish(*found, index, progress);
-    found->second.covered = 0;
+    target.covered = 0;
     reschedule(*found, now);
     if (placement_.is_draining(shard))
       progress.draining.push_back(shard);
@@ -402,19 +460,20 @@ void storage_queue::record_error(operation kind, std::string text, time_point no
     actions_.emplace_back(entity_action::warn{
         (kind == operation::write ? "states stay in memory, because " : "entities wait, because ")
         + config_.store_failure(text)});
-  if (!text.empty() && config_.store == store_kind::conditional)
-    failed.paused_until = now + store_retry;
-  else if (!text.empty() && kind == operation::write)
+  if (!text.empty() && config_.store == store_kind::unconditional && kind == operation::write)
     failed.paused_until = now + unconditional_store_retry;
-  failed.error = std::move(text);
+  if (!text.empty() || failed.retries.rows.empty())
+    failed.error = std::move(text);
 }
 
 storage_progress storage_queue::loaded(std::vector<expected<stored_state>> rows, time_point now) {
   assert(rows.size() == batch_.keys.size());
-  const auto failed = std::ranges::find_if(rows, [](const auto& result) { return !result; });
-  record_error(operation::load, failed == rows.end() ? "" : error_text(failed->error()), now);
+  const auto error_of = [&](std::size_t index) {
+    return rows[index] ? "" : error_text(rows[index].error());
+  };
   return finish_batch(
-      operation::load, now, [&](row_entry& entry, std::size_t index, storage_progress& progress) {
+      operation::load, now, error_of,
+      [&](row_entry& entry, std::size_t index, storage_progress& progress) {
         auto& result = rows[index];
         // The error of an unconditional store may concern this key alone, so it is not retried.
         if (!entry.second.wants_load || (!result && config_.store == store_kind::conditional))
@@ -432,8 +491,8 @@ storage_progress storage_queue::loaded(std::vector<expected<stored_state>> rows,
 storage_progress storage_queue::checked(const expected<std::vector<write_tag>>& tags,
                                         time_point now) {
   assert(!tags || tags->size() == batch_.keys.size());
-  record_error(operation::check, tags ? "" : error_text(tags.error()), now);
-  return finish_batch(operation::check, now,
+  const auto error_of = [&](std::size_t) { return tags ? "" : error_text(tags.error()); };
+  return finish_batch(operation::check, now, error_of,
                       [&](row_entry& entry, std::size_t index, storage_progress& progress) {
                         if (tags)
                           on_tag(entry, (*tags)[index], progress, now);
@@ -471,15 +530,15 @@ void storage_queue::on_tag(row_entry& entry, write_tag tag, storage_progress& pr
 storage_progress storage_queue::written(const std::vector<write_result>& results, time_point now) {
   assert(results.size() == batch_.keys.size());
   // Loads get as much of a slow store's time as background writes.
-  if (!config_.is_write_through() && !queue_of(operation::load).rows.empty())
+  if (!config_.is_write_through() && !queue_of(operation::load).first_attempts.rows.empty())
     queue_of(operation::write).paused_until = now + (now - batch_.started);
-  const auto failed = std::ranges::find(results, write_status::unknown, &write_result::status);
-  record_error(operation::write,
-               failed == results.end()  ? ""
-               : failed->reason.empty() ? "the outcome of a write is unknown"
-                                        : failed->reason,
-               now);
-  return finish_batch(operation::write, now,
+  const auto error_of = [&](std::size_t index) -> std::string {
+    const auto& [status, reason] = results[index];
+    if (status != write_status::unknown)
+      return {};
+    return reason.empty() ? "the outcome of a write is unknown" : reason;
+  };
+  return finish_batch(operation::write, now, error_of,
                       [&](row_entry& entry, std::size_t index, storage_progress& progress) {
                         const auto& [status, reason] = results[index];
                         if (status == write_status::done)
@@ -550,9 +609,9 @@ void storage_queue::unfenced(const expected<void>& result, time_point now) {
   const auto shards = std::exchange(batch_, {}).unfencing;
   record_error(operation::write, result ? "" : error_text(result.error()), now);
   if (result)
-    placement_.unfenced(shards);
-  else
-    unfence(shards);
+    return placement_.unfenced(shards);
+  queue_of(operation::write).paused_until = now + store_retry;
+  unfence(shards);
 }
 
 // -- queries --------------------------------------------------------------------------------------
@@ -562,8 +621,7 @@ time_point storage_queue::next_deadline() const {
     return never;
   auto next = next_sweep_;
   for (const auto& waiting : queues_)
-    if (!waiting.rows.empty())
-      next = std::min(next, std::max(waiting.rows.begin()->first, waiting.paused_until));
+    next = std::min({next, waiting.due(waiting.first_attempts), waiting.due(waiting.retries)});
   if (!unfence_requests_.empty())
     next = std::min(next, queues_[static_cast<std::size_t>(operation::write)].paused_until);
   return next;
@@ -572,8 +630,7 @@ time_point storage_queue::next_deadline() const {
 std::string storage_queue::problem() const {
   for (std::size_t kind = 0; kind < queues_.size(); ++kind)
     if (const auto& waiting = queues_[kind];
-        !waiting.error.empty()
-        && (!waiting.rows.empty() || batch_.kind == static_cast<operation>(kind)))
+        !waiting.error.empty() && (!waiting.empty() || batch_.kind == static_cast<operation>(kind)))
       return config_.store_failure(waiting.error);
   return {};
 }

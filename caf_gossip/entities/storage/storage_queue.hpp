@@ -5,6 +5,9 @@
 /// commit). The unsaved states themselves are the shard's content in `shard_placement`, so they are
 /// replicated and migrate with the shard. A saved state is erased there.
 ///
+/// With a conditional store, the rows of a failed batch are retried in batches of their own, which
+/// halve with each failure. So a bad row ends up alone, and its backoff delays no other row.
+///
 /// Invariants:
 /// * A response is released only by an operation on its key that *started after* the response was
 ///   submitted. That makes reads linearizable as well as writes.
@@ -29,12 +32,15 @@
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/base/random.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/placement/shard_placement.hpp"
 #include "caf_gossip/entities/shard.hpp"
+#include "caf_gossip/entities/storage/batch_limit.hpp"
+#include "caf_gossip/entities/storage/outage_backoff.hpp"
 #include "caf_gossip/entities/storage/tag_order.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entities/turn/output_gate.hpp"
@@ -58,10 +64,9 @@ struct storage_progress {
 class storage_queue {
 public:
   /// Keys in one batch. An unconditional store may need a round trip for each key.
-  static constexpr std::size_t batch_keys_max = 1024;
+  static constexpr std::size_t batch_keys_max = detail::batch_limit::largest.rows;
   static constexpr std::size_t unconditional_writes_max = 256;
   static constexpr std::size_t unconditional_loads_max = 16;
-  static constexpr std::size_t batch_bytes_max = std::size_t{8} << 20U;
   /// A draining shard waits this long for its writes. Then its states migrate in memory.
   static constexpr std::chrono::milliseconds handoff_grace{250};
   /// A state with a write in doubt stays in memory this long, and is then written again.
@@ -73,7 +78,7 @@ public:
 
   /// All references must outlive this object. Without a store, no input may be called.
   storage_queue(const entity_config& config, shard_placement& placement, output_gate& gate,
-                entity_actions& actions);
+                entity_actions& actions, std::uint64_t seed);
 
   // -- activations --------------------------------------------------------------------------------
 
@@ -143,6 +148,10 @@ private:
     /// The last write had a conflict, and the row's tag has to be read.
     bool has_conflict = false;
     bool is_refused = false;
+    /// The last operation has failed. It selects the lane, so it changes only outside a queue.
+    bool has_failed = false;
+    /// The log has named this row as the cause.
+    bool is_blamed = false;
     operation queued = operation::none;
     operation in_flight = operation::none;
     schedule::iterator position{};
@@ -166,21 +175,36 @@ private:
     std::unordered_map<std::string, row> rows;
   };
 
-  struct queue {
+  struct lane {
     schedule rows;
+    detail::batch_limit limit;
+    detail::outage_backoff backoff;
+  };
+
+  struct queue {
+    lane first_attempts;
+    lane retries;
     time_point paused_until{};
-    /// Of the last batch; empty if it succeeded.
+    /// The last failure, until a batch succeeds and no row has to be retried.
     std::string error;
+    /// A row has succeeded since the last failure, so the store works.
+    bool has_succeeded = false;
+
+    [[nodiscard]] bool empty() const { return first_attempts.rows.empty() && retries.rows.empty(); }
+    [[nodiscard]] time_point due(const lane& source) const;
   };
 
   struct batch {
     operation kind = operation::none;
     time_point started{};
+    lane* source = nullptr;
+    detail::batch_size size{};
     std::vector<std::pair<shard_id, std::string>> keys{};
     std::vector<shard_id> unfencing{};
   };
 
   [[nodiscard]] queue& queue_of(operation kind) { return queues_[static_cast<std::size_t>(kind)]; }
+  [[nodiscard]] schedule& schedule_of(operation kind, const row& target);
   [[nodiscard]] row_entry& entry_of(shard_id shard, const std::string& key);
   [[nodiscard]] bool verifies_reads() const;
   /// Queues the row's next operation, or erases the row.
@@ -196,8 +220,12 @@ private:
   [[nodiscard]] std::optional<store_write> next_write(row_entry& entry, time_point now);
   void begin_operation(row_entry& entry, operation kind);
   /// Ends the batch, and calls `finish(entry, index, progress)` for the rows that still exist.
-  template <class F>
-  storage_progress finish_batch(operation kind, time_point now, const F& finish);
+  /// `error_of(index)` is empty unless that row has failed.
+  template <class ErrorOf, class Finish>
+  storage_progress finish_batch(operation kind, time_point now, const ErrorOf& error_of,
+                                const Finish& finish);
+  /// Adapts the limits and the backoff to the outcome of the batch in flight.
+  void adapt_lanes(std::size_t failures, time_point now);
   void record_error(operation kind, std::string text, time_point now);
   void on_saved(row_entry& entry, storage_progress& progress, time_point now);
   void on_refused(row_entry& entry, const std::string& reason, storage_progress& progress,
@@ -217,10 +245,11 @@ private:
   std::vector<shard_id> rolled_back_;
   time_point next_sweep_ = never;
   std::size_t swept_shards_ = 0;
-  /// The queue that was served last.
+  /// The lane that was served last.
   std::size_t turn_ = 0;
   /// When the changes that write-behind has collected are due.
   time_point flush_at_{};
+  random_source random_;
 };
 
 } // namespace caf_gossip

@@ -1,6 +1,7 @@
 /// Entity cores whose messages arrive at once, and a store whose calls can be held back.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <deque>
 #include <functional>
@@ -155,6 +156,11 @@ struct core_cluster {
   /// Writes are committed, and reported as unknown.
   bool loses_results = false;
   std::set<std::string> refused_keys;
+  /// The write of a locked row is unknown. A damaged row fails its whole load or write batch.
+  std::set<std::string> locked_keys;
+  std::set<std::string> damaged_keys;
+  /// A batch with more bytes of states times out.
+  std::size_t batch_capacity = std::string::npos;
   std::vector<std::size_t> write_batches;
   std::size_t loads = 0;
   std::size_t checks = 0;
@@ -259,7 +265,9 @@ private:
   void execute(char at, entity_action::load& action) {
     call_store(at, [=, this] {
       std::vector<expected<stored_state>> rows(action.keys.size(), fail(errc::timeout, "is down"));
-      for (std::size_t i = 0; i < rows.size() && !is_store_down; ++i, ++loads)
+      const bool is_damaged = std::ranges::any_of(
+          action.keys, [this](const auto& key) { return damaged_keys.contains(key); });
+      for (std::size_t i = 0; i < rows.size() && !is_store_down && !is_damaged; ++i, ++loads)
         rows[i] = row_of(action.keys[i]);
       core(at).loaded(std::move(rows), now);
     });
@@ -277,6 +285,14 @@ private:
     call_store(at, [=, this] {
       write_batches.push_back(action.writes.size());
       std::vector<write_result> results;
+      std::size_t bytes = 0;
+      bool is_damaged = false;
+      for (const auto& write : action.writes) {
+        bytes += write.state.size();
+        is_damaged |= damaged_keys.contains(write.key);
+      }
+      if ((is_damaged || bytes > batch_capacity) && !action.is_final)
+        return core(at).written({action.writes.size(), {write_status::unknown, "failed"}}, now);
       results.reserve(action.writes.size());
       for (const auto& write : action.writes)
         results.push_back(apply(write));
@@ -309,6 +325,8 @@ private:
   write_result apply(const store_write& write) {
     if (is_store_down)
       return {write_status::unknown, "is down"};
+    if (locked_keys.contains(write.key))
+      return {write_status::unknown, "is locked"};
     if (refused_keys.contains(write.key))
       return {write_status::refused, "row too long"};
     if (const auto tag = row_of(write.key).tag;
