@@ -231,12 +231,17 @@ std::vector<entity_types::entry> entity_types::all() const {
 }
 
 std::optional<not_ready_reason> entity_types::why_not_ready(const cluster& node) const {
-  for (const auto& known : all())
-    if (const auto& name = known.region->name();
-        known.region->config().store == store_kind::conditional && awaits_admission(node, name))
+  for (const auto& known : all()) {
+    const auto& name = known.region->name();
+    if (is_misconfigured(node, name, known.region->config().has_store()))
+      return not_ready_reason{"this node cannot host the entity type " + in_quotes(name)
+                                  + ", because the other hosts use another store or key type",
+                              "run gossipctl entities, and restart this node with their settings"};
+    if (known.region->config().store == store_kind::conditional && awaits_admission(node, name))
       return not_ready_reason{"this node does not host the entity type " + in_quotes(name)
                                   + " yet, because it has not verified its key type in the store",
                               "run gossipctl entities, and check the database"};
+  }
   return std::nullopt;
 }
 

@@ -126,6 +126,11 @@ expected<void> host_admission::publish_profile(std::string_view key, const host_
   });
 }
 
+bool is_misconfigured(const cluster& node, const std::string& type, bool has_store) {
+  return node.get_map_state(required_profile_key, type).value_or(std::nullopt)
+         && (has_store || !node.get_map_state(host_profile_key, type).value_or(std::nullopt));
+}
+
 bool awaits_admission(const cluster& node, const std::string& type) {
   return !node.get_map_state(host_profile_key, type).value_or(std::nullopt)
          && !node.get_map_state(required_profile_key, type).value_or(std::nullopt);

@@ -71,6 +71,10 @@ private:
   std::string problem_;
 };
 
+/// Do the other hosts exclude this node for its settings? A host without a store that has made way
+/// for hosts with one does not count, because that would stall their rollout.
+[[nodiscard]] bool is_misconfigured(const cluster& node, const std::string& type, bool has_store);
+
 /// Has this node been neither admitted nor excluded as a host of the type?
 [[nodiscard]] bool awaits_admission(const cluster& node, const std::string& type);
 

@@ -142,6 +142,16 @@ BOOST_AUTO_TEST_CASE(records_nothing_for_a_host_that_the_others_exclude) {
   (void)host<std::string>(1);
   world.advance(5s);
   BOOST_TEST(!store->key_type);
+  BOOST_TEST((facade(0).is_ready() && !facade(1).is_ready()));
+}
+
+BOOST_AUTO_TEST_CASE(keeps_a_host_without_the_store_ready_only_if_it_came_first) {
+  (void)host<int>(0, false);
+  (void)host<int>(1);
+  (void)host<int>(2, false);
+  world.advance(5s);
+  BOOST_TEST((facade(0).is_ready() && facade(1).is_ready()));
+  BOOST_TEST(!facade(2).is_ready());
 }
 
 BOOST_AUTO_TEST_CASE(
