@@ -8,6 +8,7 @@
 #include <memory>
 #include <stdexcept>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
@@ -21,6 +22,7 @@
 #include "actors/links/inline_dispatcher.hpp"
 #include "actors/module/threading.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/entities.hpp"
 #include "seam/errors.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/runtime.hpp"
@@ -246,6 +248,33 @@ BOOST_AUTO_TEST_CASE(hold_up_no_burst_while_all_workers_are_busy) {
   BOOST_REQUIRE(eventually([&] { return calls == 1 + burst; }));
   sys.spawn<caf::detached>(send_and_block, 0);
   BOOST_TEST(eventually([&] { return calls == 1 + 2 * burst; }));
+}
+
+BOOST_AUTO_TEST_CASE(entities_with_backlogs_share_the_workers) {
+  constexpr int entities = 8;
+  constexpr int backlog = 1000;
+  std::atomic<int> started = 0;
+  std::atomic<int> finished = 0;
+  std::atomic<int> finished_early = 0;
+  host node{{}, true};
+  BOOST_REQUIRE(node.facade().start().has_value());
+  const auto factory = [&](caf::stateful_actor<int>* self, int) -> caf::behavior {
+    return {[&, self](int) {
+      const auto count = ++compat::state_of(self);
+      started += count == 1 ? 1 : 0;
+      if (started < entities) {
+        std::this_thread::sleep_for(std::chrono::milliseconds{4});
+        finished_early += count == backlog ? 1 : 0;
+      }
+      finished += count == backlog ? 1 : 0;
+    }};
+  };
+  const auto busy =
+      node.facade().entities<int>("busy", factory, {.wait = std::chrono::minutes{1}}).value();
+  for (int message = 0; message < entities * backlog; ++message)
+    compat::tell(busy, message / backlog, 0);
+  BOOST_TEST(eventually([&] { return finished == entities; }));
+  BOOST_TEST(finished_early == 0);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

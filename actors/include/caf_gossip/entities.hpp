@@ -2,6 +2,8 @@
 /// entities.md.
 #pragma once
 
+#include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -27,7 +29,6 @@
 #include "caf_gossip/typed_state.hpp"
 
 #if CAF_GOSSIP_CAF_1
-#  include <chrono>
 #  include <exception>
 #  include <vector>
 
@@ -79,6 +80,10 @@ public:
 };
 
 #if CAF_GOSSIP_CAF_1
+
+namespace detail {
+using resume_context = caf::scheduler;
+} // namespace detail
 
 /// Passes each message of `Actor` to `take_turn`. CAF 1.x has no virtual function for that, so this
 /// class has its own loop over the mailbox.
@@ -191,6 +196,10 @@ private:
 
 #else
 
+namespace detail {
+using resume_context = caf::execution_unit;
+} // namespace detail
+
 template <class Actor>
 class entity_base : public Actor {
 public:
@@ -235,6 +244,23 @@ public:
       : entity_base<Actor>(cfg, std::forward<Arguments>(arguments)...),
         make_(std::move(make)),
         home_(std::move(home)) {}
+
+  /// CAF lets an actor keep its worker until its mailbox is empty. An entity yields after a time
+  /// slice, so that a backlog starves neither other actors nor the library's timers.
+  caf::resumable::resume_result resume(detail::resume_context* ctx,
+                                       std::size_t messages_max) override {
+    using clock = std::chrono::steady_clock;
+    constexpr std::size_t messages_per_check_max = 8;
+    constexpr std::chrono::milliseconds time_slice{1};
+    const auto slice_end = clock::now() + time_slice;
+    for (std::size_t count = 1;; count = std::min(2 * count, messages_per_check_max)) {
+      const auto result = entity_base<Actor>::resume(ctx, std::min(messages_max, count));
+      if (result != caf::resumable::resume_later || messages_max <= count
+          || clock::now() >= slice_end)
+        return result;
+      messages_max -= count;
+    }
+  }
 
 protected:
   typename Actor::behavior_type make_behavior() override {
