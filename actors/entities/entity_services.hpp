@@ -14,6 +14,7 @@
 namespace caf_gossip {
 
 class actor_directory;
+class actor_thread;
 class entity_types;
 class topic_registry;
 
@@ -30,6 +31,8 @@ public:
   [[nodiscard]] virtual const std::shared_ptr<topic_registry>& topics() const = 0;
   [[nodiscard]] virtual entity_types& entities() const = 0;
   [[nodiscard]] virtual const event_stream_actor_handle& event_stream() const = 0;
+  /// For the actors that must run while all workers are busy. Null on CAF's test scheduler.
+  [[nodiscard]] virtual const std::shared_ptr<actor_thread>& service_thread() const = 0;
   /// Terminates an actor when the module stops.
   virtual void add(caf::actor actor) = 0;
 

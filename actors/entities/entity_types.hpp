@@ -57,7 +57,4 @@ private:
   bool is_cleared_ = false;
 };
 
-/// The handlers of a node's `caf.gate` for control messages and inspections of entities.
-[[nodiscard]] caf::message_handler entity_handlers(caf::event_based_actor* gate);
-
 } // namespace caf_gossip

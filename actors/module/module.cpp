@@ -282,7 +282,7 @@ void cluster_module::start() {
         *settings_, random_bits(), [this] { return system_.clock().now(); }, keys_);
   // In tests CAF's clock lets time pass, and everything runs on one thread.
   if (!is_deterministic(system_))
-    for (auto* thread : {&node_thread_, &events_thread_})
+    for (auto* thread : {&node_thread_, &events_thread_, &service_thread_})
       *thread = std::make_shared<actor_thread>(system_);
   stream_ = system_.spawn<event_stream_actor, caf::hidden>(events_, state_, events_thread_);
   if (!settings_) {
@@ -401,7 +401,8 @@ void cluster_module::stop() {
   if (directory_ && directory_->wire())
     directory_->wire()->stop();
   for (const auto& thread :
-       {std::exchange(node_thread_, nullptr), std::exchange(events_thread_, nullptr)})
+       {service_thread_, std::exchange(node_thread_, nullptr),
+        std::exchange(events_thread_, nullptr)})
     if (thread)
       thread->stop();
   topics_->detach();

@@ -122,6 +122,9 @@ public:
   [[nodiscard]] const directory_actor_handle& directory_actor() const { return directory_actor_; }
   [[nodiscard]] const std::shared_ptr<topic_registry>& topics() const override { return topics_; }
   [[nodiscard]] entity_types& entities() const override { return *entities_; }
+  [[nodiscard]] const std::shared_ptr<actor_thread>& service_thread() const override {
+    return service_thread_;
+  }
   /// Its address is empty if the settings want none. Errors: why it could not be opened.
   [[nodiscard]] const expected<admin_endpoint>& admin() const { return admin_; }
 
@@ -166,6 +169,7 @@ private:
   std::shared_ptr<actor_thread> node_thread_;
   /// Who subscribes to state may get very much of it.
   std::shared_ptr<actor_thread> events_thread_;
+  std::shared_ptr<actor_thread> service_thread_;
   event_stream_actor_handle stream_;
   std::shared_ptr<net::transport> network_;
   transport_handle transport_;

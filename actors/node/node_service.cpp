@@ -7,7 +7,7 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/message_handler.hpp>
 
-#include "actors/entities/entity_types.hpp"
+#include "actors/entities/gate_handlers.hpp"
 #include "actors/error.hpp"
 #include "actors/messages/topic_messages.hpp"
 #include "actors/topics/topic_channel.hpp"

@@ -80,6 +80,14 @@ struct entity_options {
   /// A handler's exception rolls its turn back, and terminates the activation as it would any
   /// actor. Without this the activation continues, with its timers and continuations.
   bool restart_on_exception = true;
+  /// Unread messages of one entity, from all senders. Further messages to that entity are rejected.
+  std::size_t mailbox_max = 1'000'000;
+  /// A request that has waited this long at its entity's host fails as `not_delivered` instead of
+  /// running. Set it a little below the callers' timeout, which CAF does not reveal. 0 = no limit.
+  std::chrono::milliseconds request_age_max{0};
+  /// The serialized states of this node's activations. With a store and without `remember`, the
+  /// least recently used entities are passivated to stay below it.
+  std::size_t running_bytes_max = std::size_t{128} << 20U;
 };
 
 /// The last message of an entity that moves or is idle, if it has a handler for it. Where the state

@@ -219,6 +219,8 @@ struct config {
   std::string applied_profile = "lan";
   /// A new cluster runs no entities or singletons until it has this many members; 0 = not set.
   std::uint32_t bootstrap_expect = 0;
+  /// This host starts without firing reminders or reactivating remembered entities.
+  bool wakeups_paused = false;
 
   friend bool operator==(const config&, const config&) = default;
 };

@@ -364,6 +364,11 @@ constexpr setting settings_table[] = {
      "Enable messaging between the actors of different nodes",
      {},
      behavior},
+    {"wakeups-paused",
+     &config::wakeups_paused,
+     "Start without firing reminders or reactivating remembered entities on this host",
+     {},
+     behavior},
     {"metrics-enabled", &config::metrics_enabled, "Collect and serve metrics", {}, behavior},
     {"enabled", &config::gossip_enabled, "Enable gossip", {}, behavior},
 

@@ -1,0 +1,66 @@
+/// What the library's own stores offer beyond `conditional_store`. It is no interface for programs.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/store_records.hpp"
+
+namespace caf_gossip::detail {
+
+/// The part of a batch that belongs to one entity type.
+template <class Row>
+struct typed_rows {
+  std::string_view type;
+  std::span<const Row> rows;
+};
+
+struct typed_query {
+  std::string_view type;
+  const wakeup_query* query = nullptr;
+};
+
+/// Which cluster fires the reminders of an entity type.
+struct type_claim {
+  /// The cluster whose claim has not expired.
+  std::string holder;
+  /// Another cluster that has asked within the last term; otherwise empty.
+  std::string rival;
+
+  friend bool operator==(const type_claim&, const type_claim&) = default;
+};
+
+/// Serves several entity types in one round trip. The types of one call are distinct, and results
+/// are in the order of the arguments. The contract of `conditional_store` applies. Thread-safe.
+class batching_store {
+public:
+  /// How many calls for entities can make progress at once; at least 1.
+  [[nodiscard]] virtual std::size_t concurrent_calls_max() const = 0;
+
+  /// Returns one row for each key of all parts. Without `with_states` only the tags are set.
+  virtual expected<std::vector<stored_state>>
+  load_batch(std::span<const typed_rows<std::string>> parts, bool with_states) = 0;
+
+  /// Returns one result for each write of all parts, and uses one commit if possible.
+  virtual std::vector<write_result> write_batch(std::span<const typed_rows<store_write>> parts) = 0;
+
+  /// Returns one page for each query.
+  virtual expected<std::vector<std::vector<wakeup>>>
+  load_wakeup_pages(std::span<const typed_query> queries) = 0;
+
+  /// Takes or renews the claim on each type for `term`, unless another cluster holds it. All hosts
+  /// of a cluster share its claims. It writes, so its success shows that this host can write.
+  virtual expected<std::vector<type_claim>> claim_types(const std::string& cluster,
+                                                        std::span<const std::string> types,
+                                                        std::chrono::milliseconds term) = 0;
+
+protected:
+  ~batching_store() = default;
+};
+
+} // namespace caf_gossip::detail
