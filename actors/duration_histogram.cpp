@@ -1,6 +1,7 @@
 #include "actors/duration_histogram.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <cstddef>
 #include <locale>
 #include <sstream>
@@ -11,6 +12,18 @@ void duration_histogram::add(double seconds) {
   const auto bucket = std::lower_bound(bounds_.begin(), bounds_.end(), seconds) - bounds_.begin();
   ++counts_[static_cast<std::size_t>(bucket)];
   sum_ += seconds;
+}
+
+void duration_histogram::merge(const duration_histogram& other) {
+  assert(counts_.size() == other.counts_.size());
+  for (std::size_t bucket = 0; bucket < counts_.size(); ++bucket)
+    counts_[bucket] += other.counts_[bucket];
+  sum_ += other.sum_;
+}
+
+void duration_histogram::clear() {
+  std::ranges::fill(counts_, 0);
+  sum_ = 0;
 }
 
 std::string duration_histogram::samples(const std::string& name, const std::string& labels) const {

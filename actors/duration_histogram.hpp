@@ -16,6 +16,11 @@ public:
       : bounds_(bounds), counts_(bounds.size() + 1) {}
 
   void add(double seconds);
+  /// `other` must have the same bounds.
+  void merge(const duration_histogram& other);
+  void clear();
+  /// One for each bucket.
+  [[nodiscard]] const std::vector<std::uint64_t>& counts() const { return counts_; }
   /// Returns the samples without HELP and TYPE. `labels` is empty or like `a="1",b="2"`.
   [[nodiscard]] std::string samples(const std::string& name, const std::string& labels) const;
   /// Returns a whole metric without labels.

@@ -172,8 +172,7 @@ void check_limits(const cluster& node, const config& cfg, findings& to) {
 /// `before` is what the host had counted at the last look.
 void check_entity_host(const entity_stats& host, const entity_stats& before, findings& to) {
   const auto report = [&](const std::string& text, const std::string& advice) {
-    to.push_back({without_controls("entity type " + host.kind + " on " + host.member + ": " + text),
-                  advice});
+    to.push_back({host_label(host.kind, host.member) + without_controls(text), advice});
   };
   const auto report_count = [&](std::uint64_t count, const char* text, const char* advice) {
     if (count > 0)
@@ -192,6 +191,10 @@ void check_entity_host(const entity_stats& host, const entity_stats& before, fin
     report_count(growth(&entity_stats::store_failures),
                  "store calls or rows failed since the last check",
                  "see that host's log, and the log of the database");
+  if (host.store_failing > 0)
+    report("this host cannot use the store",
+           "if other hosts can, check this host's connection string and network; otherwise check "
+           "the database");
   if (host.store_delay_ms > 0)
     report("a call to the store takes " + std::to_string(host.store_delay_ms / 1000) + " s or more"
                + unsaved,
@@ -290,8 +293,9 @@ std::vector<finding> diagnose(const cluster& node, const config& cfg, const even
     check_network(*counted, std::exchange(before.network, *counted), result);
   check_limits(node, cfg, result);
   const auto hosts = published_entity_stats(node, {}).value_or(std::vector<entity_stats>{});
-  const auto of_entities = entity_findings(hosts, std::exchange(before.entities, hosts));
-  result.insert(result.end(), of_entities.begin(), of_entities.end());
+  for (const auto& some : {entity_findings(hosts, std::exchange(before.entities, hosts)),
+                           published_entity_findings(node)})
+    result.insert(result.end(), some.begin(), some.end());
   return result;
 }
 

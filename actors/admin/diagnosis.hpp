@@ -5,17 +5,13 @@
 #include <vector>
 
 #include "actors/admin/event_log.hpp"
+#include "actors/entities/region/published_stats.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/net/transport.hpp"
 
 namespace caf_gossip {
-
-struct finding {
-  std::string what;
-  std::string advice;
-};
 
 /// The counters at the last diagnosis.
 struct doctor_baseline {

@@ -400,9 +400,8 @@ void cluster_module::stop() {
     network_->stop();
   if (directory_ && directory_->wire())
     directory_->wire()->stop();
-  for (const auto& thread :
-       {service_thread_, std::exchange(node_thread_, nullptr),
-        std::exchange(events_thread_, nullptr)})
+  for (const auto& thread : {service_thread_, std::exchange(node_thread_, nullptr),
+                             std::exchange(events_thread_, nullptr)})
     if (thread)
       thread->stop();
   topics_->detach();

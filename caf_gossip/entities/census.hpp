@@ -44,10 +44,21 @@ struct entity_census {
   std::uint64_t store_failures = 0;
   /// About the longest call of the store in the last 10 s; 0 below one second.
   std::uint64_t store_delay_ms = 0;
+  /// 1 while this host's probe of the store fails, and otherwise 0.
+  std::uint64_t store_failing = 0;
 
   friend bool operator==(const entity_census&, const entity_census&) = default;
 };
 
 using entity_stats = entity_census;
+
+/// An entity whose wakeups are suspended, because they have crashed its host.
+struct parked_entity {
+  /// The serialized id.
+  std::string key;
+  std::string reason;
+
+  friend bool operator==(const parked_entity&, const parked_entity&) = default;
+};
 
 } // namespace caf_gossip

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/messages/entity_messages.hpp"
+#include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/state_access.hpp"
 #include "caf_gossip/typed_state.hpp"
 
@@ -13,13 +14,16 @@ namespace caf_gossip {
 namespace {
 
 using health_values = std::map<std::string, std::uint64_t>;
+using finding_texts = std::vector<std::map<std::string, std::string>>;
 
-void publish_if_changed(state_access& node, std::string_view key, const std::string& type,
+/// Returns false if the node refuses the value.
+bool publish_if_changed(state_access& node, std::string_view key, const std::string& type,
                         std::optional<byte_buffer> value) {
   if (node.get_map_state(key, type).value_or(std::nullopt) == value)
-    return;
-  (void)(value ? node.set_map_state(key, type, std::move(*value))
-               : node.remove_map_state(key, type));
+    return true;
+  return (value ? node.set_map_state(key, type, std::move(*value))
+                : node.remove_map_state(key, type))
+      .has_value();
 }
 
 void add_health(entity_stats& stats, const byte_buffer& bytes) {
@@ -57,6 +61,41 @@ expected<std::vector<entity_stats>> published_entity_stats(const state_access& n
             add_health(*stats, found->second);
           result.push_back(std::move(*stats));
         }
+    return result;
+  });
+}
+
+void publish_entity_findings(state_access& node, const std::string& type,
+                             const std::vector<finding>& findings) {
+  finding_texts texts;
+  for (const auto& [what, advice] : findings)
+    texts.push_back({{"what", what}, {"advice", advice}});
+  for (; !texts.empty(); texts.resize(texts.size() / 2))
+    if (publish_if_changed(node, entity_faults_key, type, to_bytes(texts).value_or(byte_buffer{})))
+      return;
+  publish_if_changed(node, entity_faults_key, type, std::nullopt);
+}
+
+std::vector<finding> published_entity_findings(const state_access& node) {
+  std::vector<finding> result;
+  for (const auto& [type, hosts] :
+       node.get_merged_map_state(entity_faults_key).value_or(merged_map{}))
+    for (const auto& [host, bytes] : hosts)
+      for (auto& found : findings_in(bytes).value_or(std::vector<finding>{}))
+        result.push_back({host_label(type, host) + found.what, std::move(found.advice)});
+  return result;
+}
+
+std::string host_label(const std::string& type, const node_id& member) {
+  return without_controls("entity type " + type + " on " + member + ": ");
+}
+
+expected<std::vector<finding>> findings_in(const byte_buffer& value) {
+  return from_bytes<finding_texts>(value).map([](finding_texts texts) {
+    std::vector<finding> result;
+    result.reserve(texts.size());
+    for (auto& text : texts)
+      result.push_back({without_controls(text["what"]), without_controls(text["advice"])});
     return result;
   });
 }

@@ -3,6 +3,9 @@
 /// Nodes of 7245f65 reject a value of `caf.census` with more fields than they know. So later fields
 /// travel under `caf.health`, as a map from names to numbers without the zeros. Readers skip names
 /// that they do not know, and a host without such numbers publishes nothing there.
+///
+/// A host's findings travel under `caf.faults`, as a list of maps with the texts "what" and
+/// "advice". A healthy host publishes nothing there.
 #pragma once
 
 #include <array>
@@ -20,6 +23,15 @@ namespace caf_gossip {
 class state_access;
 
 inline constexpr std::string_view entity_health_key = "caf.health";
+inline constexpr std::string_view entity_faults_key = "caf.faults";
+
+/// What `doctor` reports.
+struct finding {
+  std::string what;
+  std::string advice;
+
+  friend bool operator==(const finding&, const finding&) = default;
+};
 
 struct health_field {
   /// Travels, and is the name in `GET /v1/entities`.
@@ -27,7 +39,7 @@ struct health_field {
   std::uint64_t entity_stats::*value;
 };
 
-inline constexpr std::array<health_field, 8> health_fields{{
+inline constexpr std::array<health_field, 9> health_fields{{
     {"unsaved", &entity_stats::unsaved},
     {"unreadable", &entity_stats::unreadable},
     {"overdue_reminders", &entity_stats::overdue_reminders},
@@ -36,6 +48,7 @@ inline constexpr std::array<health_field, 8> health_fields{{
     {"store_conflicts", &entity_stats::store_conflicts},
     {"store_failures", &entity_stats::store_failures},
     {"store_delay_ms", &entity_stats::store_delay_ms},
+    {"store_failing", &entity_stats::store_failing},
 }};
 
 /// Writes only the values that have changed.
@@ -45,6 +58,19 @@ void publish_entity_stats(state_access& node, const entity_stats& stats);
 /// and member. Errors: not_started.
 [[nodiscard]] expected<std::vector<entity_stats>> published_entity_stats(const state_access& node,
                                                                          std::string_view type);
+
+/// Writes only if they have changed. Omits the last findings if the value would be too large.
+void publish_entity_findings(state_access& node, const std::string& type,
+                             const std::vector<finding>& findings);
+
+/// Returns the findings of all hosts. Each text starts with its `host_label`.
+[[nodiscard]] std::vector<finding> published_entity_findings(const state_access& node);
+
+/// Returns "entity type TYPE on MEMBER: ".
+[[nodiscard]] std::string host_label(const std::string& type, const node_id& member);
+
+/// Reads a value of `caf.faults`. Errors: invalid_argument.
+[[nodiscard]] expected<std::vector<finding>> findings_in(const byte_buffer& value);
 
 /// Returns a value of `caf.health` as "name=number, ...". Errors: invalid_argument.
 [[nodiscard]] expected<std::string> health_text(const byte_buffer& value);

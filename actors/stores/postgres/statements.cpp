@@ -69,8 +69,8 @@ static_assert(no_wake == 9223372036854775807, "the writes store this number as N
 // held while the rest of the request is lost in a partition.
 #define CAF_GOSSIP_ROW_SETTINGS                                                                    \
   CAF_GOSSIP_WRITE_SETTINGS                                                                        \
-      " AND coalesce((SELECT true FROM generate_series($9::bigint, $10::bigint) AS id WHERE "      \
-      "pg_try_advisory_xact_lock(id) LIMIT 1), (SELECT pg_advisory_xact_lock($9) IS NOT NULL))"
+  " AND coalesce((SELECT true FROM generate_series($9::bigint, $10::bigint) AS id WHERE "          \
+  "pg_try_advisory_xact_lock(id) LIMIT 1), (SELECT pg_advisory_xact_lock($9) IS NOT NULL))"
 
 // Only a transaction that has written to the log waits for the standby. The weakest row lock does
 // that, and neither blocks a writer nor fires a trigger. While the standby is away, the advisory

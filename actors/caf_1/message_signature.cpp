@@ -1,0 +1,12 @@
+#include "seam/message_signature.hpp"
+
+namespace caf_gossip::compat {
+
+std::string to_text(const caf::actor_system&, const message_signature& signature) {
+  std::string text = "(";
+  for (std::size_t index = 0; index < std::min(signature.size, signature.values.size()); ++index)
+    text.append(index == 0 ? "" : ", ").append(caf::query_type_name(signature.values[index]));
+  return text + (signature.size > signature.values.size() ? ", ...)" : ")");
+}
+
+} // namespace caf_gossip::compat
