@@ -11,6 +11,7 @@
 
 #include "caf_gossip/postgres_store.hpp"
 #include "caf_gossip/store_conformance.hpp"
+#include "tests/support/batching_checks.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/postgres/servers.hpp"
 #include "tests/support/postgres/tcp_relay.hpp"
@@ -198,21 +199,70 @@ BOOST_AUTO_TEST_CASE(a_table_lock_leaves_no_waiting_session) {
     BOOST_TEST(!store->load("user", "a"));
     BOOST_TEST(!store->load_wakeups("user", {}));
     BOOST_TEST(!store->acquire_lease("x", "a", 1h));
+    BOOST_TEST(!as_batching(*store).claim_types("blue", std::vector<std::string>{"user"}, 1h));
     BOOST_CHECK(write_row(*store, first_write).status == write_status::unknown);
     server.await("SELECT count(*) = 0 FROM pg_stat_activity WHERE wait_event_type = 'Lock'");
   }
 }
 
-BOOST_AUTO_TEST_CASE(writes_that_time_out_leave_a_bounded_number_of_sessions) {
-  const auto probe = open_probe(server.connection_string(), 300ms);
-  require_standby("absent");
-  for (int key = 0; key < 10; ++key)
-    BOOST_CHECK(write_row(*probe.store, {std::to_string(key), "1", no_row, 10}).status
-                == write_status::unknown);
-  BOOST_TEST(server.sql("SELECT count(*) <= 3 FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
-             == "t");
-  require_standby("");
-  BOOST_CHECK(probe.status_of(first_write) == write_status::done);
+BOOST_AUTO_TEST_CASE(commits_that_time_out_leave_at_most_connections_max_sessions) {
+  const pgbouncer pooler{server};
+  for (const auto& target : {server.connection_string(), pooler.connection_string()}) {
+    const auto probe = open_probe(target, 300ms);
+    BOOST_CHECK(probe.status_of(first_write) == write_status::done);
+    require_standby("absent");
+    for (int round = 0; round < 5; ++round) {
+      const auto name = std::to_string(round);
+      BOOST_CHECK(write_row(*probe.store, {name, "1", no_row, 10}).status == write_status::unknown);
+      BOOST_TEST(!probe.store->acquire_lease(name, "a", 1h));
+      BOOST_TEST(!probe.store->record_key_type(name, "string"));
+      BOOST_TEST(!probe.store->load("user", "a"));
+    }
+    BOOST_TEST(
+        std::stoi(server.sql("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"))
+        <= 4);
+    probe.retry("claim_types", [&] { // It does not wait for the standby.
+      return as_batching(*probe.store).claim_types("blue", std::vector<std::string>{"user"}, 1h);
+    });
+    require_standby("");
+    BOOST_CHECK(probe.status_of(first_write) == write_status::done);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(slow_statements_end_with_their_client) {
+  if (server.sql("SELECT current_setting('server_version_num')::int < 140000") == "t")
+    return;
+  const pgbouncer pooler{server};
+  for (const auto& target : {server.connection_string(), pooler.connection_string()}) {
+    const auto store = open_probe(target, 600ms).store;
+    server.sql("ALTER TABLE caf_gossip_states RENAME TO states; CREATE VIEW caf_gossip_states AS "
+               "SELECT *, xmin FROM states WHERE (SELECT pg_sleep(3600) IS NULL)");
+    for (int attempt = 0; attempt < 3; ++attempt)
+      BOOST_TEST(mentions(error_text(store->load("user", "a")), "timed out"));
+    server.await("SELECT count(*) = 0 FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
+    server.sql("DROP VIEW caf_gossip_states; ALTER TABLE states RENAME TO caf_gossip_states");
+  }
+}
+
+BOOST_AUTO_TEST_CASE(claims_on_a_read_only_server_spare_loads_and_find_the_next_primary) {
+  const postgres_server standby{&server};
+  const auto store = open_probe(listed_after(standby.port()), 60s).store;
+  BOOST_CHECK(write_row(*store, first_write).status == write_status::done);
+  standby.await("SELECT pg_last_wal_replay_lsn() >= '" + server.sql("SELECT pg_current_wal_lsn()")
+                + "'");
+  server.sql("ALTER SYSTEM SET default_transaction_read_only = on");
+  server.sql("SELECT pg_reload_conf()");
+  server.await("SELECT current_setting('transaction_read_only') = 'on'");
+  const std::vector<std::string> types{"user"};
+  for (int round = 0; round < 3; ++round) {
+    BOOST_TEST(mentions(error_text(as_batching(*store).claim_types("blue", types, 1h)),
+                        "read-only transaction"));
+    BOOST_TEST(load_row(*store, "a").state == "1");
+  }
+  standby.sql("SELECT pg_promote()");
+  standby.sql("UPDATE caf_gossip_states SET state = '2'");
+  BOOST_TEST(claim(*store, "blue", types) == "blue/ ");
+  BOOST_TEST(load_row(*store, "a").state == "2");
 }
 
 BOOST_AUTO_TEST_CASE(loads_from_its_only_server_while_that_is_read_only) {
@@ -248,17 +298,41 @@ BOOST_AUTO_TEST_CASE(backs_off_while_connections_fail) {
   BOOST_CHECK(probe.status_of(first_write) == write_status::done);
 }
 
-BOOST_AUTO_TEST_CASE(open_waits_for_the_database_if_told_to) {
-  const auto open = [this](std::chrono::milliseconds limit) {
-    return postgres_store::open(server.connection_string(),
-                                {.timeout = 60s, .wait_for_database = limit});
+BOOST_AUTO_TEST_CASE(open_waits_for_a_server_that_is_down_or_starting) {
+  const auto open = [](const std::string& target, std::chrono::milliseconds timeout,
+                       std::chrono::milliseconds wait) {
+    return postgres_store::open(target, {.timeout = timeout, .wait_for_database = wait});
+  };
+  const auto target = server.connection_string();
+  BOOST_TEST(mentions(error_text(open(target, 1s, -1s)), "wait_for_database must be"));
+  const auto requires_wait = [&](const std::string& more, const std::string& cause) {
+    const auto start = std::chrono::steady_clock::now();
+    const auto message = error_text(open(target + more, 1500ms, 0s));
+    BOOST_TEST((mentions(message, cause) && !mentions(message, "LOCATION")), message);
+    BOOST_CHECK(std::chrono::steady_clock::now() - start >= 1500ms);
   };
   server.stop();
-  BOOST_TEST(mentions(error_text(open(-1s)), "wait_for_database must be"));
-  auto waiting = std::async(std::launch::async, open, 60s);
-  BOOST_CHECK(time_of([&] { BOOST_TEST(!open(500ms)); }) >= 500ms);
-  server.start();
-  BOOST_TEST(waiting.get().has_value());
+  requires_wait("", "refused");
+  requires_wait("host=" + server.directory(), "No such file");
+  auto by_timeout = std::async(std::launch::async, open, target, 60s, 0s);
+  auto by_option = std::async(std::launch::async, open, target, 1s, 60s);
+  server.restart_as_standby(false);
+  requires_wait("", "57P03");
+  server.promote();
+  BOOST_TEST(by_timeout.get().has_value());
+  BOOST_TEST(by_option.get().has_value());
+}
+
+BOOST_AUTO_TEST_CASE(open_does_not_repeat_a_rejected_login) {
+  server.sql("CREATE ROLE app LOGIN PASSWORD 'right'");
+  for (const auto* more :
+       {"user=app password=wrong", "user=app", "user=absent", "dbname=absent", "sslmode=wrong"}) {
+    const auto open = [&] {
+      BOOST_TEST(!postgres_store::open(server.connection_string(more),
+                                       {.timeout = 40s, .wait_for_database = 40s}));
+    };
+    BOOST_TEST((time_of(open) < 30s), more);
+  }
 }
 
 BOOST_AUTO_TEST_CASE(commits_wait_for_the_standby_although_the_session_default_is_off) {

@@ -10,11 +10,13 @@
 #include <future>
 #include <optional>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/store_conformance.hpp"
+#include "tests/support/batching_checks.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/postgres/servers.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -79,6 +81,24 @@ BOOST_AUTO_TEST_CASE(conforms_behind_pgbouncer_and_leaves_its_sessions_unchanged
                           "(SELECT count(*) FROM pg_prepared_statements), "
                           "(SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'))")
                == "off 0 on 0 0");
+}
+
+BOOST_AUTO_TEST_CASE(serves_several_types_in_one_statement) {
+  const pgbouncer pooler{server};
+  (void)open();
+  server.sql("ALTER TABLE caf_gossip_states ADD CHECK (state <> 'no')");
+  for (const auto& target : {server.connection_string(), pooler.connection_string()}) {
+    server.sql("TRUNCATE caf_gossip_states, caf_gossip_leases");
+    const auto store = as_conditional(try_open(target, 5));
+    BOOST_TEST(as_batching(*store).concurrent_calls_max() == 4U);
+    const std::vector<store_write> writes{{"a", "1", no_row, 10}};
+    const std::vector<detail::typed_rows<store_write>> parts{{"x", writes}, {"y", writes}};
+    BOOST_TEST(initials(as_batching(*store).write_batch(parts)) == "dd");
+    BOOST_TEST(server.sql("SELECT count(DISTINCT xmin::text) FROM caf_gossip_states") == "1");
+    check_mixed_batches(*store);
+    check_mixed_polls(*store);
+    check_claims(*store);
+  }
 }
 
 BOOST_AUTO_TEST_CASE(loads_responses_of_any_size_in_large_tls_records) {
@@ -300,6 +320,58 @@ BOOST_AUTO_TEST_CASE(overlapping_batches_do_not_deadlock) {
   });
   for (const auto& all : letters)
     BOOST_TEST(std::ranges::count(all, 'd') == 6000);
+}
+
+BOOST_AUTO_TEST_CASE(batches_and_claims_with_types_in_any_order_do_not_deadlock) {
+  const auto store = open();
+  const std::vector<store_write> writes{{"a", "1", no_row, 10}};
+  const auto letters = conformance::in_parallel(3, [&](std::size_t writer) {
+    std::vector<std::string> types(100);
+    std::vector<detail::typed_rows<store_write>> parts;
+    for (auto& type : types) {
+      type = std::to_string(writer % 2 == 0 ? parts.size() : 99 - parts.size());
+      parts.push_back({type, writes});
+    }
+    std::string all;
+    for (int round = 0; round < 30; ++round)
+      all += initials(as_batching(*store).write_batch(parts));
+    const auto host = open(); // The claims of one store would take turns.
+    for (int round = 0; round < 30; ++round)
+      (void)claim(*host, std::to_string(writer), types);
+    return all;
+  });
+  for (const auto& all : letters)
+    BOOST_TEST(std::ranges::count(all, 'd') == 3000);
+}
+
+BOOST_AUTO_TEST_CASE(polls_and_claims_that_overlap_keep_one_connection) {
+  const auto store = open();
+  server.sql("CREATE TABLE gate ()");
+  on_write("WHILE NOT EXISTS (SELECT FROM gate) LOOP PERFORM pg_sleep(0.01); END LOOP");
+  auto writers = std::async(std::launch::async, [&] {
+    return conformance::in_parallel(3, [&](std::size_t writer) {
+      return write_row(*store, {std::to_string(writer), "1", no_row, 10});
+    });
+  });
+  const std::string sessions = " FROM pg_stat_activity WHERE application_name = 'caf_gossip'";
+  BOOST_CHECK_NO_THROW(
+      server.await("SELECT count(*) = 3" + sessions + " AND wait_event = 'PgSleep'"));
+  server.sql("INSERT INTO gate DEFAULT VALUES");
+  BOOST_TEST(initials(writers.get()) == "ddd");
+  // Counts the rounds in a row after which the same session is the only one.
+  int rounds = 0;
+  std::string previous;
+  for (const auto end = std::chrono::steady_clock::now() + 60s;
+       rounds < 10 && std::chrono::steady_clock::now() < end; std::this_thread::sleep_for(100ms)) {
+    conformance::in_parallel(2, [&](std::size_t caller) {
+      return caller == 0 ? value_or_throw(store->load_wakeups("user", {})).size()
+                         : claim(*store, "blue", {"user"}).size();
+    });
+    const auto current = server.sql("SELECT string_agg(pid::text, ' ')" + sessions);
+    rounds = current == previous && !mentions(current, " ") ? rounds + 1 : 0;
+    previous = current;
+  }
+  BOOST_TEST(rounds == 10);
 }
 
 BOOST_AUTO_TEST_CASE(a_lease_does_not_wait_behind_batches_and_the_pool_is_bounded) {

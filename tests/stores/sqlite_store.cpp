@@ -15,6 +15,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/store_conformance.hpp"
+#include "tests/support/batching_checks.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/sqlite_client.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -72,6 +73,20 @@ BOOST_AUTO_TEST_CASE(conforms_in_each_encoding) {
         {.open_other = [&] { return store_type::open(path); }, .refused_state = "no"});
     for (const auto& failure : failures)
       BOOST_ERROR(encoding << ": " << failure);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(serves_several_types_in_one_call) {
+  for (const std::string encoding : {"UTF-8", "UTF-16le"}) {
+    path = folder.file(encoding);
+    sqlite_client{path, encoding}.run(
+        "CREATE TRIGGER veto BEFORE INSERT ON caf_gossip_entities WHEN "
+        "NEW.state = x'6e6f' BEGIN SELECT RAISE(ABORT, 'veto'); END");
+    const auto store = open();
+    BOOST_TEST(as_batching(*store).concurrent_calls_max() == 1U);
+    check_mixed_batches(*store);
+    check_mixed_polls(*store);
+    check_claims(*store);
   }
 }
 

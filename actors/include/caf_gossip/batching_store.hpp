@@ -29,7 +29,8 @@ struct typed_query {
 struct type_claim {
   /// The cluster whose claim has not expired.
   std::string holder;
-  /// Another cluster that has asked within the last term; otherwise empty.
+  /// The cluster that was last refused, if that was within its term and it is not `holder`;
+  /// otherwise empty. A refused cluster finds its own name here.
   std::string rival;
 
   friend bool operator==(const type_claim&, const type_claim&) = default;
@@ -55,6 +56,7 @@ public:
 
   /// Takes or renews the claim on each type for `term`, unless another cluster holds it. All hosts
   /// of a cluster share its claims. It writes, so its success shows that this host can write.
+  /// It need not be durable, and its success says nothing about a synchronous standby.
   virtual expected<std::vector<type_claim>> claim_types(const std::string& cluster,
                                                         std::span<const std::string> types,
                                                         std::chrono::milliseconds term) = 0;

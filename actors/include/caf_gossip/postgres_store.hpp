@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/conditional_store.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entity_store.hpp"
@@ -25,19 +26,20 @@ struct postgres_options {
   /// The deadline of each call, including any reconnect. It grows by 1 s for each 4 MiB that the
   /// call transfers. Must be between 1 ms and 1 h.
   std::chrono::milliseconds timeout{3000};
-  /// Connections are opened on demand, and the last is reserved for leases. Must be at least 2.
+  /// Connections are opened on demand, and closed down to one when idle. The last is reserved for
+  /// leases. Must be at least 2.
   std::size_t connections_max = 4;
   /// Uses prepared statements on connections that lead to one server process. Poolers are detected;
   /// turn this off for a proxy that shares sessions but reports the server's process id.
   bool prepare_statements = true;
-  /// `open` keeps trying to connect for this long, for a database that starts beside the node. Must
-  /// be between 0 and 24 h.
+  /// `open` waits `timeout` for a server that is down or starting. Until this time has passed, it
+  /// retries every failure to connect but a rejected login. Must be between 0 and 24 h.
   std::chrono::milliseconds wait_for_database{0};
 };
 
 /// Thread-safe; all mutable state is in the connection pool. Each call is one statement in its own
 /// transaction. It keeps nothing in the session of a pooler. No error contains the password.
-class postgres_store final : public conditional_store {
+class postgres_store final : public conditional_store, public detail::batching_store {
 public:
   /// Connects, and creates or migrates the tables. `connection_string` is in either of
   /// libpq's formats: "host=db1,db2 dbname=shop user=app" or "postgresql://app@db1,db2/shop".
@@ -70,6 +72,19 @@ public:
                                                        const std::string& holder,
                                                        std::chrono::milliseconds term) override;
   expected<void> release_lease(const std::string& name, const std::string& holder) override;
+
+  // For the library's scheduler; see `detail::batching_store`.
+
+  [[nodiscard]] std::size_t concurrent_calls_max() const override;
+  expected<std::vector<stored_state>>
+  load_batch(std::span<const detail::typed_rows<std::string>> parts, bool with_states) override;
+  std::vector<write_result>
+  write_batch(std::span<const detail::typed_rows<store_write>> parts) override;
+  expected<std::vector<std::vector<wakeup>>>
+  load_wakeup_pages(std::span<const detail::typed_query> queries) override;
+  expected<std::vector<detail::type_claim>> claim_types(const std::string& cluster,
+                                                        std::span<const std::string> types,
+                                                        std::chrono::milliseconds term) override;
 
 private:
   explicit postgres_store(std::unique_ptr<postgres::pool> pool);

@@ -13,12 +13,15 @@
 #include <random>
 #include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include <sqlite3.h>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/batching_store.hpp"
+#include "caf_gossip/batching_support.hpp"
 #include "caf_gossip/conditional_store.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/shard.hpp"
@@ -26,13 +29,14 @@
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/sqlite/connection.hpp"
 #include "caf_gossip/sqlite/entity_rows.hpp"
+#include "caf_gossip/sqlite/leases.hpp"
 #include "caf_gossip/sqlite/schema.hpp"
 
 namespace caf_gossip {
 
 /// Thread-safe. Each call is one transaction, which takes `mutex_` and then the file's lock. Both
 /// are free between calls. All errors are `invalid_state`, with the file and SQLite's message.
-class sqlite_store final : public conditional_store {
+class sqlite_store final : public conditional_store, public detail::batching_store {
 public:
   /// Opens, creates or migrates the file. It may also contain the application's tables.
   [[nodiscard]] static expected<std::shared_ptr<entity_store>> open(const std::string& path) {
@@ -49,49 +53,22 @@ public:
 
   expected<std::vector<stored_state>> load_rows(const std::string& type,
                                                 std::span<const std::string> keys) override {
-    std::vector<stored_state> rows;
-    return read_each(type, keys, true, [&](stored_state&& row) { rows.push_back(std::move(row)); })
-        .map([&] { return std::move(rows); });
+    return detail::load_rows_of(*this, {type, keys});
   }
 
   expected<std::vector<write_tag>> load_tags(const std::string& type,
                                              std::span<const std::string> keys) override {
-    std::vector<write_tag> tags;
-    return read_each(type, keys, false, [&](const stored_state& row) { tags.push_back(row.tag); })
-        .map([&] { return std::move(tags); });
+    return detail::load_tags_of(*this, {type, keys});
   }
 
   std::vector<write_result> write_rows(const std::string& type,
                                        std::span<const store_write> writes) override {
-    std::vector<write_result> results(writes.size());
-    expected<void> committed;
-    // A trigger can roll back the whole transaction. Each repetition has one write less.
-    for (bool repeat = !writes.empty(); repeat;) {
-      repeat = false;
-      committed = transact(begin_write, [&]() -> sqlite_impl::result<void> {
-        for (std::size_t i = 0; i < writes.size(); ++i) {
-          if (results[i].status == write_status::refused)
-            continue;
-          if (auto done = write_or_refuse(type, writes[i], results[i]); !done) {
-            repeat = results[i].status == write_status::refused;
-            return done;
-          }
-        }
-        return {};
-      });
-    }
-    for (auto& result : results)
-      if (!committed && result.status != write_status::refused)
-        result = {write_status::unknown, committed.error().text};
-    return results;
+    return detail::write_rows_of(*this, {type, writes});
   }
 
   expected<std::vector<wakeup>> load_wakeups(const std::string& type,
                                              const wakeup_query& query) override {
-    std::vector<wakeup> page;
-    return transact(begin_read, [&] { return rows_of(type).read_wakeups(query, page); }).map([&] {
-      return std::move(page);
-    });
+    return detail::load_wakeups_of(*this, {type, &query});
   }
 
   expected<std::vector<std::string>> list_keys(const std::string& type,
@@ -121,40 +98,22 @@ public:
                                                        std::chrono::milliseconds term) override {
     std::optional<fencing_token> token;
     const auto acquire = [&] {
-      const std::int64_t now_us = std::chrono::duration_cast<std::chrono::microseconds>(
-                                      std::chrono::system_clock::now().time_since_epoch())
-                                      .count();
-      // A new token is at least the time, which a restore does not set back.
-      return database_
-          .query("INSERT INTO caf_gossip_leases VALUES (?1, ?2, ?3, ?3 + ?4 * 1000) ON CONFLICT "
-                 "(name) DO UPDATE SET token = CASE WHEN expires_us <= ?3 THEN max(token + 1, ?3) "
-                 "ELSE token END, holder = ?2, expires_us "
-                 "= excluded.expires_us WHERE holder = ?2 OR expires_us <= ?3 RETURNING token",
-                 {name, holder, now_us, std::int64_t{term.count()}})
-          .map([&](const sqlite_impl::row& granted) {
-            if (!granted.empty())
-              token = static_cast<fencing_token>(granted[0].integer);
-          });
+      return sqlite_impl::leases{database_}
+          .acquire(name, holder, term)
+          .map([&](const std::optional<fencing_token>& granted) { token = granted; });
     };
     return transact(begin_write, acquire).map([&] { return token; });
   }
 
   expected<void> release_lease(const std::string& name, const std::string& holder) override {
-    return transact(begin_write, [&] {
-      return database_.execute(
-          "UPDATE caf_gossip_leases SET expires_us = 0 WHERE name = ?1 AND holder = ?2",
-          {name, holder});
-    });
+    return transact(begin_write,
+                    [&] { return sqlite_impl::leases{database_}.release(name, holder); });
   }
 
   /// Deletes the tags, plain headers and tombstones of these shards. States and wake times stay.
   expected<void> unfence(const std::string& type, std::span<const std::uint16_t> shards) override {
-    return transact(begin_write, [&]() -> sqlite_impl::result<void> {
-      for (const auto shard : shards)
-        if (auto done = rows_of(type).unfence(shard); !done)
-          return done;
-      return {};
-    });
+    return transact_each(begin_write, shards,
+                         [&](std::uint16_t shard) { return rows_of(type).unfence(shard); });
   }
 
   /// A fenced key gets a new tag. Any other key stays unfenced, so older nodes can still write it.
@@ -166,12 +125,77 @@ public:
   /// Like `save` for each state, in one transaction.
   expected<void> save_all(const std::string& type,
                           const std::map<std::string, std::string>& states) override {
-    return transact(begin_write, [&]() -> sqlite_impl::result<void> {
-      for (const auto& [key, state] : states)
-        if (auto done = overwrite(type, key, state); !done)
-          return done;
-      return {};
+    return transact_each(begin_write, states, [&](const auto& entry) {
+      return overwrite(type, entry.first, entry.second);
     });
+  }
+
+  // For the library's scheduler; see `detail::batching_store`.
+
+  [[nodiscard]] std::size_t concurrent_calls_max() const override { return 1; }
+
+  expected<std::vector<stored_state>>
+  load_batch(std::span<const detail::typed_rows<std::string>> parts, bool with_states) override {
+    std::vector<stored_state> rows;
+    const auto read = [&](const detail::typed_row<std::string>& key) {
+      return rows_of(key.type)
+          .read(*key.row, with_states)
+          .map([&](sqlite_impl::entity_rows::entry&& current) {
+            if (!with_states) // The tag of an unfenced row is computed from its state.
+              current.stored.state = std::string{};
+            rows.push_back(std::move(current.stored));
+          });
+    };
+    return transact_each(begin_read, detail::flatten(parts), read).map([&] {
+      return std::move(rows);
+    });
+  }
+
+  std::vector<write_result>
+  write_batch(std::span<const detail::typed_rows<store_write>> parts) override {
+    const auto writes = detail::flatten(parts);
+    std::vector<write_result> results(writes.size());
+    expected<void> committed;
+    // A trigger can roll back the whole transaction. Each repetition has one write less.
+    for (bool repeat = !writes.empty(); repeat;) {
+      repeat = false;
+      committed = transact(begin_write, [&]() -> sqlite_impl::result<void> {
+        for (std::size_t i = 0; i < writes.size(); ++i) {
+          if (results[i].status == write_status::refused)
+            continue;
+          if (auto done = write_or_refuse(writes[i].type, *writes[i].row, results[i]); !done) {
+            repeat = results[i].status == write_status::refused;
+            return done;
+          }
+        }
+        return {};
+      });
+    }
+    for (auto& result : results)
+      if (!committed && result.status != write_status::refused)
+        result = {write_status::unknown, committed.error().text};
+    return results;
+  }
+
+  expected<std::vector<std::vector<wakeup>>>
+  load_wakeup_pages(std::span<const detail::typed_query> queries) override {
+    std::vector<std::vector<wakeup>> pages;
+    const auto read = [&](const detail::typed_query& query) {
+      return rows_of(query.type).read_wakeups(*query.query, pages.emplace_back());
+    };
+    return transact_each(begin_read, queries, read).map([&] { return std::move(pages); });
+  }
+
+  expected<std::vector<detail::type_claim>> claim_types(const std::string& cluster,
+                                                        std::span<const std::string> types,
+                                                        std::chrono::milliseconds term) override {
+    std::vector<detail::type_claim> claims;
+    const auto claim = [&](const std::string& type) {
+      return sqlite_impl::leases{database_}
+          .claim(type, cluster, term)
+          .map([&](detail::type_claim&& current) { claims.push_back(std::move(current)); });
+    };
+    return transact_each(begin_write, types, claim).map([&] { return std::move(claims); });
   }
 
 private:
@@ -238,22 +262,19 @@ private:
     return transact(begin, read).map([&] { return std::move(value); });
   }
 
-  template <class Consumer>
-  expected<void> read_each(const std::string& type, std::span<const std::string> keys,
-                           bool with_state, const Consumer& consume) {
-    return transact(begin_read, [&]() -> sqlite_impl::result<void> {
-      for (const auto& key : keys) {
-        auto current = rows_of(type).read(key, with_state);
-        if (!current)
-          return tl::unexpected<sqlite_impl::failure>{current.error()};
-        consume(std::move(current->stored));
-      }
+  /// One transaction, which ends at the first step that fails.
+  template <class Items, class Step>
+  expected<void> transact_each(const char* begin, const Items& items, const Step& step) {
+    return transact(begin, [&]() -> sqlite_impl::result<void> {
+      for (const auto& item : items)
+        if (auto done = step(item); !done)
+          return done;
       return {};
     });
   }
 
   /// Sets `result`. Returns an error if the transaction cannot continue.
-  sqlite_impl::result<void> write_or_refuse(const std::string& type, const store_write& write,
+  sqlite_impl::result<void> write_or_refuse(std::string_view type, const store_write& write,
                                             write_result& result) {
     auto rows = rows_of(type);
     const auto current = rows.read(write.key, false);
@@ -296,7 +317,7 @@ private:
     });
   }
 
-  sqlite_impl::entity_rows rows_of(const std::string& type) { return {database_, type, is_utf16_}; }
+  sqlite_impl::entity_rows rows_of(std::string_view type) { return {database_, type, is_utf16_}; }
 
   [[nodiscard]] error to_error(const sqlite_impl::failure& cause) const {
     return {errc::invalid_state, description() + ": " + cause.message};

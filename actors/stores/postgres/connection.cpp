@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <limits>
 #include <optional>
+#include <system_error>
 #include <utility>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
@@ -15,15 +16,6 @@
 namespace caf_gossip::postgres {
 
 namespace {
-
-// A pooler invents the process id that it reports at the start. A cached plan outlives the
-// statistics of a small table, so the settings leave the planner only ordered index scans. Their
-// penalties on other plans would trigger JIT compilation.
-constexpr const char* claim_session_sql = R"(
-SELECT set_config('plan_cache_mode', 'force_generic_plan', false), set_config('jit', 'off', false),
-       set_config('enable_seqscan', 'off', false), set_config('enable_bitmapscan', 'off', false),
-       set_config('enable_sort', 'off', false), set_config('lock_timeout', $2::text, false)
-WHERE pg_backend_pid()::text = $1::text)";
 
 /// libpq can leave a part of a large TLS record inside OpenSSL, where `poll` does not see it.
 constexpr std::chrono::milliseconds tls_read_interval{10};
@@ -60,8 +52,10 @@ std::string_view error_field(const PGresult* response, int field) {
 /// The codes are in appendix A of the PostgreSQL manual.
 failure_kind classify(const PGresult* response) {
   const auto code = error_field(response, PG_DIAG_SQLSTATE);
-  if (code.empty() || code.starts_with("08") || code.starts_with("57P") || code == "25006")
+  if (code.empty() || code.starts_with("08") || code.starts_with("57P"))
     return failure_kind::connection;
+  if (code == "25006")
+    return failure_kind::read_only;
   if (code == "26000" || code == "42P05") // The session no longer matches `prepared_`.
     return failure_kind::connection;
   if (code == "55P03")
@@ -76,6 +70,25 @@ failure_kind classify(const PGresult* response) {
                                                      "53", "55", "57", "58", "72", "F0", "XX"};
   return std::ranges::count(classes, code.substr(0, 2)) != 0 ? failure_kind::statement
                                                              : failure_kind::data;
+}
+
+/// libpq reports a failed connection only as text, which has the SQLSTATE if it is verbose.
+tl::unexpected<failure> connect_failure(const PGconn* handle, failure_kind default_kind) {
+  std::string message = PQerrorMessage(handle);
+  const auto has = [&](const std::string& part) { return message.find(part) != std::string::npos; };
+  const auto has_errno = [&](int code) { return has(std::generic_category().message(code)); };
+  auto kind = default_kind;
+  if (has(" 28P01: ") || has(" 28000: ") || has(" 3D000: ")
+      || PQconnectionNeedsPassword(handle) != 0)
+    kind = failure_kind::rejected;
+  else if (has(" 57P03: ") || has("server closed the connection unexpectedly")
+           || (has(".s.PGSQL.") && has_errno(ENOENT))
+           || std::ranges::any_of(std::array{ECONNREFUSED, ECONNRESET, EHOSTUNREACH, ENETUNREACH},
+                                  has_errno))
+    kind = failure_kind::unavailable;
+  for (std::size_t at = 0; (at = message.find("\nLOCATION:")) != std::string::npos;)
+    message.erase(at, message.find('\n', at + 1) - at);
+  return tl::unexpected<failure>{failure{kind, single_line(message)}};
 }
 
 /// A cancelled wait for the standby ends in success and a warning. The warning's text is localized
@@ -138,28 +151,21 @@ result<connection> connection::open(const std::map<std::string, std::string>& pa
   connection opened{PQconnectStartParams(keywords.data(), values.data(), 0)};
   auto* handle = opened.handle_.get();
   if (PQstatus(handle) == CONNECTION_BAD)
-    return opened.last_failure();
+    return connect_failure(handle, failure_kind::rejected);
+  PQsetErrorVerbosity(handle, PQERRORS_VERBOSE);
   PQsetNoticeReceiver(handle, receive_notice, opened.is_unreplicated_.get());
   for (auto state = PGRES_POLLING_WRITING; state != PGRES_POLLING_OK;
        state = PQconnectPoll(handle)) {
     if (state == PGRES_POLLING_FAILED)
-      return opened.last_failure();
+      return connect_failure(handle, failure_kind::connection);
     if (!opened.await_socket(state == PGRES_POLLING_READING ? POLLIN : POLLOUT, deadline))
       return connection_failure(std::string{"timed out connecting to "} + PQhost(handle) + ":"
                                 + PQport(handle));
   }
+  PQsetErrorVerbosity(handle, PQERRORS_DEFAULT);
   if (PQsetnonblocking(handle, 1) != 0)
     return opened.last_failure();
   return opened;
-}
-
-result<void> connection::prepare_if_direct(std::chrono::milliseconds lock_timeout,
-                                           deadline_clock::time_point& deadline) {
-  return execute(
-             {claim_session_sql,
-              {std::to_string(PQbackendPID(handle_.get())), std::to_string(lock_timeout.count())}},
-             deadline)
-      .map([this](const row_set& claimed) { is_direct_ = claimed.size() == 1; });
 }
 
 result<row_set> connection::execute(const statement& request, deadline_clock::time_point& deadline,

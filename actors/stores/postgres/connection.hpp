@@ -20,6 +20,12 @@ using deadline_clock = std::chrono::steady_clock;
 enum class failure_kind : std::uint8_t {
   /// The connection broke, timed out or leads to a standby. A write may have been committed.
   connection,
+  /// No connection was made, because the server is down or starting.
+  unavailable,
+  /// No connection was made, because the role, password, database or an option is wrong.
+  rejected,
+  /// The session cannot write. Another server may have become the primary.
+  read_only,
   /// The server rolled the statement back because of the values in it.
   data,
   /// A table does not exist, or has an earlier format.
@@ -71,10 +77,11 @@ public:
   [[nodiscard]] static result<connection> open(const std::map<std::string, std::string>& parameters,
                                                deadline_clock::time_point deadline);
 
-  /// If this connection has a server process to itself, later statements are prepared at their
-  /// first use, and have this lock timeout. Behind a pooler it changes nothing.
-  result<void> prepare_if_direct(std::chrono::milliseconds lock_timeout,
-                                 deadline_clock::time_point& deadline);
+  /// The server process that the handshake has named.
+  [[nodiscard]] int process_id() const { return PQbackendPID(handle_.get()); }
+  /// Tells that the connection has a server process to itself. Later statements are prepared at
+  /// their first use.
+  void set_direct() { is_direct_ = true; }
   [[nodiscard]] bool is_direct() const { return is_direct_; }
 
   /// Runs a statement in its own transaction, and returns after the commit. Extends

@@ -50,7 +50,7 @@ result<connection> connector::try_each(std::size_t count, std::size_t& first,
   std::unique_lock lock{mutex_};
   const auto start = first;
   lock.unlock();
-  std::string messages;
+  failure combined;
   for (std::size_t i = 0; i < count; ++i) {
     const auto now = deadline_clock::now();
     const auto index = (start + i) % count;
@@ -60,9 +60,11 @@ result<connection> connector::try_each(std::size_t count, std::size_t& first,
     lock.unlock();
     if (opened)
       return opened;
-    messages += (i == 0 ? "" : "; ") + opened.error().message;
+    combined.message += (i == 0 ? "" : "; ") + opened.error().message;
+    if (combined.kind != failure_kind::rejected && opened.error().kind != failure_kind::connection)
+      combined.kind = opened.error().kind;
   }
-  return connection_failure(std::move(messages));
+  return tl::unexpected<failure>{std::move(combined)};
 }
 
 result<connection> connector::connect(deadline_clock::time_point deadline) {

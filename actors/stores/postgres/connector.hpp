@@ -22,6 +22,7 @@ class connector {
 public:
   explicit connector(connection_string target);
 
+  /// Fails as `rejected` if any server does, else as `unavailable` if any server does.
   result<connection> connect(deadline_clock::time_point deadline);
 
   [[nodiscard]] const connection_string& target() const { return target_; }

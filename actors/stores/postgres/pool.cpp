@@ -16,15 +16,31 @@ constexpr std::chrono::minutes migration_time{5};
 /// Several retries of a locked row fit into it.
 constexpr std::chrono::seconds lock_memory{10};
 constexpr std::chrono::milliseconds open_retry{250};
+/// A spare connection is closed after this time. Opening one costs about four round trips.
+constexpr std::chrono::seconds idle_time_max{5};
+/// How long a periodic call waits for a busy connection: more than a round trip.
+constexpr std::chrono::milliseconds periodic_wait_max{250};
+/// The server gives up on a lock after this share of the timeout. The client then has time to find
+/// the locked rows and to write the others.
+constexpr int timeout_per_lock_wait = 3;
+
+bool is_periodic(access mode) {
+  return mode == access::poll || mode == access::claim;
+}
 
 } // namespace
 
 class pool::permit {
 public:
-  permit(pool& owner, access mode, deadline_clock::time_point deadline)
-      : owner_(owner), entity_calls_(mode == access::lease ? 0 : 1) {
+  enum class source : std::uint8_t { pooled, new_connection };
+
+  permit(pool& owner, access mode, source wanted, deadline_clock::time_point deadline)
+      : owner_(owner), mode_(mode), entity_calls_(mode == access::lease ? 0 : 1) {
     const auto limit = owner.options_.connections_max;
     std::unique_lock lock{owner.mutex_};
+    if (is_periodic(mode) && wanted == source::pooled)
+      owner.released_.wait_for(lock, std::min(periodic_wait_max, owner.timeout() / 10),
+                               [&] { return !owner.idle_.empty() || owner.busy_ == 0; });
     is_granted_ = owner.released_.wait_until(lock, deadline, [&] {
       return owner.busy_ < limit && owner.busy_with_entities_ + entity_calls_ < limit;
     });
@@ -32,11 +48,16 @@ public:
       return;
     ++owner.busy_;
     owner.busy_with_entities_ += entity_calls_;
-    if (!owner.idle_.empty()) {
-      database_.emplace(std::move(owner.idle_.back()));
+    if (!owner.idle_.empty()
+        && (wanted == source::pooled || owner.busy_ + owner.idle_.size() > limit)) {
+      database_.emplace(std::move(owner.idle_.back().database));
+      needed_at_ = owner.idle_.back().needed_at;
       owner.idle_.pop_back();
     }
     assert(owner.busy_ + owner.idle_.size() <= limit);
+    lock.unlock();
+    if (wanted == source::new_connection)
+      database_.reset();
   }
 
   permit(const permit&) = delete;
@@ -45,12 +66,20 @@ public:
   ~permit() {
     if (!is_granted_)
       return;
+    const auto now = deadline_clock::now();
+    std::vector<idle_connection> spare; // Closed after the unlock.
     const std::lock_guard guard{owner_.mutex_};
     assert(owner_.busy_ > 0 && owner_.busy_with_entities_ >= entity_calls_);
     --owner_.busy_;
     owner_.busy_with_entities_ -= entity_calls_;
-    if (database_)
-      owner_.idle_.push_back(std::move(*database_));
+    auto& idle = owner_.idle_;
+    if (database_) {
+      while (!idle.empty() && now - idle.front().needed_at > idle_time_max) {
+        spare.push_back(std::move(idle.front()));
+        idle.erase(idle.begin());
+      }
+      idle.push_back({std::move(*database_), is_periodic(mode_) ? needed_at_ : now});
+    }
     owner_.released_.notify_all();
   }
 
@@ -60,43 +89,53 @@ public:
 
 private:
   pool& owner_;
+  access mode_;
   std::size_t entity_calls_;
   bool is_granted_ = false;
   std::optional<connection> database_;
+  deadline_clock::time_point needed_at_ = deadline_clock::now();
 };
 
 pool::pool(connection_string target, const postgres_options& options)
     : options_(options),
-      lock_preamble_(lock_timeout_preamble(lock_timeout())),
-      locks_(make_writer_locks(options.connections_max - 1)),
+      limits_(make_session_limits(
+          std::max(timeout() / timeout_per_lock_wait, std::chrono::milliseconds{1}),
+          entity_calls_max())),
+      preamble_(limits_preamble(limits_)),
       connector_(std::move(target)) {}
-
-std::chrono::milliseconds pool::lock_timeout() const {
-  return std::max(timeout() / 3, std::chrono::milliseconds{1});
-}
 
 void pool::note_locked_rows() {
   locks_expected_until_ = deadline_clock::now() + lock_memory;
 }
 
-result<void> pool::initialize() {
-  const auto wait_end = deadline_clock::now() + options_.wait_for_database;
-  auto opened = connector_.connect(deadline_clock::now() + timeout());
-  for (detail::outage_backoff backoff; !opened && deadline_clock::now() < wait_end;) {
+result<connection> pool::connect_first() {
+  const auto start = deadline_clock::now();
+  for (detail::outage_backoff backoff;;) {
+    auto opened = connector_.connect(deadline_clock::now() + timeout());
+    if (opened || opened.error().kind == failure_kind::rejected)
+      return opened;
+    const auto wait_end = start
+                          + (opened.error().kind == failure_kind::unavailable
+                                 ? std::max(timeout(), options_.wait_for_database)
+                                 : options_.wait_for_database);
+    if (deadline_clock::now() >= wait_end)
+      return opened;
     backoff.failed(deadline_clock::now(), open_retry, random_.fraction());
     std::this_thread::sleep_until(std::min(backoff.paused_until(), wait_end));
-    opened = connector_.connect(deadline_clock::now() + timeout());
   }
-  return std::move(opened).and_then([&](connection&& database) {
+}
+
+result<void> pool::initialize() {
+  return connect_first().and_then([&](connection&& database) {
     auto deadline = deadline_clock::now() + timeout();
     // Reading first lets a role without the CREATE privilege use existing tables.
-    auto found = read_identity(database, lock_preamble_, deadline);
+    auto found = read_identity(database, preamble_, deadline);
     if (!found && found.error().kind == failure_kind::outdated_schema) {
       deadline += migration_time;
       const auto upgraded = upgrade_tables(database, deadline);
       // Under repeatable read, the upgrade fails if another node has completed it meanwhile.
       if (upgraded || upgraded.error().kind != failure_kind::connection)
-        found = read_identity(database, lock_preamble_, deadline);
+        found = read_identity(database, preamble_, deadline);
       if (!found && !upgraded)
         found = tl::unexpected<failure>{upgraded.error()};
     }
@@ -105,13 +144,45 @@ result<void> pool::initialize() {
           identity_ = id;
           return configure(database, deadline);
         })
-        .map([&] { idle_.push_back(std::move(database)); });
+        .map([&] {
+          idle_.push_back({std::move(database), deadline_clock::now()});
+        });
   });
 }
 
 result<row_set> pool::execute(const statement& request, access mode,
                               deadline_clock::time_point& deadline) {
-  permit slot{*this, mode, deadline};
+  auto rows = execute_pooled(request, mode, deadline);
+  if (mode == access::claim && !rows && rows.error().kind == failure_kind::read_only)
+    if (auto repeated = claim_anew(request, deadline))
+      return repeated;
+  return rows;
+}
+
+result<row_set> pool::claim_anew(const statement& request, deadline_clock::time_point& deadline) {
+  permit slot{*this, access::claim, permit::source::new_connection, deadline};
+  if (!slot.is_granted())
+    return connection_failure("no connection is free");
+  // Bypasses the backoff, which would otherwise keep loads from connecting.
+  return connect(deadline).and_then([&](connection&& database) {
+    auto rows = database.execute(request, deadline, database.is_direct() ? nullptr : &preamble_);
+    if (rows) {
+      close_idle();
+      slot.database().emplace(std::move(database));
+    }
+    return rows;
+  });
+}
+
+void pool::close_idle() {
+  std::vector<idle_connection> closed; // After the unlock.
+  const std::lock_guard guard{mutex_};
+  closed.swap(idle_);
+}
+
+result<row_set> pool::execute_pooled(const statement& request, access mode,
+                                     deadline_clock::time_point& deadline) {
+  permit slot{*this, mode, permit::source::pooled, deadline};
   if (!slot.is_granted())
     return connection_failure("timed out waiting for one of "
                               + std::to_string(options_.connections_max) + " connections");
@@ -130,17 +201,18 @@ result<row_set> pool::attempt(std::optional<connection>& database, const stateme
   database.reset();
   if (!active)
     return connection_failure(active.error().message);
-  auto rows = active->execute(request, deadline, active->is_direct() ? nullptr : &lock_preamble_);
-  if (rows && mode == access::read && (rows->size() == 0 || rows->number(0, 0) != 0))
+  auto rows = active->execute(request, deadline, active->is_direct() ? nullptr : &preamble_);
+  if (rows && (mode == access::read || mode == access::poll)
+      && (rows->size() == 0 || rows->number(0, 0) != 0))
     rows = connection_failure("the server is a standby; expected the primary");
-  if (rows || rows.error().kind != failure_kind::connection) {
+  const auto kind = rows ? std::nullopt : std::optional{rows.error().kind};
+  if (kind != failure_kind::connection
+      && (kind != failure_kind::read_only || mode == access::claim)) {
     database.emplace(std::move(*active));
     return rows;
   }
   // The idle connections lead to the same server, and each could cost a call its deadline.
-  std::vector<connection> suspects;
-  const std::lock_guard guard{mutex_};
-  suspects.swap(idle_);
+  close_idle();
   return rows;
 }
 
@@ -164,7 +236,7 @@ result<connection> pool::connect(deadline_clock::time_point& deadline) {
   auto database = connector_.connect(deadline);
   if (!database)
     return database;
-  const auto found = read_identity(*database, lock_preamble_, deadline);
+  const auto found = read_identity(*database, preamble_, deadline);
   if (!found)
     return tl::unexpected<failure>{found.error()};
   if (*found != identity_)
@@ -174,8 +246,13 @@ result<connection> pool::connect(deadline_clock::time_point& deadline) {
 }
 
 result<void> pool::configure(connection& database, deadline_clock::time_point& deadline) const {
-  return options_.prepare_statements ? database.prepare_if_direct(lock_timeout(), deadline)
-                                     : result<void>{};
+  if (!options_.prepare_statements)
+    return {};
+  return database.execute(direct_session_statement(database.process_id(), limits_), deadline)
+      .map([&](const row_set& configured) {
+        if (configured.size() == 1)
+          database.set_direct();
+      });
 }
 
 error pool::to_error(const failure& cause) const {

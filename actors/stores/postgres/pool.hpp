@@ -28,7 +28,13 @@ enum class access : std::uint8_t {
   /// Returns at least one row, whose first column is `pg_is_in_recovery()`. A proxy can route an
   /// open connection to a standby, and a read would succeed there.
   read,
+  /// A periodic read. It waits briefly for a busy connection before it opens another, and does not
+  /// keep a spare connection open.
+  poll,
   write,
+  /// A periodic write, which treats connections like `poll`. A read-only server keeps the
+  /// connections for loads, until a writable server is found.
+  claim,
   /// A write that confirms an earlier read. It is not sent again, because the next server may lack
   /// what was read.
   barrier,
@@ -40,6 +46,7 @@ enum class access : std::uint8_t {
 ///
 /// Invariants:
 /// - `busy_ + idle_.size() <= connections_max`, and calls for entities leave one for leases.
+/// - `idle_` is in the order of release, and calls take its last connection.
 /// - Each connection has shown `identity_`, and no idle connection is inside a transaction.
 class pool {
 public:
@@ -53,9 +60,8 @@ public:
                           deadline_clock::time_point& deadline);
 
   [[nodiscard]] std::chrono::milliseconds timeout() const { return options_.timeout; }
-  /// The server gives up before the client, which then has time to write the unlocked rows.
-  [[nodiscard]] std::chrono::milliseconds lock_timeout() const;
-  [[nodiscard]] writer_locks locks() const { return locks_; }
+  [[nodiscard]] std::size_t entity_calls_max() const { return options_.connections_max - 1; }
+  [[nodiscard]] const session_limits& limits() const { return limits_; }
   /// For a while after a write has met a lock, writes first ask for the locked rows.
   void note_locked_rows();
   [[nodiscard]] bool expects_locked_rows() const {
@@ -72,6 +78,19 @@ private:
   /// The right to use one connection. Its destructor returns the connection to the pool.
   class permit;
 
+  struct idle_connection {
+    connection database;
+    /// When it was opened, or last served a call that is not periodic.
+    deadline_clock::time_point needed_at;
+  };
+
+  /// Waits for a server that is not ready.
+  result<connection> connect_first();
+  result<row_set> execute_pooled(const statement& request, access mode,
+                                 deadline_clock::time_point& deadline);
+  /// Runs a claim on a new connection, which replaces the idle ones if that succeeds.
+  result<row_set> claim_anew(const statement& request, deadline_clock::time_point& deadline);
+  void close_idle();
   result<row_set> attempt(std::optional<connection>& database, const statement& request,
                           access mode, deadline_clock::time_point& deadline);
   /// Repeats the last error during the backoff. A lease cannot wait for that.
@@ -80,8 +99,8 @@ private:
   result<void> configure(connection& database, deadline_clock::time_point& deadline) const;
 
   const postgres_options options_;
-  const statement lock_preamble_;
-  const writer_locks locks_;
+  const session_limits limits_;
+  const statement preamble_;
   connector connector_;
   std::string identity_;
   replication_horizon horizon_;
@@ -89,7 +108,7 @@ private:
 
   std::mutex mutex_;
   std::condition_variable released_;
-  std::vector<connection> idle_;
+  std::vector<idle_connection> idle_;
   std::size_t busy_ = 0;
   std::size_t busy_with_entities_ = 0;
   detail::outage_backoff connect_backoff_;

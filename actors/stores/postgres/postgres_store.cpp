@@ -1,6 +1,7 @@
 #include "caf_gossip/postgres_store.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <string_view>
 #include <utility>
 
@@ -8,12 +9,15 @@
 #include "actors/stores/postgres/connection_string.hpp"
 #include "actors/stores/postgres/pool.hpp"
 #include "actors/stores/postgres/statements.hpp"
+#include "caf_gossip/batching_support.hpp"
 
 namespace caf_gossip {
 
 namespace {
 
 using postgres::deadline_clock;
+using postgres::typed_key;
+using postgres::typed_write;
 
 /// A batch is split above this size, which bounds the memory of one statement.
 constexpr std::size_t statement_bytes_max = std::size_t{16} << 20U;
@@ -33,15 +37,33 @@ expected<postgres::row_set> run_statement(postgres::pool& pool, const postgres::
   return std::move(*rows);
 }
 
-/// One call of `write_rows`. It halves a batch that is too large or that the server rejects for
+/// One call of `write_batch`. It halves a batch that is too large or that the server rejects for
 /// its data, until each refused write is alone, and leaves out locked rows. After any other failure
 /// it sends nothing more.
 class batch_writer {
 public:
-  batch_writer(postgres::pool& pool, const std::string& type)
-      : pool_(pool), type_(type), deadline_(deadline_clock::now() + pool.timeout()) {}
+  explicit batch_writer(postgres::pool& pool)
+      : pool_(pool), deadline_(deadline_clock::now() + pool.timeout()) {}
 
-  std::vector<write_result> write(std::span<const store_write> writes) {
+  std::vector<write_result> write(std::span<const typed_write> writes) {
+    // The server would take longer to sort, because it copies the states.
+    std::vector<std::size_t> order(writes.size());
+    std::iota(order.begin(), order.end(), std::size_t{0});
+    std::ranges::sort(order, {}, [&](std::size_t index) {
+      return std::pair{writes[index].type, std::string_view{writes[index].row->key}};
+    });
+    std::vector<typed_write> sorted(writes.size());
+    std::ranges::transform(order, sorted.begin(), [&](std::size_t index) { return writes[index]; });
+    std::vector<write_result> results(writes.size());
+    for (std::size_t next = 0; auto& result : write_sorted(sorted))
+      results[order[next++]] = std::move(result);
+    return results;
+  }
+
+private:
+  using outcome = postgres::result<std::vector<write_result>>;
+
+  std::vector<write_result> write_sorted(std::span<const typed_write> writes) {
     std::vector<write_result> results;
     // The size of each remaining part; the last is next.
     std::vector<std::size_t> parts{writes.size()};
@@ -61,18 +83,15 @@ public:
     return results;
   }
 
-private:
-  using outcome = postgres::result<std::vector<write_result>>;
-
   static bool is_flagged(const postgres::row_set& rows, std::size_t index) {
     const auto flags = rows.size() == 0 ? std::string_view{} : rows.bytes(0, 0);
     return index < flags.size() && flags[index] == '1';
   }
 
-  outcome send(std::span<const store_write> part) {
+  outcome send(std::span<const typed_write> part) {
     std::size_t bytes = 0;
     for (const auto& entry : part)
-      bytes += entry.key.size() + entry.state.size();
+      bytes += entry.row->key.size() + entry.row->state.size();
     if (part.size() > 1 && (part.size() > statement_rows_max || bytes > statement_bytes_max))
       return tl::unexpected<postgres::failure>{
           postgres::failure{postgres::failure_kind::data, "the batch is too large"}};
@@ -92,10 +111,10 @@ private:
     return part.size() == 1 ? results : send_unlocked(part);
   }
 
-  outcome send_whole(std::span<const store_write> part) {
+  outcome send_whole(std::span<const typed_write> part) {
     return pool_
-        .execute(postgres::write_statement(type_, part, pool_.lock_timeout(), pool_.locks()),
-                 postgres::access::write, deadline_)
+        .execute(postgres::write_statement(part, pool_.limits()), postgres::access::write,
+                 deadline_)
         .map([&](const postgres::row_set& done) {
           std::vector<write_result> results(part.size());
           for (std::size_t i = 0; i < part.size(); ++i)
@@ -104,12 +123,12 @@ private:
         });
   }
 
-  outcome send_unlocked(std::span<const store_write> part) {
-    const auto locked = pool_.execute(postgres::locked_rows_statement(type_, part),
-                                      postgres::access::write, deadline_);
+  outcome send_unlocked(std::span<const typed_write> part) {
+    const auto locked =
+        pool_.execute(postgres::locked_rows_statement(part), postgres::access::write, deadline_);
     if (!locked)
       return postgres::connection_failure(locked.error().message);
-    std::vector<store_write> unlocked;
+    std::vector<typed_write> unlocked;
     for (std::size_t i = 0; i < part.size(); ++i)
       if (!is_flagged(*locked, i))
         unlocked.push_back(part[i]);
@@ -128,23 +147,20 @@ private:
   }
 
   postgres::pool& pool_;
-  const std::string& type_;
   deadline_clock::time_point deadline_;
 };
 
 /// Returns when the standby has the loaded rows. Otherwise an entity could confirm a change, for
 /// example to a repeated request, that a failover then undoes.
-postgres::result<void> await_standby(postgres::pool& pool, const std::string& type,
-                                     std::span<const std::string> keys,
+postgres::result<void> await_standby(postgres::pool& pool, std::span<const typed_key> keys,
                                      const postgres::row_set& rows,
                                      deadline_clock::time_point& deadline) {
   for (std::size_t row = 0; row < rows.size() && !rows.is_null(row, 4); ++row) {
     const auto writer = static_cast<std::uint32_t>(rows.number(row, 3));
     if (rows.is_null(row, 3) || pool.horizon().covers(writer, rows.number(row, 4)))
       continue;
-    const auto barrier =
-        pool.execute(postgres::barrier_statement(type, keys[row], pool.lock_timeout()),
-                     postgres::access::barrier, deadline);
+    const auto barrier = pool.execute(postgres::barrier_statement(keys[row], pool.limits()),
+                                      postgres::access::barrier, deadline);
     if (!barrier || barrier->size() == 0)
       return postgres::connection_failure(
           "the synchronous standby has not confirmed a loaded state: "
@@ -153,24 +169,6 @@ postgres::result<void> await_standby(postgres::pool& pool, const std::string& ty
     break;
   }
   return {};
-}
-
-expected<std::vector<stored_state>> load_from(postgres::pool& pool, const std::string& type,
-                                              std::span<const std::string> keys, bool with_states) {
-  if (keys.empty())
-    return {};
-  auto deadline = deadline_clock::now() + pool.timeout();
-  const auto rows = pool.execute(postgres::load_statement(type, keys, with_states),
-                                 postgres::access::read, deadline);
-  const auto confirmed = rows.and_then([&](const postgres::row_set& loaded) {
-    return await_standby(pool, type, keys, loaded, deadline);
-  });
-  if (!confirmed)
-    return tl::unexpected<error>{pool.to_error(confirmed.error())};
-  std::vector<stored_state> states(rows->size());
-  for (std::size_t row = 0; row < states.size(); ++row)
-    states[row] = {std::string{rows->bytes(row, 2)}, rows->number(row, 1)};
-  return states;
 }
 
 } // namespace
@@ -207,33 +205,22 @@ std::string postgres_store::description() const {
 
 expected<std::vector<stored_state>> postgres_store::load_rows(const std::string& type,
                                                               std::span<const std::string> keys) {
-  return load_from(*pool_, type, keys, true);
+  return detail::load_rows_of(*this, {type, keys});
 }
 
 expected<std::vector<write_tag>> postgres_store::load_tags(const std::string& type,
                                                            std::span<const std::string> keys) {
-  return load_from(*pool_, type, keys, false).map([](const std::vector<stored_state>& rows) {
-    std::vector<write_tag> tags(rows.size());
-    std::ranges::transform(rows, tags.begin(), &stored_state::tag);
-    return tags;
-  });
+  return detail::load_tags_of(*this, {type, keys});
 }
 
 std::vector<write_result> postgres_store::write_rows(const std::string& type,
                                                      std::span<const store_write> writes) {
-  return batch_writer{*pool_, type}.write(writes);
+  return detail::write_rows_of(*this, {type, writes});
 }
 
 expected<std::vector<wakeup>> postgres_store::load_wakeups(const std::string& type,
                                                            const wakeup_query& query) {
-  return run_statement(*pool_, postgres::wakeups_statement(type, query), postgres::access::read)
-      .map([](const postgres::row_set& rows) {
-        std::vector<wakeup> page;
-        for (std::size_t row = 0; row < rows.size() && !rows.is_null(row, 1); ++row)
-          page.push_back(
-              {static_cast<wake_time>(rows.number(row, 1)), std::string{rows.bytes(row, 2)}});
-        return page;
-      });
+  return detail::load_wakeups_of(*this, {type, &query});
 }
 
 expected<std::vector<std::string>>
@@ -257,8 +244,7 @@ expected<std::optional<std::string>> postgres_store::load_key_type(const std::st
 
 expected<std::string> postgres_store::record_key_type(const std::string& type,
                                                       const std::string& key_type) {
-  return run_statement(*pool_,
-                       postgres::record_key_type_statement(type, key_type, pool_->lock_timeout()),
+  return run_statement(*pool_, postgres::record_key_type_statement(type, key_type, pool_->limits()),
                        postgres::access::write)
       .map([](const postgres::row_set& rows) {
         return rows.size() == 0 ? std::string{} : std::string{rows.bytes(0, 0)};
@@ -268,8 +254,7 @@ expected<std::string> postgres_store::record_key_type(const std::string& type,
 expected<std::optional<fencing_token>>
 postgres_store::acquire_lease(const std::string& name, const std::string& holder,
                               std::chrono::milliseconds term) {
-  return run_statement(*pool_,
-                       postgres::acquire_statement(name, holder, term, pool_->lock_timeout()),
+  return run_statement(*pool_, postgres::acquire_statement(name, holder, term, pool_->limits()),
                        postgres::access::lease)
       .map([](const postgres::row_set& rows) {
         return rows.size() == 0 ? std::nullopt : std::optional{rows.number(0, 0)};
@@ -277,9 +262,67 @@ postgres_store::acquire_lease(const std::string& name, const std::string& holder
 }
 
 expected<void> postgres_store::release_lease(const std::string& name, const std::string& holder) {
-  return run_statement(*pool_, postgres::release_statement(name, holder, pool_->lock_timeout()),
+  return run_statement(*pool_, postgres::release_statement(name, holder, pool_->limits()),
                        postgres::access::lease)
       .map([](const postgres::row_set&) {});
+}
+
+std::size_t postgres_store::concurrent_calls_max() const {
+  return pool_->entity_calls_max();
+}
+
+expected<std::vector<stored_state>>
+postgres_store::load_batch(std::span<const detail::typed_rows<std::string>> parts,
+                           bool with_states) {
+  const auto keys = detail::flatten(parts);
+  if (keys.empty())
+    return {};
+  auto deadline = deadline_clock::now() + pool_->timeout();
+  const auto rows =
+      pool_->execute(postgres::load_statement(keys, with_states), postgres::access::read, deadline);
+  const auto confirmed = rows.and_then([&](const postgres::row_set& loaded) {
+    return await_standby(*pool_, keys, loaded, deadline);
+  });
+  if (!confirmed)
+    return tl::unexpected<error>{pool_->to_error(confirmed.error())};
+  std::vector<stored_state> states(rows->size());
+  for (std::size_t row = 0; row < states.size(); ++row)
+    states[row] = {std::string{rows->bytes(row, 2)}, rows->number(row, 1)};
+  return states;
+}
+
+std::vector<write_result>
+postgres_store::write_batch(std::span<const detail::typed_rows<store_write>> parts) {
+  return batch_writer{*pool_}.write(detail::flatten(parts));
+}
+
+expected<std::vector<std::vector<wakeup>>>
+postgres_store::load_wakeup_pages(std::span<const detail::typed_query> queries) {
+  if (queries.empty())
+    return {};
+  return run_statement(*pool_, postgres::wakeups_statement(queries), postgres::access::poll)
+      .map([&](const postgres::row_set& rows) {
+        std::vector<std::vector<wakeup>> pages(queries.size());
+        for (std::size_t row = 0; row < rows.size(); ++row)
+          if (!rows.is_null(row, 2))
+            pages.at(rows.number(row, 1))
+                .push_back(
+                    {static_cast<wake_time>(rows.number(row, 2)), std::string{rows.bytes(row, 3)}});
+        return pages;
+      });
+}
+
+expected<std::vector<detail::type_claim>>
+postgres_store::claim_types(const std::string& cluster, std::span<const std::string> types,
+                            std::chrono::milliseconds term) {
+  return run_statement(*pool_, postgres::claim_statement(cluster, types, term),
+                       postgres::access::claim)
+      .map([&](const postgres::row_set& rows) {
+        std::vector<detail::type_claim> claims(rows.size());
+        for (std::size_t row = 0; row < claims.size(); ++row)
+          claims[row] = {std::string{rows.bytes(row, 0)}, std::string{rows.bytes(row, 1)}};
+        return claims;
+      });
 }
 
 } // namespace caf_gossip

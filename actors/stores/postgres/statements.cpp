@@ -6,43 +6,92 @@
 #include <functional>
 #include <limits>
 #include <random>
+#include <string_view>
 #include <type_traits>
+#include <vector>
 
 namespace caf_gossip::postgres {
 
 namespace {
 
+// From version 14 on, a server can end a statement whose client has gone; the interval is in ms.
+// That never interrupts a commit. Not all platforms accept the setting.
+#define CAF_GOSSIP_LIMITS(is_local)                                                                \
+  "set_config('lock_timeout', $1::text, " is_local "), CASE WHEN version() LIKE '%linux%' AND "    \
+  "current_setting('client_connection_check_interval', true) = '0' THEN "                          \
+  "set_config('client_connection_check_interval', '250', " is_local ") END"
+
+constexpr const char* limits_sql = "SELECT " CAF_GOSSIP_LIMITS("true");
+
+// A pooler invents the process id that it reports at the start. A cached plan outlives the
+// statistics of a small table, so the settings leave the planner only ordered index scans. Their
+// penalties on other plans would trigger JIT compilation.
+constexpr const char* direct_session_sql = R"(
+SELECT set_config('plan_cache_mode', 'force_generic_plan', false), set_config('jit', 'off', false),
+       set_config('enable_seqscan', 'off', false), set_config('enable_bitmapscan', 'off', false),
+       set_config('enable_sort', 'off', false), )" CAF_GOSSIP_LIMITS("false") R"(
+WHERE pg_backend_pid()::text = $2::text)";
+
+#undef CAF_GOSSIP_LIMITS
+
 // It changes no data, so its commit waits for neither the disk nor the standby.
 constexpr const char* locked_rows_sql = R"(
 SELECT string_agg(CASE
-  WHEN (SELECT true FROM caf_gossip_states WHERE type = $1::bytea AND key_hash = sha256(k.key))
-   AND (SELECT true FROM caf_gossip_states WHERE type = $1::bytea AND key_hash = sha256(k.key)
+  WHEN (SELECT true FROM caf_gossip_states WHERE type = k.type AND key_hash = sha256(k.key))
+   AND (SELECT true FROM caf_gossip_states WHERE type = k.type AND key_hash = sha256(k.key)
         FOR NO KEY UPDATE SKIP LOCKED) IS NULL THEN '1' ELSE '0' END, '' ORDER BY position),
   set_config('synchronous_commit', 'off', true)
-FROM unnest($2::bytea[]) WITH ORDINALITY AS k(key, position))";
+FROM unnest($1::bytea[], $2::bytea[]) WITH ORDINALITY AS k(type, key, position))";
 
 // The lateral subquery with LIMIT forces one index lookup for each key, whatever the statistics.
 constexpr const char* load_sql = R"(
 SELECT pg_is_in_recovery(), s.tag, CASE WHEN $3::boolean THEN s.state END, s.xmin,
        (SELECT pg_snapshot_xmax(pg_current_snapshot())
         WHERE $3 AND current_setting('synchronous_standby_names') <> '')
-FROM unnest($2::bytea[]) WITH ORDINALITY AS k(key, position) LEFT JOIN LATERAL (
+FROM unnest($1::bytea[], $2::bytea[]) WITH ORDINALITY AS k(type, key, position) LEFT JOIN LATERAL (
   SELECT tag, state, xmin FROM caf_gossip_states
-  WHERE type = $1::bytea AND key_hash = sha256(k.key) LIMIT 1) s ON true
+  WHERE type = k.type AND key_hash = sha256(k.key) LIMIT 1) s ON true
 ORDER BY k.position)";
 
-// Rows of other shards are skipped within the index. $2 has a digit for each shard, the highest
-// first. The empty string sorts before all hashes.
+// Rows of other shards are skipped within the index. The empty string sorts before all hashes.
 constexpr const char* wakeups_sql = R"(
-SELECT pg_is_in_recovery(), w.wake_at,
-       (SELECT key FROM caf_gossip_states WHERE type = $1::bytea AND key_hash = w.key_hash)
-FROM (SELECT) AS always LEFT JOIN (
+SELECT pg_is_in_recovery(), q.position - 1, w.wake_at,
+       (SELECT key FROM caf_gossip_states WHERE type = q.type AND key_hash = w.key_hash)
+FROM unnest($1::bytea[], $2::bytea[], $3::bigint[], $4::bigint[], $5::bigint[], $6::bytea[],
+            $7::bigint[]) WITH ORDINALITY
+  AS q(type, shards, earliest, latest, has_after_key, after_key, rows_max, position)
+LEFT JOIN LATERAL (
   SELECT wake_at, key_hash FROM caf_gossip_states
-  WHERE type = $1::bytea AND wake_at BETWEEN $3::bigint AND $4::bigint
-    AND (wake_at, key_hash) > ($3, CASE WHEN $5::boolean THEN sha256($6::bytea) ELSE '' END)
-    AND get_byte($2::bytea, 4095 - shard) = 49
-  ORDER BY wake_at, key_hash LIMIT $7::bigint) w ON true
-ORDER BY w.wake_at, w.key_hash)";
+  WHERE type = q.type AND wake_at BETWEEN q.earliest AND q.latest
+    AND (wake_at, key_hash)
+      > (q.earliest, CASE WHEN q.has_after_key = 1 THEN sha256(q.after_key) ELSE '' END)
+    AND CASE WHEN q.shards = '' THEN true ELSE get_bit(q.shards, shard) = 1 END
+  ORDER BY wake_at, key_hash LIMIT q.rows_max) w ON true
+ORDER BY q.position, w.wake_at, w.key_hash)";
+
+// $4 and $5 are the prefixes of the holder's and the rival's row. All claims lock the holders' rows
+// in the order of their types, and a rival's row only after its holder's, so they cannot deadlock.
+// A lost claim is harmless, so the commit waits for neither the disk nor the standby.
+constexpr const char* claim_sql = R"(
+WITH holders AS (
+  INSERT INTO caf_gossip_leases AS l (name, holder, token, expires)
+  SELECT $4::bytea || type, $1::bytea, 0, statement_timestamp() + $3::bigint * interval '1 ms'
+  FROM unnest($2::bytea[]) AS type
+  WHERE (SELECT set_config('synchronous_commit', 'off', true) IS NOT NULL) ORDER BY type
+  ON CONFLICT (name) DO UPDATE
+  SET holder = CASE WHEN l.expires <= statement_timestamp() THEN excluded.holder ELSE l.holder END,
+      expires = CASE WHEN l.expires <= statement_timestamp() OR l.holder = excluded.holder
+                     THEN excluded.expires ELSE l.expires END
+  RETURNING substr(name, length($4) + 1) AS type, holder),
+rivals AS (
+  INSERT INTO caf_gossip_leases (name, holder, token, expires)
+  SELECT $5::bytea || type, $1, 0, statement_timestamp() + $3 * interval '1 ms'
+  FROM holders WHERE holder <> $1
+  ON CONFLICT (name) DO UPDATE SET holder = excluded.holder, expires = excluded.expires)
+SELECT h.holder, CASE WHEN h.holder <> $1 THEN $1 ELSE (
+  SELECT holder FROM caf_gossip_leases
+  WHERE name = $5 || h.type AND holder <> $1 AND expires > statement_timestamp()) END
+FROM holders h ORDER BY array_position($2, h.type))";
 
 constexpr const char* keys_sql = R"(
 SELECT pg_is_in_recovery(), s.key FROM (SELECT) AS always LEFT JOIN (
@@ -65,45 +114,49 @@ static_assert(no_wake == 9223372036854775807, "the writes store this number as N
   "CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE "       \
   "'on' END, true) IS NOT NULL AND set_config('client_min_messages', 'warning', true) IS NOT NULL"
 
-// Takes a free one of the `writer_locks`, or waits for the first. In a preamble, the lock would be
-// held while the rest of the request is lost in a partition.
+// Takes a free one of the locks for entities, or waits for the first. In a preamble, the lock would
+// be held while the rest of the request is lost in a partition.
 #define CAF_GOSSIP_ROW_SETTINGS                                                                    \
   CAF_GOSSIP_WRITE_SETTINGS                                                                        \
   " AND coalesce((SELECT true FROM generate_series($9::bigint, $10::bigint) AS id WHERE "          \
   "pg_try_advisory_xact_lock(id) LIMIT 1), (SELECT pg_advisory_xact_lock($9) IS NOT NULL))"
 
+// Waits for the advisory lock $4.
+#define CAF_GOSSIP_SERIAL_SETTINGS                                                                 \
+  "(SELECT pg_advisory_xact_lock($4::bigint) IS NOT NULL WHERE " CAF_GOSSIP_WRITE_SETTINGS ")"
+
 // Only a transaction that has written to the log waits for the standby. The weakest row lock does
-// that, and neither blocks a writer nor fires a trigger. While the standby is away, the advisory
-// lock lets the retries of one process time out, so that they do not use up the server's sessions.
+// that, and neither blocks a writer nor fires a trigger.
 constexpr const char* barrier_sql = R"(
 SELECT pg_snapshot_xmin(pg_current_snapshot()) FROM caf_gossip_states
-WHERE type = $2::bytea AND key_hash = sha256($3::bytea)
-  AND (SELECT pg_advisory_xact_lock($4::bigint) IS NOT NULL WHERE )" CAF_GOSSIP_WRITE_SETTINGS R"()
+WHERE type = $2::bytea AND key_hash = sha256($3::bytea) AND )" CAF_GOSSIP_SERIAL_SETTINGS R"(
 FOR KEY SHARE)";
 
-// All writers lock rows in the order of their keys, so they cannot deadlock. A repeated write
+// All writers lock rows in the order of type and key, so they cannot deadlock. A repeated write
 // updates its row again: its commit then waits for the standby, which the first may not have done.
 // The response has one byte for each write. A response larger than the server's send buffer would
 // be sent before the commit, so a frozen or partitioned client would keep the rows locked.
 constexpr const char* write_batch_sql = R"(
 WITH done AS (
   INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at)
-  SELECT $2::bytea, w.key_hash, w.key, w.shard, w.tag, w.expected, w.state,
+  SELECT w.type, w.key_hash, w.key, w.shard, w.tag, w.expected, w.state,
          nullif(w.wake_at, 9223372036854775807)
   FROM (SELECT *, sha256(key) AS key_hash
-        FROM unnest($3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[], $7::bigint[], $8::bytea[])
-          AS w(key, shard, tag, expected, wake_at, state)
-        ORDER BY key OFFSET 0) w
+        FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[],
+                    $7::bigint[], $8::bytea[]) WITH ORDINALITY
+          AS w(type, key, shard, tag, expected, wake_at, state, position)
+        ORDER BY position OFFSET 0) w
   WHERE (SELECT )" CAF_GOSSIP_ROW_SETTINGS R"() AND (w.expected = 0 OR
-    (SELECT true FROM caf_gossip_states WHERE type = $2::bytea AND key_hash = w.key_hash))
-  ORDER BY w.key
+    (SELECT true FROM caf_gossip_states WHERE type = w.type AND key_hash = w.key_hash))
+  ORDER BY w.position
   ON CONFLICT (type, key_hash) DO UPDATE
   SET shard = excluded.shard, tag = excluded.tag, previous_tag = excluded.previous_tag,
       state = excluded.state, wake_at = excluded.wake_at
   WHERE s.tag = excluded.previous_tag OR s.tag = excluded.tag
-  RETURNING s.key)
-SELECT string_agg(CASE WHEN key IN (SELECT key FROM done) THEN '1' ELSE '0' END, '' ORDER BY position)
-FROM unnest($3::bytea[]) WITH ORDINALITY AS k(key, position))";
+  RETURNING s.type, s.key)
+SELECT string_agg(CASE WHEN (type, key) IN (SELECT type, key FROM done) THEN '1' ELSE '0' END, ''
+                  ORDER BY position)
+FROM unnest($2::bytea[], $3::bytea[]) WITH ORDINALITY AS k(type, key, position))";
 
 // Planning the batch statement takes longer than a commit on a fast disk. These two do the same for
 // a single write.
@@ -123,26 +176,27 @@ ON CONFLICT (type, key_hash) DO UPDATE SET tag = s.tag WHERE s.tag = $5 RETURNIN
 
 constexpr const char* record_key_type_sql = R"(
 INSERT INTO caf_gossip_key_types AS k (type, key_type) SELECT $2::bytea, $3::bytea
-WHERE )" CAF_GOSSIP_WRITE_SETTINGS R"(
+WHERE )" CAF_GOSSIP_SERIAL_SETTINGS R"(
 ON CONFLICT (type) DO UPDATE SET key_type = k.key_type RETURNING k.key_type)";
 
 // A new token is at least the time in microseconds, which a restore does not set back.
 constexpr const char* acquire_sql = R"(
 INSERT INTO caf_gossip_leases AS l (name, holder, token, expires)
 SELECT $2::bytea, $3::bytea, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint,
-       clock_timestamp() + $4::bigint * interval '1 ms'
-WHERE )" CAF_GOSSIP_WRITE_SETTINGS R"(
+       clock_timestamp() + $5::bigint * interval '1 ms'
+WHERE )" CAF_GOSSIP_SERIAL_SETTINGS R"(
 ON CONFLICT (name) DO UPDATE
 SET token = CASE WHEN l.holder = excluded.holder AND l.expires > clock_timestamp() THEN l.token
                  ELSE greatest(l.token + 1, excluded.token) END,
-    holder = excluded.holder, expires = clock_timestamp() + $4::bigint * interval '1 ms'
+    holder = excluded.holder, expires = clock_timestamp() + $5::bigint * interval '1 ms'
 WHERE l.holder = excluded.holder OR l.expires <= clock_timestamp()
 RETURNING l.token)";
 
 constexpr const char* release_sql = R"(
 UPDATE caf_gossip_leases SET expires = '-infinity'
-WHERE )" CAF_GOSSIP_WRITE_SETTINGS " AND name = $2::bytea AND holder = $3::bytea";
+WHERE )" CAF_GOSSIP_SERIAL_SETTINGS " AND name = $2::bytea AND holder = $3::bytea";
 
+#undef CAF_GOSSIP_SERIAL_SETTINGS
 #undef CAF_GOSSIP_ROW_SETTINGS
 #undef CAF_GOSSIP_WRITE_SETTINGS
 
@@ -162,8 +216,18 @@ std::string binary_boolean(bool value) {
   return {value ? '\1' : '\0'};
 }
 
-std::string binary_limit(std::size_t limit) {
-  return binary_bigint(std::min<std::uint64_t>(limit, std::numeric_limits<std::int64_t>::max()));
+std::uint64_t bigint_limit(std::size_t limit) {
+  return std::min<std::uint64_t>(limit, std::numeric_limits<std::int64_t>::max());
+}
+
+/// One bit for each shard, in the order of `get_bit`. Empty if all are set.
+std::string shard_mask(const wakeup_query& query) {
+  const auto& shards = query.shards;
+  std::vector<unsigned char> mask(shards.all() ? 0 : shards.size() / 8);
+  for (std::size_t shard = 0; shard < 8 * mask.size(); ++shard)
+    if (shards[shard])
+      mask[shard / 8] |= static_cast<unsigned char>(1U << (shard % 8));
+  return {mask.begin(), mask.end()};
 }
 
 /// Encodes one field of all items as a `bytea[]` or `bigint[]`, in the format of `array_recv`.
@@ -190,71 +254,98 @@ std::string binary_array(std::span<const Item> items, Field field) {
   return bytes;
 }
 
-std::uint64_t random_lock_id() {
-  std::random_device device;
-  return std::uniform_int_distribution<std::uint64_t>{0, std::uint64_t{1} << 62U}(device);
+template <class Field>
+std::string write_array(std::span<const typed_write> writes, Field store_write::*field) {
+  return binary_array(
+      writes, [field](const typed_write& write) -> const Field& { return write.row->*field; });
+}
+
+std::string timeout_text(const session_limits& limits) {
+  return std::to_string(limits.lock_timeout.count());
 }
 
 } // namespace
 
-statement lock_timeout_preamble(std::chrono::milliseconds lock_timeout) {
-  return {"SELECT set_config('lock_timeout', $1::text, true)",
-          {std::to_string(lock_timeout.count())}};
+session_limits make_session_limits(std::chrono::milliseconds lock_timeout,
+                                   std::size_t entity_calls_max) {
+  constexpr std::size_t locks_max = 256; // The server lists all ids for each write.
+  std::random_device device;
+  const auto first =
+      std::uniform_int_distribution<std::uint64_t>{0, std::uint64_t{1} << 62U}(device);
+  return {lock_timeout, first, first + std::min(entity_calls_max, locks_max) - 1};
 }
 
-writer_locks make_writer_locks(std::size_t count) {
-  constexpr std::size_t count_max = 256; // The server lists all ids for each write.
-  const auto first = random_lock_id();
-  return {first, first + std::min(count, count_max) - 1};
+statement limits_preamble(const session_limits& limits) {
+  return {limits_sql, {timeout_text(limits)}};
 }
 
-statement locked_rows_statement(const std::string& type, std::span<const store_write> writes) {
-  return {locked_rows_sql, {type, binary_array(writes, &store_write::key)}};
+statement direct_session_statement(int process_id, const session_limits& limits) {
+  return {direct_session_sql, {timeout_text(limits), std::to_string(process_id)}};
 }
 
-statement load_statement(const std::string& type, std::span<const std::string> keys,
-                         bool with_states) {
-  return {load_sql, {type, binary_array(keys, std::identity{}), binary_boolean(with_states)}};
+statement locked_rows_statement(std::span<const typed_write> writes) {
+  return {locked_rows_sql,
+          {binary_array(writes, &typed_write::type), write_array(writes, &store_write::key)}};
 }
 
-statement write_statement(const std::string& type, std::span<const store_write> writes,
-                          std::chrono::milliseconds lock_timeout, writer_locks locks) {
-  if (const auto& write = writes.front(); writes.size() == 1)
+statement load_statement(std::span<const typed_key> keys, bool with_states) {
+  return {load_sql,
+          {binary_array(keys, &typed_key::type),
+           binary_array(keys, [](const typed_key& key) { return std::string_view{*key.row}; }),
+           binary_boolean(with_states)}};
+}
+
+statement write_statement(std::span<const typed_write> writes, const session_limits& limits) {
+  if (const auto& write = *writes.front().row; writes.size() == 1)
     return {write.expected_tag == no_row ? insert_row_sql : update_row_sql,
-            {std::to_string(lock_timeout.count()), type, write.key, binary_bigint(write.shard),
-             binary_bigint(write.tag), binary_bigint(write.expected_tag),
-             binary_bigint(write.wake_at), write.state, binary_bigint(locks.first),
-             binary_bigint(locks.last)}};
+            {timeout_text(limits), std::string{writes.front().type}, write.key,
+             binary_bigint(write.shard), binary_bigint(write.tag),
+             binary_bigint(write.expected_tag), binary_bigint(write.wake_at), write.state,
+             binary_bigint(limits.first_lock), binary_bigint(limits.last_lock)}};
   statement request{
       write_batch_sql,
-      {std::to_string(lock_timeout.count()), type, binary_array(writes, &store_write::key),
-       binary_array(writes, &store_write::shard), binary_array(writes, &store_write::tag),
-       binary_array(writes, &store_write::expected_tag),
-       binary_array(writes, &store_write::wake_at)}};
-  request.parameters.push_back(binary_array(writes, &store_write::state)); // Moves, unlike a list.
-  request.parameters.push_back(binary_bigint(locks.first));
-  request.parameters.push_back(binary_bigint(locks.last));
+      {timeout_text(limits), binary_array(writes, &typed_write::type),
+       write_array(writes, &store_write::key), write_array(writes, &store_write::shard),
+       write_array(writes, &store_write::tag), write_array(writes, &store_write::expected_tag),
+       write_array(writes, &store_write::wake_at)}};
+  request.parameters.push_back(write_array(writes, &store_write::state)); // Moves, unlike a list.
+  request.parameters.push_back(binary_bigint(limits.first_lock));
+  request.parameters.push_back(binary_bigint(limits.last_lock));
   return request;
 }
 
-statement barrier_statement(const std::string& type, const std::string& key,
-                            std::chrono::milliseconds lock_timeout) {
-  static const auto lock_of_process = random_lock_id();
+statement barrier_statement(const typed_key& key, const session_limits& limits) {
+  // Writes take the last lock only when all others are in use.
   return {barrier_sql,
-          {std::to_string(lock_timeout.count()), type, key, binary_bigint(lock_of_process)}};
+          {timeout_text(limits), std::string{key.type}, *key.row, binary_bigint(limits.last_lock)}};
 }
 
-statement wakeups_statement(const std::string& type, const wakeup_query& query) {
+statement wakeups_statement(std::span<const detail::typed_query> queries) {
+  const auto array_of = [&](auto field) {
+    return binary_array(queries,
+                        [&](const detail::typed_query& typed) { return field(*typed.query); });
+  };
   return {wakeups_sql,
-          {type, query.shards.to_string(), binary_bigint(query.from), binary_bigint(query.until),
-           binary_boolean(query.after_key.has_value()), query.after_key.value_or(""),
-           binary_limit(query.limit)}};
+          {binary_array(queries, &detail::typed_query::type), array_of(shard_mask),
+           array_of([](const wakeup_query& query) { return query.from; }),
+           array_of([](const wakeup_query& query) { return query.until; }),
+           array_of([](const wakeup_query& query) { return query.after_key.has_value(); }),
+           array_of([](const wakeup_query& query) { return query.after_key.value_or(""); }),
+           array_of([](const wakeup_query& query) { return bigint_limit(query.limit); })}};
+}
+
+statement claim_statement(const std::string& cluster, std::span<const std::string> types,
+                          std::chrono::milliseconds term) {
+  return {claim_sql,
+          {cluster, binary_array(types, std::identity{}), binary_bigint(term.count()),
+           std::string{detail::holder_prefix}, std::string{detail::rival_prefix}}};
 }
 
 statement keys_statement(const std::string& type, const std::optional<std::string>& after,
                          std::size_t limit) {
   return {keys_sql,
-          {type, binary_boolean(after.has_value()), after.value_or(""), binary_limit(limit)}};
+          {type, binary_boolean(after.has_value()), after.value_or(""),
+           binary_bigint(bigint_limit(limit))}};
 }
 
 statement load_key_type_statement(const std::string& type) {
@@ -262,20 +353,21 @@ statement load_key_type_statement(const std::string& type) {
 }
 
 statement record_key_type_statement(const std::string& type, const std::string& key_type,
-                                    std::chrono::milliseconds lock_timeout) {
-  return {record_key_type_sql, {std::to_string(lock_timeout.count()), type, key_type}};
+                                    const session_limits& limits) {
+  return {record_key_type_sql,
+          {timeout_text(limits), type, key_type, binary_bigint(limits.last_lock)}};
 }
 
 statement acquire_statement(const std::string& name, const std::string& holder,
-                            std::chrono::milliseconds term,
-                            std::chrono::milliseconds lock_timeout) {
-  const auto term_ms = binary_bigint(term.count());
-  return {acquire_sql, {std::to_string(lock_timeout.count()), name, holder, term_ms}};
+                            std::chrono::milliseconds term, const session_limits& limits) {
+  return {acquire_sql,
+          {timeout_text(limits), name, holder, binary_bigint(limits.last_lock + 1),
+           binary_bigint(term.count())}};
 }
 
 statement release_statement(const std::string& name, const std::string& holder,
-                            std::chrono::milliseconds lock_timeout) {
-  return {release_sql, {std::to_string(lock_timeout.count()), name, holder}};
+                            const session_limits& limits) {
+  return {release_sql, {timeout_text(limits), name, holder, binary_bigint(limits.last_lock + 1)}};
 }
 
 } // namespace caf_gossip::postgres

@@ -9,44 +9,62 @@
 #include <string>
 
 #include "actors/stores/postgres/connection.hpp"
+#include "caf_gossip/batching_store.hpp"
+#include "caf_gossip/batching_support.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 
 namespace caf_gossip::postgres {
 
-/// A preamble that sets the lock timeout before the server parses a statement and locks its table.
-[[nodiscard]] statement lock_timeout_preamble(std::chrono::milliseconds lock_timeout);
+using typed_key = detail::typed_row<std::string>;
+using typed_write = detail::typed_row<store_write>;
 
-/// The ids of advisory locks, of which each write holds one until its commit. A session outlives a
-/// client that has timed out, so they limit the sessions that wait for a disk or the standby.
-struct writer_locks {
-  std::uint64_t first = 0;
-  std::uint64_t last = 0;
+/// What keeps the sessions of one store from piling up on the server.
+///
+/// A session that waits for a disk or the standby outlives a client that has timed out. So each
+/// commit that can wait holds one of the store's `connections_max` advisory locks, and all other
+/// sessions give up after `lock_timeout`.
+struct session_limits {
+  std::chrono::milliseconds lock_timeout{};
+  /// The ids of the locks for entities. The next id is the lock for leases.
+  std::uint64_t first_lock = 0;
+  std::uint64_t last_lock = 0;
 };
 
-[[nodiscard]] writer_locks make_writer_locks(std::size_t count);
+[[nodiscard]] session_limits make_session_limits(std::chrono::milliseconds lock_timeout,
+                                                 std::size_t entity_calls_max);
+
+/// A preamble that applies the limits before the server parses a statement and locks its table.
+[[nodiscard]] statement limits_preamble(const session_limits& limits);
+
+/// Applies the limits and the planner's settings to the session, and returns one row, if the
+/// session runs in the process that the handshake has named.
+[[nodiscard]] statement direct_session_statement(int process_id, const session_limits& limits);
 
 /// Returns one string with '1' for each write whose row another transaction has locked.
-[[nodiscard]] statement locked_rows_statement(const std::string& type,
-                                              std::span<const store_write> writes);
+[[nodiscard]] statement locked_rows_statement(std::span<const typed_write> writes);
 
 /// Returns `pg_is_in_recovery()`, the tag, the state and `xmin` for each key, in order. With states
 /// and a synchronous standby, the last column is the snapshot's `xmax`; otherwise it is NULL.
-[[nodiscard]] statement load_statement(const std::string& type, std::span<const std::string> keys,
-                                       bool with_states);
+[[nodiscard]] statement load_statement(std::span<const typed_key> keys, bool with_states);
 
 /// Changes nothing, and waits for the standby. Returns its snapshot's `xmin`, or no row if the key
 /// has none.
-[[nodiscard]] statement barrier_statement(const std::string& type, const std::string& key,
-                                          std::chrono::milliseconds lock_timeout);
+[[nodiscard]] statement barrier_statement(const typed_key& key, const session_limits& limits);
 
-/// `writes` must not be empty. Returns one string with '1' for each write that is done and '0' for
-/// each conflict, or no row if all conflict.
-[[nodiscard]] statement write_statement(const std::string& type,
-                                        std::span<const store_write> writes,
-                                        std::chrono::milliseconds lock_timeout, writer_locks locks);
+/// `writes` must not be empty, and must be sorted by the bytes of type and key: rows are locked in
+/// that order. Returns one string with '1' for each write that is done and '0' for each conflict,
+/// or no row if all conflict.
+[[nodiscard]] statement write_statement(std::span<const typed_write> writes,
+                                        const session_limits& limits);
 
-/// Returns `pg_is_in_recovery()`, the wake time and the key. An empty page is one row with NULLs.
-[[nodiscard]] statement wakeups_statement(const std::string& type, const wakeup_query& query);
+/// Returns `pg_is_in_recovery()`, the index of the query, the wake time and the key. An empty page
+/// is one row whose last two columns are NULL.
+[[nodiscard]] statement wakeups_statement(std::span<const detail::typed_query> queries);
+
+/// Returns the holder, and the rival or NULL, for each type, in order.
+[[nodiscard]] statement claim_statement(const std::string& cluster,
+                                        std::span<const std::string> types,
+                                        std::chrono::milliseconds term);
 
 /// Returns `pg_is_in_recovery()` and the key. An empty page is one row with NULL.
 [[nodiscard]] statement keys_statement(const std::string& type,
@@ -58,14 +76,14 @@ struct writer_locks {
 /// Returns the recorded key type.
 [[nodiscard]] statement record_key_type_statement(const std::string& type,
                                                   const std::string& key_type,
-                                                  std::chrono::milliseconds lock_timeout);
+                                                  const session_limits& limits);
 
 /// Returns the token, or no row.
 [[nodiscard]] statement acquire_statement(const std::string& name, const std::string& holder,
                                           std::chrono::milliseconds term,
-                                          std::chrono::milliseconds lock_timeout);
+                                          const session_limits& limits);
 
 [[nodiscard]] statement release_statement(const std::string& name, const std::string& holder,
-                                          std::chrono::milliseconds lock_timeout);
+                                          const session_limits& limits);
 
 } // namespace caf_gossip::postgres

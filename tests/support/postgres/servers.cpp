@@ -101,6 +101,7 @@ pid_t server_process::spawn(const std::vector<std::string>& command) const {
       && (::setgroups(0, nullptr) != 0 || ::setgid(unprivileged_id) != 0
           || ::setuid(unprivileged_id) != 0))
     ::_exit(126);
+  (void)std::signal(SIGQUIT, SIG_DFL); // A shell's background jobs ignore it.
   ::prctl(PR_SET_PDEATHSIG, SIGQUIT);
   if (::chdir(directory.c_str()) != 0)
     ::_exit(126);
@@ -116,12 +117,12 @@ void server_process::run(const std::vector<std::string>& command) const {
     throw_with_log(command[0] + " failed with status " + std::to_string(status));
 }
 
-void server_process::start(const std::vector<std::string>& command) {
+void server_process::start(const std::vector<std::string>& command, PGPing awaited) {
   pid_ = spawn(command);
   const bool has_settled = becomes_true([&] {
     if (::waitpid(pid_, nullptr, WNOHANG) != 0)
       pid_ = 0;
-    return pid_ == 0 || PQping(connection_string().c_str()) == PQPING_OK;
+    return pid_ == 0 || PQping(connection_string().c_str()) == awaited;
   });
   if (!has_settled || pid_ == 0)
     throw_with_log(command[0] + " did not start; scripts/bootstrap installs it");
@@ -147,17 +148,23 @@ postgres_server::postgres_server(const postgres_server* primary) {
   start();
 }
 
-void postgres_server::start() {
+void postgres_server::start(PGPing awaited) {
   // The tests kill processes but not the machine, so they need no fsync.
   server_process::start(
       {postgres_program("postgres"), "-D", "data", "-p", port_, "--listen_addresses=127.0.0.1",
-       "--unix_socket_directories=", "--shared_buffers=16MB", "--fsync=off", "--autovacuum=off"});
+       "--unix_socket_directories=", "--shared_buffers=16MB", "--fsync=off", "--autovacuum=off",
+       awaited == PQPING_OK ? "--hot_standby=on" : "--hot_standby=off"},
+      awaited);
 }
 
-void postgres_server::restart_as_standby() {
+void postgres_server::restart_as_standby(bool is_hot) {
   stop();
   run({"/bin/touch", "data/standby.signal"});
-  start();
+  start(is_hot ? PQPING_OK : PQPING_REJECT);
+}
+
+void postgres_server::promote() const {
+  run({postgres_program("pg_ctl"), "promote", "--pgdata=data"});
 }
 
 void postgres_server::freeze() {

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include <libpq-fe.h>
+
 #include "tests/support/temporary_folder.hpp"
 
 namespace caf_gossip::test {
@@ -20,6 +22,7 @@ public:
   ~server_process();
 
   [[nodiscard]] const std::string& port() const { return port_; }
+  [[nodiscard]] std::string directory() const { return folder_.file(""); }
 
   /// Connects as the superuser unless `more` overrides that.
   [[nodiscard]] std::string connection_string(const std::string& more = "") const;
@@ -33,8 +36,8 @@ public:
 protected:
   /// Runs a command in the directory to its end.
   void run(const std::vector<std::string>& command) const;
-  /// Returns when the server accepts connections.
-  void start(const std::vector<std::string>& command);
+  /// Returns when the server responds as `awaited`.
+  void start(const std::vector<std::string>& command, PGPing awaited = PQPING_OK);
 
   temporary_folder folder_;
   std::string port_;
@@ -56,8 +59,10 @@ public:
   /// Starts a new cluster, or a streaming standby of `primary`.
   explicit postgres_server(const postgres_server* primary = nullptr);
 
-  void start();
-  void restart_as_standby();
+  void start(PGPing awaited = PQPING_OK);
+  /// A standby that is not hot refuses connections, like a server that is starting.
+  void restart_as_standby(bool is_hot = true);
+  void promote() const;
 
   /// Sends SIGSTOP or SIGCONT to the server and its sessions.
   void freeze();
