@@ -163,7 +163,7 @@ int main(int argc, char** argv) try {
   node.start().or_else(or_throw);
   if (get_or(cfg, "gossip.seeds", std::vector<std::string>{}).empty())
     return run_bank(sys, node, {argv + 1, argv + argc});
-  node.entities<int>("account", make_account, {.store = store}).value();
+  node.entities<int>("account", make_account, {.store = store, .request_age_max = 9s}).value();
   std::cin.get(); // A host runs until it is killed, or until the first process exits.
 } catch (const std::exception& failure) {
   std::cerr << "bank: " << failure.what() << '\n';

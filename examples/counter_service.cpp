@@ -67,8 +67,8 @@ int main(int argc, char** argv) {
   caf::actor_system sys{cfg};
   const caf_gossip::leave_on_return leaving{sys};
   auto node = caf_gossip::cluster::of(sys);
-  const auto counters =
-      node.entities<std::string>("counter", make_counter, {.wait = 60s, .store = *store});
+  const auto counters = node.entities<std::string>(
+      "counter", make_counter, {.wait = 60s, .store = *store, .request_age_max = 55s});
   if (!counters)
     return report(counters.error());
   if (const auto started = node.start(); !started)

@@ -98,7 +98,7 @@ int main(int argc, char** argv) try {
     return 0;
   caf::actor_system sys{cfg};
   auto node = caf_gossip::cluster::of(sys);
-  const auto twins = node.entities<int>("twin", make_twin, {.copies = 2});
+  const auto twins = node.entities<int>("twin", make_twin, {.copies = 2, .request_age_max = 9s});
   if (const auto started = twins.and_then([&](auto&) { return node.start(); }); !started)
     throw std::runtime_error{started.error().text};
   if (get_or(cfg, "gossip.seeds", std::vector<std::string>{}).empty())

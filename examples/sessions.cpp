@@ -82,7 +82,8 @@ int main(int argc, char** argv) {
     return 0;
   caf::actor_system sys{cfg};
   auto node = caf_gossip::cluster::of(sys);
-  const auto users = node.entities<std::string>("user", make_session, {.copies = 1});
+  const auto users =
+      node.entities<std::string>("user", make_session, {.copies = 1, .request_age_max = 9s});
   if (const auto started = users.and_then([&](auto&) { return node.start(); }); !started)
     return std::cerr << "sessions: " << started.error().text << '\n', 1;
   if (get_or(cfg, "gossip.seeds", std::vector<std::string>{}).empty())

@@ -140,8 +140,8 @@ bool go_shopping(caf::actor_system& sys,
 int caf_main(caf::actor_system& sys) {
   const caf_gossip::leave_on_return leaving{sys}; // completes the observables, too
   auto cluster = caf_gossip::cluster::of(sys);
-  const auto carts =
-      cluster.entities<std::string>("cart", caf::actor_from_state<cart_state>, {.copies = 1});
+  const auto carts = cluster.entities<std::string>("cart", caf::actor_from_state<cart_state>,
+                                                   {.copies = 1, .request_age_max = 27s});
   const auto joined = carts.and_then([&](const auto&) { return cluster.start(); })
                           .and_then([&] { return cluster.await_joined(30s); })
                           .and_then([&] { return cluster.set("region", "eu"s); });
