@@ -1,10 +1,12 @@
-# Headless: its DNS name resolves to the addresses of the ready pods, which are the seeds.
+# Headless: its DNS name resolves to the addresses of the pods, which are the seeds.
 apiVersion: v1
 kind: Service
 metadata:
   name: counters
 spec:
   clusterIP: None
+  # New pods must find each other, and a survivor that is unready, instead of forming a second cluster.
+  publishNotReadyAddresses: true
   selector:
     app.kubernetes.io/name: counters
   ports:

@@ -5,8 +5,8 @@ metadata:
 spec:
   serviceName: counters
   replicas: 3
-  # The first pod forms the cluster, and each further pod finds a ready one.
-  podManagementPolicy: OrderedReady
+  # A sole survivor is unready, and OrderedReady would create no pod behind it. Updates still replace one pod at a time.
+  podManagementPolicy: Parallel
   # Time for shards to migrate to a restarted pod before the next one stops.
   minReadySeconds: 10
   selector:
@@ -49,7 +49,7 @@ spec:
             - --gossip.bind-address=$(POD_IP)
             - --gossip.port=4711
             - --gossip.seeds=["dns:counters.$(POD_NAMESPACE).svc.cluster.local:4711"]
-            - --gossip.bootstrap-expect=2 # more than half of the replicas
+            - --gossip.bootstrap-expect=2 # more than half of the replicas, so that only one group of new pods runs entities
             - --gossip.security-keyring-file=/run/secrets/counters/keys
             - --gossip.admin-address=0.0.0.0:8558
             - --gossip.admin-token-file=/run/secrets/counters/admin-token

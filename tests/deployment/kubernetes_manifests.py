@@ -112,6 +112,14 @@ def container_of(pod, address, zone, secret, service):
         ready_check=[ready["path"]], live_path=live["path"], grace_seconds=spec["terminationGracePeriodSeconds"])
 
 
+def check_recovery(stateful_set, service):
+    """Lost pods are replaced beside an unready survivor and find it, and two groups of new pods cannot both run entities."""
+    spec = stateful_set["spec"]
+    assert spec["podManagementPolicy"] == "Parallel" and service["spec"].get("publishNotReadyAddresses")
+    expected = re.search(r"--gossip\.bootstrap-expect=(\d+)", " ".join(spec["template"]["spec"]["containers"][0]["args"]))
+    assert spec["replicas"] / 2 < int(expected[1]) <= spec["replicas"]
+
+
 def check(directory, work):
     """Returns the containers of the nodes."""
     with api_server(work) as kubectl:
@@ -125,6 +133,7 @@ def check(directory, work):
         template = stateful_set["spec"]["template"]
         spread = template["spec"]["topologySpreadConstraints"]
         assert service["spec"]["clusterIP"] == "None" and stateful_set["spec"]["serviceName"] == service["metadata"]["name"]
+        check_recovery(stateful_set, service)
         assert ZONE_LABEL in (constraint["topologyKey"] for constraint in spread)
         for selector in (service["spec"]["selector"], objects["PodDisruptionBudget"]["spec"]["selector"]["matchLabels"],
                          *(constraint["labelSelector"]["matchLabels"] for constraint in spread)):
