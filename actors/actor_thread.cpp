@@ -16,6 +16,8 @@ namespace caf_gossip {
 
 namespace {
 
+thread_local compat::execution_unit* working_entrance = nullptr;
+
 void terminate_after_exception(caf::resumable& job, compat::execution_unit& unit,
                                const std::string& text) {
   auto* const actor = dynamic_cast<caf::local_actor*>(&job);
@@ -51,6 +53,10 @@ actor_thread::actor_thread(caf::actor_system& sys)
 
 actor_thread::~actor_thread() {
   stop();
+}
+
+compat::execution_unit* actor_thread::current_entrance() {
+  return working_entrance;
 }
 
 void actor_thread::stop() {
@@ -167,9 +173,11 @@ void actor_thread::run_network(std::unique_lock<std::mutex>& guard, time_point w
 }
 
 void actor_thread::work(const std::vector<caf::resumable*>& jobs) {
+  working_entrance = &entrance_;
   for (auto* job : jobs)
     if (run_for_a_while(*job, inside_))
       add(job);
+  working_entrance = nullptr;
 }
 
 } // namespace caf_gossip

@@ -54,6 +54,9 @@ public:
   /// An actor that gets its messages with this unit runs here.
   [[nodiscard]] compat::execution_unit* entrance() { return &entrance_; }
 
+  /// Returns the entrance of the thread on which the calling actor runs; nullptr on other threads.
+  [[nodiscard]] static compat::execution_unit* current_entrance();
+
   /// Calls `what` at that time, in place of the last alarm of the same actor. `never` = not at all.
   void set_alarm(caf::actor_id whose, time_point when, std::function<void()> what);
 
@@ -114,6 +117,8 @@ public:
   }
 
 protected:
+  [[nodiscard]] actor_thread* own_thread() const { return thread_.get(); }
+
   void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit* ctx) override {
     // NOLINTNEXTLINE(bugprone-parent-virtual-call): `intercepting` has called this function
     Base::enqueue(std::move(element), thread_ ? thread_->entrance() : ctx);

@@ -1,3 +1,5 @@
+// `wait_for_signal` is alone in this file, so that a static link without a unity build gives the
+// initializer below only to programs that call the function.
 #include "caf_gossip/leaving.hpp"
 
 #include <array>
@@ -6,27 +8,20 @@
 
 #include <semaphore.h>
 #include <signal.h>
-
-#include "actors/module/module.hpp"
+#include <unistd.h>
 
 namespace caf_gossip {
-
-// NOLINTNEXTLINE(bugprone-exception-escape): `shared_from_this` finds an owner of each link
-leave_on_return::~leave_on_return() {
-  if (node_.owner() != nullptr)
-    node_.owner()->finish();
-}
-
-// -- signals --------------------------------------------------------------------------------------
 
 namespace {
 
 constexpr std::array<int, 2> ending_signals{SIGTERM, SIGINT};
 
-std::atomic<int> received = 0;
-static_assert(std::atomic<int>::is_always_lock_free);
+std::atomic<int> received_signal = 0;
+std::atomic<bool> has_waited_for_signal = false;
+static_assert(std::atomic<int>::is_always_lock_free && std::atomic<bool>::is_always_lock_free);
 
-sem_t* arrival() {
+/// Call it once before a handler can.
+sem_t* signal_arrival() {
   static sem_t result = [] {
     sem_t made;
     sem_init(&made, 0, 0);
@@ -35,15 +30,52 @@ sem_t* arrival() {
   return &result;
 }
 
-void take(int number) {
-  received = number;
-  sem_post(arrival());
+void record_signal(int number) {
+  received_signal = number;
+  sem_post(signal_arrival());
 }
+
+void set_signal_handler(int number, void (*handler)(int)) {
+  struct sigaction action {};
+  action.sa_handler = handler;
+  action.sa_flags = SA_RESTART;
+  sigaction(number, &action, nullptr);
+}
+
+/// Stands in for the default action outside `wait_for_signal`.
+void handle_as_init_process(int number) {
+  constexpr int killed_by_signal = 128; // as shells report it
+  if (::getpid() != 1) {                // a forked child
+    set_signal_handler(number, SIG_DFL);
+    (void)::raise(number);
+  } else if (has_waited_for_signal) {
+    ::_exit(killed_by_signal + number);
+  } else {
+    record_signal(number);
+  }
+}
+
+/// The kernel discards the signals for which process 1, as in a container, has no handler.
+bool keep_signals_of_init_process() {
+  if (::getpid() != 1)
+    return false;
+  (void)signal_arrival();
+  for (const int number : ending_signals) {
+    struct sigaction current {};
+    if (sigaction(number, nullptr, &current) == 0 && current.sa_handler == SIG_DFL)
+      set_signal_handler(number, handle_as_init_process);
+  }
+  return true;
+}
+
+// Before `main`, because a program may wait for its database before it calls this library.
+[[maybe_unused]] const bool is_init_process = keep_signals_of_init_process();
 
 } // namespace
 
 int wait_for_signal() {
-  while (sem_trywait(arrival()) == 0) {
+  auto* const arrival = signal_arrival();
+  while (has_waited_for_signal && sem_trywait(arrival) == 0) {
     // A signal that came late for the last call.
   }
   sigset_t signals;
@@ -52,23 +84,21 @@ int wait_for_signal() {
   for (std::size_t i = 0; i < ending_signals.size(); ++i) {
     sigaddset(&signals, ending_signals[i]);
     sigaction(ending_signals[i], nullptr, &before[i]);
-    struct sigaction ours {};
-    ours.sa_handler = take;
-    ours.sa_flags = SA_RESTART;
     // A shell lets programs in the background ignore SIGINT.
     if (before[i].sa_handler != SIG_IGN)
-      sigaction(ending_signals[i], &ours, nullptr);
+      set_signal_handler(ending_signals[i], record_signal);
   }
   // Somebody has to take them, even if all threads of the program have blocked them.
   sigset_t blocked;
   pthread_sigmask(SIG_UNBLOCK, &signals, &blocked);
-  while (sem_wait(arrival()) != 0) {
+  while (sem_wait(arrival) != 0) {
     // Another signal has woken this thread.
   }
+  has_waited_for_signal = true;
   pthread_sigmask(SIG_SETMASK, &blocked, nullptr);
   for (std::size_t i = 0; i < ending_signals.size(); ++i)
     sigaction(ending_signals[i], &before[i], nullptr);
-  return received;
+  return received_signal;
 }
 
 } // namespace caf_gossip

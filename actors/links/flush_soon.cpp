@@ -8,6 +8,7 @@
 #include <caf/ref_counted.hpp>
 #include <caf/resumable.hpp>
 
+#include "actors/actor_thread.hpp"
 #include "actors/links/inline_dispatcher.hpp"
 #include "seam/runtime.hpp"
 
@@ -41,6 +42,8 @@ void flush_soon(const std::shared_ptr<net::letter_stream>& stream, caf::actor_sy
     return;
   if (ctx == nullptr)
     return stream->flush();
+  if (auto* const own = actor_thread::current_entrance())
+    return compat::run_later(*own, new flush_job(stream, nullptr));
   // A work-stealing worker puts a new job first in its queue, and a job that yields last.
   compat::run_later(*ctx,
                     new flush_job(stream, compat::has_policy(sys, "stealing") ? ctx : nullptr));

@@ -1,7 +1,8 @@
 /// Flushes a connection when the sender's thread has no more work.
 ///
-/// A reader thread flushes after its batch, a worker after the jobs that are queued for it, and a
-/// thread outside CAF at once. If that takes a millisecond, the connection flushes itself.
+/// A reader thread flushes after its batch, a worker or an `actor_thread` after the jobs that are
+/// queued for it, and a thread outside CAF at once. If that takes a millisecond, the connection
+/// flushes itself.
 #pragma once
 
 #include <memory>

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <map>
 #include <mutex>
+#include <typeinfo>
 #include <utility>
 #include <vector>
 
@@ -17,11 +18,23 @@
 
 namespace caf_gossip {
 
+namespace {
+
+void schedule_off_reader(caf::actor_system& sys, caf::resumable* job) {
+  const auto* const actor = dynamic_cast<const has_fallback_thread*>(job);
+  if (auto* const thread = actor != nullptr ? actor->fallback_thread() : nullptr)
+    compat::run_later(*thread->entrance(), job);
+  else
+    compat::schedule(sys, job);
+}
+
+} // namespace
+
 /// The ready actors of one read, and the connections that they have left unflushed.
 ///
 /// States: open -> closed. A closed batch holds nothing, and passes new jobs to the scheduler.
 /// Threads: the reader thread. If a handler blocks it, the standby thread calls `give_away`.
-/// Lock order: `mutex_`, then CAF's job queue. Handlers and flushes run without the lock.
+/// Lock order: `mutex_`, then a job queue. Handlers and flushes run without the lock.
 class inline_batch final : public net::letter_work {
 public:
   inline_batch(caf::actor_system& sys, std::size_t workers, std::size_t max_throughput)
@@ -38,7 +51,7 @@ public:
   void add(caf::resumable* job) {
     const std::lock_guard guard{mutex_};
     if (is_closed_)
-      compat::schedule(system_, job);
+      schedule_off_reader(system_, job);
     else
       jobs_.push_back(job);
   }
@@ -93,7 +106,7 @@ public:
     if (running_batch != nullptr && &running_batch->system() == &system())
       running_batch->add(job);
     else
-      compat::schedule(system(), job);
+      schedule_off_reader(system(), job);
   }
 
   /// An actor keeps the unit of its last turn. CAF uses that unit on any thread, for a promise or
@@ -129,7 +142,7 @@ void inline_batch::run() {
       serial_end = now + serial_time_base;
     }
     if (now >= std::min(end, serial_end)) {
-      compat::schedule(system_, next.first);
+      schedule_off_reader(system_, next.first);
       continue;
     }
     serial_end += serial_time_per_actor;
@@ -145,7 +158,7 @@ void inline_batch::close() {
   std::unique_lock guard{mutex_};
   is_closed_ = true;
   while (started_ < jobs_.size())
-    compat::schedule(system_, jobs_[started_++]);
+    schedule_off_reader(system_, jobs_[started_++]);
   const auto unflushed = std::exchange(unflushed_, {});
   guard.unlock();
   for (const auto& stream : unflushed)
@@ -171,6 +184,11 @@ void inline_dispatcher::exec_later(caf::resumable* job) {
 
 std::unique_ptr<net::letter_work> inline_dispatcher::take() {
   return std::move(batch_);
+}
+
+bool inline_dispatcher::is_inline(const compat::execution_unit* ctx) {
+  return ctx != nullptr
+         && (typeid(*ctx) == typeid(inline_dispatcher) || typeid(*ctx) == typeid(inline_unit));
 }
 
 bool inline_dispatcher::flush_after_batch(const std::shared_ptr<net::letter_stream>& stream,

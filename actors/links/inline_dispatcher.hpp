@@ -14,7 +14,18 @@
 
 namespace caf_gossip {
 
+class actor_thread;
 class inline_batch;
+
+/// A base of actors that run inline like all others, but must not depend on a free worker.
+class has_fallback_thread {
+public:
+  /// Runs the actor when a reader thread does not. nullptr = CAF's scheduler.
+  [[nodiscard]] virtual actor_thread* fallback_thread() const = 0;
+
+protected:
+  ~has_fallback_thread() = default;
+};
 
 /// The execution unit with which a connection enqueues remote messages. It collects the actors that
 /// become ready, until everything that has arrived is in their mailboxes.
@@ -31,6 +42,9 @@ public:
 
   /// Returns the collected actors as the result of `letter_reader::on_turn_done`.
   [[nodiscard]] std::unique_ptr<net::letter_work> take();
+
+  /// Do the actors that `ctx` makes ready join a batch? `ctx` may be nullptr.
+  [[nodiscard]] static bool is_inline(const compat::execution_unit* ctx);
 
   /// If this thread runs a batch, or `ctx` collects one, flushes `stream` after that batch and
   /// returns true. `ctx` may be nullptr.

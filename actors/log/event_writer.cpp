@@ -64,7 +64,19 @@ std::string to_line(nlohmann::json what) {
   return result;
 }
 
+void write_entry(line_output& log, const nlohmann::json& entry) {
+  log.write(log.is_json() ? to_line(entry) : to_sentence(entry));
+}
+
+nlohmann::json entry_of(const std::string& kind, const std::string& text) {
+  return {{"event", kind}, {"at", time_of_day().time_since_epoch().count()}, {"text", text}};
+}
+
 } // namespace
+
+void write_log_line(line_output& log, const std::string& kind, const std::string& text) {
+  write_entry(log, entry_of(kind, text));
+}
 
 std::uint32_t line_quota::refuse(const std::string& kind, time_point now) {
   auto& one = kinds_[kind];
@@ -77,15 +89,13 @@ std::uint32_t line_quota::take_left_out(const std::string& kind) {
 
 caf::behavior event_writer(caf::event_based_actor* self, const std::shared_ptr<line_output>& to) {
   const auto quota = std::make_shared<line_quota>();
-  const auto write = [to](const nlohmann::json& what) {
-    to->write(to->is_json() ? to_line(what) : to_sentence(what));
-  };
   const auto tell_left_out = [=](const std::string& kind) {
-    if (const auto count = quota->take_left_out(kind); count > 0)
-      write({{"event", kind},
-             {"at", time_of_day().time_since_epoch().count()},
-             {"left_out", count},
-             {"text", std::to_string(count) + " more events of this kind were suppressed"}});
+    if (const auto count = quota->take_left_out(kind); count > 0) {
+      auto entry =
+          entry_of(kind, std::to_string(count) + " more events of this kind were suppressed");
+      entry["left_out"] = count;
+      write_entry(*to, entry);
+    }
   };
   const auto take = [=](const cluster_event&, const nlohmann::json& what) {
     if (!to->is_json() && !what.contains("text"))
@@ -97,7 +107,7 @@ caf::behavior event_writer(caf::event_based_actor* self, const std::shared_ptr<l
     if (left_out > 0)
       return;
     tell_left_out(kind);
-    write(what);
+    write_entry(*to, what);
   };
   return caf::message_handler{tell_left_out}.or_else(lines::each_event(take));
 }

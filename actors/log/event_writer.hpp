@@ -35,6 +35,9 @@ private:
   std::map<std::string, kind_of_line> kinds_;
 };
 
+/// Writes a line with the current time for something that is no `cluster_event`.
+void write_log_line(line_output& log, const std::string& kind, const std::string& text);
+
 /// Writes each event as a sentence for people, or as JSON. Those that people need not see are left
 /// out of the sentences.
 caf::behavior event_writer(caf::event_based_actor* self, const std::shared_ptr<line_output>& to);

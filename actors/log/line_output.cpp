@@ -46,6 +46,10 @@ line_output::~line_output() {
     ::close(file_);
 }
 
+bool line_output::is_standard_error() const {
+  return file_ == STDERR_FILENO;
+}
+
 /// Pipes and devices stay as they are. While there is no new file, the old one grows.
 void line_output::follow_path() {
   struct stat current {};

@@ -27,6 +27,7 @@ public:
   bool write(std::string line);
 
   [[nodiscard]] bool is_json() const { return is_json_; }
+  [[nodiscard]] bool is_standard_error() const;
   /// Lines that were lost since the last one that was written.
   [[nodiscard]] std::uint64_t lost() const { return lost_; }
 

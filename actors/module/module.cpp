@@ -20,6 +20,7 @@
 #include "actors/links/relay/relay_router.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/log/event_writer.hpp"
+#include "actors/module/exit_watchdog.hpp"
 #include "actors/module/options.hpp"
 #include "actors/module/threading.hpp"
 #include "actors/node/directory_actor.hpp"
@@ -50,6 +51,8 @@ constexpr std::chrono::seconds stop_grace{5};
 /// An actor that does not end within this time is left behind. It can only hang in code of the
 /// application, such as a source of actor counts.
 constexpr std::chrono::seconds end_limit{5};
+/// For the actors after one that was left behind: they may all wait for the same stuck workers.
+constexpr std::chrono::milliseconds end_limit_when_stuck{100};
 
 std::uint64_t random_bits() {
   std::random_device device;
@@ -105,12 +108,19 @@ void secure_relaying(remoting& wire, const letters_context& node,
 
 /// The exit signal takes the way through the event stream, so that it follows the `shutdown` event
 /// for each subscription that the actor has made before.
-actor_directory::terminator terminator_through(const event_stream_actor_handle& stream) {
-  return [weak = caf::actor_cast<caf::weak_actor_ptr>(stream)](const caf::strong_actor_ptr& actor) {
-    if (const auto alive = weak.lock(); alive && !has_ended(*alive->get()))
-      compat::tell(alive, directory_call{[actor] { dismiss(actor); }});
-    else
+actor_directory::terminator terminator_through(const event_stream_actor_handle& stream,
+                                               const std::weak_ptr<exit_watchdog>& watchdog) {
+  return [weak = caf::actor_cast<caf::weak_actor_ptr>(stream),
+          watchdog](const caf::strong_actor_ptr& actor) {
+    const auto terminate = [actor, watchdog] {
       dismiss(actor);
+      if (const auto found = watchdog.lock())
+        found->probe(actor, exit_watchdog::actor_owner::program);
+    };
+    if (const auto alive = weak.lock(); alive && !has_ended(*alive->get()))
+      compat::tell(alive, directory_call{terminate});
+    else
+      terminate();
   };
 }
 
@@ -277,6 +287,9 @@ void cluster_module::open_keys() {
 void cluster_module::start() {
   compat::set_module_address(system_, static_cast<entity_services*>(this));
   events_ = compat::event_group{system_};
+  // The test scheduler runs nothing by itself, and its time is virtual.
+  watchdog_ = std::make_shared<exit_watchdog>(settings_ && !is_deterministic(system_) ? *settings_
+                                                                                      : config{});
   if (settings_)
     state_ = std::make_shared<shared_gossiper>(
         *settings_, random_bits(), [this] { return system_.clock().now(); }, keys_);
@@ -324,15 +337,15 @@ void cluster_module::spawn_actors(const config& cfg) {
     wire =
         std::make_shared<remoting>(system_, factory_.make_letters(node), cfg.network_bytes_max / 4,
                                    cfg.clients_max, cfg.node_id, cfg.actors_message_bytes_max);
-  directory_ =
-      std::make_shared<actor_directory>(cfg.node_id, state_, wire, terminator_through(stream_),
-                                        zone_preference{cfg.node_id, cfg.zone, view_});
+  directory_ = std::make_shared<actor_directory>(cfg.node_id, state_, wire,
+                                                 terminator_through(stream_, watchdog_),
+                                                 zone_preference{cfg.node_id, cfg.zone, view_});
   topics_->attach(directory_, cfg.state_keys_max);
   if (wire)
     secure_relaying(*wire, node, directory_);
-  directory_actor_ = system_.spawn<class directory_actor, caf::hidden>(
-      directory_context{cfg, directory_, entities_, topics_, state_, stream_, view_,
-                        caf::actor_cast<caf::actor>(membership_), node_thread_, counter_});
+  directory_actor_ = system_.spawn<class directory_actor, caf::hidden>(directory_context{
+      cfg, directory_, entities_, topics_, state_, stream_, view_,
+      caf::actor_cast<caf::actor>(membership_), node_thread_, counter_, service_thread_});
   gossiper_ = system_.spawn<gossiper_actor, caf::hidden>(
       gossiper_context{cfg, network_, transport_, membership_, std::move(finder), stream_,
                        incarnations(last.incarnation), last.members, state_, counter_,
@@ -361,8 +374,9 @@ void cluster_module::open_log(const config& cfg) {
   auto opened = line_output::open(cfg.log_file, cfg.log_format == "json");
   if (!opened)
     return report(opened.error());
+  // Not on the service thread: a write to a file blocks while its disk hangs.
   add_listener(
-      system_.spawn<caf::hidden>(event_writer, std::make_shared<line_output>(std::move(*opened))));
+      spawn_blocking(system_, event_writer, std::make_shared<line_output>(std::move(*opened))));
 }
 
 void cluster_module::add_listener(const caf::actor& who) {
@@ -383,12 +397,12 @@ void cluster_module::report(const error& why) {
 }
 
 void cluster_module::stop() {
-  finish();
+  leave_and_dismiss();
   topics_->clear();
   if (admin_)
     admin_->server.reset();
-  for (const auto& who : actors())
-    end(who);
+  end_all(added_actors());
+  end_all(core_actors());
   added_.clear();
   directory_actor_ = nullptr;
   gossiper_ = nullptr;
@@ -396,6 +410,7 @@ void cluster_module::stop() {
   transport_ = nullptr;
   stream_ = nullptr;
   events_ = {};
+  watchdog_->enter("stopping the library's threads, probably for a handler on a reader thread");
   if (network_)
     network_->stop();
   if (directory_ && directory_->wire())
@@ -406,11 +421,21 @@ void cluster_module::stop() {
       thread->stop();
   topics_->detach();
   compat::set_module_address(system_, nullptr);
+  watchdog_->enter("waiting for a handler or a store call to return");
 }
 
 void cluster_module::finish() {
+  leave_and_dismiss();
+  watchdog_->release();
+}
+
+void cluster_module::leave_and_dismiss() {
+  watchdog_->begin(state_ && state_->status().state != gossiper_state::stopped);
+  watchdog_->enter("leaving the cluster");
   leave();
+  watchdog_->enter("waiting for actors to terminate");
   dismiss_users();
+  watchdog_->probe_workers(system_);
 }
 
 void cluster_module::dismiss_users() {
@@ -418,7 +443,7 @@ void cluster_module::dismiss_users() {
   compat::tell(stream_, dismiss_subscribers{own});
   if (directory_)
     directory_->close(own);
-  const auto terminate = terminator_through(stream_);
+  const auto terminate = terminator_through(stream_, watchdog_);
   for (const auto& subscriber : topics_->subscribers())
     terminate(subscriber);
   // Their regions fail the requests that are buffered for entities.
@@ -458,11 +483,19 @@ void cluster_module::add(caf::actor who) {
 }
 
 std::vector<caf::strong_actor_ptr> cluster_module::actors() const {
+  auto result = added_actors();
+  for (auto& actor : core_actors())
+    result.push_back(std::move(actor));
+  return result;
+}
+
+std::vector<caf::strong_actor_ptr> cluster_module::added_actors() const {
+  const std::lock_guard guard{mutex_};
+  return added_;
+}
+
+std::vector<caf::strong_actor_ptr> cluster_module::core_actors() const {
   std::vector<caf::strong_actor_ptr> result;
-  {
-    const std::lock_guard guard{mutex_};
-    result = added_;
-  }
   const auto add = [&](const auto& who) {
     if (who)
       result.push_back(caf::actor_cast<caf::strong_actor_ptr>(who));
@@ -475,11 +508,16 @@ std::vector<caf::strong_actor_ptr> cluster_module::actors() const {
   return result;
 }
 
-void cluster_module::end(const caf::strong_actor_ptr& who) {
-  caf::scoped_actor self{system_, true};
-  compat::monitor(*self, who);
-  compat::send_exit(who);
-  self->receive([](const caf::down_msg&) {}, caf::after(end_limit) >> [] {});
+void cluster_module::end_all(const std::vector<caf::strong_actor_ptr>& actors) {
+  std::chrono::milliseconds limit = end_limit;
+  for (const auto& actor : actors) {
+    caf::scoped_actor self{system_, true};
+    compat::monitor(*self, actor);
+    compat::send_exit(actor);
+    watchdog_->probe(actor, exit_watchdog::actor_owner::library);
+    self->receive([](const caf::down_msg&) {},
+                  caf::after(limit) >> [&] { limit = end_limit_when_stuck; });
+  }
 }
 
 } // namespace caf_gossip

@@ -32,6 +32,7 @@
 
 namespace caf_gossip {
 
+class exit_watchdog;
 class topic_registry;
 
 /// Makes the network of a node. The default makes an Asio transport.
@@ -94,7 +95,8 @@ public:
   /// Leaves the cluster for at most `leave-timeout`, then ends all actors and closes all sockets.
   void stop() override;
   /// What the end of `main` needs before the actor system waits for its actors: leaves, and ends
-  /// those that watch the cluster or are published in it. So does `stop`.
+  /// those that watch the cluster or are published in it. So does `stop`. Both may end the
+  /// process; see `exit_watchdog`.
   void finish();
 
   // -- for the facade -----------------------------------------------------------------------------
@@ -146,10 +148,16 @@ private:
   void report(const error& why);
   /// Sends an actor all events, from the first one on, and ends it with the module.
   void add_listener(const caf::actor& who);
+  void leave_and_dismiss();
   void leave();
   void dismiss_users();
-  void end(const caf::strong_actor_ptr& who);
+  /// In the order in which they end.
+  [[nodiscard]] std::vector<caf::strong_actor_ptr> added_actors() const;
+  [[nodiscard]] std::vector<caf::strong_actor_ptr> core_actors() const;
+  void end_all(const std::vector<caf::strong_actor_ptr>& actors);
 
+  /// The first member, so that it also covers the destructors of the others. Set by `start`.
+  std::shared_ptr<exit_watchdog> watchdog_;
   caf::actor_system& system_;
   const module_factory factory_;
   expected<config> settings_;

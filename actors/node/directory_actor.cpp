@@ -213,7 +213,8 @@ directory_actor::behavior_type directory_actor::make_behavior() {
 
 void directory_actor::open() {
   auto& directory = *context_.directory;
-  gate_ = spawn_node_service(system(), {spawner_, context_.topics, caf::weak_actor_ptr{ctrl()}});
+  gate_ = spawn_node_service(
+      system(), {spawner_, context_.topics, caf::weak_actor_ptr{ctrl()}, context_.service_thread});
   directory.wire()->exposed().give(gate_, remoting::gate_number);
   (void)directory.publish(gate_name, gate_, {});
 }

@@ -36,6 +36,7 @@ struct directory_context {
   caf::actor membership;
   std::shared_ptr<actor_thread> thread = nullptr;
   std::shared_ptr<actor_counter> counter;
+  std::shared_ptr<actor_thread> service_thread = nullptr;
 };
 
 /// May this node or client connect? Any thread may call it. Errors: already_stopped while this node

@@ -9,6 +9,7 @@
 
 #include "actors/entities/gate_handlers.hpp"
 #include "actors/error.hpp"
+#include "actors/links/inline_dispatcher.hpp"
 #include "actors/messages/topic_messages.hpp"
 #include "actors/topics/topic_channel.hpp"
 #include "actors/type_ids.hpp"
@@ -29,28 +30,67 @@ expected<void> subscribe_client(topic_registry& topics, const client_subscriptio
   });
 }
 
-caf::behavior node_service(caf::event_based_actor* self, const node_service_context& context) {
-  caf::message_handler handlers{
-      [self, weak = context.directory_actor](const farewell& request) -> caf::result<void> {
-        if (const auto receiver = weak.lock())
-          return compat::delegate(self, caf::actor_cast<directory_actor_handle>(receiver), request);
-        return {};
-      },
-      [self, spawner = context.spawner](spawn_at_gate& request) {
-        return to_result(spawner->spawn(request, self->context()));
-      },
-      [topics = context.topics](const client_subscription& request) {
-        return to_result(subscribe_client(*topics, request));
-      },
-  };
-  return handlers.or_else(entity_handlers(self));
+caf::behavior spawn_service(caf::event_based_actor* self,
+                            const std::shared_ptr<remote_spawner>& spawner) {
+  return {[self, spawner](spawn_at_gate& request) {
+    return to_result(spawner->spawn(request, self->context()));
+  }};
 }
+
+class node_service final : public apart<caf::event_based_actor>, public has_fallback_thread {
+public:
+  node_service(caf::actor_config& cfg, node_service_context context)
+      : apart(cfg, std::move(context.thread)),
+        spawn_service_(caf::actor_cast<caf::strong_actor_ptr>(
+            system().spawn<caf::hidden + caf::lazy_init>(spawn_service, context.spawner))),
+        topics_(std::move(context.topics)),
+        directory_actor_(std::move(context.directory_actor)) {}
+
+  [[nodiscard]] actor_thread* fallback_thread() const override { return own_thread(); }
+
+  void on_exit() override {
+    compat::send_exit(spawn_service_);
+    topics_.reset();
+  }
+
+protected:
+  caf::behavior make_behavior() override {
+    caf::message_handler handlers{
+        [this](const farewell& request) -> caf::result<void> {
+          if (const auto receiver = directory_actor_.lock())
+            return compat::delegate(this, caf::actor_cast<directory_actor_handle>(receiver),
+                                    request);
+          return {};
+        },
+        [this](const client_subscription& request) {
+          return to_result(subscribe_client(*topics_, request));
+        },
+    };
+    return handlers.or_else(entity_handlers(this));
+  }
+
+  void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit* ctx) override {
+    // Unlike a delegated request, the element still counts toward the limit of this mailbox.
+    if (element->content().match_elements<spawn_at_gate>())
+      spawn_service_->enqueue(std::move(element), ctx);
+    else if (inline_dispatcher::is_inline(ctx))
+      // NOLINTNEXTLINE(bugprone-parent-virtual-call): `intercepting` has called this function
+      caf::event_based_actor::enqueue(std::move(element), ctx);
+    else
+      apart::on_enqueue(std::move(element), ctx);
+  }
+
+private:
+  const caf::strong_actor_ptr spawn_service_;
+  std::shared_ptr<topic_registry> topics_;
+  const caf::weak_actor_ptr directory_actor_;
+};
 
 } // namespace
 
 caf::strong_actor_ptr spawn_node_service(caf::actor_system& sys, node_service_context context) {
   return caf::actor_cast<caf::strong_actor_ptr>(
-      sys.spawn<caf::hidden>(node_service, std::move(context)));
+      sys.spawn<node_service, caf::hidden>(std::move(context)));
 }
 
 } // namespace caf_gossip

@@ -20,6 +20,8 @@
 #include "actors/error_number.hpp"
 #include "actors/links/flush_soon.hpp"
 #include "actors/links/inline_dispatcher.hpp"
+#include "actors/links/remoting.hpp"
+#include "actors/messages/topic_messages.hpp"
 #include "actors/module/threading.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities.hpp"
@@ -72,6 +74,17 @@ struct node_pair {
     compat::request(self, target, patience, 0)
         .receive([&](int x) { result = x; }, [](const caf::error&) {});
     return result;
+  }
+
+  /// Does the server's node service respond to the client? It refuses an empty subscription.
+  [[nodiscard]] bool reaches_node_service() const {
+    auto& peers = cluster_module::of(client->sys())->directory()->remote();
+    const auto gate = peers.link_to(server.facade().self().id)->proxy_of(remoting::gate_number, {});
+    const caf::scoped_actor self{client->sys()};
+    auto code = errc::none;
+    compat::request(self, caf::actor_cast<caf::actor>(gate), patience, client_subscription{})
+        .receive([] {}, [&](const caf::error& reason) { code = from_caf(reason).code; });
+    return code == errc::invalid_argument;
   }
 
   host server;
@@ -159,6 +172,78 @@ BOOST_AUTO_TEST_CASE(are_only_the_workers_if_max_threads_is_set) {
     BOOST_TEST(!eventually([&] { return calls > 1; }, 300ms));
   }
   BOOST_TEST(nodes.ask(counter) == 3);
+}
+
+BOOST_AUTO_TEST_CASE(of_the_node_service_need_no_worker_and_no_free_reader) {
+  for (const auto* dispatch : {"auto", "inline"}) {
+    std::atomic<bool> has_begun = false;
+    node_pair nodes{dispatch};
+    BOOST_REQUIRE_EQUAL(nodes.ask(nodes.serve([](int) { return 1; })), 1);
+    std::promise<void> release;
+    const auto blocker = nodes.serve([&, end = release.get_future().share()](int) {
+      has_begun = true;
+      end.wait();
+      return 0;
+    });
+    // A blocked handler has either the reader thread or a worker, and this takes the other worker.
+    const busy_workers busy{nodes.server.sys(), 1};
+    compat::tell(blocker, 0);
+    BOOST_TEST(eventually([&] { return has_begun.load(); }));
+    nodes.server.sys().spawn([end = busy.end()](caf::event_based_actor*, int) { end.wait(); }, 0);
+    for (int i = 0; i < 20; ++i)
+      BOOST_TEST(nodes.reaches_node_service(), dispatch);
+    release.set_value();
+  }
+}
+
+BOOST_AUTO_TEST_CASE(of_the_node_service_include_the_reader) {
+  host node{{}, true};
+  BOOST_REQUIRE(node.facade().start().has_value());
+  auto& module = *cluster_module::of(node.sys());
+  const auto gate = module.directory()->wire()->exposed().find(remoting::gate_number).who;
+  const caf::scoped_actor self{node.sys()};
+  compat::request(self, caf::actor_cast<caf::actor>(gate), patience, client_subscription{})
+      .receive([] {}, [](const caf::error&) {});
+  std::promise<void> release;
+  const auto blocked = std::make_shared<std::promise<void>>();
+  module.service_thread()->set_alarm(self->id(), time_point{},
+                                     [blocked, end = release.get_future().share()] {
+                                       blocked->set_value();
+                                       end.wait();
+                                     });
+  blocked->get_future().wait();
+  const auto content = std::make_shared<bool>();
+  inline_dispatcher dispatcher{&node.sys()};
+  compat::enqueue(gate, nullptr, caf::message_id{caf::message_id::request_id_mask}.response_id(),
+                  caf::make_message(directory_call{[content] {}}), &dispatcher);
+  if (const auto batch = dispatcher.take())
+    batch->run();
+  BOOST_TEST(content.use_count() == 1); // The node service has consumed the message.
+  release.set_value();
+}
+
+BOOST_AUTO_TEST_CASE(of_remote_spawns_do_not_block_the_node_service) {
+  static std::atomic<int> stage = 0;
+  struct slow_actor : caf::event_based_actor {
+    explicit slow_actor(caf::actor_config& cfg) : caf::event_based_actor(cfg) {
+      stage = 1;
+      stage.wait(1);
+    }
+  };
+  for (const auto* dispatch : {"auto", "inline"}) {
+    stage = 0;
+    node_pair nodes{dispatch, [](auto& cfg) { cfg.template add_actor_type<slow_actor>("slow"); }};
+    BOOST_REQUIRE_EQUAL(nodes.ask(nodes.serve([](int) { return 1; })), 1);
+    auto spawned = std::async(std::launch::async, [&] {
+      const auto member = nodes.server.facade().self().id;
+      return nodes.client->facade().spawn_on(member, "slow", {}, {}, 5 * patience).has_value();
+    });
+    BOOST_TEST(eventually([] { return stage == 1; }));
+    BOOST_TEST(nodes.reaches_node_service(), dispatch);
+    stage = 2;
+    stage.notify_all();
+    BOOST_TEST(spawned.get());
+  }
 }
 
 BOOST_AUTO_TEST_CASE(follow_the_settings) {

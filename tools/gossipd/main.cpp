@@ -3,7 +3,7 @@
 ///
 /// SIGHUP reads the keys again. SIGTERM and SIGINT leave the cluster and end the program. Exit
 /// codes: 0 = it has left, 1 = it could not start or has lost its id to a copy of its state
-/// directory, 2 = wrong settings.
+/// directory, 2 = wrong settings, 70 = stuck after `shutdown-timeout`.
 #include <algorithm>
 #include <cerrno>
 #include <csignal>
@@ -29,6 +29,7 @@
 #include "actors/lines/event_lines.hpp"
 #include "actors/lines/readable_value.hpp"
 #include "actors/log/line_output.hpp"
+#include "actors/module/exit_watchdog.hpp"
 #include "actors/module/module.hpp"
 #include "actors/module/options.hpp"
 #include "caf_gossip/base/config/shutdown_budget.hpp"
@@ -199,6 +200,8 @@ int run(service_config& cfg, const sigset_t& signals) {
   const auto limit =
       std::chrono::ceil<std::chrono::seconds>(shutdown_budget_of(*owner.status()).total())
       + end_limit;
+  if (::getpid() == 1) // The kernel would discard the signal.
+    std::signal(SIGALRM, [](int) { ::_exit(exit_watchdog::exit_status); });
   ::alarm(static_cast<unsigned>(limit.count()));
   const auto conflict = owner.view()->id_conflict();
   if (!conflict || !owner.status()->stop_when_replaced)

@@ -17,6 +17,9 @@ namespace caf_gossip {
 /// subscriber of a topic. A blocking actor has to end when it gets one of them. Requests that are
 /// buffered for a name or an entity fail. Without this object, such actors go on working after
 /// `main`, and the node stays in its cluster as long as one of them does.
+///
+/// With `shutdown-timeout`, a stuck handler or store call then ends the process with status 70.
+/// Docs: deployment.md.
 class leave_on_return {
 public:
   explicit leave_on_return(caf::actor_system& sys) : node_(cluster::of(sys)) {}
@@ -30,7 +33,8 @@ private:
 };
 
 /// Waits until the process gets SIGTERM or SIGINT, and returns the number of the signal. The next
-/// one ends the process at once. For one thread at a time.
+/// one ends the process at once. For one thread at a time. In process 1, as in a container, a
+/// signal that has come before the first call makes that call return at once.
 int wait_for_signal();
 
 } // namespace caf_gossip
