@@ -154,9 +154,11 @@ WITH done AS (
       state = excluded.state, wake_at = excluded.wake_at
   WHERE s.tag = excluded.previous_tag OR s.tag = excluded.tag
   RETURNING s.type, s.key)
-SELECT string_agg(CASE WHEN (type, key) IN (SELECT type, key FROM done) THEN '1' ELSE '0' END, ''
-                  ORDER BY position)
-FROM unnest($2::bytea[], $3::bytea[]) WITH ORDINALITY AS k(type, key, position))";
+SELECT CASE WHEN count(*) = cardinality($3::bytea[]) THEN repeat('1', cardinality($3)) ELSE (
+  SELECT string_agg(CASE WHEN (type, key) IN (SELECT type, key FROM done) THEN '1' ELSE '0' END, ''
+                    ORDER BY position)
+  FROM unnest($2::bytea[], $3::bytea[]) WITH ORDINALITY AS k(type, key, position)) END
+FROM done)";
 
 // Planning the batch statement takes longer than a commit on a fast disk. These two do the same for
 // a single write.
