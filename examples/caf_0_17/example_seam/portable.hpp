@@ -23,6 +23,10 @@ inline void use_work_sharing(caf::actor_system_config& cfg) {
   cfg.set("scheduler.policy", caf::atom("sharing"));
 }
 
+inline void set_worker_count(caf::actor_system_config& cfg, int count) {
+  cfg.set("scheduler.max-threads", count);
+}
+
 inline bool helptext_printed(const caf::actor_system_config& cfg) {
   return cfg.cli_helptext_printed;
 }

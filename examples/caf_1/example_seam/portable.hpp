@@ -20,6 +20,10 @@ inline void use_work_sharing(caf::actor_system_config& cfg) {
   cfg.set("caf.scheduler.policy", "sharing");
 }
 
+inline void set_worker_count(caf::actor_system_config& cfg, int count) {
+  cfg.set("caf.scheduler.max-threads", count);
+}
+
 inline bool helptext_printed(const caf::actor_system_config& cfg) {
   return cfg.helptext_printed();
 }
