@@ -18,6 +18,9 @@ target_compile_definitions(caf_gossip_actors PRIVATE CAF_ENABLE_TYPE_ID_CHECKS)
 # Most of this layer is CAF's templates, which take long to compile with sanitizers.
 caf_gossip_sanitize_fast(caf_gossip_actors)
 
+# Only a program that calls wait_for_signal may link its handler for process 1.
+set_source_files_properties(leaving.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
 # The live page of the admin endpoint.
 set(page "${CMAKE_CURRENT_BINARY_DIR}/page.cpp")
 file(GLOB_RECURSE page_files CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/admin/page/*")

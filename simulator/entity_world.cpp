@@ -20,6 +20,7 @@
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
 #include "simulator/connections.hpp"
 #include "simulator/reminder_history.hpp"
+#include "simulator/scheduled_store.hpp"
 #include "simulator/store_model.hpp"
 
 namespace caf_gossip::test {
@@ -144,6 +145,7 @@ public:
   entity_totals check() {
     store.has_faults = false;
     settle_down();
+    resume_parked();
     const bool needs_rescan = cfg_.remember && cfg_.has_store();
     world_.run_for(2 * cfg_.wait + (needs_rescan ? wakeup_poller::rescan_interval : 0s));
     is_checking_ = true;
@@ -194,6 +196,15 @@ public:
              + std::to_string(told_lost.count()) + " shards were reported as lost");
     totals_.losses = poorer.size();
     return totals_;
+  }
+
+  /// Hosts that fail in quick succession can make a harmless wakeup look guilty.
+  void resume_parked() {
+    world_.run_for(2s);
+    for (auto& [number, node] : parts_) {
+      totals_.parked += node.core->resume_parked(std::nullopt, world_.now());
+      settle(node);
+    }
   }
 
   void report(const std::string& what) { world_.report(world_.node(0), what); }
@@ -253,6 +264,7 @@ private:
     host number = 0;
     member_ref name;
     std::unique_ptr<entity_core> core;
+    std::unique_ptr<scheduled_store> calls;
     /// Whether the others have said that they are hosts.
     std::map<node_id, bool> hosts;
     std::set<member_ref> knows;
@@ -278,6 +290,12 @@ private:
     auto& self = parts_[number];
     self.number = number;
     self.core = std::make_unique<entity_core>(cfg_, policy_, ++processes_);
+    const bool is_conditional = cfg_.store == store_kind::conditional;
+    self.calls = std::make_unique<scheduled_store>(
+        detail::store_scheduler::options{is_conditional && number % 2 == 0 ? 3U : 1U,
+                                         is_conditional},
+        processes_);
+    self.calls->add(*self.core, store);
     for (const auto other : staying_)
       self.hosts[simulator::id_of(other)] = true;
     staying_.push_back(number);
@@ -378,10 +396,12 @@ private:
   }
 
   void settle(part& self) {
-    for (auto all = self.core->take_actions(); !all.empty(); all = self.core->take_actions())
-      for (auto& one : all)
-        std::visit([&](auto& step) { carry_out(self, step); }, one);
-    const auto next = self.core->next_deadline();
+    for (bool has_started = true; has_started || self.core->pending_actions() > 0;) {
+      for (auto& step : self.core->take_actions())
+        std::visit([&](auto& alternative) { carry_out(self, alternative); }, step);
+      has_started = start_store_call(self);
+    }
+    const auto next = std::min(self.core->next_deadline(), self.calls->next_deadline());
     if (next >= self.armed)
       return;
     self.armed = next;
@@ -594,10 +614,14 @@ private:
 
   void wake(part& self, const entity_action::wake& step) {
     const auto found = self.actors.find(step.key);
-    if (found == self.actors.end() || found->second.turn.is_closed() || found->second.signal)
+    if (found == self.actors.end() || found->second.turn.is_closed())
       return;
+    self.core->wakeup_started(step.key, world_.now());
     auto& entity = found->second;
-    const auto* due = due_reminder(entity.turn.header(), step.now, step.attempt);
+    if (entity.signal)
+      return;
+    const auto* due = due_reminder(entity.turn.header(), step.now, step.postponed);
+    wakeup_outcome outcome{step.now, step.postponed, step.now};
     totals_.resumed +=
         entity.turn.number() == 1 && due == nullptr && entity.turn.header().is_remembered ? 1 : 0;
     begin_turn(entity);
@@ -605,6 +629,7 @@ private:
       if (due->due > wall() || is_checking_)
         report("reminder " + due->message + " fires early, or only after a message");
       ++totals_.reminders_fired;
+      outcome.fired = {due->name, due->due};
       requests_.push_back({self.number,
                            step.key,
                            result::unknown,
@@ -617,6 +642,7 @@ private:
       apply_write(entity, requests_.size() - 1);
       advance_reminder(entity.turn.edit_header(), "only", step.now);
     }
+    entity.turn.note_wakeup(std::move(outcome));
     end_turn(self, step.key, entity, turn_end::returned);
   }
 
@@ -736,36 +762,34 @@ private:
 
   /// The store acts after one delay, and its result arrives after another. A node may freeze or die
   /// in either.
-  template <class Call, class Finish>
-  void call_store(const part& self, duration limit, const Call& call, Finish on_result) {
+  bool start_store_call(const part& self) {
+    const auto call = self.calls->start(world_.now());
+    if (!call)
+      return false;
+    const duration limit =
+        first_attempts_of(call->ticket.lane) == detail::store_lane::write ? 5ms : 2ms;
     later(self.number, up_to(limit), [=, this](const part& caller) {
-      later(caller.number, up_to(limit), [=, this, result = call()](part& same) {
-        (*same.core.*on_result)(result, world_.now());
-      });
+      caller.calls->execute(*call);
+      later(caller.number, up_to(limit),
+            [=, this](const part& same) { same.calls->finish(*call, world_.now()); });
     });
+    return true;
   }
 
-  void carry_out(part& self, const entity_action::load& step) {
-    call_store(
-        self, 2ms, [=, this] { return store.load(step.keys); }, &entity_core::loaded);
-  }
-
-  void carry_out(part& self, const entity_action::check& step) {
-    call_store(
-        self, 2ms, [=, this] { return store.check(step.keys); }, &entity_core::checked);
-  }
-
-  void carry_out(part& self, const entity_action::write& step) {
-    if (step.is_final)
-      (void)store.write(step.writes);
-    else
-      call_store(
-          self, 5ms, [=, this] { return store.write(step.writes); }, &entity_core::written);
+  void carry_out(part& self, const entity_action::offer& step) {
+    self.calls->offer(0, step, world_.now());
   }
 
   void carry_out(part& self, const entity_action::poll& step) {
-    call_store(
-        self, 2ms, [=, this] { return store.poll(*step.query); }, &entity_core::polled);
+    self.calls->offer(0, step, world_.now());
+  }
+
+  void carry_out(part&, const entity_action::write_finally& step) {
+    (void)store.write(step.writes);
+  }
+
+  void carry_out(part&, const entity_action::abandon& step) {
+    report("entity " + step.key + " is abandoned, although every activation reacts");
   }
 
   void carry_out(part&, const entity_action::unfence&) { report("no member needs unfenced rows"); }
@@ -1063,6 +1087,8 @@ entity_totals run_entities(simulator& nodes, entity_schedule which) {
     change_orderly(nodes, all);
   all.run(300ms);
   const auto result = all.check();
+  if (which == orderly && result.parked > 0)
+    all.report("an entity was parked without a crash");
   if (which == orderly && result.failed > 0)
     all.report(std::to_string(result.failed) + " requests have failed");
   return result;

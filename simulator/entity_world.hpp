@@ -58,6 +58,8 @@ struct entity_totals {
   std::uint64_t deleted = 0;
   /// Entities that have a deleted state at the end.
   std::uint64_t resurrected = 0;
+  /// Entities that the check has had to resume.
+  std::uint64_t parked = 0;
 };
 
 /// Starts a cluster in an empty simulator, and lets requests go on during the schedule.

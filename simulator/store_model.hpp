@@ -8,21 +8,24 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/store_records.hpp"
+#include "simulator/scheduled_store.hpp"
 #include "simulator/simulator.hpp"
 #include "simulator/wakeup_index.hpp"
 
 namespace caf_gossip::test {
 
-class store_model {
+class store_model final : public row_database {
 public:
   /// An unconditional store ignores tags, and neither refuses nor delays a write.
   store_model(simulator& world, bool is_conditional)
       : world_(world), is_conditional_(is_conditional) {}
 
-  [[nodiscard]] std::vector<expected<stored_state>> load(const std::vector<std::string>& keys);
-  [[nodiscard]] expected<std::vector<write_tag>> check(const std::vector<std::string>& keys);
-  [[nodiscard]] std::vector<write_result> write(const std::vector<store_write>& writes);
-  [[nodiscard]] expected<std::vector<wakeup>> poll(const wakeup_query& query);
+  [[nodiscard]] std::vector<expected<stored_state>>
+  load(const std::vector<std::string>& keys) override;
+  [[nodiscard]] expected<std::vector<write_tag>>
+  check(const std::vector<std::string>& keys) override;
+  [[nodiscard]] std::vector<write_result> write(const std::vector<store_write>& writes) override;
+  [[nodiscard]] expected<std::vector<wakeup>> poll(const wakeup_query& query) override;
 
   /// Otherwise every call succeeds.
   bool has_faults = true;

@@ -21,7 +21,7 @@
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
 #include "actors/messages/entity_messages.hpp"
-#include "actors/stores/storage_worker.hpp"
+#include "actors/stores/store_executor.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/time.hpp"
@@ -70,6 +70,10 @@ expected<void> check_entity_options(const config& node, const std::string& name,
                    + " or more");
   if (options.running_max == 0 || options.states_max == 0)
     return invalid("`running_max` and `states_max` must be 1 or more");
+  if (options.mailbox_max == 0 || options.running_bytes_max == 0
+      || options.request_age_max.count() < 0)
+    return invalid("`mailbox_max` and `running_bytes_max` must be 1 or more, and `request_age_max` "
+                   "0ms or more");
   if (type.make && !type.is_portable && (options.copies > 0 || options.store))
     return invalid("`copies` and `store` need a state that has an `inspect`");
   if (type.make && options.remember && options.store
@@ -102,15 +106,17 @@ std::optional<host_profile> profile_of(const shard_region& region, const entity_
                       printable(region.config().store_name)};
 }
 
-std::shared_ptr<key_type_check> store_check_of(const shard_region& region,
-                                               const entity_options& options,
-                                               const caf::actor& worker) {
+std::shared_ptr<key_type_check> store_check_of(const std::shared_ptr<shard_region>& region,
+                                               const entity_options& options) {
   auto store = std::dynamic_pointer_cast<conditional_store>(options.store);
-  if (!store || !region.type().make)
+  const auto& type = region->type();
+  if (!store || !type.make)
     return nullptr;
   return std::make_shared<key_type_check>(
-      std::move(store), host_key_type{region.name(), region.type().key_type, region.type().is_key},
-      worker);
+      std::move(store), host_key_type{region->name(), type.key_type, type.is_key},
+      [&storage = region->storage()](std::function<void()> job) {
+        storage.submit(std::move(job));
+      });
 }
 
 } // namespace
@@ -133,23 +139,35 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
       return known->second.proxy;
     });
   }
-  const auto region = std::make_shared<shard_region>(sys, name, std::move(type), options);
-  const auto worker = region->config().has_store() ? spawn_storage_worker(sys) : caf::actor{};
+  const auto region =
+      std::make_shared<shard_region>(sys, name, std::move(type), options, wakeup_lock_);
   caf::actor_config cfg;
   auto proxy = caf::make_actor<region_proxy, caf::strong_actor_ptr>(sys.next_actor_id(), sys.node(),
                                                                     &sys, cfg, region);
   const auto manager = sys.spawn<region_manager, caf::hidden + caf::lazy_init>(
-      region, proxy, worker, profile_of(*region, options),
-      store_check_of(*region, options, worker));
-  region->open({proxy, manager, worker});
+      region, proxy, profile_of(*region, options), store_check_of(region, options));
+  module.add(manager); // It terminates before the store's workers.
+  region->open({proxy, manager},
+               region->config().has_store() ? executor_for(sys, options.store) : nullptr);
   // So `owner` knows the hosts at once.
   region->refresh(current_entity_view(cluster::of(sys), *module.directory(), name), nullptr);
   types_.emplace(name, entry{region, proxy, manager});
-  module.add(manager);
-  if (worker)
-    module.add(worker);
   compat::tell(manager, caf::tick_atom{});
   return proxy;
+}
+
+std::shared_ptr<store_executor>
+entity_types::executor_for(caf::actor_system& sys, const std::shared_ptr<entity_store>& store) {
+  if (const auto known = shared_executors_.find(store.get()); known != shared_executors_.end())
+    if (auto executor = known->second.lock())
+      return executor;
+  auto& module = *entity_services::of(sys);
+  auto executor = std::make_shared<store_executor>(sys, store, module.status()->cluster_name);
+  for (auto& worker : executor->start())
+    module.add(std::move(worker));
+  if (store_executor::is_shared(*store))
+    shared_executors_[store.get()] = executor;
+  return executor;
 }
 
 std::shared_ptr<shard_region> entity_types::find(const std::string& name) const {
@@ -190,6 +208,10 @@ std::optional<not_ready_reason> entity_types::why_not_ready(const cluster& node)
       return not_ready_reason{"this node cannot host the entity type " + in_quotes(name)
                                   + ", because the other hosts use another store or key type",
                               "run gossipctl entities, and restart this node with their settings"};
+    if (known.region->is_unfit())
+      return not_ready_reason{"this node has given up the entity type " + in_quotes(name)
+                                  + ", because it alone cannot use the store",
+                              "check its network and credentials; it returns by itself"};
     if (known.region->config().store == store_kind::conditional && awaits_admission(node, name))
       return not_ready_reason{"this node does not host the entity type " + in_quotes(name)
                                   + " yet, because it has not verified its key type in the store",

@@ -13,6 +13,7 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/entities/activation/wakeup_lock.hpp"
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/membership/readiness.hpp"
 
@@ -20,6 +21,7 @@ namespace caf_gossip {
 
 class cluster;
 class shard_region;
+class store_executor;
 
 /// Thread-safe.
 class entity_types {
@@ -51,8 +53,14 @@ public:
   void clear();
 
 private:
+  /// Starts an executor unless the store has one that its types share.
+  [[nodiscard]] std::shared_ptr<store_executor>
+  executor_for(caf::actor_system& sys, const std::shared_ptr<entity_store>& store);
+
+  const std::shared_ptr<detail::wakeup_lock> wakeup_lock_ = std::make_shared<detail::wakeup_lock>();
   mutable std::mutex mutex_;
   std::map<std::string, entry> types_;
+  std::map<const entity_store*, std::weak_ptr<store_executor>> shared_executors_;
   caf::actor inspector_;
   bool is_cleared_ = false;
 };

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/store_records.hpp"
@@ -11,7 +12,7 @@ namespace caf_gossip {
 /// See `entity_action::wake`. With `no_wake` it only ends the running turn.
 struct wakeup_signal {
   wake_time now = 0;
-  unsigned attempt = 0;
+  std::vector<detail::reminder_id> postponed{};
 };
 
 struct passivation_signal {

@@ -8,15 +8,15 @@ namespace caf_gossip {
 
 void store_monitor::begin_call(time_point now) {
   const std::lock_guard guard{mutex_};
-  assert(call_begun_ == never);
-  call_begun_ = now;
+  call_begins_.push_back(now);
 }
 
-void store_monitor::end_call(store_call call, bool has_failed, time_point now) {
+void store_monitor::end_call(store_call call, bool has_failed, time_point begun, time_point now) {
   const std::lock_guard guard{mutex_};
-  assert(call_begun_ != never);
-  const auto elapsed = blocked_for(now);
-  call_begun_ = never;
+  const auto position = std::ranges::find(call_begins_, begun);
+  assert(position != call_begins_.end());
+  call_begins_.erase(position);
+  const auto elapsed = now - begun;
   auto& calls = metrics_.by_call.at(static_cast<std::size_t>(call));
   calls.latency.add(std::chrono::duration<double>{elapsed}.count());
   calls.failures += has_failed ? 1 : 0;
@@ -34,7 +34,7 @@ void store_monitor::count_rows(std::span<const write_result> results) {
 }
 
 duration store_monitor::blocked_for(time_point now) const {
-  return now > call_begun_ ? now - call_begun_ : duration{};
+  return call_begins_.empty() ? duration{} : now - std::min(now, std::ranges::min(call_begins_));
 }
 
 store_metrics store_monitor::metrics(time_point now) const {
@@ -54,7 +54,7 @@ bool store_monitor::add_to(entity_stats& stats, time_point now) const {
   // In powers of two, so that a call that hangs causes few updates.
   stats.store_delay_ms = std::bit_floor(static_cast<std::uint64_t>(delay / slow_call))
                          * static_cast<std::uint64_t>(slow_call.count());
-  return call_begun_ != never || now < slow_until_;
+  return !call_begins_.empty() || now < slow_until_;
 }
 
 } // namespace caf_gossip

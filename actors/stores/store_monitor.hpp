@@ -8,6 +8,7 @@
 #include <mutex>
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include "actors/duration_histogram.hpp"
 #include "caf_gossip/base/time.hpp"
@@ -35,11 +36,11 @@ struct store_metrics {
   std::array<calls, store_call_names.size()> by_call;
   /// Rows, by `write_status`.
   std::array<std::uint64_t, 4> rows{};
-  /// How long the call in progress has taken so far.
+  /// How long the oldest call in progress has taken so far.
   duration blocked_for{};
 };
 
-/// Thread-safe; `mutex_` is the last in every lock order. One call is in progress at a time.
+/// Thread-safe; `mutex_` is the last in every lock order.
 class store_monitor {
 public:
   /// A call is slow from this duration on, and is reported for `slow_period` after its end.
@@ -47,7 +48,7 @@ public:
   static constexpr std::chrono::seconds slow_period{10};
 
   void begin_call(time_point now);
-  void end_call(store_call call, bool has_failed, time_point now);
+  void end_call(store_call call, bool has_failed, time_point begun, time_point now);
   void count_rows(std::span<const write_result> results);
 
   [[nodiscard]] store_metrics metrics(time_point now) const;
@@ -60,7 +61,8 @@ private:
 
   mutable std::mutex mutex_;
   store_metrics metrics_;
-  time_point call_begun_ = never;
+  /// Of the calls in progress.
+  std::vector<time_point> call_begins_;
   /// The last slow call.
   duration slow_duration_{};
   time_point slow_until_{};

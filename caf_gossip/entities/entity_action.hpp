@@ -10,9 +10,12 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
+#include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
+#include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entities/shard_message.hpp"
+#include "caf_gossip/entities/store_batch.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 
 namespace caf_gossip {
@@ -82,12 +85,13 @@ struct deliver {
   activation_index index = 0;
 };
 
-/// The activation is to run, and to fire the reminders that are due at `now`.
+/// The activation is to run, and to fire a reminder that is due at `now`. Call `wakeup_started` as
+/// soon as it runs, and commit a `wakeup_outcome`.
 struct wake {
   std::string key;
   wake_time now = 0;
-  /// For `due_reminder`.
-  unsigned attempt = 0;
+  /// Reminders that have failed, and wait for their retry.
+  std::vector<detail::reminder_id> postponed{};
   activation_index index = 0;
 };
 
@@ -97,6 +101,15 @@ struct passivate {
   passivation_mode mode = passivation_mode::drain;
   /// It is not reactivated: it has been idle, or its place is needed.
   bool is_forgotten = false;
+  activation_index index = 0;
+};
+
+/// The activation does not react, and its shard can wait no longer. Commit its last finished turn
+/// and call `terminated`, unless it terminates just now. Nothing that it does later may count.
+struct abandon {
+  std::string key;
+  /// Otherwise an activation stays if that turn lacks some of its state.
+  bool is_leaving = false;
   activation_index index = 0;
 };
 
@@ -117,22 +130,18 @@ struct reap {
 struct respond {
   std::unique_ptr<entity_payload> payload;
   std::optional<error> failure{};
+  /// Since when it has waited for the store or the replicas.
+  time_point held_since = never;
 };
 
-/// Call `loaded`.
-struct load {
-  std::vector<std::string> keys;
+/// Rows wait in this lane. Call `take_rows` once, when the store's scheduler says so.
+struct offer {
+  detail::store_lane lane = detail::store_lane::load;
 };
 
-/// Reads only the tags. Call `checked`.
-struct check {
-  std::vector<std::string> keys;
-};
-
-/// Call `written`, unless `is_final`: the node has stopped and no longer needs the results.
-struct write {
+/// The node has stopped, and needs no results. It follows the writes in flight.
+struct write_finally {
   std::vector<store_write> writes;
-  bool is_final = false;
 };
 
 /// Call `polled`. The query is too large for this variant.
@@ -164,7 +173,7 @@ struct report_side {
 };
 
 using any = std::variant<send_control, forward, recall, reject, activate, deliver, wake, passivate,
-                         release_shard, reap, respond, load, check, write, poll, unfence,
+                         abandon, release_shard, reap, respond, offer, write_finally, poll, unfence,
                          report_loss, warn, report_side>;
 
 } // namespace entity_action

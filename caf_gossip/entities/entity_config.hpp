@@ -37,6 +37,11 @@ struct entity_config {
   std::size_t states_max = 10'000'000;
   /// Messages buffered at their origin; and messages and responses buffered at an owner.
   std::size_t buffered_max = 100'000;
+  /// Of one activation. The bytes are those of the contents.
+  std::size_t mailbox_max = 1'000'000;
+  std::size_t mailbox_bytes_max = std::size_t{64} << 20U;
+  std::optional<duration> request_age_max{};
+  std::size_t running_bytes_max = std::numeric_limits<std::size_t>::max();
   /// A shard with more bytes does not fit into a message.
   std::size_t shard_bytes_max = std::numeric_limits<std::size_t>::max();
   /// Equal on all members, and at most `shard_count`.

@@ -30,12 +30,13 @@ std::vector<placement_member> entity_view::living() const {
   return result;
 }
 
-entity_core::entity_core(entity_config config, partition_policy in_partition, std::uint64_t seed)
+entity_core::entity_core(entity_config config, partition_policy in_partition, std::uint64_t seed,
+                         std::shared_ptr<detail::wakeup_lock> wakeup_lock)
     : config_(std::move(config)),
       placement_(config_, actions_, in_partition == partition_policy::majority),
       gate_(config_, actions_),
-      storage_(config_, placement_, gate_, actions_, ~seed),
-      table_(config_, placement_, storage_, gate_, actions_, seed),
+      storage_(config_, placement_, gate_, actions_),
+      table_(config_, placement_, storage_, gate_, actions_, seed, std::move(wakeup_lock)),
       router_(seed, config_, placement_, table_, actions_),
       partition_rule_(in_partition) {
   assert(seed != 0);
@@ -77,7 +78,7 @@ void entity_core::set_view(const entity_view& view, time_point now) {
     return;
   const auto previous = std::exchange(standing_, std::move(next));
   if (previous.self != standing_.self)
-    table_.hurry_at(never);
+    table_.hurry_at(never, never);
   if (previous.may_run != standing_.may_run)
     actions_.emplace_back(entity_action::report_side{standing_.may_run});
   if (previous.may_run != standing_.may_run || previous.living != standing_.living)
@@ -166,6 +167,17 @@ void entity_core::commit(const std::string& key, turn_result& result, time_point
   settle(now);
 }
 
+void entity_core::wakeup_started(const std::string& key, time_point now) {
+  table_.wakeup_started(key, now);
+  settle(now);
+}
+
+std::size_t entity_core::resume_parked(const std::optional<std::string>& key, time_point now) {
+  const auto count = table_.resume_parked(key, now);
+  settle(now);
+  return count;
+}
+
 bool entity_core::cancel_passivation(const std::string& key, time_point now) {
   const bool is_cancelled = table_.cancel_passivation(key, now);
   settle(now);
@@ -180,18 +192,28 @@ void entity_core::reaped(const std::string& key, std::vector<entity_message> unr
 
 // -- the store ------------------------------------------------------------------------------------
 
-void entity_core::loaded(std::vector<expected<stored_state>> rows, time_point now) {
-  table_.apply(storage_.loaded(std::move(rows), now), now);
+detail::batch_part entity_core::take_rows(detail::store_lane lane, detail::batch_size room,
+                                          time_point now) {
+  auto part = storage_.take_rows(lane, room, now);
+  storage_.dispatch(now);
+  return part;
+}
+
+void entity_core::loaded(detail::store_lane lane, std::vector<expected<stored_state>> rows,
+                         time_point now) {
+  table_.apply(storage_.loaded(lane, std::move(rows), now), now);
   settle(now);
 }
 
-void entity_core::checked(const expected<std::vector<write_tag>>& tags, time_point now) {
-  table_.apply(storage_.checked(tags, now), now);
+void entity_core::checked(detail::store_lane lane, const expected<std::vector<write_tag>>& tags,
+                          time_point now) {
+  table_.apply(storage_.checked(lane, tags, now), now);
   settle(now);
 }
 
-void entity_core::written(const std::vector<write_result>& results, time_point now) {
-  table_.apply(storage_.written(results, now), now);
+void entity_core::written(detail::store_lane lane, const std::vector<write_result>& results,
+                          time_point now) {
+  table_.apply(storage_.written(lane, results, now), now);
   settle(now);
 }
 
@@ -215,11 +237,13 @@ void entity_core::tick(time_point now) {
 }
 
 void entity_core::settle(time_point now) {
-  for (auto shards = placement_.proceed(now); !shards.empty(); shards = placement_.proceed(now))
-    for (const auto shard : shards) {
+  table_.proceed(now);
+  for (auto shards = placement_.proceed(now); !shards.empty(); shards = placement_.proceed(now)) {
+    for (const auto shard : shards)
       if (table_.update_shard(shard, now))
         last_progress_ = now;
-    }
+    table_.proceed(now);
+  }
   last_input_ = now;
   storage_.unfence(placement_.take_unfence_requests());
   storage_.dispatch(now);

@@ -26,6 +26,7 @@
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entities/shard_message.hpp"
 #include "caf_gossip/entities/storage/storage_queue.hpp"
+#include "caf_gossip/entities/store_batch.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entities/turn/output_gate.hpp"
 #include "caf_gossip/membership/event.hpp"
@@ -54,8 +55,10 @@ struct entity_view {
 
 class entity_core {
 public:
-  /// No other process has the same `seed`, which is not 0.
-  entity_core(entity_config config, partition_policy in_partition, std::uint64_t seed);
+  /// No other process has the same `seed`, which is not 0. The cores of one process share
+  /// `wakeup_lock`.
+  entity_core(entity_config config, partition_policy in_partition, std::uint64_t seed,
+              std::shared_ptr<detail::wakeup_lock> wakeup_lock = nullptr);
   entity_core(const entity_core&) = delete;
   entity_core& operator=(const entity_core&) = delete;
 
@@ -65,8 +68,11 @@ public:
   void set_view(const entity_view& view, time_point now);
   void observe(const member_status_changed& change) { partition_rule_.observe(change); }
   void receive(const member_ref& from, shard_message message, time_point now);
-  /// This node leaves, and has `limit` for that. Activations and responses get the first half.
-  void begin_leave(duration limit, time_point now) { table_.hurry_at(now + limit / 2); }
+  /// This node leaves, and has `limit` for that. Activations and responses get the first half. An
+  /// activation that does not react is abandoned after three quarters.
+  void begin_leave(duration limit, time_point now) {
+    table_.hurry_at(now + limit / 2, now + limit / 4 * 3);
+  }
   /// The time for the leave is over. Returns how many states are neither handed over nor saved.
   /// Without a successor, the store gets them for a last attempt.
   [[nodiscard]] std::size_t finish_leave();
@@ -102,6 +108,8 @@ public:
   }
   /// An earlier reminder of the entity may stay due, and must not delay the one at this time.
   void expect_reminder(const std::string& key, wake_time due) { table_.expect_reminder(key, due); }
+  /// An activation with a pending wakeup has got a worker.
+  void wakeup_started(const std::string& key, time_point now);
   /// The activation is not idle, or cannot give up its state. Returns false if it has to terminate
   /// all the same.
   [[nodiscard]] bool cancel_passivation(const std::string& key, time_point now);
@@ -110,11 +118,23 @@ public:
   /// The successor gets the unread messages.
   void reaped(const std::string& key, std::vector<entity_message> unread, time_point now);
 
-  // -- results of the store, one for each key of the action ---------------------------------------
+  // -- wakeups ------------------------------------------------------------------------------------
 
-  void loaded(std::vector<expected<stored_state>> rows, time_point now);
-  void checked(const expected<std::vector<write_tag>>& tags, time_point now);
-  void written(const std::vector<write_result>& results, time_point now);
+  void set_wakeups_paused(bool is_paused) { table_.set_wakeups_paused(is_paused); }
+  /// Without a key, all parked entities. Returns how many.
+  std::size_t resume_parked(const std::optional<std::string>& key, time_point now);
+  [[nodiscard]] std::vector<parked_entity> parked() const { return table_.parked(); }
+
+  // -- the store ----------------------------------------------------------------------------------
+
+  /// After `offer`. Unless the result is empty, one of the next three calls must follow, with one
+  /// result for each row.
+  [[nodiscard]] detail::batch_part take_rows(detail::store_lane lane, detail::batch_size room,
+                                             time_point now);
+  void loaded(detail::store_lane lane, std::vector<expected<stored_state>> rows, time_point now);
+  void checked(detail::store_lane lane, const expected<std::vector<write_tag>>& tags,
+               time_point now);
+  void written(detail::store_lane lane, const std::vector<write_result>& results, time_point now);
   void unfenced(const expected<void>& result, time_point now);
   void polled(const expected<std::vector<wakeup>>& rows, time_point now);
 
@@ -142,6 +162,8 @@ public:
     return table_.list_keys(first, after, limit);
   }
   [[nodiscard]] entity_stats stats() const;
+  /// Returns an entity whose row keeps failing while at most a few others do; otherwise nullptr.
+  [[nodiscard]] const std::string* failing_row() const { return storage_.failing_row(); }
 
 private:
   /// What follows from a view.

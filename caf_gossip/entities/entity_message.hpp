@@ -1,11 +1,13 @@
 /// Messages for entities and their responses. The core routes them without looking inside.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/shard.hpp"
 
 namespace caf_gossip {
@@ -18,6 +20,11 @@ public:
   [[nodiscard]] virtual bool is_request() const { return true; }
   /// A command is for the library. It is no activity of its entity, and displaces no other entity.
   [[nodiscard]] virtual bool is_command() const { return false; }
+  /// Of the content; 0 if that is unknown.
+  [[nodiscard]] virtual std::size_t bytes() const { return 0; }
+
+  /// When a message has first reached its owner in this process.
+  time_point arrival = never;
 };
 
 struct entity_header {

@@ -1,6 +1,7 @@
 #include "caf_gossip/entities/entity_record.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <optional>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
@@ -22,6 +23,11 @@ enum class header_format : std::uint8_t { plain = 0, full = 1 };
 
 constexpr std::uint8_t remembered_flag = 1;
 constexpr std::uint8_t subscribed_flag = 2;
+constexpr unsigned attempts_shift = 2;
+constexpr std::uint8_t attempts_flags = 3U << attempts_shift;
+constexpr std::uint8_t in_factory_flag = 16;
+/// In the body of a full header, after the format and the fingerprint.
+constexpr std::size_t flags_offset = 1 + sizeof(std::uint64_t);
 
 template <class Number>
 void append_number(std::string& bytes, Number value) {
@@ -83,6 +89,13 @@ std::optional<std::string_view> header_body(std::string_view bytes) {
 /// `body` is a part of `bytes`.
 std::size_t header_size(std::string_view bytes, std::string_view body) {
   return static_cast<std::size_t>(body.data() - bytes.data()) + body.size();
+}
+
+std::optional<std::string_view> full_header_body(std::string_view bytes) {
+  const auto body = header_body(bytes);
+  const bool is_full = body && body->size() > flags_offset
+                       && header_reader{*body}.number<header_format>() == header_format::full;
+  return is_full ? body : std::nullopt;
 }
 
 void append_full_header(std::string& bytes, const record_header& header) {
@@ -180,6 +193,28 @@ wake_times wake_times_of(std::string_view bytes) {
     times.plausible_from = std::max(times.plausible_from, detail::plausible_from(due, period));
   }
   return times;
+}
+
+detail::crash_mark detail::crash_mark_of(std::string_view bytes) {
+  const auto body = full_header_body(bytes);
+  const unsigned flags = body ? static_cast<unsigned char>((*body)[flags_offset]) : 0U;
+  return {static_cast<std::uint8_t>((flags & attempts_flags) >> attempts_shift),
+          (flags & in_factory_flag) != 0};
+}
+
+void detail::set_crash_mark(std::string& bytes, crash_mark mark) {
+  assert(mark.attempts <= attempts_flags >> attempts_shift);
+  const auto body = full_header_body(bytes);
+  if (!body)
+    return;
+  const auto begin = static_cast<std::size_t>(body->data() - bytes.data());
+  unsigned flags = static_cast<unsigned char>(bytes[begin + flags_offset]);
+  flags &= ~static_cast<unsigned>(attempts_flags | in_factory_flag);
+  flags |= unsigned{mark.attempts} << attempts_shift | (mark.is_in_factory ? in_factory_flag : 0U);
+  bytes[begin + flags_offset] = static_cast<char>(flags);
+  std::string checksum;
+  append_number(checksum, header_checksum(*body));
+  bytes.replace(begin - checksum.size(), checksum.size(), checksum);
 }
 
 wake_time detail::plausible_from(wake_time due, std::int64_t period) {

@@ -93,4 +93,31 @@ struct wake_times {
 /// Decodes no more than it needs.
 [[nodiscard]] wake_times wake_times_of(std::string_view bytes);
 
+namespace detail {
+
+/// Is written before a wakeup and removed after it, so it outlasts only a crash. It uses spare
+/// flags of the header. Earlier releases ignore these, but activate the entity on each new owner.
+struct crash_mark {
+  /// Wakeups that have not returned; at most 3.
+  std::uint8_t attempts = 0;
+  /// No reminder was due, so the last wakeup has only run the factory.
+  bool is_in_factory = false;
+
+  friend bool operator==(const crash_mark&, const crash_mark&) = default;
+};
+
+[[nodiscard]] crash_mark crash_mark_of(std::string_view bytes);
+/// Leaves a record with a plain header unchanged, because that entity gets no wakeups.
+void set_crash_mark(std::string& bytes, crash_mark mark);
+
+/// A reminder that is set again counts as another one.
+struct reminder_id {
+  std::string name;
+  wake_time due = no_wake;
+
+  friend bool operator==(const reminder_id&, const reminder_id&) = default;
+};
+
+} // namespace detail
+
 } // namespace caf_gossip

@@ -12,6 +12,12 @@
 
 namespace caf_gossip {
 
+namespace detail {
+inline constexpr std::string_view parked_text =
+    "the entity is parked, because its host has crashed during its reactivation; see gossipctl "
+    "doctor";
+} // namespace detail
+
 [[nodiscard]] inline std::string with_cause(errc cause, std::string text) {
   text.append(" [").append(to_string(cause)).append("]");
   return text;

@@ -118,19 +118,33 @@ BOOST_AUTO_TEST_CASE(only_plain_typed_states_are_removed_from_a_grant) {
 
 BOOST_AUTO_TEST_CASE(fires_missed_periods_once_and_keeps_their_phase) {
   record_header header{{}, false, {{"r", noon, 1000}}};
-  BOOST_TEST(due_reminder(header, noon - 1, 0) == nullptr);
+  BOOST_TEST(due_reminder(header, noon - 1) == nullptr);
   advance_reminder(header, "r", noon + 5300);
   BOOST_TEST(header.reminders.at(0).due == noon + 6000);
 }
 
-BOOST_AUTO_TEST_CASE(offers_another_due_reminder_with_each_attempt) {
+BOOST_AUTO_TEST_CASE(offers_the_earliest_due_reminder_that_is_not_postponed) {
   const record_header header{{}, false, {{"b", noon + 1}, {"a", noon}, {"later", noon + 9000}}};
-  std::string names;
-  for (unsigned attempt = 0; attempt < 3; ++attempt)
-    names += due_reminder(header, noon + 1000, attempt)->name;
-  BOOST_TEST(names == "aba");
-  BOOST_TEST(next_reminder_time(header, noon + 1000) == noon + 9000);
-  BOOST_TEST(due_reminder(header, noon + 9000, 3)->name == "later");
+  std::vector<detail::reminder_id> postponed{{"a", noon - 1}};
+  BOOST_TEST(due_reminder(header, noon + 1000, postponed)->name == "a");
+  postponed.push_back({"a", noon});
+  BOOST_TEST(due_reminder(header, noon + 1000, postponed)->name == "b");
+  BOOST_TEST(first_due_time(header, noon + 1000, postponed) == noon + 1000);
+  postponed.push_back({"b", noon + 1});
+  BOOST_TEST(first_due_time(header, noon + 1000, postponed) == noon + 9000);
+}
+
+BOOST_AUTO_TEST_CASE(carries_a_crash_mark_that_changes_nothing_else) {
+  const record_header header{{}, false, {{"r", noon}}};
+  const auto plain = encode_record(header, "state");
+  auto marked = plain;
+  detail::set_crash_mark(marked, {2, true});
+  BOOST_TEST((detail::crash_mark_of(marked) == detail::crash_mark{2, true}));
+  BOOST_TEST((static_cast<record_header>(decode_record(marked).value()) == header));
+  BOOST_TEST(decode_record(marked).value().state == "state");
+  BOOST_TEST(wake_times_of(marked).on_adoption());
+  detail::set_crash_mark(marked, {});
+  BOOST_TEST(marked == plain);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <memory>
 #include <string>
+#include <thread>
 #include <utility>
 
 #include <caf/actor_config.hpp>
@@ -63,28 +64,50 @@ wake_time wake_time_now(const shard_region& region) {
 void entity_activation::announce_next_reminder(compat::execution_unit* ctx) {
   const auto now = wake_time_now(*region_);
   if (const auto next = next_reminder_time(turn_.header(), now);
-      next != no_wake && due_reminder(turn_.header(), now, 0) != nullptr)
-    region_->drive(ctx, [&](entity_core& core, time_point) { core.expect_reminder(key_, next); });
+      next != no_wake && due_reminder(turn_.header(), now) != nullptr)
+    drive(ctx, [&](entity_core& core, time_point) { core.expect_reminder(key_, next); });
+}
+
+void entity_activation::wake(const caf::strong_actor_ptr& actor, entity_action::wake action,
+                             compat::execution_unit* ctx) {
+  awaits_worker_ = true;
+  if (handler_thread_ != std::thread::id{}) // It may keep that worker for long.
+    note_worker(ctx);
+  compat::enqueue(actor, nullptr, caf::make_message_id(),
+                  caf::make_message(wakeup_signal{action.now, std::move(action.postponed)}), ctx);
+}
+
+void entity_activation::note_worker(compat::execution_unit* ctx) {
+  if (awaits_worker_.load(std::memory_order_relaxed) && awaits_worker_.exchange(false))
+    drive(ctx, [this](entity_core& core, time_point now) { core.wakeup_started(key_, now); });
 }
 
 /// One turn fires one reminder. The core repeats the wakeup while the record stays due.
 void entity_activation::on_wakeup(entity_body& body, caf::mailbox_element& signal,
                                   invocation& call) {
-  auto& self = body.as_actor();
   const auto wakeup = signal.content().get_as<wakeup_signal>(0);
   if (first_message_ != nullptr)
     call.result = caf::invoke_message_result::skipped;
-  if (first_message_ != nullptr || wakeup.now == no_wake || actor_control::has_called_quit(self))
+  if (first_message_ != nullptr || wakeup.now == no_wake
+      || actor_control::has_called_quit(body.as_actor()))
     return;
   passivation_.note_delivery();
-  const auto attempt = wakeup.attempt;
   // The signal may have waited in the mailbox.
-  const auto now = std::max(wakeup.now, wake_time_now(*region_));
-  const auto* due = is_draining_ ? nullptr : due_reminder(turn_.header(), now, attempt);
-  if (due == nullptr)
-    return;
-  const auto fired = *due;
-  announce_next_reminder(self.context());
+  wakeup_outcome outcome{wakeup.now, wakeup.postponed,
+                         std::max(wakeup.now, wake_time_now(*region_))};
+  if (const auto* due =
+          is_draining_ ? nullptr : due_reminder(turn_.header(), outcome.now, wakeup.postponed)) {
+    outcome.fired = {due->name, due->due};
+    fire(body, reminder_entry{*due}, outcome.now, call);
+    body.as_actor().current_mailbox_element(&signal);
+  }
+  if (call.result != caf::invoke_message_result::skipped)
+    turn_.note_wakeup(std::move(outcome));
+}
+
+void entity_activation::fire(entity_body& body, const reminder_entry& fired, wake_time now,
+                             invocation& call) {
+  auto& self = body.as_actor();
   auto& sys = self.system();
   auto message = decode_reminder_message(sys, fired.message);
   const auto element = compat::make_element(nullptr, caf::make_message_id(),
@@ -96,12 +119,11 @@ void entity_activation::on_wakeup(entity_body& body, caf::mailbox_element& signa
     return;
   }
   advance_reminder(turn_.edit_header(), fired.name, now); // The handler may set it again.
+  signature_ = compat::signature_of(element->content());
+  region_->monitor().begin_turn(probe_, signature_, region_->now());
   call_handler(body, *element, call);
-  self.current_mailbox_element(&signal);
   if (call.result == caf::invoke_message_result::skipped || outcome.is_unhandled)
     (void)put_reminder(turn_.edit_header(), fired);
-  else if (due_reminder(turn_.header(), now, 0) != nullptr)
-    call.next_wakeup = {now, attempt};
 }
 
 } // namespace caf_gossip

@@ -6,6 +6,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -17,6 +18,7 @@
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
+#include "actors/links/remoting.hpp"
 #include "actors/messages/activation_signals.hpp"
 #include "actors/serialization/state_codec.hpp"
 #include "actors/type_ids.hpp"
@@ -65,7 +67,7 @@ bool entity_activation::on_passivation(entity_body& body, passivation_mode mode)
       body.waits_for_answers() || (!leaves_messages_unread_ && !self.mailbox().empty());
   const auto step = passivation_.on_signal(mode, is_busy);
   if (step == passivation_state::step::stay_active)
-    region_->drive(self.context(), [&](entity_core& core, time_point now) {
+    drive(self.context(), [&](entity_core& core, time_point now) {
       (void)core.cancel_passivation(key_, now); // Otherwise another signal follows.
     });
   return step == passivation_state::step::stop && !refuses_passivation(body);
@@ -78,7 +80,7 @@ bool entity_activation::refuses_passivation(entity_body& body) {
   const auto state = save_entity_state(body, type);
   bool stays = false;
   if (!state)
-    region_->drive(body.as_actor().context(), [&](entity_core& core, time_point now) {
+    drive(body.as_actor().context(), [&](entity_core& core, time_point now) {
       stays = core.cancel_passivation(key_, now);
       is_draining_ = !stays;
     });
@@ -132,6 +134,32 @@ void entity_activation::stop(entity_body& body, bool is_idle) {
   finish_turn(body, {});
 }
 
+error entity_activation::abandonment_error() {
+  return {errc::entity_failed, "its shard has migrated while it did not react"};
+}
+
+void entity_activation::abandon(bool is_leaving, compat::execution_unit* ctx) {
+  std::unique_lock guard{mutex_};
+  const bool is_complete = turn_.is_current() || region_->config().tracks_changes();
+  if (turn_.is_closed() || is_abandoned_ || (!is_complete && !is_leaving))
+    return;
+  is_abandoned_ = true;
+  turn_result result{turn_.unrecorded()};
+  region_->decide([&](entity_core& core, time_point now) {
+    core.commit(key_, result, now);
+    core.terminated(key_);
+  });
+  guard.unlock();
+  const auto unread = mailbox_.load().messages;
+  if (!is_complete)
+    region_->reports().report_dropped_states({key_}, "it did not react before its host left");
+  else if (unread > 0 || handler_thread_ != std::thread::id{})
+    region_->reports().report_missed(key_, unread,
+                                     "it did not react, so its shard has migrated with the state "
+                                     "of its last finished turn; its unread messages fail");
+  region_->execute(ctx);
+}
+
 // -- the end --------------------------------------------------------------------------------------
 
 /// CAF would fail these requests, and drop the other messages.
@@ -166,7 +194,7 @@ void entity_activation::ended(entity_body& body, const caf::error& reason) {
     turn_.prepare(turn_end::quit, [] { return serialized_state{}; });
     commit(nullptr, self.context());
   }
-  if (passivation_.has_taken_input() && !turn_.is_current())
+  if (passivation_.has_taken_input() && !turn_.is_current() && !is_abandoned_)
     region_->reports().report_dropped_states(
         {key_}, "it has failed, and restarts from an earlier state: " + text);
   else if (!reason && !passivation_.has_taken_input() && !turn_.is_deleted() && !is_forgotten_)
@@ -219,6 +247,16 @@ void entity_activation::close(caf::scheduled_actor* self, const std::string& rea
       expects_responses ? std::make_unique<held_response>(shared_from_this(), nullptr) : nullptr);
   submit(guard, result, ctx);
   auto unread = self != nullptr ? drain_mailbox(*self) : std::vector<entity_message>{};
+  mailbox_.clear();
+  region_->monitor().remove(probe_);
+  if (is_abandoned_) { // It no longer changes, because the turn is closed.
+    for (auto& message : unread)
+      region_->wire().give_up(
+          *entity_envelope::address(entity_envelope::addressee::region, std::move(message)),
+          to_caf(
+              {errc::already_stopped, region_->reports().label(key_) + abandonment_error().text}));
+    return;
+  }
   guard.lock();
   unread_.messages.insert(unread_.messages.begin(), std::make_move_iterator(unread.begin()),
                           std::make_move_iterator(unread.end()));
@@ -229,8 +267,8 @@ void entity_activation::close(caf::scheduled_actor* self, const std::string& rea
 
 entity_activation::unread_messages entity_activation::take_unread() {
   const std::lock_guard guard{mutex_};
-  assert(turn_.is_closed());
-  if (is_absent_)
+  assert(turn_.is_closed() || is_abandoned_);
+  if (is_absent_ && !is_abandoned_)
     std::erase_if(unread_.messages, [this](const auto& unread) { return is_unsubscribed(unread); });
   return std::exchange(unread_, {});
 }

@@ -9,6 +9,7 @@
 #include <caf/error.hpp>
 #include <caf/message_id.hpp>
 #include <caf/scheduled_actor.hpp>
+#include <caf/sec.hpp>
 
 namespace caf_gossip {
 
@@ -42,6 +43,20 @@ public:
   [[nodiscard]] static caf::error handle_exception(caf::scheduled_actor& self) {
     auto exception = std::current_exception();
     return self.call_handler(self.*&actor_control::exception_handler_, &self, exception);
+  }
+
+  /// Calls `report()` for a message that no handler matches, unless the actor has or sets a default
+  /// handler of its own. If that returns false, CAF prints the message.
+  template <class Report>
+  static void on_unmatched(caf::scheduled_actor& self, Report report) {
+    auto& handler = self.*&actor_control::default_handler_;
+    const auto* present = handler.template target<decltype(&caf::print_and_drop)>();
+    if (present != nullptr && *present == &caf::print_and_drop)
+      handler = [report](caf::scheduled_actor* actor, auto& message) {
+        using result = decltype(caf::print_and_drop(actor, message));
+        return report() ? result{caf::make_error(caf::sec::unexpected_message)}
+                        : caf::print_and_drop(actor, message);
+      };
   }
 
   [[nodiscard]] static checkpoint checkpoint_of(caf::scheduled_actor& self) {

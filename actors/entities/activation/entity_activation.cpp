@@ -60,12 +60,15 @@ entity_activation::entity_activation(std::shared_ptr<shard_region> region, std::
                                      std::string record)
     : region_(std::move(region)),
       key_(std::move(key)),
+      mailbox_(region_->mailbox_memory()),
       turn_(region_->config(), std::move(record)) {}
 
 // -- the start ------------------------------------------------------------------------------------
 
 expected<void> entity_activation::restore(entity_body& body) {
   compat::set_error_handler(body.as_actor(), on_entity_error);
+  actor_control::on_unmatched(body.as_actor(), [this] { return report_unhandled(); });
+  region_->monitor().begin_turn(probe_, signature_, region_->now());
   const auto& type = region_->type();
   const auto stored = turn_.recorded_type();
   const auto record = decode_record(turn_.committed());
@@ -115,28 +118,21 @@ caf::strong_actor_ptr entity_activation::type_handle() const {
 
 // -- turns ----------------------------------------------------------------------------------------
 
-void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_message message,
-                                compat::execution_unit* ctx) {
-  const std::lock_guard guard{mutex_};
-  if (turn_.is_closed())
-    unread_.messages.push_back(std::move(message));
-  else
-    actor->enqueue(
-        entity_envelope::address(entity_envelope::addressee::activation, std::move(message)), ctx);
-}
-
 caf::invoke_message_result entity_activation::consume(entity_body& body,
                                                       caf::mailbox_element& element) {
   auto& self = body.as_actor();
   prefetch(*this);
   prefetch(self);
   auto result = caf::invoke_message_result::skipped;
-  if (turn_.number() == 1 && actor_control::has_called_quit(self)) // The factory has refused.
+  note_worker(self.context());
+  if (is_abandoned_)
+    terminate(self, to_response(abandonment_error()));
+  else if (turn_.number() == 1 && actor_control::has_called_quit(self)) // The factory has refused.
     terminate(self, self.fail_state());
   else if (must_wait(self, element))
     return result;
   else
-    result = take_turn(body, element);
+    result = take_measured_turn(body, element);
   if (body.waits_for_answers())
     return result;
   if (passivation_.take_request() && self.alive() && !refuses_passivation(body)) {
@@ -172,8 +168,8 @@ void entity_activation::begin_turn(bool is_continuation) {
   turn_.begin(is_continuation);
 }
 
-caf::invoke_message_result entity_activation::take_turn(entity_body& body,
-                                                        caf::mailbox_element& element) {
+caf::invoke_message_result
+entity_activation::take_turn(entity_body& body, caf::mailbox_element& element, duration waited) {
   auto& self = body.as_actor();
   auto* const envelope = entity_envelope::in(element);
   const auto& content = element.content();
@@ -189,7 +185,9 @@ caf::invoke_message_result entity_activation::take_turn(entity_body& body,
   } else if (envelope == nullptr) {
     handle_message(body, element, true, call);
   } else if (!envelope->is_command()) {
-    handle_message(body, envelope->element(), false, call);
+    call.has_expired = shed_if_expired(*envelope, waited);
+    if (!call.has_expired)
+      handle_message(body, envelope->element(), false, call);
   } else if (execute(envelope->element(), true, self.context())) {
     self.quit();
   }
@@ -206,7 +204,10 @@ void entity_activation::handle_message(entity_body& body, caf::mailbox_element& 
                                        bool is_direct, invocation& call) {
   auto& self = body.as_actor();
   const bool is_activity = !element.mid.is_response() && &element != first_message_;
+  call.message = &element;
+  call.is_direct = is_direct;
   if (has_requester(self, element)) {
+    call.had_stages = compat::has_stages(element);
     const bool is_request = element.mid.is_request();
     // Without a store and replicas, a one-way message has no commit to wait for.
     call.is_intercepted = is_request || region_->config().tracks_changes();
@@ -217,7 +218,9 @@ void entity_activation::handle_message(entity_body& body, caf::mailbox_element& 
           is_direct || !is_request ? self.ctrl() : nullptr);
     senders_.present(self.system(), element, call.stage);
   }
+  invocation_ = &call;
   call_handler(body, element, call);
+  invocation_ = nullptr;
   const bool is_skipped = call.result == caf::invoke_message_result::skipped;
   if (call.stage)
     senders_.release(element, call.stage, is_skipped);
@@ -259,7 +262,8 @@ turn_end entity_activation::end_of(caf::scheduled_actor& self, const invocation&
   if (!self.alive())
     return turn_end::stopped;
   // CAF offers a skipped message again after each other one.
-  return call.result == caf::invoke_message_result::skipped && !streaming_actor_
+  return (call.result == caf::invoke_message_result::skipped || call.has_expired)
+                 && !streaming_actor_
              ? turn_end::skipped
              : turn_end::returned;
 }
@@ -289,7 +293,9 @@ void entity_activation::finish_turn(entity_body& body, const invocation& call) {
   const bool has_barrier = barrier_turn_ == turn_.number();
   const auto result = commit(compat::has_streams(self) ? self.ctrl() : nullptr, ctx);
   if (result.failure) {
-    region_->reports().report_rollback(key_, result.failure->text);
+    region_->monitor().count_failure(request_failure::handler_failed, key_,
+                                     result.failure->text + "; the change was rolled back",
+                                     &signature_);
     if (call.is_intercepted)
       response_interceptor::from(call.stage)
           .fail(call.thrown ? call.thrown
@@ -310,14 +316,11 @@ void entity_activation::finish_turn(entity_body& body, const invocation& call) {
   } else if (actor_control::has_called_quit(self)) {
     self.bhvr_stack().clear(); // It stays only for the requests that it has made since.
     if (self.alive())
-      region_->drive(ctx, [&](entity_core& core, time_point now) { core.retire(key_, now); });
+      drive(ctx, [&](entity_core& core, time_point now) { core.retire(key_, now); });
     else if (has_barrier && turn_.is_deleted())
       region_->reports().report_missed(
           key_, 1,
           "quit() has dropped a continuation of when_durable; call quit() in that continuation");
-  } else if (call.next_wakeup) {
-    compat::enqueue(&self, nullptr, caf::make_message_id(), caf::make_message(*call.next_wakeup),
-                    nullptr);
   }
 }
 
@@ -325,13 +328,15 @@ turn_result entity_activation::commit(caf::strong_actor_ptr streaming_actor,
                                       compat::execution_unit* ctx) {
   handler_thread_.store({}, std::memory_order_relaxed);
   // A subscription is in effect before its acknowledgment leaves.
-  const auto topics = turn_.prepared_topics();
+  const auto topics = is_abandoned_ ? std::nullopt : turn_.prepared_topics();
   if (topics)
     region_->subscriptions().set(key_, *topics);
   std::unique_lock guard{mutex_};
   turn_result result;
   bool is_submitted = false;
-  if (const auto size = turn_.size_to_check()) // No other commit may come between these two steps.
+  if (is_abandoned_)
+    turn_.fail(abandonment_error());
+  else if (const auto size = turn_.size_to_check()) // No other commit may come between these steps.
     region_->decide([&](entity_core& core, time_point now) {
       if (!core.fits_into_shard(key_, *size))
         turn_.fail_for_size();
@@ -352,13 +357,18 @@ turn_result entity_activation::commit(caf::strong_actor_ptr streaming_actor,
   } else {
     submit(guard, result, ctx);
   }
-  if (topics && result.failure)
+  if (topics && result.failure && !is_abandoned_)
     region_->subscriptions().set(key_, turn_.header().topics);
   return result;
 }
 
 void entity_activation::submit(std::unique_lock<std::mutex>& guard, turn_result& result,
                                compat::execution_unit* ctx) {
+  if (is_abandoned_) {
+    result.needs_core = false;
+    for (auto& output : result.outputs)
+      output.failure = abandonment_error();
+  }
   if (result.needs_core)
     region_->decide([&](entity_core& core, time_point now) { core.commit(key_, result, now); });
   guard.unlock();
@@ -369,6 +379,14 @@ void entity_activation::submit(std::unique_lock<std::mutex>& guard, turn_result&
       output.failure = {errc::already_stopped, "its node is terminating"};
     static_cast<held_response&>(*output.payload).complete(output.failure, ctx);
   }
+}
+
+void entity_activation::drive(compat::execution_unit* ctx,
+                              const std::function<void(entity_core&, time_point)>& input) {
+  region_->drive(ctx, [&](entity_core& core, time_point now) {
+    if (!is_abandoned_)
+      input(core, now);
+  });
 }
 
 // -- responses ------------------------------------------------------------------------------------
@@ -403,6 +421,10 @@ caf::error entity_activation::to_response(const error& failure) const {
   return caf::make_error(
       caf::sec::runtime_error,
       with_cause(errc::entity_failed, label + "the entity has failed: " + failure.text));
+}
+
+void entity_activation::count_failure(request_failure kind, const std::string& text) const {
+  region_->monitor().count_failure(kind, key_, text, nullptr);
 }
 
 void entity_activation::report_withheld_result(const std::string& reason) const {

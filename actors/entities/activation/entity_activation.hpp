@@ -6,10 +6,12 @@
 ///
 /// Invariants:
 /// * The core gets the results in the order in which `entity_turn` has made them.
-/// * The core gets no input from this activation after `terminated`.
+/// * The core gets no input from this activation after `terminated`, and none from an actor that
+///   was abandoned.
 #pragma once
 
 #include <atomic>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -21,6 +23,8 @@
 #include <caf/message.hpp>
 
 #include "actors/entities/activation/actor_control.hpp"
+#include "actors/entities/activation/mailbox_meter.hpp"
+#include "actors/entities/region/entity_monitor.hpp"
 #include "actors/messages/activation_signals.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities.hpp"
@@ -31,9 +35,12 @@
 #include "caf_gossip/entities/turn/passivation_state.hpp"
 #include "caf_gossip/entity_info.hpp"
 #include "seam/mailbox.hpp"
+#include "seam/message_signature.hpp"
 
 namespace caf_gossip {
 
+class entity_core;
+class entity_envelope;
 class shard_region;
 
 class entity_activation final : public entity_home,
@@ -70,10 +77,15 @@ public:
 
   // -- for the executor ---------------------------------------------------------------------------
 
+  /// Rejects the message if the mailbox is full.
   void deliver(const caf::strong_actor_ptr& actor, entity_message message,
                compat::execution_unit* ctx);
   void passivate(const caf::strong_actor_ptr& actor, const entity_action::passivate& action,
                  compat::execution_unit* ctx);
+  void wake(const caf::strong_actor_ptr& actor, entity_action::wake action,
+            compat::execution_unit* ctx);
+  /// See `entity_action::abandon`. The actor terminates when it runs again.
+  void abandon(bool is_leaving, compat::execution_unit* ctx);
   /// These four terminate an activation that has no actor.
   void execute_without_actor(entity_message command, compat::execution_unit* ctx);
   /// Returns false, and does nothing, unless the entity has no subscription for this publication.
@@ -97,6 +109,8 @@ public:
   }
   [[nodiscard]] caf::error to_response(const error& failure) const;
   void report_withheld_result(const std::string& reason) const;
+  /// A response is an error.
+  void count_failure(request_failure kind, const std::string& text) const;
 
 private:
   /// One call of a handler.
@@ -108,15 +122,23 @@ private:
     bool is_intercepted = false;
     /// What the actor's exception handler has made of an exception.
     caf::error thrown{};
-    /// Another reminder is due.
-    std::optional<wakeup_signal> next_wakeup{};
+    /// The message, if a handler is called for it.
+    caf::mailbox_element* message = nullptr;
+    /// It has not come through the region.
+    bool is_direct = false;
+    /// Another entity has delegated it.
+    bool had_stages = false;
+    /// Nobody waits for the request any more, so no handler has run.
+    bool has_expired = false;
   };
 
   // entity_activation.cpp: turns
   [[nodiscard]] expected<void> load(entity_body& body, const entity_record& record);
   [[nodiscard]] bool must_wait(const caf::scheduled_actor& self, caf::mailbox_element& element);
   void begin_turn(bool is_continuation);
-  caf::invoke_message_result take_turn(entity_body& body, caf::mailbox_element& element);
+  /// `waited` is the time since a message of the region has arrived on this host.
+  caf::invoke_message_result take_turn(entity_body& body, caf::mailbox_element& element,
+                                       duration waited);
   void handle_message(entity_body& body, caf::mailbox_element& element, bool is_direct,
                       invocation& call);
   void call_handler(entity_body& body, caf::mailbox_element& element, invocation& call);
@@ -130,8 +152,23 @@ private:
   void submit(std::unique_lock<std::mutex>& guard, turn_result& result,
               compat::execution_unit* ctx);
 
+  /// Passes an input to the core, unless the activation was abandoned.
+  void drive(compat::execution_unit* ctx,
+             const std::function<void(entity_core&, time_point)>& input);
+
+  // activation_mailbox.cpp
+  /// Calls `take_turn`, and accounts for the message and the time.
+  caf::invoke_message_result take_measured_turn(entity_body& body, caf::mailbox_element& element);
+  /// Fails a request that nobody waits for. Returns false for any other message.
+  bool shed_if_expired(entity_envelope& envelope, duration waited);
+  /// No handler matches the message of the present call. Returns whether that was reported.
+  bool report_unhandled();
+
   // activation_reminders.cpp
+  /// The actor has a worker, so its wakeup no longer delays other actors.
+  void note_worker(compat::execution_unit* ctx);
   void on_wakeup(entity_body& body, caf::mailbox_element& signal, invocation& call);
+  void fire(entity_body& body, const reminder_entry& fired, wake_time now, invocation& call);
 
   // activation_commands.cpp
   /// Returns whether the command deletes the entity.
@@ -139,6 +176,7 @@ private:
   [[nodiscard]] entity_info describe(bool is_active) const;
 
   // activation_termination.cpp
+  [[nodiscard]] static error abandonment_error();
   /// Returns whether the activation has to stop now.
   [[nodiscard]] bool on_passivation(entity_body& body, passivation_mode mode);
   /// Returns true if the state cannot be serialized and the activation stays instead.
@@ -160,10 +198,20 @@ private:
   std::atomic<bool> is_forgotten_ = false;
   /// The entity was deleted or has never run, so no message to it is missed.
   std::atomic<bool> is_absent_ = false;
+  std::atomic<bool> awaits_worker_ = false;
+  /// Only written under the lock.
+  std::atomic<bool> is_abandoned_ = false;
+  mailbox_meter mailbox_;
+  entity_monitor::probe probe_{key_};
+  /// Only for the executor.
+  std::size_t unmeasured_messages_ = 0;
 
   // -- only for the actor -------------------------------------------------------------------------
 
   passivation_state passivation_;
+  /// Of the present turn. The invocation is set only while `handle_message` calls a handler.
+  compat::message_signature signature_;
+  invocation* invocation_ = nullptr;
   /// A delivered message waits behind an awaited response, and a deletion must not overtake it.
   bool has_waiting_message_ = false;
   bool has_warned_ = false;

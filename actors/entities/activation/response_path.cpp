@@ -72,6 +72,10 @@ private:
 void held_response::complete(const std::optional<error>& failure, compat::execution_unit* ctx) {
   if (!element_)
     return source_->settle(failure, ctx);
+  if (failure && failure->code != errc::entity_failed) // A failed turn has counted itself.
+    source_->count_failure(failure_kind_of(*failure), failure->text);
+  else if (const auto* own = error_in(*element_); own != nullptr && !failure)
+    source_->count_failure(request_failure::application_error, from_caf(*own).text);
   if (failure && !element_->mid.is_request()) { // CAF would terminate the receiver of the error.
     source_->report_withheld_result(failure->text);
   } else if (failure) {

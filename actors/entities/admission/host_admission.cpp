@@ -31,7 +31,10 @@ bool host_admission::update(entity_view& view, const caf::strong_actor_ptr& regi
                             caf::event_based_actor& manager) {
   const bool is_complete = compare_profiles(view);
   const auto name = region_name(type_);
-  if (is_excluded_ || is_leaving || view.membership->mode == node_mode::stopped) {
+  const bool is_unfit = !unfit_reason_.empty();
+  if (is_unfit && !is_excluded_)
+    problem_ = unfit_reason_;
+  if (is_excluded_ || is_unfit || is_leaving || view.membership->mode == node_mode::stopped) {
     if (std::exchange(is_published_, false))
       (void)directory_.withdraw(name, region);
   } else if (view.is_joined && (is_published_ || (is_complete && fits_store(view, manager)))) {
@@ -41,7 +44,7 @@ bool host_admission::update(entity_view& view, const caf::strong_actor_ptr& regi
     is_published_ |= published.has_value();
     problem_ = is_published_ ? "" : "this host cannot publish itself: " + published.error().text;
   }
-  announce_candidacy(!is_excluded_ && !is_leaving);
+  announce_candidacy(!is_excluded_ && !is_unfit && !is_leaving);
   for (auto& entry : view.reachable)
     if (entry.member.id == view.membership->self.id)
       entry.is_host = is_published_;

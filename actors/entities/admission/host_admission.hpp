@@ -43,6 +43,9 @@ public:
   bool update(entity_view& view, const caf::strong_actor_ptr& region, bool is_leaving,
               caf::event_based_actor& manager);
 
+  /// With a reason, `update` withdraws the region until this is called without one.
+  void set_unfit(std::string reason) { unfit_reason_ = std::move(reason); }
+
   /// Why this node hosts no shards; empty if it does, or will.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 
@@ -68,6 +71,7 @@ private:
   bool is_published_ = false;
   bool is_candidate_ = false;
   bool is_excluded_ = false;
+  std::string unfit_reason_;
   std::string problem_;
 };
 

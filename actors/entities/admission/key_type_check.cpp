@@ -11,7 +11,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
 
-#include "actors/stores/storage_worker.hpp"
+#include "actors/stores/store_adapter.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/sending.hpp"
@@ -60,9 +60,9 @@ expected<void> verify_key_type(conditional_store& store, const host_key_type& ho
 }
 
 key_type_check::key_type_check(std::shared_ptr<conditional_store> store, host_key_type host,
-                               caf::actor worker)
-    : store_(std::move(store)), host_(std::move(host)), worker_(std::move(worker)) {
-  assert(store_ && worker_ && host_.is_key != nullptr);
+                               job_queue submit)
+    : store_(std::move(store)), host_(std::move(host)), submit_(std::move(submit)) {
+  assert(store_ && submit_ && host_.is_key != nullptr);
 }
 
 key_type_check::status key_type_check::poll(caf::event_based_actor& manager) {
@@ -73,8 +73,9 @@ key_type_check::status key_type_check::poll(caf::event_based_actor& manager) {
   assert(!status_.is_verified);
   next_attempt_ = never;
   guard.unlock();
-  submit_storage_job(worker_, [self = shared_from_this(), handle = caf::actor_cast<caf::actor>(
-                                                              &manager)] { self->run(handle); });
+  submit_([self = shared_from_this(), handle = caf::actor_cast<caf::actor>(&manager)] {
+    self->run(handle);
+  });
   return current;
 }
 

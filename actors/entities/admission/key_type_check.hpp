@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -30,7 +31,7 @@ inline constexpr std::size_t parsed_keys_max = 4096;
 /// for another key type, and those of the store.
 [[nodiscard]] expected<void> verify_key_type(conditional_store& store, const host_key_type& host);
 
-/// Runs `verify_key_type` on the storage worker until it succeeds, so an operator's correction and
+/// Runs `verify_key_type` as a job of the store until it succeeds, so an operator's correction and
 /// a database that returns need no restart. Thread-safe; `mutex_` is a leaf lock.
 ///
 /// Invariants: at most one job is queued or running, and none after the success.
@@ -44,7 +45,10 @@ public:
     std::string problem;
   };
 
-  key_type_check(std::shared_ptr<conditional_store> store, host_key_type host, caf::actor worker);
+  /// Queues a job on a thread that may block.
+  using job_queue = std::function<void(std::function<void()>)>;
+
+  key_type_check(std::shared_ptr<conditional_store> store, host_key_type host, job_queue submit);
 
   /// Starts a job if one is due. `manager` gets a tick after it, and when the next one is due.
   status poll(caf::event_based_actor& manager);
@@ -54,7 +58,7 @@ private:
 
   const std::shared_ptr<conditional_store> store_;
   const host_key_type host_;
-  const caf::actor worker_;
+  const job_queue submit_;
 
   std::mutex mutex_;
   status status_;

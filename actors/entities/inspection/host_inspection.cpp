@@ -4,13 +4,14 @@
 #include <optional>
 #include <utility>
 
+#include <caf/actor_cast.hpp>
 #include <caf/event_based_actor.hpp>
 #include <caf/sec.hpp>
 
 #include "actors/entities/inspection/id_text.hpp"
 #include "actors/error.hpp"
 #include "actors/messages.hpp"
-#include "actors/stores/storage_worker.hpp"
+#include "actors/stores/store_adapter.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
@@ -40,12 +41,8 @@ std::optional<std::string> cut_to_batch(std::vector<std::string>& keys, std::siz
 } // namespace
 
 host_inspection::host_inspection(caf::event_based_actor& manager,
-                                 std::shared_ptr<shard_region> region, caf::actor proxy,
-                                 caf::actor storage_worker)
-    : manager_(manager),
-      region_(std::move(region)),
-      proxy_(std::move(proxy)),
-      storage_worker_(std::move(storage_worker)) {}
+                                 std::shared_ptr<shard_region> region, caf::actor proxy)
+    : manager_(manager), region_(std::move(region)), proxy_(std::move(proxy)) {}
 
 expected<void> host_inspection::check_key_type(const std::string& key_type) const {
   if (key_type.empty() || key_type == region_->type().key_type)
@@ -112,7 +109,7 @@ caf::response_promise host_inspection::handle(const key_batch_request& request) 
                                             "cannot list keys; derive it from conditional_store"}));
   else if (!request.position.is_in_store)
     list_memory(request, promise);
-  else if (storage_worker_)
+  else if (region_->config().has_store())
     list_store(request, promise);
   else // A rolling restart is adding the store, so the inspector may retry.
     promise.deliver(to_caf({errc::not_started, "it has no store"}));
@@ -131,7 +128,7 @@ void host_inspection::list_memory(const key_batch_request& request, caf::respons
     batch.entities = entries_for(std::move(keys), with_texts);
     return batch;
   };
-  if (!storage_worker_ || local.keys.empty())
+  if (!region_->config().has_store() || local.keys.empty())
     return promise.deliver(finish(std::move(local.keys)));
   query_store([keys = std::move(local.keys)](store_adapter& store) { return store.unstored(keys); },
               std::move(promise), finish);
@@ -155,30 +152,28 @@ void host_inspection::query_store(std::function<expected<key_list>(store_adapter
                                   caf::response_promise promise,
                                   std::function<key_batch(key_list)> finish) {
   const auto& store_name = region_->config().store_name;
-  if (store_jobs_ >= store_jobs_max) {
+  if (continuations_.size() >= store_jobs_max) {
     ++rejected_;
     return promise.deliver(
         to_caf({errc::limit_reached, std::to_string(store_jobs_max)
                                          + " listings are already queued for " + store_name}));
   }
-  ++store_jobs_;
   const auto keys = std::make_shared<expected<key_list>>();
-  const auto call = [keys, region = region_, job = std::move(job)] {
-    *keys = job(region->store());
-  };
-  compat::request(&manager_, storage_worker_, caf::infinite, directory_call{call})
-      .then(
-          [this, keys, promise, store_name, finish = std::move(finish)]() mutable {
-            --store_jobs_;
-            if (*keys)
-              return promise.deliver(finish(std::move(**keys)));
-            promise.deliver(
-                to_caf({errc::invalid_state, store_name + " has failed: " + keys->error().text}));
-          },
-          [this, promise](const caf::error& failure) mutable {
-            --store_jobs_;
-            promise.deliver(failure);
-          });
+  continuations_.emplace_back([keys, promise, store_name, finish = std::move(finish)]() mutable {
+    if (*keys)
+      return promise.deliver(finish(std::move(**keys)));
+    promise.deliver(
+        to_caf({errc::invalid_state, store_name + " has failed: " + keys->error().text}));
+  });
+  const directory_call continue_next{[this] {
+    continuations_.front()();
+    continuations_.pop_front();
+  }};
+  region_->storage().submit([keys, &store = region_->store(), job = std::move(job), continue_next,
+                             manager = caf::actor_cast<caf::actor>(&manager_)] {
+    *keys = job(store);
+    compat::tell(manager, continue_next);
+  });
 }
 
 std::vector<listed_entity> host_inspection::entries_for(key_list keys, bool with_texts) const {

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <string>
@@ -28,9 +29,8 @@ public:
   /// Batches that wait for the store. More are rejected, so that a hung store collects no jobs.
   static constexpr std::size_t store_jobs_max = 16;
 
-  /// `storage_worker` is empty without a store.
   host_inspection(caf::event_based_actor& manager, std::shared_ptr<shard_region> region,
-                  caf::actor proxy, caf::actor storage_worker);
+                  caf::actor proxy);
 
   caf::response_promise handle(const key_batch_request& request);
   caf::response_promise handle(const describe_entity& request);
@@ -50,7 +50,8 @@ private:
 
   void list_memory(const key_batch_request& request, caf::response_promise promise);
   void list_store(const key_batch_request& request, caf::response_promise promise);
-  /// Runs `job` on the storage worker, and then `finish` in the manager unless the job has failed.
+  /// Runs `job` on a thread of the store, and then `finish` in the manager unless the job has
+  /// failed.
   void query_store(std::function<expected<key_list>(store_adapter&)> job,
                    caf::response_promise promise, std::function<key_batch(key_list)> finish);
   [[nodiscard]] std::vector<listed_entity> entries_for(key_list keys, bool with_texts) const;
@@ -58,8 +59,8 @@ private:
   caf::event_based_actor& manager_;
   const std::shared_ptr<shard_region> region_;
   const caf::actor proxy_;
-  const caf::actor storage_worker_;
-  std::size_t store_jobs_ = 0;
+  /// What follows each job that is queued, in their order. A promise must stay on this thread.
+  std::deque<std::function<void()>> continuations_;
   std::uint64_t rejected_ = 0;
 };
 

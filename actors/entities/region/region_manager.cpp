@@ -1,5 +1,6 @@
 #include "actors/entities/region/region_manager.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -29,16 +30,14 @@ constexpr std::chrono::milliseconds stats_poll{500};
 } // namespace
 
 region_manager::region_manager(caf::actor_config& cfg, std::shared_ptr<shard_region> region,
-                               caf::strong_actor_ptr proxy, caf::actor storage_worker,
-                               std::optional<host_profile> profile,
+                               caf::strong_actor_ptr proxy, std::optional<host_profile> profile,
                                std::shared_ptr<key_type_check> store_check)
-    : caf::event_based_actor(cfg),
+    : apart(cfg, region->services().service_thread()),
       module_(*entity_services::of(system())),
       node_(cluster::of(system())),
       region_(std::move(region)),
       proxy_(std::move(proxy)) {
-  inspection_.emplace(*this, region_, caf::actor_cast<caf::actor>(proxy_),
-                      std::move(storage_worker));
+  inspection_.emplace(*this, region_, caf::actor_cast<caf::actor>(proxy_));
   if (profile)
     admission_.emplace(node_, *module_.directory(), region_->name(), std::move(*profile),
                        region_->type().interface, std::move(store_check));
@@ -72,6 +71,7 @@ caf::behavior region_manager::make_behavior() {
         compat::send_at(this, this, time_point{when}, caf::update_atom{});
       },
       [this](caf::tick_atom) { refresh(); },
+      [](const directory_call& call) { call.what(); },
       [this](caf::join_atom) {
         is_polling_admission_ = false;
         refresh();
@@ -144,13 +144,42 @@ void region_manager::poll_handoff() {
 void region_manager::publish_stats() {
   if (has_module_stopped())
     return;
+  auto probe = region_->storage().status();
+  update_fitness(probe.failure);
   auto stats = region_->stats();
   if (admission_ && !admission_->problem().empty())
     stats.problem = admission_->problem();
   stats.refused += inspection_->rejected();
-  if (region_->store().monitor().add_to(stats, std::chrono::steady_clock::now()))
+  const bool is_store_slow =
+      region_->store().monitor().add_to(stats, std::chrono::steady_clock::now());
+  const bool has_claim = probe.rival_cluster.empty() || region_->storage().may_wake();
+  const bool has_findings = region_->monitor().tick(
+      node_,
+      {region_->parked(), region_->are_wakeups_paused(), std::move(probe.rival_cluster), has_claim},
+      clock().now());
+  // An activation can get stuck in a message that its region does not see.
+  if (is_store_slow || has_findings || stats.running > 0 || stats.store_failing > 0
+      || !fitness_.is_fit())
     publish_stats_soon();
   publish_entity_stats(node_, stats);
+}
+
+void region_manager::update_fitness(const std::string& store_failure) {
+  const auto uses_store = [this](const entity_stats& host) {
+    return host.member != node_.self().id && host.slots > 0 && host.store_failing == 0
+           && host.store_delay_ms == 0 && host.problem.empty();
+  };
+  const bool is_failing = !store_failure.empty();
+  const auto hosts = is_failing ? published_entity_stats(node_, region_->name())
+                                : expected<std::vector<entity_stats>>{};
+  fitness_.update(is_failing, hosts && std::ranges::any_of(*hosts, uses_store), clock().now());
+  if (!admission_ || region_->is_unfit().exchange(!fitness_.is_fit()) != fitness_.is_fit())
+    return;
+  admission_->set_unfit(fitness_.is_fit() ? ""
+                                          : "this host has given up its shards, because it alone "
+                                            "cannot use the store: "
+                                                + store_failure);
+  refresh();
 }
 
 void region_manager::publish_stats_soon() {

@@ -10,25 +10,27 @@
 #include <caf/behavior.hpp>
 #include <caf/event_based_actor.hpp>
 
+#include "actors/actor_thread.hpp"
 #include "actors/entities/admission/host_admission.hpp"
 #include "actors/entities/inspection/host_inspection.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities/placement/host_profile.hpp"
+#include "caf_gossip/entities/storage/store_fitness.hpp"
 
 namespace caf_gossip {
 
 class entity_services;
 
 /// Responds to `hand_over` when the region is empty, and to the requests of inspectors. Closes the
-/// region when it terminates.
-class region_manager final : public caf::event_based_actor {
+/// region when it terminates. It needs no worker of CAF.
+class region_manager final : public apart<caf::event_based_actor> {
 public:
   /// `profile` is set on hosts.
   region_manager(caf::actor_config& cfg, std::shared_ptr<shard_region> region,
-                 caf::strong_actor_ptr proxy, caf::actor storage_worker,
-                 std::optional<host_profile> profile, std::shared_ptr<key_type_check> store_check);
+                 caf::strong_actor_ptr proxy, std::optional<host_profile> profile,
+                 std::shared_ptr<key_type_check> store_check);
 
   void on_exit() override;
   [[nodiscard]] const char* name() const override { return "caf_gossip.region_manager"; }
@@ -45,6 +47,7 @@ private:
   [[nodiscard]] bool awaits_successor();
   void poll_handoff();
   void publish_stats();
+  void update_fitness(const std::string& store_failure);
   /// For changes of the statistics that are no input of the region.
   void publish_stats_soon();
 
@@ -54,6 +57,7 @@ private:
   std::shared_ptr<shard_region> region_;
   caf::strong_actor_ptr proxy_;
   std::optional<host_admission> admission_;
+  detail::store_fitness fitness_;
   bool is_polling_admission_ = false;
   /// Empty only after `on_exit`.
   std::optional<host_inspection> inspection_;

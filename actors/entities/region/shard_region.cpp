@@ -22,7 +22,6 @@
 #include "actors/entities/region/entity_peers.hpp"
 #include "actors/error.hpp"
 #include "actors/links/remote_proxy.hpp"
-#include "actors/messages/activation_signals.hpp"
 #include "actors/passed_message.hpp"
 #include "actors/spawn_blocking.hpp"
 #include "actors/topics/topic_registry.hpp"
@@ -33,8 +32,10 @@
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/conditional_store.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/mailbox.hpp"
+#include "seam/message_signature.hpp"
 #include "seam/runtime.hpp"
 #include "seam/sending.hpp"
 
@@ -60,11 +61,17 @@ entity_config entity_config_for(const config& node, const entity_options& option
                        .restart_on_exception = options.restart_on_exception,
                        .checked_bytes_max = options.checked_bytes_max,
                        .running_max = options.running_max,
-                       .states_max = options.states_max};
+                       .states_max = options.states_max,
+                       .mailbox_max = options.mailbox_max,
+                       .mailbox_bytes_max = node.network_bytes_max / 4};
+  if (options.request_age_max.count() > 0)
+    result.request_age_max = clamp_limit(options.request_age_max);
   if (is_host)
     result.shard_bytes_max = node.actors_message_bytes_max - overhead;
   if (!is_host || !options.store)
     return result;
+  if (!options.remember) // An entity that makes room is no longer remembered.
+    result.running_bytes_max = options.running_bytes_max;
   const auto* conditional = dynamic_cast<const conditional_store*>(options.store.get());
   result.store = conditional != nullptr ? store_kind::conditional : store_kind::unconditional;
   result.store_name = conditional != nullptr ? conditional->description() : "the custom store";
@@ -107,7 +114,8 @@ void keep_response_route(remoting& wire, entity_envelope& message) {
 } // namespace
 
 shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind_type type,
-                           const entity_options& options)
+                           const entity_options& options,
+                           std::shared_ptr<detail::wakeup_lock> wakeup_lock)
     : system_(sys),
       module_(*entity_services::of(sys)),
       name_(std::move(name)),
@@ -116,14 +124,23 @@ shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind
       has_virtual_clock_(is_deterministic(sys)),
       subscriptions_(sys, *this),
       reports_(sys, name_, type_, config_),
-      store_(options.store, name_),
-      core_(std::make_unique<entity_core>(
-          config_, policy_of(*module_.status(), options.needs_majority), random_origin())) {}
+      monitor_(sys, name_, reports_, config_.request_age_max.has_value()),
+      storage_(*this, options.store, module_.status()->cluster_name),
+      are_wakeups_paused_(module_.status()->wakeups_paused),
+      core_(std::make_unique<entity_core>(config_,
+                                          policy_of(*module_.status(), options.needs_majority),
+                                          random_origin(), std::move(wakeup_lock))) {
+  core_->set_wakeups_paused(are_wakeups_paused_ || !storage_.may_wake());
+}
 
-void shard_region::open(support_actors actors) {
+void shard_region::open(support_actors actors, std::shared_ptr<store_executor> executor) {
   reports_.set_manager(actors.manager);
-  const std::lock_guard guard{mutex_};
-  routes_ = std::make_shared<const routes>(routes{std::move(actors), {}, {}});
+  {
+    const std::lock_guard guard{mutex_};
+    routes_ = std::make_shared<const routes>(routes{std::move(actors), {}, {}});
+  }
+  if (executor)
+    storage_.attach(std::move(executor));
 }
 
 void shard_region::close() {
@@ -278,6 +295,32 @@ std::size_t shard_region::finish_leave(compat::execution_unit* ctx) {
   return count;
 }
 
+std::size_t shard_region::resume_parked(const std::optional<std::string>& key,
+                                        compat::execution_unit* ctx) {
+  std::size_t count = 0;
+  drive(ctx, [&](entity_core& core, time_point at) { count = core.resume_parked(key, at); });
+  return count;
+}
+
+void shard_region::set_wakeups_paused(bool is_paused, compat::execution_unit* ctx) {
+  are_wakeups_paused_ = is_paused;
+  update_wakeups(ctx);
+}
+
+void shard_region::update_wakeups(compat::execution_unit* ctx) {
+  drive(ctx, [this](entity_core& core, time_point) {
+    core.set_wakeups_paused(are_wakeups_paused_ || !storage_.may_wake());
+  });
+}
+
+void shard_region::shed(const std::string& key, const caf::mailbox_element& message,
+                        request_failure kind, const error& reason) {
+  ++shed_;
+  const auto signature = compat::signature_of(message.content());
+  monitor_.count_failure(kind, key, reason.text, &signature);
+  wire().give_up(message, to_caf({reason.code, reports_.label(key) + reason.text}));
+}
+
 // -- queries --------------------------------------------------------------------------------------
 
 expected<void> shard_region::check_wakeups_supported() const {
@@ -305,13 +348,28 @@ std::optional<node_id> shard_region::owner(const std::string& key) {
   return member == nullptr ? std::nullopt : std::optional{member->id};
 }
 
-entity_stats shard_region::stats() {
+std::vector<parked_entity> shard_region::parked() {
   const std::lock_guard guard{mutex_};
+  return core_ ? core_->parked() : std::vector<parked_entity>{};
+}
+
+entity_stats shard_region::stats() {
+  std::unique_lock guard{mutex_};
   are_stats_current_ = true;
   auto result = core_ ? core_->stats() : entity_stats{};
+  const auto* row = core_ ? core_->failing_row() : nullptr;
+  const auto failing_row = row != nullptr ? std::optional{*row} : std::nullopt;
+  guard.unlock();
   result.kind = name_;
   result.member = own_id();
+  result.refused += shed_;
   reports_.add_to(result);
+  const auto failure = storage_.status().failure;
+  result.store_failing = failure.empty() ? 0 : 1;
+  if (result.problem.empty())
+    result.problem = failure;
+  else if (failing_row && failure.empty())
+    result.problem += "; the row of the entity " + reports_.printed_id(*failing_row) + " fails";
   return result;
 }
 
@@ -437,6 +495,10 @@ void shard_region::run(entity_action::recall& action, const action_context& cont
 }
 
 void shard_region::run(entity_action::reject& action, const action_context&) {
+  monitor_.count_failure(action.reason.text.starts_with(detail::parked_text)
+                             ? request_failure::parked
+                             : failure_kind_of(action.reason),
+                         action.message.header.key, action.reason.text, nullptr);
   wire().give_up(*for_region(std::move(action.message)),
                  to_caf({action.reason.code, name_ + ": " + action.reason.text}));
 }
@@ -482,9 +544,8 @@ void shard_region::run(entity_action::deliver& action, const action_context& con
 }
 
 void shard_region::run(entity_action::wake& action, const action_context& context) {
-  if (const auto& actor = start(action.index, context.unit).actor)
-    compat::enqueue(actor, nullptr, caf::make_message_id(),
-                    caf::make_message(wakeup_signal{action.now, action.attempt}), context.unit);
+  if (const auto& entity = start(action.index, context.unit); entity.actor)
+    entity.activation->wake(entity.actor, std::move(action), context.unit);
 }
 
 void shard_region::run(entity_action::passivate& action, const action_context& context) {
@@ -493,6 +554,10 @@ void shard_region::run(entity_action::passivate& action, const action_context& c
     entity.activation->close_without_actor(context.unit);
   else if (entity.actor)
     entity.activation->passivate(entity.actor, action, context.unit);
+}
+
+void shard_region::run(entity_action::abandon& action, const action_context& context) {
+  entities_[action.index].activation->abandon(action.is_leaving, context.unit);
 }
 
 void shard_region::run(entity_action::release_shard& action, const action_context&) {
@@ -511,62 +576,9 @@ void shard_region::run(entity_action::reap& action, const action_context&) {
 }
 
 void shard_region::run(entity_action::respond& action, const action_context& context) {
+  if (action.held_since != never)
+    monitor_.note_commit(now() - action.held_since);
   static_cast<held_response&>(*action.payload).complete(action.failure, context.unit);
-}
-
-// -- actions: the store ---------------------------------------------------------------------------
-
-template <class Call, class Finish>
-void shard_region::submit(const action_context& context, std::size_t keys, Call call,
-                          Finish finish) {
-  submit_storage_job(context.to.own.storage_worker,
-                     [this, self = shared_from_this(), keys, call = std::move(call), finish] {
-                       auto result = call();
-                       // With a unit, responses share socket writes. Without, one response saves a
-                       // thread switch.
-                       compat::scheduler_unit unit{&system_};
-                       drive(keys > 1 ? &unit : nullptr, [&](entity_core& core, time_point at) {
-                         (core.*finish)(std::move(result), at);
-                       });
-                     });
-}
-
-void shard_region::run(entity_action::load& action, const action_context& context) {
-  const auto count = action.keys.size();
-  submit(
-      context, count, [this, keys = std::move(action.keys)] { return store_.load(keys); },
-      &entity_core::loaded);
-}
-
-void shard_region::run(entity_action::check& action, const action_context& context) {
-  const auto count = action.keys.size();
-  submit(
-      context, count, [this, keys = std::move(action.keys)] { return store_.check(keys); },
-      &entity_core::checked);
-}
-
-void shard_region::run(entity_action::write& action, const action_context& context) {
-  const auto count = action.writes.size();
-  if (action.is_final)
-    return submit_storage_job(context.to.own.storage_worker,
-                              [self = shared_from_this(), writes = std::move(action.writes)] {
-                                self->store_.write_finally(writes);
-                              });
-  submit(
-      context, count, [this, writes = std::move(action.writes)] { return store_.write(writes); },
-      &entity_core::written);
-}
-
-void shard_region::run(entity_action::poll& action, const action_context& context) {
-  submit(
-      context, action.query->limit, [this, query = action.query] { return store_.poll(*query); },
-      &entity_core::polled);
-}
-
-void shard_region::run(entity_action::unfence& action, const action_context& context) {
-  submit(
-      context, 0, [this, shards = std::move(action.shards)] { return store_.unfence(shards); },
-      &entity_core::unfenced);
 }
 
 // -- actions: events ------------------------------------------------------------------------------

@@ -10,8 +10,10 @@
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <condition_variable>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -27,11 +29,12 @@
 #include <caf/fwd.hpp>
 
 #include "actors/directory/name_index.hpp"
+#include "actors/entities/region/entity_monitor.hpp"
 #include "actors/entities/region/entity_subscriptions.hpp"
 #include "actors/entities/region/region_reports.hpp"
+#include "actors/entities/region/region_store.hpp"
 #include "actors/messages.hpp"
 #include "actors/serialization/initial_states.hpp"
-#include "actors/stores/storage_worker.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entity_options.hpp"
@@ -53,15 +56,13 @@ public:
     caf::strong_actor_ptr proxy;
     /// Follows the membership and sets the timers.
     caf::actor manager;
-    /// Only with a store.
-    caf::actor storage_worker;
   };
 
   shard_region(caf::actor_system& sys, std::string name, entity_kind_type type,
-               const entity_options& options);
+               const entity_options& options, std::shared_ptr<detail::wakeup_lock> wakeup_lock);
 
-  /// Before all other calls.
-  void open(support_actors actors);
+  /// Before all other calls. `executor` is null without a store.
+  void open(support_actors actors, std::shared_ptr<store_executor> executor);
   /// Kills all activations, and drops every reference to this object. Later inputs are ignored.
   void close();
 
@@ -99,6 +100,23 @@ public:
   /// Returns how many states the leave has neither handed over nor saved.
   [[nodiscard]] std::size_t finish_leave(compat::execution_unit* ctx);
 
+  /// Of this host.
+  [[nodiscard]] std::vector<parked_entity> parked();
+  /// Without a key, all parked entities of this host. Returns how many.
+  std::size_t resume_parked(const std::optional<std::string>& key, compat::execution_unit* ctx);
+  void set_wakeups_paused(bool is_paused, compat::execution_unit* ctx);
+  [[nodiscard]] bool are_wakeups_paused() const { return are_wakeups_paused_; }
+  /// Tells the core whether the operator and the store allow wakeups.
+  void update_wakeups(compat::execution_unit* ctx);
+
+  /// Fails a message that an activation does not take or no longer runs, and counts it.
+  void shed(const std::string& key, const caf::mailbox_element& message, request_failure kind,
+            const error& reason);
+  /// Of the unread messages of all activations (`detail::mailbox_load::memory`).
+  [[nodiscard]] std::atomic<std::size_t>& mailbox_memory() { return mailbox_memory_; }
+  /// Set while this host gives up its shards, because it alone cannot use the store.
+  [[nodiscard]] std::atomic<bool>& is_unfit() { return is_unfit_; }
+
   /// Errors: invalid_state, if the store cannot find the entities that need a wakeup.
   [[nodiscard]] expected<void> check_wakeups_supported() const;
   /// `topics` includes the new one.
@@ -111,14 +129,19 @@ public:
   /// Empty after `close`.
   [[nodiscard]] caf::strong_actor_ptr proxy();
   [[nodiscard]] node_id own_id() const;
-  /// Only for the storage worker, except for its counters.
-  [[nodiscard]] store_adapter& store() { return store_; }
+  [[nodiscard]] time_point now() const;
+  [[nodiscard]] caf::actor_system& system() const { return system_; }
+  /// Only for the jobs of `storage`, except for its counters.
+  [[nodiscard]] store_adapter& store() { return storage_.adapter(); }
+  [[nodiscard]] region_store& storage() { return storage_; }
+  [[nodiscard]] entity_monitor& monitor() { return monitor_; }
   [[nodiscard]] entity_subscriptions& subscriptions() { return subscriptions_; }
   [[nodiscard]] region_reports& reports() { return reports_; }
   [[nodiscard]] initial_states& defaults() { return defaults_; }
   [[nodiscard]] std::optional<node_id> owner(const std::string& key);
   /// After this call, the next input makes the manager call it again a moment later.
   [[nodiscard]] entity_stats stats();
+  [[nodiscard]] entity_services& services() const { return module_; }
   [[nodiscard]] remoting& wire() const;
   [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] const entity_kind_type& type() const { return type_; }
@@ -146,7 +169,6 @@ private:
     compat::execution_unit* unit;
   };
 
-  [[nodiscard]] time_point now() const;
   void execute(std::unique_lock<std::mutex>& guard, compat::execution_unit* ctx);
   /// Returns false if the present executor will execute the caller's actions.
   bool become_executor(std::unique_lock<std::mutex>& guard);
@@ -157,9 +179,6 @@ private:
   /// Returns the handle of another node's region, if possible without a lock.
   [[nodiscard]] caf::strong_actor_ptr handle_of(const listed_actor& region);
   const hosted_entity& start(activation_index index, compat::execution_unit* ctx);
-  /// Runs `call` on the storage worker, and passes its result to the core's `finish`.
-  template <class Call, class Finish>
-  void submit(const action_context& context, std::size_t keys, Call call, Finish finish);
 
   void run(entity_action::send_control& action, const action_context& context);
   void run(entity_action::forward& action, const action_context& context);
@@ -172,11 +191,11 @@ private:
   void run(entity_action::passivate& action, const action_context& context);
   void run(entity_action::reap& action, const action_context& context);
   void run(entity_action::respond& action, const action_context& context);
-  void run(entity_action::load& action, const action_context& context);
-  void run(entity_action::check& action, const action_context& context);
-  void run(entity_action::write& action, const action_context& context);
-  void run(entity_action::poll& action, const action_context& context);
-  void run(entity_action::unfence& action, const action_context& context);
+  void run(entity_action::abandon& action, const action_context& context);
+  template <class StoreAction>
+  void run(StoreAction& action, const action_context&) {
+    storage_.run(action);
+  }
   void run(entity_action::report_loss& action, const action_context& context);
   void run(entity_action::warn& action, const action_context& context);
   void run(entity_action::report_side& action, const action_context& context);
@@ -189,10 +208,14 @@ private:
   const bool has_virtual_clock_;
   entity_subscriptions subscriptions_;
   region_reports reports_;
+  entity_monitor monitor_;
   initial_states defaults_;
+  region_store storage_;
+  std::atomic<bool> are_wakeups_paused_;
+  std::atomic<bool> is_unfit_ = false;
+  std::atomic<std::size_t> mailbox_memory_ = 0;
+  std::atomic<std::uint64_t> shed_ = 0;
 
-  /// Only for the storage worker.
-  store_adapter store_;
   /// Only for the executor. By activation index.
   std::vector<hosted_entity> entities_;
 

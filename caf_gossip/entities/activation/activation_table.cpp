@@ -4,11 +4,11 @@
 #include <cassert>
 #include <chrono>
 #include <utility>
+#include <variant>
 
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
 #include "caf_gossip/entities/state_lineage.hpp"
-#include <variant>
 
 namespace caf_gossip {
 
@@ -27,7 +27,8 @@ error missed_migration() {
 
 activation_table::activation_table(const entity_config& config, shard_placement& placement,
                                    storage_queue& storage, output_gate& gate,
-                                   entity_actions& actions, std::uint64_t seed)
+                                   entity_actions& actions, std::uint64_t seed,
+                                   std::shared_ptr<detail::wakeup_lock> wakeup_lock)
     : config_(config),
       placement_(placement),
       storage_(storage),
@@ -35,29 +36,66 @@ activation_table::activation_table(const entity_config& config, shard_placement&
       actions_(actions),
       replica_lanes_(config.replicas > 0 ? config.shards : 0),
       poller_(config, actions),
+      guard_(config, placement, storage, actions, std::move(wakeup_lock),
+             [this](const std::string& key, std::string record, time_point now) {
+               rewrite_record(key, std::move(record), now);
+             }),
       random_(seed),
       shards_(config.shards) {}
 
 // -- messages -------------------------------------------------------------------------------------
 
+template <class Take>
+std::size_t activation_table::unbuffer(shard_id shard, const Take& take) {
+  auto& source = shards_[shard];
+  const auto count = source.messages.remove_if([&](buffered_message& entry) {
+    const bool is_taken = take(entry);
+    source.message_bytes -= is_taken ? entry.bytes : 0;
+    return is_taken;
+  });
+  counters_.messages -= count;
+  return count;
+}
+
 void activation_table::receive(entity_message message, time_point now) {
   const auto shard = shard_of(message.header.key, config_.shards);
+  auto& payload = *message.payload;
+  payload.arrival = std::min(payload.arrival, now);
   if (message.header.is_inherited())
     return inherit(shard, std::move(message), now);
-  const bool is_full = buffered() >= config_.buffered_max;
+  // Its response would come too late. The other half of the time is for the commit itself.
+  if (config_.request_age_max && config_.is_write_through() && !config_.stale_reads
+      && storage_.is_backlogged(*config_.request_age_max / 2, now) && payload.is_request()
+      && !payload.is_command())
+    return reject(std::move(message), {errc::limit_reached,
+                                       "the request would exceed request_age_max, because too much "
+                                       "waits for "
+                                           + config_.store_name});
   // A shard whose responses do not wait keeps running, however much is buffered for other shards.
-  if ((!is_full || !gate_.holds(shard)) && try_deliver(shard, message, now))
+  const bool is_gate_full = gate_.holds(shard) && overflow_of(shard, 0);
+  if (!is_gate_full && try_deliver(shard, message, now))
     return;
-  if (is_full) {
-    const auto cause = storage_.problem();
-    return reject(std::move(message),
-                  {errc::limit_reached,
-                   std::to_string(config_.buffered_max)
-                       + " messages and responses are already buffered at the entity's owner"
-                       + (cause.empty() ? "" : with_cause(errc::store_unavailable, ": " + cause))});
-  }
+  if (auto overflow = overflow_of(shard, payload.bytes()))
+    return reject(std::move(message), std::move(*overflow));
   buffer(shard, shards_[shard].messages.end(), std::move(message), now);
   placement_.prioritize(shard);
+}
+
+/// Beyond the limit each shard keeps a small share, so that one entity cannot use up the buffer.
+std::optional<error> activation_table::overflow_of(shard_id shard, std::size_t bytes) const {
+  const auto& entry = shards_[shard];
+  std::string waiting;
+  if (buffered() >= config_.buffered_max
+      && entry.messages.size() + gate_.size(shard) >= config_.buffered_max / shard_count)
+    waiting = std::to_string(config_.buffered_max) + " messages and responses";
+  else if (bytes > 0 && entry.message_bytes > config_.mailbox_bytes_max / 4 * 3)
+    waiting = std::to_string(entry.message_bytes) + " bytes for this shard";
+  else
+    return std::nullopt;
+  const auto cause = storage_.problem();
+  return error{errc::limit_reached,
+               waiting + " are already buffered at the entity's owner"
+                   + (cause.empty() ? "" : with_cause(errc::store_unavailable, ": " + cause))};
 }
 
 bool activation_table::accepts_work(shard_id shard, time_point now) {
@@ -89,6 +127,14 @@ bool activation_table::try_deliver(shard_id shard, entity_message& message, time
   const auto target = is_new ? create(shard, key, now) : found->second;
   if (target->is != phase::active)
     return false;
+  if (const auto access = guard_.access_to(key);
+      access != detail::crash_guard::access::deliver && !is_command) {
+    if (access == detail::crash_guard::access::buffer)
+      return false;
+    reject(std::move(message), {errc::invalid_state,
+                                with_cause(errc::entity_failed, std::string{detail::parked_text})});
+    return true;
+  }
   if (!is_command)
     enter(target, phase::active, now + config_.idle);
   actions_.emplace_back(entity_action::deliver{std::move(message), target->index});
@@ -96,15 +142,16 @@ bool activation_table::try_deliver(shard_id shard, entity_message& message, time
 }
 
 void activation_table::deliver_buffered(shard_id shard, time_point now) {
-  counters_.messages -= shards_[shard].messages.remove_if(
-      [&](buffered_message& entry) { return try_deliver(shard, entry.message, now); });
+  unbuffer(shard, [&](buffered_message& entry) { return try_deliver(shard, entry.message, now); });
 }
 
 void activation_table::buffer(shard_id shard, std::list<buffered_message>::iterator before,
                               entity_message message, time_point now) {
   ++counters_.messages;
   next_expiry_ = std::min(next_expiry_, now + config_.wait);
-  shards_[shard].messages.insert(before, {now + config_.wait, std::move(message)});
+  const auto bytes = message.payload->bytes();
+  shards_[shard].message_bytes += bytes;
+  shards_[shard].messages.insert(before, {now + config_.wait, std::move(message), bytes});
 }
 
 /// They were accepted before, so only the limit of the connection's bytes applies to them.
@@ -129,6 +176,7 @@ void activation_table::adopt_inherited(shard_id shard) {
       continue;
     }
     reject(std::move(entry->message), missed_migration());
+    shards_[shard].message_bytes -= entry->bytes;
     messages.erase(entry);
     --counters_.messages;
   }
@@ -136,7 +184,7 @@ void activation_table::adopt_inherited(shard_id shard) {
 }
 
 std::size_t activation_table::forward_inherited(shard_id shard, const member_ref* heir) {
-  const auto count = shards_[shard].messages.remove_if([&](buffered_message& buffered) {
+  return unbuffer(shard, [&](buffered_message& buffered) {
     if (!buffered.message.header.is_inherited())
       return false;
     if (heir != nullptr)
@@ -145,8 +193,6 @@ std::size_t activation_table::forward_inherited(shard_id shard, const member_ref
       reject(std::move(buffered.message), missed_migration());
     return true;
   });
-  counters_.messages -= count;
-  return count;
 }
 
 void activation_table::redirect_inherited(shard_id shard, const member_ref& owner) {
@@ -202,7 +248,7 @@ std::vector<entity_message> activation_table::recall(const message_recall& reque
     return recalled;
   for (const auto shard : request.shards)
     if (shard < shards_.size())
-      counters_.messages -= shards_[shard].messages.remove_if([&](buffered_message& entry) {
+      unbuffer(shard, [&](buffered_message& entry) {
         const bool is_recalled = entry.message.header.origin == request.origin;
         if (is_recalled)
           recalled.push_back(std::move(entry.message));
@@ -223,13 +269,44 @@ void activation_table::commit(const std::string& key, turn_result& result, time_
   auto& source = *shards_[shard].activations.at(key);
   assert(source.is != phase::loading);
   auto* const replaced = std::get_if<record_change::replaced>(&result.record);
-  if (!std::holds_alternative<record_change::unchanged>(result.record) && !source.is_fenced)
+  const bool has_record = !std::holds_alternative<record_change::unchanged>(result.record);
+  const auto* wakeup = source.is_fenced ? nullptr : result.wakeup.get();
+  if (wakeup != nullptr)
+    guard_.returning(key, wakeup->has_more());
+  if (has_record && !source.is_fenced)
     record_state(shard, source, replaced != nullptr ? std::move(replaced->bytes) : "", now);
   else if (!result.outputs.empty() && config_.waits_for_replicas() && !config_.stale_reads)
     placement_.probe_replicas(shard);
   for (auto& output : result.outputs)
     respond(shard, source, output, now);
   result.outputs.clear();
+  if (wakeup == nullptr)
+    return;
+  guard_.returned(key, has_record, now);
+  wakeups_.finished({shard, key}, *wakeup, wall(now));
+  deliver_buffered(shard, now);
+  may_wake_more_ = true;
+}
+
+void activation_table::rewrite_record(const std::string& key, std::string record, time_point now) {
+  const auto shard = shard_of(key, config_.shards);
+  if (config_.has_store()) {
+    record_state(shard, *find(key), std::move(record), now);
+    return storage_.flush(shard, key, now);
+  }
+  // It is the same state, so a merge after a partition must not take it for a diverged one.
+  const auto previous = *placement_.find_state(shard, key);
+  guard_.stamp(key, record, wall(now));
+  if (placement_.is_running(shard))
+    wakeups_.record({shard, key}, wake_times_of(record), wall(now));
+  placement_.set_state(shard, key, std::move(record), previous.lineage);
+  placement_.find_state(shard, key)->version = previous.version;
+}
+
+void activation_table::set_bytes(activation& target, std::size_t bytes) {
+  if (target.is == phase::active)
+    counters_.active_bytes += bytes - target.bytes;
+  target.bytes = bytes;
 }
 
 void activation_table::record_state(shard_id shard, activation& source, std::string state,
@@ -242,6 +319,8 @@ void activation_table::record_state(shard_id shard, activation& source, std::str
   counters_.states += is_erased ? 0 : 1;
   counters_.states -= previous == nullptr ? 0 : 1;
   set_unrecorded(source, is_erased);
+  set_bytes(source, state.size());
+  guard_.stamp(key, state, wall(now));
   if (placement_.is_running(shard))
     wakeups_.record({shard, key}, wake_times_of(state), wall(now));
   if (is_erased)
@@ -316,6 +395,7 @@ time_point activation_table::release_replicated(shard_id shard, time_point limit
 }
 
 void activation_table::apply(storage_progress progress, time_point now) {
+  has_confirmations_ = true;
   for (const auto& key : progress.erased) {
     --counters_.states;
     const auto shard = shard_of(key, config_.shards);
@@ -343,7 +423,7 @@ void activation_table::apply(storage_progress progress, time_point now) {
       deliver_buffered(shard, now);
       continue;
     }
-    counters_.messages -= shards_[shard].messages.remove_if([&](buffered_message& entry) {
+    unbuffer(shard, [&](buffered_message& entry) {
       const bool is_affected = entry.message.header.key == key;
       if (is_affected)
         reject(std::move(entry.message),
@@ -373,6 +453,8 @@ activation_table::activation_list::iterator activation_table::find(const std::st
 
 void activation_table::enter(activation_list::iterator target, phase next, time_point deadline) {
   list_of(next).splice(list_of(next).end(), list_of(target->is), target);
+  counters_.active_bytes -= target->is == phase::active ? target->bytes : 0;
+  counters_.active_bytes += next == phase::active ? target->bytes : 0;
   target->is = next;
   target->deadline = deadline;
 }
@@ -409,14 +491,31 @@ void activation_table::make_room(shard_id shard, time_point now) {
 
 void activation_table::start(activation_list::iterator target, std::string state, time_point now) {
   assert(target->is == phase::loading);
+  target->bytes = state.size();
   enter(target, phase::active, now + config_.idle);
-  const wakeup_schedule::entity id{shard_of(target->key, config_.shards), target->key};
-  const bool was_subscribed = wakeups_.stored(id) < first_reminder_time;
-  wakeups_.record(id, wake_times_of(state), wall(now));
+  const auto shard = shard_of(target->key, config_.shards);
+  const bool was_subscribed = wakeups_.stored({shard, target->key}) < first_reminder_time;
+  guard_wakeup(shard, target->key, state, now);
   actions_.emplace_back(
       entity_action::activate{target->key, std::move(state), target->index, was_subscribed});
-  if (target->wants_wake && wakeups_.stored(id) != no_wake)
-    wake(target, now);
+  if (target->wants_wake) {
+    loaded_for_wakeup_.push_back(target->key);
+    may_wake_more_ = true;
+  }
+}
+
+void activation_table::proceed(time_point now) {
+  if (std::exchange(has_confirmations_, false) && !guard_.empty()) {
+    for (auto& key : guard_.take_marked(now))
+      marked_for_wakeup_.push_back(std::move(key));
+    may_wake_more_ = true;
+  }
+  if (may_wake_more_)
+    wake_due_entities(now);
+  for (auto& active = list_of(phase::active); counters_.active_bytes > config_.running_bytes_max
+                                              && active.size() > 1
+                                              && !awaits_wakeup(active.front());)
+    passivate(active.begin(), phase::evicting, now);
 }
 
 void activation_table::passivate(activation_list::iterator target, phase next, time_point now) {
@@ -459,8 +558,9 @@ bool activation_table::cancel_passivation(const std::string& key, time_point now
   return true;
 }
 
-void activation_table::hurry_at(time_point when) {
+void activation_table::hurry_at(time_point when, time_point abandon_at) {
   hurry_at_ = when;
+  abandon_at_ = abandon_at;
   next_expiry_ = std::min(next_expiry_, when);
   for (const auto timed : {phase::evicting, phase::draining, phase::finishing})
     for (auto& target : list_of(timed))
@@ -490,6 +590,11 @@ void activation_table::reaped(const std::string& key, std::vector<entity_message
 
 void activation_table::remove(activation_list::iterator target, time_point now) {
   const auto shard = shard_of(target->key, config_.shards);
+  assert(target->is != phase::active);
+  if (target->is != phase::loading)
+    guard_.deactivating(target->key, !target->is_fenced && !placement_.is_revoked(shard), now);
+  may_wake_more_ |= !window_.has_room();
+  window_.forget(target->index);
   if (config_.has_store())
     storage_.deactivate(shard, target->key, now);
   set_unrecorded(*target, false);
@@ -523,6 +628,7 @@ bool activation_table::update_shard(shard_id shard, time_point now) {
   if (!is_draining) {
     release_replicated(shard, now);
     deliver_buffered(shard, now);
+    has_confirmations_ = true;
     return is_new_phase;
   }
   const bool is_revoked = placement_.is_revoked(shard);
@@ -548,6 +654,8 @@ bool activation_table::update_shard(shard_id shard, time_point now) {
 void activation_table::adopt(shard_id shard, time_point now) {
   const auto& states = placement_.content(shard).states;
   counters_.states += states.size();
+  shards_[shard].adopted_at = wall(now);
+  hosting_since_ = std::min(hosting_since_, now);
   if (config_.has_store())
     storage_.adopt(shard, now);
   adopt_inherited(shard);
@@ -559,7 +667,11 @@ void activation_table::adopt(shard_id shard, time_point now) {
 
 void activation_table::try_handoff(shard_id shard, time_point now) {
   auto& entry = shards_[shard];
-  if (entry.draining_since == never || !entry.activations.empty() || gate_.holds(shard))
+  if (entry.draining_since == never)
+    return;
+  if (!entry.activations.empty())
+    return abandon_if_late(shard, now);
+  if (gate_.holds(shard))
     return;
   if (config_.has_store()
       && !storage_.prepare_handoff(shard, entry.draining_since, hurry_at_ != never, now)) {
@@ -574,12 +686,40 @@ void activation_table::try_handoff(shard_id shard, time_point now) {
     return;
   if (config_.has_store())
     storage_.release(shard);
+  guard_.release(shard);
   actions_.emplace_back(entity_action::release_shard{shard, placement_.is_revoked(shard)});
   entry.is_local = false;
   entry.draining_since = never;
   entry.activations.rehash(0);
   counters_.states -= placement_.content(shard).states.size();
   placement_.drained(shard);
+}
+
+void activation_table::abandon_if_late(shard_id shard, time_point now) {
+  const auto& entry = shards_[shard];
+  const auto deadline =
+      std::min<time_point>(abandon_at_, entry.draining_since + config_.wait / 10
+                                            + config_.handoff_timeout + abandon_grace);
+  if (now < deadline) {
+    next_expiry_ = std::min(next_expiry_, deadline);
+    return;
+  }
+  // An activation that has just got its last signal may only be waiting for a worker.
+  constexpr std::chrono::milliseconds reaction_time{100};
+  const bool is_leaving = now >= abandon_at_;
+  const std::uint8_t wanted = is_leaving ? 2 : 1;
+  if (!is_leaving)
+    next_expiry_ = std::min(next_expiry_, abandon_at_);
+  for (const auto& [key, target] : entry.activations) {
+    if (target->is == phase::terminated || target->abandonments >= wanted)
+      continue;
+    if (target->is < phase::stopping || now < target->deadline + reaction_time) {
+      next_expiry_ = std::min<time_point>(next_expiry_, target->deadline + reaction_time);
+      continue;
+    }
+    target->abandonments = wanted;
+    actions_.emplace_back(entity_action::abandon{target->key, is_leaving, target->index});
+  }
 }
 
 // -- time -----------------------------------------------------------------------------------------
@@ -593,8 +733,14 @@ void activation_table::tick(time_point now) {
       passivate(list_of(from).begin(), to, now);
   };
   last_tick_ = now;
+  window_.expire(now);
+  has_confirmations_ |= now >= guard_.next_deadline();
   wake_due_entities(now);
-  advance(phase::active, phase::idling);
+  while (is_due(phase::active))
+    if (const auto oldest = list_of(phase::active).begin(); awaits_wakeup(*oldest))
+      enter(oldest, phase::active, now + config_.idle);
+    else
+      passivate(oldest, phase::idling, now);
   advance(phase::evicting, phase::stopping);
   advance(phase::draining, now >= hurry_at_ ? phase::stopping : phase::finishing);
   advance(phase::finishing, phase::stopping);
@@ -616,11 +762,17 @@ void activation_table::expire(time_point now) {
   next_expiry_ = std::max<time_point>(next_expiry_, now + scan_interval);
 }
 
-/// A rebalance waits for a busy entity. Meanwhile requests fail, because their senders can repeat
-/// them. Other messages would be lost.
+/// A rebalance waits for a busy entity, and a load for a store that is away. Meanwhile requests
+/// fail, because their senders can repeat them. Other messages would be lost.
 bool activation_table::may_wait_longer(shard_id shard, const buffered_message& entry) const {
-  if (entry.is_extended || placement_.is_running(shard))
+  if (entry.is_extended)
     return false;
+  if (placement_.is_running(shard)) {
+    const auto& activations = shards_[shard].activations;
+    const auto found = activations.find(entry.message.header.key);
+    return found != activations.end() && found->second->is == phase::loading
+           && !entry.message.payload->is_request();
+  }
   const bool is_inherited = entry.message.header.is_inherited();
   return placement_.is_wanted(shard) ? is_inherited || !entry.message.payload->is_request()
                                      : is_inherited && placement_.is_draining(shard);
@@ -629,7 +781,7 @@ bool activation_table::may_wait_longer(shard_id shard, const buffered_message& e
 time_point activation_table::expire_messages(shard_id shard, time_point now) {
   auto next = never;
   const auto& activations = shards_[shard].activations;
-  counters_.messages -= shards_[shard].messages.remove_if([&](buffered_message& entry) {
+  unbuffer(shard, [&](buffered_message& entry) {
     if (entry.deadline <= now && may_wait_longer(shard, entry)) {
       entry.is_extended = true;
       entry.deadline += config_.handoff_timeout;

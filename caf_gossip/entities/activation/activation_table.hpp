@@ -13,10 +13,12 @@
 #pragma once
 
 #include <array>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <list>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -26,8 +28,10 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/activation/crash_guard.hpp"
 #include "caf_gossip/entities/activation/wakeup_poller.hpp"
 #include "caf_gossip/entities/activation/wakeup_schedule.hpp"
+#include "caf_gossip/entities/activation/wakeup_window.hpp"
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
@@ -57,9 +61,13 @@ public:
   /// Wakeups that were read ahead from the store. The next page waits until there are fewer.
   static constexpr std::size_t prefetched_max = 16 * wakeup_poller::page_rows;
 
+  /// An activation of a migrating shard has this long to react to its last passivation signal.
+  static constexpr std::chrono::seconds abandon_grace{1};
+
   /// All references must outlive this object. `seed` is the source of the tags.
   activation_table(const entity_config& config, shard_placement& placement, storage_queue& storage,
-                   output_gate& gate, entity_actions& actions, std::uint64_t seed);
+                   output_gate& gate, entity_actions& actions, std::uint64_t seed,
+                   std::shared_ptr<detail::wakeup_lock> wakeup_lock);
 
   /// Buffers a message until its entity is active here, or its origin recalls it.
   void receive(entity_message message, time_point now);
@@ -87,6 +95,12 @@ public:
   void set_clock(duration wall_offset, time_point now);
   void expect_reminder(const std::string& key, wake_time due);
   void rescan() { poller_.rescan(); }
+  void wakeup_started(const std::string& key, time_point now);
+  void set_wakeups_paused(bool is_paused) { are_wakeups_paused_ = is_paused; }
+  std::size_t resume_parked(const std::optional<std::string>& key, time_point now);
+  [[nodiscard]] std::vector<parked_entity> parked() const { return guard_.parked(); }
+  /// After each input: sends the wakeups that have become possible, and keeps the limit of bytes.
+  void proceed(time_point now);
   /// Requests the next page of wakeups from the store if that is due.
   void poll(time_point now);
   void polled(const expected<std::vector<wakeup>>& rows, time_point now);
@@ -95,8 +109,8 @@ public:
   /// The placement has advanced a shard. Returns whether it has begun to run or to drain.
   bool update_shard(shard_id shard, time_point now);
   /// The node leaves: from `when` on, shards wait for nothing that can fail instead. `never`
-  /// cancels that.
-  void hurry_at(time_point when);
+  /// cancels that. Activations that have not terminated by `abandon_at` are abandoned.
+  void hurry_at(time_point when, time_point abandon_at);
 
   void tick(time_point now);
   [[nodiscard]] time_point next_deadline() const;
@@ -135,19 +149,26 @@ private:
     activation_index index = 0;
     /// When it has taken too long to load, is idle, or has taken too long to passivate.
     time_point deadline{};
+    /// Of its newest record that the core knows.
+    std::size_t bytes = 0;
+    /// The `abandon` actions so far: one in a rebalance, and one more in a leave.
+    std::uint8_t abandonments = 0;
   };
   using activation_list = std::list<activation>;
 
   struct buffered_message {
     time_point deadline{};
     entity_message message;
-    /// It has outlasted `wait` while its entity migrates.
+    std::size_t bytes = 0;
+    /// It has outlasted `wait` while its entity migrates, or waits for the store.
     bool is_extended = false;
   };
 
   struct shard_entry {
     std::unordered_map<std::string_view, activation_list::iterator> activations;
     std::list<buffered_message> messages;
+    std::size_t message_bytes = 0;
+    wake_time adopted_at = 0;
     /// It is running or draining here.
     bool is_local = false;
     /// It is in `crowded_`.
@@ -161,12 +182,19 @@ private:
     std::size_t states = 0;
     std::size_t unrecorded = 0;
     std::size_t messages = 0;
+    /// Of the activations in the phase `active`.
+    std::size_t active_bytes = 0;
     std::uint64_t rejected = 0;
   };
 
   [[nodiscard]] bool accepts_work(shard_id shard, time_point now);
   /// Delivers or rejects a message. Returns false if it has to be buffered.
   bool try_deliver(shard_id shard, entity_message& message, time_point now);
+  /// Returns why nothing more is buffered for this shard.
+  [[nodiscard]] std::optional<error> overflow_of(shard_id shard, std::size_t bytes) const;
+  /// Removes the buffered messages for which `take` returns true, and returns their number.
+  template <class Take>
+  std::size_t unbuffer(shard_id shard, const Take& take);
   void deliver_buffered(shard_id shard, time_point now);
   void buffer(shard_id shard, std::list<buffered_message>::iterator before, entity_message message,
               time_point now);
@@ -184,6 +212,9 @@ private:
   time_point expire_responses(shard_id shard, time_point now);
 
   void record_state(shard_id shard, activation& source, std::string state, time_point now);
+  /// For `crash_guard`.
+  void rewrite_record(const std::string& key, std::string record, time_point now);
+  void set_bytes(activation& target, std::size_t bytes);
   void set_unrecorded(activation& target, bool is_unrecorded);
   void respond(shard_id shard, const activation& source, turn_output& output, time_point now);
   /// Releases the outputs whose changes the replicas have, and fails those that are due at `limit`.
@@ -203,13 +234,19 @@ private:
   void remove(activation_list::iterator target, time_point now);
   void adopt(shard_id shard, time_point now);
   void try_handoff(shard_id shard, time_point now);
+  void abandon_if_late(shard_id shard, time_point now);
 
   // activation_wakeups.cpp
   [[nodiscard]] wake_time wall(time_point now) const;
   void wake_due_entities(time_point now);
   /// Returns false if the entity needs an activation, and there is no room for it.
   bool try_wake(shard_id shard, const std::string& key, time_point now);
-  void wake(activation_list::iterator target, time_point now);
+  void wake_queued(std::deque<std::string>& keys, time_point now);
+  void wake(shard_id shard, activation_list::iterator target, time_point now);
+  /// Passivating it now would waste its load or its mark.
+  [[nodiscard]] bool awaits_wakeup(const activation& target) const;
+  /// Lets the guard see the record that an activation starts from.
+  void guard_wakeup(shard_id shard, const std::string& key, std::string& record, time_point now);
   /// Forgets a distant reminder of an entity that is only in the store.
   void unload_wakeup(shard_id shard, const std::string& key, time_point now);
   [[nodiscard]] time_point next_wakeup() const;
@@ -223,6 +260,15 @@ private:
   std::vector<output_gate::lane> replica_lanes_;
   wakeup_schedule wakeups_;
   wakeup_poller poller_;
+  detail::wakeup_window window_;
+  detail::crash_guard guard_;
+  /// Entities that were loaded for a wakeup, and those whose crash marks have become durable.
+  std::deque<std::string> loaded_for_wakeup_;
+  std::deque<std::string> marked_for_wakeup_;
+  /// What `proceed` has to look at.
+  bool may_wake_more_ = false;
+  bool has_confirmations_ = false;
+  bool are_wakeups_paused_ = false;
   random_source random_;
   std::vector<shard_entry> shards_;
   /// One for each phase, ordered by deadline.
@@ -235,9 +281,12 @@ private:
   counters counters_;
   time_point next_expiry_ = never;
   time_point hurry_at_ = never;
+  time_point abandon_at_ = never;
   duration wall_offset_{};
+  /// The first adoption of a shard.
+  time_point hosting_since_ = never;
   time_point last_tick_{};
-  time_point wakeups_paused_until_{};
+  time_point crowded_until_{};
 };
 
 } // namespace caf_gossip

@@ -72,7 +72,7 @@ void wakeup_poller::polled(const expected<std::vector<wakeup>>& rows, time_point
   scan_.reset();
   paused_until_ = now + scan_gap;
   if (is_regular_)
-    next_scan_ = now + interval;
+    next_scan_ = time_point{(now.time_since_epoch() / interval + 1) * interval};
 }
 
 time_point wakeup_poller::next_deadline() const {

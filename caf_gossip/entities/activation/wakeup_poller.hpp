@@ -4,7 +4,7 @@
 /// A *scan* reads all pages of one query. One page is in flight at a time. Invariants:
 /// * Each running shard is scanned from the first wake time after it has started to run.
 /// * A scan that starts at time t covers all reminders up to t + `lookahead`, and the next one
-///   starts `interval` after its end.
+///   starts at the next multiple of `interval`. So the types of a host share one call.
 #pragma once
 
 #include <algorithm>

@@ -12,6 +12,16 @@ void set_counted_flag(bool& flag, bool value, std::size_t& count) {
   count -= std::exchange(flag, value) ? 1 : 0;
 }
 
+/// After a failure the activation usually terminates, and would not get an earlier wakeup.
+constexpr wake_time restart_time = 20;
+
+wake_time wakeup_backoff(unsigned failures) {
+  constexpr unsigned doublings_max = 8;
+  return std::min(wakeup_schedule::retry_min * (1U << std::min(failures, doublings_max)),
+                  wakeup_schedule::retry_max)
+      .count();
+}
+
 } // namespace
 
 void wakeup_schedule::adopt(entity id, const wake_times& times, wake_time now) {
@@ -51,6 +61,7 @@ void wakeup_schedule::clock_set_back(wake_time now) {
   for (auto target = entries_.begin(); target != entries_.end(); ++target) {
     auto& known = target->second;
     known.not_before = known.held_until = 0;
+    known.failed.clear();
     known.is_ahead = now < known.times.plausible_from;
     known.needs_activation |= known.is_prefetched; // Its period is unknown.
     set_counted_flag(known.is_stuck, false, stuck_);
@@ -114,10 +125,17 @@ void wakeup_schedule::retry_by(entity id, wake_time limit) {
     postpone(id, std::min(target->second.not_before, limit));
 }
 
-unsigned wakeup_schedule::woken(entity id, wake_time now) {
+void wakeup_schedule::force(entity id) {
+  if (const auto target = entries_.find(id); target != entries_.end()) {
+    target->second.needs_activation = true;
+    postpone(id, 0);
+  }
+}
+
+std::vector<detail::reminder_id> wakeup_schedule::woken(entity id, wake_time now) {
   const auto target = entries_.find(id);
   if (target == entries_.end())
-    return 0;
+    return {};
   auto& known = target->second;
   known.is_ahead = now < known.times.plausible_from;
   const bool is_for_reminder = known.times.reminder <= now || known.is_ahead;
@@ -126,16 +144,53 @@ unsigned wakeup_schedule::woken(entity id, wake_time now) {
       || now > known.not_before + retry_max.count())
     known.attempts = 0;
   const unsigned attempt = known.attempts++;
-  constexpr unsigned doublings_max = 8;
-  const auto delay = std::min(retry_min * (1U << std::min(attempt, doublings_max)), retry_max);
+  const auto retry = now + wakeup_backoff(attempt);
   // A later reminder must not wait for the retry of an activation.
-  known.not_before =
-      is_for_reminder ? now + delay.count() : std::min(now + delay.count(), known.times.reminder);
+  known.not_before = is_for_reminder ? retry : std::min(retry, known.times.reminder);
   known.needs_activation = false;
   set_counted_flag(known.is_stuck,
                    attempt > 0 && known.times.reminder <= now - overdue_after.count(), stuck_);
   requeue(target);
-  return attempt;
+  // A reminder that still exists would have been tried again by now.
+  std::erase_if(known.failed, [now](const failed_reminder& reminder) {
+    return now > reminder.not_before + 2 * retry_max.count();
+  });
+  std::vector<detail::reminder_id> postponed;
+  for (const auto& reminder : known.failed)
+    if (reminder.not_before > now)
+      postponed.push_back(reminder.id);
+  return postponed;
+}
+
+void wakeup_schedule::finished(entity id, const wakeup_outcome& outcome, wake_time now) {
+  const auto target = entries_.find(id);
+  if (target == entries_.end() || (!outcome.fired && outcome.has_more()))
+    return;
+  auto& failed = target->second.failed;
+  if (outcome.has_failed) {
+    auto reminder = std::ranges::find(failed, *outcome.fired, &failed_reminder::id);
+    if (reminder == failed.end())
+      reminder = failed.insert(reminder, {*outcome.fired});
+    reminder->not_before = now + wakeup_backoff(reminder->failures++);
+  }
+  auto retry = no_wake;
+  for (const auto& reminder : failed)
+    if (reminder.not_before > outcome.woken_at)
+      retry = std::min(retry, reminder.not_before);
+  if (retry != no_wake || outcome.has_more())
+    postpone(id,
+             std::max(std::min(retry, outcome.next), outcome.has_failed ? now + restart_time : 0));
+}
+
+bool wakeup_schedule::has_due_reminder(entity id, wake_time now) const {
+  const auto target = entries_.find(id);
+  return target != entries_.end()
+         && (target->second.times.reminder <= now || target->second.is_ahead);
+}
+
+bool wakeup_schedule::needs_activation(entity id) const {
+  const auto target = entries_.find(id);
+  return target != entries_.end() && target->second.needs_activation;
 }
 
 wake_time wakeup_schedule::stored(entity id) const {

@@ -18,16 +18,19 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entities/store_records.hpp"
+#include "caf_gossip/entities/turn/turn_result.hpp"
 
 namespace caf_gossip {
 
 class wakeup_schedule {
 public:
-  /// The delay before a wakeup without effect is repeated. It doubles up to the maximum.
+  /// The delay before a wakeup without effect, or a reminder that has failed, is repeated. It
+  /// doubles up to the maximum.
   static constexpr std::chrono::milliseconds retry_min{1000};
   static constexpr std::chrono::milliseconds retry_max{30'000};
   /// A reminder counts as overdue this long after its time.
@@ -62,9 +65,15 @@ public:
   /// The entity cannot get its wakeup yet.
   void postpone(entity id, wake_time until);
   void retry_by(entity id, wake_time limit);
-  /// The entity gets a wakeup. Returns how many it has had since its reminders last changed.
-  unsigned woken(entity id, wake_time now);
+  /// The entity needs a wakeup now, whatever was postponed.
+  void force(entity id);
+  /// The entity gets a wakeup. Returns the reminders that wait for their retry.
+  [[nodiscard]] std::vector<detail::reminder_id> woken(entity id, wake_time now);
+  /// After `record`, if the wakeup's turn has changed the record.
+  void finished(entity id, const wakeup_outcome& outcome, wake_time now);
 
+  [[nodiscard]] bool has_due_reminder(entity id, wake_time now) const;
+  [[nodiscard]] bool needs_activation(entity id) const;
   /// The value of `store_write::wake_at` that the entry was made from; `no_wake` without an entry.
   [[nodiscard]] wake_time stored(entity id) const;
   /// Entries from the store whose entities have not been activated yet.
@@ -78,7 +87,14 @@ private:
   using entry_key = std::pair<shard_id, std::string>;
   using queue = std::multimap<wake_time, const entry_key*>;
 
+  struct failed_reminder {
+    detail::reminder_id id;
+    unsigned failures = 0;
+    wake_time not_before = 0;
+  };
+
   struct entry {
+    std::vector<failed_reminder> failed;
     wake_times times;
     wake_time not_before = 0;
     /// Unlike `not_before`, it outlasts a change of the record.

@@ -477,6 +477,17 @@ entity_state* shard_placement::find_state(shard_id shard, const std::string& key
   return found == states.end() ? nullptr : &found->second;
 }
 
+bool shard_placement::is_redundant() const {
+  const auto unsettled = (phases_.wanted ^ phases_.running) | phases_.unreplicated
+                         | phases_.unconfirmed | phases_.draining;
+  return view_.hosts.size() > 1 && unsettled.none() && orphans_.empty()
+         && std::ranges::all_of(shards_, [this](const shard_entry& entry) {
+              const auto shard = entry.content.shard;
+              return entry.held_as == role::none || phases_.owned[shard]
+                     || (entry.held_as == role::replica && is_owned_by_peer(shard));
+            });
+}
+
 bool shard_placement::is_empty() const {
   if ((phases_.claimed | phases_.owned | phases_.draining).any())
     return false;

@@ -135,6 +135,10 @@ public:
   [[nodiscard]] entity_state* find_state(shard_id shard, const std::string& key);
   /// Do all replicas have this many changes, and do all members know the replicas?
   [[nodiscard]] bool is_replicated(shard_id shard, std::uint64_t changes) const;
+  /// Would all states survive a crash of this member now, without a store?
+  [[nodiscard]] bool is_redundant() const;
+  [[nodiscard]] std::size_t host_count() const { return view_.hosts.size(); }
+  [[nodiscard]] bool runs_one_side() const { return runs_one_side_; }
   /// This member owns no shards, and keeps no states that another host can still take over.
   [[nodiscard]] bool is_empty() const;
   /// Returns the states that no successor is known to have, and no living owner.

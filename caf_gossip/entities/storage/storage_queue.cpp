@@ -10,8 +10,8 @@ namespace caf_gossip {
 
 namespace {
 
-/// The least pause after a failed batch. An unconditional store is never on the path of a response.
-constexpr std::chrono::milliseconds store_retry{100};
+constexpr std::chrono::milliseconds unfence_retry{100};
+/// An unconditional store is never on the path of a response.
 constexpr std::chrono::seconds unconditional_store_retry{1};
 constexpr std::chrono::seconds refused_row_retry{5};
 /// A state that waits for its replicas is polled within these bounds, more rarely the older it is.
@@ -26,22 +26,15 @@ std::string error_text(const error& failure) {
 } // namespace
 
 storage_queue::storage_queue(const entity_config& config, shard_placement& placement,
-                             output_gate& gate, entity_actions& actions, std::uint64_t seed)
+                             output_gate& gate, entity_actions& actions)
     : config_(config),
       placement_(placement),
       gate_(gate),
       actions_(actions),
-      shards_(config.has_store() ? config.shards : 0),
-      random_(seed) {}
-
-time_point storage_queue::queue::due(const lane& source) const {
-  return source.rows.empty()
-             ? never
-             : std::max({source.rows.begin()->first, paused_until, source.backoff.paused_until()});
-}
+      shards_(config.has_store() ? config.shards : 0) {}
 
 storage_queue::schedule& storage_queue::schedule_of(operation kind, const row& target) {
-  return (target.has_failed ? queue_of(kind).retries : queue_of(kind).first_attempts).rows;
+  return lane_of(kind, target.has_failed).waiting;
 }
 
 storage_queue::row_entry& storage_queue::entry_of(shard_id shard, const std::string& key) {
@@ -103,6 +96,12 @@ void storage_queue::respond(shard_id shard, const std::string& key,
   gate_.hold(shard, target.responses, target.operations + 1, std::move(payload), now);
   if (target.write_due != never)
     target.write_due = std::min(target.write_due, now);
+  reschedule(entry, now);
+}
+
+void storage_queue::flush(shard_id shard, const std::string& key, time_point now) {
+  auto& entry = entry_of(shard, key);
+  entry.second.write_due = std::min(entry.second.write_due, now);
   reschedule(entry, now);
 }
 
@@ -170,11 +169,8 @@ void storage_queue::adopt(shard_id shard, time_point now) {
 }
 
 void storage_queue::flush(shard_id shard, time_point now) {
-  for (const auto& [key, state] : placement_.content(shard).states) {
-    auto& entry = entry_of(shard, key);
-    entry.second.write_due = std::min(entry.second.write_due, now);
-    reschedule(entry, now);
-  }
+  for (const auto& [key, state] : placement_.content(shard).states)
+    flush(shard, key, now);
 }
 
 bool storage_queue::prepare_handoff(shard_id shard, time_point draining_since, bool is_leaving,
@@ -186,7 +182,9 @@ bool storage_queue::prepare_handoff(shard_id shard, time_point draining_since, b
   if (shard_placement::byte_size(placement_.content(shard).states) > config_.shard_bytes_max)
     return false;
   const auto& rows = shards_[shard].rows;
-  const bool is_slow = batch_.kind != operation::none && now >= batch_.started + handoff_grace;
+  const bool is_slow = std::ranges::any_of(lanes_, [now](const lane_rows& lane) {
+    return !lane.taken.empty() && now >= lane.started + handoff_grace;
+  });
   const bool is_worth_waiting =
       queue_of(operation::write).error.empty() && !is_slow && now < draining_since + handoff_grace;
   for (const auto& [key, target] : rows) {
@@ -244,7 +242,7 @@ void storage_queue::unfence(const std::vector<shard_id>& shards) {
 }
 
 void storage_queue::write_finally(const std::vector<const entity_states*>& unsaved) {
-  entity_action::write action{{}, true};
+  entity_action::write_finally action;
   for (const auto* states : unsaved)
     for (const auto& [key, state] : *states) {
       const auto shard = shard_of(key, config_.shards);
@@ -261,33 +259,33 @@ void storage_queue::write_finally(const std::vector<const entity_states*>& unsav
 
 // -- starting batches -----------------------------------------------------------------------------
 
+time_point storage_queue::due(std::size_t lane) const {
+  const auto& source = lanes_[lane];
+  if (source.is_offered || source.waiting.empty())
+    return never;
+  return std::max(source.waiting.begin()->first,
+                  queues_[lane % detail::row_operation_count].paused_until);
+}
+
 void storage_queue::dispatch(time_point now) {
-  if (now < next_deadline())
+  if (!config_.has_store())
     return;
   if (now >= next_sweep_)
     sweep(now);
-  batch_.started = now;
-  if (!unfence_requests_.empty() && now >= queue_of(operation::write).paused_until) {
-    batch_.kind = operation::unfence;
-    batch_.unfencing = std::exchange(unfence_requests_, {});
-    actions_.emplace_back(entity_action::unfence{batch_.unfencing});
-    return;
+  if (!unfence_requests_.empty() && unfencing_.empty()
+      && now >= queue_of(operation::write).paused_until) {
+    unfencing_ = std::exchange(unfence_requests_, {});
+    actions_.emplace_back(entity_action::unfence{unfencing_});
   }
-  for (auto left = 2 * queues_.size(); left > 0; --left) {
-    turn_ = (turn_ + 1) % (2 * queues_.size());
-    const auto kind = static_cast<operation>(turn_ / 2);
-    auto& waiting = queue_of(kind);
-    batch_.source = turn_ % 2 == 0 ? &waiting.retries : &waiting.first_attempts;
-    if (now >= waiting.due(*batch_.source)
-        && (kind == operation::write ? dispatch_writes(now) : dispatch_reads(kind, now))) {
-      batch_.kind = kind;
-      return;
+  for (std::size_t lane = 0; lane < lanes_.size(); ++lane)
+    if (now >= due(lane)) {
+      lanes_[lane].is_offered = true;
+      actions_.emplace_back(entity_action::offer{static_cast<detail::store_lane>(lane)});
     }
-  }
 }
 
 void storage_queue::sweep(time_point now) {
-  const auto& checks = queue_of(operation::check).first_attempts.rows;
+  const auto& checks = lane_of(operation::check, false).waiting;
   for (; swept_shards_ < shards_.size() && checks.size() < batch_keys_max; ++swept_shards_)
     for (auto& [key, target] : shards_[swept_shards_].rows)
       if (target.is_active && !target.wants_load && target.write_due == never)
@@ -298,49 +296,37 @@ void storage_queue::sweep(time_point now) {
     next_sweep_ = never;
 }
 
-void storage_queue::begin_operation(row_entry& entry, operation kind) {
+void storage_queue::begin_operation(row_entry& entry) {
   auto& [key, target] = entry;
+  target.in_flight = target.queued;
   dequeue(target);
-  target.in_flight = kind;
   target.covered = ++target.operations;
-  batch_.keys.emplace_back(target.shard, key);
-  ++batch_.size.rows;
+  lane_of(target.in_flight, target.has_failed).taken.emplace_back(target.shard, key);
 }
 
-bool storage_queue::dispatch_reads(operation kind, time_point now) {
-  const auto limit =
-      config_.store == store_kind::conditional ? batch_keys_max : unconditional_loads_max;
-  std::vector<std::string> keys;
-  for (auto& rows = batch_.source->rows; !rows.empty() && rows.begin()->first <= now
-                                         && keys.size() < limit
-                                         && !batch_.source->limit.is_full(batch_.size);) {
-    keys.push_back(rows.begin()->second->first);
-    begin_operation(*rows.begin()->second, kind);
-  }
-  if (keys.empty())
-    return false;
-  if (kind == operation::load)
-    actions_.emplace_back(entity_action::load{std::move(keys)});
-  else
-    actions_.emplace_back(entity_action::check{std::move(keys)});
-  return true;
-}
-
-bool storage_queue::dispatch_writes(time_point now) {
-  const auto limit =
-      config_.store == store_kind::conditional ? batch_keys_max : unconditional_writes_max;
-  entity_action::write action;
-  for (auto& rows = batch_.source->rows; !rows.empty() && rows.begin()->first <= now
-                                         && action.writes.size() < limit
-                                         && !batch_.source->limit.is_full(batch_.size);)
-    if (auto write = next_write(*rows.begin()->second, now)) {
-      batch_.size.bytes += write->key.size() + write->state.size();
-      action.writes.push_back(std::move(*write));
+detail::batch_part storage_queue::take_rows(detail::store_lane lane, detail::batch_size room,
+                                            time_point now) {
+  const auto kind = operation_of(lane);
+  auto& source = lanes_[index_of(lane)];
+  assert(source.is_offered && source.taken.empty());
+  source.is_offered = false;
+  source.started = now;
+  if (config_.store == store_kind::unconditional)
+    room.rows = std::min(room.rows, kind == operation::write ? unconditional_writes_max
+                                                             : unconditional_loads_max);
+  detail::batch_part part;
+  while (now >= due(index_of(lane)) && !part.size.reaches(room)) {
+    auto& entry = *source.waiting.begin()->second;
+    if (kind != operation::write) {
+      part.keys.push_back(entry.first);
+      begin_operation(entry);
+    } else if (auto write = next_write(entry, now)) {
+      part.size.bytes += write->key.size() + write->state.size();
+      part.writes.push_back(std::move(*write));
     }
-  if (action.writes.empty())
-    return false;
-  actions_.emplace_back(std::move(action));
-  return true;
+    part.size.rows = source.taken.size();
+  }
+  return part;
 }
 
 std::optional<store_write> storage_queue::next_write(row_entry& entry, time_point now) {
@@ -372,7 +358,7 @@ std::optional<store_write> storage_queue::next_write(row_entry& entry, time_poin
                     state->lineage.tag(),
                     target.shard,
                     wake_times_of(state->bytes).stored()};
-  begin_operation(entry, operation::write);
+  begin_operation(entry);
   target.writing = write.tag;
   if (state == &current) // Later changes set the time of the next write.
     target.write_due = never;
@@ -384,49 +370,30 @@ std::optional<store_write> storage_queue::next_write(row_entry& entry, time_poin
 
 // -- finishing batches ----------------------------------------------------------------------------
 
-void storage_queue::adapt_lanes(std::size_t failures, time_point now) {
-  auto& source = *batch_.source;
-  auto& retries = queue_of(batch_.kind).retries;
-  if (failures < batch_.size.rows)
-    source.backoff.succeeded();
-  if (failures == 0)
-    return source.limit.succeeded(batch_.size, now - batch_.started);
-  const auto jitter = random_.fraction();
-  if (failures == batch_.size.rows) {
-    source.limit.failed(batch_.size);
-    source.backoff.failed(now, store_retry, jitter);
-  }
-  // Further first attempts must not postpone the retries that already wait.
-  if (&source == &retries ? failures < batch_.size.rows : retries.rows.empty()) {
-    retries.limit = source.limit;
-    retries.backoff = {};
-    retries.backoff.failed(now, store_retry, jitter);
-  }
-}
-
 template <class ErrorOf, class Finish>
-storage_progress storage_queue::finish_batch(operation kind, time_point now,
+storage_progress storage_queue::finish_batch(detail::store_lane lane, time_point now,
                                              const ErrorOf& error_of, const Finish& finish) {
-  assert(batch_.kind == kind && batch_.size.rows == batch_.keys.size());
+  const auto kind = operation_of(lane);
+  auto& source = lanes_[index_of(lane)];
+  const auto keys = std::exchange(source.taken, {});
+  assert(!keys.empty());
+  source.row_time = (now - source.started) / static_cast<duration::rep>(keys.size());
   std::size_t failures = 0;
   std::string first_error;
-  for (std::size_t index = 0; index < batch_.size.rows; ++index)
+  for (std::size_t index = 0; index < keys.size(); ++index)
     if (auto text = error_of(index); !text.empty() && failures++ == 0)
       first_error = std::move(text);
   record_error(kind, std::move(first_error), now);
   const bool is_conditional = config_.store == store_kind::conditional;
-  if (is_conditional)
-    adapt_lanes(failures, now);
   // A row is the cause if it fails again while others succeed. Each batch names at most one.
-  const bool had_succeeded =
-      std::exchange(queue_of(kind).has_succeeded, failures < batch_.size.rows);
-  bool may_blame = failures < batch_.size.rows || (failures == 1 && had_succeeded);
+  const bool had_succeeded = std::exchange(queue_of(kind).has_succeeded, failures < keys.size());
+  bool may_blame = failures < keys.size() || (failures == 1 && had_succeeded);
   storage_progress progress;
-  const auto keys = std::exchange(batch_, {}).keys;
   for (std::size_t index = 0; index < keys.size(); ++index) {
     const auto& [shard, key] = keys[index];
     const auto found = shards_[shard].rows.find(key);
-    if (found == shards_[shard].rows.end() || found->second.in_flight != kind)
+    if (found == shards_[shard].rows.end() || found->second.in_flight != kind
+        || found->second.has_failed != is_retry(lane))
       continue;
     auto& target = found->second;
     target.in_flight = operation::none;
@@ -462,18 +429,18 @@ void storage_queue::record_error(operation kind, std::string text, time_point no
         + config_.store_failure(text)});
   if (!text.empty() && config_.store == store_kind::unconditional && kind == operation::write)
     failed.paused_until = now + unconditional_store_retry;
-  if (!text.empty() || failed.retries.rows.empty())
+  if (!text.empty() || lane_of(kind, true).empty())
     failed.error = std::move(text);
 }
 
-storage_progress storage_queue::loaded(std::vector<expected<stored_state>> rows, time_point now) {
-  assert(rows.size() == batch_.keys.size());
+storage_progress storage_queue::loaded(detail::store_lane lane,
+                                       std::vector<expected<stored_state>> rows, time_point now) {
+  assert(rows.size() == lanes_[index_of(lane)].taken.size());
   const auto error_of = [&](std::size_t index) {
     return rows[index] ? "" : error_text(rows[index].error());
   };
   return finish_batch(
-      operation::load, now, error_of,
-      [&](row_entry& entry, std::size_t index, storage_progress& progress) {
+      lane, now, error_of, [&](row_entry& entry, std::size_t index, storage_progress& progress) {
         auto& result = rows[index];
         // The error of an unconditional store may concern this key alone, so it is not retried.
         if (!entry.second.wants_load || (!result && config_.store == store_kind::conditional))
@@ -488,11 +455,12 @@ storage_progress storage_queue::loaded(std::vector<expected<stored_state>> rows,
       });
 }
 
-storage_progress storage_queue::checked(const expected<std::vector<write_tag>>& tags,
+storage_progress storage_queue::checked(detail::store_lane lane,
+                                        const expected<std::vector<write_tag>>& tags,
                                         time_point now) {
-  assert(!tags || tags->size() == batch_.keys.size());
+  assert(!tags || tags->size() == lanes_[index_of(lane)].taken.size());
   const auto error_of = [&](std::size_t) { return tags ? "" : error_text(tags.error()); };
-  return finish_batch(operation::check, now, error_of,
+  return finish_batch(lane, now, error_of,
                       [&](row_entry& entry, std::size_t index, storage_progress& progress) {
                         if (tags)
                           on_tag(entry, (*tags)[index], progress, now);
@@ -527,18 +495,19 @@ void storage_queue::on_tag(row_entry& entry, write_tag tag, storage_progress& pr
           progress);
 }
 
-storage_progress storage_queue::written(const std::vector<write_result>& results, time_point now) {
-  assert(results.size() == batch_.keys.size());
+storage_progress storage_queue::written(detail::store_lane lane,
+                                        const std::vector<write_result>& results, time_point now) {
+  assert(results.size() == lanes_[index_of(lane)].taken.size());
   // Loads get as much of a slow store's time as background writes.
-  if (!config_.is_write_through() && !queue_of(operation::load).first_attempts.rows.empty())
-    queue_of(operation::write).paused_until = now + (now - batch_.started);
+  if (!config_.is_write_through() && !lane_of(operation::load, false).waiting.empty())
+    queue_of(operation::write).paused_until = now + (now - lanes_[index_of(lane)].started);
   const auto error_of = [&](std::size_t index) -> std::string {
     const auto& [status, reason] = results[index];
     if (status != write_status::unknown)
       return {};
     return reason.empty() ? "the outcome of a write is unknown" : reason;
   };
-  return finish_batch(operation::write, now, error_of,
+  return finish_batch(lane, now, error_of,
                       [&](row_entry& entry, std::size_t index, storage_progress& progress) {
                         const auto& [status, reason] = results[index];
                         if (status == write_status::done)
@@ -605,34 +574,55 @@ void storage_queue::discard(row_entry& entry, const error& failure, storage_prog
 }
 
 void storage_queue::unfenced(const expected<void>& result, time_point now) {
-  assert(batch_.kind == operation::unfence);
-  const auto shards = std::exchange(batch_, {}).unfencing;
+  assert(!unfencing_.empty());
+  const auto shards = std::exchange(unfencing_, {});
   record_error(operation::write, result ? "" : error_text(result.error()), now);
   if (result)
     return placement_.unfenced(shards);
-  queue_of(operation::write).paused_until = now + store_retry;
+  queue_of(operation::write).paused_until = now + unfence_retry;
   unfence(shards);
 }
 
 // -- queries --------------------------------------------------------------------------------------
 
 time_point storage_queue::next_deadline() const {
-  if (batch_.kind != operation::none)
+  if (!config_.has_store())
     return never;
   auto next = next_sweep_;
-  for (const auto& waiting : queues_)
-    next = std::min({next, waiting.due(waiting.first_attempts), waiting.due(waiting.retries)});
-  if (!unfence_requests_.empty())
+  for (std::size_t lane = 0; lane < lanes_.size(); ++lane)
+    next = std::min(next, due(lane));
+  if (!unfence_requests_.empty() && unfencing_.empty())
     next = std::min(next, queues_[static_cast<std::size_t>(operation::write)].paused_until);
   return next;
 }
 
 std::string storage_queue::problem() const {
-  for (std::size_t kind = 0; kind < queues_.size(); ++kind)
-    if (const auto& waiting = queues_[kind];
-        !waiting.error.empty() && (!waiting.empty() || batch_.kind == static_cast<operation>(kind)))
-      return config_.store_failure(waiting.error);
+  for (std::size_t lane = 0; lane < lanes_.size(); ++lane)
+    if (const auto& failure = queues_[lane % detail::row_operation_count].error;
+        !failure.empty() && !lanes_[lane].empty())
+      return config_.store_failure(failure);
   return {};
+}
+
+const std::string* storage_queue::failing_row() const {
+  constexpr std::size_t few_rows = 8;
+  for (auto lane = detail::row_operation_count; lane < lanes_.size(); ++lane)
+    if (const auto& retries = lanes_[lane];
+        !retries.empty() && retries.waiting.size() + retries.taken.size() <= few_rows)
+      return retries.taken.empty() ? &retries.waiting.begin()->second->first
+                                   : &retries.taken.front().second;
+  return nullptr;
+}
+
+/// The time for a row of a small batch is a whole round trip, so a queue counts only once it has
+/// waited long enough to make the batches large.
+bool storage_queue::is_backlogged(duration limit, time_point now) const {
+  return std::any_of(
+      lanes_.begin(), lanes_.begin() + detail::row_operation_count, [&](const lane_rows& lane) {
+        const auto age = lane.waiting.empty() ? duration{} : now - lane.waiting.begin()->first;
+        const auto work = lane.row_time * static_cast<duration::rep>(lane.waiting.size());
+        return age > limit / 4 && std::max(age, work) > limit;
+      });
 }
 
 std::string storage_queue::delay_cause() const {

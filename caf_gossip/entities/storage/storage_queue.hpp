@@ -1,12 +1,8 @@
-/// Schedules the loads, tag checks and writes of one entity type, and tells the output gate what
-/// the store has confirmed.
+/// Queues the loads, tag checks and writes of one entity type for the `store_scheduler`, and tells
+/// the output gate what the store has confirmed.
 ///
-/// One batch is in flight at a time; whatever arrives meanwhile forms the next batch (group
-/// commit). The unsaved states themselves are the shard's content in `shard_placement`, so they are
+/// The unsaved states themselves are the shard's content in `shard_placement`, so they are
 /// replicated and migrate with the shard. A saved state is erased there.
-///
-/// With a conditional store, the rows of a failed batch are retried in batches of their own, which
-/// halve with each failure. So a bad row ends up alone, and its backoff delays no other row.
 ///
 /// Invariants:
 /// * A response is released only by an operation on its key that *started after* the response was
@@ -32,7 +28,6 @@
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
-#include "caf_gossip/base/random.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
@@ -40,8 +35,8 @@
 #include "caf_gossip/entities/placement/shard_placement.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entities/storage/batch_limit.hpp"
-#include "caf_gossip/entities/storage/outage_backoff.hpp"
 #include "caf_gossip/entities/storage/tag_order.hpp"
+#include "caf_gossip/entities/store_batch.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entities/turn/output_gate.hpp"
 
@@ -78,7 +73,7 @@ public:
 
   /// All references must outlive this object. Without a store, no input may be called.
   storage_queue(const entity_config& config, shard_placement& placement, output_gate& gate,
-                entity_actions& actions, std::uint64_t seed);
+                entity_actions& actions);
 
   // -- activations --------------------------------------------------------------------------------
 
@@ -93,6 +88,8 @@ public:
   /// Buffers a response of an active entity until its changes so far are committed.
   void respond(shard_id shard, const std::string& key, std::unique_ptr<entity_payload> payload,
                time_point now);
+  /// Writes the unsaved state of an active entity without further delay.
+  void flush(shard_id shard, const std::string& key, time_point now);
   /// Fences an active entity if another owner has changed its row.
   void verify(shard_id shard, const std::string& key, time_point now);
 
@@ -115,13 +112,18 @@ public:
 
   // -- the store ----------------------------------------------------------------------------------
 
-  /// Submits the next batch if one is due and none is in flight.
+  /// Offers the lanes that have rows which are due.
   void dispatch(time_point now);
-  /// Each finishes the batch in flight, with one result for each key.
-  [[nodiscard]] storage_progress loaded(std::vector<expected<stored_state>> rows, time_point now);
-  [[nodiscard]] storage_progress checked(const expected<std::vector<write_tag>>& tags,
-                                         time_point now);
-  [[nodiscard]] storage_progress written(const std::vector<write_result>& results, time_point now);
+  /// Starts the operations of an offered lane's rows, until they reach `room`.
+  [[nodiscard]] detail::batch_part take_rows(detail::store_lane lane, detail::batch_size room,
+                                             time_point now);
+  /// Each finishes the rows that were taken from the lane, with one result for each.
+  [[nodiscard]] storage_progress loaded(detail::store_lane lane,
+                                        std::vector<expected<stored_state>> rows, time_point now);
+  [[nodiscard]] storage_progress
+  checked(detail::store_lane lane, const expected<std::vector<write_tag>>& tags, time_point now);
+  [[nodiscard]] storage_progress written(detail::store_lane lane,
+                                         const std::vector<write_result>& results, time_point now);
   void unfenced(const expected<void>& result, time_point now);
 
   // -- queries ------------------------------------------------------------------------------------
@@ -131,10 +133,14 @@ public:
   [[nodiscard]] std::string problem() const;
   /// Names the store, and why an operation has not finished.
   [[nodiscard]] std::string delay_cause() const;
+  /// Returns a row that keeps failing while at most a few others do; otherwise nullptr.
+  [[nodiscard]] const std::string* failing_row() const;
+  /// Would a new operation wait longer than `limit` for the rows before it?
+  [[nodiscard]] bool is_backlogged(duration limit, time_point now) const;
 
 private:
-  /// The first three are indexes of `queues_`.
-  enum class operation : std::uint8_t { load, check, write, unfence, none };
+  /// The first three are indexes of `queues_`, and of their first attempts in `lanes_`.
+  enum class operation : std::uint8_t { load, check, write, none };
 
   struct row;
   using row_entry = std::pair<const std::string, row>;
@@ -175,34 +181,36 @@ private:
     std::unordered_map<std::string, row> rows;
   };
 
-  struct lane {
-    schedule rows;
-    detail::batch_limit limit;
-    detail::outage_backoff backoff;
+  struct lane_rows {
+    schedule waiting;
+    /// The scheduler will take rows.
+    bool is_offered = false;
+    /// The rows in flight, and since when.
+    std::vector<std::pair<shard_id, std::string>> taken;
+    time_point started{};
+    /// The last batch's duration for each of its rows.
+    duration row_time{};
+
+    [[nodiscard]] bool empty() const { return waiting.empty() && taken.empty(); }
   };
 
+  /// What the first attempts and the retries of an operation share.
   struct queue {
-    lane first_attempts;
-    lane retries;
     time_point paused_until{};
     /// The last failure, until a batch succeeds and no row has to be retried.
     std::string error;
     /// A row has succeeded since the last failure, so the store works.
     bool has_succeeded = false;
-
-    [[nodiscard]] bool empty() const { return first_attempts.rows.empty() && retries.rows.empty(); }
-    [[nodiscard]] time_point due(const lane& source) const;
   };
 
-  struct batch {
-    operation kind = operation::none;
-    time_point started{};
-    lane* source = nullptr;
-    detail::batch_size size{};
-    std::vector<std::pair<shard_id, std::string>> keys{};
-    std::vector<shard_id> unfencing{};
-  };
-
+  [[nodiscard]] static operation operation_of(detail::store_lane lane) {
+    return static_cast<operation>(detail::first_attempts_of(lane));
+  }
+  [[nodiscard]] lane_rows& lane_of(operation kind, bool is_retry) {
+    return lanes_[static_cast<std::size_t>(kind) + (is_retry ? detail::row_operation_count : 0)];
+  }
+  /// When the lane has to be offered.
+  [[nodiscard]] time_point due(std::size_t lane) const;
   [[nodiscard]] queue& queue_of(operation kind) { return queues_[static_cast<std::size_t>(kind)]; }
   [[nodiscard]] schedule& schedule_of(operation kind, const row& target);
   [[nodiscard]] row_entry& entry_of(shard_id shard, const std::string& key);
@@ -213,19 +221,15 @@ private:
   void release_responses(row& target, output_gate::position confirmed,
                          const std::optional<error>& failure = {});
 
-  bool dispatch_reads(operation kind, time_point now);
-  bool dispatch_writes(time_point now);
   void sweep(time_point now);
   /// Returns nothing while the state waits for its replicas.
   [[nodiscard]] std::optional<store_write> next_write(row_entry& entry, time_point now);
-  void begin_operation(row_entry& entry, operation kind);
+  void begin_operation(row_entry& entry);
   /// Ends the batch, and calls `finish(entry, index, progress)` for the rows that still exist.
   /// `error_of(index)` is empty unless that row has failed.
   template <class ErrorOf, class Finish>
-  storage_progress finish_batch(operation kind, time_point now, const ErrorOf& error_of,
+  storage_progress finish_batch(detail::store_lane lane, time_point now, const ErrorOf& error_of,
                                 const Finish& finish);
-  /// Adapts the limits and the backoff to the outcome of the batch in flight.
-  void adapt_lanes(std::size_t failures, time_point now);
   void record_error(operation kind, std::string text, time_point now);
   void on_saved(row_entry& entry, storage_progress& progress, time_point now);
   void on_refused(row_entry& entry, const std::string& reason, storage_progress& progress,
@@ -238,18 +242,17 @@ private:
   output_gate& gate_;
   entity_actions& actions_;
   std::vector<shard_rows> shards_;
-  std::array<queue, 3> queues_;
+  std::array<queue, detail::row_operation_count> queues_;
+  std::array<lane_rows, detail::row_lane_count> lanes_;
   std::vector<shard_id> unfence_requests_;
-  batch batch_;
+  /// The shards of the `unfence` action in flight.
+  std::vector<shard_id> unfencing_;
   /// The shards in which the finishing batch has found rows that went back.
   std::vector<shard_id> rolled_back_;
   time_point next_sweep_ = never;
   std::size_t swept_shards_ = 0;
-  /// The lane that was served last.
-  std::size_t turn_ = 0;
   /// When the changes that write-behind has collected are due.
   time_point flush_at_{};
-  random_source random_;
 };
 
 } // namespace caf_gossip

@@ -4,6 +4,8 @@
 #include <cassert>
 #include <utility>
 
+#include "caf_gossip/entities/turn/reminder_rules.hpp"
+
 namespace caf_gossip {
 
 namespace {
@@ -148,11 +150,23 @@ turn_result entity_turn::finish() {
     commit(result);
   if (result.next == after_turn::terminate && is_live())
     status_ = status::stopped;
+  if (draft_.wakeup)
+    complete_wakeup(result);
   draft_ = {};
   phase_ = idle{};
   ++number_;
   release_outputs(result);
   return result;
+}
+
+void entity_turn::complete_wakeup(turn_result& result) {
+  result.wakeup = std::move(draft_.wakeup);
+  auto& outcome = *result.wakeup;
+  const auto* kept = outcome.fired ? find_reminder(header_, outcome.fired->name) : nullptr;
+  outcome.has_failed = kept != nullptr && kept->due == outcome.fired->due;
+  if (outcome.has_failed)
+    outcome.postponed.push_back(*outcome.fired);
+  outcome.next = first_due_time(header_, outcome.now, outcome.postponed);
 }
 
 void entity_turn::commit(turn_result& result) {
@@ -196,6 +210,12 @@ void entity_turn::abandon() {
     status_ = status::stopped;
 }
 
+record_change::any entity_turn::unrecorded() const {
+  if (committed_.is_recorded)
+    return record_change::unchanged{};
+  return record_change::replaced{committed_.bytes};
+}
+
 record_change::any entity_turn::take_unrecorded() {
   if (std::exchange(committed_.is_recorded, true))
     return record_change::unchanged{};
@@ -212,6 +232,7 @@ void entity_turn::release_outputs(turn_result& result) {
     output.is_barrier |= is_deleted();
   result.outputs = std::exchange(outputs_, {});
   result.needs_core = !std::holds_alternative<record_change::unchanged>(result.record)
+                      || result.wakeup
                       || (end == nullptr && config_.tracks_changes() && !result.outputs.empty());
 }
 

@@ -67,6 +67,10 @@ public:
   [[nodiscard]] const record_header& header() const { return header_; }
   [[nodiscard]] record_header& edit_header();
   void set_subscribed(const std::string& topic, bool is_subscribed);
+  /// The turn has handled a wakeup. `finish` completes the outcome from the record.
+  void note_wakeup(wakeup_outcome outcome) {
+    draft_.wakeup = std::make_unique<wakeup_outcome>(std::move(outcome));
+  }
   /// The turn will be rolled back. The first reason counts.
   void fail(error reason);
   [[nodiscard]] const error* failure() const { return draft_.failure.get(); }
@@ -113,6 +117,8 @@ public:
   /// still get responses, pass a `marker`, and call `settle` when it is released.
   [[nodiscard]] turn_result close(const error& reason, std::unique_ptr<entity_payload> marker);
   [[nodiscard]] turn_result settle(const std::optional<error>& failure);
+  /// The committed record if the core lacks it, for a host that cannot wait for the actor.
+  [[nodiscard]] record_change::any unrecorded() const;
   [[nodiscard]] bool is_running() const { return std::holds_alternative<running>(phase_); }
   [[nodiscard]] bool is_closed() const { return std::holds_alternative<closed>(phase_); }
 
@@ -136,6 +142,7 @@ private:
     std::optional<std::string> record{};
     std::optional<std::size_t> size_to_check{};
     std::unique_ptr<error> failure{};
+    std::unique_ptr<wakeup_outcome> wakeup{};
   };
 
   [[nodiscard]] bool has_run_code() const;
@@ -145,6 +152,7 @@ private:
   void commit(turn_result& result);
   void commit_deletion(turn_result& result);
   void roll_back(turn_result& result);
+  void complete_wakeup(turn_result& result);
   [[nodiscard]] record_change::any take_unrecorded();
   /// Moves the waiting outputs into the result, and says where the result goes.
   void release_outputs(turn_result& result);

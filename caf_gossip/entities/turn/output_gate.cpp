@@ -49,8 +49,8 @@ void output_gate::expire(shard_id shard, lane& source, time_point limit, const e
 
 void output_gate::release_first(shard_id shard, lane& source, const std::optional<error>& failure) {
   assert(holds(shard));
-  actions_.emplace_back(
-      entity_action::respond{std::move(source.outputs_.front().payload), failure});
+  actions_.emplace_back(entity_action::respond{std::move(source.outputs_.front().payload), failure,
+                                               source.outputs_.front().deadline - config_.wait});
   source.outputs_.pop_front();
   --shard_sizes_[shard];
   --size_;

@@ -68,6 +68,9 @@ public:
   /// `entity_config::buffered_max` limits it, because the owner then delivers no further messages.
   [[nodiscard]] std::size_t size() const { return size_; }
   [[nodiscard]] bool holds(shard_id shard) const { return size_ > 0 && shard_sizes_[shard] > 0; }
+  [[nodiscard]] std::size_t size(shard_id shard) const {
+    return size_ > 0 ? shard_sizes_[shard] : 0;
+  }
 
 private:
   void release_first(shard_id shard, lane& source, const std::optional<error>& failure);

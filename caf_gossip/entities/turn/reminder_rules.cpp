@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "caf_gossip/base/text/printable.hpp"
 
@@ -15,13 +14,17 @@ namespace {
 
 /// The end of the year 9999. Sums of two such times do not overflow.
 constexpr wake_time last_reminder_time = 253'402'300'799'999;
-/// Less than the delay of a repeated wakeup, so such a reminder has not been tried yet.
-constexpr wake_time fresh_reminder_age = 500;
 
 bool is_reminder_due(const reminder_entry& reminder, wake_time now) {
   return reminder.due <= now
          || std::max(now, first_reminder_time)
                 < detail::plausible_from(reminder.due, reminder.period);
+}
+
+bool is_among(const reminder_entry& reminder, std::span<const detail::reminder_id> ids) {
+  return std::ranges::any_of(ids, [&](const detail::reminder_id& id) {
+    return id.due == reminder.due && id.name == reminder.name;
+  });
 }
 
 } // namespace
@@ -59,19 +62,22 @@ const reminder_entry* find_reminder(const record_header& header, std::string_vie
   return found == header.reminders.end() ? nullptr : &*found;
 }
 
-const reminder_entry* due_reminder(const record_header& header, wake_time now, unsigned attempt) {
-  std::vector<std::pair<wake_time, std::size_t>> due;
-  for (std::size_t index = 0; index < header.reminders.size(); ++index)
-    if (const auto& reminder = header.reminders[index]; is_reminder_due(reminder, now))
-      due.emplace_back(reminder.due <= now ? reminder.due : 0, index);
-  std::ranges::sort(due);
-  if (due.empty())
-    return nullptr;
-  const auto fresh = std::find_if(due.begin() + 1, due.end(), [now](const auto& entry) {
-    return entry.first > now - fresh_reminder_age;
-  });
-  const auto& chosen = attempt > 0 && fresh != due.end() ? *fresh : due[attempt % due.size()];
-  return &header.reminders[chosen.second];
+const reminder_entry* due_reminder(const record_header& header, wake_time now,
+                                   std::span<const detail::reminder_id> postponed) {
+  const auto rank = [now](const reminder_entry& reminder) {
+    return reminder.due <= now ? reminder.due : 0;
+  };
+  const reminder_entry* first = nullptr;
+  for (const auto& reminder : header.reminders)
+    if (is_reminder_due(reminder, now) && (first == nullptr || rank(reminder) < rank(*first))
+        && !is_among(reminder, postponed))
+      first = &reminder;
+  return first;
+}
+
+wake_time first_due_time(const record_header& header, wake_time now,
+                         std::span<const detail::reminder_id> postponed) {
+  return due_reminder(header, now, postponed) != nullptr ? now : next_reminder_time(header, now);
 }
 
 wake_time next_reminder_time(const record_header& header, wake_time now) {

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <span>
 #include <string_view>
 
 #include "caf_gossip/base/errc.hpp"
@@ -26,12 +27,16 @@ bool remove_reminder(record_header& header, std::string_view name);
 [[nodiscard]] const reminder_entry* find_reminder(const record_header& header,
                                                   std::string_view name);
 
-/// Returns the earliest reminder that is due; nullptr if there is none. Each further `attempt`
-/// chooses one that has only just become due, or else the next one. So a reminder that stays due
-/// does not block the others. A periodic reminder is also due if the clock has been set back by
-/// more than its period (`detail::plausible_from`).
-[[nodiscard]] const reminder_entry* due_reminder(const record_header& header, wake_time now,
-                                                 unsigned attempt);
+/// Returns the earliest reminder that is due and not `postponed`; nullptr if there is none. A
+/// periodic reminder is also due if the clock has been set back by more than its period
+/// (`detail::plausible_from`).
+[[nodiscard]] const reminder_entry*
+due_reminder(const record_header& header, wake_time now,
+             std::span<const detail::reminder_id> postponed = {});
+
+/// Returns when the first of the reminders that are not `postponed` is due, and at least `now`.
+[[nodiscard]] wake_time first_due_time(const record_header& header, wake_time now,
+                                       std::span<const detail::reminder_id> postponed);
 
 /// Returns the first time after `now` at which a reminder is due; `no_wake` if there is none.
 [[nodiscard]] wake_time next_reminder_time(const record_header& header, wake_time now);

@@ -10,6 +10,7 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
+#include "caf_gossip/entities/entity_record.hpp"
 
 namespace caf_gossip {
 
@@ -46,6 +47,22 @@ enum class after_turn : std::uint8_t {
   terminate,
 };
 
+/// What a wakeup has achieved. One turn fires at most one reminder.
+struct wakeup_outcome {
+  /// From `entity_action::wake`.
+  wake_time woken_at = 0;
+  std::vector<detail::reminder_id> postponed{};
+  /// When the turn has looked for a due reminder, and the one that it has found.
+  wake_time now = 0;
+  std::optional<detail::reminder_id> fired{};
+  /// That reminder stays due.
+  bool has_failed = false;
+  /// When the first of the other reminders is due; `now` if one is due already.
+  wake_time next = no_wake;
+
+  [[nodiscard]] bool has_more() const { return next <= now; }
+};
+
 struct turn_result {
   record_change::any record{};
   std::vector<turn_output> outputs{};
@@ -54,6 +71,7 @@ struct turn_result {
   /// Why the turn was rolled back.
   std::optional<error> failure{};
   after_turn next = after_turn::proceed;
+  std::unique_ptr<wakeup_outcome> wakeup{};
 };
 
 } // namespace caf_gossip

@@ -17,7 +17,8 @@ namespace {
 struct monitored_store {
   void call(store_call kind, duration latency, bool has_failed = false) {
     monitor.begin_call(now);
-    monitor.end_call(kind, has_failed, now += latency);
+    monitor.end_call(kind, has_failed, now, now + latency);
+    now += latency;
   }
 
   entity_stats stats() {
@@ -46,9 +47,10 @@ BOOST_AUTO_TEST_CASE(reports_a_call_while_it_hangs_and_for_a_while_afterwards) {
   monitor.begin_call(now);
   BOOST_TEST((stats().store_delay_ms == 0U && needs_timer));
   now += 7s;
+  call(store_call::write, 0s);
   BOOST_TEST(stats().store_delay_ms == 4000U);
   BOOST_TEST((monitor.metrics(now).blocked_for == 7s));
-  monitor.end_call(store_call::load, false, now);
+  monitor.end_call(store_call::load, false, now - 7s, now);
   call(store_call::load, 1ms);
   BOOST_TEST((stats().store_delay_ms == 4000U && needs_timer));
   now += 10s;

@@ -18,17 +18,6 @@ struct stored_cluster : core_cluster {
     cfg.idle = 100ms;
   }
 
-  /// As another owner would.
-  void write_row(const std::string& key, const record_header& header) {
-    const auto record = encode_record(header, "x");
-    store[key] = {record, first_write_tag + ++rows_written};
-    wake_times.apply({key, record, no_row, store[key].tag, shard_of(key, cfg.shards),
-                      wake_times_of(record).stored()});
-  }
-  [[nodiscard]] std::string state_of(const std::string& key) const {
-    return std::string{decode_record(store.at(key).state).value().state};
-  }
-
   void step_clock(duration step) {
     wall_offset += step;
     show("a");
@@ -39,8 +28,6 @@ struct stored_cluster : core_cluster {
     pass(span);
     return state_of(key).size() - before;
   }
-
-  write_tag rows_written = 0;
 };
 
 } // namespace
@@ -95,12 +82,51 @@ BOOST_AUTO_TEST_CASE(are_repeated_more_and_more_rarely_and_count_as_overdue) {
   send('a', "anna", "@0");
   pass(2min);
   BOOST_TEST(wakeups.size() == 8U); // after 0, 1, 3, 7, 15, 31, 61 and 91 s
-  BOOST_TEST(wakeups.back().attempt == 7U);
   BOOST_TEST(core('a').stats().overdue_reminders == 1U);
   ignores_wakeups = false;
   pass(wakeup_schedule::retry_max);
   BOOST_TEST(state_of("anna") == "*");
   BOOST_TEST(core('a').stats().overdue_reminders == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(give_each_failing_reminder_its_own_backoff) {
+  write_row("anna", {{}, false, {{"bad", wall() + 3000}, {"tick", wall() + 3000, 500}}});
+  failing_reminders = {"bad"};
+  show("a");
+  pass(35s);
+  BOOST_TEST(std::ranges::count(fired, "bad") == 6); // after 0, 1, 3, 7, 15 and 31 s
+  BOOST_TEST(std::ranges::count(fired, "tick") == 65);
+}
+
+BOOST_AUTO_TEST_CASE(leave_the_workers_to_requests_during_a_storm) {
+  for (int id = 0; id < 2000; ++id)
+    write_row(std::to_string(id), {{}, false, {{"r", wall() - 60'000}}});
+  cfg.idle = 1h;
+  queues_wakeups = true;
+  show("a");
+  for (int turn = 0; turn < 100; ++turn) {
+    pass(100ms);
+    BOOST_TEST_REQUIRE(queued_wakeups.size() <= 8U);
+    run_wakeup();
+  }
+  BOOST_TEST(queued_wakeups.size() == detail::wakeup_window::limit_min);
+  std::size_t most_queued = 0;
+  for (int round = 0; round < 100; ++round, pass(25ms))
+    for (; !queued_wakeups.empty(); run_wakeup())
+      most_queued = std::max(most_queued, queued_wakeups.size());
+  BOOST_TEST(most_queued > 100U, "quick handlers get a wider window");
+  BOOST_TEST(fired.size() == 2000U);
+}
+
+BOOST_AUTO_TEST_CASE(wait_while_they_are_paused) {
+  write_row("anna", {{}, true, {{"r", wall()}}});
+  core('a').set_wakeups_paused(true);
+  show("a");
+  pass(1min);
+  BOOST_TEST(running['a'].empty());
+  core('a').set_wakeups_paused(false);
+  pass(25ms);
+  BOOST_TEST(state_of("anna") == "x*");
 }
 
 BOOST_AUTO_TEST_CASE(report_a_store_that_is_away_and_follow_its_return_soon) {
@@ -173,11 +199,14 @@ BOOST_AUTO_TEST_CASE(do_not_bring_back_a_remembered_entity_whose_first_row_was_r
 }
 
 BOOST_AUTO_TEST_CASE(come_once_a_second_while_the_store_refuses_their_change) {
-  write_row("anna", {{}, false, {{"r", wall()}}, {"news"}});
-  refused_keys = {"anna"};
+  write_row("anna", {{}, false, {{"r", wall() + 3000}}, {"news"}});
   show("a");
+  pass(3s - 25ms);
+  wakeups.clear();
+  refused_keys = {"anna"};
   pass(10s);
-  BOOST_TEST((wakeups.size() >= 5 && wakeups.size() <= 11), wakeups.size());
+  const auto attempts = write_batches.size() - 2; // The first wakeup has set and removed its mark.
+  BOOST_TEST((attempts >= 5 && attempts <= 11 && wakeups.size() <= attempts), attempts);
 }
 
 BOOST_FIXTURE_TEST_CASE(follow_a_step_of_the_time_of_day, core_cluster) {
@@ -208,7 +237,8 @@ BOOST_AUTO_TEST_CASE(resume_at_the_activation_if_the_clock_of_the_last_owner_was
   write_row("anna", {{}, false, {{"r", wall() + 3'600'000, 1000}}});
   show("a");
   send('a', "anna", "");
-  BOOST_TEST(firings("anna", 4500ms) == 5U);
+  pass(4500ms);
+  BOOST_TEST(state_of("anna") == "x*****");
 }
 
 BOOST_AUTO_TEST_CASE(do_not_fire_again_for_a_step_that_is_shorter_than_their_period) {

@@ -18,8 +18,10 @@
 
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/turn/entity_turn.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
 #include "caf_gossip/membership/members/vote.hpp"
+#include "simulator/scheduled_store.hpp"
 #include "simulator/wakeup_index.hpp"
 #include "tests/support/membership/seen_roster.hpp"
 
@@ -31,13 +33,25 @@ struct text_payload final : entity_payload {
   explicit text_payload(std::string content) : text(std::move(content)) {}
   /// A text that begins with '-' is a one-way message.
   [[nodiscard]] bool is_request() const override { return !text.starts_with('-'); }
+  [[nodiscard]] std::size_t bytes() const override { return text.size(); }
   std::string text;
 };
 
 /// An entity appends each message to its state, and responds with the state. An empty message only
 /// reads, "quit" deletes, and a message that ends in '!' responds through a durability barrier.
 /// "@N" sets a reminder that appends '*' in N ms, and "remember" and "subscribe" change the record.
-struct core_cluster {
+struct core_cluster : row_database {
+  /// The only entity type of its host.
+  struct hosted_core : caf_gossip::entity_core {
+    hosted_core(core_cluster& cluster, char name)
+        : entity_core(cluster.cfg, cluster.policy, static_cast<unsigned>(name), cluster.host_lock),
+          calls({cluster.store_calls_max, cluster.cfg.store == store_kind::conditional}, 1) {
+      calls.add(*this, cluster);
+    }
+
+    scheduled_store calls;
+  };
+
   core_cluster() { cfg.shards = 16; }
 
   /// The members that `show` presents as blocked.
@@ -82,7 +96,7 @@ struct core_cluster {
 
   /// A new core takes the present `cfg`.
   caf_gossip::entity_core& core(char name) {
-    return cores.try_emplace(name, cfg, policy, static_cast<unsigned>(name)).first->second;
+    return cores.try_emplace(name, *this, name).first->second;
   }
 
   void send(char from, const std::string& key, const std::string& text) {
@@ -102,11 +116,13 @@ struct core_cluster {
 
   void run() {
     for (bool has_run = true; std::exchange(has_run, false);)
-      for (auto& member : cores)
+      for (auto& member : cores) {
         for (auto& action : member.second.take_actions()) {
           has_run = true;
           std::visit([&](auto& alternative) { execute(member.first, alternative); }, action);
         }
+        has_run |= start_call(member.first) || member.second.pending_actions() > 0;
+      }
   }
 
   /// Lets the oldest held call of a member reach the store and return.
@@ -115,6 +131,26 @@ struct core_cluster {
     const auto call = std::move(held_calls[name].front());
     held_calls[name].pop_front();
     call();
+    run();
+  }
+
+  /// As another owner would.
+  void write_row(const std::string& key, const record_header& header) {
+    const auto record = encode_record(header, "x");
+    store[key] = {record, first_write_tag + ++rows_written_};
+    wake_times.apply({key, record, no_row, store[key].tag, shard_of(key, cfg.shards),
+                      wake_times_of(record).stored()});
+  }
+  [[nodiscard]] std::string state_of(const std::string& key) const {
+    return std::string{decode_record(store.at(key).state).value().state};
+  }
+
+  /// Gives the oldest queued wakeup a worker.
+  void run_wakeup() {
+    BOOST_REQUIRE(!queued_wakeups.empty());
+    const auto [host, action] = queued_wakeups.front();
+    queued_wakeups.pop_front();
+    handle_wakeup(host, action);
     run();
   }
 
@@ -131,17 +167,29 @@ struct core_cluster {
   entity_config cfg;
   time_point now{1h};
   duration wall_offset = std::chrono::years{50};
-  std::map<char, caf_gossip::entity_core> cores;
+  std::map<char, hosted_core> cores;
+  /// If set, the cores are entity types of one process.
+  std::shared_ptr<detail::wakeup_lock> host_lock;
   /// Their control messages have no extensions.
   std::set<char> legacy;
   std::function<bool(const shard_message&)> is_lost;
   /// Activations ignore passivations in a slower mode.
   passivation_mode slowest_passivation = passivation_mode::if_idle;
+  bool ignores_passivation = false;
   /// The activations of these members read no message.
   std::set<char> blocked;
   std::map<std::string, std::vector<entity_message>> mailboxes;
-  /// Reminders stay due.
+  /// Wakeups get no outcome.
   bool ignores_wakeups = false;
+  /// Wakeups wait for a worker, until `run_wakeup`.
+  bool queues_wakeups = false;
+  std::deque<std::pair<char, entity_action::wake>> queued_wakeups;
+  /// Reminders with these names stay due.
+  std::set<std::string> failing_reminders;
+  /// Is called before a wakeup's turn. If it returns false, the turn never ends.
+  std::function<bool(char, const std::string&)> survives_wakeup;
+  /// The names of the reminders, also of those that have failed.
+  std::vector<std::string> fired;
   std::vector<entity_action::wake> wakeups;
   std::map<char, std::map<std::string, std::string>> running;
   std::map<char, std::map<std::string, record_header>> headers;
@@ -152,6 +200,7 @@ struct core_cluster {
   /// The store calls of these members wait for `release_call`.
   std::set<char> slow_stores;
   std::map<char, std::deque<std::function<void()>>> held_calls;
+  std::size_t store_calls_max = 1;
   bool is_store_down = false;
   /// Writes are committed, and reported as unknown.
   bool loses_results = false;
@@ -177,6 +226,8 @@ struct core_cluster {
   std::vector<entity_action::warn> warnings;
 
 private:
+  write_tag rows_written_ = 0;
+
   void execute(char at, entity_action::send_control& action) {
     const char to = action.to.id[0];
     if (legacy.contains(at) || legacy.contains(to)) {
@@ -231,18 +282,42 @@ private:
   }
   void execute(char at, entity_action::wake& action) {
     wakeups.push_back(action);
-    auto& header = headers[at].at(action.key);
+    if (queues_wakeups)
+      queued_wakeups.emplace_back(at, action);
+    else
+      handle_wakeup(at, action);
+  }
+  void handle_wakeup(char at, const entity_action::wake& action) {
+    core(at).wakeup_started(action.key, now);
     if (ignores_wakeups || !running[at].contains(action.key)
-        || due_reminder(header, action.now, action.attempt) == nullptr)
+        || (survives_wakeup && !survives_wakeup(at, action.key)))
       return;
-    advance_reminder(header, "r", action.now);
-    turn_result result{
-        record_change::replaced{encode_record(header, running[at][action.key] += '*')}};
+    auto& header = headers[at].at(action.key);
+    auto& state = running[at][action.key];
+    entity_turn turn{cfg, encode_record(header, state)};
+    wakeup_outcome outcome{action.now, action.postponed, wall()};
+    if (const auto* due = due_reminder(header, wall(), action.postponed)) {
+      outcome.fired = {due->name, due->due};
+      fired.push_back(due->name);
+    }
+    if (outcome.fired && !failing_reminders.contains(outcome.fired->name)) {
+      advance_reminder(turn.edit_header(), outcome.fired->name, wall());
+      state += '*';
+    }
+    turn.note_wakeup(std::move(outcome));
+    turn.prepare(turn_end::returned, [&]() -> serialized_state { return typed_bytes{{}, state}; });
+    auto result = turn.finish();
+    header = turn.header();
     core(at).commit(action.key, result, now);
+  }
+  void execute(char at, entity_action::abandon& action) {
+    if (running[at].erase(action.key) > 0)
+      core(at).terminated(action.key);
   }
   void execute(char at, entity_action::passivate& action) {
     BOOST_TEST(indexes[at][action.index] == action.key);
-    if (action.mode >= slowest_passivation && running[at].erase(action.key) > 0)
+    if (!ignores_passivation && action.mode >= slowest_passivation
+        && running[at].erase(action.key) > 0)
       core(at).terminated(action.key);
   }
   static void execute(char, entity_action::release_shard&) {}
@@ -262,53 +337,60 @@ private:
     else
       call();
   }
-  void execute(char at, entity_action::load& action) {
+  bool start_call(char at) {
+    const auto call = cores.at(at).calls.start(now);
+    if (call)
+      call_store(at, [=, this] {
+        cores.at(at).calls.execute(*call);
+        cores.at(at).calls.finish(*call, now);
+      });
+    return call != nullptr;
+  }
+  void execute(char at, entity_action::offer& action) { cores.at(at).calls.offer(0, action, now); }
+  void execute(char at, entity_action::write_finally& action) {
     call_store(at, [=, this] {
-      std::vector<expected<stored_state>> rows(action.keys.size(), fail(errc::timeout, "is down"));
-      const bool is_damaged = std::ranges::any_of(
-          action.keys, [this](const auto& key) { return damaged_keys.contains(key); });
-      for (std::size_t i = 0; i < rows.size() && !is_store_down && !is_damaged; ++i, ++loads)
-        rows[i] = row_of(action.keys[i]);
-      core(at).loaded(std::move(rows), now);
+      for (const auto& row : action.writes)
+        apply(row);
     });
   }
-  void execute(char at, entity_action::check& action) {
-    call_store(at, [=, this] {
-      expected<std::vector<write_tag>> tags;
-      for (const auto& key : action.keys)
-        tags->push_back(row_of(key).tag);
-      checks += action.keys.size();
-      core(at).checked(is_store_down ? fail(errc::timeout, "is down") : tags, now);
-    });
+
+  std::vector<expected<stored_state>> load(const std::vector<std::string>& keys) override {
+    std::vector<expected<stored_state>> rows(keys.size(), fail(errc::timeout, "is down"));
+    const bool is_damaged =
+        std::ranges::any_of(keys, [this](const auto& key) { return damaged_keys.contains(key); });
+    for (std::size_t i = 0; i < rows.size() && !is_store_down && !is_damaged; ++i, ++loads)
+      rows[i] = row_of(keys[i]);
+    return rows;
   }
-  void execute(char at, entity_action::write& action) {
-    call_store(at, [=, this] {
-      write_batches.push_back(action.writes.size());
-      std::vector<write_result> results;
-      std::size_t bytes = 0;
-      bool is_damaged = false;
-      for (const auto& write : action.writes) {
-        bytes += write.state.size();
-        is_damaged |= damaged_keys.contains(write.key);
-      }
-      if ((is_damaged || bytes > batch_capacity) && !action.is_final)
-        return core(at).written({action.writes.size(), {write_status::unknown, "failed"}}, now);
-      results.reserve(action.writes.size());
-      for (const auto& write : action.writes)
-        results.push_back(apply(write));
-      if (!action.is_final)
-        core(at).written(results, now);
-    });
+  expected<std::vector<write_tag>> check(const std::vector<std::string>& keys) override {
+    expected<std::vector<write_tag>> tags;
+    for (const auto& key : keys)
+      tags->push_back(row_of(key).tag);
+    checks += keys.size();
+    return is_store_down ? fail(errc::timeout, "is down") : tags;
   }
-  /// It is never held back, so that tests can count the other calls.
-  void execute(char at, entity_action::poll& action) {
-    const auto rows = wake_times.select(*action.query);
+  std::vector<write_result> write(const std::vector<store_write>& writes) override {
+    write_batches.push_back(writes.size());
+    std::size_t bytes = 0;
+    bool is_damaged = false;
+    for (const auto& row : writes) {
+      bytes += row.state.size();
+      is_damaged |= damaged_keys.contains(row.key);
+    }
+    std::vector<write_result> results(writes.size(), {write_status::unknown, "failed"});
+    for (std::size_t i = 0; i < writes.size() && !is_damaged && bytes <= batch_capacity; ++i)
+      results[i] = apply(writes[i]);
+    return results;
+  }
+  expected<std::vector<wakeup>> poll(const wakeup_query& query) override {
+    const auto rows = wake_times.select(query);
     polled_rows += rows.size();
     if (is_store_down)
-      core(at).polled(fail(errc::timeout, "is down"), now);
-    else
-      core(at).polled(rows, now);
+      return fail(errc::timeout, "is down");
+    return rows;
   }
+  /// It is never held back, so that tests can count the other calls.
+  void execute(char at, entity_action::poll& action) { core(at).polled(poll(*action.query), now); }
   void execute(char at, entity_action::unfence& action) {
     call_store(at, [=, this] {
       unfenced[at].insert(action.shards.begin(), action.shards.end());
@@ -322,18 +404,18 @@ private:
   [[nodiscard]] stored_state row_of(const std::string& key) const {
     return store.contains(key) ? store.at(key) : stored_state{};
   }
-  write_result apply(const store_write& write) {
+  write_result apply(const store_write& row) {
     if (is_store_down)
       return {write_status::unknown, "is down"};
-    if (locked_keys.contains(write.key))
+    if (locked_keys.contains(row.key))
       return {write_status::unknown, "is locked"};
-    if (refused_keys.contains(write.key))
+    if (refused_keys.contains(row.key))
       return {write_status::refused, "row too long"};
-    if (const auto tag = row_of(write.key).tag;
-        cfg.store == store_kind::conditional && tag != write.expected_tag && tag != write.tag)
+    if (const auto tag = row_of(row.key).tag;
+        cfg.store == store_kind::conditional && tag != row.expected_tag && tag != row.tag)
       return {write_status::conflict};
-    store[write.key] = {write.state, write.tag};
-    wake_times.apply(write);
+    store[row.key] = {row.state, row.tag};
+    wake_times.apply(row);
     return loses_results ? write_result{write_status::unknown, "connection closed"}
                          : write_result{write_status::done};
   }

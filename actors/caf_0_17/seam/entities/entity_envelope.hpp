@@ -7,7 +7,9 @@
 #include <string>
 #include <typeinfo>
 #include <utility>
+#include <vector>
 
+#include <caf/binary_serializer.hpp>
 #include <caf/detail/type_erased_value_impl.hpp>
 #include <caf/mailbox_element.hpp>
 #include <caf/message.hpp>
@@ -18,6 +20,7 @@
 #include "actors/messages/entity_messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
+#include "seam/links/counted_message.hpp"
 #include "seam/mailbox.hpp"
 
 namespace caf_gossip {
@@ -33,7 +36,8 @@ public:
   entity_envelope(caf::mailbox_element_ptr original, bool may_be_seen)
       : passed_message(std::move(original->sender), original->mid, {}, may_be_seen),
         original_(std::move(original)),
-        values_(original_->content()) {
+        values_(original_->content()),
+        bytes_(counted() != nullptr ? counted()->content_bytes() : 0) {
     stages.swap(original_->stages);
   }
 
@@ -67,6 +71,21 @@ public:
                                                       : nullptr;
   }
   [[nodiscard]] bool is_request() const override { return sender && mid.is_request(); }
+  [[nodiscard]] std::size_t bytes() const override { return bytes_; }
+
+  /// Gives a message of this process `weight` times its serialized size, up to its first value that
+  /// needs an actor system. It runs the program's `inspect`.
+  void measure(std::size_t weight) {
+    std::vector<char> buffer;
+    caf::binary_serializer sink{static_cast<caf::execution_unit*>(nullptr), buffer};
+    (void)values_.save(sink);
+    bytes_ = weight * buffer.size();
+  }
+  /// From now on it counts for its entity, and no longer among the remote messages of the type.
+  void stop_counting() {
+    if (auto* remote = counted())
+      remote->stop_counting();
+  }
 
   caf::type_erased_tuple& content() override { return *this; }
   const caf::type_erased_tuple& content() const override { return *this; }
@@ -74,6 +93,12 @@ public:
   caf::message copy_content_to_message() const override { return caf::message::copy(*this); }
 
 private:
+  [[nodiscard]] compat::counted_message* counted() const {
+    auto& original = *original_;
+    return typeid(original) == typeid(compat::counted_message)
+               ? static_cast<compat::counted_message*>(&original)
+               : nullptr;
+  }
   entity_header& header() { return *static_cast<entity_header*>(header_.get_mutable()); }
   [[nodiscard]] bool is_header(std::size_t at) const { return at + skipped_ == 0; }
 
@@ -109,9 +134,9 @@ private:
     return is_header(at) ? header_.load(source) : values_.load(at + skipped_, source);
   }
 
-  /// A message from another node counts as unread while this lives.
   const caf::mailbox_element_ptr original_;
   caf::type_erased_tuple& values_;
+  std::size_t bytes_;
   caf::detail::type_erased_value_impl<entity_header> header_;
   std::size_t skipped_ = 0;
 };

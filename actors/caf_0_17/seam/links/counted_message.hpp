@@ -18,9 +18,11 @@ public:
         size_(std::move(size)) {}
 
   [[nodiscard]] std::size_t content_bytes() const { return size_.content(); }
+  /// The receiver has a limit of its own.
+  void stop_counting() { size_ = {nullptr, size_.content()}; }
 
 private:
-  const counted_bytes size_;
+  counted_bytes size_;
 };
 
 /// The unread messages of one receiver. Thread-safe.

@@ -9,6 +9,8 @@
 #include <string>
 #include <utility>
 
+#include <caf/binary_serializer.hpp>
+#include <caf/byte_buffer.hpp>
 #include <caf/mailbox_element.hpp>
 #include <caf/message.hpp>
 
@@ -29,7 +31,9 @@ public:
   enum class addressee : std::uint8_t { region, activation };
 
   entity_envelope(caf::mailbox_element_ptr original, bool may_be_seen)
-      : element_(std::move(original)), may_be_seen_(may_be_seen) {
+      : element_(std::move(original)),
+        bytes_(compat::element_mark::of(*element_).bytes),
+        may_be_seen_(may_be_seen) {
     const auto& values = element_->payload;
     is_command_ = values.size() == 2 && values.match_element<entity_command>(1);
     if (values.match_element<publication_mark>(0))
@@ -46,11 +50,8 @@ public:
                                        std::move(element.payload), self.has_id_ ? 1 : 0);
       return std::move(self.element_);
     }
-    if (std::exchange(self.has_id_, false)) {
-      if (!element.payload.unique())
-        self.original_ = element.payload;
+    if (std::exchange(self.has_id_, false))
       element.payload = compat::splice({}, std::move(element.payload), 1);
-    }
     return compat::make_element(
         element.sender, element.mid,
         caf::make_message(local_box{std::make_shared<entity_message>(std::move(message))}));
@@ -73,6 +74,16 @@ public:
   [[nodiscard]] bool is_request() const override {
     return element_->sender && element_->mid.is_request();
   }
+  [[nodiscard]] std::size_t bytes() const override { return bytes_; }
+
+  void measure(std::size_t weight) {
+    caf::byte_buffer buffer;
+    caf::binary_serializer sink{buffer};
+    (void)element_->payload.save(sink);
+    bytes_ = weight * buffer.size();
+  }
+  /// `address` releases the values that a sample refers to.
+  void stop_counting() {}
 
 private:
   static entity_message& boxed_in(const caf::mailbox_element& element) {
@@ -80,8 +91,7 @@ private:
   }
 
   caf::mailbox_element_ptr element_;
-  /// A message from another node counts as unread while this lives.
-  caf::message original_;
+  std::size_t bytes_;
   std::optional<std::string> topic_;
   const bool may_be_seen_;
   bool is_command_ = false;

@@ -142,10 +142,10 @@ BOOST_AUTO_TEST_CASE(rollbacks_beyond_the_limit_of_the_log_are_counted) {
   const auto abort = [](basket_actor* self) { context_of(self).abort("sold out"); };
   for (int count = 0; count < 30; ++count)
     change_and(abort);
-  BOOST_TEST(events.told<gossip_input_refused>().size() == 10U);
-  world.advance(1s);
+  BOOST_TEST(events.told<gossip_input_refused>().size() == 5U);
+  world.advance(10s);
   change_and(abort);
-  BOOST_TEST(has_logged("31 so far"));
+  BOOST_TEST(has_logged("25 similar lines suppressed"));
 }
 
 BOOST_AUTO_TEST_CASE(a_factory_that_gives_no_behavior_keeps_the_state) {

@@ -1,0 +1,108 @@
+// Which messages an `entity_activation` takes and runs, and how long they take.
+#include <cstddef>
+#include <mutex>
+#include <string>
+#include <utility>
+
+#include <caf/sec.hpp>
+
+#include "actors/ending.hpp"
+#include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/activation/response_path.hpp"
+#include "actors/entities/region/shard_region.hpp"
+#include "actors/error.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/entities/turn/mailbox_rules.hpp"
+#include "seam/entities/entity_envelope.hpp"
+#include "seam/mailbox.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+/// A local message has no known size. Behind this many others, one in this many is serialized, and
+/// stands for them. A prime follows no pattern of the sender.
+constexpr std::size_t messages_per_sample = 17;
+
+} // namespace
+
+void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_message message,
+                                compat::execution_unit* ctx) {
+  auto& envelope = static_cast<entity_envelope&>(*message.payload);
+  const auto load = mailbox_.load();
+  if (envelope.bytes() == 0 && load.messages >= messages_per_sample
+      && ++unmeasured_messages_ % messages_per_sample == 0)
+    (void)thrown_by([&] { envelope.measure(messages_per_sample); });
+  if (const auto overflow = detail::mailbox_overflow(region_->config(), load,
+                                                     mailbox_.type_memory(), envelope.bytes());
+      overflow && !envelope.is_command()) {
+    const auto element =
+        entity_envelope::address(entity_envelope::addressee::activation, std::move(message));
+    return region_->shed(key_, entity_envelope::in(*element)->element(),
+                         request_failure::mailbox_full, *overflow);
+  }
+  const std::lock_guard guard{mutex_};
+  if (turn_.is_closed())
+    return unread_.messages.push_back(std::move(message));
+  envelope.stop_counting();
+  mailbox_.add(envelope.bytes());
+  actor->enqueue(
+      entity_envelope::address(entity_envelope::addressee::activation, std::move(message)), ctx);
+}
+
+caf::invoke_message_result entity_activation::take_measured_turn(entity_body& body,
+                                                                 caf::mailbox_element& element) {
+  auto& monitor = region_->monitor();
+  auto* const envelope = entity_envelope::in(element);
+  const auto begun = region_->now();
+  entity_monitor::turn_sample sample;
+  if (envelope != nullptr)
+    sample.mailbox_time = begun - envelope->arrival;
+  signature_ =
+      compat::signature_of((envelope != nullptr ? envelope->element() : element).content());
+  monitor.begin_turn(probe_, signature_, begun);
+  const auto result = take_turn(body, element, sample.mailbox_time.value_or(duration{}));
+  sample.is_skipped = result == caf::invoke_message_result::skipped;
+  if (envelope != nullptr && !sample.is_skipped)
+    mailbox_.remove(envelope->bytes());
+  sample.state_bytes = turn_.committed().size();
+  sample.unread = mailbox_.load().messages;
+  monitor.end_turn(probe_, sample, region_->now());
+  return result;
+}
+
+bool entity_activation::shed_if_expired(entity_envelope& envelope, duration waited) {
+  const auto& request = envelope.element();
+  const auto has_caller_ended = [&] {
+    return has_ended(*compat::requester_of(request.sender)->get());
+  };
+  const auto expiry = envelope.is_request()
+                          ? detail::request_expiry(region_->config(), waited, has_caller_ended)
+                          : std::nullopt;
+  if (!expiry)
+    return false;
+  passivation_.note_delivery();
+  region_->shed(key_, request, request_failure::expired, *expiry);
+  return true;
+}
+
+/// Another one-way message may be a result that the entity has no use for.
+bool entity_activation::report_unhandled() {
+  if (invocation_ == nullptr || (invocation_->is_direct && !invocation_->message->mid.is_request()))
+    return false;
+  const auto& call = *invocation_;
+  const std::string text = "no handler matches the message";
+  region_->monitor().count_failure(request_failure::unhandled, key_, text, &signature_);
+  if (!call.is_intercepted)
+    return true;
+  const auto failure =
+      caf::make_error(caf::sec::unexpected_message, region_->reports().label(key_) + text);
+  const bool may_be_seen =
+      call.had_stages || compat::is_marked_as_seen(*call.message, call.is_direct);
+  if (call.message->mid.is_request())
+    response_interceptor::from(call.stage)
+        .fail(may_be_seen ? failure : as_not_delivered(failure), nullptr);
+  return true;
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,73 @@
+/// Connects the core of one entity type with the executor of its store.
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "actors/stores/store_client.hpp"
+#include "actors/stores/store_executor.hpp"
+#include "caf_gossip/entities/entity_action.hpp"
+
+namespace caf_gossip {
+
+class shard_region;
+
+/// A part of its region. Thread-safe after `attach`; `mutex_` is a leaf.
+class region_store final : public store_client {
+public:
+  /// What the last probes have found.
+  struct probe_status {
+    /// Empty unless the last probe has failed.
+    std::string failure;
+    std::string rival_cluster;
+  };
+
+  region_store(shard_region& region, const std::shared_ptr<entity_store>& store,
+               std::string cluster);
+
+  void attach(std::shared_ptr<store_executor> executor);
+
+  void run(const entity_action::offer& action);
+  void run(entity_action::write_finally& action);
+  void run(const entity_action::poll& action);
+  void run(entity_action::unfence& action);
+  /// Runs a job that may block, and may call `adapter`.
+  void submit(std::function<void()> job);
+
+  [[nodiscard]] store_adapter& adapter() override { return adapter_; }
+  [[nodiscard]] probe_status status() const;
+  /// False before the first probe of a built-in store, and while another cluster has the claim.
+  [[nodiscard]] bool may_wake() const { return may_wake_; }
+
+private:
+  [[nodiscard]] detail::batch_part take_rows(detail::store_lane lane,
+                                             detail::batch_size room) override;
+  void loaded(detail::store_lane lane, std::vector<expected<stored_state>> rows) override;
+  void checked(detail::store_lane lane, const expected<std::vector<write_tag>>& tags) override;
+  void written(detail::store_lane lane, const std::vector<write_result>& results) override;
+  [[nodiscard]] std::shared_ptr<const wakeup_query> take_query() override;
+  void polled(const expected<std::vector<wakeup>>& rows) override;
+  void probed(const expected<detail::type_claim>& claim) override;
+
+  /// Passes the results for this many rows to the core.
+  template <class Input>
+  void finish(std::size_t rows, const Input& input);
+
+  shard_region& region_;
+  const std::string cluster_;
+  store_adapter adapter_;
+  std::shared_ptr<store_executor> executor_;
+  detail::store_client_id id_ = 0;
+  std::atomic<bool> may_wake_;
+
+  mutable std::mutex mutex_;
+  std::shared_ptr<const wakeup_query> query_;
+  probe_status status_;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,180 @@
+#include "actors/stores/store_batch_call.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <iterator>
+#include <utility>
+
+#include "actors/stores/monitored_call.hpp"
+#include "caf_gossip/conditional_store.hpp"
+
+namespace caf_gossip {
+
+store_batch_call::store_batch_call(entity_store& store, detail::store_ticket& ticket,
+                                   std::vector<std::shared_ptr<store_client>> clients,
+                                   outcome_handler on_outcome)
+    : store_(store),
+      batching_(dynamic_cast<detail::batching_store*>(&store)),
+      ticket_(ticket),
+      clients_(std::move(clients)),
+      on_outcome_(std::move(on_outcome)) {
+  assert(batching_ != nullptr || clients_.size() <= 1);
+}
+
+void store_batch_call::run() {
+  using detail::store_lane;
+  auto next = clients_.begin();
+  ticket_.fill([&](detail::store_client_id, detail::batch_size room) -> detail::batch_size {
+    auto* const client = next++->get();
+    if (client == nullptr)
+      return {};
+    auto rows = ticket_.lane == store_lane::poll ? detail::batch_part{{}, {}, {1, 0}}
+                                                 : client->take_rows(ticket_.lane, room);
+    const auto size = rows.size;
+    if (size.rows > 0)
+      parts_.push_back({client, std::move(rows)});
+    return size;
+  });
+  if (parts_.empty())
+    return;
+  const auto operation = first_attempts_of(ticket_.lane);
+  if (operation == store_lane::load)
+    load();
+  else if (operation == store_lane::check)
+    check();
+  else if (operation == store_lane::write)
+    write();
+  else
+    poll();
+}
+
+std::vector<store_monitor*> store_batch_call::monitors() const {
+  std::vector<store_monitor*> result;
+  result.reserve(parts_.size());
+  for (const auto& entry : parts_)
+    result.push_back(&entry.client->adapter().monitor());
+  return result;
+}
+
+template <class Row>
+std::vector<detail::typed_rows<Row>>
+store_batch_call::typed(std::vector<Row> detail::batch_part::*rows) const {
+  std::vector<detail::typed_rows<Row>> result;
+  result.reserve(parts_.size());
+  for (const auto& entry : parts_)
+    result.push_back({entry.client->adapter().type(), entry.rows.*rows});
+  return result;
+}
+
+template <class Result, class Deliver>
+void store_batch_call::distribute(std::vector<Result> results, const Deliver& deliver) const {
+  assert(results.size() == ticket_.size.rows);
+  auto next = std::make_move_iterator(results.begin());
+  for (const auto& entry : parts_) {
+    const auto end = next + static_cast<std::ptrdiff_t>(entry.rows.size.rows);
+    deliver(*entry.client, std::vector<Result>(next, end));
+    next = end;
+  }
+}
+
+expected<std::vector<stored_state>> store_batch_call::load_all(bool with_states) {
+  return monitored_call(monitors(), with_states ? store_call::load : store_call::check, [&] {
+    return with_count(batching_->load_batch(typed(&detail::batch_part::keys), with_states),
+                      ticket_.size.rows);
+  });
+}
+
+void store_batch_call::load() {
+  auto rows = parts_.size() == 1 ? parts_[0].client->adapter().load(parts_[0].rows.keys)
+                                 : result_for_each(load_all(true), ticket_.size.rows);
+  std::size_t failures = 0;
+  for (const auto& row : rows) {
+    failures += row ? 0U : 1U;
+    ticket_.size.bytes += row ? row->state.size() : 0;
+  }
+  on_outcome_(failures);
+  distribute(std::move(rows), [this](store_client& client, auto own) {
+    client.loaded(ticket_.lane, std::move(own));
+  });
+}
+
+void store_batch_call::check() {
+  const auto tags_of = [](const std::vector<stored_state>& rows) {
+    std::vector<write_tag> tags(rows.size());
+    std::ranges::transform(rows, tags.begin(), &stored_state::tag);
+    return tags;
+  };
+  auto tags = parts_.size() == 1 ? parts_[0].client->adapter().check(parts_[0].rows.keys)
+                                 : load_all(false).map(tags_of);
+  on_outcome_(tags ? 0 : ticket_.size.rows);
+  if (tags)
+    return distribute(std::move(*tags), [this](store_client& client, auto own) {
+      client.checked(ticket_.lane, std::move(own));
+    });
+  for (const auto& entry : parts_)
+    entry.client->checked(ticket_.lane, tags);
+}
+
+void store_batch_call::write() {
+  const bool is_shared = parts_.size() > 1;
+  const auto write_all = [this] {
+    return with_count<write_result>(batching_->write_batch(typed(&detail::batch_part::writes)),
+                                    ticket_.size.rows);
+  };
+  auto results = is_shared ? result_for_each(
+                     monitored_call(monitors(), store_call::write, write_all), ticket_.size.rows)
+                           : parts_[0].client->adapter().write(parts_[0].rows.writes);
+  on_outcome_(static_cast<std::size_t>(
+      std::ranges::count(results, write_status::unknown, &write_result::status)));
+  distribute(std::move(results), [&](store_client& client, const auto& own) {
+    if (is_shared)
+      client.adapter().monitor().count_rows(own);
+    client.written(ticket_.lane, own);
+  });
+}
+
+void store_batch_call::poll() {
+  std::vector<std::shared_ptr<const wakeup_query>> queries;
+  std::vector<detail::typed_query> typed_queries;
+  for (const auto& entry : parts_) {
+    queries.push_back(entry.client->take_query());
+    typed_queries.push_back({entry.client->adapter().type(), queries.back().get()});
+  }
+  if (parts_.size() == 1) {
+    const auto page = parts_[0].client->adapter().poll(*queries[0]);
+    on_outcome_(page ? 0 : 1);
+    return parts_[0].client->polled(page);
+  }
+  const auto pages = monitored_call(monitors(), store_call::wakeups, [&] {
+    return with_count(batching_->load_wakeup_pages(typed_queries), parts_.size());
+  });
+  on_outcome_(pages ? 0 : parts_.size());
+  for (std::size_t index = 0; index < parts_.size(); ++index)
+    parts_[index].client->polled(pages.map([index](const auto& all) { return all[index]; }));
+}
+
+void store_batch_call::probe(const std::string& cluster) {
+  std::vector<std::string> types;
+  for (const auto& client : clients_)
+    if (client) {
+      types.push_back(client->adapter().type());
+      parts_.push_back({client.get(), {}});
+    }
+  if (types.empty())
+    return;
+  const std::string any_key;
+  const auto read = [&] {
+    return static_cast<conditional_store&>(store_).load_tags(types.front(), {&any_key, 1});
+  };
+  const auto claim = [&](const auto&) -> expected<std::vector<detail::type_claim>> {
+    if (batching_ == nullptr)
+      return std::vector<detail::type_claim>(types.size());
+    return with_count(batching_->claim_types(cluster, types, claim_term), types.size());
+  };
+  const auto claims = monitored_call({}, store_call::other, [&] { return read().and_then(claim); });
+  on_outcome_(claims ? 0 : 1);
+  for (std::size_t index = 0; index < parts_.size(); ++index)
+    parts_[index].client->probed(claims.map([index](const auto& all) { return all[index]; }));
+}
+
+} // namespace caf_gossip

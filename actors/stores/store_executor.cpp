@@ -1,0 +1,179 @@
+#include "actors/stores/store_executor.hpp"
+
+#include <algorithm>
+#include <random>
+#include <utility>
+
+#include <caf/actor_system.hpp>
+#include <caf/event_based_actor.hpp>
+
+#include "actors/spawn_blocking.hpp"
+#include "actors/stores/store_batch_call.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/conditional_store.hpp"
+#include "seam/mailbox.hpp"
+#include "seam/sending.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+class store_worker final : public caf::event_based_actor {
+public:
+  store_worker(caf::actor_config& cfg, std::shared_ptr<store_executor> executor, std::size_t index)
+      : caf::event_based_actor(cfg), executor_(std::move(executor)), index_(index) {}
+
+  void on_exit() override { std::exchange(executor_, nullptr)->retire(index_); }
+  [[nodiscard]] const char* name() const override { return "caf_gossip.storage_worker"; }
+
+protected:
+  caf::behavior make_behavior() override {
+    return {[this](caf::tick_atom) {
+      if (const auto next = executor_->work(index_); next != never)
+        compat::send_at(this, this, next, caf::tick_atom{});
+    }};
+  }
+
+private:
+  std::shared_ptr<store_executor> executor_;
+  const std::size_t index_;
+};
+
+std::size_t calls_max_of(const entity_store& store) {
+  constexpr std::size_t lanes_at_once = 6; // Loads, checks, writes, a retry, a poll and a probe.
+  const auto* batching = dynamic_cast<const detail::batching_store*>(&store);
+  return batching == nullptr ? 1 : std::min(batching->concurrent_calls_max(), lanes_at_once);
+}
+
+} // namespace
+
+store_executor::store_executor(caf::actor_system& sys, std::shared_ptr<entity_store> store,
+                               std::string cluster)
+    : system_(sys),
+      store_(std::move(store)),
+      cluster_(std::move(cluster)),
+      scheduler_({calls_max_of(*store_), dynamic_cast<conditional_store*>(store_.get()) != nullptr,
+                  is_shared(*store_) ? std::optional<duration>{probe_interval} : std::nullopt},
+                 std::random_device{}()) {}
+
+bool store_executor::is_shared(const entity_store& store) {
+  return dynamic_cast<const detail::batching_store*>(&store) != nullptr;
+}
+
+std::vector<caf::actor> store_executor::start() {
+  std::vector<caf::actor> handles(calls_max_of(*store_));
+  for (std::size_t index = 0; index < handles.size(); ++index)
+    handles[index] = spawn_blocking<store_worker>(system_, shared_from_this(), index);
+  const std::lock_guard guard{mutex_};
+  for (const auto& handle : handles) {
+    idle_.push_back(workers_.size());
+    workers_.push_back({handle});
+  }
+  return handles;
+}
+
+time_point store_executor::now() const {
+  return system_.clock().now();
+}
+
+detail::store_client_id store_executor::add(std::weak_ptr<store_client> client) {
+  std::unique_lock guard{mutex_};
+  clients_.push_back(std::move(client));
+  const auto id = scheduler_.add_client();
+  wake_worker(guard);
+  return id;
+}
+
+void store_executor::offer(detail::store_client_id client, detail::store_lane lane) {
+  std::unique_lock guard{mutex_};
+  scheduler_.offer(client, lane, now());
+  wake_worker(guard);
+}
+
+void store_executor::submit(detail::store_client_id client, std::function<void()> job) {
+  std::unique_lock guard{mutex_};
+  if (std::ranges::none_of(workers_, [](const auto& worker) { return worker.handle != nullptr; }))
+    return;
+  jobs_.push_back(std::move(job));
+  scheduler_.offer(client, detail::store_lane::job, now());
+  wake_worker(guard);
+}
+
+bool store_executor::has_timer_for(time_point deadline) const {
+  return deadline == never || std::ranges::any_of(idle_, [&](std::size_t worker) {
+           return workers_[worker].timer <= deadline;
+         });
+}
+
+void store_executor::wake_worker(std::unique_lock<std::mutex>& guard) {
+  caf::actor worker;
+  if (!waking_ && !idle_.empty() && !has_timer_for(scheduler_.next_deadline())) {
+    waking_ = idle_.back();
+    worker = workers_[*waking_].handle;
+  }
+  guard.unlock();
+  if (worker) // It has the priority of an exit message, which must not overtake it.
+    compat::enqueue(worker, nullptr, caf::make_message_id(caf::message_priority::high),
+                    caf::make_message(caf::tick_atom{}), nullptr);
+}
+
+time_point store_executor::work(std::size_t worker) {
+  std::unique_lock guard{mutex_};
+  std::erase(idle_, worker);
+  if (waking_ == worker)
+    waking_.reset();
+  while (auto ticket = scheduler_.start(now())) {
+    call(*ticket, guard);
+    scheduler_.finish(*ticket);
+  }
+  auto& timer = workers_[worker].timer;
+  if (timer <= now())
+    timer = never;
+  idle_.push_back(worker);
+  const auto deadline = scheduler_.next_deadline();
+  return has_timer_for(deadline) ? never : timer = deadline;
+}
+
+void store_executor::call(detail::store_ticket& ticket, std::unique_lock<std::mutex>& guard) {
+  if (ticket.lane == detail::store_lane::job) {
+    auto job = std::move(jobs_.front());
+    jobs_.pop_front();
+    ticket.served = 1;
+    wake_worker(guard);
+    std::exchange(job, nullptr)();
+    return guard.lock();
+  }
+  const bool is_probe = ticket.lane == detail::store_lane::probe;
+  std::vector<std::shared_ptr<store_client>> clients(is_probe ? clients_.size()
+                                                              : ticket.clients.size());
+  for (std::size_t index = 0; index < clients.size(); ++index)
+    clients[index] = clients_[is_probe ? index : ticket.clients[index]].lock();
+  wake_worker(guard);
+  {
+    store_batch_call batch{*store_, ticket, std::move(clients), [&](std::size_t failures) {
+                             const std::lock_guard outcome_guard{mutex_};
+                             scheduler_.note_outcome(ticket, failures, now());
+                           }};
+    if (is_probe)
+      batch.probe(cluster_);
+    else
+      batch.run();
+  }
+  guard.lock();
+}
+
+void store_executor::retire(std::size_t worker) {
+  std::unique_lock guard{mutex_};
+  const auto handle = std::exchange(workers_[worker].handle, nullptr);
+  std::erase(idle_, worker);
+  if (waking_ == worker)
+    waking_.reset();
+  // Their destructors may send messages.
+  const auto dropped =
+      std::ranges::none_of(workers_, [](const auto& other) { return other.handle != nullptr; })
+          ? std::exchange(jobs_, {})
+          : decltype(jobs_){};
+  wake_worker(guard);
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,294 @@
+#include "caf_gossip/entities/activation/crash_guard.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <iterator>
+#include <utility>
+
+namespace caf_gossip::detail {
+
+crash_guard::crash_guard(const entity_config& config, shard_placement& placement,
+                         const storage_queue& storage, entity_actions& actions,
+                         std::shared_ptr<wakeup_lock> lock, record_writer write)
+    : config_(config),
+      placement_(placement),
+      storage_(storage),
+      actions_(actions),
+      lock_(lock ? std::move(lock) : std::make_shared<wakeup_lock>()),
+      write_(std::move(write)) {}
+
+crash_guard::~crash_guard() {
+  for (auto& [key, target] : suspects_)
+    unlock(target);
+}
+
+// -- records --------------------------------------------------------------------------------------
+
+bool crash_guard::activated(shard_id shard, const std::string& key, std::string& record,
+                            bool is_inherited) {
+  const auto mark = crash_mark_of(record);
+  const bool is_marked = mark.attempts > 0;
+  if (is_marked)
+    set_crash_mark(record, {});
+  const auto known = suspects_.find(key);
+  if (!config_.tracks_changes() || config_.store == store_kind::unconditional
+      || wake_times_of(record).stored() == no_wake
+      || (!is_marked && !(is_inherited && config_.has_store()))) {
+    if (known != suspects_.end())
+      erase(known);
+    return false;
+  }
+  const auto target = suspects_.try_emplace(key, suspect{shard}).first;
+  auto& entry = target->second;
+  entry.record = record;
+  entry.current = mark;
+  entry.found = entry.is_resumed ? crash_mark{} : mark;
+  if (entry.found.attempts >= attempts_max)
+    stop(target, stage::parked);
+  else if (entry.is == stage::parked)
+    entry.is = stage::waiting;
+  return is_marked;
+}
+
+void crash_guard::stamp(const std::string& key, std::string& record, wake_time now) {
+  const auto target = suspects_.find(key);
+  if (target == suspects_.end())
+    return;
+  auto& entry = target->second;
+  const auto times = wake_times_of(record);
+  const bool is_stopped = entry.is == stage::parked || entry.is == stage::held;
+  // A request has deleted the entity, or has cancelled the reminder that is suspected.
+  if (entry.is != stage::clearing
+      && (times.stored() == no_wake
+          || (is_stopped && !entry.found.is_in_factory && times.reminder > now))) {
+    erase(target);
+    return;
+  }
+  entry.record = record;
+  set_crash_mark(record, entry.current);
+}
+
+// -- wakeups --------------------------------------------------------------------------------------
+
+crash_guard::verdict crash_guard::admit(shard_id shard, const std::string& key,
+                                        bool has_due_reminder, time_point now) {
+  auto target = suspects_.find(key);
+  if (target == suspects_.end()) {
+    const auto* state = placement_.find_state(shard, key);
+    if (config_.has_store() || config_.replicas == 0 || state == nullptr)
+      return verdict::run;
+    target = suspects_.emplace(key, suspect{.shard = shard, .record = state->bytes}).first;
+  }
+  auto& entry = target->second;
+  if (entry.is == stage::waiting || entry.is == stage::held)
+    if (const auto result = begin_marking(target, has_due_reminder, now); result != verdict::run)
+      return result;
+  if (entry.is == stage::parked)
+    return verdict::parked;
+  if (entry.is == stage::marking)
+    return verdict::marking;
+  if (entry.is == stage::clearing || (entry.is == stage::marked && !lock(target, now)))
+    return verdict::busy;
+  entry.is = stage::running;
+  return verdict::run;
+}
+
+crash_guard::verdict crash_guard::begin_marking(suspect_map::iterator target, bool has_due_reminder,
+                                                time_point now) {
+  auto& entry = target->second;
+  if (entry.found.attempts > 0 && !config_.has_store() && !placement_.is_redundant()) {
+    if (placement_.host_count() <= 1)
+      stop(target, stage::held);
+    return verdict::held;
+  }
+  entry.is = stage::waiting;
+  if (!lock(target, now))
+    return verdict::busy;
+  entry.current = {static_cast<std::uint8_t>(entry.found.attempts + 1), !has_due_reminder};
+  write_(target->first, entry.record, now);
+  await_durability(target, stage::marking);
+  if (is_durable(*target))
+    entry.is = stage::marked;
+  return verdict::run;
+}
+
+void crash_guard::returning(const std::string& key, bool has_more) {
+  const auto target = suspects_.find(key);
+  if (target == suspects_.end() || target->second.is != stage::running)
+    return;
+  target->second.is = has_more ? stage::marked : stage::clearing;
+  if (!has_more)
+    target->second.current = target->second.found = {};
+}
+
+void crash_guard::returned(const std::string& key, bool has_new_record, time_point now) {
+  const auto target = suspects_.find(key);
+  if (target == suspects_.end() || target->second.is != stage::clearing)
+    return;
+  if (!has_new_record)
+    write_(key, target->second.record, now);
+  await_durability(target, stage::clearing);
+  if (target->second.lock != wakeup_lock::mode::exclusive || is_durable(*target))
+    erase(target);
+}
+
+void crash_guard::deactivating(const std::string& key, bool may_write, time_point now) {
+  const auto target = suspects_.find(key);
+  if (target == suspects_.end())
+    return;
+  auto& entry = target->second;
+  if (entry.is == stage::parked || entry.is == stage::held
+      || (entry.is == stage::waiting && entry.is_resumed)) {
+    unlock(entry);
+    entry.record = std::string{};
+    return;
+  }
+  if (std::exchange(entry.current, entry.found) != entry.found && may_write)
+    write_(key, entry.record, now);
+  erase(target);
+}
+
+void crash_guard::release(shard_id shard) {
+  for (auto next = suspects_.begin(); next != suspects_.end();)
+    next = next->second.shard == shard ? erase(next) : std::next(next);
+}
+
+// -- the lock and durability ----------------------------------------------------------------------
+
+bool crash_guard::lock(suspect_map::iterator target, time_point now) {
+  auto& entry = target->second;
+  const auto wanted =
+      entry.found.attempts > 0 ? wakeup_lock::mode::exclusive : wakeup_lock::mode::shared;
+  if (entry.lock == wakeup_lock::mode::none) {
+    if (is_saturated() || !lock_->try_lock(wanted))
+      return false;
+    ++lock_holders_;
+    entry.lock = wanted;
+    entry.locked_until = now + config_.wait;
+    next_unlock_ = std::min(next_unlock_, entry.locked_until);
+    watched_.insert(target->first);
+  }
+  return entry.lock == wakeup_lock::mode::shared || !lock_->has_sharers();
+}
+
+void crash_guard::unlock(suspect& target) {
+  if (target.lock == wakeup_lock::mode::none)
+    return;
+  assert(lock_holders_ > 0);
+  lock_->unlock(std::exchange(target.lock, wakeup_lock::mode::none));
+  target.locked_until = never;
+  if (--lock_holders_ == 0)
+    next_unlock_ = never;
+}
+
+void crash_guard::await_durability(suspect_map::iterator target, stage next) {
+  auto& entry = target->second;
+  const auto* state = placement_.find_state(entry.shard, target->first);
+  entry.is = next;
+  entry.tags = state != nullptr ? state->lineage.own : tag_range{};
+  entry.change = placement_.content(entry.shard).version.changes;
+  watched_.insert(target->first);
+}
+
+/// Every later record has the same mark, so the commit of any of them counts.
+bool crash_guard::is_durable(const suspect_map::value_type& entry) const {
+  const auto& [key, target] = entry;
+  if (!config_.has_store())
+    return placement_.is_replicated(target.shard, target.change);
+  const auto* state = placement_.find_state(target.shard, key);
+  if (state == nullptr || state->lineage.own.first != target.tags.first)
+    return true;
+  const auto stored = storage_.stored_tag(target.shard, key);
+  return stored >= target.tags.last && stored <= state->lineage.own.last;
+}
+
+std::vector<std::string> crash_guard::take_marked(time_point now) {
+  std::vector<std::string> marked;
+  next_unlock_ = never;
+  for (auto next = watched_.begin(); next != watched_.end();) {
+    const auto key = next++;
+    const auto target = suspects_.find(*key);
+    auto& entry = target->second;
+    if (now >= entry.locked_until)
+      unlock(entry);
+    if (entry.is == stage::marking && is_durable(*target)) {
+      entry.is = stage::marked;
+      marked.push_back(*key);
+    }
+    const bool is_locked = entry.lock != wakeup_lock::mode::none;
+    if (entry.is == stage::clearing && (!is_locked || is_durable(*target)))
+      erase(target);
+    else if (is_locked)
+      next_unlock_ = std::min(next_unlock_, entry.locked_until);
+    else if (entry.is != stage::marking)
+      watched_.erase(key);
+  }
+  return marked;
+}
+
+crash_guard::suspect_map::iterator crash_guard::erase(suspect_map::iterator target) {
+  unlock(target->second);
+  watched_.erase(target->first);
+  return suspects_.erase(target);
+}
+
+// -- parking --------------------------------------------------------------------------------------
+
+std::string crash_guard::reason_for(const suspect& target) {
+  const std::string work = target.found.is_in_factory ? "its reactivation" : "its reminder";
+  return target.is == stage::parked
+             ? "its host has crashed repeatedly while " + work + " ran"
+             : "a host has crashed while " + work
+                   + " ran, and no other host would keep the states after another crash";
+}
+
+void crash_guard::stop(suspect_map::iterator target, stage next) {
+  unlock(target->second);
+  if (std::exchange(target->second.is, next) != next)
+    actions_.emplace_back(entity_action::warn{
+        "it is parked, because " + reason_for(target->second)
+            + (next == stage::held ? "; start another host, or" : "; fix the handler, and")
+            + " run gossipctl entities resume",
+        target->first});
+}
+
+std::vector<std::string> crash_guard::resume(const std::optional<std::string>& key) {
+  std::vector<std::string> resumed;
+  for (auto& [candidate, entry] : suspects_)
+    if ((entry.is == stage::parked || entry.is == stage::held) && (!key || *key == candidate)) {
+      entry.is = stage::waiting;
+      entry.found = {};
+      entry.is_resumed = true;
+      resumed.push_back(candidate);
+    }
+  return resumed;
+}
+
+bool crash_guard::is_parked(const std::string& key) const {
+  const auto target = suspects_.find(key);
+  return target != suspects_.end() && target->second.is == stage::parked;
+}
+
+bool crash_guard::awaits_wakeup(const std::string& key) const {
+  const auto target = suspects_.find(key);
+  return target != suspects_.end()
+         && (target->second.is == stage::marking || target->second.is == stage::marked);
+}
+
+crash_guard::access crash_guard::access_to(const std::string& key) const {
+  const auto target = suspects_.find(key);
+  if (target == suspects_.end() || !target->second.found.is_in_factory)
+    return access::deliver;
+  const auto is = target->second.is;
+  return is == stage::parked || is == stage::held ? access::reject : access::buffer;
+}
+
+std::vector<parked_entity> crash_guard::parked() const {
+  std::vector<parked_entity> result;
+  for (const auto& [key, entry] : suspects_)
+    if (entry.is == stage::parked || entry.is == stage::held)
+      result.push_back({key, reason_for(entry)});
+  return result;
+}
+
+} // namespace caf_gossip::detail

@@ -1,0 +1,119 @@
+/// Decides which call a host makes next to one store, for all entity types that use the store.
+///
+/// A type *offers* a lane when it has work in it. The shell takes a ticket, fills it with the rows
+/// of the types that it names, makes one call, and returns the ticket. Rows are taken as late as
+/// possible, so a batch includes all changes that came during the previous one (group commit).
+///
+/// The rows of a failed batch come back in a retry lane, whose batches halve with each failure. So
+/// a bad row ends up alone, and its backoff delays no other row.
+///
+/// Invariants:
+/// * At most `calls_max` tickets are out, at most one of each lane, and at most one retry.
+/// * A job never overlaps with a write, and neither starves the other.
+/// * The types of a lane take turns.
+///
+/// Not thread-safe.
+#pragma once
+
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <vector>
+
+#include "caf_gossip/base/random.hpp"
+#include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/storage/batch_limit.hpp"
+#include "caf_gossip/entities/storage/outage_backoff.hpp"
+#include "caf_gossip/entities/store_batch.hpp"
+
+namespace caf_gossip::detail {
+
+/// The entity types of a store count from 0.
+using store_client_id = std::uint32_t;
+
+struct store_ticket {
+  store_lane lane = store_lane::load;
+  std::vector<store_client_id> clients;
+  batch_size limit;
+  time_point started{};
+  /// The shell adds the bytes that a load has returned.
+  batch_size size{};
+  /// The clients that `fill` has asked. The others keep their turn.
+  std::size_t served = 0;
+
+  /// Calls `take(client, room)`, which returns a `batch_size`, until the batch is full.
+  template <class Take>
+  void fill(const Take& take) {
+    while (served < clients.size() && !size.reaches(limit)) {
+      const batch_size taken =
+          take(clients[served++], batch_size{limit.rows - size.rows, limit.bytes - size.bytes});
+      size = {size.rows + taken.rows, size.bytes + taken.bytes};
+    }
+  }
+};
+
+class store_scheduler {
+public:
+  /// The least pause after a failed batch.
+  static constexpr std::chrono::milliseconds retry_min{100};
+  /// The polls of all types are due at the same time. The first waits this long for the others.
+  static constexpr std::chrono::milliseconds poll_gathering{50};
+  /// Between probes while calls fail.
+  static constexpr std::chrono::seconds probe_retry{1};
+
+  struct options {
+    std::size_t calls_max = 1;
+    /// Otherwise a failure says nothing about the other rows, and the types pace their own retries.
+    bool is_conditional = true;
+    /// Nothing: the store is only probed after a failure.
+    std::optional<duration> probe_interval{};
+  };
+
+  store_scheduler(options settings, std::uint64_t seed);
+
+  [[nodiscard]] store_client_id add_client();
+  /// Once until a ticket has served the client. In the lane `job`, once for each job.
+  void offer(store_client_id client, store_lane lane, time_point now);
+  /// Returns the next call, if one may start. A probe names no clients.
+  [[nodiscard]] std::optional<store_ticket> start(time_point now);
+  /// Before the types get the results, from which their next offers follow. `failures` counts rows.
+  /// A poll or probe that has failed counts as one row.
+  void note_outcome(const store_ticket& ticket, std::size_t failures, time_point now);
+  /// After the types have got the results.
+  void finish(const store_ticket& ticket);
+  /// When `start` returns a ticket, unless another call of this class comes first.
+  [[nodiscard]] time_point next_deadline() const;
+
+private:
+  struct lane_state {
+    std::deque<store_client_id> clients;
+    time_point first_offer{};
+    batch_limit limit;
+    outage_backoff backoff;
+    bool is_in_flight = false;
+  };
+
+  [[nodiscard]] lane_state& state_of(store_lane lane) { return lanes_[index_of(lane)]; }
+  [[nodiscard]] const lane_state& state_of(store_lane lane) const { return lanes_[index_of(lane)]; }
+  [[nodiscard]] time_point due(store_lane lane) const;
+  [[nodiscard]] bool is_writing() const;
+  [[nodiscard]] bool is_retrying() const;
+  void adapt(const store_ticket& ticket, std::size_t failures, time_point now);
+
+  const options options_;
+  std::array<lane_state, store_lane_count> lanes_;
+  store_client_id clients_ = 0;
+  std::size_t calls_ = 0;
+  /// The lane that was served last.
+  std::size_t turn_ = 0;
+  /// A waiting job keeps further writes from starting.
+  bool is_turn_of_jobs_ = true;
+  time_point next_probe_ = never;
+  time_point last_probe_{};
+  random_source random_;
+};
+
+} // namespace caf_gossip::detail

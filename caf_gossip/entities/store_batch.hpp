@@ -1,0 +1,67 @@
+/// How the rows of entity types become the batches of their store.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "caf_gossip/entities/store_records.hpp"
+
+namespace caf_gossip::detail {
+
+/// A store has at most one call in flight for each lane. Rows whose last operation has failed have
+/// lanes of their own, so that they delay no others.
+enum class store_lane : std::uint8_t {
+  load,
+  /// Reads only the tags.
+  check,
+  write,
+  load_retry,
+  check_retry,
+  write_retry,
+  poll,
+  /// Tests whether this host can use the store.
+  probe,
+  /// Any other call. It does not overlap with a write.
+  job,
+};
+
+inline constexpr std::size_t row_operation_count = 3;
+inline constexpr std::size_t row_lane_count = 2 * row_operation_count;
+inline constexpr std::size_t store_lane_count = 9;
+
+[[nodiscard]] constexpr std::size_t index_of(store_lane lane) {
+  return static_cast<std::size_t>(lane);
+}
+[[nodiscard]] constexpr bool has_rows(store_lane lane) {
+  return index_of(lane) < row_lane_count;
+}
+[[nodiscard]] constexpr bool is_retry(store_lane lane) {
+  return has_rows(lane) && index_of(lane) >= row_operation_count;
+}
+/// Returns `load`, `check` or `write` for a lane of rows, and any other lane itself.
+[[nodiscard]] constexpr store_lane first_attempts_of(store_lane lane) {
+  return is_retry(lane) ? static_cast<store_lane>(index_of(lane) - row_operation_count) : lane;
+}
+[[nodiscard]] constexpr store_lane retries_of(store_lane lane) {
+  return static_cast<store_lane>(index_of(first_attempts_of(lane)) + row_operation_count);
+}
+
+struct batch_size {
+  std::size_t rows = 0;
+  std::size_t bytes = 0;
+
+  [[nodiscard]] bool reaches(batch_size limit) const {
+    return rows >= limit.rows || bytes >= limit.bytes;
+  }
+};
+
+/// The rows of one entity type in a batch: the keys to read, or the writes.
+struct batch_part {
+  std::vector<std::string> keys;
+  std::vector<store_write> writes;
+  batch_size size;
+};
+
+} // namespace caf_gossip::detail

@@ -1,0 +1,43 @@
+/// Which messages the mailbox of an activation takes, and which requests are no longer run.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/entity_config.hpp"
+
+namespace caf_gossip::detail {
+
+/// Unread messages, and the bytes of their contents.
+struct mailbox_load {
+  /// What a message takes in memory besides its content.
+  static constexpr std::size_t overhead = 256;
+
+  std::size_t messages = 0;
+  std::size_t bytes = 0;
+
+  [[nodiscard]] std::size_t memory() const { return bytes + messages * overhead; }
+};
+
+/// Returns why a mailbox has no room for a message of this size. `type_memory` is that of all
+/// mailboxes of the type. When these are nearly full, each keeps a small share, so that stuck
+/// entities fail only their own callers.
+[[nodiscard]] std::optional<error> mailbox_overflow(const entity_config& config, mailbox_load own,
+                                                    std::size_t type_memory, std::size_t bytes);
+
+/// Returns why nobody waits any more for a request that has spent this time on its host.
+/// `has_caller_ended` is only called for an old request.
+template <class HasCallerEnded>
+[[nodiscard]] std::optional<error> request_expiry(const entity_config& config, duration waited,
+                                                  const HasCallerEnded& has_caller_ended) {
+  if (config.request_age_max && waited > *config.request_age_max)
+    return error{errc::timeout, "the request has waited for longer than request_age_max"};
+  // A caller that terminates right after its request may still want the effect.
+  if (waited > config.wait && has_caller_ended())
+    return error{errc::timeout, "the request's caller has terminated while the request waited"};
+  return std::nullopt;
+}
+
+} // namespace caf_gossip::detail

@@ -1,0 +1,77 @@
+/// The shell of a `store_scheduler` in virtual time, for the entity types of one simulated host.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "caf_gossip/entities/entity_core.hpp"
+#include "caf_gossip/entities/storage/store_scheduler.hpp"
+
+namespace caf_gossip::test {
+
+/// A database answers for the rows of one type. The shell decides when it acts, and when its
+/// results arrive.
+class row_database {
+public:
+  [[nodiscard]] virtual std::vector<expected<stored_state>>
+  load(const std::vector<std::string>& keys) = 0;
+  [[nodiscard]] virtual expected<std::vector<write_tag>>
+  check(const std::vector<std::string>& keys) = 0;
+  [[nodiscard]] virtual std::vector<write_result> write(const std::vector<store_write>& writes) = 0;
+  [[nodiscard]] virtual expected<std::vector<wakeup>> poll(const wakeup_query& query) = 0;
+
+protected:
+  ~row_database() = default;
+};
+
+class scheduled_store {
+public:
+  /// One call in flight. Pass it to `execute` or `time_out`, and then to `finish`.
+  struct call {
+    struct part {
+      detail::store_client_id client = 0;
+      detail::batch_part rows{};
+      std::shared_ptr<const wakeup_query> query{};
+      /// Passes the results to the core.
+      std::function<void(entity_core&, time_point)> deliver{};
+    };
+
+    detail::store_ticket ticket;
+    std::vector<part> parts{};
+    std::size_t failures = 0;
+  };
+
+  scheduled_store(detail::store_scheduler::options settings, std::uint64_t seed)
+      : scheduler_(settings, seed) {}
+
+  /// Both must outlive this object.
+  detail::store_client_id add(entity_core& core, row_database& database);
+  void offer(detail::store_client_id client, const entity_action::offer& action, time_point now);
+  void offer(detail::store_client_id client, const entity_action::poll& action, time_point now);
+
+  /// Returns the next call that has rows; nullptr if none may start. Probes succeed at once.
+  [[nodiscard]] std::shared_ptr<call> start(time_point now);
+  void execute(call& running);
+  /// The call fails as a whole. If it was executed before, its writes stay.
+  static void time_out(call& running);
+  void finish(call& running, time_point now);
+  [[nodiscard]] time_point next_deadline() const { return scheduler_.next_deadline(); }
+
+private:
+  struct client_state {
+    entity_core* core = nullptr;
+    row_database* database = nullptr;
+    std::shared_ptr<const wakeup_query> query{};
+  };
+
+  static void execute(call& running, call::part& part, row_database& database);
+
+  detail::store_scheduler scheduler_;
+  std::vector<client_state> clients_;
+};
+
+} // namespace caf_gossip::test

@@ -1,0 +1,188 @@
+// A wakeup that crashes its host is parked, and takes no other entity with it.
+#include "caf_gossip/entities/activation/crash_guard.hpp"
+
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+#include <boost/test/unit_test.hpp>
+
+#include "tests/support/entities/core_cluster.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+struct poisoned_cluster : core_cluster {
+  poisoned_cluster() {
+    cfg.store = store_kind::conditional;
+    survives_wakeup = [this](char host, const std::string& key) {
+      // What has started beside the crash does not finish either.
+      if (poison.contains(key) && !crashed) {
+        crashed = host;
+        blocked.insert(host);
+        slow_stores.insert(host);
+        is_lost = [](const shard_message&) { return true; };
+      }
+      return crashed != host;
+    };
+  }
+
+  /// Removes a host that has crashed, and restarts it if a supervisor is there.
+  void supervise(duration span, bool restarts = true) {
+    for (const auto end = now + span; now < end; pass(25ms)) {
+      if (!crashed)
+        continue;
+      const char host = *std::exchange(crashed, std::nullopt);
+      ++crashes;
+      cores.erase(host);
+      running.erase(host);
+      held_calls.clear();
+      blocked.clear();
+      slow_stores.clear();
+      is_lost = {};
+      started_after[host] += 1s;
+      if (!restarts)
+        std::erase(members, host);
+      show(members);
+    }
+  }
+
+  std::string parked_keys() {
+    std::string keys;
+    for (auto& [name, member] : cores)
+      for (const auto& entity : member.parked())
+        keys += entity.key;
+    return keys;
+  }
+
+  void write_reminders(int count, wake_time due) {
+    for (int id = 0; id < count; ++id)
+      write_row(std::to_string(id), {{}, false, {{"r", due}}});
+  }
+
+  std::string members = "a";
+  std::set<std::string> poison{"17"};
+  std::optional<char> crashed;
+  int crashes = 0;
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(crash_guard, poisoned_cluster)
+
+BOOST_AUTO_TEST_CASE(parks_a_reminder_after_three_crashes_and_none_beside_it) {
+  write_reminders(100, wall() + 5000);
+  show(members);
+  supervise(1min);
+  BOOST_TEST(crashes == 3);
+  BOOST_TEST(parked_keys() == "17");
+  BOOST_TEST(warnings.back().key.value_or("") == "17");
+  for (int id = 0; id < 100; ++id)
+    BOOST_TEST(state_of(std::to_string(id)) == (id == 17 ? "x" : "x*"));
+  send('a', "17", "");
+  BOOST_TEST(response == "x", "its requests still run");
+}
+
+BOOST_AUTO_TEST_CASE(keeps_it_parked_on_its_next_owner_until_it_is_resumed) {
+  cfg.idle = 1s;
+  write_reminders(20, wall());
+  show(members);
+  supervise(10s);
+  show("ab", "ab", "b");
+  supervise(10s);
+  BOOST_TEST((crashes == 2 && core('b').parked().size() == 1U));
+  poison.clear();
+  BOOST_TEST(core('b').resume_parked("3", now) == 0U);
+  BOOST_TEST(core('b').resume_parked("17", now) == 1U);
+  pass(100ms);
+  BOOST_TEST((state_of("17") == "x*" && parked_keys().empty()));
+}
+
+BOOST_AUTO_TEST_CASE(parks_each_of_several_and_one_behind_a_failing_reminder) {
+  write_reminders(30, wall());
+  write_row("17", {{}, false, {{"bad", wall() - 1}, {"r", wall()}}});
+  failing_reminders = {"bad"};
+  poison = {"2", "4"};
+  survives_wakeup = [this, next = survives_wakeup](char host, const std::string& key) {
+    if (key == "17" && !wakeups.back().postponed.empty())
+      poison.insert(key);
+    const bool survives = next(host, key);
+    poison.erase("17");
+    return survives;
+  };
+  show(members);
+  supervise(1min);
+  BOOST_TEST(parked_keys() == "1724");
+  BOOST_TEST(crashes <= 6);
+}
+
+BOOST_AUTO_TEST_CASE(parks_a_remembered_entity_and_rejects_its_messages) {
+  for (int id = 0; id < 50; ++id)
+    write_row(std::to_string(id), {{}, true});
+  show(members);
+  supervise(20s);
+  BOOST_TEST((crashes == 2 && parked_keys() == "17"));
+  send('a', "17", "");
+  BOOST_TEST(last_error.starts_with("the entity is parked"));
+  for (const auto& [key, row] : store)
+    BOOST_TEST(detail::crash_mark_of(row.state).attempts == (key == "17" ? 2 : 0), key);
+}
+
+BOOST_AUTO_TEST_CASE(ends_when_a_request_moves_the_reminder) {
+  write_reminders(20, wall());
+  show(members);
+  supervise(10s);
+  poison.clear();
+  send('a', "17", "@1000");
+  BOOST_TEST(parked_keys().empty());
+  pass(1s);
+  BOOST_TEST(state_of("17") == "x*");
+}
+
+BOOST_AUTO_TEST_CASE(costs_a_punctual_reminder_no_write) {
+  show(members);
+  send('a', "anna", "@5000");
+  pass(5s);
+  BOOST_TEST((state_of("anna") == "*" && write_batches.size() == 2U));
+}
+
+BOOST_AUTO_TEST_CASE(keeps_all_states_with_replicas_alone) {
+  cfg.store = store_kind::none;
+  cfg.replicas = 1;
+  for (const auto* hosts : {"ab", "abc", "abcd"}) {
+    cores.clear();
+    running.clear();
+    members = hosts;
+    crashes = 0;
+    show(members);
+    for (int id = 0; id < 50; ++id)
+      send('a', std::to_string(id), "1");
+    send('a', "17", "@1000");
+    supervise(20s, false);
+    BOOST_TEST((crashes <= 2 && parked_keys() == "17"), hosts);
+    for (int id = 0; id < 50; ++id) {
+      send(members[0], std::to_string(id), "");
+      BOOST_TEST(response == "1");
+    }
+  }
+  BOOST_TEST(losses.empty());
+}
+
+BOOST_AUTO_TEST_CASE(lets_no_other_type_of_the_host_run_beside_a_suspect) {
+  write_reminders(20, wall());
+  host_lock = std::make_shared<detail::wakeup_lock>();
+  BOOST_REQUIRE(host_lock->try_lock(detail::wakeup_lock::mode::exclusive));
+  poison.clear();
+  show(members);
+  pass(1s);
+  BOOST_TEST(wakeups.empty());
+  host_lock->unlock(detail::wakeup_lock::mode::exclusive);
+  pass(100ms);
+  BOOST_TEST(fired.size() == 20U);
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test

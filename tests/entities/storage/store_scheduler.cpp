@@ -1,0 +1,152 @@
+// The order and size of a store's calls.
+#include "caf_gossip/entities/storage/store_scheduler.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/entities/storage/store_fitness.hpp"
+
+namespace caf_gossip::test {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+using lane = detail::store_lane;
+using client_list = std::vector<detail::store_client_id>;
+
+struct three_types {
+  three_types() {
+    for (int count = 0; count < 3; ++count)
+      (void)scheduler.add_client();
+  }
+
+  void offer_all(lane target) {
+    for (const detail::store_client_id client : {0U, 1U, 2U})
+      scheduler.offer(client, target, now);
+  }
+  /// Each type has this many rows.
+  detail::store_ticket start(std::size_t rows = 1) {
+    auto ticket = scheduler.start(now).value();
+    ticket.fill([rows](auto, detail::batch_size room) {
+      return detail::batch_size{std::min(rows, room.rows), 0};
+    });
+    return ticket;
+  }
+  void finish(const detail::store_ticket& ticket, std::size_t failures = 0) {
+    scheduler.note_outcome(ticket, failures, now);
+    scheduler.finish(ticket);
+  }
+
+  detail::store_scheduler scheduler{{.calls_max = 3}, 1};
+  time_point now{1h};
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(store_scheduler, three_types)
+
+BOOST_AUTO_TEST_CASE(runs_one_batch_of_each_kind_for_all_types_side_by_side) {
+  for (const auto target : {lane::load, lane::check, lane::write, lane::poll})
+    offer_all(target);
+  const std::vector tickets{start(), start(), start()};
+  for (const auto& ticket : tickets)
+    BOOST_TEST(ticket.size.rows == 3U);
+  BOOST_TEST((!scheduler.start(now) && scheduler.next_deadline() == never));
+  finish(tickets[0]);
+  BOOST_TEST(scheduler.start(now).has_value());
+}
+
+BOOST_AUTO_TEST_CASE(lets_the_types_take_turns_when_one_fills_the_batch) {
+  offer_all(lane::write);
+  const auto first = start(5000);
+  BOOST_TEST((first.served == 1U && first.size.rows == 1024U));
+  scheduler.offer(0, lane::write, now);
+  BOOST_TEST(!scheduler.start(now));
+  finish(first);
+  BOOST_TEST((start().clients == client_list{1, 2, 0}));
+}
+
+BOOST_AUTO_TEST_CASE(gathers_the_polls_of_all_types) {
+  scheduler.offer(0, lane::poll, now);
+  scheduler.offer(1, lane::poll, now + 10ms);
+  BOOST_TEST((scheduler.next_deadline() == now + detail::store_scheduler::poll_gathering));
+  scheduler.offer(2, lane::poll, now);
+  BOOST_TEST(start().clients.size() == 3U);
+}
+
+BOOST_AUTO_TEST_CASE(alternates_jobs_and_writes_and_never_overlaps_them) {
+  scheduler.offer(0, lane::write, now);
+  auto ticket = start();
+  offer_all(lane::job);
+  for (const auto expected_lane : {lane::job, lane::write, lane::job}) {
+    if (ticket.lane == lane::write)
+      scheduler.offer(0, lane::write, now);
+    BOOST_TEST(!scheduler.start(now));
+    finish(ticket);
+    ticket = start();
+    BOOST_TEST((ticket.lane == expected_lane));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(shrinks_slow_batches_but_not_those_of_a_distant_store) {
+  const auto rows_after = [this](duration round_trip, duration row_time) {
+    std::size_t rows = 0;
+    for (int round = 0; round < 30; ++round) {
+      scheduler.offer(0, lane::write, now);
+      const auto ticket = start(round == 0 ? 1 : 5000);
+      rows = ticket.size.rows;
+      now += round_trip + row_time * static_cast<duration::rep>(rows);
+      finish(ticket);
+    }
+    return rows;
+  };
+  BOOST_TEST(rows_after(400ms, 10us) == 1024U);
+  const auto rows = rows_after(1ms, 5ms);
+  BOOST_TEST((rows >= 25 && rows <= 50), rows);
+}
+
+BOOST_AUTO_TEST_CASE(bounds_loads_by_the_bytes_of_the_last_batch) {
+  scheduler.offer(0, lane::load, now);
+  auto ticket = start(5000);
+  ticket.size.bytes = ticket.size.rows << 20U;
+  finish(ticket);
+  scheduler.offer(0, lane::load, now);
+  BOOST_TEST(start(5000).size.rows == 8U);
+}
+
+BOOST_AUTO_TEST_CASE(probes_after_a_failure_until_a_probe_succeeds) {
+  scheduler.offer(0, lane::check, now);
+  finish(start(), 1);
+  const auto probe = start();
+  BOOST_TEST((probe.lane == lane::probe));
+  finish(probe, 1);
+  BOOST_TEST((scheduler.next_deadline() == now + 1s));
+  now += 1s;
+  finish(start());
+  BOOST_TEST((scheduler.next_deadline() == never));
+}
+
+BOOST_AUTO_TEST_CASE(a_host_is_unfit_only_while_it_fails_alone) {
+  detail::store_fitness fitness;
+  const auto observe = [&](bool is_failing, bool do_others_work, duration span) {
+    for (const auto end = now + span; now < end; now += 500ms)
+      fitness.update(is_failing, do_others_work, now);
+    return fitness.is_fit();
+  };
+  BOOST_TEST(observe(true, true, 9s));
+  BOOST_TEST(observe(true, false, 1min));
+  BOOST_TEST(observe(true, true, 9s));
+  BOOST_TEST(!observe(true, true, 2s));
+  BOOST_TEST(!observe(false, true, 4s));
+  BOOST_TEST(!observe(true, false, 1min));
+  BOOST_TEST(observe(false, false, 6s));
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
