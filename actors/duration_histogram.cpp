@@ -4,6 +4,7 @@
 #include <cassert>
 #include <cstddef>
 #include <locale>
+#include <numeric>
 #include <sstream>
 
 namespace caf_gossip {
@@ -44,6 +45,22 @@ std::string duration_histogram::samples(const std::string& name, const std::stri
 
 std::string duration_histogram::text(const std::string& name, const std::string& help) const {
   return "# HELP " + name + " " + help + "\n# TYPE " + name + " histogram\n" + samples(name, "");
+}
+
+double estimate_quantile(std::span<const double> bounds, std::span<const std::uint64_t> counts,
+                         double quantile) {
+  assert(counts.size() == bounds.size() + 1);
+  const auto total = std::accumulate(counts.begin(), counts.end(), std::uint64_t{0});
+  auto rank = quantile * static_cast<double>(total);
+  for (std::size_t bucket = 0; bucket < bounds.size(); ++bucket) {
+    const auto count = static_cast<double>(counts[bucket]);
+    if (count > 0 && rank <= count) {
+      const auto lower = bucket == 0 ? 0 : bounds[bucket - 1];
+      return lower + (bounds[bucket] - lower) * rank / count;
+    }
+    rank -= count;
+  }
+  return bounds.back();
 }
 
 } // namespace caf_gossip

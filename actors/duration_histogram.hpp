@@ -32,4 +32,9 @@ private:
   double sum_ = 0;
 };
 
+/// Interpolates within a bucket, as Prometheus does, and returns at most the highest bound.
+/// `counts` has one more element than `bounds`, and not only zeros.
+[[nodiscard]] double estimate_quantile(std::span<const double> bounds,
+                                       std::span<const std::uint64_t> counts, double quantile);
+
 } // namespace caf_gossip

@@ -58,6 +58,11 @@ CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::key_batch_request))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::key_batch))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::enable_voting))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::flush_topology))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::report_request))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::host_report))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::resume_request))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::pause_request))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::change_count))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip_internal)
 

@@ -25,15 +25,19 @@
 #include "actors/admin/label_history.hpp"
 #include "actors/admin/metrics_text.hpp"
 #include "actors/admin/page.hpp"
+#include "actors/admin/report_json.hpp"
 #include "actors/admin/traffic_json.hpp"
 #include "actors/clocks.hpp"
 #include "actors/directory/published_actor.hpp"
+#include "actors/entities/entity_services.hpp"
+#include "actors/entities/inspection/host_survey.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/lines/event_lines.hpp"
 #include "actors/lines/readable_value.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/messages.hpp"
 #include "actors/type_ids.hpp"
+#include "actors/worker_canary.hpp"
 #include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/text/lines.hpp"
@@ -63,6 +67,8 @@ struct admin_context {
   const std::shared_ptr<const entity_types> entities;
   /// Null if this node has no remoting.
   const std::shared_ptr<remoting> wire;
+  caf::actor_system& sys;
+  const std::shared_ptr<worker_canary> canary = std::make_shared<worker_canary>(sys);
   /// It holds this context.
   const net::http_server* server = nullptr;
   const std::shared_ptr<event_log> events =
@@ -213,6 +219,29 @@ std::string query_or_body(const net::http_request& request, std::string_view nam
   return value.empty() ? request.body : decode_url(value);
 }
 
+/// Returns `fallback` without `?limit=`, and nothing if it is not a number from 1 to `highest`.
+std::optional<std::uint32_t> limit_in(const net::http_request& request, std::uint32_t fallback,
+                                      std::uint32_t highest) {
+  const auto text = query_value(request.target, "limit");
+  auto limit = fallback;
+  const auto read = std::from_chars(text.data(), text.data() + text.size(), limit);
+  const bool is_number = read.ec == std::errc{} && read.ptr == text.data() + text.size();
+  return text.empty() || (is_number && limit >= 1 && limit <= highest) ? std::optional{limit}
+                                                                       : std::nullopt;
+}
+
+http_response wrong_limit(std::uint32_t highest) {
+  return problem(400, "limit must be 1 to " + std::to_string(highest));
+}
+
+/// Empty if the node is ready.
+std::string readiness_problem(const admin_context& at) {
+  if (at.canary->are_workers_stuck())
+    return stuck_workers_finding().what;
+  const auto why_not = at.node.why_not_ready();
+  return why_not ? why_not->what : "";
+}
+
 /// The hosts parse the id.
 entity_selector selected_entity(const admin_request& request) {
   return {request.name, "", query_or_body(request.request, "id")};
@@ -260,15 +289,15 @@ http_response member(admin_context& at, const admin_request& what) {
 
 http_response node(admin_context& at, const admin_request&) {
   const auto now = at.node.snapshot();
-  const auto why_not = at.node.why_not_ready();
+  const auto why_not = readiness_problem(at);
   return json_answer({{"id", now->self.id},
                       {"address", to_string(now->self.address)},
                       {"incarnation", now->self.incarnation},
                       {"mode", to_string(now->mode)},
                       {"joined", now->joined},
                       {"isolated", now->is_isolated},
-                      {"ready", !why_not},
-                      {"why_not_ready", why_not ? why_not->what : ""},
+                      {"ready", why_not.empty()},
+                      {"why_not_ready", why_not},
                       {"phase", to_string(now->phase)},
                       {"members", now->members.size()},
                       {"confirmed_peers", now->confirmed_peers},
@@ -279,8 +308,11 @@ http_response node(admin_context& at, const admin_request&) {
 http_response doctor(admin_context& at, const admin_request& request) {
   const bool is_poll = query_value(request.request.target, "poll") == "true";
   auto counters = is_poll ? at.polled_counters.baseline() : at.last_counted;
+  auto findings = diagnose(at.node, at.cfg, *at.events, counters);
+  if (at.canary->are_workers_stuck())
+    findings.insert(findings.begin(), stuck_workers_finding());
   json result = json::array();
-  for (const auto& one : diagnose(at.node, at.cfg, *at.events, counters))
+  for (const auto& one : findings)
     result.push_back({{"what", one.what}, {"advice", one.advice}});
   if (is_poll)
     at.polled_counters.record(std::move(counters), std::chrono::steady_clock::now());
@@ -354,10 +386,10 @@ http_response entities(admin_context& at, const admin_request&) {
 
 http_response entity_ids(admin_context& at, const admin_request& request) {
   list_entities query{request.name, "", query_or_body(request.request, "after")};
-  const auto limit = query_value(request.request.target, "limit");
-  const auto read = std::from_chars(limit.data(), limit.data() + limit.size(), query.page_size);
-  if (!limit.empty() && (read.ec != std::errc{} || read.ptr != limit.data() + limit.size()))
-    return problem(400, "limit must be 1 to " + std::to_string(list_entities::page_size_max));
+  const auto limit = limit_in(request.request, query.page_size, list_entities::page_size_max);
+  if (!limit)
+    return wrong_limit(list_entities::page_size_max);
+  query.page_size = *limit;
   const auto page = at.node.list_entities(std::move(query));
   return page ? json_answer(entity_page_json(*page)) : refusal(page.error());
 }
@@ -370,6 +402,44 @@ http_response show_entity(admin_context& at, const admin_request& request) {
 
 http_response remove_entity(admin_context& at, const admin_request& request) {
   return done(at.node.delete_entity({selected_entity(request)}));
+}
+
+http_response top(admin_context& at, const admin_request& request) {
+  const auto limit = limit_in(request.request, 10, report_request::ranked_max);
+  if (!limit)
+    return wrong_limit(report_request::ranked_max);
+  const auto reports =
+      survey_hosts(at.sys, report_request{query_or_body(request.request, "type"), *limit, 0});
+  return reports ? json_answer(top_json(*reports, *limit)) : refusal(reports.error());
+}
+
+http_response parked(admin_context& at, const admin_request&) {
+  const auto reports = survey_hosts(at.sys, report_request{"", 0, report_request::parked_max});
+  return reports ? json_answer(parked_json(*reports)) : refusal(reports.error());
+}
+
+/// A forgotten id must not resume all entities, because they may crash their hosts again.
+http_response resume_parked(admin_context& at, const admin_request& request) {
+  resume_request command{request.name, query_or_body(request.request, "id")};
+  if (command.id->empty() != (query_value(request.request.target, "all") == "true"))
+    return problem(400, "expected either ?id=ID or ?all=true");
+  if (command.id->empty())
+    command.id.reset();
+  const auto counts = survey_hosts(at.sys, command);
+  if (!counts)
+    return refusal(counts.error());
+  for (const auto& [host, failure] : counts->missing)
+    if (failure.code == errc::invalid_argument)
+      return refusal(failure);
+  return json_answer(resumed_json(*counts));
+}
+
+http_response pause_wakeups(admin_context& at, const admin_request& request) {
+  return done(request_on_host(at.sys, request.name, pause_request{true}));
+}
+
+http_response resume_wakeups(admin_context& at, const admin_request& request) {
+  return done(request_on_host(at.sys, request.name, pause_request{false}));
 }
 
 // -- events ---------------------------------------------------------------------------------------
@@ -538,20 +608,23 @@ http_response description(admin_context&, const admin_request&) {
 
 http_response metrics(admin_context& at, const admin_request&) {
   const process_counters more{at.counter->uncounted(), at.server->refused(),
-                              at.wire ? &at.wire->counters() : nullptr};
+                              at.wire ? &at.wire->counters() : nullptr,
+                              at.canary->are_workers_stuck()};
   return {200, "text/plain; version=0.0.4",
           metrics_text(at.node, more) + at.durations->text()
               + entity_metrics_text(at.node, *at.entities)};
 }
 
-http_response live(admin_context&, const admin_request&) {
+http_response live(admin_context& at, const admin_request&) {
+  if (at.canary->are_workers_stuck())
+    return {503, "text/plain", stuck_workers_finding().what + "\n"};
   return {200, "text/plain", "alive\n"};
 }
 
 http_response ready(admin_context& at, const admin_request&) {
-  const auto why_not = at.node.why_not_ready();
-  return why_not ? http_response{503, "text/plain", why_not->what + "\n"}
-                 : http_response{200, "text/plain", "ready\n"};
+  const auto why_not = readiness_problem(at);
+  return why_not.empty() ? http_response{200, "text/plain", "ready\n"}
+                         : http_response{503, "text/plain", why_not + "\n"};
 }
 
 } // namespace answers
@@ -572,6 +645,13 @@ constexpr admin_route routes[] = {
     {"GET", "/v1/entities/", "type", answers::entity_ids, "list one page of entity ids"},
     {"GET", "/v1/entity/", "type", answers::show_entity, "describe the entity given by `?id=`"},
     {"DELETE", "/v1/entity/", "type", answers::remove_entity, "delete the entity given by `?id=`"},
+    {"GET", "/v1/top", "", answers::top, "show the load and the top entities of each type"},
+    {"GET", "/v1/parked", "", answers::parked, "list the parked entities"},
+    {"DELETE", "/v1/parked/", "type", answers::resume_parked,
+     "resume the parked entity given by `?id=`, or all with `?all=true`"},
+    {"PUT", "/v1/wakeups-paused/", "id", answers::pause_wakeups, "pause the wakeups of a host"},
+    {"DELETE", "/v1/wakeups-paused/", "id", answers::resume_wakeups,
+     "resume the wakeups of a host"},
     {"GET", "/v1/events", "", answers::events, "stream events (server-sent events)"},
     {"GET", "/v1/blocked", "", answers::blocked, "list the blocked members"},
     {"PUT", "/v1/blocked/", "id", answers::block, "stop exchanging state with a member"},
@@ -764,7 +844,7 @@ expected<admin_endpoint> open_admin_endpoint(caf::actor_system& sys, const confi
     return tl::unexpected{token.error()};
   const auto at = std::make_shared<admin_context>(
       admin_context{cluster::of(sys), cfg, *token, std::move(state), std::move(counter),
-                    std::move(entities), std::move(wire)});
+                    std::move(entities), std::move(wire), sys});
   auto server = std::make_unique<net::http_server>(
       [at](const net::http_request& what) { return answer_if_allowed(*at, what); },
       net::http_limits{}, is_health_check);
@@ -772,6 +852,8 @@ expected<admin_endpoint> open_admin_endpoint(caf::actor_system& sys, const confi
   auto bound = server->start(cfg.admin_address);
   if (!bound)
     return fail(bound.error().code, "gossip.admin-address: " + bound.error().text);
+  if (const auto* services = entity_services::of(sys); services && services->service_thread())
+    at->canary->start(services->service_thread());
   auto keeper = sys.spawn<caf::hidden>(event_keeper, at->events, at->durations, at->labels);
   return at->node.subscribe_prefix(keeper, std::string{down_notice_prefix}).map([&] {
     return admin_endpoint{std::move(server), std::move(*bound), std::move(keeper)};

@@ -242,6 +242,11 @@ std::vector<finding> bootstrap_findings(const membership_snapshot& now, const co
            "set gossip.state-dir, or gossip.bootstrap-expect to more than half of the members"}};
 }
 
+finding stuck_workers_finding() {
+  return {"all CAF workers of this node have been stuck for 10 s or more",
+          "find the handlers with `gossipctl top` or a debugger, and restart the process"};
+}
+
 std::vector<finding> wrong_clocks(const membership_snapshot& now) {
   const std::string advice = "synchronize the clocks of the hosts (NTP)";
   const auto text = [](const std::string& whose, std::chrono::milliseconds ahead,

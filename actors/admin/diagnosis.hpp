@@ -37,6 +37,9 @@ struct doctor_baseline {
 [[nodiscard]] std::vector<finding> bootstrap_findings(const membership_snapshot& now,
                                                       const config& cfg);
 
+/// For a node whose `worker_canary` has stopped.
+[[nodiscard]] finding stuck_workers_finding();
+
 /// Returns which clocks differ, and whose is wrong.
 [[nodiscard]] std::vector<finding> wrong_clocks(const membership_snapshot& now);
 

@@ -10,6 +10,7 @@
 #include "caf_gossip/base/text/decimal_text.hpp"
 
 #include "actors/entities/entity_types.hpp"
+#include "actors/entities/region/entity_monitor.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -35,6 +36,7 @@ constexpr entity_metric entity_metrics[] = {
     {"unreadable", &entity_stats::unreadable, "entities whose state this host cannot read"},
     {"overdue_reminders", &entity_stats::overdue_reminders, "reminders that are late"},
     {"stalled_shards", &entity_stats::stalled_shards, "shards whose migration is stalled"},
+    {"store_failing", &entity_stats::store_failing, "whether this host cannot use the store"},
     {"refused_total", &entity_stats::refused, "rejected messages"},
     {"dropped_total", &entity_stats::dropped, "messages that were accepted and then dropped"},
 };
@@ -58,7 +60,7 @@ std::string type_label(const std::string& type) {
   return label + '"';
 }
 
-std::string store_labels(const std::string& type, std::string_view name, std::string_view value) {
+std::string labels_with(const std::string& type, std::string_view name, std::string_view value) {
   return type_label(type).append(",").append(name).append("=\"").append(value).append("\"");
 }
 
@@ -89,11 +91,38 @@ private:
   std::string text_;
 };
 
+void write_request_metrics(family_writer& out, const std::vector<typed_request_metrics>& types) {
+  const auto add_counters = [&](auto field) {
+    for (const auto& metrics : types)
+      out.add(type_label(metrics.type), metrics.counters.*field);
+  };
+  out.begin("entities_requests_total", "requests and one-way messages that were handled or shed");
+  add_counters(&request_counters::requests);
+  out.begin("entities_failures_total", "failed requests and one-way messages, by cause");
+  for (const auto& metrics : types)
+    for (std::size_t cause = 0; cause < request_failure_names.size(); ++cause)
+      out.add(labels_with(metrics.type, "cause", request_failure_names[cause]),
+              metrics.counters.failures[cause]);
+  out.begin("entities_mailbox_seconds", "time that a message waited on its host", "histogram");
+  add_counters(&request_counters::mailbox_time);
+  out.begin("entities_handler_seconds", "duration of a turn", "histogram");
+  add_counters(&request_counters::handler_time);
+  out.begin("entities_commit_seconds", "time that a response waited for the store or the replicas",
+            "histogram");
+  add_counters(&request_counters::commit_time);
+  out.begin("entities_stuck", "entities that have been in one handler, or blocked, for 5 s");
+  for (const auto& metrics : types)
+    out.add(type_label(metrics.type), metrics.stuck);
+  out.begin("entities_parked", "entities that are parked because they crashed a host");
+  for (const auto& metrics : types)
+    out.add(type_label(metrics.type), metrics.parked);
+}
+
 void write_store_metrics(family_writer& out, const std::vector<typed_store_metrics>& stores) {
   const auto add_calls = [&](auto field) {
     for (const auto& [type, metrics] : stores)
       for (std::size_t call = 0; call < store_call_names.size(); ++call)
-        out.add(store_labels(type, "call", store_call_names[call]), metrics.by_call[call].*field);
+        out.add(labels_with(type, "call", store_call_names[call]), metrics.by_call[call].*field);
   };
   out.begin("store_call_seconds", "latency of the calls to the store", "histogram");
   add_calls(&store_metrics::calls::latency);
@@ -102,7 +131,7 @@ void write_store_metrics(family_writer& out, const std::vector<typed_store_metri
   out.begin("store_writes_total", "rows that were sent to the store, by outcome");
   for (const auto& [type, metrics] : stores)
     for (std::size_t outcome = 0; outcome < write_outcomes.size(); ++outcome)
-      out.add(store_labels(type, "outcome", write_outcomes[outcome]), metrics.rows[outcome]);
+      out.add(labels_with(type, "outcome", write_outcomes[outcome]), metrics.rows[outcome]);
   out.begin("store_blocked_seconds", "duration of the store call in progress");
   for (const auto& [type, metrics] : stores)
     out.add(type_label(type), std::chrono::duration<double>{metrics.blocked_for}.count());
@@ -111,7 +140,8 @@ void write_store_metrics(family_writer& out, const std::vector<typed_store_metri
 } // namespace
 
 std::string entity_metrics_text(const std::vector<entity_stats>& types,
-                                const std::vector<typed_store_metrics>& stores) {
+                                const std::vector<typed_store_metrics>& stores,
+                                const std::vector<typed_request_metrics>& requests) {
   family_writer out;
   for (const auto& metric : entity_metrics) {
     out.begin("entities_" + std::string{metric.name}, metric.help);
@@ -122,6 +152,7 @@ std::string entity_metrics_text(const std::vector<entity_stats>& types,
             "whether this host is excluded from shard placement, or its store is failing");
   for (const auto& stats : types)
     out.add(type_label(stats.kind), stats.problem.empty() ? 0 : 1);
+  write_request_metrics(out, requests);
   write_store_metrics(out, stores);
   return out.text();
 }
@@ -130,11 +161,18 @@ std::string entity_metrics_text(const cluster& node, const entity_types& types) 
   auto hosted = published_entity_stats(node, {}).value_or(std::vector<entity_stats>{});
   std::erase_if(hosted, [self = node.self().id](const auto& host) { return host.member != self; });
   std::vector<typed_store_metrics> stores;
-  for (const auto& known : types.all())
-    if (auto& region = *known.region; region.config().has_store())
+  std::vector<typed_request_metrics> requests;
+  for (const auto& known : types.all()) {
+    auto& region = *known.region;
+    auto& monitor = region.monitor();
+    const auto now = monitor.now();
+    requests.push_back({region.name(), monitor.measure(now).total, monitor.stuck_count(now),
+                        region.parked().size()});
+    if (region.config().has_store())
       stores.push_back(
           {region.name(), region.store().monitor().metrics(std::chrono::steady_clock::now())});
-  return entity_metrics_text(hosted, stores);
+  }
+  return entity_metrics_text(hosted, stores, requests);
 }
 
 } // namespace caf_gossip

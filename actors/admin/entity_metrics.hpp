@@ -1,9 +1,11 @@
 /// The metrics of the entity types that this node hosts, and of their stores, for Prometheus.
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <vector>
 
+#include "actors/entities/region/request_counters.hpp"
 #include "actors/stores/store_monitor.hpp"
 #include "caf_gossip/entities/census.hpp"
 
@@ -17,9 +19,18 @@ struct typed_store_metrics {
   store_metrics metrics;
 };
 
+struct typed_request_metrics {
+  std::string type;
+  request_counters counters;
+  std::size_t stuck = 0;
+  std::size_t parked = 0;
+};
+
 /// Each sample has the label `type`. A metric without samples keeps its HELP and TYPE lines.
-[[nodiscard]] std::string entity_metrics_text(const std::vector<entity_stats>& types,
-                                              const std::vector<typed_store_metrics>& stores);
+[[nodiscard]] std::string
+entity_metrics_text(const std::vector<entity_stats>& types,
+                    const std::vector<typed_store_metrics>& stores,
+                    const std::vector<typed_request_metrics>& requests = {});
 /// The same for the types that this node hosts.
 [[nodiscard]] std::string entity_metrics_text(const cluster& node, const entity_types& types);
 

@@ -105,6 +105,12 @@ void append(std::string& to, std::string_view part, Metrics what) {
   inspect(writer, what);
 }
 
+void append_flag(std::string& to, const std::string& name, const char* meaning, bool is_set) {
+  const auto metric = "caf_gossip_" + name;
+  to += "# HELP " + metric + " whether " + meaning + "\n# TYPE " + metric + " gauge\n" + metric
+        + (is_set ? " 1\n" : " 0\n");
+}
+
 void append_members(std::string& to, const membership_snapshot& now, bool is_ready) {
   std::map<std::string_view, int> by_status;
   for (const auto status :
@@ -112,17 +118,12 @@ void append_members(std::string& to, const membership_snapshot& now, bool is_rea
     by_status[to_string(status)] = 0;
   for (const auto& member : now.members)
     ++by_status[to_string(member.rec.status)];
-  to += "# HELP caf_gossip_joined whether this node has joined a cluster\n"
-        "# TYPE caf_gossip_joined gauge\n"
-        "caf_gossip_joined "
-        + std::to_string(now.joined ? 1 : 0)
-        + "\n"
-          "# HELP caf_gossip_ready whether this node is ready for traffic\n"
-          "# TYPE caf_gossip_ready gauge\n"
-          "caf_gossip_ready "
-        + std::to_string(is_ready ? 1 : 0)
-        + "\n# HELP caf_gossip_members members as this node sees them, by status\n"
-          "# TYPE caf_gossip_members gauge\n";
+  append_flag(to, "joined", "this node has joined a cluster", now.joined);
+  append_flag(to, "ready", "this node is ready for traffic", is_ready);
+  append_flag(to, "client", "this node is a client, and so no member",
+              now.mode == node_mode::client);
+  to += "# HELP caf_gossip_members members as this node sees them, by status\n"
+        "# TYPE caf_gossip_members gauge\n";
   for (const auto& [status, count] : by_status)
     to.append("caf_gossip_members{status=\"")
         .append(status)
@@ -134,7 +135,8 @@ void append_members(std::string& to, const membership_snapshot& now, bool is_rea
 
 std::string metrics_text(const cluster& node, const process_counters& more) {
   std::string result;
-  append_members(result, *node.snapshot(), node.is_ready());
+  append_members(result, *node.snapshot(), node.is_ready() && !more.are_workers_stuck);
+  append_flag(result, "workers_stuck", "all workers of CAF are stuck", more.are_workers_stuck);
   if (const auto membership = node.metrics())
     append(result, "membership", *membership);
   append(result, "state", node.state_metrics());

@@ -23,6 +23,7 @@ struct process_counters {
   std::uint64_t admin_refused = 0;
   /// Null if this node has no remoting.
   const link_counters* remote_messages = nullptr;
+  bool are_workers_stuck = false;
 };
 
 [[nodiscard]] std::string metrics_text(const cluster& node, const process_counters& more);

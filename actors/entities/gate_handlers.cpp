@@ -11,6 +11,7 @@
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/entity_types.hpp"
+#include "actors/entities/inspection/host_reports.hpp"
 #include "actors/entities/region/entity_peers.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
@@ -68,6 +69,14 @@ caf::response_promise delegate_inspection(caf::event_based_actor* gate, const st
   return promise;
 }
 
+template <class Response, class Request>
+caf::result<Response> execute_at_gate(caf::event_based_actor* gate, const Request& request) {
+  const auto* found = entity_services::of(gate->system());
+  if (found == nullptr)
+    return to_caf({errc::already_stopped, "this node is terminating"});
+  return to_result(execute_on_host(found->entities(), request, gate->context()));
+}
+
 } // namespace
 
 caf::message_handler entity_handlers(caf::event_based_actor* gate) {
@@ -108,6 +117,9 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
       [=](header_ref header, shard_grant& x) { receive_bare(header, std::move(x)); },
       [=](header_ref header, shard_snapshots& x) { receive_bare(header, std::move(x)); },
       [=](header_ref header, const shard_echo& x) { receive_bare(header, x); },
+      [=](const report_request& x) { return execute_at_gate<host_report>(gate, x); },
+      [=](const resume_request& x) { return execute_at_gate<change_count>(gate, x); },
+      [=](const pause_request& x) { return execute_at_gate<change_count>(gate, x); },
       [=](const key_batch_request& x) { return delegate_inspection(gate, x.type, x); },
       [=](const describe_entity& x) { return delegate_inspection(gate, x.entity.type, x); },
       [=](const delete_entity& x) { return delegate_inspection(gate, x.entity.type, x); }};

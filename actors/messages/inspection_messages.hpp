@@ -1,8 +1,10 @@
-/// What an `entity_inspector` requests from the `caf.gate` of a host, and the responses.
+/// What an `entity_inspector` and the admin endpoint request from the `caf.gate` of a host, and the
+/// responses.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -46,6 +48,80 @@ struct key_batch {
   bool has_store = false;
 };
 
+// -- only for `reporting_hosts` -------------------------------------------------------------------
+
+/// Asks for a `host_report`.
+struct report_request {
+  static constexpr std::uint32_t ranked_max = 100;
+  static constexpr std::uint32_t parked_max = 1000;
+
+  /// Empty = all types.
+  std::string type;
+  /// How many entities of each type to name in each ranking, and as parked.
+  std::uint32_t ranked = 0;
+  std::uint32_t parked = 0;
+};
+
+struct reported_entity {
+  /// As in `listed_entity`. Only the label is set for a very long id.
+  std::string id;
+  std::string label;
+  std::uint64_t value = 0;
+  /// The message type of a slow turn, or why the entity is parked.
+  std::string detail;
+};
+
+/// The recent measurements of an `entity_monitor`.
+struct type_report {
+  std::string type;
+  /// The time that the requests, failures and buckets cover.
+  std::uint64_t counter_ms = 0;
+  std::uint64_t requests = 0;
+  /// By the name of the cause, without zeros.
+  std::map<std::string, std::uint64_t> failures;
+  /// By `request_counters::time_bounds`.
+  std::vector<std::uint64_t> mailbox_buckets;
+  std::vector<std::uint64_t> handler_buckets;
+  std::vector<std::uint64_t> commit_buckets;
+  std::uint64_t stuck_count = 0;
+  std::uint64_t parked_count = 0;
+  /// The time that `busiest` covers. The values are turns, nanoseconds and bytes.
+  std::uint64_t ranking_ms = 0;
+  std::vector<reported_entity> busiest;
+  std::vector<reported_entity> slowest;
+  std::vector<reported_entity> largest;
+  std::vector<reported_entity> parked;
+};
+
+struct host_report {
+  std::vector<type_report> types;
+};
+
+/// Resumes parked entities. Its response is a `change_count`.
+struct resume_request {
+  std::string type;
+  /// As text. Nothing = all.
+  std::optional<std::string> id;
+};
+
+/// Pauses or resumes the wakeups of all types of a host. Its response is a `change_count`.
+struct pause_request {
+  bool is_paused = false;
+};
+
+struct change_count {
+  std::uint64_t count = 0;
+};
+
+CAF_GOSSIP_FIELDS(report_request, type, ranked, parked)
+CAF_GOSSIP_FIELDS(reported_entity, id, label, value, detail)
+CAF_GOSSIP_FIELDS(type_report, type, counter_ms, requests, failures, mailbox_buckets,
+                  handler_buckets, commit_buckets, stuck_count, parked_count, ranking_ms, busiest,
+                  slowest, largest, parked)
+CAF_GOSSIP_FIELDS(host_report, types)
+CAF_GOSSIP_FIELDS(resume_request, type, id)
+CAF_GOSSIP_FIELDS(pause_request, is_paused)
+CAF_GOSSIP_FIELDS(change_count, count)
 CAF_GOSSIP_FIELDS(listing_position, is_in_store, shard, after)
 CAF_GOSSIP_FIELDS(key_batch_request, type, key_type, position, limit)
 CAF_GOSSIP_FIELDS(key_batch, entities, last, shards, has_store)

@@ -1,4 +1,7 @@
 # Alert rules for the metrics of caf_gossip nodes. alerts_test.yml shows when they fire.
+#
+# A job must contain one cluster. The ranges suit scrape intervals of up to 1 m. A rule that waits
+# longer than its range ignores a single error.
 groups:
   - name: caf_gossip
     rules:
@@ -17,11 +20,15 @@ groups:
           summary: "{{ $labels.instance }} suspects {{ $value }} members"
           description: "The suspected members have not been declared dead, so other nodes still reach them. Check the network between these nodes."
       - alert: GossipClusterSplit
-        expr: max by (job) (sum by (job, instance) (caf_gossip_members)) != min by (job) (sum by (job, instance) (caf_gossip_members))
+        # The sides of an even split agree on the size, but see fewer members than Prometheus scrapes.
+        expr: >-
+          max by (job) (sum by (job, instance) (caf_gossip_members)) != min by (job) (sum by (job, instance) (caf_gossip_members))
+          or count by (job) (sum by (job, instance) (caf_gossip_members) unless on (job, instance) caf_gossip_client == 1)
+          > max by (job) (sum by (job, instance) (caf_gossip_members))
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The nodes of {{ $labels.job }} disagree on the cluster size"
+          summary: "The nodes of {{ $labels.job }} do not form one cluster"
           description: "A network partition or a split brain. Compare `gossipctl members` on both sides."
       - alert: GossipNodeUnhealthy
         expr: caf_gossip_membership_local_health > 4
@@ -37,7 +44,9 @@ groups:
           summary: "{{ $labels.instance }} receives messages that it cannot decrypt"
           description: "A node has an outdated keyring, or an unauthenticated peer connects to the gossip port."
       - alert: GossipStoreUnavailable
-        expr: increase(caf_gossip_store_failures_total[1m]) > 0 or caf_gossip_store_blocked_seconds > 5
+        expr: >-
+          caf_gossip_entities_store_failing > 0 or caf_gossip_store_blocked_seconds > 5
+          or (increase(caf_gossip_store_failures_total[3m]) > 0 and increase(caf_gossip_store_failures_total[3m] offset 3m) > 0)
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -51,15 +60,15 @@ groups:
           summary: "Entity type {{ $labels.type }} is unhealthy on {{ $labels.instance }}"
           description: "The host is assigned no shards, or has unreadable states, overdue reminders or stalled migrations. Run `gossipctl doctor`."
       - alert: GossipStoreSlow
-        expr: histogram_quantile(0.99, sum by (job, instance, type, le) (rate(caf_gossip_store_call_seconds_bucket[1m]))) > 1
-        for: 1m
+        expr: histogram_quantile(0.99, sum by (job, instance, type, le) (rate(caf_gossip_store_call_seconds_bucket[3m]))) > 1
+        for: 4m
         labels: {severity: warning}
         annotations:
           summary: "The store of entity type {{ $labels.type }} is slow on {{ $labels.instance }}"
           description: "More than 1 % of the calls take over a second. Check the load and the locks of the database."
       - alert: GossipStoreConflicts
-        expr: increase(caf_gossip_store_writes_total{outcome="conflict"}[1m]) > 0
-        for: 1m
+        expr: increase(caf_gossip_store_writes_total{outcome="conflict"}[3m]) > 0
+        for: 4m
         labels: {severity: warning}
         annotations:
           summary: "Writes of entity type {{ $labels.type }} keep conflicting on {{ $labels.instance }}"
@@ -71,16 +80,81 @@ groups:
           summary: "The store refuses states of entity type {{ $labels.type }} on {{ $labels.instance }}"
           description: "These states are not saved. The log of the host has the error of the database."
       - alert: GossipEntityMessagesLost
-        expr: rate(caf_gossip_entities_refused_total[1m]) + rate(caf_gossip_entities_dropped_total[1m]) > 0
-        for: 1m
+        expr: rate(caf_gossip_entities_refused_total[3m]) + rate(caf_gossip_entities_dropped_total[3m]) > 0
+        for: 4m
         labels: {severity: warning}
         annotations:
           summary: "Entity type {{ $labels.type }} keeps rejecting or dropping messages on {{ $labels.instance }}"
           description: "A buffer is full, or messages time out while their shard is unavailable. Run `gossipctl entities --wide`."
       - alert: GossipRemoteMessagesFailing
-        expr: rate(caf_gossip_actors_messages_failed_total[1m]) + rate(caf_gossip_actors_requests_failed_total[1m]) > 0
-        for: 1m
+        expr: rate(caf_gossip_actors_messages_failed_total[3m]) + rate(caf_gossip_actors_requests_failed_total[3m]) > 0
+        for: 4m
         labels: {severity: warning}
         annotations:
           summary: "Remote messages of {{ $labels.instance }} keep failing"
           description: "`gossipctl traffic` on that host shows the errors for each peer."
+      - alert: GossipWorkersStuck
+        expr: caf_gossip_workers_stuck > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "All CAF workers of {{ $labels.instance }} are stuck"
+          description: "The process runs no actors. `gossipctl top` names the stuck entities. Restart the process."
+      - alert: GossipEntityRequestsFailing
+        expr: >-
+          sum by (job, type, cause) (rate(caf_gossip_entities_failures_total{cause!="application_error"}[3m]))
+          / on (job, type) group_left sum by (job, type) (rate(caf_gossip_entities_requests_total[3m])) > 0.05
+        for: 4m
+        labels: {severity: critical}
+        annotations:
+          summary: "Over 5 % of the requests to entity type {{ $labels.type }} fail with {{ $labels.cause }}"
+          description: "`gossipctl doctor` has an example with the entity and the error."
+      - alert: GossipEntityApplicationErrors
+        expr: >-
+          sum by (job, type, cause) (rate(caf_gossip_entities_failures_total{cause="application_error"}[3m]))
+          / on (job, type) group_left sum by (job, type) (rate(caf_gossip_entities_requests_total[3m])) > 0.25
+        for: 4m
+        labels: {severity: warning}
+        annotations:
+          summary: "Entity type {{ $labels.type }} responds to over 25 % of its requests with an error"
+          description: "`gossipctl doctor` has an example. Check the services that the handlers call."
+      - alert: GossipEntityHandlersFailing
+        expr: increase(caf_gossip_entities_failures_total{cause=~"handler_failed|unhandled"}[3m]) > 0
+        for: 4m
+        labels: {severity: warning}
+        annotations:
+          summary: "Messages to entity type {{ $labels.type }} keep failing with {{ $labels.cause }} on {{ $labels.instance }}"
+          description: "A handler throws, or none matches. `gossipctl doctor` and the log name the entity and the message type."
+      - alert: GossipEntityStuck
+        expr: caf_gossip_entities_stuck > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} entities of type {{ $labels.type }} are stuck on {{ $labels.instance }}"
+          description: "A handler does not return, or awaits a response while messages wait. `gossipctl doctor` names the entity."
+      - alert: GossipEntityParked
+        expr: caf_gossip_entities_parked > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} entities of type {{ $labels.type }} are parked on {{ $labels.instance }}"
+          description: "Their wakeups have crashed a host. See `gossipctl entities parked`, fix the handler, and resume them."
+      - alert: GossipEntityQueuesOld
+        expr: histogram_quantile(0.99, sum by (job, instance, type, le) (rate(caf_gossip_entities_mailbox_seconds_bucket[3m]))) > 1
+        for: 4m
+        labels: {severity: warning}
+        annotations:
+          summary: "Messages to entity type {{ $labels.type }} wait long on {{ $labels.instance }}"
+          description: "More than 1 % wait for over a second. `gossipctl top` names the busiest entities."
+      - alert: GossipEntityHandlersSlow
+        expr: histogram_quantile(0.99, sum by (job, instance, type, le) (rate(caf_gossip_entities_handler_seconds_bucket[3m]))) > 1
+        for: 4m
+        labels: {severity: warning}
+        annotations:
+          summary: "The handlers of entity type {{ $labels.type }} are slow on {{ $labels.instance }}"
+          description: "More than 1 % of the turns take over a second. `gossipctl top` names the slowest entities."
+      - alert: GossipEntityCommitsSlow
+        expr: histogram_quantile(0.99, sum by (job, instance, type, le) (rate(caf_gossip_entities_commit_seconds_bucket[3m]))) > 1
+        for: 4m
+        labels: {severity: warning}
+        annotations:
+          summary: "The commits of entity type {{ $labels.type }} are slow on {{ $labels.instance }}"
+          description: "More than 1 % of the responses wait over a second for the store or the replicas."

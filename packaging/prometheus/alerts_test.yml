@@ -1,8 +1,10 @@
 # promtool test rules alerts_test.yml
+# The series have Prometheus' default scrape interval. Evaluations also fall between the samples.
 rule_files: [alerts.yml]
 evaluation_interval: 15s
 tests:
-  - interval: 15s
+  - name: every rule fires after its fault has begun
+    interval: 1m
     input_series:
       - {series: 'caf_gossip_joined{job="c", instance="a"}', values: "1x20"}
       - {series: 'caf_gossip_joined{job="c", instance="b"}', values: "1x8 0x12"}
@@ -11,7 +13,7 @@ tests:
       - {series: 'caf_gossip_members{job="c", instance="b", status="up"}', values: "2x20"}
       - {series: 'caf_gossip_members{job="c", instance="b", status="suspect"}', values: "0x8 1x12"}
       - {series: 'caf_gossip_membership_local_health{job="c", instance="a"}', values: "0x8 8x12"}
-      - {series: 'caf_gossip_network_wrong_key_total{job="c", instance="a"}', values: "0x8 3x12"}
+      - {series: 'caf_gossip_network_wrong_key_total{job="c", instance="a"}', values: "0x8 3+3x12"}
       - {series: 'caf_gossip_store_failures_total{job="c", instance="a", type="user"}', values: "0x8 5+5x12"}
       - {series: 'caf_gossip_entities_problem{job="c", instance="a", type="user"}', values: "0x20"}
       - {series: 'caf_gossip_entities_unreadable{job="c", instance="a", type="user"}', values: "0x8 1x12"}
@@ -22,27 +24,32 @@ tests:
       - {series: 'caf_gossip_store_call_seconds_bucket{job="c", instance="a", type="user", call="write", le="+Inf"}', values: "0+100x8 900+100x12"}
       - {series: 'caf_gossip_store_writes_total{job="c", instance="a", type="user", outcome="done"}', values: "0+100x20"}
       - {series: 'caf_gossip_store_writes_total{job="c", instance="a", type="user", outcome="conflict"}', values: "0x8 1+1x12"}
-      - {series: 'caf_gossip_store_writes_total{job="c", instance="a", type="user", outcome="refused"}', values: "0x8 1x12"}
+      - {series: 'caf_gossip_store_writes_total{job="c", instance="a", type="user", outcome="refused"}', values: "0x8 1+1x12"}
       - {series: 'caf_gossip_entities_refused_total{job="c", instance="a", type="user"}', values: "0x20"}
       - {series: 'caf_gossip_entities_dropped_total{job="c", instance="a", type="user"}', values: "0x8 1+1x12"}
       - {series: 'caf_gossip_actors_messages_failed_total{job="c", instance="a"}', values: "0x8 1+1x12"}
       - {series: 'caf_gossip_actors_requests_failed_total{job="c", instance="a"}', values: "0x20"}
-    alert_rule_test:
-      - {eval_time: 2m, alertname: GossipStoreSlow}
-      - {eval_time: 2m, alertname: GossipStoreConflicts}
-      - {eval_time: 2m, alertname: GossipStoreRefusesWrites}
-      - {eval_time: 2m, alertname: GossipEntityMessagesLost}
-      - {eval_time: 2m, alertname: GossipRemoteMessagesFailing}
-      - {eval_time: 2m, alertname: GossipStoreUnavailable}
-      - {eval_time: 2m, alertname: GossipEntitiesUnhealthy}
-      - {eval_time: 2m, alertname: GossipNodeNotJoined}
-      - {eval_time: 2m, alertname: GossipMemberSuspect}
-      - {eval_time: 2m, alertname: GossipClusterSplit}
-      - {eval_time: 2m, alertname: GossipNodeUnhealthy}
-      - {eval_time: 2m, alertname: GossipWrongKey}
+      - {series: 'caf_gossip_workers_stuck{job="c", instance="a"}', values: "0x8 1x12"}
+      - {series: 'caf_gossip_entities_stuck{job="c", instance="a", type="user"}', values: "0x8 1x12"}
+      - {series: 'caf_gossip_entities_parked{job="c", instance="a", type="user"}', values: "0x8 1x12"}
+      - {series: 'caf_gossip_entities_requests_total{job="c", instance="a", type="user"}', values: "0+10x20"}
+      - {series: 'caf_gossip_entities_failures_total{job="c", instance="a", type="user", cause="application_error"}', values: "0x8 5+5x12"}
+      - {series: 'caf_gossip_entities_failures_total{job="c", instance="a", type="user", cause="handler_failed"}', values: "0x8 1+1x12"}
+      - {series: 'caf_gossip_entities_mailbox_seconds_bucket{job="c", instance="a", type="user", le="1"}', values: "0+100x8 800x12"}
+      - {series: 'caf_gossip_entities_mailbox_seconds_bucket{job="c", instance="a", type="user", le="5"}', values: "0+100x8 900+100x12"}
+      - {series: 'caf_gossip_entities_mailbox_seconds_bucket{job="c", instance="a", type="user", le="+Inf"}', values: "0+100x8 900+100x12"}
+      - {series: 'caf_gossip_entities_handler_seconds_bucket{job="c", instance="a", type="user", le="1"}', values: "0+100x8 800x12"}
+      - {series: 'caf_gossip_entities_handler_seconds_bucket{job="c", instance="a", type="user", le="5"}', values: "0+100x8 900+100x12"}
+      - {series: 'caf_gossip_entities_handler_seconds_bucket{job="c", instance="a", type="user", le="+Inf"}', values: "0+100x8 900+100x12"}
+      - {series: 'caf_gossip_entities_commit_seconds_bucket{job="c", instance="a", type="user", le="1"}', values: "0+100x8 800x12"}
+      - {series: 'caf_gossip_entities_commit_seconds_bucket{job="c", instance="a", type="user", le="5"}', values: "0+100x8 900+100x12"}
+      - {series: 'caf_gossip_entities_commit_seconds_bucket{job="c", instance="a", type="user", le="+Inf"}', values: "0+100x8 900+100x12"}
     promql_expr_test:
+      - expr: count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[20m]))
+        eval_time: 8m
+        exp_samples: []
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
-        eval_time: 4m
+        eval_time: 18m30s
         exp_samples:
           - {labels: '{alertname="GossipNodeNotJoined"}', value: 1}
           - {labels: '{alertname="GossipMemberSuspect"}', value: 1}
@@ -56,3 +63,62 @@ tests:
           - {labels: '{alertname="GossipStoreRefusesWrites"}', value: 1}
           - {labels: '{alertname="GossipEntityMessagesLost"}', value: 1}
           - {labels: '{alertname="GossipRemoteMessagesFailing"}', value: 1}
+          - {labels: '{alertname="GossipWorkersStuck"}', value: 1}
+          - {labels: '{alertname="GossipEntityRequestsFailing"}', value: 1}
+          - {labels: '{alertname="GossipEntityApplicationErrors"}', value: 1}
+          - {labels: '{alertname="GossipEntityHandlersFailing"}', value: 1}
+          - {labels: '{alertname="GossipEntityStuck"}', value: 1}
+          - {labels: '{alertname="GossipEntityParked"}', value: 1}
+          - {labels: '{alertname="GossipEntityQueuesOld"}', value: 1}
+          - {labels: '{alertname="GossipEntityHandlersSlow"}', value: 1}
+          - {labels: '{alertname="GossipEntityCommitsSlow"}', value: 1}
+  - name: an even split fires
+    interval: 1m
+    input_series:
+      - {series: 'caf_gossip_members{job="c", instance="a", status="up"}', values: "4x8 2x12"}
+      - {series: 'caf_gossip_members{job="c", instance="b", status="up"}', values: "4x8 2x12"}
+      - {series: 'caf_gossip_members{job="c", instance="c", status="up"}', values: "4x8 2x12"}
+      - {series: 'caf_gossip_members{job="c", instance="d", status="up"}', values: "4x8 2x12"}
+    promql_expr_test:
+      - expr: count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[20m]))
+        eval_time: 8m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="GossipClusterSplit"}', value: 1}
+  - name: a client is no split
+    interval: 1m
+    input_series:
+      - {series: 'caf_gossip_members{job="c", instance="a", status="up"}', values: "2x20"}
+      - {series: 'caf_gossip_members{job="c", instance="b", status="up"}', values: "2x20"}
+      - {series: 'caf_gossip_members{job="c", instance="c", status="up"}', values: "2x20"}
+      - {series: 'caf_gossip_client{job="c", instance="a"}', values: "0x20"}
+      - {series: 'caf_gossip_client{job="c", instance="c"}', values: "1x20"}
+    promql_expr_test:
+      - expr: count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[20m]))
+        eval_time: 20m
+        exp_samples: []
+  - name: a store that fails its probe fires without a request
+    interval: 1m
+    input_series:
+      - {series: 'caf_gossip_entities_store_failing{job="c", instance="a", type="user"}', values: "0x8 1x12"}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="GossipStoreUnavailable"}', value: 1}
+  - name: single errors and some application errors fire nothing
+    interval: 1m
+    input_series:
+      - {series: 'caf_gossip_store_failures_total{job="c", instance="a", type="user"}', values: "0x8 1x12"}
+      - {series: 'caf_gossip_store_writes_total{job="c", instance="a", type="user", outcome="conflict"}', values: "0x8 1x12"}
+      - {series: 'caf_gossip_entities_refused_total{job="c", instance="a", type="user"}', values: "0x8 1x12"}
+      - {series: 'caf_gossip_entities_dropped_total{job="c", instance="a", type="user"}', values: "0x8 1x12"}
+      - {series: 'caf_gossip_entities_failures_total{job="c", instance="a", type="user", cause="handler_failed"}', values: "0x8 1x12"}
+      - {series: 'caf_gossip_entities_requests_total{job="c", instance="a", type="user"}', values: "0+10x20"}
+      - {series: 'caf_gossip_entities_failures_total{job="c", instance="a", type="user", cause="application_error"}', values: "0+2x20"}
+    promql_expr_test:
+      - expr: count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[20m]))
+        eval_time: 20m
+        exp_samples: []

@@ -1,4 +1,5 @@
 // Operators and programs look inside entities that are stored in SQLite.
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
@@ -14,7 +15,11 @@
 #include <caf/scoped_actor.hpp>
 #include <nlohmann/json.hpp>
 
+#include "actors/actor_thread.hpp"
+#include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/host_inspection.hpp"
+#include "actors/entities/inspection/host_survey.hpp"
+#include "actors/entities/region/published_stats.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities.hpp"
@@ -78,6 +83,35 @@ struct administered_host {
   host node{
       {{"node-id", caf::config_value{"host"}}, {"admin-address", caf::config_value{"127.0.0.1:0"}}},
       true};
+};
+
+/// Entities whose handlers do not return until this object is destroyed.
+class stuck_entities {
+public:
+  stuck_entities(host& node, int count) {
+    const auto make = [shared = shared_](caf::stateful_actor<booking>*, const int&) {
+      return caf::behavior{[shared](double) {
+        ++shared->begun;
+        eventually([&] { return shared->is_released.load(); }, 2min);
+      }};
+    };
+    const auto handle = node.facade().entities<int>("stuck", make).value();
+    for (int id = 1; id <= count; ++id) {
+      compat::tell(handle, id, 0.5);
+      BOOST_REQUIRE(eventually([&] { return shared_->begun == id; }));
+    }
+  }
+  stuck_entities(const stuck_entities&) = delete;
+  stuck_entities& operator=(const stuck_entities&) = delete;
+  ~stuck_entities() { shared_->is_released = true; }
+
+private:
+  struct progress {
+    std::atomic<int> begun = 0;
+    std::atomic<bool> is_released = false;
+  };
+
+  const std::shared_ptr<progress> shared_ = std::make_shared<progress>();
 };
 
 #ifdef CAF_GOSSIP_SERVICE_PROGRAM
@@ -220,8 +254,95 @@ BOOST_AUTO_TEST_CASE(are_diagnosed_by_a_gossipd_without_actors) {
   BOOST_TEST(mentions(console.run("entities --wide"), "  unreadable  "));
   BOOST_TEST(mentions(console.run("state get caf.health"), "unreadable=1"));
   BOOST_TEST(mentions(console.run("entities list user", 1), "gossip.actors-enabled=true"));
+  BOOST_TEST(mentions(console.run("top", 1), "gossip.actors-enabled=true"));
+}
+
+BOOST_AUTO_TEST_CASE(are_ranked_paused_and_resumed_from_another_node) {
+  const auto users = create<std::string>("user", {"anna", "bert"});
+  caf::scoped_actor self{node.sys()};
+  for (int i = 0; i < 5; ++i)
+    compat::request(self, users, process_patience, std::string{"bert"}, 1)
+        .receive([](int) {}, [](const caf::error&) { BOOST_FAIL("no response"); });
+  create<int>("order", {7});
+  operator_console console{node, true};
+  BOOST_REQUIRE(eventually([&] { return mentions(console.run("entities"), "order"); }));
+  json top;
+  BOOST_REQUIRE(eventually([&] {
+    top = json::parse(console.run("top user --limit 1 --json", -1), nullptr, false);
+    return top.is_object() && top["missing"].empty();
+  }));
+  BOOST_TEST((top["types"].size() == 1U && top["types"][0]["busiest"].size() == 1U));
+  BOOST_TEST(top["types"][0]["busiest"][0]["id"] == "bert");
+  BOOST_TEST(top["types"][0]["largest"][0]["bytes"] > 0);
+  BOOST_TEST(mentions(console.run("top"), "busiest  host  messages/s\n7        host  "));
+  BOOST_TEST(mentions(console.run("top nothing", 1), "no member hosts the type 'nothing'"));
+  BOOST_TEST(mentions(console.run("top --limit 101", 1), "limit must be 1 to 100"));
+
+  BOOST_TEST(console.run("entities parked") == "type  id  host  reason\n");
+  BOOST_TEST(console.run("entities resume user") == "resumed 0\n");
+  BOOST_TEST(mentions(console.run("entities resume user anna", 1), "is not parked"));
+  BOOST_TEST(mentions(console.run("entities resume order seven", 1), "invalid_argument"));
+  BOOST_TEST(mentions(console.run("entities resume user ''", 1), "expected either"));
+
+  const auto is_paused = [&] { return mentions(console.run("doctor", -1), "wakeups are paused"); };
+  BOOST_TEST(mentions(console.run("wakeups pause", 1), "hosts no entity type"));
+  console.run("wakeups pause host");
+  BOOST_TEST(eventually(is_paused));
+  console.run("wakeups resume host");
+  BOOST_TEST(eventually([&] { return !is_paused(); }));
+}
+
+BOOST_AUTO_TEST_CASE(that_hold_all_workers_fail_the_probes_and_are_named) {
+  {
+    const stuck_entities entities{node, 2};
+    BOOST_TEST(http("GET /health/live").status == 200);
+    // Only now, because a handler could otherwise run on the reader thread of its connection.
+    operator_console console{node, true};
+    BOOST_REQUIRE(eventually([&] { return http("GET /health/live").status == 503; }, 1min));
+    BOOST_TEST(mentions(http("GET /health/ready").body, "all CAF workers"));
+    BOOST_TEST(mentions(http("GET /v1/doctor").body, "all CAF workers"));
+    const auto metrics = http("GET /metrics").body;
+    for (const std::string line :
+         {"workers_stuck 1", "ready 0", "entities_stuck{type=\"stuck\"} 2"})
+      BOOST_TEST(mentions(metrics, "\ncaf_gossip_" + line + "\n"), line);
+    BOOST_TEST(eventually([&] { return mentions(console.run("doctor", -1), "entity 2: stuck"); }));
+    BOOST_TEST(eventually([&] { return mentions(console.run("top"), "2 stuck"); }));
+  }
+  BOOST_TEST(eventually([&] { return http("GET /health/ready").status == 200; }));
 }
 #endif
+
+BOOST_AUTO_TEST_CASE(are_surveyed_without_hosts_that_hang_or_run_an_older_release) {
+  create<int>("order", {7});
+  std::atomic<bool> hangs = true;
+  host old{{{"node-id", caf::config_value{"old"}},
+            {"actors-dispatch", caf::config_value{"scheduler"}},
+            {"seeds", list({node.address()})}},
+           true};
+  auto publisher = old.facade();
+  BOOST_REQUIRE(publisher.start().has_value());
+  entity_stats stats;
+  stats.kind = "order";
+  stats.member = "old";
+  publish_entity_stats(publisher, stats);
+  const auto surveyed = [&](std::size_t responses, std::size_t missing) {
+    const auto result = survey_hosts(node.sys(), report_request{"order"});
+    return result && result->responses.size() == responses && result->missing.size() == missing;
+  };
+  BOOST_TEST(eventually([&] { return surveyed(2, 0); }));
+  entity_services::of(old.sys())->service_thread()->set_alarm(
+      0, time_point{}, [&] { eventually([&] { return !hangs; }); });
+  BOOST_TEST(eventually([&] { return surveyed(1, 1); }));
+  hangs = false;
+  BOOST_TEST(eventually([&] { return surveyed(2, 0); }));
+  BOOST_REQUIRE(publisher.remove_map_state(entity_reports_key, "v1").has_value());
+  BOOST_TEST(eventually([&] { return surveyed(1, 1); }));
+  BOOST_TEST(mentions(http("GET /v1/top").body, "earlier version"));
+  BOOST_TEST(json::parse(http("GET /v1/parked").body)["missing"][0]["host"] == "old");
+  BOOST_TEST(mentions(http("DELETE /v1/parked/order?all=true").body, "earlier version"));
+  BOOST_TEST(http("DELETE /v1/parked/order?all=true&id=7").status == 400);
+  BOOST_TEST(mentions(http("PUT /v1/wakeups-paused/old").body, "earlier version"));
+}
 
 BOOST_AUTO_TEST_SUITE_END()
 

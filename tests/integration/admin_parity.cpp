@@ -15,7 +15,8 @@ namespace {
 
 using names = std::set<std::string>;
 
-/// The function of the facade behind each request. A request with none is about the process itself.
+/// The function of the facade behind each request. A request with none is about the process itself,
+/// or only for operators.
 const std::map<std::string, std::string> function_of{
     {"GET /v1/members", "snapshot"},
     {"GET /v1/members/", "subscribe"}, // with replay
@@ -32,6 +33,11 @@ const std::map<std::string, std::string> function_of{
     {"GET /v1/entities/", "list_entities"},
     {"GET /v1/entity/", "describe_entity"},
     {"DELETE /v1/entity/", "delete_entity"},
+    {"GET /v1/top", ""},
+    {"GET /v1/parked", ""},
+    {"DELETE /v1/parked/", ""},
+    {"PUT /v1/wakeups-paused/", ""},
+    {"DELETE /v1/wakeups-paused/", ""},
     {"GET /v1/events", "subscribe"},
     {"GET /v1/blocked", "blocks"},
     {"PUT /v1/blocked/", "block_members"},

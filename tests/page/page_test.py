@@ -178,13 +178,15 @@ class PageTest(unittest.TestCase):
         first = self.start_host("node-1", "zone-a")
         others = [self.start_host(f"node-{i}", f"zone-{zone}", first) for i, zone in enumerate("abbc", 2)]
         self.browser.get(first.url)
-        hosts = "#entity-types [data-type=sqlite] tbody tr"
+        hosts = "#entity-types [data-type=sqlite] .hosts tbody tr"
         is_balanced = lambda count: lambda rows: len(rows) == count and all(row[2] != "0" and row[3] == "none" for row in rows)
         self.wait_for_rows(hosts, is_balanced(5))
         self.enterContext(first.load(["sqlite", "replicas"], keys=40))
         rows = self.wait_for_rows(hosts, lambda rows: sum(int(row[4]) for row in rows) == 40 and is_balanced(5)(rows))
         self.assertEqual([["node-1", "zone-a"], ["node-5", "zone-c"]], [rows[0][:2], rows[-1][:2]])
         self.wait_for_text("[data-type=sqlite] .totals", "5 hosts, 4,096 shards, 40 activations")
+        self.wait_for_rows("[data-type=sqlite] .busiest tbody tr", lambda rows: len(rows) == 5 and all(int(row[0]) < 40 for row in rows))
+        self.wait_for_text("[data-type=sqlite] .load dl", "handler time")
         self.wait_for_text("[data-type=sqlite] .profile", "key type int32, ")
         self.wait_for_rows("#actors tr", lambda rows: rows == [["sqlite", "singleton", "node-1", "node-2, node-3, node-4, node-5"]])
         self.wait_for_rows("#peers tr", lambda rows: len(rows) == 4 and all(row[1] == "direct" and "0" not in row[2:4] for row in rows))
@@ -208,7 +210,7 @@ class PageTest(unittest.TestCase):
         host = EntityHost(ARGUMENTS.durability_node, "a", "", self.folder, types=["sqlite-alarms"])
         self.addCleanup(host.stop)
         self.browser.get(host.url)
-        hosts = "#entity-types tbody tr"
+        hosts = "#entity-types .hosts tbody tr"
         self.wait_for_rows(hosts, lambda rows: [(row[2], row[9]) for row in rows] == [("4,096", "none")])
         host.request("sqlite-alarms", 7, 3_600_000)  # sets the reminder "alarm" to an hour from now
         self.wait_for_rows(hosts, lambda rows: rows[0][4] == "1")
@@ -238,7 +240,7 @@ class PageTest(unittest.TestCase):
               ["worker", "b"], ["worker", "b"], ["worker", "a"]].map(([name, member]) => ({name, member}));
             responses["/v1/traffic"] = () => [{peer: "b", connection: "relayed", messages_sent: Math.round(performance.now()), messages_received: 5,
               messages_failed: 2, requests_failed: 1, messages_refused: 0, connections_lost: 0}];""")
-        self.wait_for_rows("#entity-types tbody tr", lambda rows: rows == [
+        self.wait_for_rows("#entity-types .hosts tbody tr", lambda rows: rows == [
             ["b", "", "512", "9 out, 9 stalled", "1", "2", "3", "4", "5", "1 conflict, 6 unsaved"],
             ["a", "", "512", "9 in", "0", "0", "0", "0", "0", "none"]])
         self.wait_for_text("#entity-types .problems", "b: <b>disk full</b>")

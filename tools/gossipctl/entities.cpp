@@ -99,4 +99,50 @@ void delete_entity(const node& at, const entity_arguments& arguments) {
   ask_about_entity(at, "DELETE", arguments);
 }
 
+void list_parked(const node& at) {
+  auto parked = at.get("/v1/parked");
+  if (at.as_json) {
+    std::cout << parked.dump(2) << '\n';
+    return;
+  }
+  auto& entities = parked.at("entities");
+  for (auto& entity : entities)
+    entity["id"] = id_with_label(entity);
+  std::cout << table(entities, {"type", "id", "host", "reason"});
+  if (parked.at("total") > entities.size())
+    std::cerr << "gossipctl: showing " << entities.size() << " of " << parked["total"] << '\n';
+  warn_of_missing_hosts(parked);
+}
+
+void resume_parked(const node& at, const entity_arguments& arguments, bool resumes_all) {
+  const auto path = "/v1/parked/" + encode_url(arguments.type);
+  const auto response = resumes_all ? at.ask("DELETE", path + "?all=true")
+                                    : ask_with(at, "DELETE", path + "?id=", arguments.id);
+  const auto result = json::parse(response);
+  std::cout << (at.as_json ? response : "resumed " + result.at("resumed").dump() + "\n");
+  if (!resumes_all && result.at("resumed") > 0)
+    return;
+  warn_of_missing_hosts(result);
+  if (!result.at("missing").empty())
+    throw std::runtime_error{"not all hosts have confirmed the command"};
+  if (!resumes_all)
+    throw std::runtime_error{"the entity is not parked; see `gossipctl entities parked`"};
+}
+
+void set_wakeups_paused(const node& at, const std::string& host, bool is_paused) {
+  const auto id = host.empty() ? at.get("/v1/node").at("id").get<std::string>() : host;
+  at.ask(is_paused ? "PUT" : "DELETE", "/v1/wakeups-paused/" + encode_url(id));
+}
+
+std::string id_with_label(const json& entity) {
+  const auto id = text_of(entity.at("id"));
+  return entity.contains("label") ? id + (id.empty() ? "" : " ") + text_of(entity["label"]) : id;
+}
+
+void warn_of_missing_hosts(const json& response) {
+  for (const auto& host : response.at("missing"))
+    std::cerr << "gossipctl: host " << text_of(host.at("host"))
+              << " is not included: " << text_of(host.at("reason")) << '\n';
+}
+
 } // namespace caf_gossip::tools

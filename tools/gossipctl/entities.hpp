@@ -1,7 +1,9 @@
-/// The commands of gossipctl that list, show and delete single entities.
+/// The commands of gossipctl that list, show, delete and resume single entities.
 #pragma once
 
 #include <string>
+
+#include <nlohmann/json.hpp>
 
 #include "tools/gossipctl/client.hpp"
 
@@ -20,5 +22,15 @@ struct entity_arguments {
 void list_entities(const node& at, const entity_arguments& arguments);
 void show_entity(const node& at, const entity_arguments& arguments);
 void delete_entity(const node& at, const entity_arguments& arguments);
+void list_parked(const node& at);
+/// Also throws if the entity is not parked, or if a host may have missed the command.
+void resume_parked(const node& at, const entity_arguments& arguments, bool resumes_all);
+/// An empty `host` is the node itself.
+void set_wakeups_paused(const node& at, const std::string& host, bool is_paused);
+
+/// Returns the id of an entity in a response, followed by its label if it has one.
+[[nodiscard]] std::string id_with_label(const nlohmann::json& entity);
+/// Prints the hosts that a response does not cover to standard error.
+void warn_of_missing_hosts(const nlohmann::json& response);
 
 } // namespace caf_gossip::tools

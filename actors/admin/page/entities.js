@@ -1,6 +1,6 @@
-// Entity types with their hosts, and the lookup of a single entity.
+// Entity types with their hosts and their load, and the lookup of a single entity.
 
-import { at, cell, compare_names, count_of, draw_fields, draw_list, draw_rows, group_by, make, name_of, number_cell, set_text } from "./elements.js";
+import { at, cell, compare_names, count_of, draw_fields, draw_list, draw_rows, folded, group_by, isolated, make, name_of, number_cell, set_text } from "./elements.js";
 import { zone_of } from "./members.js";
 import { get_json } from "./requests.js";
 import { host_profiles } from "./state.js";
@@ -12,7 +12,7 @@ const key_of = (host) => JSON.stringify([host.kind, host.member]);
 const sum = (hosts, field) => hosts.reduce((total, host) => total + host[field], 0);
 const listed = (...parts) => parts.filter(Boolean).join(", ");
 const needs_attention = (host) =>
-  Boolean(host.problem || host.unreadable || host.overdue_reminders || host.stalled_shards || host.store_delay_ms);
+  Boolean(host.problem || host.unreadable || host.overdue_reminders || host.stalled_shards || host.store_delay_ms || host.store_failing);
 
 // -- hosts ------------------------------------------------------------------------------------------
 
@@ -24,12 +24,13 @@ function migration_cell({ coming, going, stalled_shards }) {
 // Failures and conflicts count since the host has started, so they are highlighted only while they rise.
 function store_cell(host) {
   const text = listed(
+    host.store_failing && "failing",
     host.store_delay_ms && `slow (${host.store_delay_ms / 1000} s or more)`,
     host.store_failures && count_of(host.store_failures, "failure"),
     host.store_conflicts && count_of(host.store_conflicts, "conflict"),
     host.unreadable && `${host.unreadable} unreadable`,
     host.unsaved && `${host.unsaved} unsaved`);
-  const is_bad = host.store_delay_ms || host.unreadable || host.has_new_store_errors || (host.problem && host.store_failures);
+  const is_bad = host.store_failing || host.store_delay_ms || host.unreadable || host.has_new_store_errors || (host.problem && host.store_failures);
   return make("td", { class: is_bad ? "bad" : text ? "" : "muted" }, text || "none");
 }
 
@@ -48,7 +49,7 @@ function fill_type(element, { type, hosts, profile }) {
   element.dataset.type = type;
   set_text(part("h3"), type);
   set_text(part(".profile"), profile);
-  const note = draw_rows(part("tbody"), hosts, ({ member }) => member, cells_of);
+  const note = draw_rows(part(".hosts tbody"), hosts, ({ member }) => member, cells_of);
   const states = sum(hosts, "states");
   const migrating = Math.max(sum(hosts, "coming"), sum(hosts, "going"));
   set_text(part(".totals"), listed(count_of(hosts.length, "host"), count_of(sum(hosts, "slots"), "shard"), migrating && `${migrating} migrating`,
@@ -77,6 +78,51 @@ export async function refresh_entities() {
   draw_list(at("entity-types"), "article", types, ({ type }) => type, fill_type);
   draw_list(at("lookup-type"), "option", types.map(({ type }) => type), (type) => type,
     (option, type) => Object.assign(option, { value: type, textContent: type }));
+}
+
+// -- load -------------------------------------------------------------------------------------------
+
+const slow_turn_seconds = 1;
+
+const rounded = (value) => value.toLocaleString("en", value < 100 ? { maximumSignificantDigits: 2 } : { maximumFractionDigits: 0 });
+const duration_text = (seconds) =>
+  (seconds >= 1 ? `${rounded(seconds)} s` : seconds >= 1e-3 ? `${rounded(seconds * 1e3)} ms` : `${rounded(seconds * 1e6)} µs`);
+const latency_text = (latency) => latency && `p50 ${duration_text(latency.p50)}, p99 ${duration_text(latency.p99)}`;
+
+// Returns rows of a name, a text, and whether the text needs attention.
+function summary_of(load) {
+  const failures = Object.entries(load.failures_per_second).sort(([, a], [, b]) => b - a);
+  return [
+    ["requests", `${rounded(load.requests_per_second)}/s`],
+    ["failures", listed(...failures.map(([cause, rate]) => `${rounded(rate)}/s ${cause}`)) || "none", failures.length > 0],
+    ["entities", listed(load.stuck && `${load.stuck} stuck`, load.parked && `${load.parked} parked`), true],
+    ["mailbox time", latency_text(load.mailbox_seconds)],
+    ["handler time", latency_text(load.handler_seconds)],
+    ["commit time", latency_text(load.commit_seconds)],
+  ].filter(([, text]) => text);
+}
+
+function fill_load(element, load) {
+  element.hidden = !load;
+  if (!load) return;
+  draw_list(element.querySelector("dl"), "div", summary_of(load), ([name]) => name,
+    (row, [name, text, is_bad]) => row.replaceChildren(make("dt", {}, name), make("dd", { class: is_bad ? "bad" : "" }, text)));
+  const draw_ranking = (name, values_of) => draw_rows(element.querySelector(`.${name} tbody`), load[name], ({ host, id }) => JSON.stringify([host, id]),
+    (entity) => [cell(folded(entity.label ?? entity.id)), cell(name_of(entity.host)), ...values_of(entity)]);
+  draw_ranking("busiest", ({ per_second }) => [make("td", { class: "number" }, rounded(per_second))]);
+  draw_ranking("slowest", ({ seconds, message }) =>
+    [make("td", { class: `number ${seconds >= slow_turn_seconds ? "bad" : ""}` }, duration_text(seconds)), cell(folded(message ?? ""))]);
+  draw_ranking("largest", ({ bytes }) => [number_cell(bytes)]);
+}
+
+// Each call asks all hosts. A node without remoting cannot, and says so.
+export async function refresh_load() {
+  const articles = at("entity-types").children;
+  const { types = [], missing = [], failure } = articles.length === 0 ? {} : await get_json("/v1/top?limit=5").catch((error) => ({ failure: error }));
+  const notes = missing.slice(0, 5).map(({ host, reason }) => `${isolated(host)} (${isolated(reason)})`);
+  set_text(at("load-note"), failure ? `No load figures: ${failure.message}`
+    : missing.length > 0 ? `The load figures omit ${count_of(missing.length, "host")}: ${listed(...notes)}` : "");
+  for (const article of articles) fill_load(article.querySelector(".load"), types.find(({ type }) => type === article.dataset.type));
 }
 
 // -- one entity -------------------------------------------------------------------------------------

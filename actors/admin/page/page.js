@@ -3,7 +3,7 @@
 import { refresh_actors } from "./actors.js";
 import { refresh_doctor } from "./doctor.js";
 import { at, set_text } from "./elements.js";
-import { refresh_entities } from "./entities.js";
+import { refresh_entities, refresh_load } from "./entities.js";
 import { on_news, read_events } from "./events.js";
 import { refresh_members, take_events } from "./members.js";
 import { refresh_peers } from "./peers.js";
@@ -53,6 +53,7 @@ const refreshes = [
   every(2000, refresh_cluster),
   every(2000, refresh_traffic),
   every(3000, refresh_state, 10),
+  every(2000, refresh_load, 3),
   ...[refresh_doctor, refresh_entities, refresh_actors, refresh_peers].map((refresh_part) => every(2000, refresh_part, 10)),
 ];
 const refresh = () => refreshes.forEach((run) => run());

@@ -13,6 +13,7 @@
 #include <caf/actor_system.hpp>
 
 #include "actors/entities/region/published_stats.hpp"
+#include "actors/worker_canary.hpp"
 
 namespace caf_gossip {
 
@@ -128,6 +129,7 @@ void entity_monitor::begin_turn(probe& source, const compat::message_signature& 
 }
 
 void entity_monitor::end_turn(probe& source, const turn_sample& sample, time_point now) {
+  worker_canary::note_progress();
   auto& own = stripe_of(source.hash_);
   std::unique_lock guard{own.mutex};
   if (source.running_since_ == never)

@@ -128,6 +128,9 @@ public:
   bool tick(state_access& node, const host_notices& notices, time_point now);
 
   [[nodiscard]] time_point now() const;
+  [[nodiscard]] std::string text_of(const compat::message_signature& message) const {
+    return compat::to_text(system_, message);
+  }
   [[nodiscard]] measurements measure(time_point now);
   [[nodiscard]] rankings rank(std::size_t limit, time_point now);
   [[nodiscard]] std::size_t stuck_count(time_point now) { return find_stuck(0, now).count; }

@@ -10,6 +10,7 @@
 
 #include <array>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,6 +25,8 @@ class state_access;
 
 inline constexpr std::string_view entity_health_key = "caf.health";
 inline constexpr std::string_view entity_faults_key = "caf.faults";
+/// Published once by each host whose gate knows `report_request` and the messages beside it.
+inline constexpr std::string_view entity_reports_key = "caf.reports";
 
 /// What `doctor` reports.
 struct finding {
@@ -58,6 +61,10 @@ void publish_entity_stats(state_access& node, const entity_stats& stats);
 /// and member. Errors: not_started.
 [[nodiscard]] expected<std::vector<entity_stats>> published_entity_stats(const state_access& node,
                                                                          std::string_view type);
+
+/// Returns the hosts that publish `entity_reports_key`. Hosts of 0.4.0 do not, and would log each
+/// such request as refused.
+[[nodiscard]] std::set<node_id> reporting_hosts(const state_access& node);
 
 /// Writes only if they have changed. Omits the last findings if the value would be too large.
 void publish_entity_findings(state_access& node, const std::string& type,

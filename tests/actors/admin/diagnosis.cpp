@@ -118,12 +118,14 @@ BOOST_AUTO_TEST_CASE(reports_conditions_of_entities_while_they_last_and_counters
   BOOST_TEST(read(entity_findings({restarted}, {host}))
              == texts{prefix + "1 messages were dropped since the last check"});
   host.problem = "the database is away";
+  host.store_failing = 1;
   host.store_delay_ms = 4000;
   host.unreadable = 5;
   host.overdue_reminders = 6;
   host.stalled_shards = 7;
   BOOST_TEST(read(entity_findings({host}, {host}))
              == (texts{prefix + "the database is away; 9 states are not saved",
+                       prefix + "this host cannot use the store",
                        prefix + "a call to the store takes 4 s or more; 9 states are not saved",
                        prefix + "5 states cannot be read", prefix + "6 reminders are overdue",
                        prefix + "7 shards are stalled"}));

@@ -1,0 +1,126 @@
+#include "actors/entities/inspection/host_survey.hpp"
+
+#include <algorithm>
+#include <list>
+#include <set>
+#include <string>
+#include <utility>
+
+#include <caf/actor_cast.hpp>
+#include <caf/actor_system.hpp>
+#include <caf/scoped_actor.hpp>
+
+#include "actors/directory/actor_directory.hpp"
+#include "actors/directory/published_actor.hpp"
+#include "actors/entities/entity_services.hpp"
+#include "actors/entities/inspection/host_reports.hpp"
+#include "actors/entities/region/published_stats.hpp"
+#include "actors/error.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "seam/sending.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+/// The members that publish statistics of `type`, or of any type if it is empty.
+expected<std::set<node_id>> surveyed_hosts(caf::actor_system& sys, const std::string& type) {
+  const auto published = published_entity_stats(cluster::of(sys), type);
+  if (!published)
+    return tl::unexpected<error>{published.error()};
+  if (published->empty() && !type.empty())
+    return fail(errc::actor_not_found,
+                "no member hosts the type " + in_quotes(type) + "; see `gossipctl entities`");
+  std::set<node_id> hosts;
+  for (const auto& stats : *published)
+    hosts.insert(stats.member);
+  return hosts;
+}
+
+/// All requests leave before the first response is awaited, so their timeouts run side by side.
+template <class Response, class Request>
+void collect_responses(caf::actor_system& sys, const actor_listing& gates, const Request& request,
+                       survey<Response>& result) {
+  caf::scoped_actor self{sys, true};
+  const auto send = [&](const listed_actor& gate) {
+    return compat::request(self, caf::actor_cast<caf::actor>(gate.handle()), survey_timeout,
+                           request);
+  };
+  std::list<std::pair<node_id, decltype(send(*gates.front()))>> pending;
+  for (const auto& gate : gates)
+    pending.emplace_back(gate->member.id, send(*gate));
+  for (auto& host : pending)
+    std::move(host.second)
+        .receive(
+            [&](Response& response) { result.responses[host.first] = std::move(response); },
+            [&](const caf::error& failure) { result.missing[host.first] = from_caf(failure); });
+}
+
+template <class Response, class Request>
+expected<survey<Response>> ask_hosts(caf::actor_system& sys, const std::set<node_id>& hosts,
+                                     const Request& request) {
+  const auto* services = entity_services::of(sys);
+  if (services == nullptr)
+    return fail(errc::not_started, "this node is not running");
+  auto& directory = *services->directory();
+  if (const auto enabled = directory.require_enabled(); !enabled && !hosts.empty())
+    return tl::unexpected<error>{enabled.error()};
+  const auto node = cluster::of(sys);
+  const auto reporting = reporting_hosts(node);
+  const auto gates = directory.index().find(gate_name);
+  survey<Response> result;
+  actor_listing remote_gates;
+  for (const auto& host : hosts) {
+    const auto gate =
+        std::ranges::find_if(*gates, [&](const auto& listed) { return listed->member.id == host; });
+    if (host == node.self().id) {
+      if (auto response = execute_on_host(services->entities(), request, nullptr))
+        result.responses[host] = std::move(*response);
+      else
+        result.missing[host] = response.error();
+    } else if (!reporting.contains(host)) {
+      result.missing[host] = {errc::wrong_protocol, "it runs an earlier version of caf_gossip"};
+    } else if (gate == gates->end()) {
+      result.missing[host] = {errc::unreachable, "it is joining or leaving"};
+    } else {
+      remote_gates.push_back(*gate);
+    }
+  }
+  if (!remote_gates.empty())
+    collect_responses(sys, remote_gates, request, result);
+  return result;
+}
+
+} // namespace
+
+expected<survey<host_report>> survey_hosts(caf::actor_system& sys, const report_request& request) {
+  return surveyed_hosts(sys, request.type).and_then([&](const auto& hosts) {
+    return ask_hosts<host_report>(sys, hosts, request);
+  });
+}
+
+expected<survey<change_count>> survey_hosts(caf::actor_system& sys, const resume_request& request) {
+  return surveyed_hosts(sys, request.type).and_then([&](const auto& hosts) {
+    return ask_hosts<change_count>(sys, hosts, request);
+  });
+}
+
+expected<void> request_on_host(caf::actor_system& sys, const node_id& host,
+                               const pause_request& request) {
+  const auto result = surveyed_hosts(sys, "").and_then([&](std::set<node_id> hosts) {
+    std::erase_if(hosts, [&](const node_id& other) { return other != host; });
+    return ask_hosts<change_count>(sys, hosts, request);
+  });
+  if (!result)
+    return tl::unexpected<error>{result.error()};
+  if (const auto failed = result->missing.find(host); failed != result->missing.end())
+    return fail(failed->second.code, "host " + in_quotes(host) + ": " + failed->second.text);
+  if (result->responses.empty() || result->responses.at(host).count == 0)
+    return fail(errc::actor_not_found,
+                in_quotes(host) + " hosts no entity type; see `gossipctl entities`");
+  return {};
+}
+
+} // namespace caf_gossip

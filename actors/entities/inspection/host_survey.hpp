@@ -1,0 +1,37 @@
+/// Sends an operator's request to the hosts of entities, and collects their responses.
+///
+/// The calls block for at most `survey_timeout` and need no worker of CAF. Their errors are
+/// not_started, disabled (this node has no remoting), and actor_not_found (no such host).
+#pragma once
+
+#include <chrono>
+#include <map>
+
+#include <caf/fwd.hpp>
+
+#include "actors/messages/inspection_messages.hpp"
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/base/member_ref.hpp"
+
+namespace caf_gossip {
+
+/// For all hosts together. It is short, because other admin requests wait meanwhile.
+inline constexpr std::chrono::seconds survey_timeout{2};
+
+template <class Response>
+struct survey {
+  std::map<node_id, Response> responses;
+  /// The hosts that failed, did not respond in time, or run an older release.
+  std::map<node_id, error> missing;
+};
+
+/// Without a type, a cluster without hosts is no error.
+[[nodiscard]] expected<survey<host_report>> survey_hosts(caf::actor_system& sys,
+                                                         const report_request& request);
+[[nodiscard]] expected<survey<change_count>> survey_hosts(caf::actor_system& sys,
+                                                          const resume_request& request);
+/// Also returns the error of that host.
+[[nodiscard]] expected<void> request_on_host(caf::actor_system& sys, const node_id& host,
+                                             const pause_request& request);
+
+} // namespace caf_gossip

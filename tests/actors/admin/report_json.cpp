@@ -1,0 +1,71 @@
+#include "actors/admin/report_json.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+#include <nlohmann/json.hpp>
+
+#include "actors/entities/region/request_counters.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+using nlohmann::json;
+
+/// 100 requests in `span_ms`, whose handlers took `seconds` each.
+host_report report_with(const std::string& id, std::uint64_t span_ms, double seconds) {
+  type_report report;
+  report.type = "user";
+  report.counter_ms = report.ranking_ms = span_ms;
+  report.requests = 100;
+  report.failures["expired"] = 10;
+  duration_histogram times{request_counters::time_bounds};
+  for (int i = 0; i < 100; ++i)
+    times.add(seconds);
+  report.handler_buckets = times.counts();
+  report.commit_buckets = {7};
+  report.stuck_count = 1;
+  report.parked_count = 2;
+  report.busiest = {{id, "", 60, ""}, {id + "2", "", 1, ""}};
+  report.slowest = {{"hex:01", id, static_cast<std::uint64_t>(seconds * 1e9), "(int)"}};
+  report.parked = {{id, "", 0, "crashed"}};
+  return {{report}};
+}
+
+survey<host_report> two_of_three_hosts() {
+  return {{{"a", report_with("anna", 10'000, 0.75)}, {"b", report_with("bert", 2000, 60)}},
+          {{"c", {errc::timeout, "no response"}}}};
+}
+
+} // namespace
+
+BOOST_AUTO_TEST_SUITE(report_json)
+
+BOOST_AUTO_TEST_CASE(merges_rates_latencies_and_rankings_of_all_hosts) {
+  BOOST_TEST(top_json(two_of_three_hosts(), 2) == json::parse(R"json({
+    "types": [{
+      "type": "user", "requests_per_second": 60, "failures_per_second": {"expired": 6},
+      "mailbox_seconds": null, "handler_seconds": {"p50": 1, "p99": 10}, "commit_seconds": null,
+      "stuck": 2, "parked": 4,
+      "busiest": [{"id": "bert", "host": "b", "per_second": 30},
+                  {"id": "anna", "host": "a", "per_second": 6}],
+      "slowest": [{"id": "hex:01", "label": "bert", "host": "b", "seconds": 60, "message": "(int)"},
+                  {"id": "hex:01", "label": "anna", "host": "a", "seconds": 0.75, "message": "(int)"}],
+      "largest": []}],
+    "missing": [{"host": "c", "reason": "no response"}]})json"));
+}
+
+BOOST_AUTO_TEST_CASE(lists_parked_entities_and_counts_those_that_were_left_out) {
+  const auto parked = parked_json(two_of_three_hosts());
+  BOOST_TEST(parked["entities"].at(1)
+             == (json{{"type", "user"}, {"id", "bert"}, {"host", "b"}, {"reason", "crashed"}}));
+  BOOST_TEST(parked["total"] == 4);
+  BOOST_TEST(resumed_json({{{"a", {1}}, {"b", {2}}}, {}})["resumed"] == 3);
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
