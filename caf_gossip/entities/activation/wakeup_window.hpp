@@ -13,6 +13,8 @@
 namespace caf_gossip::detail {
 
 /// The limit follows the time that wakeups wait: additive increase, multiplicative decrease.
+/// Only a limit in use grows, and a limit out of use starts again (RFC 2861), because quick
+/// handlers at other times say nothing about the next storm.
 class wakeup_window {
 public:
   static constexpr std::size_t limit_min = 4;
@@ -20,17 +22,27 @@ public:
   static constexpr std::chrono::milliseconds delay_target{50};
   /// A wakeup that has not started by then no longer counts.
   static constexpr std::chrono::seconds expiry{5};
+  /// The limit starts again after so long without a wakeup that has needed it.
+  static constexpr std::chrono::seconds validity{1};
 
   [[nodiscard]] bool has_room() const { return waiting_.size() < limit_; }
 
-  void sent(activation_index index, time_point now) { waiting_.emplace_back(index, now); }
+  void sent(activation_index index, time_point now) {
+    if (now > last_used_ + validity)
+      limit_ = std::min(limit_, limit_initial);
+    waiting_.emplace_back(index, now);
+    if (is_used())
+      last_used_ = now;
+  }
 
   void started(activation_index index, time_point now) {
     const auto found = std::ranges::find(waiting_, index, &entry::first);
     if (found == waiting_.end())
       return;
-    limit_ = std::clamp(now - found->second > delay_target ? limit_ - 1 - limit_ / 8 : limit_ + 1,
-                        limit_min, limit_max);
+    if (now - found->second > delay_target)
+      limit_ = std::max(limit_ - 1 - limit_ / 8, limit_min);
+    else if (is_used())
+      limit_ = std::min(limit_ + 1, limit_max);
     forget(index);
   }
 
@@ -50,9 +62,14 @@ public:
 private:
   using entry = std::pair<activation_index, time_point>;
 
+  static constexpr std::size_t limit_initial = 2 * limit_min;
+
+  [[nodiscard]] bool is_used() const { return 2 * waiting_.size() >= limit_; }
+
   /// The oldest first.
   std::vector<entry> waiting_;
-  std::size_t limit_ = 2 * limit_min;
+  std::size_t limit_ = limit_initial;
+  time_point last_used_{};
 };
 
 } // namespace caf_gossip::detail

@@ -118,6 +118,20 @@ BOOST_AUTO_TEST_CASE(leave_the_workers_to_requests_during_a_storm) {
   BOOST_TEST(fired.size() == 2000U);
 }
 
+BOOST_AUTO_TEST_CASE(begin_a_storm_with_a_narrow_window_after_quick_wakeups) {
+  for (int id = 0; id < 600; ++id)
+    write_row(std::to_string(id), {{}, false, {{"r", wall() + (id < 500 ? 3000 : 6000)}}});
+  cfg.idle = 1h;
+  queues_wakeups = true;
+  show("a");
+  for (int round = 0; round < 200; ++round, pass(25ms))
+    while (!queued_wakeups.empty())
+      run_wakeup();
+  BOOST_TEST(fired.size() == 500U);
+  pass(2s);
+  BOOST_TEST(queued_wakeups.size() == 8U);
+}
+
 BOOST_AUTO_TEST_CASE(wait_while_they_are_paused) {
   write_row("anna", {{}, true, {{"r", wall()}}});
   core('a').set_wakeups_paused(true);
