@@ -483,10 +483,17 @@ void activation_table::make_room(shard_id shard, time_point now) {
   constexpr std::size_t share = 64; // Several passivate at a time, so a slow one blocks nothing.
   if (!std::exchange(shards_[shard].is_crowded, true))
     crowded_.push_back(shard);
-  if (!list_of(phase::active).empty()
-      && list_of(phase::evicting).size() + list_of(phase::terminated).size()
-             <= config_.running_max / share)
+  if (list_of(phase::active).empty())
+    return;
+  // With few places that share is one activation, which may be stuck or flooded.
+  const auto patience = config_.wait / 20;
+  const auto& evicting = list_of(phase::evicting);
+  const bool is_stalled =
+      !evicting.empty() && now >= evicting.back().deadline - config_.wait / 2 + patience;
+  if (is_stalled
+      || evicting.size() + list_of(phase::terminated).size() <= config_.running_max / share)
     passivate(list_of(phase::active).begin(), phase::evicting, now);
+  next_expiry_ = std::min(next_expiry_, now + patience);
 }
 
 void activation_table::start(activation_list::iterator target, std::string state, time_point now) {
@@ -759,6 +766,8 @@ void activation_table::expire(time_point now) {
     next_expiry_ = std::min(next_expiry_, next);
     try_handoff(shard, now);
   }
+  if (std::ranges::any_of(crowded_, [&](shard_id id) { return !shards_[id].messages.empty(); }))
+    make_room(crowded_.front(), now);
   next_expiry_ = std::max<time_point>(next_expiry_, now + scan_interval);
 }
 

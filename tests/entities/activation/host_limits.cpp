@@ -39,6 +39,19 @@ BOOST_AUTO_TEST_CASE(passivates_the_least_recently_used_entities_beyond_the_byte
   BOOST_TEST(running['a'].size() == 1U, "one entity always fits");
 }
 
+BOOST_AUTO_TEST_CASE(evicts_another_entity_while_the_first_does_not_react) {
+  cfg.running_max = 2;
+  show("a");
+  send('a', "stuck", "1");
+  send('a', "bert", "1");
+  ignores_passivation = true;
+  send('a', "carl", "2");
+  ignores_passivation = false;
+  pass(cfg.wait / 10);
+  BOOST_TEST(response == "2");
+  BOOST_TEST(running['a'].contains("stuck"));
+}
+
 BOOST_AUTO_TEST_CASE(keeps_one_way_messages_for_a_store_that_is_away) {
   show("a");
   is_store_down = true;
