@@ -20,6 +20,7 @@ crash_guard::crash_guard(const entity_config& config, shard_placement& placement
 crash_guard::~crash_guard() {
   for (auto& [key, target] : suspects_)
     unlock(target);
+  forget_departed();
 }
 
 // -- records --------------------------------------------------------------------------------------
@@ -143,12 +144,28 @@ void crash_guard::deactivating(const std::string& key, bool may_write, time_poin
     entry.record = std::string{};
     return;
   }
-  if (std::exchange(entry.current, entry.found) != entry.found && may_write)
+  if (std::exchange(entry.current, entry.found) != entry.found && may_write) {
     write_(key, entry.record, now);
+    await_durability(target, stage::clearing);
+  }
+  if (may_write && entry.is == stage::clearing && entry.lock == wakeup_lock::mode::exclusive
+      && !is_durable(*target)) {
+    assert(!departed_);
+    departed_.emplace(*target);
+    entry.lock = wakeup_lock::mode::none;
+  }
   erase(target);
 }
 
+void crash_guard::forget_departed() {
+  if (departed_)
+    unlock(departed_->second);
+  departed_.reset();
+}
+
 void crash_guard::release(shard_id shard) {
+  if (departed_ && departed_->second.shard == shard)
+    forget_departed();
   for (auto next = suspects_.begin(); next != suspects_.end();)
     next = next->second.shard == shard ? erase(next) : std::next(next);
 }
@@ -204,7 +221,9 @@ bool crash_guard::is_durable(const suspect_map::value_type& entry) const {
 
 std::vector<std::string> crash_guard::take_marked(time_point now) {
   std::vector<std::string> marked;
-  next_unlock_ = never;
+  if (departed_ && (now >= departed_->second.locked_until || is_durable(*departed_)))
+    forget_departed();
+  next_unlock_ = departed_ ? departed_->second.locked_until : never;
   for (auto next = watched_.begin(); next != watched_.end();) {
     const auto key = next++;
     const auto target = suspects_.find(*key);

@@ -93,7 +93,7 @@ public:
   [[nodiscard]] std::vector<std::string> take_marked(time_point now);
   [[nodiscard]] time_point next_deadline() const { return next_unlock_; }
 
-  [[nodiscard]] bool empty() const { return suspects_.empty(); }
+  [[nodiscard]] bool empty() const { return suspects_.empty() && !departed_; }
   [[nodiscard]] bool is_saturated() const { return lock_holders_ >= concurrent_max; }
   [[nodiscard]] bool is_parked(const std::string& key) const;
   /// Has the entity a mark for a wakeup that it has not got yet?
@@ -125,6 +125,7 @@ private:
                                       time_point now);
   [[nodiscard]] bool lock(suspect_map::iterator target, time_point now);
   void unlock(suspect& target);
+  void forget_departed();
   void await_durability(suspect_map::iterator target, stage next);
   [[nodiscard]] bool is_durable(const suspect_map::value_type& entry) const;
   void stop(suspect_map::iterator target, stage next);
@@ -138,6 +139,8 @@ private:
   const std::shared_ptr<wakeup_lock> lock_;
   const record_writer write_;
   suspect_map suspects_;
+  /// A suspect whose activation has ended keeps the exclusive lock until its mark is durably gone.
+  std::optional<suspect_map::value_type> departed_;
   /// The suspects that hold the lock, or wait for a change to become durable.
   std::set<std::string> watched_;
   std::size_t lock_holders_ = 0;

@@ -183,6 +183,20 @@ BOOST_AUTO_TEST_CASE(lets_no_other_type_of_the_host_run_beside_a_suspect) {
   BOOST_TEST(fired.size() == 20U);
 }
 
+BOOST_AUTO_TEST_CASE(lets_nothing_run_until_the_mark_of_a_passivated_suspect_is_durably_gone) {
+  cfg.save_after = 2s;
+  cfg.idle = 50ms;
+  for (const auto* key : {"anna", "bert"}) {
+    write_row(key, {{}, false, {{"r", wall() - 60'000}}});
+    detail::set_crash_mark(store[key].state, {1, false});
+  }
+  show("a");
+  pass(1500ms);
+  BOOST_TEST(fired.size() == 1U);
+  pass(5s);
+  BOOST_TEST(fired.size() == 2U);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
