@@ -16,12 +16,15 @@
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/turn/entity_turn.hpp"
+#include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "caf_gossip/entities/turn/passivation_state.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
 #include "simulator/connections.hpp"
+#include "simulator/local_faults.hpp"
 #include "simulator/reminder_history.hpp"
 #include "simulator/scheduled_store.hpp"
 #include "simulator/store_model.hpp"
+#include "simulator/worker_pool.hpp"
 
 namespace caf_gossip::test {
 
@@ -32,7 +35,7 @@ using namespace std::chrono_literals;
 /// Requests have numbers from 1 on. The state of an entity is the last write that it has got. A
 /// reminder that fires counts as a write, and has the number of the request that has set it as its
 /// message.
-class entity_world {
+class entity_world final : public fault_target {
 public:
   static constexpr std::size_t entity_count = 24;
   /// The entities from this id on are deleted now and then.
@@ -95,12 +98,16 @@ public:
       run(50ms, 25ms);
     world_.kill(number);
     run(50ms, 25ms); // until all have what the last process has published
+    start_again(number, {0, 1});
+  }
+
+  void start_again(host number, const std::vector<host>& seeds) {
     for (std::size_t id = 1; id < requests_.size(); ++id)
       if (requests_[id].origin == number && requests_[id].is == result::open)
         finish(id, result::unknown);
     for (auto& [other, node] : parts_)
       node.hosts.erase(simulator::id_of(number));
-    world_.start(number, {0, 1});
+    world_.start(number, seeds);
     start(number);
   }
 
@@ -112,11 +119,13 @@ public:
 
   void kill(host number) {
     std::erase(staying_, number);
+    ++crashes_;
     world_.kill(number);
   }
 
   void lose_host(host number) {
     std::erase(staying_, number);
+    ++crashes_;
     world_.lose_host(number);
   }
 
@@ -128,9 +137,65 @@ public:
   void break_connection(host one, host other) { wires_.end(one, other); }
 
   [[nodiscard]] host any() { return staying_[world_.random().below(staying_.size())]; }
-  [[nodiscard]] std::size_t staying() const { return staying_.size(); }
+  [[nodiscard]] std::size_t staying() const override { return staying_.size(); }
   [[nodiscard]] duration up_to(duration limit) {
     return duration{world_.random().below(static_cast<std::uint64_t>(limit.count()))};
+  }
+
+  // -- local faults -------------------------------------------------------------------------------
+
+  /// Follows `check`, and uses new entities, so that it hides nothing that the schedule has caused.
+  void suffer_local_fault() {
+    const auto fault = choose_local_fault(*this, world_.random());
+    is_checking_ = has_slow_entities = false;
+    // Write-behind may lose its unsaved changes in successive crashes, and reports that.
+    is_linearizable = fault != local_fault::poison_reminder || !cfg_.save_after;
+    told_lost.reset();
+    const auto since = requests_.size();
+    const auto keys = run_local_fault(world_, *this, fault, entity_count);
+    settle_down();
+    if (!parked().empty())
+      report("entity " + *parked().begin() + " is parked after a local fault");
+    check_states(keys, since);
+  }
+
+  std::size_t write(const std::string& key) override {
+    const auto id = requests_.size();
+    send(parts_.at(any()), key, false);
+    return id;
+  }
+  [[nodiscard]] std::optional<duration> latency(std::size_t id) const override {
+    return requests_[id].latency;
+  }
+  [[nodiscard]] host owner(const std::string& key) const override {
+    const auto* member = parts_.at(staying_.front()).core->owner(key);
+    return member == nullptr ? staying_.front() : world_.number_of(member->id);
+  }
+  [[nodiscard]] const entity_config& settings() const override { return cfg_; }
+
+  void leave_within(host number, duration limit) override {
+    parts_.at(number).core->begin_leave(limit, world_.now());
+    leave(number);
+  }
+
+  void revive(host number) override {
+    world_.run_for(50ms); // until all have what the last process has published
+    start_again(number, std::vector{staying_});
+  }
+
+  [[nodiscard]] std::set<std::string> parked() const override {
+    std::set<std::string> keys;
+    for (const auto& [number, node] : parts_)
+      for (const auto& [key, reason] : node.core->parked())
+        keys.insert(key);
+    return keys;
+  }
+
+  void resume(const std::string& key) override {
+    for (auto& [number, node] : parts_) {
+      node.core->resume_parked(key, world_.now());
+      settle(node);
+    }
   }
 
   // -- the end ------------------------------------------------------------------------------------
@@ -148,17 +213,27 @@ public:
     resume_parked();
     const bool needs_rescan = cfg_.remember && cfg_.has_store();
     world_.run_for(2 * cfg_.wait + (needs_rescan ? wakeup_poller::rescan_interval : 0s));
+    std::vector<std::string> keys(entity_count);
+    for (std::size_t id = 0; id < entity_count; ++id)
+      keys[id] = std::to_string(id);
+    check_states(keys, 1);
+    return totals_;
+  }
+
+  /// The requests from number `since` on have gone to these entities.
+  void check_states(const std::vector<std::string>& keys, std::size_t since) {
     is_checking_ = true;
     for (const auto& [number, node] : parts_)
       for (const auto& [key, entity] : node.actors)
         was_active_.insert(key);
     // An activation notices the write of another owner only with its own next write.
-    for (std::size_t i = 0; cfg_.store == store_kind::conditional && i < entity_count; ++i)
-      send(parts_.at(any()), std::to_string(i), false);
+    if (cfg_.store == store_kind::conditional)
+      for (const auto& key : keys)
+        write(key);
     world_.run_for(1s);
     const auto first = requests_.size();
-    for (std::size_t i = 0; i < entity_count; ++i)
-      send(parts_.at(any()), std::to_string(i), false);
+    for (const auto& key : keys)
+      write(key);
     world_.run_for(1s);
     std::vector<bool> is_kept(requests_.size());
     for (auto last = first; last < requests_.size(); ++last) {
@@ -182,7 +257,7 @@ public:
       for (auto id = deletion; requests_[deletion].deletes && id > 0; id = requests_[id].before)
         is_kept[id] = true;
     std::set<std::string> poorer;
-    for (std::size_t id = 1; id < first; ++id) {
+    for (auto id = since; id < first; ++id) {
       if (requests_[id].is == result::open && parts_.contains(requests_[id].origin))
         report("request " + std::to_string(id) + " has no result");
       if (requests_[id].is == result::answered && !requests_[id].is_read && !is_kept[id])
@@ -195,7 +270,6 @@ public:
       report(std::to_string(poorer.size()) + " entities have lost changes, and "
              + std::to_string(told_lost.count()) + " shards were reported as lost");
     totals_.losses = poorer.size();
-    return totals_;
   }
 
   /// Hosts that fail in quick succession can make a harmless wakeup look guilty.
@@ -205,6 +279,8 @@ public:
       totals_.parked += node.core->resume_parked(std::nullopt, world_.now());
       settle(node);
     }
+    if (totals_.parked > 0 && crashes_ < detail::crash_guard::attempts_max)
+      report("an entity was parked without repeated crashes");
   }
 
   void report(const std::string& what) { world_.report(world_.node(0), what); }
@@ -241,6 +317,10 @@ private:
     std::size_t life = 0;
     bool deletes = false;
     bool is_rolled_back = false;
+    time_point sent{};
+    /// When it has entered a mailbox.
+    time_point delivered{};
+    std::optional<duration> latency{};
   };
 
   struct numbered final : entity_payload {
@@ -257,6 +337,8 @@ private:
     passivation_state passivation{};
     std::optional<entity_action::passivate> signal{};
     time_point awaits_until{};
+    /// The number of its job that has a worker or waits for one; 0 without a job.
+    std::uint64_t job = 0;
   };
 
   /// What one node has of the entities.
@@ -265,6 +347,7 @@ private:
     member_ref name;
     std::unique_ptr<entity_core> core;
     std::unique_ptr<scheduled_store> calls;
+    std::unique_ptr<worker_pool> workers;
     /// Whether the others have said that they are hosts.
     std::map<node_id, bool> hosts;
     std::set<member_ref> knows;
@@ -277,6 +360,10 @@ private:
   };
   using action = std::function<void(part&)>;
 
+  static bool is_of_local_fault(const std::string& key) { return std::stoul(key) >= entity_count; }
+  static bool is_deletable(const std::string& key) {
+    return std::stoul(key) >= first_deletable && !is_of_local_fault(key);
+  }
   static std::size_t id_in(const entity_payload& what) {
     return static_cast<const numbered&>(what).id;
   }
@@ -296,6 +383,8 @@ private:
                                          is_conditional},
         processes_);
     self.calls->add(*self.core, store);
+    self.workers = std::make_unique<worker_pool>(
+        [=, this](duration after, auto call) { wires_.later(number, after, std::move(call)); });
     for (const auto other : staying_)
       self.hosts[simulator::id_of(other)] = true;
     staying_.push_back(number);
@@ -414,7 +503,7 @@ private:
     });
   }
 
-  [[nodiscard]] std::string disorder() const {
+  [[nodiscard]] std::string disorder() const override {
     std::uint64_t slots = 0;
     for (const auto& [number, one] : parts_) {
       const auto has = one.core->stats();
@@ -432,6 +521,7 @@ private:
   void send(part& from, const std::string& key, bool is_read) {
     is_read |= kept_deleted && kept_deleted->contains(key);
     requests_.push_back({from.number, key, result::open, false, 0, is_read, 0, acknowledged_[key]});
+    requests_.back().sent = world_.now();
     from.core->send(key, std::make_unique<numbered>(requests_.size() - 1), world_.now());
     settle(from);
   }
@@ -462,10 +552,11 @@ private:
     ++(what == result::answered ? totals_.answered : failures);
     if (what != result::answered)
       return;
-    const auto& done = requests_[id];
+    auto& done = requests_[id];
+    done.latency = world_.now() - done.sent;
     if (done.is_rolled_back)
       report("request " + std::to_string(id) + " has succeeded, although its handler has failed");
-    if (std::stoul(done.key) >= first_deletable)
+    if (is_deletable(done.key))
       return check_deletable(id);
     if (is_linearizable && done.writes < done.writes_acknowledged + (done.is_read ? 0 : 1))
       report("request " + std::to_string(id) + " has seen a stale state of entity " + done.key);
@@ -504,8 +595,39 @@ private:
     }
   }
 
+  [[nodiscard]] duration time_of(const std::map<std::string, duration>& slow_handlers,
+                                 const std::string& key) {
+    const auto found = slow_handlers.find(key);
+    return found != slow_handlers.end() ? found->second : up_to(1500us);
+  }
+
+  /// The entity waits for a worker. Its turn takes effect when the handler's time is over.
+  /// `held` is how long it has had a worker, which it keeps for a time slice.
+  void schedule(part& self, const std::string& key, std::optional<duration> held = {}) {
+    constexpr duration time_slice = 5ms;
+    const auto found = self.actors.find(key);
+    if (found == self.actors.end() || found->second.job != 0)
+      return;
+    const auto job = found->second.job = ++jobs_;
+    const auto span =
+        found->second.mailbox.empty() ? up_to(1ms) : time_of(handlers.request_time, key);
+    const bool keeps_worker = held && *held < time_slice;
+    const auto end = [this, &self, key, job, total = keeps_worker ? *held + span : span] {
+      if (const auto same = self.actors.find(key);
+          same != self.actors.end() && same->second.job == job) {
+        same->second.job = 0;
+        work(self, key, total);
+      }
+    };
+    worker_pool::job turn{[span] { return span; }, end};
+    if (keeps_worker)
+      self.workers->continue_with(std::move(turn));
+    else
+      self.workers->submit(std::move(turn));
+  }
+
   /// An entity looks at its next message, or ends after the last one.
-  void work(part& self, const std::string& key) {
+  void work(part& self, const std::string& key, duration held) {
     const auto found = self.actors.find(key);
     if (found == self.actors.end() || found->second.turn.is_closed())
       return;
@@ -527,9 +649,11 @@ private:
     handle(self, key, entity);
     if (has_slow_entities && !is_checking_ && world_.random().below(200) == 0)
       entity.awaits_until = world_.now() + up_to(1500ms);
-    if (!entity.mailbox.empty() || entity.signal || entity.awaits_until > world_.now())
-      later(self.number, std::max(up_to(1ms), entity.awaits_until - world_.now()),
-            [=, this](part& same) { work(same, key); });
+    if (entity.awaits_until > world_.now())
+      later(self.number, entity.awaits_until - world_.now(),
+            [=, this](part& same) { schedule(same, key); });
+    else if (!entity.mailbox.empty() || entity.signal)
+      schedule(self, key, held);
   }
 
   [[nodiscard]] static std::size_t state_in(const std::string& record) {
@@ -580,15 +704,16 @@ private:
 
   /// A handler fails after its changes now and then.
   turn_end write_or_delete(actor& entity, std::size_t id) {
-    auto& write = requests_[id];
-    const auto choice = is_checking_ ? 99 : world_.random().below(100);
-    const bool quits = choice >= 2 && choice < 10 && std::stoul(write.key) >= first_deletable;
+    auto& change = requests_[id];
+    const auto choice =
+        is_checking_ || is_of_local_fault(change.key) ? 99 : world_.random().below(100);
+    const bool quits = choice >= 2 && choice < 10 && is_deletable(change.key);
     if (!quits)
       apply_write(entity, id);
     change_reminder(entity, id);
-    write.is_rolled_back = choice < 3;
-    write.deletes = quits && !write.is_rolled_back;
-    if (write.is_rolled_back)
+    change.is_rolled_back = choice < 3;
+    change.deletes = quits && !change.is_rolled_back;
+    if (change.is_rolled_back)
       entity.turn.fail({errc::entity_failed, "the handler has failed"});
     return quits ? turn_end::quit : choice == 0 ? turn_end::thrown : turn_end::returned;
   }
@@ -599,28 +724,49 @@ private:
         .count();
   }
 
+  void set_reminder(actor& entity, std::size_t id, wake_time delay) {
+    requests_[id].step = {reminder_step::kind::set, id};
+    (void)put_reminder(entity.turn.edit_header(), {"only", wall() + delay, 0, std::to_string(id)});
+  }
+
   void change_reminder(actor& entity, std::size_t id) {
+    if (const auto order = handlers.reminder_orders.extract(requests_[id].key))
+      set_reminder(entity, id, (order.mapped() - world_.now()) / 1ms);
+    if (is_of_local_fault(requests_[id].key))
+      return;
     const auto choice = world_.random().below(64);
     if (choice > 4 || is_checking_ || cfg_.store == store_kind::unconditional)
       return;
-    requests_[id].step = {choice == 0 ? reminder_step::kind::cancel : reminder_step::kind::set, id};
     const auto delay = static_cast<wake_time>(world_.random().below(choice == 1 ? 6000 : 200));
-    if (choice == 0)
-      remove_reminder(entity.turn.edit_header(), "only");
-    else
-      (void)put_reminder(entity.turn.edit_header(),
-                         {"only", wall() + delay, 0, std::to_string(id)});
+    if (choice > 0)
+      return set_reminder(entity, id, delay);
+    requests_[id].step = {reminder_step::kind::cancel, id};
+    remove_reminder(entity.turn.edit_header(), "only");
   }
 
-  void wake(part& self, const entity_action::wake& step) {
+  void crash(host number) {
+    world_.at(world_.now(), [=, this] {
+      kill(number);
+      handlers.crashed.push_back(number);
+    });
+  }
+
+  /// Returns how long the wakeup keeps its worker.
+  duration wake(part& self, const entity_action::wake& step) {
     const auto found = self.actors.find(step.key);
     if (found == self.actors.end() || found->second.turn.is_closed())
-      return;
+      return {};
     self.core->wakeup_started(step.key, world_.now());
     auto& entity = found->second;
-    if (entity.signal)
-      return;
+    // An activation with a wakeup in its mailbox is not idle.
+    if (entity.signal && entity.signal->mode != passivation_mode::if_idle)
+      return {};
     const auto* due = due_reminder(entity.turn.header(), step.now, step.postponed);
+    if (due != nullptr && step.key == handlers.poisoned) {
+      crash(self.number);
+      return {};
+    }
+    const auto span = due == nullptr ? duration{} : time_of(handlers.reminder_time, step.key);
     wakeup_outcome outcome{step.now, step.postponed, step.now};
     totals_.resumed +=
         entity.turn.number() == 1 && due == nullptr && entity.turn.header().is_remembered ? 1 : 0;
@@ -629,6 +775,7 @@ private:
       if (due->due > wall() || is_checking_)
         report("reminder " + due->message + " fires early, or only after a message");
       ++totals_.reminders_fired;
+      handlers.unfired.erase(step.key);
       outcome.fired = {due->name, due->due};
       requests_.push_back({self.number,
                            step.key,
@@ -644,12 +791,15 @@ private:
     }
     entity.turn.note_wakeup(std::move(outcome));
     end_turn(self, step.key, entity, turn_end::returned);
+    return span;
   }
 
   void handle(part& self, const std::string& key, actor& entity) {
     const auto id = entity.mailbox.front().second;
     entity.mailbox.pop_front();
     look_for_twin(self, key);
+    if (detail::request_expiry(cfg_, world_.now() - requests_[id].delivered, [] { return false; }))
+      return reply(self, id, result::not_delivered);
     auto& what = requests_[id];
     if (std::exchange(what.is_seen, true) || what.is == result::not_delivered)
       report("request " + std::to_string(id) + " comes twice, or after it was refused");
@@ -739,17 +889,24 @@ private:
 
   void carry_out(part& self, const entity_action::deliver& step) {
     const auto& key = step.message.header.key;
-    self.actors.at(key).mailbox.emplace_back(step.message.header, id_in(*step.message.payload));
-    later(self.number, up_to(2ms), [=, this](part& same) { work(same, key); });
+    const auto id = id_in(*step.message.payload);
+    auto& mailbox = self.actors.at(key).mailbox;
+    if (detail::mailbox_overflow(cfg_, {mailbox.size(), 0}, 0, 0))
+      return reply(self, id, result::not_delivered);
+    requests_[id].delivered = world_.now();
+    mailbox.emplace_back(step.message.header, id);
+    schedule(self, key);
   }
 
   void carry_out(part& self, const entity_action::wake& step) {
-    later(self.number, up_to(2ms), [=, this](part& same) { wake(same, step); });
+    later(self.number, up_to(2ms), [=, this](part& same) {
+      same.workers->submit({[this, &same, step] { return wake(same, step); }});
+    });
   }
 
   void carry_out(part& self, const entity_action::passivate& step) {
     self.actors.at(step.key).signal = step;
-    later(self.number, 2ms + up_to(3ms), [=, this](part& same) { work(same, step.key); });
+    later(self.number, 2ms + up_to(3ms), [=, this](part& same) { schedule(same, step.key); });
   }
 
   void carry_out(part& self, const entity_action::reap& step) {
@@ -768,8 +925,15 @@ private:
       return false;
     const duration limit =
         first_attempts_of(call->ticket.lane) == detail::store_lane::write ? 5ms : 2ms;
-    later(self.number, up_to(limit), [=, this](const part& caller) {
-      caller.calls->execute(*call);
+    const auto verdict = server.admit(*call, world_.random().below(2) == 0, world_.now());
+    if (verdict.commits_at != never && cfg_.store == store_kind::conditional)
+      for (const auto& batch : call->parts)
+        store.commit_at(verdict.commits_at, batch.rows.writes);
+    later(self.number, up_to(limit) + verdict.takes, [=, this](const part& caller) {
+      if (verdict.fails)
+        scheduled_store::time_out(*call);
+      else
+        caller.calls->execute(*call);
       later(caller.number, up_to(limit),
             [=, this](const part& same) { same.calls->finish(*call, world_.now()); });
     });
@@ -788,8 +952,16 @@ private:
     (void)store.write(step.writes);
   }
 
-  void carry_out(part&, const entity_action::abandon& step) {
-    report("entity " + step.key + " is abandoned, although every activation reacts");
+  void carry_out(part& self, const entity_action::abandon& step) {
+    if (step.key != std::to_string(entity_count))
+      report("entity " + step.key + " is abandoned, although it reacts");
+    auto& entity = self.actors.at(step.key);
+    turn_result last{entity.turn.unrecorded()};
+    entity.job = ++jobs_; // The running handler no longer counts.
+    for (const auto& [header, id] : std::exchange(entity.mailbox, {}))
+      reply(self, id, result::unknown);
+    self.core->commit(step.key, last, world_.now());
+    self.core->terminated(step.key);
   }
 
   void carry_out(part&, const entity_action::unfence&) { report("no member needs unfenced rows"); }
@@ -825,6 +997,8 @@ private:
   std::set<std::pair<member_ref, member_ref>> strangers_;
   time_point last_cut_{};
   std::uint64_t processes_ = 0;
+  std::uint64_t jobs_ = 0;
+  std::size_t crashes_ = 0;
   /// The cluster has been calm and without messages for long. These entities were active then.
   bool is_checking_ = false;
   std::set<std::string> was_active_;
@@ -1025,7 +1199,9 @@ entity_config config_for(entity_schedule which, random_source& random) {
   entity_config cfg;
   cfg.shards = 16;
   cfg.idle = random.below(2) == 0 ? 30ms : 2min;
-  cfg.running_max = random.below(3) == 0 ? 4 : entity_world::entity_count;
+  cfg.running_max = random.below(3) == 0 ? 4 : cfg.running_max;
+  cfg.mailbox_max = 256;
+  cfg.request_age_max = 5s;
   cfg.replicas = which == shifting || which == restarts        ? 2
                  : which == single_deaths || which == majority ? 1
                                                                : random.below(3);
@@ -1067,7 +1243,7 @@ entity_totals run_entities(simulator& nodes, entity_schedule which) {
   all.is_linearizable = cfg.is_write_through() || which == orderly || which == single_deaths
                         || which == shifting || which == restarts;
   all.store.has_hard_faults = which != orderly;
-  all.has_slow_entities = cfg.running_max == entity_world::entity_count;
+  all.has_slow_entities = cfg.running_max >= entity_world::entity_count;
   if (!has_started)
     all.report("the cluster does not start");
   all.run(200ms);
@@ -1087,10 +1263,9 @@ entity_totals run_entities(simulator& nodes, entity_schedule which) {
     change_orderly(nodes, all);
   all.run(300ms);
   const auto result = all.check();
-  if (which == orderly && result.parked > 0)
-    all.report("an entity was parked without a crash");
   if (which == orderly && result.failed > 0)
     all.report(std::to_string(result.failed) + " requests have failed");
+  all.suffer_local_fault();
   return result;
 }
 

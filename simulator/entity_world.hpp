@@ -62,7 +62,8 @@ struct entity_totals {
   std::uint64_t parked = 0;
 };
 
-/// Starts a cluster in an empty simulator, and lets requests go on during the schedule.
+/// Starts a cluster in an empty simulator, and lets requests go on during the schedule. One of
+/// simulator/local_faults.hpp follows, which the totals do not include.
 entity_totals run_entities(simulator& nodes, entity_schedule which);
 
 /// Runs entities with one replica and no store on the nodes of a converged cluster, and loses these

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <utility>
 
 #include "caf_gossip/base/time.hpp"
 
@@ -45,6 +46,13 @@ write_status store_model::apply(database& table, const store_write& write, bool 
   return write_status::done;
 }
 
+void store_model::commit_at(time_point when, std::vector<store_write> writes) {
+  world_.at(when, [table = table_, rows = std::move(writes), is_conditional = is_conditional_] {
+    for (const auto& row : rows)
+      apply(*table, row, is_conditional);
+  });
+}
+
 std::vector<write_result> store_model::write(const std::vector<store_write>& writes) {
   std::vector<write_result> results(writes.size(), {write_status::unknown, "connection closed"});
   if (!happens(25)) {
@@ -54,18 +62,15 @@ std::vector<write_result> store_model::write(const std::vector<store_write>& wri
                            : write_result{apply(*table_, writes[index], is_conditional_)};
     return results;
   }
-  const auto commit = [table = table_, writes, is_conditional = is_conditional_] {
-    for (const auto& write : writes)
-      apply(*table, write, is_conditional);
-  };
   // The commit has happened, will happen, or never happens.
   if (happens(3)) {
-    commit();
+    for (const auto& write : writes)
+      apply(*table_, write, is_conditional_);
   } else if (is_conditional_ && happens(2)) {
     const duration limit = std::chrono::milliseconds{has_hard_faults && happens(2) ? 3000 : 150};
-    world_.at(world_.now()
+    commit_at(world_.now()
                   + duration{world_.random().below(static_cast<std::uint64_t>(limit.count()))},
-              commit);
+              writes);
   }
   return results;
 }

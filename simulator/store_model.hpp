@@ -26,6 +26,8 @@ public:
   check(const std::vector<std::string>& keys) override;
   [[nodiscard]] std::vector<write_result> write(const std::vector<store_write>& writes) override;
   [[nodiscard]] expected<std::vector<wakeup>> poll(const wakeup_query& query) override;
+  /// The writes land although their caller has given up.
+  void commit_at(time_point when, std::vector<store_write> writes);
 
   /// Otherwise every call succeeds.
   bool has_faults = true;
