@@ -298,15 +298,18 @@ statement load_statement(std::span<const typed_key> keys, bool with_states) {
 }
 
 statement write_statement(std::span<const typed_write> writes, const session_limits& limits) {
+  // All rows of the batch wait while one of them is locked.
+  constexpr std::chrono::milliseconds row_lock_timeout{100};
+  const auto lock_timeout = std::to_string(std::min(limits.lock_timeout, row_lock_timeout).count());
   if (const auto& write = *writes.front().row; writes.size() == 1)
     return {write.expected_tag == no_row ? insert_row_sql : update_row_sql,
-            {timeout_text(limits), std::string{writes.front().type}, write.key,
+            {lock_timeout, std::string{writes.front().type}, write.key,
              binary_bigint(write.shard), binary_bigint(write.tag),
              binary_bigint(write.expected_tag), binary_bigint(write.wake_at), write.state,
              binary_bigint(limits.first_lock), binary_bigint(limits.last_lock)}};
   statement request{
       write_batch_sql,
-      {timeout_text(limits), binary_array(writes, &typed_write::type),
+      {lock_timeout, binary_array(writes, &typed_write::type),
        write_array(writes, &store_write::key), write_array(writes, &store_write::shard),
        write_array(writes, &store_write::tag), write_array(writes, &store_write::expected_tag),
        write_array(writes, &store_write::wake_at)}};
