@@ -146,7 +146,7 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
                                                                     &sys, cfg, region);
   const auto manager = sys.spawn<region_manager, caf::hidden + caf::lazy_init>(
       region, proxy, profile_of(*region, options), store_check_of(region, options));
-  module.add(manager); // It terminates before the store's workers.
+  module.add(manager);
   region->open({proxy, manager},
                region->config().has_store() ? executor_for(sys, options.store) : nullptr);
   // So `owner` knows the hosts at once.

@@ -162,16 +162,19 @@ void store_batch_call::probe(const std::string& cluster) {
     }
   if (types.empty())
     return;
-  const std::string any_key;
-  const auto read = [&] {
-    return static_cast<conditional_store&>(store_).load_tags(types.front(), {&any_key, 1});
-  };
-  const auto claim = [&](const auto&) -> expected<std::vector<detail::type_claim>> {
+  // A store of the program need not accept a key that no entity has.
+  const auto use_store = [&]() -> expected<std::vector<detail::type_claim>> {
+    auto& conditional = static_cast<conditional_store&>(store_);
     if (batching_ == nullptr)
-      return std::vector<detail::type_claim>(types.size());
-    return with_count(batching_->claim_types(cluster, types, claim_term), types.size());
+      return conditional.load_key_type(types.front()).map([](const auto&) {
+        return std::vector<detail::type_claim>(1);
+      });
+    const std::string any_key;
+    return conditional.load_tags(types.front(), {&any_key, 1}).and_then([&](const auto&) {
+      return with_count(batching_->claim_types(cluster, types, claim_term), types.size());
+    });
   };
-  const auto claims = monitored_call({}, store_call::other, [&] { return read().and_then(claim); });
+  const auto claims = monitored_call({}, store_call::other, use_store);
   on_outcome_(claims ? 0 : 1);
   for (std::size_t index = 0; index < parts_.size(); ++index)
     parts_[index].client->probed(claims.map([index](const auto& all) { return all[index]; }));

@@ -1,5 +1,4 @@
 // Which messages an `entity_activation` takes and runs, and how long they take.
-#include <cstddef>
 #include <mutex>
 #include <string>
 #include <utility>
@@ -11,28 +10,18 @@
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
-#include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/mailbox.hpp"
 
 namespace caf_gossip {
 
-namespace {
-
-/// A local message has no known size. Behind this many others, one in this many is serialized, and
-/// stands for them. A prime follows no pattern of the sender.
-constexpr std::size_t messages_per_sample = 17;
-
-} // namespace
-
 void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_message message,
                                 compat::execution_unit* ctx) {
   auto& envelope = static_cast<entity_envelope&>(*message.payload);
   const auto load = mailbox_.load();
-  if (envelope.bytes() == 0 && load.messages >= messages_per_sample
-      && ++unmeasured_messages_ % messages_per_sample == 0)
-    (void)thrown_by([&] { envelope.measure(messages_per_sample); });
+  if (envelope.bytes() == 0 && load.messages > 0)
+    envelope.measure();
   if (const auto overflow = detail::mailbox_overflow(region_->config(), load,
                                                      mailbox_.type_memory(), envelope.bytes());
       overflow && !envelope.is_command()) {

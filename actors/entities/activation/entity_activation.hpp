@@ -203,8 +203,6 @@ private:
   std::atomic<bool> is_abandoned_ = false;
   mailbox_meter mailbox_;
   entity_monitor::probe probe_{key_};
-  /// Only for the executor.
-  std::size_t unmeasured_messages_ = 0;
 
   // -- only for the actor -------------------------------------------------------------------------
 

@@ -303,10 +303,10 @@ statement write_statement(std::span<const typed_write> writes, const session_lim
   const auto lock_timeout = std::to_string(std::min(limits.lock_timeout, row_lock_timeout).count());
   if (const auto& write = *writes.front().row; writes.size() == 1)
     return {write.expected_tag == no_row ? insert_row_sql : update_row_sql,
-            {lock_timeout, std::string{writes.front().type}, write.key,
-             binary_bigint(write.shard), binary_bigint(write.tag),
-             binary_bigint(write.expected_tag), binary_bigint(write.wake_at), write.state,
-             binary_bigint(limits.first_lock), binary_bigint(limits.last_lock)}};
+            {lock_timeout, std::string{writes.front().type}, write.key, binary_bigint(write.shard),
+             binary_bigint(write.tag), binary_bigint(write.expected_tag),
+             binary_bigint(write.wake_at), write.state, binary_bigint(limits.first_lock),
+             binary_bigint(limits.last_lock)}};
   statement request{
       write_batch_sql,
       {lock_timeout, binary_array(writes, &typed_write::type),

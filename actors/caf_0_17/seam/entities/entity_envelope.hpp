@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include <caf/binary_serializer.hpp>
 #include <caf/detail/type_erased_value_impl.hpp>
 #include <caf/mailbox_element.hpp>
 #include <caf/message.hpp>
@@ -73,13 +72,14 @@ public:
   [[nodiscard]] bool is_request() const override { return sender && mid.is_request(); }
   [[nodiscard]] std::size_t bytes() const override { return bytes_; }
 
-  /// Gives a message of this process `weight` times its serialized size, up to its first value that
-  /// needs an actor system. It runs the program's `inspect`.
-  void measure(std::size_t weight) {
-    std::vector<char> buffer;
-    caf::binary_serializer sink{static_cast<caf::execution_unit*>(nullptr), buffer};
-    (void)values_.save(sink);
-    bytes_ = weight * buffer.size();
+  /// Gives a message of this process the size of its strings and byte buffers. Other values would
+  /// need the program's `inspect`, which must not run for a local message.
+  void measure() {
+    for (std::size_t at = 0; at < values_.size(); ++at)
+      if (values_.match_element<std::string>(at))
+        bytes_ += values_.get_as<std::string>(at).size();
+      else if (values_.match_element<std::vector<char>>(at))
+        bytes_ += values_.get_as<std::vector<char>>(at).size();
   }
   /// From now on it counts for its entity, and no longer among the remote messages of the type.
   void stop_counting() {

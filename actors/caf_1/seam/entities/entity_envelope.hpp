@@ -9,7 +9,6 @@
 #include <string>
 #include <utility>
 
-#include <caf/binary_serializer.hpp>
 #include <caf/byte_buffer.hpp>
 #include <caf/mailbox_element.hpp>
 #include <caf/message.hpp>
@@ -76,11 +75,13 @@ public:
   }
   [[nodiscard]] std::size_t bytes() const override { return bytes_; }
 
-  void measure(std::size_t weight) {
-    caf::byte_buffer buffer;
-    caf::binary_serializer sink{buffer};
-    (void)element_->payload.save(sink);
-    bytes_ = weight * buffer.size();
+  void measure() {
+    const auto& values = element_->payload;
+    for (std::size_t at = 0; at < values.size(); ++at)
+      if (values.match_element<std::string>(at))
+        bytes_ += values.get_as<std::string>(at).size();
+      else if (values.match_element<caf::byte_buffer>(at))
+        bytes_ += values.get_as<caf::byte_buffer>(at).size();
   }
   /// `address` releases the values that a sample refers to.
   void stop_counting() {}
