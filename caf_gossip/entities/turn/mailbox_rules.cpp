@@ -6,7 +6,7 @@
 namespace caf_gossip::detail {
 
 std::optional<error> mailbox_overflow(const entity_config& config, mailbox_load own,
-                                      std::size_t type_memory, std::size_t bytes) {
+                                      std::size_t type_memory) {
   constexpr std::size_t small_shares = 256;
   constexpr std::size_t messages_bound = std::size_t{1} << 40U; // Avoids an overflow.
   const auto full = [&](const std::string& limit) {
@@ -16,7 +16,7 @@ std::optional<error> mailbox_overflow(const entity_config& config, mailbox_load 
   };
   if (own.messages >= config.mailbox_max)
     return full("mailbox_max is " + std::to_string(config.mailbox_max));
-  if (own.messages > 0 && own.bytes + bytes > config.mailbox_bytes_max)
+  if (own.bytes > config.mailbox_bytes_max)
     return full("the limit is a quarter of gossip.network-bytes-max");
   const auto shared_max =
       mailbox_load{std::min(config.mailbox_max, messages_bound), config.mailbox_bytes_max}.memory()

@@ -21,11 +21,11 @@ struct mailbox_load {
   [[nodiscard]] std::size_t memory() const { return bytes + messages * overhead; }
 };
 
-/// Returns why a mailbox has no room for a message of this size. `type_memory` is that of all
+/// Returns why a mailbox has no room for a further message. `type_memory` is that of all
 /// mailboxes of the type. When these are nearly full, each keeps a small share, so that stuck
 /// entities fail only their own callers.
 [[nodiscard]] std::optional<error> mailbox_overflow(const entity_config& config, mailbox_load own,
-                                                    std::size_t type_memory, std::size_t bytes);
+                                                    std::size_t type_memory);
 
 /// Returns why nobody waits any more for a request that has spent this time on its host.
 /// `has_caller_ended` is only called for an old request.

@@ -727,7 +727,7 @@ BOOST_AUTO_TEST_CASE(count_against_states_max_while_they_run) {
   BOOST_TEST(add(0, "anna") == 2);
 }
 
-BOOST_AUTO_TEST_CASE(move_while_their_host_takes_no_more_messages) {
+BOOST_AUTO_TEST_CASE(move_while_the_mailbox_of_one_is_full) {
   auto& small = started_nodes::add({{"actors-enabled", caf::config_value{true}},
                                     {"network-bytes-max", caf::config_value{1 << 20}}});
   const auto stuck = [](caf::stateful_actor<tally>* self, const std::string&) -> caf::behavior {
@@ -747,7 +747,7 @@ BOOST_AUTO_TEST_CASE(move_while_their_host_takes_no_more_messages) {
   for (int i = 0; i < 4; ++i) // A quarter of the bytes above may wait.
     compat::tell(users[0], name(0), 0, std::string(100'000, 'x'));
   world.settle();
-  BOOST_REQUIRE(small.facade().actor_metrics().messages_refused == 1U);
+  BOOST_REQUIRE(small.facade().actor_metrics().messages_failed == 1U);
   run_on(1);
   world.advance(1s);
   std::size_t moved = 0;

@@ -122,13 +122,12 @@ BOOST_AUTO_TEST_CASE(abandons_a_stuck_activation_so_that_its_shard_migrates) {
 BOOST_AUTO_TEST_CASE(a_full_mailbox_rejects_only_its_own_messages) {
   using detail::mailbox_overflow;
   constexpr std::size_t mebibyte = std::size_t{1} << 20U;
-  BOOST_TEST(!mailbox_overflow(cfg, {999'999, 50 * mebibyte}, 300 * mebibyte, 50));
-  BOOST_TEST(mailbox_overflow(cfg, {1'000'000, 0}, 0, 0).has_value());
-  BOOST_TEST(mailbox_overflow(cfg, {64, 64 * mebibyte}, 0, 1).has_value());
-  BOOST_TEST(!mailbox_overflow(cfg, {}, 0, 100 * mebibyte), "an empty one takes any message");
-  BOOST_TEST(mailbox_overflow(cfg, {1, mebibyte}, 400 * mebibyte, 1).has_value());
-  BOOST_TEST(!mailbox_overflow(cfg, {10, 1000}, 400 * mebibyte, 1));
-  BOOST_TEST(mailbox_overflow(cfg, {}, 500 * mebibyte, 1).has_value());
+  BOOST_TEST(!mailbox_overflow(cfg, {999'999, 64 * mebibyte}, 310 * mebibyte));
+  BOOST_TEST(mailbox_overflow(cfg, {1'000'000, 0}, 0).has_value());
+  BOOST_TEST(mailbox_overflow(cfg, {64, 64 * mebibyte + 1}, 0).has_value());
+  BOOST_TEST(mailbox_overflow(cfg, {1, mebibyte}, 400 * mebibyte).has_value());
+  BOOST_TEST(!mailbox_overflow(cfg, {10, 1000}, 400 * mebibyte));
+  BOOST_TEST(mailbox_overflow(cfg, {}, 500 * mebibyte).has_value());
 }
 
 BOOST_AUTO_TEST_SUITE_END()

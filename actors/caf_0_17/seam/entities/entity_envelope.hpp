@@ -81,9 +81,10 @@ public:
       else if (values_.match_element<std::vector<char>>(at))
         bytes_ += values_.get_as<std::vector<char>>(at).size();
   }
-  /// From now on it counts for its entity, and no longer among the remote messages of the type.
+  /// From now on it counts for its entity, and no longer among the remote messages of the type. A
+  /// publication keeps counting for its subscription.
   void stop_counting() {
-    if (auto* remote = counted())
+    if (auto* remote = counted(); remote != nullptr && topic() == nullptr)
       remote->stop_counting();
   }
 

@@ -49,8 +49,11 @@ public:
                                        std::move(element.payload), self.has_id_ ? 1 : 0);
       return std::move(self.element_);
     }
-    if (std::exchange(self.has_id_, false))
+    if (std::exchange(self.has_id_, false)) {
+      if (self.topic_ && !element.payload.unique())
+        self.publication_ = element.payload;
       element.payload = compat::splice({}, std::move(element.payload), 1);
+    }
     return compat::make_element(
         element.sender, element.mid,
         caf::make_message(local_box{std::make_shared<entity_message>(std::move(message))}));
@@ -93,6 +96,8 @@ private:
 
   caf::mailbox_element_ptr element_;
   std::size_t bytes_;
+  /// A publication from another node counts as unread while this lives.
+  caf::message publication_;
   std::optional<std::string> topic_;
   const bool may_be_seen_;
   bool is_command_ = false;

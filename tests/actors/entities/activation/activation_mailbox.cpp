@@ -46,7 +46,7 @@ struct blocking_entity : stored_entity_nodes {
 
   /// Returns a place for the error of a request from the caller's node.
   template <class Value>
-  std::shared_ptr<caf::error> failure_of(Value value, caf::timespan timeout = caf::infinite) {
+  std::shared_ptr<caf::error> failure_of(Value value, caf::timespan timeout = 1h) {
     const auto failure = std::make_shared<caf::error>();
     spawn_role(caller().sys(), [=, this](caf::event_based_actor* self) {
       compat::request(self, subjects, timeout, 1, value)
@@ -134,7 +134,7 @@ BOOST_AUTO_TEST_CASE(a_message_without_a_handler_is_not_delivered_counted_and_lo
 }
 
 BOOST_AUTO_TEST_CASE(a_host_can_start_with_its_wakeups_paused) {
-  auto& paused = world.add("paused", {{"wakeups-paused", caf::config_value{true}}});
+  auto& paused = world.add("paused", {{"actors-enabled", caf::config_value{true}}, {"wakeups-paused", caf::config_value{true}}});
   paused.start();
   const auto handle = paused.facade().entities<int>("alone", factory()).value();
   world.advance(5s);
