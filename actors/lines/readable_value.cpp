@@ -129,6 +129,9 @@ std::string readable_value(const gossip_update& what) {
   if (what.key == entity_health_key)
     if (const auto text = health_text(what.value))
       return without_controls(*text);
+  if (what.key == entity_faults_key)
+    if (const auto findings = findings_in(what.value))
+      return std::to_string(findings->size()) + " findings";
   if (what.key == host_profile_key || what.key == required_profile_key
       || what.key == candidate_profile_key)
     if (const auto profile = from_bytes<host_profile>(what.value))

@@ -22,8 +22,8 @@ void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_messa
   const auto load = mailbox_.load();
   if (envelope.bytes() == 0 && load.messages > 0)
     envelope.measure();
-  if (const auto overflow = detail::mailbox_overflow(region_->config(), load,
-                                                     mailbox_.type_memory());
+  if (const auto overflow =
+          detail::mailbox_overflow(region_->config(), load, mailbox_.type_memory());
       overflow && !envelope.is_command()) {
     const auto element =
         entity_envelope::address(entity_envelope::addressee::activation, std::move(message));

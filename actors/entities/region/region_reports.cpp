@@ -103,20 +103,6 @@ void region_reports::report_missed(const std::string& key, std::size_t count,
   compat::tell(manager, caf::timespan{(now + log_interval).time_since_epoch()}, caf::update_atom{});
 }
 
-void region_reports::report_rollback(const std::string& key, const std::string& reason) {
-  std::unique_lock guard{mutex_};
-  const auto total = ++rollbacks_;
-  if (const auto now = system_.clock().now(); now >= rollback_interval_end_) {
-    rollback_interval_end_ = now + log_interval;
-    rollback_lines_ = 0;
-  }
-  if (++rollback_lines_ > rollback_lines_max)
-    return;
-  guard.unlock();
-  warn(key, reason + "; the change was rolled back (" + std::to_string(total)
-                + " so far for this type)");
-}
-
 void region_reports::note_serialized(std::size_t bytes) {
   constexpr std::size_t costly_bytes = std::size_t{256} << 10U;
   if (bytes >= costly_bytes && !config_.tracks_changes() && bytes <= config_.checked_bytes_max

@@ -31,8 +31,6 @@ public:
   static constexpr std::size_t unreadable_max = 1000;
   /// Between two log lines about missed messages.
   static constexpr std::chrono::seconds log_interval{1};
-  /// In one such interval. Further rollbacks are only counted.
-  static constexpr std::size_t rollback_lines_max = 10;
 
   /// All references must outlive this object.
   region_reports(caf::actor_system& sys, const std::string& name, const entity_kind_type& type,
@@ -63,7 +61,6 @@ public:
   [[nodiscard]] std::size_t take_dropped_states() { return states_dropped_.exchange(0); }
   /// Messages were dropped without an error for their senders.
   void report_missed(const std::string& key, std::size_t count, const std::string& text);
-  void report_rollback(const std::string& key, const std::string& reason);
   /// An activation has serialized this many bytes after a message.
   void note_serialized(std::size_t bytes);
 
@@ -81,9 +78,6 @@ private:
   std::map<std::string, std::string> unreadable_;
   std::uint64_t missed_ = 0;
   time_point next_log_{};
-  std::uint64_t rollbacks_ = 0;
-  std::size_t rollback_lines_ = 0;
-  time_point rollback_interval_end_{};
   std::atomic<std::size_t> states_dropped_ = 0;
   /// Lets activations skip the lock.
   std::atomic<bool> has_unreadable_ = false;

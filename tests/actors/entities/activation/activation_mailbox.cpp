@@ -134,7 +134,8 @@ BOOST_AUTO_TEST_CASE(a_message_without_a_handler_is_not_delivered_counted_and_lo
 }
 
 BOOST_AUTO_TEST_CASE(a_host_can_start_with_its_wakeups_paused) {
-  auto& paused = world.add("paused", {{"actors-enabled", caf::config_value{true}}, {"wakeups-paused", caf::config_value{true}}});
+  auto& paused = world.add("paused", {{"actors-enabled", caf::config_value{true}},
+                                      {"wakeups-paused", caf::config_value{true}}});
   paused.start();
   const auto handle = paused.facade().entities<int>("alone", factory()).value();
   world.advance(5s);
