@@ -891,7 +891,7 @@ private:
     const auto& key = step.message.header.key;
     const auto id = id_in(*step.message.payload);
     auto& mailbox = self.actors.at(key).mailbox;
-    if (detail::mailbox_overflow(cfg_, {mailbox.size(), 0}, 0, 0))
+    if (detail::mailbox_overflow(cfg_, {mailbox.size(), 0}, 0))
       return reply(self, id, result::not_delivered);
     requests_[id].delivered = world_.now();
     mailbox.emplace_back(step.message.header, id);

@@ -96,7 +96,7 @@ public:
   void expect_reminder(const std::string& key, wake_time due);
   void rescan() { poller_.rescan(); }
   void wakeup_started(const std::string& key, time_point now);
-  void set_wakeups_paused(bool is_paused) { are_wakeups_paused_ = is_paused; }
+  void set_wakeups_paused(bool is_paused) { guard_.set_paused(is_paused); }
   std::size_t resume_parked(const std::optional<std::string>& key, time_point now);
   [[nodiscard]] std::vector<parked_entity> parked() const { return guard_.parked(); }
   /// After each input: sends the wakeups that have become possible, and keeps the limit of bytes.
@@ -268,7 +268,6 @@ private:
   /// What `proceed` has to look at.
   bool may_wake_more_ = false;
   bool has_confirmations_ = false;
-  bool are_wakeups_paused_ = false;
   random_source random_;
   std::vector<shard_entry> shards_;
   /// One for each phase, ordered by deadline.

@@ -47,7 +47,7 @@ void activation_table::set_clock(duration wall_offset, time_point now) {
 
 void activation_table::wake_due_entities(time_point now) {
   may_wake_more_ = false;
-  if (are_wakeups_paused_)
+  if (guard_.is_paused())
     return;
   wake_queued(marked_for_wakeup_, now);
   wake_queued(loaded_for_wakeup_, now);
@@ -215,7 +215,7 @@ time_point activation_table::next_wakeup() const {
   const auto others =
       std::min(wakeups_.prefetched() < prefetched_max ? poller_.next_deadline() : never,
                guard_.next_deadline());
-  if (wakeups_.next_time() == no_wake || are_wakeups_paused_)
+  if (wakeups_.next_time() == no_wake || guard_.is_paused())
     return others;
   if (!window_.has_room())
     return std::min(others, window_.next_deadline());

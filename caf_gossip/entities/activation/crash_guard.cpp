@@ -97,8 +97,10 @@ crash_guard::verdict crash_guard::admit(shard_id shard, const std::string& key,
 crash_guard::verdict crash_guard::begin_marking(suspect_map::iterator target, bool has_due_reminder,
                                                 time_point now) {
   auto& entry = target->second;
-  if (entry.found.attempts > 0 && !config_.has_store() && !placement_.is_redundant()) {
-    if (placement_.host_count() <= 1)
+  const bool is_last_host = placement_.host_count() <= 1;
+  if (entry.found.attempts > 0 && config_.replicas > 0 && !(is_last_host && config_.has_store())
+      && !placement_.is_redundant()) {
+    if (is_last_host)
       stop(target, stage::held);
     return verdict::held;
   }
@@ -144,6 +146,8 @@ void crash_guard::deactivating(const std::string& key, bool may_write, time_poin
     entry.record = std::string{};
     return;
   }
+  if (entry.is == stage::running && entry.current.is_in_factory) // The factory has failed cleanly.
+    entry.found = {};
   if (std::exchange(entry.current, entry.found) != entry.found && may_write) {
     write_(key, entry.record, now);
     await_durability(target, stage::clearing);
@@ -253,12 +257,18 @@ crash_guard::suspect_map::iterator crash_guard::erase(suspect_map::iterator targ
 
 // -- parking --------------------------------------------------------------------------------------
 
+bool crash_guard::needs_operator(const suspect& target) const {
+  return target.is == stage::parked || target.is == stage::held
+         || (is_paused_ && target.is == stage::waiting && target.found.is_in_factory);
+}
+
 std::string crash_guard::reason_for(const suspect& target) {
   const std::string work = target.found.is_in_factory ? "its reactivation" : "its reminder";
-  return target.is == stage::parked
-             ? "its host has crashed repeatedly while " + work + " ran"
-             : "a host has crashed while " + work
-                   + " ran, and no other host would keep the states after another crash";
+  if (target.is == stage::parked)
+    return "its host has crashed repeatedly while " + work + " ran";
+  return "a host has crashed while " + work + " ran, and "
+         + (target.is == stage::held ? "no other host would keep the states after another crash"
+                                     : "wakeups are paused");
 }
 
 void crash_guard::stop(suspect_map::iterator target, stage next) {
@@ -274,7 +284,7 @@ void crash_guard::stop(suspect_map::iterator target, stage next) {
 std::vector<std::string> crash_guard::resume(const std::optional<std::string>& key) {
   std::vector<std::string> resumed;
   for (auto& [candidate, entry] : suspects_)
-    if ((entry.is == stage::parked || entry.is == stage::held) && (!key || *key == candidate)) {
+    if (needs_operator(entry) && (!key || *key == candidate)) {
       entry.is = stage::waiting;
       entry.found = {};
       entry.is_resumed = true;
@@ -298,14 +308,13 @@ crash_guard::access crash_guard::access_to(const std::string& key) const {
   const auto target = suspects_.find(key);
   if (target == suspects_.end() || !target->second.found.is_in_factory)
     return access::deliver;
-  const auto is = target->second.is;
-  return is == stage::parked || is == stage::held ? access::reject : access::buffer;
+  return needs_operator(target->second) ? access::reject : access::buffer;
 }
 
 std::vector<parked_entity> crash_guard::parked() const {
   std::vector<parked_entity> result;
   for (const auto& [key, entry] : suspects_)
-    if (entry.is == stage::parked || entry.is == stage::held)
+    if (needs_operator(entry))
       result.push_back({key, reason_for(entry)});
   return result;
 }

@@ -8,8 +8,8 @@
 ///        | held | parked
 ///
 /// With a store, the wakeups that were due when their shard arrived are guarded; the others cost no
-/// write. With replicas alone all are guarded, and a suspect runs only while every state of this
-/// host has a replica.
+/// write. With replicas alone all are guarded. With replicas, a suspect runs only while every state
+/// of this host has one, unless this is the last host and there is a store.
 ///
 /// Invariants:
 /// * Activations never see a mark: `activated` removes it, and `stamp` adds it.
@@ -85,6 +85,9 @@ public:
   /// The activation ends, so this host has not crashed. `may_write` is false if it is fenced.
   void deactivating(const std::string& key, bool may_write, time_point now);
   void release(shard_id shard);
+  /// Meanwhile a suspected factory cannot prove harmless, so its entity counts as parked.
+  void set_paused(bool is_paused) { is_paused_ = is_paused; }
+  [[nodiscard]] bool is_paused() const { return is_paused_; }
   /// Gives parked and held entities new attempts; without a key all of them. Returns their keys.
   [[nodiscard]] std::vector<std::string> resume(const std::optional<std::string>& key);
 
@@ -130,6 +133,7 @@ private:
   [[nodiscard]] bool is_durable(const suspect_map::value_type& entry) const;
   void stop(suspect_map::iterator target, stage next);
   suspect_map::iterator erase(suspect_map::iterator target);
+  [[nodiscard]] bool needs_operator(const suspect& target) const;
   [[nodiscard]] static std::string reason_for(const suspect& target);
 
   const entity_config& config_;
@@ -144,6 +148,7 @@ private:
   /// The suspects that hold the lock, or wait for a change to become durable.
   std::set<std::string> watched_;
   std::size_t lock_holders_ = 0;
+  bool is_paused_ = false;
   time_point next_unlock_ = never;
 };
 

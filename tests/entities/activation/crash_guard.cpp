@@ -130,6 +130,32 @@ BOOST_AUTO_TEST_CASE(parks_a_remembered_entity_and_rejects_its_messages) {
     BOOST_TEST(detail::crash_mark_of(row.state).attempts == (key == "17" ? 2 : 0), key);
 }
 
+BOOST_AUTO_TEST_CASE(acquits_a_suspected_factory_that_fails_cleanly) {
+  write_row("17", {{}, true});
+  detail::set_crash_mark(store["17"].state, {1, true});
+  survives_wakeup = [this](char host, const std::string& key) {
+    running[host].erase(key);
+    core(host).terminated(key);
+    return false;
+  };
+  show(members);
+  pass(500ms);
+  BOOST_TEST(wakeups.size() == 1U);
+  BOOST_TEST(detail::crash_mark_of(store["17"].state).attempts == 0);
+}
+
+BOOST_AUTO_TEST_CASE(lists_a_suspected_factory_while_wakeups_are_paused) {
+  write_row("17", {{}, true});
+  detail::set_crash_mark(store["17"].state, {1, true});
+  core('a').set_wakeups_paused(true);
+  show(members);
+  send('a', "17", "");
+  BOOST_TEST((last_error.starts_with("the entity is parked") && parked_keys() == "17"));
+  BOOST_TEST(core('a').resume_parked("17", now) == 1U);
+  send('a', "17", "");
+  BOOST_TEST(response == "x");
+}
+
 BOOST_AUTO_TEST_CASE(ends_when_a_request_moves_the_reminder) {
   write_reminders(20, wall());
   show(members);
