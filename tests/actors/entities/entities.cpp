@@ -744,6 +744,7 @@ BOOST_AUTO_TEST_CASE(move_while_the_mailbox_of_one_is_full) {
   compat::tell(door, name(0), other);
   for (int i = 0; i < 60; ++i)
     compat::tell(users[0], name(i), 0, std::string{});
+  world.settle();
   for (int i = 0; i < 4; ++i) // A quarter of the bytes above may wait.
     compat::tell(users[0], name(0), 0, std::string(100'000, 'x'));
   world.settle();
