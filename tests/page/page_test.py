@@ -177,6 +177,9 @@ class PageTest(unittest.TestCase):
     def test_shows_entities_singletons_and_messages(self):
         first = self.start_host("node-1", "zone-a")
         others = [self.start_host(f"node-{i}", f"zone-{zone}", first) for i, zone in enumerate("abbc", 2)]
+        # After a slow response, as during these migrations, the page pauses for up to a minute.
+        is_settled = lambda stats: len(stats) == 10 and all(host["slots"] and not host["coming"] for host in stats)
+        WebDriverWait(first, 3 * PATIENCE).until(lambda node: is_settled(node.ask("/v1/entities")), "the shards have migrated")
         self.browser.get(first.url)
         hosts = "#entity-types [data-type=sqlite] .hosts tbody tr"
         is_balanced = lambda count: lambda rows: len(rows) == count and all(row[2] != "0" and row[3] == "none" for row in rows)
@@ -212,8 +215,12 @@ class PageTest(unittest.TestCase):
         self.browser.get(host.url)
         hosts = "#entity-types .hosts tbody tr"
         self.wait_for_rows(hosts, lambda rows: [(row[2], row[9]) for row in rows] == [("4,096", "none")])
-        host.request("sqlite-alarms", 7, 3_600_000)  # sets the reminder "alarm" to an hour from now
-        self.wait_for_rows(hosts, lambda rows: rows[0][4] == "1")
+
+        def shows_activation(rows):  # Without further requests it would be passivated between two refreshes.
+            host.request("sqlite-alarms", 7, 3_600_000)  # sets the reminder "alarm" to an hour from now
+            return rows[0][4] == "1"
+
+        self.wait_for_rows(hosts, shows_activation)
         field = self.browser.find_element(By.ID, "lookup-id")
         for entity, text in (("7", "alarm at "), ("8", "does not exist"), ("seven", "error")):
             field.clear()
