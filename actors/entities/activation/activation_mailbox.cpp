@@ -22,14 +22,20 @@ void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_messa
   const auto load = mailbox_.load();
   if (envelope.bytes() == 0 && load.messages > 0)
     envelope.measure();
-  if (const auto overflow =
-          detail::mailbox_overflow(region_->config(), load, mailbox_.type_memory());
-      overflow && !envelope.is_command()) {
+  const auto shed = [&](request_failure kind, const error& reason) {
     const auto element =
         entity_envelope::address(entity_envelope::addressee::activation, std::move(message));
-    return region_->shed(key_, entity_envelope::in(*element)->element(),
-                         request_failure::mailbox_full, *overflow);
-  }
+    region_->shed(key_, entity_envelope::in(*element)->element(), kind, reason);
+  };
+  const auto& config = region_->config();
+  if (const auto overflow = detail::mailbox_overflow(config, load, mailbox_.type_memory());
+      overflow && !envelope.is_command())
+    return shed(request_failure::mailbox_full, *overflow);
+  // Expired requests leave the mailbox only in a turn, so they would pile up until then.
+  if (config.request_age_max && envelope.is_request() && !envelope.is_command()
+      && mailbox_.note_arrival(region_->now()) > *config.request_age_max && load.messages > 0)
+    return shed(request_failure::expired,
+                {errc::timeout, "the entity has had no turn for longer than request_age_max"});
   const std::lock_guard guard{mutex_};
   if (turn_.is_closed())
     return unread_.messages.push_back(std::move(message));
@@ -49,6 +55,7 @@ caf::invoke_message_result entity_activation::take_measured_turn(entity_body& bo
     sample.mailbox_time = begun - envelope->arrival;
   signature_ =
       compat::signature_of((envelope != nullptr ? envelope->element() : element).content());
+  mailbox_.note_turn();
   monitor.begin_turn(probe_, signature_, begun);
   const auto result = take_turn(body, element, sample.mailbox_time.value_or(duration{}));
   sample.is_skipped = result == caf::invoke_message_result::skipped;

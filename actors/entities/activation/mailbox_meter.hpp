@@ -4,6 +4,7 @@
 #include <atomic>
 #include <cstddef>
 
+#include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/turn/mailbox_rules.hpp"
 
 namespace caf_gossip {
@@ -28,6 +29,13 @@ public:
     type_memory_ -= detail::mailbox_load{messages_.exchange(0), bytes_.exchange(0)}.memory();
   }
 
+  /// Returns the time since the first arrival that no turn has followed.
+  [[nodiscard]] duration note_arrival(time_point now) {
+    auto first = never;
+    return first_arrival_.compare_exchange_strong(first, now) ? duration{} : now - first;
+  }
+  void note_turn() { first_arrival_.store(never, std::memory_order_relaxed); }
+
   [[nodiscard]] detail::mailbox_load load() const { return {messages_, bytes_}; }
   [[nodiscard]] std::size_t type_memory() const { return type_memory_; }
 
@@ -35,6 +43,7 @@ private:
   std::atomic<std::size_t>& type_memory_;
   std::atomic<std::size_t> messages_ = 0;
   std::atomic<std::size_t> bytes_ = 0;
+  std::atomic<time_point> first_arrival_ = never;
 };
 
 } // namespace caf_gossip

@@ -11,6 +11,7 @@
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/entity_context.hpp"
+#include "seam/mailbox.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/entities/activation/stored_entity_nodes.hpp"
 
@@ -111,6 +112,26 @@ BOOST_AUTO_TEST_CASE(an_old_request_is_not_delivered_and_an_old_one_way_message_
   BOOST_TEST((not_delivered(*failure) && *failure == errc::timeout));
   BOOST_TEST(recent.value() == 110);
   BOOST_TEST(count_of(request_failure::expired) == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(requests_do_not_pile_up_while_an_entity_waits_for_a_worker) {
+  options.request_age_max = 100ms;
+  start();
+  BOOST_TEST(ask(1, 1).value() == 1);
+  const auto request_without_a_worker = [&] {
+    compat::enqueue(caf::actor_cast<caf::strong_actor_ptr>(local),
+                    caf::actor_cast<caf::strong_actor_ptr>(silent),
+                    caf::make_message_id(std::uint64_t{1}), caf::make_message(1, 10), nullptr);
+  };
+  request_without_a_worker();
+  request_without_a_worker();
+  BOOST_TEST(count_of(request_failure::expired) == 0U);
+  owner().scheduler().clock().current_time += 200ms;
+  request_without_a_worker();
+  compat::tell(local, 1, 100);
+  BOOST_TEST(count_of(request_failure::expired) == 1U);
+  world.advance(1s);
+  BOOST_TEST(ask(1, 1).value() == 102);
 }
 
 BOOST_AUTO_TEST_CASE(without_an_age_limit_only_the_requests_of_terminated_callers_are_shed) {
