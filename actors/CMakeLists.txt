@@ -46,9 +46,9 @@ endif()
 
 # postgres_store is a library of its own, so that only its users need libpq.
 if(CAF_GOSSIP_POSTGRES STREQUAL "AUTO")
-  find_package(PostgreSQL 14)
+  find_package(PostgreSQL)
 elseif(CAF_GOSSIP_POSTGRES)
-  find_package(PostgreSQL 14 REQUIRED)
+  find_package(PostgreSQL REQUIRED)
 endif()
 if(CAF_GOSSIP_POSTGRES AND PostgreSQL_FOUND)
   caf_gossip_layer(postgres FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}/stores/postgres")

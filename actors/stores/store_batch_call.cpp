@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/stores/monitored_call.hpp"
+#include "caf_gossip/batching_support.hpp"
 #include "caf_gossip/conditional_store.hpp"
 
 namespace caf_gossip {
@@ -99,13 +100,8 @@ void store_batch_call::load() {
 }
 
 void store_batch_call::check() {
-  const auto tags_of = [](const std::vector<stored_state>& rows) {
-    std::vector<write_tag> tags(rows.size());
-    std::ranges::transform(rows, tags.begin(), &stored_state::tag);
-    return tags;
-  };
   auto tags = parts_.size() == 1 ? parts_[0].client->adapter().check(parts_[0].rows.keys)
-                                 : load_all(false).map(tags_of);
+                                 : load_all(false).map(detail::tags_of);
   on_outcome_(tags ? 0 : ticket_.size.rows);
   if (tags)
     return distribute(std::move(*tags), [this](store_client& client, auto own) {

@@ -35,6 +35,12 @@ template <class Row>
   return rows;
 }
 
+[[nodiscard]] inline std::vector<write_tag> tags_of(const std::vector<stored_state>& rows) {
+  std::vector<write_tag> tags(rows.size());
+  std::ranges::transform(rows, tags.begin(), &stored_state::tag);
+  return tags;
+}
+
 // The calls of `conditional_store`, as batches of one entity type.
 
 inline expected<std::vector<stored_state>> load_rows_of(batching_store& store,
@@ -44,11 +50,7 @@ inline expected<std::vector<stored_state>> load_rows_of(batching_store& store,
 
 inline expected<std::vector<write_tag>> load_tags_of(batching_store& store,
                                                      const typed_rows<std::string>& part) {
-  return store.load_batch({&part, 1}, false).map([](const std::vector<stored_state>& rows) {
-    std::vector<write_tag> tags(rows.size());
-    std::ranges::transform(rows, tags.begin(), &stored_state::tag);
-    return tags;
-  });
+  return store.load_batch({&part, 1}, false).map(tags_of);
 }
 
 inline std::vector<write_result> write_rows_of(batching_store& store,

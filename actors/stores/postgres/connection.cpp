@@ -26,6 +26,12 @@ std::chrono::microseconds transfer_time(std::size_t bytes) {
   return std::chrono::microseconds{static_cast<std::int64_t>(bytes * 1'000'000 / (4U << 20U))};
 }
 
+/// In milliseconds, and 0 after the deadline.
+int time_until(deadline_clock::time_point deadline) {
+  const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - deadline_clock::now());
+  return static_cast<int>(std::max<std::int64_t>(left.count(), 0));
+}
+
 std::size_t unread_bytes(const PGconn* handle) {
   int bytes = 0;
   return ::ioctl(PQsocket(handle), FIONREAD, &bytes) == 0 ? static_cast<std::size_t>(bytes) : 0;
@@ -111,6 +117,16 @@ result<row_set> to_row_set(PGresult* response) {
       classify(response), single_line(primary.empty() ? PQresultErrorMessage(response) : primary)}};
 }
 
+#ifdef LIBPQ_HAS_PIPELINING
+bool is_pipelined(const PGconn* handle) {
+  return PQpipelineStatus(handle) != PQ_PIPELINE_OFF;
+}
+#else
+bool is_pipelined(const PGconn*) {
+  return false;
+}
+#endif
+
 } // namespace
 
 tl::unexpected<failure> connection_failure(std::string message) {
@@ -139,7 +155,7 @@ std::uint64_t row_set::number(std::size_t row, int column) const {
 }
 
 result<connection> connection::open(const std::map<std::string, std::string>& parameters,
-                                    deadline_clock::time_point deadline) {
+                                    libpq_api api, deadline_clock::time_point deadline) {
   std::vector<const char*> keywords;
   std::vector<const char*> values;
   for (const auto& [keyword, value] : parameters) {
@@ -148,7 +164,7 @@ result<connection> connection::open(const std::map<std::string, std::string>& pa
   }
   keywords.push_back(nullptr);
   values.push_back(nullptr);
-  connection opened{PQconnectStartParams(keywords.data(), values.data(), 0)};
+  connection opened{PQconnectStartParams(keywords.data(), values.data(), 0), api};
   auto* handle = opened.handle_.get();
   if (PQstatus(handle) == CONNECTION_BAD)
     return connect_failure(handle, failure_kind::rejected);
@@ -169,24 +185,48 @@ result<connection> connection::open(const std::map<std::string, std::string>& pa
 }
 
 result<row_set> connection::execute(const statement& request, deadline_clock::time_point& deadline,
-                                    const statement* preamble) {
-  const auto checked = [this](int is_done) {
-    return is_done != 0 ? result<void>{} : last_failure();
-  };
-  const auto send_all = [&](const char* name) {
+                                    const char* preamble) {
+  return prepare(request, deadline).and_then([&](const char* name) {
+    const auto await_commit = [&] { return complete(deadline); };
     if (preamble == nullptr)
-      return send(request, name, deadline);
-    return prepare(*preamble, deadline).and_then([&](const char* preamble_name) {
-      return checked(PQenterPipelineMode(handle_.get()))
-          .and_then([&] { return send(*preamble, preamble_name, deadline); })
-          .and_then([&] { return send(request, name, deadline); })
-          .and_then([&] { return checked(PQpipelineSync(handle_.get())); })
-          .or_else([](const failure& cause) -> result<void> {
-            return connection_failure(cause.message);
-          }); // The pipeline is unfinished.
+      return send(request, name, deadline).and_then(await_commit);
+    if (api_ == libpq_api::before_14)
+      return execute_in_block(preamble, request, name, deadline);
+#ifdef LIBPQ_HAS_PIPELINING
+    return checked(PQenterPipelineMode(handle_.get()))
+        .and_then([&] { return send({preamble}, nullptr, deadline); })
+        .and_then([&] { return send(request, name, deadline); })
+        .and_then([&] { return checked(PQpipelineSync(handle_.get())); })
+        .or_else([](const failure& cause) -> result<void> {
+          return connection_failure(cause.message); // The pipeline is unfinished.
+        })
+        .and_then(await_commit);
+#else
+    return result<row_set>{connection_failure("this libpq has no pipeline mode")};
+#endif
+  });
+}
+
+result<row_set> connection::execute_in_block(const char* preamble, const statement& request,
+                                             const char* name,
+                                             deadline_clock::time_point& deadline) {
+  const auto run = [&](const std::string& sql, transaction after) {
+    return checked(PQsendQuery(handle_.get(), sql.c_str())).and_then([&] {
+      return complete(deadline, after);
     });
   };
-  return prepare(request, deadline).and_then(send_all).and_then([&] { return complete(deadline); });
+  // Otherwise a client that is frozen or cut off before its COMMIT would keep its locks.
+  const auto idle_max = std::max(time_until(deadline), 1);
+  auto rows = run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = "
+                      + std::to_string(idle_max) + "; " + preamble,
+                  transaction::stays_open)
+                  .and_then([&](const row_set&) { return send(request, name, deadline); })
+                  .and_then([&] { return complete(deadline, transaction::stays_open); });
+  if (!rows && rows.error().kind == failure_kind::connection)
+    return rows;
+  if (auto ended = run(rows ? "COMMIT" : "ROLLBACK", transaction::ends); !ended)
+    return rows ? std::move(ended) : connection_failure(ended.error().message);
+  return rows;
 }
 
 result<const char*> connection::prepare(const statement& request,
@@ -204,29 +244,34 @@ result<const char*> connection::prepare(const statement& request,
   });
 }
 
-result<row_set> connection::complete(deadline_clock::time_point& deadline) {
+result<row_set> connection::complete(deadline_clock::time_point& deadline, transaction after) {
   if (const auto sent = flush(deadline); !sent)
     return tl::unexpected<failure>{sent.error()};
   // The rows arrive before the commit, which can still fail. So the first error wins.
   std::optional<result<row_set>> outcome;
   // In a pipeline, a null result ends only one statement.
-  const auto is_pipelined = [this] { return PQpipelineStatus(handle_.get()) != PQ_PIPELINE_OFF; };
-  for (int nulls = 0; nulls < (is_pipelined() ? 2 : 1);) {
+  for (int nulls = 0; nulls < (is_pipelined(handle_.get()) ? 2 : 1);) {
     if (const auto ready = await_result(deadline); !ready)
       return tl::unexpected<failure>{ready.error()};
     auto* response = PQgetResult(handle_.get());
     nulls = response == nullptr ? nulls + 1 : 0;
     if (response == nullptr)
       continue;
+#ifdef LIBPQ_HAS_PIPELINING
     if (PQresultStatus(response) == PGRES_PIPELINE_SYNC) {
       PQclear(response);
       PQexitPipelineMode(handle_.get());
       break;
     }
+#endif
     if (auto rows = to_row_set(response); !outcome || outcome->has_value())
       outcome.emplace(std::move(rows));
   }
-  if (!outcome || is_pipelined() || PQtransactionStatus(handle_.get()) != PQTRANS_IDLE)
+  const auto status = PQtransactionStatus(handle_.get());
+  const bool is_expected = after == transaction::ends
+                               ? status == PQTRANS_IDLE
+                               : status == PQTRANS_INTRANS || status == PQTRANS_INERROR;
+  if (!outcome || is_pipelined(handle_.get()) || !is_expected)
     return connection_failure("the server did not complete the transaction: "
                               + last_failure().value().message);
   if (std::exchange(*is_unreplicated_, false))
@@ -254,9 +299,7 @@ result<void> connection::send(const statement& request, const char* name,
                                                   lengths.data(), binary.data(), 1)
                             : PQsendQueryParams(handle_.get(), request.sql, count, nullptr,
                                                 values.data(), lengths.data(), binary.data(), 1);
-  if (is_queued == 0)
-    return last_failure();
-  return {};
+  return checked(is_queued);
 }
 
 result<void> connection::flush(deadline_clock::time_point deadline) {
@@ -292,14 +335,16 @@ result<void> connection::await_socket(short events, deadline_clock::time_point d
   if (socket.fd < 0)
     return last_failure();
   for (;;) {
-    const auto left =
-        std::chrono::ceil<std::chrono::milliseconds>(deadline - deadline_clock::now());
-    const int ready = ::poll(&socket, 1, static_cast<int>(std::max<std::int64_t>(left.count(), 0)));
+    const int ready = ::poll(&socket, 1, time_until(deadline));
     if (ready > 0)
       return {};
     if (ready == 0 || errno != EINTR)
       return connection_failure("timed out waiting for the server");
   }
+}
+
+result<void> connection::checked(int is_done) const {
+  return is_done != 0 ? result<void>{} : last_failure();
 }
 
 tl::unexpected<failure> connection::last_failure() const {

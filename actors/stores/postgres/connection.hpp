@@ -17,6 +17,16 @@ namespace caf_gossip::postgres {
 
 using deadline_clock = std::chrono::steady_clock;
 
+/// Version 14 has added pipeline mode and `target_session_attrs=primary`. Tests select the code for
+/// older versions with any libpq.
+enum class libpq_api : std::uint8_t { before_14, since_14 };
+
+#ifdef LIBPQ_HAS_PIPELINING
+inline constexpr libpq_api available_api = libpq_api::since_14;
+#else
+inline constexpr libpq_api available_api = libpq_api::before_14;
+#endif
+
 enum class failure_kind : std::uint8_t {
   /// The connection broke, timed out or leads to a standby. A write may have been committed.
   connection,
@@ -75,7 +85,7 @@ private:
 class connection {
 public:
   [[nodiscard]] static result<connection> open(const std::map<std::string, std::string>& parameters,
-                                               deadline_clock::time_point deadline);
+                                               libpq_api api, deadline_clock::time_point deadline);
 
   /// The server process that the handshake has named.
   [[nodiscard]] int process_id() const { return PQbackendPID(handle_.get()); }
@@ -85,29 +95,38 @@ public:
   [[nodiscard]] bool is_direct() const { return is_direct_; }
 
   /// Runs a statement in its own transaction, and returns after the commit. Extends
-  /// `deadline` by the time that is allowed for the bytes transferred. A `preamble` runs first, in
-  /// the same transaction and round trip.
+  /// `deadline` by the time that is allowed for the bytes transferred. A `preamble` is one
+  /// statement without parameters, which runs first and in the same transaction.
   result<row_set> execute(const statement& request, deadline_clock::time_point& deadline,
-                          const statement* preamble = nullptr);
+                          const char* preamble = nullptr);
 
 private:
-  explicit connection(PGconn* handle) : handle_(handle, PQfinish) {}
+  enum class transaction : std::uint8_t { ends, stays_open };
 
+  connection(PGconn* handle, libpq_api api) : handle_(handle, PQfinish), api_(api) {}
+
+  /// Takes three round trips, where a pipeline takes one.
+  result<row_set> execute_in_block(const char* preamble, const statement& request, const char* name,
+                                   deadline_clock::time_point& deadline);
   /// Returns the name of the prepared statement, or null behind a pooler.
   result<const char*> prepare(const statement& request, deadline_clock::time_point& deadline);
   /// Without a `name` the statement is unnamed.
   result<void> send(const statement& request, const char* name,
                     deadline_clock::time_point& deadline);
   /// Flushes the request, and reads all its results.
-  result<row_set> complete(deadline_clock::time_point& deadline);
+  result<row_set> complete(deadline_clock::time_point& deadline,
+                           transaction after = transaction::ends);
   result<void> flush(deadline_clock::time_point deadline);
   result<void> await_result(deadline_clock::time_point& deadline);
   [[nodiscard]] result<void> await_socket(short events, deadline_clock::time_point deadline) const;
+  /// Converts the return value of a libpq function for which 0 is a failure.
+  [[nodiscard]] result<void> checked(int is_done) const;
   [[nodiscard]] tl::unexpected<failure> last_failure() const;
 
   /// libpq's notice receiver sets it, so it must keep its address and outlive `handle_`.
   std::unique_ptr<bool> is_unreplicated_ = std::make_unique<bool>();
   std::unique_ptr<PGconn, decltype(&PQfinish)> handle_;
+  libpq_api api_;
   bool is_direct_ = false;
   /// The names of the prepared statements, by their SQL.
   std::map<const char*, std::string> prepared_;

@@ -37,10 +37,25 @@ result<std::vector<std::string>> look_up_host(const std::string& host, int flags
   return addresses;
 }
 
+/// Accepts a primary even if it is read-only.
+result<connection> open_primary(std::map<std::string, std::string> parameters, libpq_api api,
+                                deadline_clock::time_point deadline) {
+  parameters["target_session_attrs"] = api == libpq_api::since_14 ? "primary" : "any";
+  auto opened = connection::open(parameters, api, deadline);
+  if (!opened || api == libpq_api::since_14)
+    return opened;
+  const auto recovery = opened->execute({"SELECT pg_is_in_recovery()"}, deadline);
+  if (!recovery)
+    return connection_failure(recovery.error().message);
+  if (recovery->size() != 1 || recovery->number(0, 0) != 0)
+    return connection_failure("server is in hot standby mode");
+  return opened;
+}
+
 } // namespace
 
-connector::connector(connection_string target)
-    : target_(std::move(target)), hosts_(target_.servers.size()) {}
+connector::connector(connection_string target, libpq_api api)
+    : target_(std::move(target)), api_(api), hosts_(target_.servers.size()) {}
 
 template <class Attempt>
 result<connection> connector::try_each(std::size_t count, std::size_t& first,
@@ -80,12 +95,13 @@ result<connection> connector::connect_to_host(std::size_t index,
   return resolve(index, deadline).and_then([&](const std::vector<std::string>& addresses) {
     // The only server may be read-only, as with a full disk, and still serves loads. Among several,
     // a read-only server may be a former primary.
-    if (hosts_.size() == 1 && addresses.size() == 1 && !parameters.contains("service"))
-      parameters["target_session_attrs"] = "primary";
+    const bool is_only_server =
+        hosts_.size() == 1 && addresses.size() == 1 && !parameters.contains("service");
     return try_each(addresses.size(), hosts_[index].first_address, deadline,
                     [&](std::size_t address, auto until) {
                       parameters["hostaddr"] = addresses[address];
-                      return connection::open(parameters, until);
+                      return is_only_server ? open_primary(parameters, api_, until)
+                                            : connection::open(parameters, api_, until);
                     });
   });
 }

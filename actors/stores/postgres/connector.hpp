@@ -20,7 +20,7 @@ namespace caf_gossip::postgres {
 /// lookup in flight, on a detached thread that shares nothing but its result.
 class connector {
 public:
-  explicit connector(connection_string target);
+  connector(connection_string target, libpq_api api);
 
   /// Fails as `rejected` if any server does, else as `unavailable` if any server does.
   result<connection> connect(deadline_clock::time_point deadline);
@@ -43,6 +43,7 @@ private:
                               deadline_clock::time_point deadline, const Attempt& attempt);
 
   const connection_string target_;
+  const libpq_api api_;
   std::mutex mutex_;
   /// Parallel to `target_.servers`.
   std::vector<host_state> hosts_;

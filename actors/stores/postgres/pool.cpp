@@ -96,13 +96,13 @@ private:
   deadline_clock::time_point needed_at_ = deadline_clock::now();
 };
 
-pool::pool(connection_string target, const postgres_options& options)
+pool::pool(connection_string target, const postgres_options& options, libpq_api api)
     : options_(options),
       limits_(make_session_limits(
           std::max(timeout() / timeout_per_lock_wait, std::chrono::milliseconds{1}),
           entity_calls_max())),
       preamble_(limits_preamble(limits_)),
-      connector_(std::move(target)) {}
+      connector_(std::move(target), api) {}
 
 void pool::note_locked_rows() {
   locks_expected_until_ = deadline_clock::now() + lock_memory;
@@ -165,7 +165,8 @@ result<row_set> pool::claim_anew(const statement& request, deadline_clock::time_
     return connection_failure("no connection is free");
   // Bypasses the backoff, which would otherwise keep loads from connecting.
   return connect(deadline).and_then([&](connection&& database) {
-    auto rows = database.execute(request, deadline, database.is_direct() ? nullptr : &preamble_);
+    auto rows =
+        database.execute(request, deadline, database.is_direct() ? nullptr : preamble_.c_str());
     if (rows) {
       close_idle();
       slot.database().emplace(std::move(database));
@@ -201,7 +202,7 @@ result<row_set> pool::attempt(std::optional<connection>& database, const stateme
   database.reset();
   if (!active)
     return connection_failure(active.error().message);
-  auto rows = active->execute(request, deadline, active->is_direct() ? nullptr : &preamble_);
+  auto rows = active->execute(request, deadline, active->is_direct() ? nullptr : preamble_.c_str());
   if (rows && (mode == access::read || mode == access::poll)
       && (rows->size() == 0 || rows->number(0, 0) != 0))
     rows = connection_failure("the server is a standby; expected the primary");

@@ -50,7 +50,7 @@ enum class access : std::uint8_t {
 /// - Each connection has shown `identity_`, and no idle connection is inside a transaction.
 class pool {
 public:
-  pool(connection_string target, const postgres_options& options);
+  pool(connection_string target, const postgres_options& options, libpq_api api = available_api);
 
   /// Connects, creates or migrates the tables, and learns the identity.
   result<void> initialize();
@@ -100,7 +100,7 @@ private:
 
   const postgres_options options_;
   const session_limits limits_;
-  const statement preamble_;
+  const std::string preamble_;
   connector connector_;
   std::string identity_;
   replication_horizon horizon_;

@@ -40,10 +40,10 @@ END $$)";
 
 } // namespace
 
-result<std::string> read_identity(connection& database, const statement& preamble,
+result<std::string> read_identity(connection& database, const std::string& preamble,
                                   deadline_clock::time_point& deadline) {
   return database
-      .execute({"SELECT format::text, id::text FROM caf_gossip_meta"}, deadline, &preamble)
+      .execute({"SELECT format::text, id::text FROM caf_gossip_meta"}, deadline, preamble.c_str())
       .and_then([](const row_set& meta) -> result<std::string> {
         if (meta.size() != 1)
           return connection_failure("caf_gossip_meta has " + std::to_string(meta.size())

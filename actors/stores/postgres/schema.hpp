@@ -9,7 +9,7 @@ namespace caf_gossip::postgres {
 
 /// Returns the random id of the database. Fails if the tables have another format; with
 /// `failure_kind::outdated_schema` if `upgrade_tables` can help.
-result<std::string> read_identity(connection& database, const statement& preamble,
+result<std::string> read_identity(connection& database, const std::string& preamble,
                                   deadline_clock::time_point& deadline);
 
 /// Creates or migrates the tables. Safe when several nodes call it at once.

@@ -16,12 +16,12 @@ namespace {
 
 // From version 14 on, a server can end a statement whose client has gone; the interval is in ms.
 // That never interrupts a commit. Not all platforms accept the setting.
-#define CAF_GOSSIP_LIMITS(is_local)                                                                \
-  "set_config('lock_timeout', $1::text, " is_local "), CASE WHEN version() LIKE '%linux%' AND "    \
+#define CAF_GOSSIP_CLIENT_CHECK(is_local)                                                          \
+  "CASE WHEN version() LIKE '%linux%' AND "                                                        \
   "current_setting('client_connection_check_interval', true) = '0' THEN "                          \
   "set_config('client_connection_check_interval', '250', " is_local ") END"
 
-constexpr const char* limits_sql = "SELECT " CAF_GOSSIP_LIMITS("true");
+constexpr const char* local_client_check_sql = CAF_GOSSIP_CLIENT_CHECK("true");
 
 // A pooler invents the process id that it reports at the start. A cached plan outlives the
 // statistics of a small table, so the settings leave the planner only ordered index scans. Their
@@ -29,10 +29,11 @@ constexpr const char* limits_sql = "SELECT " CAF_GOSSIP_LIMITS("true");
 constexpr const char* direct_session_sql = R"(
 SELECT set_config('plan_cache_mode', 'force_generic_plan', false), set_config('jit', 'off', false),
        set_config('enable_seqscan', 'off', false), set_config('enable_bitmapscan', 'off', false),
-       set_config('enable_sort', 'off', false), )" CAF_GOSSIP_LIMITS("false") R"(
+       set_config('enable_sort', 'off', false), set_config('lock_timeout', $1::text, false),
+       )" CAF_GOSSIP_CLIENT_CHECK("false") R"(
 WHERE pg_backend_pid()::text = $2::text)";
 
-#undef CAF_GOSSIP_LIMITS
+#undef CAF_GOSSIP_CLIENT_CHECK
 
 // It changes no data, so its commit waits for neither the disk nor the standby.
 constexpr const char* locked_rows_sql = R"(
@@ -277,8 +278,9 @@ session_limits make_session_limits(std::chrono::milliseconds lock_timeout,
   return {lock_timeout, first, first + std::min(entity_calls_max, locks_max) - 1};
 }
 
-statement limits_preamble(const session_limits& limits) {
-  return {limits_sql, {timeout_text(limits)}};
+std::string limits_preamble(const session_limits& limits) {
+  return "SELECT set_config('lock_timeout', '" + timeout_text(limits) + "', true), "
+         + local_client_check_sql;
 }
 
 statement direct_session_statement(int process_id, const session_limits& limits) {

@@ -34,7 +34,7 @@ struct session_limits {
                                                  std::size_t entity_calls_max);
 
 /// A preamble that applies the limits before the server parses a statement and locks its table.
-[[nodiscard]] statement limits_preamble(const session_limits& limits);
+[[nodiscard]] std::string limits_preamble(const session_limits& limits);
 
 /// Applies the limits and the planner's settings to the session, and returns one row, if the
 /// session runs in the process that the handshake has named.
