@@ -41,8 +41,9 @@ class Node(http.server.ThreadingHTTPServer):
 
 class Answer(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
-        text = self.server.answers[self.path.split("?")[0]].encode()
-        self.send_response(200)
+        path = self.path.split("?")[0]
+        text = self.server.answers.get(path, "").encode()
+        self.send_response(200 if path in self.server.answers else 404)
         self.send_header("Content-Length", str(len(text)))
         self.end_headers()
         self.wfile.write(text)
@@ -109,6 +110,21 @@ class TerminalTest(unittest.TestCase):
         done = subprocess.run(["bash", "-c", script, "bash", line], capture_output=True, text=True, check=True, timeout=PATIENCE)
         self.assertEqual("", done.stderr)
         return done.stdout.split()
+
+    def test_show_says_why_an_entity_is_parked(self):
+        node = self.node()
+        node.answers["/v1/entity/user"] = json.dumps({"exists": True, "reminders": []})
+
+        def show(*arguments):
+            return subprocess.check_output([PROGRAM, "-a", node.address, "entities", "show", "user", *arguments],
+                                           text=True, timeout=PATIENCE)
+
+        self.assertNotIn("parked", show("anna"), "an older node has no list of parked entities")
+        node.answers["/v1/parked"] = json.dumps({"entities": [{"type": "order", "id": "bert", "reason": "other type"},
+                                                              {"type": "user", "id": "anna", "reason": "crashed"}]})
+        self.assertRegex(show("anna"), r"\nparked +crashed\n")
+        self.assertEqual("crashed", json.loads(show("anna", "--json"))["parked"])
+        self.assertNotIn("parked", show("bert"))
 
     def test_bash_offers_what_there_is(self):
         at = self.node(("first", "up"), ("two words", "up"), ("$(exit)", "up"), ("host:1", "up")).address

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <iostream>
+#include <optional>
 #include <stdexcept>
 #include <utility>
 
@@ -35,6 +36,18 @@ json fetch_page(const node& at, const std::string& type, const std::string& curs
   return json::parse(ask_with(
       at, "GET",
       "/v1/entities/" + encode_url(type) + "?limit=" + std::to_string(limit) + "&after=", cursor));
+}
+
+/// Returns nothing if the entity is not listed, or if the node is too old to list parked entities.
+std::optional<std::string> parked_reason(const node& at, const entity_arguments& arguments) {
+  const auto response = at.connect().ask("GET", "/v1/parked");
+  if (response.status != 200)
+    return std::nullopt;
+  const auto parked = json::parse(response.body);
+  for (const auto& entity : parked.at("entities"))
+    if (entity.at("type") == arguments.type && entity.at("id") == arguments.id)
+      return entity.at("reason").get<std::string>();
+  return std::nullopt;
 }
 
 void print_id(const json& entity) {
@@ -83,11 +96,14 @@ void list_entities(const node& at, const entity_arguments& arguments) {
 
 void show_entity(const node& at, const entity_arguments& arguments) {
   const auto response = ask_about_entity(at, "GET", arguments);
+  auto entity = json::parse(response);
+  const auto reason = parked_reason(at, arguments);
+  if (reason)
+    entity["parked"] = *reason;
   if (at.as_json) {
-    std::cout << response;
+    std::cout << (reason ? entity.dump(2) + '\n' : response);
     return;
   }
-  auto entity = json::parse(response);
   const auto reminders = std::move(entity["reminders"]);
   entity["reminders"] = reminders.size();
   std::cout << fields(entity);
