@@ -169,8 +169,29 @@ void check_limits(const cluster& node, const config& cfg, findings& to) {
          "check the load on this host; until it recovers, this node detects failures more slowly"});
 }
 
+/// The count does not say which entities are late, so parked entities are only a possible cause.
+finding overdue_finding(const entity_stats& host, const findings& published) {
+  const auto label = host_label(host.kind, host.member);
+  const auto has_published = [&](const char* advice) {
+    return std::ranges::any_of(published, [&](const finding& candidate) {
+      return candidate.advice == advice && candidate.what.starts_with(label);
+    });
+  };
+  const auto text = label + std::to_string(host.overdue_reminders) + " reminders are overdue";
+  if (has_published(paused_wakeups_advice))
+    return {text + ", because wakeups are paused", paused_wakeups_advice};
+  const std::string advice =
+      "check the store, the load of that host, and its log for entities that fail";
+  if (has_published(parked_entity_advice))
+    return {text + ", and entities are parked",
+            "see `gossipctl entities parked`; if reminders stay overdue after the resume, "
+                + advice};
+  return {text, advice};
+}
+
 /// `before` is what the host had counted at the last look.
-void check_entity_host(const entity_stats& host, const entity_stats& before, findings& to) {
+void check_entity_host(const entity_stats& host, const entity_stats& before,
+                       const findings& published, findings& to) {
   const auto report = [&](const std::string& text, const std::string& advice) {
     to.push_back({host_label(host.kind, host.member) + without_controls(text), advice});
   };
@@ -205,8 +226,8 @@ void check_entity_host(const entity_stats& host, const entity_stats& before, fin
   report_count(host.unreadable, "states cannot be read",
                "that host's log names ids and versions; add an upgrade function, finish the "
                "upgrade, or run `gossipctl entities delete`");
-  report_count(host.overdue_reminders, "reminders are overdue",
-               "check the store, the load of that host, and its log for entities that fail");
+  if (host.overdue_reminders > 0)
+    to.push_back(overdue_finding(host, published));
   report_count(host.stalled_shards, "shards are stalled",
                "look for a member that does not respond, a handler that does not return, or a "
                "shard that is too large to migrate");
@@ -272,13 +293,14 @@ std::vector<finding> wrong_clocks(const membership_snapshot& now) {
 }
 
 std::vector<finding> entity_findings(const std::vector<entity_stats>& hosts,
-                                     const std::vector<entity_stats>& before) {
+                                     const std::vector<entity_stats>& before,
+                                     const std::vector<finding>& published) {
   std::map<std::pair<std::string, node_id>, entity_stats> earlier;
   for (const auto& host : before)
     earlier[{host.kind, host.member}] = host;
   findings result;
   for (const auto& host : hosts)
-    check_entity_host(host, earlier[{host.kind, host.member}], result);
+    check_entity_host(host, earlier[{host.kind, host.member}], published, result);
   return result;
 }
 
@@ -298,8 +320,9 @@ std::vector<finding> diagnose(const cluster& node, const config& cfg, const even
     check_network(*counted, std::exchange(before.network, *counted), result);
   check_limits(node, cfg, result);
   const auto hosts = published_entity_stats(node, {}).value_or(std::vector<entity_stats>{});
-  for (const auto& some : {entity_findings(hosts, std::exchange(before.entities, hosts)),
-                           published_entity_findings(node)})
+  const auto published = published_entity_findings(node);
+  for (const auto& some :
+       {entity_findings(hosts, std::exchange(before.entities, hosts), published), published})
     result.insert(result.end(), some.begin(), some.end());
   return result;
 }

@@ -29,8 +29,10 @@ struct doctor_baseline {
                                                   const event_log& events);
 
 /// Returns what is wrong with the hosts of entities. Counters count from `before` on.
+/// `published` are the hosts' own findings, which may explain overdue reminders.
 [[nodiscard]] std::vector<finding> entity_findings(const std::vector<entity_stats>& hosts,
-                                                   const std::vector<entity_stats>& before);
+                                                   const std::vector<entity_stats>& before,
+                                                   const std::vector<finding>& published = {});
 
 /// Returns whether a new cluster still waits for members, or a restart could found a second
 /// majority.

@@ -34,6 +34,9 @@ std::uint64_t share_step(request_failure kind, std::uint64_t failures, std::uint
 const char* share_advice(request_failure kind) {
   switch (kind) {
     case request_failure::mailbox_full:
+      return "find the stuck or flooded entity with `gossipctl top`; fix what it waits for, or "
+             "slow "
+             "down its senders";
     case request_failure::expired:
     case request_failure::overloaded:
       return "find the load with `gossipctl top`; add hosts, or let callers back off";
@@ -165,8 +168,8 @@ std::string entity_faults::advice_for(entity_fault fault) const {
   }
   const std::string reduce_load = "find the load with `gossipctl top`, and reduce it or add hosts";
   return has_age_limit_ ? reduce_load
-                        : "set entity_options::request_age_max to the callers' timeout, so that "
-                          "abandoned requests are shed; "
+                        : "set entity_options::request_age_max a little below the callers' "
+                          "timeout, so that abandoned requests are shed; "
                               + reduce_load;
 }
 
@@ -175,13 +178,13 @@ void entity_faults::add_notices(const host_notices& notices, std::vector<finding
   for (const auto& entity : std::span{parked}.first(std::min(parked.size(), named_max)))
     result.push_back(
         {"entity " + reports_.printed_id(entity.key) + " is parked: " + printable(entity.reason),
-         "fix the handler, and then run `gossipctl entities resume TYPE ID`"});
+         parked_entity_advice});
   if (parked.size() > named_max)
     result.push_back({std::to_string(parked.size() - named_max) + " more entities are parked",
                       "list them with `gossipctl entities parked`"});
   if (notices.are_wakeups_paused)
     result.push_back({"wakeups are paused: no reminder fires, and no entity is reactivated",
-                      "run `gossipctl wakeups resume HOST`, and unset gossip.wakeups-paused"});
+                      paused_wakeups_advice});
   if (!notices.rival_cluster.empty())
     result.push_back({"a second cluster uses the same database: " + printable(notices.rival_cluster)
                           + "; " + (notices.has_claim ? "this" : "that")

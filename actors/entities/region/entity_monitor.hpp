@@ -80,8 +80,6 @@ public:
     std::size_t unread = 0;
   };
 
-  using host_notices = caf_gossip::host_notices;
-
   struct ranked_key {
     /// Empty if it is too long.
     std::string key;
@@ -114,7 +112,7 @@ public:
 
   void begin_turn(probe& source, const compat::message_signature& message, time_point now);
   void end_turn(probe& source, const turn_sample& sample, time_point now);
-  /// The activation has terminated, or was abandoned in a turn. Later calls with it are ignored.
+  /// The activation has terminated. Later calls with it are ignored.
   void remove(probe& source);
   /// A response has waited this long for the store or the replicas.
   void note_commit(duration elapsed);

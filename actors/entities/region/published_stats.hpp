@@ -36,6 +36,13 @@ struct finding {
   friend bool operator==(const finding&, const finding&) = default;
 };
 
+/// `doctor` recognizes two gossiped findings by their advice, because their other text may quote
+/// the application.
+inline constexpr const char* paused_wakeups_advice =
+    "run `gossipctl wakeups resume HOST`, and unset gossip.wakeups-paused";
+inline constexpr const char* parked_entity_advice =
+    "fix the handler, and then run `gossipctl entities resume TYPE ID`";
+
 struct health_field {
   /// Travels, and is the name in `GET /v1/entities`.
   std::string_view name;

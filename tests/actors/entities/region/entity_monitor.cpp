@@ -9,6 +9,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/admin/diagnosis.hpp"
 #include "actors/admin/entity_metrics.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/region_reports.hpp"
@@ -92,7 +93,7 @@ struct monitored_nodes : two_nodes {
   const entity_config config{};
   region_reports reports{nodes[0]->sys(), name, type, config};
   monitor_type monitor{nodes[0]->sys(), name, reports, false};
-  monitor_type::host_notices notices;
+  host_notices notices;
   const compat::message_signature message = sample_signature();
   const std::string message_text = compat::to_text(nodes[0]->sys(), message);
   recorder log = nodes[0]->subscribed();
@@ -240,11 +241,43 @@ BOOST_AUTO_TEST_CASE(reports_each_kind_of_fault) {
   run(2s);
   for (const auto* text :
        {"e0: no handler; message", "e0: too many", "e0: too late", "queued: old queue",
-        "-> set entity_options::request_age_max", "entity p1 is parked: crashed",
+        "-> set entity_options::request_age_max a little below the callers' timeout",
+        "entity p1 is parked: crashed",
         "50 % of recent requests failed with application_error, for example entity e19: card",
         "1 more entities are parked", "wakeups are paused", "staging; that cluster fires"})
     BOOST_TEST(has_finding(text), text);
   BOOST_TEST(logged().size() == 4U);
+}
+
+BOOST_AUTO_TEST_CASE(leads_to_the_entity_whose_mailbox_is_full) {
+  fail(request_failure::mailbox_full, 20, "too many");
+  run(2s);
+  BOOST_TEST(has_finding("-> find the stuck or flooded entity with `gossipctl top`"));
+  BOOST_TEST(!has_finding("add hosts"));
+}
+
+BOOST_AUTO_TEST_CASE(lets_doctor_explain_the_overdue_reminders_of_this_host) {
+  const auto diagnosed = [&](const std::string& entity_type, const node_id& member) {
+    entity_stats host;
+    host.kind = entity_type;
+    host.member = member;
+    host.overdue_reminders = 2;
+    const auto found = entity_findings({host}, {}, published_entity_findings(facade(1))).at(0);
+    return found.what + " -> " + found.advice;
+  };
+  const std::string unexplained = "2 reminders are overdue -> check the store";
+  fail(request_failure::handler_failed, 1, "wakeups are paused");
+  run(2s);
+  BOOST_TEST(mentions(diagnosed(name, "a"), unexplained));
+  notices.parked = {{"anna", "crashed"}};
+  run(2s);
+  BOOST_TEST(mentions(diagnosed(name, "a"), "are parked -> see `gossipctl entities parked`"));
+  notices.are_wakeups_paused = true;
+  run(2s);
+  BOOST_TEST(
+      mentions(diagnosed(name, "a"), "because wakeups are paused -> run `gossipctl wakeups"));
+  BOOST_TEST(mentions(diagnosed(name, "b"), unexplained));
+  BOOST_TEST(mentions(diagnosed("order", "a"), unexplained));
 }
 
 BOOST_AUTO_TEST_CASE(does_not_recommend_an_age_limit_that_is_set) {
