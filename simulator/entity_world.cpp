@@ -148,8 +148,9 @@ public:
   void suffer_local_fault() {
     const auto fault = choose_local_fault(*this, world_.random());
     is_checking_ = has_slow_entities = false;
-    // Write-behind may lose its unsaved changes in successive crashes, and reports that.
-    is_linearizable = fault != local_fault::poison_reminder || !cfg_.save_after;
+    // Write-behind without replicas acknowledges a change that only the crashing host has.
+    is_linearizable =
+        fault != local_fault::poison_reminder || !cfg_.save_after || cfg_.replicas > 0;
     told_lost.reset();
     const auto since = requests_.size();
     const auto keys = run_local_fault(world_, *this, fault, entity_count);
@@ -339,6 +340,8 @@ private:
     time_point awaits_until{};
     /// The number of its job that has a worker or waits for one; 0 without a job.
     std::uint64_t job = 0;
+    /// Of the first request that no turn has followed.
+    time_point first_arrival = never;
   };
 
   /// What one node has of the entities.
@@ -797,6 +800,7 @@ private:
   void handle(part& self, const std::string& key, actor& entity) {
     const auto id = entity.mailbox.front().second;
     entity.mailbox.pop_front();
+    entity.first_arrival = never;
     look_for_twin(self, key);
     if (detail::request_expiry(cfg_, world_.now() - requests_[id].delivered, [] { return false; }))
       return reply(self, id, result::not_delivered);
@@ -890,8 +894,12 @@ private:
   void carry_out(part& self, const entity_action::deliver& step) {
     const auto& key = step.message.header.key;
     const auto id = id_in(*step.message.payload);
-    auto& mailbox = self.actors.at(key).mailbox;
-    if (detail::mailbox_overflow(cfg_, {mailbox.size(), 0}, 0))
+    auto& entity = self.actors.at(key);
+    auto& mailbox = entity.mailbox;
+    const detail::mailbox_load load{mailbox.size(), 0};
+    entity.first_arrival = std::min(entity.first_arrival, world_.now());
+    if (detail::mailbox_overflow(cfg_, load, 0)
+        || detail::arrival_expiry(cfg_, load, world_.now() - entity.first_arrival))
       return reply(self, id, result::not_delivered);
     requests_[id].delivered = world_.now();
     mailbox.emplace_back(step.message.header, id);
@@ -957,9 +965,11 @@ private:
       report("entity " + step.key + " is abandoned, although it reacts");
     auto& entity = self.actors.at(step.key);
     turn_result last{entity.turn.unrecorded()};
-    entity.job = ++jobs_; // The running handler no longer counts.
-    for (const auto& [header, id] : std::exchange(entity.mailbox, {}))
-      reply(self, id, result::unknown);
+    entity.job = ++jobs_;          // The running handler no longer counts.
+    if (!entity.mailbox.empty()) { // Its message fails, and the others migrate.
+      reply(self, entity.mailbox.front().second, result::unknown);
+      entity.mailbox.pop_front();
+    }
     self.core->commit(step.key, last, world_.now());
     self.core->terminated(step.key);
   }

@@ -22,25 +22,22 @@ void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_messa
   const auto load = mailbox_.load();
   if (envelope.bytes() == 0 && load.messages > 0)
     envelope.measure();
-  const auto shed = [&](request_failure kind, const error& reason) {
+  const auto& config = region_->config();
+  auto rejection = detail::mailbox_overflow(config, load, mailbox_.type_memory());
+  const auto kind = rejection ? request_failure::mailbox_full : request_failure::expired;
+  if (!rejection && config.request_age_max && envelope.is_request() && !envelope.is_command())
+    rejection = detail::arrival_expiry(config, load, mailbox_.note_arrival(region_->now()));
+  if (rejection && !envelope.is_command()) {
     const auto element =
         entity_envelope::address(entity_envelope::addressee::activation, std::move(message));
-    region_->shed(key_, entity_envelope::in(*element)->element(), kind, reason);
-  };
-  const auto& config = region_->config();
-  if (const auto overflow = detail::mailbox_overflow(config, load, mailbox_.type_memory());
-      overflow && !envelope.is_command())
-    return shed(request_failure::mailbox_full, *overflow);
-  // Expired requests leave the mailbox only in a turn, so they would pile up until then.
-  if (config.request_age_max && envelope.is_request() && !envelope.is_command()
-      && mailbox_.note_arrival(region_->now()) > *config.request_age_max && load.messages > 0)
-    return shed(request_failure::expired,
-                {errc::timeout, "the entity has had no turn for longer than request_age_max"});
+    return region_->shed(key_, entity_envelope::in(*element)->element(), kind, *rejection);
+  }
   const std::lock_guard guard{mutex_};
-  if (turn_.is_closed())
+  if (turn_.is_closed() || is_abandoned_)
     return unread_.messages.push_back(std::move(message));
   envelope.stop_counting();
   mailbox_.add(envelope.bytes());
+  enqueued_.push_back(envelope);
   actor->enqueue(
       entity_envelope::address(entity_envelope::addressee::activation, std::move(message)), ctx);
 }
@@ -61,10 +58,18 @@ caf::invoke_message_result entity_activation::take_measured_turn(entity_body& bo
   sample.is_skipped = result == caf::invoke_message_result::skipped;
   if (envelope != nullptr && !sample.is_skipped)
     mailbox_.remove(envelope->bytes());
+  else if (envelope != nullptr)
+    note_skipped(*envelope);
   sample.state_bytes = turn_.committed().size();
   sample.unread = mailbox_.load().messages;
   monitor.end_turn(probe_, sample, region_->now());
   return result;
+}
+
+void entity_activation::note_skipped(entity_envelope& message) {
+  const std::lock_guard guard{mutex_};
+  if (!turn_.is_closed() && !is_abandoned_)
+    enqueued_.put_back(message);
 }
 
 bool entity_activation::shed_if_expired(entity_envelope& envelope, duration waited) {

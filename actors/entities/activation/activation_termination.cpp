@@ -104,7 +104,7 @@ void entity_activation::stop(entity_body& body, bool is_idle) {
     reports.report_missed(key_, 1,
                           "it had to terminate while it was waiting for a response; a leave waits "
                           "for half of gossip.leave-timeout, a rebalance for handoff_timeout");
-  begin_turn(false);
+  begin_turn(false, nullptr);
   const auto record = decode_record(turn_.committed()).value_or(entity_record{});
   const typed_bytes committed{record.type, std::string{record.state}};
   const bool is_current = turn_.is_current() && turn_.number() > 1 && !streaming_actor_;
@@ -144,19 +144,21 @@ void entity_activation::abandon(bool is_leaving, compat::execution_unit* ctx) {
   if (turn_.is_closed() || is_abandoned_ || (!is_complete && !is_leaving))
     return;
   is_abandoned_ = true;
+  enqueued_.release([this](const detail::unread_link& message) {
+    unread_.messages.push_back(static_cast<const entity_envelope&>(message).duplicate());
+  });
   turn_result result{turn_.unrecorded()};
   region_->decide([&](entity_core& core, time_point now) {
     core.commit(key_, result, now);
     core.terminated(key_);
   });
   guard.unlock();
-  const auto unread = mailbox_.load().messages;
   if (!is_complete)
     region_->reports().report_dropped_states({key_}, "it did not react before its host left");
-  else if (unread > 0 || handler_thread_ != std::thread::id{})
-    region_->reports().report_missed(key_, unread,
-                                     "it did not react, so its shard has migrated with the state "
-                                     "of its last finished turn; its unread messages fail");
+  else if (handler_thread_ != std::thread::id{})
+    region_->reports().report_missed(key_, 1,
+                                     "its handler did not return, so its shard has migrated with "
+                                     "the state of its last finished turn");
   region_->execute(ctx);
 }
 
@@ -241,6 +243,7 @@ void entity_activation::close(caf::scheduled_actor* self, const std::string& rea
                                 + " has terminated before its first message: " + reason)};
   std::unique_lock guard{mutex_};
   streaming_actor_ = nullptr;
+  enqueued_.clear();
   const bool expects_responses = open_requests_ > 0 && region_->config().tracks_changes();
   auto result = turn_.close(
       {errc::entity_failed, reason},
@@ -250,6 +253,9 @@ void entity_activation::close(caf::scheduled_actor* self, const std::string& rea
   mailbox_.clear();
   region_->monitor().remove(probe_);
   if (is_abandoned_) { // It no longer changes, because the turn is closed.
+    std::erase_if(unread, [](const auto& message) {
+      return static_cast<const entity_envelope&>(*message.payload).is_released();
+    });
     for (auto& message : unread)
       region_->wire().give_up(
           *entity_envelope::address(entity_envelope::addressee::region, std::move(message)),

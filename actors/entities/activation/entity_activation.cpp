@@ -162,10 +162,13 @@ bool entity_activation::must_wait(const caf::scheduled_actor& self, caf::mailbox
          || (first_message_ != nullptr && element.mid.is_urgent_message());
 }
 
-void entity_activation::begin_turn(bool is_continuation) {
+bool entity_activation::begin_turn(bool is_continuation, entity_envelope* message) {
   handler_thread_.store(std::this_thread::get_id(), std::memory_order_relaxed);
   const std::lock_guard guard{mutex_};
   turn_.begin(is_continuation);
+  if (message != nullptr && !is_abandoned_)
+    enqueued_.remove(*message);
+  return !is_abandoned_;
 }
 
 caf::invoke_message_result
@@ -173,9 +176,12 @@ entity_activation::take_turn(entity_body& body, caf::mailbox_element& element, d
   auto& self = body.as_actor();
   auto* const envelope = entity_envelope::in(element);
   const auto& content = element.content();
-  begin_turn(!element.mid.is_request() || element.sender == self.ctrl());
+  const bool may_run =
+      begin_turn(!element.mid.is_request() || element.sender == self.ctrl(), envelope);
   invocation call{actor_control::checkpoint_of(self)};
-  if (envelope == nullptr && content.match_elements<wakeup_signal>()) {
+  if (!may_run) {
+    call.result = caf::invoke_message_result::skipped;
+  } else if (envelope == nullptr && content.match_elements<wakeup_signal>()) {
     on_wakeup(body, element, call);
   } else if (envelope == nullptr && content.match_elements<passivation_signal>()) {
     if (const auto mode = content.get_as<passivation_signal>(0).mode; on_passivation(body, mode)) {

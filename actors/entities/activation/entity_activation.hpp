@@ -8,6 +8,7 @@
 /// * The core gets the results in the order in which `entity_turn` has made them.
 /// * The core gets no input from this activation after `terminated`, and none from an actor that
 ///   was abandoned.
+/// * A message of the region runs here or goes back to the core, never both.
 #pragma once
 
 #include <atomic>
@@ -33,6 +34,7 @@
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/turn/entity_turn.hpp"
 #include "caf_gossip/entities/turn/passivation_state.hpp"
+#include "caf_gossip/entities/turn/unread_list.hpp"
 #include "caf_gossip/entity_info.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/message_signature.hpp"
@@ -84,7 +86,8 @@ public:
                  compat::execution_unit* ctx);
   void wake(const caf::strong_actor_ptr& actor, entity_action::wake action,
             compat::execution_unit* ctx);
-  /// See `entity_action::abandon`. The actor terminates when it runs again.
+  /// See `entity_action::abandon`. Copies of its unread messages migrate, and the actor terminates
+  /// when it runs again.
   void abandon(bool is_leaving, compat::execution_unit* ctx);
   /// These four terminate an activation that has no actor.
   void execute_without_actor(entity_message command, compat::execution_unit* ctx);
@@ -135,7 +138,8 @@ private:
   // entity_activation.cpp: turns
   [[nodiscard]] expected<void> load(entity_body& body, const entity_record& record);
   [[nodiscard]] bool must_wait(const caf::scheduled_actor& self, caf::mailbox_element& element);
-  void begin_turn(bool is_continuation);
+  /// Returns false if the activation was abandoned.
+  bool begin_turn(bool is_continuation, entity_envelope* message);
   /// `waited` is the time since a message of the region has arrived on this host.
   caf::invoke_message_result take_turn(entity_body& body, caf::mailbox_element& element,
                                        duration waited);
@@ -159,6 +163,8 @@ private:
   // activation_mailbox.cpp
   /// Calls `take_turn`, and accounts for the message and the time.
   caf::invoke_message_result take_measured_turn(entity_body& body, caf::mailbox_element& element);
+  /// The message stays in the mailbox.
+  void note_skipped(entity_envelope& message);
   /// Fails a request that nobody waits for. Returns false for any other message.
   bool shed_if_expired(entity_envelope& envelope, duration waited);
   /// No handler matches the message of the present call. Returns whether that was reported.
@@ -226,6 +232,8 @@ private:
   /// Set while stream handlers can change the state between messages. A turn is then always
   /// running, and an output asks this actor to finish the turn. Only the actor writes it.
   caf::strong_actor_ptr streaming_actor_;
+  /// The messages of the region in the actor's mailbox, and those that go back to the core.
+  detail::unread_list enqueued_;
   unread_messages unread_;
 };
 

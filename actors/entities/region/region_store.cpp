@@ -11,9 +11,9 @@ namespace caf_gossip {
 region_store::region_store(shard_region& region, const std::shared_ptr<entity_store>& store,
                            std::string cluster)
     : region_(region),
-      cluster_(std::move(cluster)),
       adapter_(store, region.name()),
-      may_wake_(!region.config().has_store() || !store_executor::is_shared(*store)) {}
+      claim_(std::move(cluster), region.config().has_store() && store_executor::is_shared(*store)) {
+}
 
 void region_store::attach(std::shared_ptr<store_executor> executor) {
   executor_ = std::move(executor);
@@ -22,7 +22,12 @@ void region_store::attach(std::shared_ptr<store_executor> executor) {
 
 region_store::probe_status region_store::status() const {
   const std::lock_guard guard{mutex_};
-  return status_;
+  return {failure_, claim_.rival()};
+}
+
+bool region_store::may_wake() const {
+  const std::lock_guard guard{mutex_};
+  return claim_.may_wake();
 }
 
 // -- actions --------------------------------------------------------------------------------------
@@ -94,22 +99,21 @@ void region_store::polled(const expected<std::vector<wakeup>>& rows) {
          [&](entity_core& core, time_point now) { core.polled(rows, now); });
 }
 
-/// A store that refuses claims, for example to this role, must not stop the reminders.
 void region_store::probed(const expected<detail::type_claim>& claim) {
-  const bool is_refused = claim && !claim->holder.empty() && claim->holder != cluster_;
   std::unique_lock guard{mutex_};
-  const auto previous = status_;
-  status_.failure = claim ? "" : region_.config().store_failure(claim.error().text);
+  const auto previous_rival = claim_.rival();
+  failure_ = claim ? "" : region_.config().store_failure(claim.error().text);
   if (claim)
-    status_.rival_cluster = is_refused ? claim->holder : claim->rival;
-  if (claim || status_.rival_cluster.empty())
-    may_wake_ = !is_refused;
-  const auto rival = status_.rival_cluster;
+    claim_.update(claim->holder, claim->rival);
+  else
+    claim_.note_failure();
+  const auto current = claim_;
   guard.unlock();
-  if (!rival.empty() && rival != previous.rival_cluster)
-    region_.reports().warn("the cluster " + in_quotes(rival) + " uses this entity type in "
-                           + region_.config().store_name + " too; only "
-                           + (is_refused ? "that" : "this") + " cluster fires the reminders");
+  if (!current.rival().empty() && current.rival() != previous_rival)
+    region_.reports().warn("the cluster " + in_quotes(current.rival())
+                           + " uses this entity type in " + region_.config().store_name
+                           + " too; only " + (current.may_wake() ? "this" : "that")
+                           + " cluster fires the reminders");
   region_.update_wakeups(nullptr);
 }
 

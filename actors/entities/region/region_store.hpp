@@ -1,7 +1,6 @@
 /// Connects the core of one entity type with the executor of its store.
 #pragma once
 
-#include <atomic>
 #include <cstddef>
 #include <functional>
 #include <memory>
@@ -12,6 +11,7 @@
 #include "actors/stores/store_client.hpp"
 #include "actors/stores/store_executor.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
+#include "caf_gossip/entities/storage/wakeup_claim.hpp"
 
 namespace caf_gossip {
 
@@ -42,7 +42,7 @@ public:
   [[nodiscard]] store_adapter& adapter() override { return adapter_; }
   [[nodiscard]] probe_status status() const;
   /// False before the first probe of a built-in store, and while another cluster has the claim.
-  [[nodiscard]] bool may_wake() const { return may_wake_; }
+  [[nodiscard]] bool may_wake() const;
 
 private:
   [[nodiscard]] detail::batch_part take_rows(detail::store_lane lane,
@@ -59,15 +59,14 @@ private:
   void finish(std::size_t rows, const Input& input);
 
   shard_region& region_;
-  const std::string cluster_;
   store_adapter adapter_;
   std::shared_ptr<store_executor> executor_;
   detail::store_client_id id_ = 0;
-  std::atomic<bool> may_wake_;
 
   mutable std::mutex mutex_;
   std::shared_ptr<const wakeup_query> query_;
-  probe_status status_;
+  std::string failure_;
+  detail::wakeup_claim claim_;
 };
 
 } // namespace caf_gossip

@@ -80,7 +80,7 @@ struct entity_options {
   /// A handler's exception rolls its turn back, and terminates the activation as it would any
   /// actor. Without this the activation continues, with its timers and continuations.
   bool restart_on_exception = true;
-  /// Unread messages of one entity, from all senders. Further messages to that entity are rejected.
+  /// Messages of one entity from all senders, including the running one. Further ones are rejected.
   std::size_t mailbox_max = 1'000'000;
   /// A request that has waited this long at its entity's host fails as `not_delivered` instead of
   /// running. Set it a little below the callers' timeout, which CAF does not reveal. 0 = no limit.

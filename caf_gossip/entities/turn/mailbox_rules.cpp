@@ -29,4 +29,11 @@ std::optional<error> mailbox_overflow(const entity_config& config, mailbox_load 
   return std::nullopt;
 }
 
+std::optional<error> arrival_expiry(const entity_config& config, mailbox_load own,
+                                    duration waited) {
+  if (config.request_age_max && waited > *config.request_age_max && own.messages > 0)
+    return error{errc::timeout, "the entity has had no turn for longer than request_age_max"};
+  return std::nullopt;
+}
+
 } // namespace caf_gossip::detail

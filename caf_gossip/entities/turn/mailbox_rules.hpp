@@ -27,6 +27,12 @@ struct mailbox_load {
 [[nodiscard]] std::optional<error> mailbox_overflow(const entity_config& config, mailbox_load own,
                                                     std::size_t type_memory);
 
+/// Returns why a request is rejected when it arrives. Expired requests leave the mailbox only in a
+/// turn, so they would pile up until then. `waited` is the time since the first request that no
+/// turn has followed.
+[[nodiscard]] std::optional<error> arrival_expiry(const entity_config& config, mailbox_load own,
+                                                  duration waited);
+
 /// Returns why nobody waits any more for a request that has spent this time on its host.
 /// `has_caller_ended` is only called for an old request.
 template <class HasCallerEnded>

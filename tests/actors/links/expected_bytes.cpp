@@ -361,6 +361,11 @@ BOOST_AUTO_TEST_CASE(library_messages) {
           subscription_grant{1, 2, {{{{"anna", 3}}, {{4, 5}}}}, {"bert"}, {{6, 7}}});
   message("listing", key_batch_request{"user", "string", {true, 1, "anna"}, 2},
           key_batch{{{"a", "b", "c"}}, std::nullopt, {1}, true});
+  type_report report;
+  report.type = "user";
+  report.busiest = {{"a", "b", 1, "c"}};
+  message("monitoring", report_request{"user", 1, 2}, host_report{{report}},
+          resume_request{"user", "anna"}, pause_request{true}, change_count{3});
   message("node service", spawn_at_gate{"worker", caf::make_message(1), "name"},
           spawned_at_gate{1, {"a"}}, farewell{});
 }

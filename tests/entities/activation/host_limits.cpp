@@ -130,6 +130,15 @@ BOOST_AUTO_TEST_CASE(a_full_mailbox_rejects_only_its_own_messages) {
   BOOST_TEST(mailbox_overflow(cfg, {}, 500 * mebibyte).has_value());
 }
 
+BOOST_AUTO_TEST_CASE(a_request_is_rejected_behind_one_that_has_expired_without_a_turn) {
+  using detail::arrival_expiry;
+  BOOST_TEST(!arrival_expiry(cfg, {1, 0}, 1h));
+  cfg.request_age_max = 1s;
+  BOOST_TEST(!arrival_expiry(cfg, {1, 0}, 1s));
+  BOOST_TEST(!arrival_expiry(cfg, {}, 2s));
+  BOOST_TEST(arrival_expiry(cfg, {1, 0}, 2s).has_value());
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

@@ -9,6 +9,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/entities/storage/store_fitness.hpp"
+#include "caf_gossip/entities/storage/wakeup_claim.hpp"
 
 namespace caf_gossip::test {
 
@@ -145,6 +146,20 @@ BOOST_AUTO_TEST_CASE(a_host_is_unfit_only_while_it_fails_alone) {
   BOOST_TEST(!observe(false, true, 4s));
   BOOST_TEST(!observe(true, false, 1min));
   BOOST_TEST(observe(false, false, 6s));
+}
+
+BOOST_AUTO_TEST_CASE(only_another_holder_of_the_claim_stops_the_wakeups) {
+  BOOST_TEST((detail::wakeup_claim{"blue", false}.may_wake()));
+  detail::wakeup_claim claim{"blue", true};
+  BOOST_TEST(!claim.may_wake());
+  claim.note_failure();
+  BOOST_TEST(claim.may_wake());
+  claim.update("green", "blue");
+  claim.note_failure();
+  BOOST_TEST((!claim.may_wake() && claim.rival() == "green"));
+  claim.update("blue", "green");
+  claim.note_failure();
+  BOOST_TEST((claim.may_wake() && claim.rival() == "green"));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

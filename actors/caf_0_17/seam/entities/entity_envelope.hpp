@@ -19,6 +19,7 @@
 #include "actors/messages/entity_messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
+#include "caf_gossip/entities/turn/unread_list.hpp"
 #include "seam/links/counted_message.hpp"
 #include "seam/mailbox.hpp"
 
@@ -28,6 +29,7 @@ namespace caf_gossip {
 /// sees them without the entity id; another region sees the header in place of the id.
 class entity_envelope final : public compat::passed_message,
                               public entity_payload,
+                              public detail::unread_link,
                               caf::type_erased_tuple {
 public:
   enum class addressee : std::uint8_t { region, activation };
@@ -56,6 +58,15 @@ public:
   [[nodiscard]] static entity_message unwrap(caf::mailbox_element_ptr element) {
     auto* self = static_cast<entity_envelope*>(element.release());
     return {std::move(self->header()), std::unique_ptr<entity_payload>{self}};
+  }
+
+  /// What `unwrap` would return. Another thread may read the envelope meanwhile.
+  [[nodiscard]] entity_message duplicate() const {
+    auto original = caf::make_mailbox_element(sender, mid, stages, caf::message::copy(values_));
+    auto envelope = std::make_unique<entity_envelope>(std::move(original), may_be_seen());
+    envelope->bytes_ = bytes_;
+    envelope->arrival = arrival;
+    return {*static_cast<const entity_header*>(header_.get()), std::move(envelope)};
   }
 
   /// The sender, the id and the stages. After `address`, also the values for the activation.

@@ -18,6 +18,7 @@
 #include "actors/messages/entity_messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
+#include "caf_gossip/entities/turn/unread_list.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/messages.hpp"
 
@@ -25,7 +26,7 @@ namespace caf_gossip {
 
 /// The values move into a new message, without the entity id or with the header in its place. On
 /// the way to an activation, the envelope itself travels in a `local_box`.
-class entity_envelope final : public entity_payload {
+class entity_envelope final : public entity_payload, public detail::unread_link {
 public:
   enum class addressee : std::uint8_t { region, activation };
 
@@ -35,7 +36,7 @@ public:
         may_be_seen_(may_be_seen) {
     const auto& values = element_->payload;
     is_command_ = values.size() == 2 && values.match_element<entity_command>(1);
-    if (values.match_element<publication_mark>(0))
+    if (!values.empty() && values.match_element<publication_mark>(0))
       topic_ = values.get_as<publication_mark>(0).topic;
     compat::element_mark{compat::element_mark::passed(may_be_seen)}.put_on(*element_);
   }
@@ -54,9 +55,10 @@ public:
         self.publication_ = element.payload;
       element.payload = compat::splice({}, std::move(element.payload), 1);
     }
-    return compat::make_element(
-        element.sender, element.mid,
-        caf::make_message(local_box{std::make_shared<entity_message>(std::move(message))}));
+    auto boxed = std::make_shared<entity_message>(std::move(message));
+    self.header_ = &boxed->header;
+    return compat::make_element(element.sender, element.mid,
+                                caf::make_message(local_box{std::move(boxed)}));
   }
 
   /// Only for an element that was addressed to an activation.
@@ -67,6 +69,18 @@ public:
   }
   [[nodiscard]] static entity_message unwrap(caf::mailbox_element_ptr element) {
     return std::move(boxed_in(*element));
+  }
+
+  [[nodiscard]] entity_message duplicate() const {
+    auto envelope = std::make_unique<entity_envelope>(
+        compat::make_element(element_->sender, element_->mid, {}), may_be_seen_);
+    envelope->element_->payload = element_->payload;
+    envelope->bytes_ = bytes_;
+    envelope->topic_ = topic_;
+    envelope->is_command_ = is_command_;
+    envelope->has_id_ = has_id_;
+    envelope->arrival = arrival;
+    return {*header_, std::move(envelope)};
   }
 
   [[nodiscard]] caf::mailbox_element& element() { return *element_; }
@@ -95,6 +109,8 @@ private:
   }
 
   caf::mailbox_element_ptr element_;
+  /// Only while the envelope is in its box.
+  const entity_header* header_ = nullptr;
   std::size_t bytes_;
   /// A publication from another node counts as unread while this lives.
   caf::message publication_;

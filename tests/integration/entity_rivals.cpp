@@ -1,0 +1,70 @@
+// Two clusters that use one entity type in one database.
+#include <unistd.h>
+
+#include <atomic>
+#include <chrono>
+#include <filesystem>
+#include <string>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/entities.hpp"
+#include "caf_gossip/entity_context.hpp"
+#include "caf_gossip/sqlite_store.hpp"
+#include "seam/sending.hpp"
+#include "tests/integration/host.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+/// A cluster of one node. A `tick_atom` starts a periodic reminder, whose calls it counts.
+struct reminding_cluster {
+  reminding_cluster(const std::string& name, const std::string& file)
+      : node({{"cluster-name", caf::config_value{name}}, {"leave-timeout", span(30s)}}, true) {
+    const auto factory = [this](caf::stateful_actor<int>* self, int) -> caf::behavior {
+      return {[self](caf::tick_atom) { context_of(self).set_reminder("next", 100ms, 1); },
+              [this, self](int) {
+                ++fired;
+                context_of(self).set_reminder("next", 100ms, 1);
+              }};
+    };
+    const entity_options options{.wait = 60s, .store = sqlite_store::open(file).value()};
+    clocks = node.facade().entities<int>("clock", factory, options).value();
+    BOOST_REQUIRE(node.facade().start().has_value());
+    BOOST_REQUIRE(node.facade().await_joined(30s).has_value());
+  }
+
+  std::atomic<int> fired = 0;
+  host node;
+  caf::actor clocks;
+};
+
+struct shared_database {
+  shared_database() { std::filesystem::create_directories(directory); }
+  ~shared_database() { std::filesystem::remove_all(directory); }
+
+  std::filesystem::path directory =
+      std::filesystem::temp_directory_path() / ("entity_rivals." + std::to_string(::getpid()));
+  std::string file = directory / "states.db";
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(entity_rivals, shared_database)
+
+BOOST_AUTO_TEST_CASE(the_second_cluster_fires_no_reminders) {
+  const reminding_cluster first{"blue", file};
+  compat::tell(first.clocks, 1, caf::tick_atom{});
+  BOOST_REQUIRE(eventually([&] { return first.fired > 0; }));
+  const reminding_cluster second{"green", file};
+  compat::tell(second.clocks, 2, caf::tick_atom{});
+  // Each of the two entities has ten reminders per second, and a cluster polls once per second.
+  const auto target = first.fired + 60;
+  BOOST_TEST(eventually([&] { return first.fired >= target; }, 60s));
+  BOOST_TEST(second.fired == 0);
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
