@@ -7,6 +7,7 @@
 
 #include "actors/ending.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/activation/prefetch.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
@@ -18,6 +19,7 @@ namespace caf_gossip {
 
 void entity_activation::deliver(const caf::strong_actor_ptr& actor, entity_message message,
                                 compat::execution_unit* ctx) {
+  prefetch(*this);
   auto& envelope = static_cast<entity_envelope&>(*message.payload);
   const auto load = mailbox_.load();
   if (envelope.bytes() == 0 && load.messages > 0)

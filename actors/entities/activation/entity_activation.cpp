@@ -6,6 +6,7 @@
 #include <caf/sec.hpp>
 #include <caf/system_messages.hpp>
 
+#include "actors/entities/activation/prefetch.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
@@ -43,15 +44,6 @@ bool has_requester(const caf::scheduled_actor& self, const caf::mailbox_element&
              || (sender != self.ctrl() && !actor_control::has_called_quit(self)
                  && !content.match_elements<caf::exit_msg>()
                  && !content.match_elements<caf::down_msg>()));
-}
-
-/// Among many entities, each turn finds its activation and actor outside the CPU's cache. Loading
-/// them at once overlaps the misses.
-template <class T>
-void prefetch(const T& object) {
-  constexpr std::size_t cache_line_bytes = 64;
-  for (std::size_t offset = 0; offset < sizeof(T); offset += cache_line_bytes)
-    __builtin_prefetch(reinterpret_cast<const char*>(&object) + offset, 1);
 }
 
 } // namespace

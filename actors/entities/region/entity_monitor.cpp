@@ -177,11 +177,10 @@ void entity_monitor::remove(probe& source) {
     own.unwatch(source);
 }
 
-void entity_monitor::note_commit(duration elapsed) {
-  const auto time = now();
+void entity_monitor::note_commit(duration elapsed, time_point now) {
   auto& own = stripe_of(std::hash<std::thread::id>{}(std::this_thread::get_id()));
   const std::lock_guard guard{own.mutex};
-  own.counters_at(time).commit_time.add(in_seconds(elapsed));
+  own.counters_at(now).commit_time.add(in_seconds(elapsed));
 }
 
 void entity_monitor::count_failure(request_failure kind, const std::string& key,

@@ -115,7 +115,7 @@ public:
   /// The activation has terminated. Later calls with it are ignored.
   void remove(probe& source);
   /// A response has waited this long for the store or the replicas.
-  void note_commit(duration elapsed);
+  void note_commit(duration elapsed, time_point now);
   /// Counts it. Logs `handler_failed`, `unhandled`, `mailbox_full` and `expired` with type, id and
   /// message type, rate-limited. `message` may be null.
   void count_failure(request_failure kind, const std::string& key, const std::string& text,

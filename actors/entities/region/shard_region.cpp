@@ -576,8 +576,10 @@ void shard_region::run(entity_action::reap& action, const action_context&) {
 }
 
 void shard_region::run(entity_action::respond& action, const action_context& context) {
-  if (action.held_since != never)
-    monitor_.note_commit(now() - action.held_since);
+  if (action.held_since != never) {
+    const auto released = now();
+    monitor_.note_commit(released - action.held_since, released);
+  }
   static_cast<held_response&>(*action.payload).complete(action.failure, context.unit);
 }
 

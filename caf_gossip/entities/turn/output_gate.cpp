@@ -31,7 +31,10 @@ output_gate::condition output_gate::admit(turn_output& output, bool is_fenced, b
 void output_gate::hold(shard_id shard, lane& target, position awaited,
                        std::unique_ptr<entity_payload> payload, time_point now) {
   assert(target.empty() || target.outputs_.back().awaited <= awaited);
-  target.outputs_.push_back({awaited, now + config_.wait, std::move(payload)});
+  if (spare_.empty())
+    spare_.emplace_back();
+  spare_.front() = {awaited, now + config_.wait, std::move(payload)};
+  target.outputs_.splice(target.outputs_.end(), spare_, spare_.begin());
   ++shard_sizes_[shard];
   ++size_;
 }
@@ -51,7 +54,10 @@ void output_gate::release_first(shard_id shard, lane& source, const std::optiona
   assert(holds(shard));
   actions_.emplace_back(entity_action::respond{std::move(source.outputs_.front().payload), failure,
                                                source.outputs_.front().deadline - config_.wait});
-  source.outputs_.pop_front();
+  if (constexpr std::size_t spare_max = 256; spare_.size() < spare_max)
+    spare_.splice(spare_.begin(), source.outputs_, source.outputs_.begin());
+  else
+    source.outputs_.pop_front();
   --shard_sizes_[shard];
   --size_;
 }

@@ -79,6 +79,8 @@ private:
   entity_actions& actions_;
   std::vector<std::size_t> shard_sizes_;
   std::size_t size_ = 0;
+  /// List nodes of released outputs, which save an allocation for each response.
+  std::list<lane::held_output> spare_;
 };
 
 } // namespace caf_gossip

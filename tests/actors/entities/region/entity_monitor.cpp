@@ -120,7 +120,7 @@ BOOST_AUTO_TEST_CASE(gossips_and_logs_nothing_on_a_healthy_busy_host) {
 BOOST_AUTO_TEST_CASE(keeps_totals_while_recent_counters_expire) {
   turn("anna", 3ms);
   turn("anna", 3ms, {});
-  monitor.note_commit(20ms);
+  monitor.note_commit(20ms, world.now());
   fail(request_failure::overloaded, 2, "");
   fail(request_failure::application_error, 1, "");
   world.advance(10s);
