@@ -112,7 +112,8 @@ BOOST_AUTO_TEST_CASE(the_messages_behind_a_blocked_handler_migrate_in_order) {
 
 BOOST_AUTO_TEST_CASE(the_messages_of_an_entity_without_a_worker_migrate_in_order) {
   for (int worker = 0; worker < 2; ++worker)
-    first->sys().spawn([this](caf::event_based_actor*) { block(); });
+    first->sys().spawn([](caf::event_based_actor*, migrating_journals* test) { test->block(); },
+                       static_cast<migrating_journals*>(this));
   BOOST_REQUIRE(eventually([&] { return blocked == 2; }));
   check_migration();
 }
