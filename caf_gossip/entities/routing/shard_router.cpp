@@ -159,7 +159,8 @@ void shard_router::tick(time_point now) {
         std::move(buffer_.extract(buffer_.begin()).mapped()),
         {errc::timeout, placement_.has_hosts()
                             ? "the entity's last owner does not respond"
-                            : "no member hosts this entity type; see `gossipctl entities`"});
+                            : "no member hosts this entity type; see `gossipctl entities`, and for "
+                              "a cluster that is starting `gossipctl doctor`"});
   if (now >= next_recall_)
     send_recalls(now);
 }
