@@ -148,9 +148,10 @@ public:
   void suffer_local_fault() {
     const auto fault = choose_local_fault(*this, world_.random());
     is_checking_ = has_slow_entities = false;
-    // Write-behind without replicas acknowledges a change that only the crashing host has.
-    is_linearizable =
-        fault != local_fault::poison_reminder || !cfg_.save_after || cfg_.replicas > 0;
+    // Without replicas, write-behind acknowledges a change that only the crashing host has. With
+    // them, the last host may crash too, and its successor cannot know that all changes were saved.
+    may_lose_memory_ = fault == local_fault::poison_reminder && cfg_.save_after;
+    is_linearizable = !may_lose_memory_ || cfg_.replicas > 0;
     told_lost.reset();
     const auto since = requests_.size();
     const auto keys = run_local_fault(world_, *this, fault, entity_count);
@@ -267,7 +268,7 @@ public:
     for (const auto& key : poorer)
       if (!told_lost[shard_of(key, cfg_.shards)])
         report("entity " + key + " has lost an answered change, and nobody was told");
-    if (is_linearizable && (!poorer.empty() || told_lost.any()))
+    if (is_linearizable && (!poorer.empty() || (told_lost.any() && !may_lose_memory_)))
       report(std::to_string(poorer.size()) + " entities have lost changes, and "
              + std::to_string(told_lost.count()) + " shards were reported as lost");
     totals_.losses = poorer.size();
@@ -807,11 +808,15 @@ private:
     auto& what = requests_[id];
     if (std::exchange(what.is_seen, true) || what.is == result::not_delivered)
       report("request " + std::to_string(id) + " comes twice, or after it was refused");
-    auto& last = last_seen_[{what.origin, key}];
-    if (id < last && what.is == result::open && !disputed_.contains(entity.began_as))
+    // Twins have no common order.
+    auto& [last, last_handler] = last_seen_[{what.origin, key}];
+    if (id < last && what.is == result::open && !disputed_.contains(entity.began_as)
+        && !strangers_.contains(std::minmax(entity.began_as, last_handler)))
       report("request " + std::to_string(id) + " comes after " + std::to_string(last));
-    if (!disputed_.contains(entity.began_as))
-      last = std::max(last, id);
+    if (!disputed_.contains(entity.began_as) && id > last) {
+      last = id;
+      last_handler = entity.began_as;
+    }
     what.before = entity.state;
     what.writes = requests_[entity.state].writes + (what.is_read ? 0 : 1);
     what.life = requests_[entity.state].life;
@@ -995,7 +1000,8 @@ private:
   /// The requests that one node has sent to another.
   std::map<std::pair<host, host>, std::set<std::size_t>> open_;
   std::vector<request> requests_{1};
-  std::map<std::pair<host, std::string>, std::size_t> last_seen_;
+  /// By origin and entity: the newest request that has run, and its host.
+  std::map<std::pair<host, std::string>, std::pair<std::size_t, member_ref>> last_seen_;
   std::map<std::string, host> last_host_;
   /// The most writes that a response has shown, by entity.
   std::map<std::string, std::size_t> acknowledged_;
@@ -1006,6 +1012,8 @@ private:
   /// Pairs that have had no member in common since then.
   std::set<std::pair<member_ref, member_ref>> strangers_;
   time_point last_cut_{};
+  /// All hosts of a shard may crash, while the store keeps its states.
+  bool may_lose_memory_ = false;
   std::uint64_t processes_ = 0;
   std::uint64_t jobs_ = 0;
   std::size_t crashes_ = 0;

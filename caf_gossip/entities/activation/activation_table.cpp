@@ -598,8 +598,11 @@ void activation_table::reaped(const std::string& key, std::vector<entity_message
 void activation_table::remove(activation_list::iterator target, time_point now) {
   const auto shard = shard_of(target->key, config_.shards);
   assert(target->is != phase::active);
+  // With write-behind, a write of a former owner would make acknowledged changes conflict.
+  const bool may_write =
+      !target->is_fenced && !(placement_.is_revoked(shard) && config_.save_after);
   if (target->is != phase::loading)
-    guard_.deactivating(target->key, !target->is_fenced && !placement_.is_revoked(shard), now);
+    guard_.deactivating(target->key, may_write, now);
   may_wake_more_ |= !window_.has_room();
   window_.forget(target->index);
   if (config_.has_store())

@@ -223,6 +223,19 @@ BOOST_AUTO_TEST_CASE(lets_nothing_run_until_the_mark_of_a_passivated_suspect_is_
   BOOST_TEST(fired.size() == 2U);
 }
 
+BOOST_AUTO_TEST_CASE(takes_its_mark_back_when_the_host_loses_the_majority) {
+  policy = partition_policy::majority;
+  survives_wakeup = [](char, const std::string&) { return false; };
+  write_row("anna", {{}, false, {{"r", wall() - 60'000}}});
+  detail::set_crash_mark(store["anna"].state, {1, false});
+  show("abc", "abc", "a");
+  pass(500ms);
+  BOOST_TEST(detail::crash_mark_of(store["anna"].state).attempts == 2);
+  show("a");
+  pass(500ms);
+  BOOST_TEST(detail::crash_mark_of(store["anna"].state).attempts == 1);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
