@@ -223,8 +223,8 @@ BOOST_AUTO_TEST_CASE(lets_nothing_run_until_the_mark_of_a_passivated_suspect_is_
   BOOST_TEST(fired.size() == 2U);
 }
 
-BOOST_AUTO_TEST_CASE(takes_its_mark_back_when_the_host_loses_the_majority) {
-  policy = partition_policy::majority;
+BOOST_AUTO_TEST_CASE(takes_its_mark_back_when_the_host_stops_in_a_partition) {
+  policy = partition_policy::oldest;
   survives_wakeup = [](char, const std::string&) { return false; };
   write_row("anna", {{}, false, {{"r", wall() - 60'000}}});
   detail::set_crash_mark(store["anna"].state, {1, false});
@@ -233,7 +233,11 @@ BOOST_AUTO_TEST_CASE(takes_its_mark_back_when_the_host_loses_the_majority) {
   BOOST_TEST(detail::crash_mark_of(store["anna"].state).attempts == 2);
   show("a");
   pass(500ms);
-  BOOST_TEST(detail::crash_mark_of(store["anna"].state).attempts == 1);
+  BOOST_REQUIRE(core('a').is_stopped());
+  survives_wakeup = {};
+  for (int second = 0; second < 10; ++second, pass(1s))
+    show("abc", "abc", "a");
+  BOOST_TEST((parked_keys().empty() && state_of("anna") == "x*"));
 }
 
 BOOST_AUTO_TEST_SUITE_END()
