@@ -1,9 +1,6 @@
 // Two clusters that use one entity type in one database.
-#include <unistd.h>
-
 #include <atomic>
 #include <chrono>
-#include <filesystem>
 #include <string>
 
 #include <boost/test/unit_test.hpp>
@@ -13,6 +10,7 @@
 #include "caf_gossip/sqlite_store.hpp"
 #include "seam/sending.hpp"
 #include "tests/integration/host.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace caf_gossip::test {
 
@@ -40,20 +38,13 @@ struct reminding_cluster {
   caf::actor clocks;
 };
 
-struct shared_database {
-  shared_database() { std::filesystem::create_directories(directory); }
-  ~shared_database() { std::filesystem::remove_all(directory); }
-
-  std::filesystem::path directory =
-      std::filesystem::temp_directory_path() / ("entity_rivals." + std::to_string(::getpid()));
-  std::string file = directory / "states.db";
-};
-
 } // namespace
 
-BOOST_FIXTURE_TEST_SUITE(entity_rivals, shared_database)
+BOOST_AUTO_TEST_SUITE(entity_rivals)
 
 BOOST_AUTO_TEST_CASE(the_second_cluster_fires_no_reminders) {
+  const temporary_folder directory;
+  const auto file = directory.file("states.db");
   const reminding_cluster first{"blue", file};
   compat::tell(first.clocks, 1, caf::tick_atom{});
   BOOST_REQUIRE(eventually([&] { return first.fired > 0; }));
