@@ -1,6 +1,7 @@
 /// A node that gets stuck, or stays busy, in the way that the variable SCENARIO names, and returns
 /// from `main`. program_end_test.py runs it.
 #include <atomic>
+#include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <cstdio>
@@ -13,6 +14,7 @@
 #include <string>
 #include <thread>
 
+#include <poll.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -110,7 +112,12 @@ void say(const std::string& line) {
   std::cout << line << std::endl;
 }
 
+/// Waits in `poll`, because the thread sanitizer defers signal handlers while stdio blocks.
 void await_input() {
+  pollfd input{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
+  while (::poll(&input, 1, -1) < 0 && errno == EINTR) {
+    // A signal handler has run.
+  }
   std::string line;
   std::getline(std::cin, line);
 }
