@@ -20,16 +20,16 @@ expected<byte_buffer> written_by(const std::function<caf::error(caf::serializer&
   caf::error why;
   if (const auto thrown = thrown_by([&] { why = save_value(write, bytes); }))
     return fail(errc::invalid_argument, "serializing the value threw an exception: " + *thrown);
-  if (why && why == caf::sec::no_context)
+  if (!why) // With CAF 0.17, each comparison below allocates.
+    return byte_buffer(bytes.begin(), bytes.end());
+  if (why == caf::sec::no_context)
     return fail(errc::invalid_argument,
                 "the value holds an actor handle, which other nodes cannot read; publish the actor "
                 "with cluster.publish, and store its name");
   if (why == caf::sec::state_not_serializable)
     return fail(errc::invalid_argument, std::string{"the value"} + holds_message_text
                                             + "set its values or its text instead");
-  if (why)
-    return fail(errc::invalid_argument, "the value cannot be serialized: " + compat::render(why));
-  return byte_buffer(bytes.begin(), bytes.end());
+  return fail(errc::invalid_argument, "the value cannot be serialized: " + compat::render(why));
 }
 
 expected<void> read_by(const std::function<caf::error(caf::deserializer&)>& read,

@@ -53,18 +53,17 @@ expected<saved_value> save_state(const value_writer& write) {
   if (const auto thrown =
           thrown_by([&] { failure = save_value(write, bytes, value_kind::entity_state, &trace); }))
     return fail(errc::invalid_argument, "the state's `inspect` has thrown: " + *thrown);
+  if (!failure) // With CAF 0.17, each comparison below allocates.
+    return saved_value{{bytes.data(), bytes.size()},
+                       trace.fingerprint.value(),
+                       trace.lists.may_have_empty_bit_vector()};
   if (failure == caf::sec::no_context)
     return fail(errc::invalid_argument,
                 "the state cannot be serialized, because it holds an actor handle or a message; "
                 "publish the actor, and keep its name instead");
   if (failure == caf::sec::state_not_serializable)
     return refuse_message();
-  if (failure)
-    return fail(errc::invalid_argument,
-                "the state cannot be serialized: " + compat::render(failure));
-  return saved_value{{bytes.begin(), bytes.end()},
-                     trace.fingerprint.value(),
-                     trace.lists.may_have_empty_bit_vector()};
+  return fail(errc::invalid_argument, "the state cannot be serialized: " + compat::render(failure));
 }
 
 expected<void> load_state(const value_reader& read, std::string_view bytes, value_trace* trace) {

@@ -1,7 +1,9 @@
 // links/content.hpp for CAF 0.17.
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <cstring>
+#include <memory_resource>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -50,7 +52,7 @@ bool visit_number_list(const caf::rtti_pair& type, const Visit& visit) {
 
 /// Appends to `names` unless it is null. Also checks nested messages, whose errors CAF forgets.
 caf::error name_types(const caf::uniform_type_info_map& types, const caf::type_erased_tuple& values,
-                      std::string* names) {
+                      std::pmr::string* names) {
   for (std::size_t at = 0; at < values.size(); ++at) {
     const auto type = values.type(at);
     const auto& name = types.portable_name(type);
@@ -84,7 +86,11 @@ public:
   /// Does what `caf::message::save` does.
   caf::error message(const caf::type_erased_tuple& values, message_types::trace* trace) {
     trace_ = trace;
-    std::string names{"@<>"};
+    std::array<char, 256> storage; // Enough for the names of most messages.
+    std::pmr::monotonic_buffer_resource memory{storage.data(), storage.size(),
+                                               std::pmr::new_delete_resource()};
+    std::pmr::string names{"@<>", &memory};
+    names.reserve(storage.size() - 1);
     if (auto failed = name_types(context()->system().types(), values, &names))
       return failed;
     if (trace_ != nullptr)
