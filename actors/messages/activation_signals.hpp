@@ -9,7 +9,7 @@
 
 namespace caf_gossip {
 
-/// See `entity_action::wake`. With `no_wake` it only ends the running turn.
+/// See `entity_action::wake`. With `no_wake` it only ends the running turn and a deferred wakeup.
 struct wakeup_signal {
   wake_time now = 0;
   std::vector<detail::reminder_id> postponed{};

@@ -28,6 +28,12 @@ void tell(const Handle& receiver, Values&&... values) {
   caf::anon_send<Priority>(sendable(receiver), std::forward<Values>(values)...);
 }
 
+/// The same after a delay.
+template <class Handle, class... Values>
+void tell_after(const Handle& receiver, caf::actor_clock::duration_type delay, Values&&... values) {
+  caf::delayed_anon_send(sendable(receiver), delay, std::forward<Values>(values)...);
+}
+
 /// Sends a one-way message from `self`.
 template <caf::message_priority Priority = caf::message_priority::normal, class Self, class Handle,
           class... Values>

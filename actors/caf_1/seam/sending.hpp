@@ -37,6 +37,11 @@ void tell(const Handle& receiver, Values&&... values) {
   with_priority<Priority>(caf::anon_mail(std::forward<Values>(values)...)).send(sendable(receiver));
 }
 
+template <class Handle, class... Values>
+void tell_after(const Handle& receiver, caf::actor_clock::duration_type delay, Values&&... values) {
+  caf::anon_mail(std::forward<Values>(values)...).delay(delay).send(sendable(receiver));
+}
+
 template <caf::message_priority Priority = caf::message_priority::normal, class Self, class Handle,
           class... Values>
 void send(Self&& self, const Handle& receiver, Values&&... values) {

@@ -20,6 +20,7 @@
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
 #include "seam/mailbox.hpp"
+#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
@@ -59,6 +60,10 @@ wake_time wake_time_now(const shard_region& region) {
   return std::chrono::floor<std::chrono::milliseconds>(region.time_of_day()).count();
 }
 
+bool has_pending_work(entity_body& body) {
+  return body.waits_for_answers() || !body.as_actor().mailbox().empty();
+}
+
 } // namespace
 
 void entity_activation::announce_next_reminder(compat::execution_unit* ctx) {
@@ -86,12 +91,16 @@ void entity_activation::note_worker(compat::execution_unit* ctx) {
 void entity_activation::on_wakeup(entity_body& body, caf::mailbox_element& signal,
                                   invocation& call) {
   const auto wakeup = signal.content().get_as<wakeup_signal>(0);
+  if (wakeup.now == no_wake)
+    reactivation_.expire();
   if (first_message_ != nullptr)
     call.result = caf::invoke_message_result::skipped;
   if (first_message_ != nullptr || wakeup.now == no_wake
       || actor_control::has_called_quit(body.as_actor()))
     return;
+  const bool is_first_input = !passivation_.has_taken_input();
   passivation_.note_delivery();
+  reactivation_.cancel();
   // The signal may have waited in the mailbox.
   wakeup_outcome outcome{wakeup.now, wakeup.postponed,
                          std::max(wakeup.now, wake_time_now(*region_))};
@@ -100,9 +109,19 @@ void entity_activation::on_wakeup(entity_body& body, caf::mailbox_element& signa
     outcome.fired = {due->name, due->due};
     fire(body, reminder_entry{*due}, outcome.now, call);
     body.as_actor().current_mailbox_element(&signal);
+  } else if (is_first_input && region_->config().tracks_changes() && has_pending_work(body)) {
+    compat::tell_after(caf::strong_actor_ptr{body.as_actor().ctrl()},
+                       detail::deferred_wakeup::delay_max, wakeup_signal{no_wake});
+    return reactivation_.defer(std::move(outcome));
   }
   if (call.result != caf::invoke_message_result::skipped)
     turn_.note_wakeup(std::move(outcome));
+}
+
+void entity_activation::try_finish_reactivation(entity_body& body) {
+  if (const auto outcome =
+          reactivation_.take(has_pending_work(body), turn_.header(), wake_time_now(*region_)))
+    turn_.note_wakeup(std::move(*outcome));
 }
 
 void entity_activation::fire(entity_body& body, const reminder_entry& fired, wake_time now,

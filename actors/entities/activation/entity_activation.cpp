@@ -193,6 +193,8 @@ entity_activation::take_turn(entity_body& body, caf::mailbox_element& element, d
     first_message_ = nullptr;
     compat::retry_urgent_messages(self);
   }
+  if (reactivation_.is_open())
+    try_finish_reactivation(body);
   turn_.prepare(end_of(self, call), [&] { return serialize(body); });
   finish_turn(body, call);
   return call.result;

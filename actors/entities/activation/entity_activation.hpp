@@ -32,6 +32,7 @@
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/turn/deferred_wakeup.hpp"
 #include "caf_gossip/entities/turn/entity_turn.hpp"
 #include "caf_gossip/entities/turn/passivation_state.hpp"
 #include "caf_gossip/entities/turn/unread_list.hpp"
@@ -174,6 +175,7 @@ private:
   /// The actor has a worker, so its wakeup no longer delays other actors.
   void note_worker(compat::execution_unit* ctx);
   void on_wakeup(entity_body& body, caf::mailbox_element& signal, invocation& call);
+  void try_finish_reactivation(entity_body& body);
   void fire(entity_body& body, const reminder_entry& fired, wake_time now, invocation& call);
 
   // activation_commands.cpp
@@ -213,6 +215,7 @@ private:
   // -- only for the actor -------------------------------------------------------------------------
 
   passivation_state passivation_;
+  detail::deferred_wakeup reactivation_;
   /// Of the present turn. The invocation is set only while `handle_message` calls a handler.
   compat::message_signature signature_;
   invocation* invocation_ = nullptr;
