@@ -149,6 +149,32 @@ void store_batch_call::poll() {
     parts_[index].client->polled(pages.map([index](const auto& all) { return all[index]; }));
 }
 
+expected<std::vector<cluster_claims>>
+store_batch_call::claim_by_member(const std::string& cluster,
+                                  const std::vector<detail::type_claim>& by_name) {
+  std::vector<cluster_claims> claims(parts_.size());
+  std::vector<std::string> names;
+  std::vector<detail::type_claim*> targets;
+  std::string claimant;
+  for (std::size_t index = 0; index < parts_.size(); ++index) {
+    claims[index].by_name = by_name[index];
+    auto& client = *parts_[index].client;
+    if (auto member = client.claimant(); !member.empty()) {
+      claimant = std::move(member);
+      names.push_back(client.adapter().type() + '\t' + cluster);
+      targets.push_back(&claims[index].by_member);
+    }
+  }
+  if (names.empty())
+    return claims;
+  return with_count(batching_->claim_types(claimant, names, claim_term), names.size())
+      .map([&](const std::vector<detail::type_claim>& by_member) {
+        for (std::size_t index = 0; index < targets.size(); ++index)
+          *targets[index] = by_member[index];
+        return std::move(claims);
+      });
+}
+
 void store_batch_call::probe(const std::string& cluster) {
   std::vector<std::string> types;
   for (const auto& client : clients_)
@@ -159,16 +185,18 @@ void store_batch_call::probe(const std::string& cluster) {
   if (types.empty())
     return;
   // A store of the program need not accept a key that no entity has.
-  const auto use_store = [&]() -> expected<std::vector<detail::type_claim>> {
+  const auto use_store = [&]() -> expected<std::vector<cluster_claims>> {
     auto& conditional = static_cast<conditional_store&>(store_);
     if (batching_ == nullptr)
       return conditional.load_key_type(types.front()).map([](const auto&) {
-        return std::vector<detail::type_claim>(1);
+        return std::vector<cluster_claims>(1);
       });
     const std::string any_key;
-    return conditional.load_tags(types.front(), {&any_key, 1}).and_then([&](const auto&) {
-      return with_count(batching_->claim_types(cluster, types, claim_term), types.size());
-    });
+    return conditional.load_tags(types.front(), {&any_key, 1})
+        .and_then([&](const auto&) {
+          return with_count(batching_->claim_types(cluster, types, claim_term), types.size());
+        })
+        .and_then([&](const auto& by_name) { return claim_by_member(cluster, by_name); });
   };
   const auto claims = monitored_call({}, store_call::other, use_store);
   on_outcome_(claims ? 0 : 1);

@@ -42,6 +42,9 @@ private:
   void check();
   void write();
   void poll();
+  /// Adds the claims among namesakes to the claims of all parts.
+  [[nodiscard]] expected<std::vector<cluster_claims>>
+  claim_by_member(const std::string& cluster, const std::vector<detail::type_claim>& by_name);
   [[nodiscard]] expected<std::vector<stored_state>> load_all(bool with_states);
   [[nodiscard]] std::vector<store_monitor*> monitors() const;
   template <class Row>

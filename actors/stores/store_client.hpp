@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "actors/stores/store_adapter.hpp"
@@ -11,6 +12,12 @@
 #include "caf_gossip/entities/store_records.hpp"
 
 namespace caf_gossip {
+
+struct cluster_claims {
+  /// Among clusters with different names, and among those with this cluster's name.
+  detail::type_claim by_name;
+  detail::type_claim by_member;
+};
 
 /// The executor's workers call it without holding a lock. `entity_core` explains the calls.
 class store_client {
@@ -27,8 +34,10 @@ public:
   [[nodiscard]] virtual std::shared_ptr<const wakeup_query> take_query() = 0;
   virtual void polled(const expected<std::vector<wakeup>>& rows) = 0;
 
-  /// The claim is empty for a store that knows no claims.
-  virtual void probed(const expected<detail::type_claim>& claim) = 0;
+  /// See `detail::namesake_claim`. Empty unless this host would fire the type's reminders.
+  [[nodiscard]] virtual std::string claimant() const = 0;
+  /// The claims are empty for a store that knows no claims.
+  virtual void probed(const expected<cluster_claims>& claims) = 0;
 
 protected:
   ~store_client() = default;

@@ -1,10 +1,14 @@
 // Two clusters that use one entity type in one database.
+#include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <memory>
 #include <string>
+#include <utility>
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/entities/region/published_stats.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/entity_context.hpp"
 #include "caf_gossip/sqlite_store.hpp"
@@ -33,6 +37,14 @@ struct reminding_cluster {
     BOOST_REQUIRE(node.facade().await_joined(30s).has_value());
   }
 
+  /// Has `doctor` a finding with this text?
+  bool reports(const std::string& text) {
+    return std::ranges::any_of(published_entity_findings(node.facade()), [&](const finding& found) {
+      return found.what.find(text) != std::string::npos;
+    });
+  }
+  bool is_passive() { return reports("that cluster fires"); }
+
   std::atomic<int> fired = 0;
   host node;
   caf::actor clocks;
@@ -54,6 +66,24 @@ BOOST_AUTO_TEST_CASE(the_second_cluster_fires_no_reminders) {
   const auto target = first.fired + 60;
   BOOST_TEST(eventually([&] { return first.fired >= target; }, 60s));
   BOOST_TEST(second.fired == 0);
+}
+
+BOOST_AUTO_TEST_CASE(of_two_clusters_with_the_same_name_only_one_keeps_firing_reminders) {
+  const temporary_folder directory;
+  const auto file = directory.file("states.db");
+  auto first = std::make_unique<reminding_cluster>("blue", file);
+  auto second = std::make_unique<reminding_cluster>("blue", file);
+  BOOST_REQUIRE(eventually([&] { return first->is_passive() || second->is_passive(); }, 60s));
+  if (first->is_passive())
+    std::swap(first, second);
+  BOOST_TEST(second->reports("oldest member " + first->node.facade().self().id));
+  BOOST_TEST(eventually([&] { return first->reports("this cluster fires"); }, 60s));
+  compat::tell(first->clocks, 1, caf::tick_atom{});
+  compat::tell(second->clocks, 2, caf::tick_atom{});
+  BOOST_TEST(eventually([&] { return first->fired >= 30; }, 60s));
+  BOOST_TEST(second->fired == 0);
+  first.reset();
+  BOOST_TEST(eventually([&] { return second->fired > 0; }, 60s));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

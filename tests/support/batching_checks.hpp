@@ -96,6 +96,14 @@ inline void check_claims(conditional_store& store) {
   for (const auto* singleton : {"user", "caf.cluster/user", "caf.cluster user"})
     BOOST_CHECK(store.acquire_lease(singleton, "node", 1h).value());
 
+  const auto expiry_after_claim = [&](const std::string& cluster) {
+    const std::vector<std::string> types{"order"};
+    return value_or_throw(as_batching(store).claim_types(cluster, types, 1h)).at(0).expiry;
+  };
+  const auto expiry = expiry_after_claim("blue");
+  BOOST_CHECK(expiry_after_claim("green") == expiry);
+  BOOST_CHECK(expiry_after_claim("blue") != expiry);
+
   // A refusal expires, and leaves the holder's term as it is.
   BOOST_TEST(claim(store, "green", {"user"}, 1ms) == "blue/green ");
   std::this_thread::sleep_for(20ms);

@@ -20,14 +20,28 @@ void region_store::attach(std::shared_ptr<store_executor> executor) {
   id_ = executor_->add(std::shared_ptr<store_client>{region_.shared_from_this(), this});
 }
 
+void region_store::set_members(const membership_snapshot& membership, bool has_hosts) {
+  const std::lock_guard guard{mutex_};
+  has_hosts_ = has_hosts;
+  if (std::exchange(roster_hash_, membership.roster_hash) == membership.roster_hash)
+    return;
+  std::vector<member_ref> members;
+  members.reserve(membership.members.size());
+  for (const auto& member : membership.members)
+    members.push_back({member.rec.id, member.rec.incarnation, {}});
+  namesakes_.set_members(members);
+}
+
 region_store::probe_status region_store::status() const {
   const std::lock_guard guard{mutex_};
+  if (const auto member = namesakes_.rival(); !member.empty() && claim_.rival().empty())
+    return {failure_, "same name, oldest member " + member};
   return {failure_, claim_.rival()};
 }
 
 bool region_store::may_wake() const {
   const std::lock_guard guard{mutex_};
-  return claim_.may_wake();
+  return claim_.may_wake() && namesakes_.may_wake();
 }
 
 // -- actions --------------------------------------------------------------------------------------
@@ -99,21 +113,27 @@ void region_store::polled(const expected<std::vector<wakeup>>& rows) {
          [&](entity_core& core, time_point now) { core.polled(rows, now); });
 }
 
-void region_store::probed(const expected<detail::type_claim>& claim) {
+std::string region_store::claimant() const {
+  const std::lock_guard guard{mutex_};
+  return has_hosts_ && !region_.are_wakeups_paused() ? namesakes_.claimant() : "";
+}
+
+void region_store::probed(const expected<cluster_claims>& claims) {
+  const auto previous_rival = status().rival_cluster;
   std::unique_lock guard{mutex_};
-  const auto previous_rival = claim_.rival();
-  failure_ = claim ? "" : region_.config().store_failure(claim.error().text);
-  if (claim)
-    claim_.update(claim->holder, claim->rival);
-  else
+  failure_ = claims ? "" : region_.config().store_failure(claims.error().text);
+  if (claims) {
+    const auto& [by_name, by_member] = *claims;
+    claim_.update(by_name.holder, by_name.rival);
+    namesakes_.update(by_member.holder, by_member.expiry, by_member.rival);
+  } else {
     claim_.note_failure();
-  const auto current = claim_;
+  }
   guard.unlock();
-  if (!current.rival().empty() && current.rival() != previous_rival)
-    region_.reports().warn("the cluster " + in_quotes(current.rival())
-                           + " uses this entity type in " + region_.config().store_name
-                           + " too; only " + (current.may_wake() ? "this" : "that")
-                           + " cluster fires the reminders");
+  if (const auto rival = status().rival_cluster; !rival.empty() && rival != previous_rival)
+    region_.reports().warn("a second cluster uses this entity type in "
+                           + region_.config().store_name + ": " + printable(rival) + "; only "
+                           + (may_wake() ? "this" : "that") + " cluster fires the reminders");
   region_.update_wakeups(nullptr);
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -11,7 +12,9 @@
 #include "actors/stores/store_client.hpp"
 #include "actors/stores/store_executor.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
+#include "caf_gossip/entities/storage/namesake_claim.hpp"
 #include "caf_gossip/entities/storage/wakeup_claim.hpp"
+#include "caf_gossip/membership/snapshot.hpp"
 
 namespace caf_gossip {
 
@@ -31,6 +34,8 @@ public:
                std::string cluster);
 
   void attach(std::shared_ptr<store_executor> executor);
+  /// `has_hosts`: this side of the cluster runs the type's entities.
+  void set_members(const membership_snapshot& membership, bool has_hosts);
 
   void run(const entity_action::offer& action);
   void run(entity_action::write_finally& action);
@@ -52,7 +57,8 @@ private:
   void written(detail::store_lane lane, const std::vector<write_result>& results) override;
   [[nodiscard]] std::shared_ptr<const wakeup_query> take_query() override;
   void polled(const expected<std::vector<wakeup>>& rows) override;
-  void probed(const expected<detail::type_claim>& claim) override;
+  [[nodiscard]] std::string claimant() const override;
+  void probed(const expected<cluster_claims>& claims) override;
 
   /// Passes the results for this many rows to the core.
   template <class Input>
@@ -67,6 +73,9 @@ private:
   std::shared_ptr<const wakeup_query> query_;
   std::string failure_;
   detail::wakeup_claim claim_;
+  detail::namesake_claim namesakes_;
+  std::uint64_t roster_hash_ = 0;
+  bool has_hosts_ = false;
 };
 
 } // namespace caf_gossip

@@ -272,6 +272,8 @@ void shard_region::refresh(entity_view view, compat::execution_unit* ctx) {
     view.wall_offset = time_of_day() - now().time_since_epoch();
     core.set_view(view, at);
     core.tick(at);
+    if (config_.has_store())
+      storage_.set_members(*view.membership, !core.is_stopped() && core.owner({}) != nullptr);
   });
 }
 

@@ -32,6 +32,8 @@ struct type_claim {
   /// The cluster that was last refused, if that was within its term and it is not `holder`;
   /// otherwise empty. A refused cluster finds its own name here.
   std::string rival;
+  /// Bytes that change with each renewal of the holder's claim.
+  std::string expiry{};
 
   friend bool operator==(const type_claim&, const type_claim&) = default;
 };

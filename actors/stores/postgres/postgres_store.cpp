@@ -320,7 +320,8 @@ postgres_store::claim_types(const std::string& cluster, std::span<const std::str
       .map([&](const postgres::row_set& rows) {
         std::vector<detail::type_claim> claims(rows.size());
         for (std::size_t row = 0; row < claims.size(); ++row)
-          claims[row] = {std::string{rows.bytes(row, 0)}, std::string{rows.bytes(row, 1)}};
+          claims[row] = {std::string{rows.bytes(row, 0)}, std::string{rows.bytes(row, 1)},
+                         std::string{rows.bytes(row, 2)}};
         return claims;
       });
 }

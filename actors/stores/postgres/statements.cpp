@@ -83,7 +83,7 @@ WITH holders AS (
   SET holder = CASE WHEN l.expires <= statement_timestamp() THEN excluded.holder ELSE l.holder END,
       expires = CASE WHEN l.expires <= statement_timestamp() OR l.holder = excluded.holder
                      THEN excluded.expires ELSE l.expires END
-  RETURNING substr(name, length($4) + 1) AS type, holder),
+  RETURNING substr(name, length($4) + 1) AS type, holder, expires),
 rivals AS (
   INSERT INTO caf_gossip_leases (name, holder, token, expires)
   SELECT $5::bytea || type, $1, 0, statement_timestamp() + $3 * interval '1 ms'
@@ -91,7 +91,7 @@ rivals AS (
   ON CONFLICT (name) DO UPDATE SET holder = excluded.holder, expires = excluded.expires)
 SELECT h.holder, CASE WHEN h.holder <> $1 THEN $1 ELSE (
   SELECT holder FROM caf_gossip_leases
-  WHERE name = $5 || h.type AND holder <> $1 AND expires > statement_timestamp()) END
+  WHERE name = $5 || h.type AND holder <> $1 AND expires > statement_timestamp()) END, h.expires
 FROM holders h ORDER BY array_position($2, h.type))";
 
 constexpr const char* keys_sql = R"(

@@ -61,7 +61,7 @@ struct session_limits {
 /// is one row whose last two columns are NULL.
 [[nodiscard]] statement wakeups_statement(std::span<const detail::typed_query> queries);
 
-/// Returns the holder, and the rival or NULL, for each type, in order.
+/// Returns the holder, the rival or NULL, and the holder's expiry for each type, in order.
 [[nodiscard]] statement claim_statement(const std::string& cluster,
                                         std::span<const std::string> types,
                                         std::chrono::milliseconds term);

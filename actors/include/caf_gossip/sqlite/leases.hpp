@@ -54,13 +54,14 @@ public:
         })
         .and_then([&] {
           return database_.query(
-              "SELECT h.holder, r.holder FROM (SELECT 1) LEFT JOIN caf_gossip_leases h ON h.name = "
-              "?1 LEFT JOIN caf_gossip_leases r ON r.name = ?2 AND r.holder != h.holder AND "
-              "r.expires_us > ?3",
+              "SELECT h.holder, r.holder, h.expires_us FROM (SELECT 1) LEFT JOIN caf_gossip_leases "
+              "h ON h.name = ?1 LEFT JOIN caf_gossip_leases r ON r.name = ?2 AND r.holder != "
+              "h.holder AND r.expires_us > ?3",
               {holder_name, rival_name, now_us_});
         })
         .map([](const row& found) {
-          return detail::type_claim{found[0].bytes, found[1].bytes};
+          return detail::type_claim{found[0].bytes, found[1].bytes,
+                                    std::to_string(found[2].integer)};
         });
   }
 
