@@ -47,14 +47,15 @@ struct running_server {
         + timing + " FOR EACH ROW EXECUTE FUNCTION hook()");
   }
 
-  void check_conformance(const std::string& target) const {
+  void check_conformance(const std::string& target, bool checks_groups = true) const {
     (void)open();
     server.sql("CREATE DATABASE other");
     server.sql("ALTER TABLE caf_gossip_states ADD CHECK (state <> 'no')");
     const auto failures = check_store_conformance(
         [&] { return try_open(target); },
         {.open_other = [&] { return try_open(server.connection_string("dbname=other")); },
-         .refused_state = "no"});
+         .refused_state = "no",
+         .checks_groups = checks_groups});
     for (const auto& failure : failures)
       BOOST_ERROR(failure);
   }
@@ -223,7 +224,7 @@ BOOST_AUTO_TEST_CASE(a_role_without_create_uses_existing_tables) {
   server.sql("GRANT SELECT, INSERT, UPDATE ON caf_gossip_states, caf_gossip_leases, "
              "caf_gossip_key_types TO app;"
              "GRANT SELECT ON caf_gossip_meta TO app");
-  check_conformance(target);
+  check_conformance(target, false); // Groups need further grants.
 }
 
 BOOST_AUTO_TEST_CASE(errors_name_the_database_and_no_password) {

@@ -68,9 +68,11 @@ BOOST_AUTO_TEST_CASE(conforms_in_each_encoding) {
                       .run("CREATE TRIGGER veto BEFORE INSERT ON caf_gossip_entities WHEN "
                            "NEW.state = x'6e6f' BEGIN SELECT RAISE(ABORT, 'veto'); END")
                       .empty());
-    const auto failures = check_store_conformance(
-        [&] { return store_type::open(file); },
-        {.open_other = [&] { return store_type::open(path); }, .refused_state = "no"});
+    const auto failures =
+        check_store_conformance([&] { return store_type::open(file); },
+                                {.open_other = [&] { return store_type::open(path); },
+                                 .refused_state = "no",
+                                 .checks_groups = true});
     for (const auto& failure : failures)
       BOOST_ERROR(encoding << ": " << failure);
   }

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -59,7 +60,8 @@ enum class defect {
   leases_for_each_instance,
 };
 
-class faulty_store : public conditional_store {
+template <class Base>
+class faulty_store : public Base {
 public:
   faulty_store(std::shared_ptr<conditional_store> inner, defect flaw)
       : inner_(std::move(inner)), flaw_(flaw) {}
@@ -191,12 +193,83 @@ private:
   std::atomic<int> calls_ = 0;
 };
 
+/// Takes the place of the correct store's `commit`.
+using group_defect = std::function<write_result(transactional_store&, commit_group)>;
+
+class faulty_group_store final : public faulty_store<transactional_store> {
+public:
+  faulty_group_store(const std::shared_ptr<conditional_store>& inner, group_defect flaw)
+      : faulty_store(inner, defect::none),
+        groups_(dynamic_cast<transactional_store&>(*inner)),
+        commit_(std::move(flaw)) {}
+
+  expected<void> prepare_groups() override { return groups_.prepare_groups(); }
+
+  std::vector<write_result> commit(std::span<const commit_group> groups) override {
+    std::vector<write_result> results;
+    for (const auto& group : groups)
+      results.push_back(commit_(groups_, group));
+    return results;
+  }
+
+  expected<std::vector<std::optional<stored_receipt>>>
+  load_receipts(std::span<const receipt_key> keys) override {
+    return groups_.load_receipts(keys);
+  }
+
+  expected<std::size_t> delete_expired_receipts(std::size_t limit) override {
+    return groups_.delete_expired_receipts(limit);
+  }
+
+  expected<std::vector<std::vector<inbox_message>>> load_inboxes(std::span<const row_id> receivers,
+                                                                 inbox_limits limits) override {
+    return groups_.load_inboxes(receivers, limits);
+  }
+
+  expected<std::vector<std::vector<std::string>>>
+  list_receivers(std::span<const receiver_query> queries) override {
+    return groups_.list_receivers(queries);
+  }
+
+  expected<std::vector<stored_entity>> load_entities(std::span<const row_id> entities) override {
+    return groups_.load_entities(entities);
+  }
+
+private:
+  transactional_store& groups_;
+  group_defect commit_;
+};
+
+write_result tear_group(transactional_store& store, const commit_group& group) {
+  write_result result{write_status::done};
+  for (const auto& change : group)
+    if (result.status == write_status::done)
+      result = change.row.state == "no" ? write_result{write_status::refused}
+                                        : commit_once(store, {change});
+  return result;
+}
+
+write_result repeat_messages(transactional_store& store, const commit_group& group) {
+  const auto result = commit_once(store, group);
+  entity_change extra{"extra", {std::to_string(conformance::fresh_tag()), "state", no_row, 10}};
+  extra.sent = group.back().sent;
+  commit_once(store, {extra});
+  return result;
+}
+
+group_defect altering(const std::function<void(entity_change&)>& alter) {
+  return [alter](transactional_store& store, commit_group group) {
+    std::ranges::for_each(group, alter);
+    return commit_once(store, group);
+  };
+}
+
 std::vector<std::string> failures_with(defect flaw, const std::string& only) {
   const temporary_folder folder;
   const auto opener = [&](const std::string& name) -> store_opener {
     return [&folder, flaw, name] {
-      return std::make_shared<faulty_store>(as_conditional(sqlite_store::open(folder.file(name))),
-                                            flaw);
+      return std::make_shared<faulty_store<conditional_store>>(
+          as_conditional(sqlite_store::open(folder.file(name))), flaw);
     };
   };
   return check_store_conformance(opener("first"),
@@ -251,6 +324,43 @@ BOOST_AUTO_TEST_CASE(finds_each_defect) {
     const auto failures = failures_with(flaw, check);
     BOOST_TEST_REQUIRE(failures.size() == 1U, check << " misses defect " << static_cast<int>(flaw));
     BOOST_TEST((failures[0].starts_with(check) && mentions(failures[0], " must ")), failures[0]);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(finds_each_defect_of_groups) {
+  const std::vector<std::pair<std::string, group_defect>> cases{
+      {"group atomicity", tear_group},
+      {"group refusal", tear_group},
+      {"group repetition", repeat_messages},
+      {"concurrent repetitions", repeat_messages},
+      {"concurrent groups",
+       [](auto& store, const commit_group& group) { return commit_once(store, {group.front()}); }},
+      {"receipts", altering([](auto& change) { change.updated_receipts.clear(); })},
+      {"receipt expiry", altering([](auto& change) {
+         for (auto& [id, receipt] : change.added_receipts)
+           receipt.expires_at = conformance::no_expiry;
+       })},
+      {"inbox order", altering([](auto& change) { std::ranges::reverse(change.sent); })},
+      {"consumption", altering([](auto& change) { change.consumed.clear(); })},
+      {"receiver listing", altering([](auto& change) {
+         for (auto& message : change.sent)
+           message.shard %= 256;
+       })},
+      {"items", altering([](auto& change) { change.clears_items = false; })},
+      {"binary effects", altering([](auto& change) { change.items.erase(""); })}};
+  for (const auto& planted : cases) {
+    const temporary_folder folder;
+    const auto failures = check_store_conformance(
+        [&] {
+          return std::make_shared<faulty_group_store>(
+              as_conditional(sqlite_store::open(folder.file("db"))), planted.second);
+        },
+        {.refused_state = "no",
+         .patience = planted.first == "receipt expiry" ? 300ms : 10s,
+         .only = planted.first,
+         .checks_groups = true});
+    BOOST_TEST_REQUIRE(failures.size() == 1U, planted.first << " misses its defect");
+    BOOST_TEST(mentions(failures[0], " must "), failures[0]);
   }
 }
 

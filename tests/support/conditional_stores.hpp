@@ -9,8 +9,10 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entity_store.hpp"
+#include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip::test {
 
@@ -31,6 +33,10 @@ as_conditional(const expected<std::shared_ptr<entity_store>>& opened) {
 inline write_result write_row(conditional_store& store, const store_write& write,
                               const std::string& type = "user") {
   return store.write_rows(type, {&write, 1}).at(0);
+}
+
+inline write_result commit_once(conditional_store& store, const commit_group& group) {
+  return dynamic_cast<transactional_store&>(store).commit({&group, 1}).at(0);
 }
 
 inline stored_state load_row(conditional_store& store, const std::string& key,

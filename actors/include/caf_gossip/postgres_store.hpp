@@ -1,4 +1,4 @@
-/// A conditional store in PostgreSQL. Programs that use it link `caf_gossip::postgres`.
+/// A transactional store in PostgreSQL. Programs that use it link `caf_gossip::postgres`.
 /// Docs: stores.md.
 #pragma once
 
@@ -13,8 +13,10 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entity_store.hpp"
+#include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip {
 
@@ -39,7 +41,7 @@ struct postgres_options {
 
 /// Thread-safe; all mutable state is in the connection pool. Each call is one statement in its own
 /// transaction. It keeps nothing in the session of a pooler. No error contains the password.
-class postgres_store final : public conditional_store, public detail::batching_store {
+class postgres_store final : public transactional_store, public detail::batching_store {
 public:
   /// Connects, and creates or migrates the tables. `connection_string` is in either of
   /// libpq's formats: "host=db1,db2 dbname=shop user=app" or "postgresql://app@db1,db2/shop".
@@ -72,6 +74,17 @@ public:
                                                        const std::string& holder,
                                                        std::chrono::milliseconds term) override;
   expected<void> release_lease(const std::string& name, const std::string& holder) override;
+
+  expected<void> prepare_groups() override;
+  std::vector<write_result> commit(std::span<const commit_group> groups) override;
+  expected<std::vector<std::optional<stored_receipt>>>
+  load_receipts(std::span<const receipt_key> keys) override;
+  expected<std::size_t> delete_expired_receipts(std::size_t limit) override;
+  expected<std::vector<std::vector<inbox_message>>> load_inboxes(std::span<const row_id> receivers,
+                                                                 inbox_limits limits) override;
+  expected<std::vector<std::vector<std::string>>>
+  list_receivers(std::span<const receiver_query> queries) override;
+  expected<std::vector<stored_entity>> load_entities(std::span<const row_id> entities) override;
 
   // For the library's scheduler; see `detail::batching_store`.
 

@@ -1,4 +1,4 @@
-/// A conditional store in an SQLite file, which the nodes of one host share. Only programs that
+/// A transactional store in an SQLite file, which the nodes of one host share. Only programs that
 /// include this header need SQLite: they link `SQLite::SQLite3`, or `-lsqlite3`. Docs: stores.md.
 #pragma once
 
@@ -23,20 +23,25 @@
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/batching_support.hpp"
 #include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entity_options.hpp"
+#include "caf_gossip/group_support.hpp"
 #include "caf_gossip/sqlite/connection.hpp"
+#include "caf_gossip/sqlite/effect_tables.hpp"
 #include "caf_gossip/sqlite/entity_rows.hpp"
+#include "caf_gossip/sqlite/fenced_writer.hpp"
 #include "caf_gossip/sqlite/leases.hpp"
 #include "caf_gossip/sqlite/schema.hpp"
+#include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip {
 
 /// Thread-safe. Each call is one transaction, which takes `mutex_` and then the file's lock. Both
 /// are free between calls. All errors are `invalid_state`, with the file and SQLite's message.
-class sqlite_store final : public conditional_store, public detail::batching_store {
+class sqlite_store final : public transactional_store, public detail::batching_store {
 public:
   /// Opens, creates or migrates the file. It may also contain the application's tables.
   [[nodiscard]] static expected<std::shared_ptr<entity_store>> open(const std::string& path) {
@@ -130,6 +135,65 @@ public:
     });
   }
 
+  /// Checks the file each time, because a restore can remove the tables.
+  expected<void> prepare_groups() override {
+    bool has_tables = false;
+    const auto check = [&] {
+      return effects_.exist().map([&](bool found) { has_tables = found; });
+    };
+    return transact(begin_read, check).and_then([&] {
+      return has_tables ? expected<void>{}
+                        : transact(begin_write, [&] { return effects_.create(); });
+    });
+  }
+
+  std::vector<write_result> commit(std::span<const commit_group> groups) override {
+    return write_each(groups, detail::validate_groups(groups), [&] { return effects_.create(); });
+  }
+
+  expected<std::vector<std::optional<stored_receipt>>>
+  load_receipts(std::span<const receipt_key> keys) override {
+    return read_effects<std::optional<stored_receipt>>(
+        keys,
+        [&](const receipt_key& key, auto& receipt) { return effects_.read_receipt(key, receipt); });
+  }
+
+  expected<std::size_t> delete_expired_receipts(std::size_t limit) override {
+    std::size_t deleted = 0;
+    const auto expire = [&] {
+      return effects_.create().and_then(
+          [&] { return effects_.delete_expired_receipts(limit, deleted); });
+    };
+    return transact(begin_write, expire).map([&] { return deleted; });
+  }
+
+  expected<std::vector<std::vector<inbox_message>>> load_inboxes(std::span<const row_id> receivers,
+                                                                 inbox_limits limits) override {
+    return read_effects<std::vector<inbox_message>>(
+        receivers, [&](const row_id& receiver, auto& inbox) {
+          return effects_.read_inbox(receiver, limits, inbox);
+        });
+  }
+
+  expected<std::vector<std::vector<std::string>>>
+  list_receivers(std::span<const receiver_query> queries) override {
+    return read_effects<std::vector<std::string>>(queries,
+                                                  [&](const receiver_query& query, auto& page) {
+                                                    return effects_.read_receivers(query, page);
+                                                  });
+  }
+
+  expected<std::vector<stored_entity>> load_entities(std::span<const row_id> entities) override {
+    return read_effects<stored_entity>(entities, [&](const row_id& id, stored_entity& entity) {
+      return rows_of(id.type)
+          .read(id.key, true)
+          .and_then([&](sqlite_impl::entity_rows::entry&& current) {
+            entity.row = std::move(current.stored);
+            return effects_.read_items(id, entity.items);
+          });
+    });
+  }
+
   // For the library's scheduler; see `detail::batching_store`.
 
   [[nodiscard]] std::size_t concurrent_calls_max() const override { return 1; }
@@ -154,27 +218,8 @@ public:
   std::vector<write_result>
   write_batch(std::span<const detail::typed_rows<store_write>> parts) override {
     const auto writes = detail::flatten(parts);
-    std::vector<write_result> results(writes.size());
-    expected<void> committed;
-    // A trigger can roll back the whole transaction. Each repetition has one write less.
-    for (bool repeat = !writes.empty(); repeat;) {
-      repeat = false;
-      committed = transact(begin_write, [&]() -> sqlite_impl::result<void> {
-        for (std::size_t i = 0; i < writes.size(); ++i) {
-          if (results[i].status == write_status::refused)
-            continue;
-          if (auto done = write_or_refuse(writes[i].type, *writes[i].row, results[i]); !done) {
-            repeat = results[i].status == write_status::refused;
-            return done;
-          }
-        }
-        return {};
-      });
-    }
-    for (auto& result : results)
-      if (!committed && result.status != write_status::refused)
-        result = {write_status::unknown, committed.error().text};
-    return results;
+    return write_each(writes, std::vector<write_result>(writes.size()),
+                      [] { return sqlite_impl::result<void>{}; });
   }
 
   expected<std::vector<std::vector<wakeup>>>
@@ -273,36 +318,41 @@ private:
     });
   }
 
-  /// Sets `result`. Returns an error if the transaction cannot continue.
-  sqlite_impl::result<void> write_or_refuse(std::string_view type, const store_write& write,
-                                            write_result& result) {
-    auto rows = rows_of(type);
-    const auto current = rows.read(write.key, false);
-    if (!current && current.error().code == SQLITE_TOOBIG) {
-      result = {write_status::refused, to_error(current.error()).text};
-      return {};
+  /// Commits the writes or groups that are not refused yet, in one transaction after `prepare`.
+  template <class Units, class Prepare>
+  std::vector<write_result> write_each(const Units& units, std::vector<write_result> results,
+                                       const Prepare& prepare) {
+    expected<void> committed;
+    // A trigger can roll back the whole transaction. Each repetition has one unit less.
+    for (bool repeat = !units.empty(); repeat;) {
+      repeat = false;
+      committed = transact(begin_write, [&] {
+        auto done = prepare();
+        for (std::size_t i = 0; done && i < units.size(); ++i) {
+          if (results[i].status == write_status::refused)
+            continue;
+          done = sqlite_impl::fenced_writer{database_, is_utf16_}.write(units[i], results[i]);
+          repeat = !done && results[i].status == write_status::refused;
+        }
+        return done;
+      });
     }
-    if (!current)
-      return tl::unexpected<sqlite_impl::failure>{current.error()};
-    if (const auto tag = current->stored.tag; tag != write.expected_tag) {
-      result = {tag == write.tag ? write_status::done : write_status::conflict};
-      return {};
-    }
-    result = {write_status::done};
-    auto done =
-        database_.execute("SAVEPOINT entity").and_then([&] { return rows.write(write, *current); });
-    if (!done && is_caused_by_data(done.error())) {
-      result = {write_status::refused, to_error(done.error()).text};
-      if (database_.in_transaction())
-        done = database_.execute("ROLLBACK TO entity");
-    }
-    return done.and_then([&] { return database_.execute("RELEASE entity"); });
+    for (auto& result : results)
+      if (result.status == write_status::refused)
+        result.reason.insert(0, description() + ": ");
+      else if (!committed)
+        result = {write_status::unknown, committed.error().text};
+    return results;
   }
 
-  /// The tables were just read, so `SQLITE_ERROR` comes from an application's trigger or index.
-  static bool is_caused_by_data(const sqlite_impl::failure& cause) {
-    return cause.code == SQLITE_TOOBIG || cause.code == SQLITE_CONSTRAINT
-           || cause.code == SQLITE_MISMATCH || cause.code == SQLITE_ERROR;
+  /// Fills one value for each key by `read(key, value)`, in one snapshot.
+  template <class Value, class Key, class Read>
+  expected<std::vector<Value>> read_effects(std::span<const Key> keys, const Read& read) {
+    std::vector<Value> values;
+    const auto append = [&](const Key& key) { return read(key, values.emplace_back()); };
+    return prepare_groups()
+        .and_then([&] { return transact_each(begin_read, keys, append); })
+        .map([&] { return std::move(values); });
   }
 
   sqlite_impl::result<void> overwrite(const std::string& type, const std::string& key,
@@ -332,6 +382,7 @@ private:
   sqlite_impl::connection database_;
   /// A connection cannot run a checkpoint within its own transaction.
   sqlite_impl::connection checkpointer_;
+  sqlite_impl::effect_tables effects_{database_};
   std::random_device random_;
 };
 

@@ -1,4 +1,4 @@
-/// Checks an implementation of `conditional_store` against its contract. It needs no test
+/// Checks a `conditional_store` or `transactional_store` against its contract. It needs no test
 /// framework. Docs: stores.md.
 #pragma once
 
@@ -12,12 +12,16 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/conformance/effect_checks.hpp"
+#include "caf_gossip/conformance/group_checks.hpp"
+#include "caf_gossip/conformance/group_probe.hpp"
 #include "caf_gossip/conformance/index_checks.hpp"
 #include "caf_gossip/conformance/lease_checks.hpp"
 #include "caf_gossip/conformance/row_checks.hpp"
 #include "caf_gossip/conformance/store_probe.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entity_store.hpp"
+#include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip {
 
@@ -33,6 +37,8 @@ struct conformance_options {
   std::chrono::milliseconds patience{10'000};
   /// Runs only the check with this name. Empty runs all.
   std::string only{};
+  /// Adds the checks of `transactional_store`, which can need more privileges.
+  bool checks_groups = false;
 };
 
 namespace conformance {
@@ -72,6 +78,33 @@ inline void check_reopening(store_probe& first, store_probe& second, const store
 
 using check = std::pair<std::string, std::function<void(store_probe&, store_probe&)>>;
 
+inline void add_group_checks(const conformance_options& options, std::vector<check>& checks) {
+  using group_check = std::function<void(const group_probe&, const group_probe&)>;
+  const auto add = [&](const char* name, const group_check& run) {
+    checks.emplace_back(name, [run](store_probe& first, store_probe& second) {
+      require(std::dynamic_pointer_cast<transactional_store>(first.store) != nullptr,
+              "the store must derive from transactional_store");
+      run({first}, {second});
+    });
+  };
+  add("group atomicity", check_group_atomicity);
+  add("group repetition", check_group_repetition);
+  add("concurrent groups", check_concurrent_groups);
+  add("concurrent repetitions", check_concurrent_repetitions);
+  add("receipts", check_receipts);
+  add("receipt expiry", check_receipt_expiry);
+  add("inbox order", check_inbox_order);
+  add("consumption", check_consumption);
+  add("receiver listing", check_receiver_listing);
+  add("items", check_items);
+  add("item snapshots", check_item_snapshots);
+  add("binary effects", check_binary_effects);
+  if (!options.refused_state.empty())
+    add("group refusal", [&](const group_probe& first, const group_probe& second) {
+      check_group_refusal(first, second, options.refused_state);
+    });
+}
+
 /// The checks refer to both arguments.
 inline std::vector<check> all_checks(const store_opener& open, const conformance_options& options) {
   std::vector<check> checks{
@@ -106,6 +139,8 @@ inline std::vector<check> all_checks(const store_opener& open, const conformance
     checks.emplace_back("refusal", [&](auto& first, auto& second) {
       check_refusal(first, second, options.refused_state);
     });
+  if (options.checks_groups)
+    add_group_checks(options, checks);
   return checks;
 }
 

@@ -153,6 +153,8 @@ result<void> pool::initialize() {
 result<row_set> pool::execute(const statement& request, access mode,
                               deadline_clock::time_point& deadline) {
   auto rows = execute_pooled(request, mode, deadline);
+  if (!rows && rows.error().kind == failure_kind::outdated_schema)
+    has_group_tables_ = false;
   if (mode == access::claim && !rows && rows.error().kind == failure_kind::read_only)
     if (auto repeated = claim_anew(request, deadline))
       return repeated;
@@ -237,6 +239,7 @@ result<connection> pool::connect(deadline_clock::time_point& deadline) {
   auto database = connector_.connect(deadline);
   if (!database)
     return database;
+  has_group_tables_ = false;
   const auto found = read_identity(*database, preamble_, deadline);
   if (!found)
     return tl::unexpected<failure>{found.error()};

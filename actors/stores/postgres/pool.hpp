@@ -67,6 +67,10 @@ public:
   [[nodiscard]] bool expects_locked_rows() const {
     return deadline_clock::now() < locks_expected_until_.load();
   }
+  /// The tables for groups have the expected format. The pool forgets that when it finds a table
+  /// missing or opens a connection.
+  void note_group_tables() { has_group_tables_ = true; }
+  [[nodiscard]] bool has_group_tables() const { return has_group_tables_; }
   [[nodiscard]] const std::string& identity() const { return identity_; }
   [[nodiscard]] std::string description() const { return connector_.target().description(); }
   [[nodiscard]] replication_horizon& horizon() { return horizon_; }
@@ -105,6 +109,7 @@ private:
   std::string identity_;
   replication_horizon horizon_;
   std::atomic<deadline_clock::time_point> locks_expected_until_{};
+  std::atomic<bool> has_group_tables_ = false;
 
   std::mutex mutex_;
   std::condition_variable released_;

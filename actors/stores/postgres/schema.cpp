@@ -38,6 +38,33 @@ IF (SELECT format FROM caf_gossip_meta) = 1 THEN
 END IF;
 END $$)";
 
+// The tables join the states in their schema, so that all roles find the same tables.
+// The positions of one sender increase only with CACHE 1. The first commit of a group makes these
+// tables durable, so this commit waits for neither the disk nor the standby.
+constexpr const char* create_group_tables_sql = R"(DO $$
+BEGIN
+PERFORM set_config('synchronous_commit', 'off', true);
+PERFORM pg_advisory_xact_lock(x'636166676f737370'::bigint);
+PERFORM set_config('search_path', relnamespace::regnamespace::text, true)
+FROM pg_class WHERE oid = 'caf_gossip_states'::regclass;
+CREATE TABLE IF NOT EXISTS caf_gossip_group_meta (format bigint PRIMARY KEY);
+IF NOT EXISTS (TABLE caf_gossip_group_meta) THEN
+  INSERT INTO caf_gossip_group_meta VALUES (1);
+  CREATE TABLE caf_gossip_receipts (
+    type bytea, key_hash bytea, id_hash bytea, expires_at bigint NOT NULL, value bytea NOT NULL,
+    PRIMARY KEY (type, key_hash, id_hash));
+  CREATE INDEX caf_gossip_receipts_by_expiry ON caf_gossip_receipts (expires_at);
+  CREATE TABLE caf_gossip_inbox (
+    type bytea, key_hash bytea, position bigint GENERATED ALWAYS AS IDENTITY (CACHE 1),
+    key bytea NOT NULL, shard smallint NOT NULL, sender_type bytea NOT NULL,
+    sender_key bytea NOT NULL, sender_tag bigint NOT NULL, payload bytea NOT NULL,
+    PRIMARY KEY (type, key_hash, position));
+  CREATE TABLE caf_gossip_items (
+    type bytea, key_hash bytea, name_hash bytea, name bytea NOT NULL, value bytea NOT NULL,
+    PRIMARY KEY (type, key_hash, name_hash)) WITH (fillfactor = 80);
+END IF;
+END $$)";
+
 } // namespace
 
 result<std::string> read_identity(connection& database, const std::string& preamble,
@@ -66,6 +93,14 @@ result<void> upgrade_tables(connection& database, deadline_clock::time_point& de
             "cannot create or migrate the tables, which needs their owner's role: " + cause.message;
         return std::move(cause);
       });
+}
+
+statement group_format_statement() {
+  return {"SELECT pg_is_in_recovery(), max(format) FROM caf_gossip_group_meta"};
+}
+
+statement create_group_tables_statement() {
+  return {create_group_tables_sql};
 }
 
 } // namespace caf_gossip::postgres

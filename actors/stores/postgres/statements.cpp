@@ -4,11 +4,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <limits>
 #include <random>
 #include <string_view>
-#include <type_traits>
 #include <vector>
+
+#include "actors/stores/postgres/binary_format.hpp"
+#include "actors/stores/postgres/write_settings.hpp"
 
 namespace caf_gossip::postgres {
 
@@ -107,25 +108,6 @@ SELECT pg_is_in_recovery(), (SELECT key_type FROM caf_gossip_key_types WHERE typ
 
 static_assert(no_wake == 9223372036854775807, "the writes store this number as NULL");
 
-// Each write has this condition, which the server evaluates before it locks a row. The settings
-// last until the commit. Behind a pooler, session settings belong to other clients. A higher
-// `client_min_messages` would hide the warning of a cancelled commit.
-#define CAF_GOSSIP_WRITE_SETTINGS                                                                  \
-  "set_config('lock_timeout', $1::text, true) IS NOT NULL AND set_config('synchronous_commit', "   \
-  "CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE "       \
-  "'on' END, true) IS NOT NULL AND set_config('client_min_messages', 'warning', true) IS NOT NULL"
-
-// Takes a free one of the locks for entities, or waits for the first. In a preamble, the lock would
-// be held while the rest of the request is lost in a partition.
-#define CAF_GOSSIP_ROW_SETTINGS                                                                    \
-  CAF_GOSSIP_WRITE_SETTINGS                                                                        \
-  " AND coalesce((SELECT true FROM generate_series($9::bigint, $10::bigint) AS id WHERE "          \
-  "pg_try_advisory_xact_lock(id) LIMIT 1), (SELECT pg_advisory_xact_lock($9) IS NOT NULL))"
-
-// Waits for the advisory lock $4.
-#define CAF_GOSSIP_SERIAL_SETTINGS                                                                 \
-  "(SELECT pg_advisory_xact_lock($4::bigint) IS NOT NULL WHERE " CAF_GOSSIP_WRITE_SETTINGS ")"
-
 // Only a transaction that has written to the log waits for the standby. The weakest row lock does
 // that, and neither blocks a writer nor fires a trigger.
 constexpr const char* barrier_sql = R"(
@@ -199,64 +181,6 @@ constexpr const char* release_sql = R"(
 UPDATE caf_gossip_leases SET expires = '-infinity'
 WHERE )" CAF_GOSSIP_SERIAL_SETTINGS " AND name = $2::bytea AND holder = $3::bytea";
 
-#undef CAF_GOSSIP_SERIAL_SETTINGS
-#undef CAF_GOSSIP_ROW_SETTINGS
-#undef CAF_GOSSIP_WRITE_SETTINGS
-
-void append_big_endian(std::string& bytes, std::uint64_t value, unsigned size) {
-  while (size-- > 0)
-    bytes += static_cast<char>(value >> (8 * size));
-}
-
-template <class Integer>
-std::string binary_bigint(Integer value) {
-  std::string bytes;
-  append_big_endian(bytes, static_cast<std::uint64_t>(value), 8);
-  return bytes;
-}
-
-std::string binary_boolean(bool value) {
-  return {value ? '\1' : '\0'};
-}
-
-std::uint64_t bigint_limit(std::size_t limit) {
-  return std::min<std::uint64_t>(limit, std::numeric_limits<std::int64_t>::max());
-}
-
-/// One bit for each shard, in the order of `get_bit`. Empty if all are set.
-std::string shard_mask(const wakeup_query& query) {
-  const auto& shards = query.shards;
-  std::vector<unsigned char> mask(shards.all() ? 0 : shards.size() / 8);
-  for (std::size_t shard = 0; shard < 8 * mask.size(); ++shard)
-    if (shards[shard])
-      mask[shard / 8] |= static_cast<unsigned char>(1U << (shard % 8));
-  return {mask.begin(), mask.end()};
-}
-
-/// Encodes one field of all items as a `bytea[]` or `bigint[]`, in the format of `array_recv`.
-template <class Item, class Field>
-std::string binary_array(std::span<const Item> items, Field field) {
-  constexpr bool is_number =
-      std::is_integral_v<std::remove_cvref_t<std::invoke_result_t<Field, const Item&>>>;
-  constexpr std::size_t element_oid = is_number ? 20 : 17;
-  std::string bytes;
-  // Dimensions, flags, element type, length, lower bound.
-  for (const auto word :
-       {std::size_t{1}, std::size_t{0}, element_oid, items.size(), std::size_t{1}})
-    append_big_endian(bytes, word, 4);
-  for (const auto& item : items) {
-    const auto& value = std::invoke(field, item);
-    if constexpr (is_number) {
-      append_big_endian(bytes, 8, 4);
-      append_big_endian(bytes, static_cast<std::uint64_t>(value), 8);
-    } else {
-      append_big_endian(bytes, value.size(), 4);
-      bytes += value;
-    }
-  }
-  return bytes;
-}
-
 template <class Field>
 std::string write_array(std::span<const typed_write> writes, Field store_write::*field) {
   return binary_array(
@@ -265,6 +189,12 @@ std::string write_array(std::span<const typed_write> writes, Field store_write::
 
 std::string timeout_text(const session_limits& limits) {
   return std::to_string(limits.lock_timeout.count());
+}
+
+std::string row_timeout_text(const session_limits& limits) {
+  // All rows of the batch wait while one of them is locked.
+  constexpr std::chrono::milliseconds row_lock_timeout{100};
+  return std::to_string(std::min(limits.lock_timeout, row_lock_timeout).count());
 }
 
 } // namespace
@@ -299,26 +229,29 @@ statement load_statement(std::span<const typed_key> keys, bool with_states) {
            binary_boolean(with_states)}};
 }
 
+std::vector<std::string> batch_parameters(std::span<const typed_write> writes,
+                                          const session_limits& limits) {
+  std::vector parameters{row_timeout_text(limits),
+                         binary_array(writes, &typed_write::type),
+                         write_array(writes, &store_write::key),
+                         write_array(writes, &store_write::shard),
+                         write_array(writes, &store_write::tag),
+                         write_array(writes, &store_write::expected_tag),
+                         write_array(writes, &store_write::wake_at)};
+  parameters.push_back(write_array(writes, &store_write::state)); // Moves, unlike a list.
+  parameters.push_back(binary_bigint(limits.first_lock));
+  parameters.push_back(binary_bigint(limits.last_lock));
+  return parameters;
+}
+
 statement write_statement(std::span<const typed_write> writes, const session_limits& limits) {
-  // All rows of the batch wait while one of them is locked.
-  constexpr std::chrono::milliseconds row_lock_timeout{100};
-  const auto lock_timeout = std::to_string(std::min(limits.lock_timeout, row_lock_timeout).count());
   if (const auto& write = *writes.front().row; writes.size() == 1)
     return {write.expected_tag == no_row ? insert_row_sql : update_row_sql,
-            {lock_timeout, std::string{writes.front().type}, write.key, binary_bigint(write.shard),
-             binary_bigint(write.tag), binary_bigint(write.expected_tag),
-             binary_bigint(write.wake_at), write.state, binary_bigint(limits.first_lock),
-             binary_bigint(limits.last_lock)}};
-  statement request{
-      write_batch_sql,
-      {lock_timeout, binary_array(writes, &typed_write::type),
-       write_array(writes, &store_write::key), write_array(writes, &store_write::shard),
-       write_array(writes, &store_write::tag), write_array(writes, &store_write::expected_tag),
-       write_array(writes, &store_write::wake_at)}};
-  request.parameters.push_back(write_array(writes, &store_write::state)); // Moves, unlike a list.
-  request.parameters.push_back(binary_bigint(limits.first_lock));
-  request.parameters.push_back(binary_bigint(limits.last_lock));
-  return request;
+            {row_timeout_text(limits), std::string{writes.front().type}, write.key,
+             binary_bigint(write.shard), binary_bigint(write.tag),
+             binary_bigint(write.expected_tag), binary_bigint(write.wake_at), write.state,
+             binary_bigint(limits.first_lock), binary_bigint(limits.last_lock)}};
+  return {write_batch_sql, batch_parameters(writes, limits)};
 }
 
 statement barrier_statement(const typed_key& key, const session_limits& limits) {
@@ -333,7 +266,8 @@ statement wakeups_statement(std::span<const detail::typed_query> queries) {
                         [&](const detail::typed_query& typed) { return field(*typed.query); });
   };
   return {wakeups_sql,
-          {binary_array(queries, &detail::typed_query::type), array_of(shard_mask),
+          {binary_array(queries, &detail::typed_query::type),
+           array_of([](const wakeup_query& query) { return shard_mask(query.shards); }),
            array_of([](const wakeup_query& query) { return query.from; }),
            array_of([](const wakeup_query& query) { return query.until; }),
            array_of([](const wakeup_query& query) { return query.after_key.has_value(); }),

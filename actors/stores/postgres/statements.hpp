@@ -7,6 +7,9 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
 
 #include "actors/stores/postgres/connection.hpp"
 #include "caf_gossip/batching_store.hpp"
@@ -51,9 +54,19 @@ struct session_limits {
 /// has none.
 [[nodiscard]] statement barrier_statement(const typed_key& key, const session_limits& limits);
 
-/// `writes` must not be empty, and must be sorted by the bytes of type and key: rows are locked in
-/// that order. Returns one string with '1' for each write that is done and '0' for each conflict,
-/// or no row if all conflict.
+/// The key by which all writers sort their rows before they lock them.
+[[nodiscard]] inline std::pair<std::string_view, std::string_view>
+lock_order(const typed_write& write) {
+  return {write.type, write.row->key};
+}
+
+/// $1 to $10 of a batch: the lock timeout; arrays of the types, keys, shards, tags, expected tags,
+/// wake times and states; the first and the last advisory lock.
+[[nodiscard]] std::vector<std::string> batch_parameters(std::span<const typed_write> writes,
+                                                        const session_limits& limits);
+
+/// `writes` must not be empty, and must be in `lock_order`. Returns one string with '1' for each
+/// write that is done and '0' for each conflict, or no row if all conflict.
 [[nodiscard]] statement write_statement(std::span<const typed_write> writes,
                                         const session_limits& limits);
 

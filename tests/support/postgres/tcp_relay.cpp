@@ -75,7 +75,8 @@ void tcp_relay::forward(int client, int server) {
     const std::string_view bytes{buffer.data(), static_cast<std::size_t>(received)};
     // The server flushes a short response once, after the commit.
     const bool is_write = bytes.find("INSERT 0 1") != std::string_view::npos
-                          || bytes.find("UPDATE 1") != std::string_view::npos;
+                          || bytes.find("UPDATE 1") != std::string_view::npos
+                          || bytes.find("group_results") != std::string_view::npos;
     if (is_response && is_write && cuts_ > 0) {
       --cuts_;
       return;

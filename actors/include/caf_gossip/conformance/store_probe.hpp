@@ -93,16 +93,18 @@ struct store_probe {
 
   [[nodiscard]] stored_state row(const std::string& key) const { return load({key}).front(); }
 
-  /// No result is `unknown`.
-  [[nodiscard]] std::vector<write_result> write(const std::vector<store_write>& writes) const {
+  /// Passes the writes or groups to `call` until no result is `unknown`.
+  template <class Write, class Call>
+  [[nodiscard]] std::vector<write_result>
+  settle(const std::string& name, const std::vector<Write>& writes, const Call& call) const {
     std::vector<write_result> settled(writes.size());
-    complete("write_rows", [&]() -> expected<void> {
-      std::vector<store_write> pending;
+    complete(name, [&]() -> expected<void> {
+      std::vector<Write> pending;
       for (std::size_t i = 0; i < writes.size(); ++i)
         if (settled[i].status == write_status::unknown)
           pending.push_back(writes[i]);
-      const auto results = store->write_rows(type, pending);
-      require(results.size() == pending.size(), "write_rows must return one result for each write");
+      const auto results = call(pending);
+      require(results.size() == pending.size(), name + " must return one result for each write");
       for (std::size_t next = 0; auto& result : settled)
         if (result.status == write_status::unknown)
           result = results[next++];
@@ -112,6 +114,12 @@ struct store_probe {
       return {};
     });
     return settled;
+  }
+
+  /// No result is `unknown`.
+  [[nodiscard]] std::vector<write_result> write(const std::vector<store_write>& writes) const {
+    return settle("write_rows", writes,
+                  [&](const auto& pending) { return store->write_rows(type, pending); });
   }
 
   [[nodiscard]] write_status status_of(const store_write& change) const {

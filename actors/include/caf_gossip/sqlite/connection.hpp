@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <initializer_list>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <thread>
@@ -28,6 +29,10 @@ struct failure {
 template <class T>
 using result = tl::expected<T, failure>;
 
+inline result<void> ignored_write() {
+  return tl::unexpected<failure>{failure{SQLITE_CONSTRAINT, "a trigger ignored the write"}};
+}
+
 /// Bytes are bound as a BLOB.
 using parameter = std::variant<std::string_view, std::int64_t>;
 
@@ -39,6 +44,11 @@ struct column {
 
 /// Empty if the statement returned no row.
 using row = std::vector<column>;
+
+/// The least BLOB above `key`, or the least of all.
+inline std::string first_key_after(const std::optional<std::string>& key) {
+  return key ? *key + '\0' : "";
+}
 
 /// Not thread-safe. No statement stays active between calls, so locks are held only by `transact`.
 class connection {
@@ -79,8 +89,10 @@ public:
     return true;
   }
 
-  /// Returns the first row. `sql` must outlive the connection.
-  result<row> query(const char* sql, std::initializer_list<parameter> parameters = {}) {
+  /// Passes rows to `visit` until that returns false. `sql` must outlive the connection.
+  template <class Visit>
+  result<void> scan(const char* sql, std::initializer_list<parameter> parameters,
+                    const Visit& visit) {
     auto*& statement = statements_[sql];
     int code = statement != nullptr ? SQLITE_OK
                                     : sqlite3_prepare_v2(handle_, sql, -1, &statement, nullptr);
@@ -88,16 +100,33 @@ public:
     for (const auto& value : parameters)
       if (code == SQLITE_OK)
         code = bind(statement, ++index, value);
-    if (code == SQLITE_OK)
-      code = sqlite3_step(statement);
-    result<row> first;
-    if (code == SQLITE_ROW)
-      first = read_row(statement);
-    else if (code != SQLITE_DONE)
-      first = last_failure(code);
-    if (code = sqlite3_reset(statement); code != SQLITE_OK && first)
+    result<bool> wants_more = true;
+    if (code != SQLITE_OK)
+      wants_more = last_failure(code);
+    while (wants_more && *wants_more)
+      if (code = sqlite3_step(statement); code == SQLITE_ROW)
+        wants_more = read_row(statement).map(visit);
+      else if (code == SQLITE_DONE)
+        wants_more = false;
+      else
+        wants_more = last_failure(code);
+    if (code = sqlite3_reset(statement); code != SQLITE_OK && wants_more)
       return last_failure(code);
-    return first;
+    return wants_more.map([](bool) {});
+  }
+
+  /// Returns the first row.
+  result<row> query(const char* sql, std::initializer_list<parameter> parameters = {}) {
+    row first;
+    const auto keep = [&](row&& found) {
+      first = std::move(found);
+      return false;
+    };
+    return scan(sql, parameters, keep).map([&] { return std::move(first); });
+  }
+
+  result<bool> has_row(const char* sql, std::initializer_list<parameter> parameters = {}) {
+    return query(sql, parameters).map([](const row& found) { return !found.empty(); });
   }
 
   result<void> execute(const char* sql, std::initializer_list<parameter> parameters = {}) {

@@ -10,7 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include <sqlite3.h>
 #include <tl/expected.hpp>
 
 #include "caf_gossip/entities/entity_record.hpp"
@@ -137,10 +136,6 @@ private:
       "SELECT key FROM caf_gossip_entities WHERE kind = ?1 AND key >= ?2 UNION ALL SELECT key FROM "
       "caf_gossip_utf16_owners WHERE kind = CAST(?1 AS TEXT) AND key >= ?2 ORDER BY 1 LIMIT 1";
 
-  static std::string first_key_after(const std::optional<std::string>& key) {
-    return key ? *key + '\0' : "";
-  }
-
   result<entry> read_at(std::string_view key, std::int64_t blob, bool with_state) {
     return database_
         .query("SELECT t.tag, t.shard, e.key IS NOT NULL, CASE WHEN ?4 OR t.tag IS NULL THEN "
@@ -200,7 +195,7 @@ private:
         .execute("INSERT INTO caf_gossip_entities (kind, key, state) VALUES (iif(?3, ?1, CAST(?1 "
                  "AS TEXT)), ?2, ?4) ON CONFLICT (kind, key) DO UPDATE SET state = excluded.state",
                  {type_, key, blob, state})
-        .and_then([&] { return database_.changes() == 1 ? result<void>{} : ignored(); });
+        .and_then([&] { return database_.changes() == 1 ? result<void>{} : ignored_write(); });
   }
 
   result<void> erase_state(std::string_view key, std::int64_t blob) {
@@ -213,11 +208,7 @@ private:
                                  "CAST(?1 AS TEXT)) AND key = ?2",
                                  {type_, key, blob});
         })
-        .and_then([](const row& left) { return left.empty() ? result<void>{} : ignored(); });
-  }
-
-  static result<void> ignored() {
-    return tl::unexpected<failure>{failure{SQLITE_CONSTRAINT, "a trigger ignored the write"}};
+        .and_then([](const row& left) { return left.empty() ? result<void>{} : ignored_write(); });
   }
 
   connection& database_;

@@ -1,0 +1,115 @@
+/// The calls that the checks of a `transactional_store` share. Internal to store_conformance.hpp.
+#pragma once
+
+#include <cstdint>
+#include <limits>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "caf_gossip/conformance/store_probe.hpp"
+#include "caf_gossip/entities/commit_group.hpp"
+#include "caf_gossip/entities/store_records.hpp"
+#include "caf_gossip/transactional_store.hpp"
+
+namespace caf_gossip::conformance {
+
+inline constexpr std::int64_t no_expiry = std::numeric_limits<std::int64_t>::max();
+
+struct group_probe : store_probe {
+  [[nodiscard]] transactional_store& transactional() const {
+    return dynamic_cast<transactional_store&>(*store);
+  }
+
+  /// The same store with a second entity type.
+  [[nodiscard]] group_probe other_type() const { return {{store, type + "other", patience}}; }
+
+  /// Returns the initials of the results: 'd' for done, 'c' for conflict, 'r' for refused.
+  [[nodiscard]] std::string commit(const std::vector<commit_group>& groups) const {
+    const auto call = [&](const auto& pending) { return transactional().commit(pending); };
+    std::string initials;
+    for (const auto& result : settle("commit", groups, call))
+      initials += "dcr"[static_cast<int>(result.status)];
+    return initials;
+  }
+
+  /// Commits a change whose conditions hold.
+  void apply(const entity_change& valid) const {
+    require(commit({{valid}}) == "d", "a group whose conditions hold must be done");
+  }
+
+  /// Returns a write that expects the row's present tag.
+  [[nodiscard]] entity_change change(const std::string& key,
+                                     const std::string& state = "state") const {
+    return {type, {key, state, entity(key).row.tag, fresh_tag()}};
+  }
+
+  /// The same with a receipt, an item and a message to itself, all of which are named `state`.
+  [[nodiscard]] entity_change change_with_effects(const std::string& key,
+                                                  const std::string& state = "state") const {
+    auto result = change(key, state);
+    result.added_receipts[state] = {state, no_expiry};
+    result.items[state] = state;
+    result.sent.push_back({{type, key}, 0, state});
+    return result;
+  }
+
+  /// Whether the entity has exactly the results of one `change_with_effects`.
+  [[nodiscard]] bool has_effects(const std::string& key, const std::string& state = "state") const {
+    const auto loaded = entity(key);
+    return loaded == stored_entity{{state, loaded.row.tag}, {{state, state}}}
+           && receipt(key, state) == stored_receipt{state, no_expiry}
+           && payloads(key) == state + ";";
+  }
+
+  [[nodiscard]] bool is_untouched(const std::string& key) const {
+    return entity(key) == stored_entity{} && !receipt(key, "state") && inbox(key).empty();
+  }
+
+  // Each read asks for another key first, which checks the order of the results.
+
+  [[nodiscard]] stored_entity entity(const std::string& key) const {
+    const std::vector<row_id> ids{{type, "absent"}, {type, key}};
+    return second_of(retry("load_entities", [&] { return transactional().load_entities(ids); }));
+  }
+
+  [[nodiscard]] std::optional<stored_receipt> receipt(const std::string& key,
+                                                      const std::string& id) const {
+    const std::vector<receipt_key> keys{{{type, "absent"}, id}, {{type, key}, id}};
+    return second_of(retry("load_receipts", [&] { return transactional().load_receipts(keys); }));
+  }
+
+  [[nodiscard]] std::vector<inbox_message> inbox(const std::string& key,
+                                                 inbox_limits limits = {SIZE_MAX, SIZE_MAX}) const {
+    const std::vector<row_id> ids{{type, "absent"}, {type, key}};
+    return second_of(
+        retry("load_inboxes", [&] { return transactional().load_inboxes(ids, limits); }));
+  }
+
+  [[nodiscard]] std::vector<std::string> receivers(const receiver_query& query) const {
+    std::vector queries{query, query};
+    queries.front().type += "absent";
+    return second_of(
+        retry("list_receivers", [&] { return transactional().list_receivers(queries); }));
+  }
+
+  /// Each payload is followed by a semicolon.
+  [[nodiscard]] std::string payloads(const std::string& key,
+                                     inbox_limits limits = {SIZE_MAX, SIZE_MAX}) const {
+    std::string joined;
+    for (const auto& message : inbox(key, limits))
+      joined += message.payload + ";";
+    return joined;
+  }
+
+private:
+  template <class Value>
+  static Value second_of(std::vector<Value> values) {
+    require(values.size() == 2 && values.front() == Value{},
+            "a read must return one result for each key, and an empty result for an absent key");
+    return std::move(values.back());
+  }
+};
+
+} // namespace caf_gossip::conformance

@@ -1,0 +1,202 @@
+/// The receipts, inboxes and items in an SQLite file. Internal to `sqlite_store`.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <limits>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <sqlite3.h>
+#include <tl/expected.hpp>
+
+#include "caf_gossip/entities/commit_group.hpp"
+#include "caf_gossip/entities/store_records.hpp"
+#include "caf_gossip/group_support.hpp"
+#include "caf_gossip/sqlite/connection.hpp"
+
+namespace caf_gossip::sqlite_impl {
+
+/// All calls must be inside a transaction. In all statements ?1 is the type and ?2 the key.
+class effect_tables {
+public:
+  explicit effect_tables(connection& database) : database_(database) {}
+
+  /// Fails if they have an unknown format.
+  result<bool> exist() {
+    const auto has_meta =
+        database_.has_row("SELECT 1 FROM sqlite_master WHERE name = 'caf_gossip_group_meta'");
+    if (!has_meta || !*has_meta)
+      return has_meta.map([](bool) { return false; });
+    return database_.query("SELECT max(format) FROM caf_gossip_group_meta")
+        .and_then([](const row& meta) -> result<bool> {
+          if (meta[0].integer == detail::group_format)
+            return true;
+          return tl::unexpected<failure>{
+              failure{SQLITE_ERROR, detail::group_format_error(meta[0].integer)}};
+        });
+  }
+
+  /// Another process may have created them before.
+  result<void> create() {
+    return exist().and_then([&](bool is_created) {
+      return is_created ? result<void>{} : database_.execute_script(create_sql);
+    });
+  }
+
+  result<bool> conditions_hold(const entity_change& change) {
+    for (const auto& [id, receipt] : change.added_receipts) {
+      auto is_new = database_.has_row(
+          "SELECT 1 WHERE ?4 > ?5 AND NOT EXISTS (SELECT 1 FROM caf_gossip_receipts WHERE type = "
+          "?1 AND key = ?2 AND id = ?3)",
+          {change.type, change.row.key, id, receipt.expires_at, now_ms()});
+      if (!is_new || !*is_new)
+        return is_new;
+    }
+    for (const auto& id : change.consumed) {
+      auto is_present = database_.has_row(
+          "SELECT 1 FROM caf_gossip_inbox WHERE type = ?1 AND key = ?2 AND position = ?3 AND "
+          "sender_tag = ?4",
+          {change.type, change.row.key, id.position, static_cast<std::int64_t>(id.sender_tag)});
+      if (!is_present || !*is_present)
+        return is_present;
+    }
+    return true;
+  }
+
+  /// The conditions must hold. After an error the caller must roll back.
+  result<void> apply(const entity_change& change) {
+    result<void> done;
+    const auto run = [&](const char* sql, const auto&... values) {
+      if (done)
+        done = database_.execute(sql, {change.type, change.row.key, values...});
+    };
+    const auto change_row = [&](const char* sql, const auto&... values) {
+      run(sql, values...);
+      if (done && database_.changes() != 1)
+        done = ignored_write();
+    };
+    for (const auto& [id, receipt] : change.added_receipts)
+      change_row("INSERT INTO caf_gossip_receipts VALUES (?1, ?2, ?3, ?4, ?5)", id,
+                 receipt.expires_at, receipt.value);
+    for (const auto& [id, value] : change.updated_receipts)
+      run("UPDATE caf_gossip_receipts SET value = ?4 WHERE type = ?1 AND key = ?2 AND id = ?3", id,
+          value);
+    for (const auto& id : change.consumed)
+      change_row("DELETE FROM caf_gossip_inbox WHERE type = ?1 AND key = ?2 AND position = ?3",
+                 id.position);
+    for (const auto& message : change.sent)
+      change_row("INSERT INTO caf_gossip_inbox VALUES (NULL, ?3, ?4, ?5, ?1, ?2, ?6, ?7)",
+                 message.receiver.type, message.receiver.key, std::int64_t{message.shard},
+                 static_cast<std::int64_t>(change.row.tag), message.payload);
+    if (detail::clears_items(change))
+      run("DELETE FROM caf_gossip_items WHERE type = ?1 AND key = ?2");
+    for (const auto& [name, value] : change.items)
+      if (value)
+        change_row(
+            "INSERT INTO caf_gossip_items VALUES (?1, ?2, ?3, ?4) ON CONFLICT (type, key, name) DO "
+            "UPDATE SET value = ?4",
+            name, *value);
+      else
+        run("DELETE FROM caf_gossip_items WHERE type = ?1 AND key = ?2 AND name = ?3", name);
+    return done;
+  }
+
+  result<void> read_receipt(const receipt_key& key, std::optional<stored_receipt>& receipt) {
+    return database_
+        .query("SELECT value, expires_at FROM caf_gossip_receipts WHERE type = ?1 AND key = ?2 AND "
+               "id = ?3",
+               {key.entity.type, key.entity.key, key.id})
+        .map([&](row&& found) {
+          if (!found.empty())
+            receipt = {std::move(found[0].bytes), found[1].integer};
+        });
+  }
+
+  result<void> delete_expired_receipts(std::size_t limit, std::size_t& deleted) {
+    return database_
+        .execute("DELETE FROM caf_gossip_receipts WHERE rowid IN (SELECT rowid FROM "
+                 "caf_gossip_receipts WHERE expires_at <= ? ORDER BY expires_at LIMIT ?)",
+                 {now_ms(), to_limit(limit)})
+        .map([&] { deleted = static_cast<std::size_t>(database_.changes()); });
+  }
+
+  /// `messages` must be empty.
+  result<void> read_inbox(const row_id& receiver, inbox_limits limits,
+                          std::vector<inbox_message>& messages) {
+    std::size_t bytes = 0;
+    return database_.scan(
+        "SELECT position, sender_tag, sender_type, sender_key, payload FROM caf_gossip_inbox WHERE "
+        "type = ?1 AND key = ?2 ORDER BY position LIMIT ?3",
+        {receiver.type, receiver.key, to_limit(limits.messages)}, [&](row&& found) {
+          bytes += found[4].bytes.size();
+          if (bytes > limits.bytes && !messages.empty())
+            return false;
+          messages.push_back({{found[0].integer, static_cast<write_tag>(found[1].integer)},
+                              {std::move(found[2].bytes), std::move(found[3].bytes)},
+                              std::move(found[4].bytes)});
+          return true;
+        });
+  }
+
+  /// `keys` must be empty. Reads one row of each inbox.
+  result<void> read_receivers(const receiver_query& query, std::vector<std::string>& keys) {
+    for (auto after = query.after_key; keys.size() < query.limit;) {
+      const auto next = database_.query(
+          "SELECT key, shard FROM caf_gossip_inbox WHERE type = ?1 AND key >= ?2 ORDER BY key "
+          "LIMIT 1",
+          {query.type, first_key_after(after)});
+      if (!next || next->empty())
+        return next.map([](const row&) {});
+      after = (*next)[0].bytes;
+      if (query.shards[static_cast<std::size_t>((*next)[1].integer) % query.shards.size()])
+        keys.push_back(*after);
+    }
+    return {};
+  }
+
+  result<void> read_items(const row_id& entity, std::map<std::string, std::string>& items) {
+    return database_.scan("SELECT name, value FROM caf_gossip_items WHERE type = ?1 AND key = ?2",
+                          {entity.type, entity.key}, [&](row&& found) {
+                            items.emplace_hint(items.end(), std::move(found[0].bytes),
+                                               std::move(found[1].bytes));
+                            return true;
+                          });
+  }
+
+private:
+  static constexpr const char* create_sql = R"(
+CREATE TABLE caf_gossip_receipts (
+  type BLOB NOT NULL, key BLOB NOT NULL, id BLOB NOT NULL, expires_at INTEGER NOT NULL,
+  value BLOB NOT NULL, PRIMARY KEY (type, key, id));
+CREATE INDEX caf_gossip_receipts_by_expiry ON caf_gossip_receipts (expires_at);
+CREATE TABLE caf_gossip_inbox (
+  position INTEGER PRIMARY KEY AUTOINCREMENT, type BLOB NOT NULL, key BLOB NOT NULL,
+  shard INTEGER NOT NULL, sender_type BLOB NOT NULL, sender_key BLOB NOT NULL,
+  sender_tag INTEGER NOT NULL, payload BLOB NOT NULL);
+CREATE INDEX caf_gossip_inbox_by_receiver ON caf_gossip_inbox (type, key);
+CREATE TABLE caf_gossip_items (
+  type BLOB NOT NULL, key BLOB NOT NULL, name BLOB NOT NULL, value BLOB NOT NULL,
+  PRIMARY KEY (type, key, name));
+CREATE TABLE caf_gossip_group_meta AS SELECT 1 AS format;
+)";
+
+  static std::int64_t now_ms() {
+    const auto now = std::chrono::system_clock::now().time_since_epoch();
+    return std::chrono::floor<std::chrono::milliseconds>(now).count();
+  }
+
+  static std::int64_t to_limit(std::size_t limit) {
+    return static_cast<std::int64_t>(
+        std::min<std::uint64_t>(limit, std::numeric_limits<std::int64_t>::max()));
+  }
+
+  connection& database_;
+};
+
+} // namespace caf_gossip::sqlite_impl

@@ -1,0 +1,58 @@
+/// The interface of a database that commits changes of several entities atomically. Docs:
+/// atomic-groups.md.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/entities/commit_group.hpp"
+#include "caf_gossip/entities/store_records.hpp"
+
+namespace caf_gossip {
+
+/// The contract of `conditional_store` applies to these calls too. Groups and `write_rows` work on
+/// the same rows, and fence each other.
+class transactional_store : public conditional_store {
+public:
+  /// Creates what the calls below need, unless it exists. They do that by themselves; this call is
+  /// for setting up a database, and for finding a missing privilege early.
+  virtual expected<void> prepare_groups() = 0;
+
+  /// Commits each group wholly or not at all, independently of the other groups. An entity occurs
+  /// at most once in a call, and each write has a new tag. Returns one result for each group:
+  ///
+  /// - `done`: the group is durable. If a row already has its write's tag, the call is a
+  ///   repetition, which is done and changes nothing.
+  /// - `conflict`: a tag or another condition does not hold. An earlier attempt, also one by the
+  ///   store itself, may have committed the group; a receipt tells until it expires.
+  /// - `refused`: the store does not accept a value of the group, and has changed nothing.
+  /// - `unknown`: repeat the identical group.
+  virtual std::vector<write_result> commit(std::span<const commit_group> groups) = 0;
+
+  /// Returns the receipt for each key, also an expired one that is not deleted yet.
+  virtual expected<std::vector<std::optional<stored_receipt>>>
+  load_receipts(std::span<const receipt_key> keys) = 0;
+
+  /// Deletes up to `limit` expired receipts, and returns their number. It uses the clock of
+  /// `commit`, so a late duplicate cannot add a deleted receipt again.
+  virtual expected<std::size_t> delete_expired_receipts(std::size_t limit) = 0;
+
+  /// Returns the first messages of each inbox, by position. There is no cursor, because a message
+  /// can commit after another sender's message with a higher position.
+  virtual expected<std::vector<std::vector<inbox_message>>>
+  load_inboxes(std::span<const row_id> receivers, inbox_limits limits) = 0;
+
+  /// Returns one page of keys for each query. Its cost must not grow with the length of an inbox.
+  virtual expected<std::vector<std::vector<std::string>>>
+  list_receivers(std::span<const receiver_query> queries) = 0;
+
+  /// Like `load_rows`, with the items.
+  virtual expected<std::vector<stored_entity>> load_entities(std::span<const row_id> entities) = 0;
+};
+
+} // namespace caf_gossip

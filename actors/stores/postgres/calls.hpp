@@ -1,0 +1,23 @@
+/// Runs the statement of one call of `postgres_store`, within the call's deadline.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+
+#include "actors/stores/postgres/connection.hpp"
+#include "actors/stores/postgres/pool.hpp"
+#include "actors/stores/postgres/statements.hpp"
+#include "caf_gossip/base/errc.hpp"
+
+namespace caf_gossip::postgres {
+
+expected<row_set> run_statement(pool& connections, const statement& request, access mode);
+
+/// Runs a read with the columns of `load_statement`, and returns when the standby has the rows.
+/// Otherwise an entity could confirm a change, for example to a repeated request, that a failover
+/// then undoes. `entity_of` returns the entity to which a row belongs.
+expected<row_set>
+run_confirmed_read(pool& connections, const statement& request,
+                   const std::function<typed_key(const row_set&, std::size_t)>& entity_of);
+
+} // namespace caf_gossip::postgres

@@ -1,0 +1,24 @@
+/// The SQL statement that commits a batch of groups. It is idempotent.
+#pragma once
+
+#include <cstddef>
+#include <span>
+
+#include "actors/stores/postgres/connection.hpp"
+#include "actors/stores/postgres/statements.hpp"
+#include "caf_gossip/entities/commit_group.hpp"
+
+namespace caf_gossip::postgres {
+
+/// `groups` must be valid and not empty. Returns one string with '1' for each group that is done
+/// and '0' for each conflict.
+[[nodiscard]] statement commit_statement(std::span<const commit_group* const> groups,
+                                         const session_limits& limits);
+
+/// The statement was rolled back, because a row has changed between its check and its write.
+[[nodiscard]] bool is_lost_race(const failure& cause);
+
+/// The group's share of the statement's parameters.
+[[nodiscard]] std::size_t statement_bytes(const commit_group& group);
+
+} // namespace caf_gossip::postgres

@@ -1,0 +1,108 @@
+// What the conformance suite cannot see of the groups of sqlite_store.
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/sqlite_store.hpp"
+#include "caf_gossip/store_conformance.hpp"
+#include "tests/support/conditional_stores.hpp"
+#include "tests/support/sqlite_client.hpp"
+#include "tests/support/temporary_folder.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+conformance::group_probe open_probe(const std::string& path) {
+  return {{as_conditional(sqlite_store::open(path)), "user", {}}};
+}
+
+struct open_file {
+  temporary_folder folder;
+  conformance::group_probe probe = open_probe(folder.file("states.db"));
+  sqlite_client sql{folder.file("states.db")};
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(sqlite_groups, open_file)
+
+BOOST_AUTO_TEST_CASE(creates_its_tables_at_first_use_and_keeps_the_format_of_the_file) {
+  for (const auto* key : {"first", "after a restore"}) {
+    BOOST_TEST(mentions(sql.run("SELECT 1 FROM caf_gossip_inbox"), "no such table"));
+    probe.apply({"user", {key, "1", no_row, 10}});
+    BOOST_TEST(sql.run("SELECT format FROM caf_gossip_meta") == "3");
+    BOOST_TEST(sql.run_script("DROP TABLE caf_gossip_inbox; DROP TABLE caf_gossip_items; DROP "
+                              "TABLE caf_gossip_receipts; DROP TABLE caf_gossip_group_meta"));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_newer_format_fails_only_groups) {
+  const auto change = probe.change("a");
+  sql.run("UPDATE caf_gossip_group_meta SET format = 2");
+  const auto result = commit_once(*probe.store, {change});
+  BOOST_CHECK(result.status == write_status::unknown);
+  BOOST_TEST(mentions(result.reason, "have format 2, expected 1"), result.reason);
+  BOOST_CHECK(probe.status_of(change.row) == write_status::done);
+}
+
+BOOST_AUTO_TEST_CASE(a_malformed_group_is_refused_with_its_reason) {
+  std::vector<commit_group> batch{{probe.change("valid")}, {}, {probe.change("valid")}};
+  for (const auto* key : {"a", "b", "c", "d"})
+    batch.push_back({probe.change_with_effects(key)});
+  batch[3][0].row.expected_tag = batch[3][0].row.tag;
+  batch[4][0].sent[0].shard = 4096;
+  batch[5][0].updated_receipts["state"] = "response";
+  batch[6][0].row.state.clear();
+  const auto results = probe.transactional().commit(batch);
+  BOOST_TEST_REQUIRE(initials(results) == "drrrrrr");
+  std::size_t index = 0;
+  for (const auto* reason : {"at least one write", "only once", "a new tag", "below 4096",
+                             "add or update", "must not set an item"}) {
+    const auto& result = results[++index];
+    BOOST_TEST(mentions(result.reason, reason), result.reason);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(counts_the_receipts_that_it_deletes) {
+  for (const auto* key : {"a", "b", "c"})
+    probe.apply(probe.change_with_effects(key));
+  sql.run("UPDATE caf_gossip_receipts SET expires_at = 1");
+  for (const auto count : {2U, 1U, 0U})
+    BOOST_TEST(probe.transactional().delete_expired_receipts(2).value() == count);
+}
+
+BOOST_AUTO_TEST_CASE(a_vetoed_effect_refuses_only_its_group) {
+  for (const std::string veto : {"ABORT, 'veto'", "FAIL, 'veto'", "ROLLBACK, 'veto'", "IGNORE"}) {
+    probe.type = veto;
+    const std::vector<commit_group> batch{
+        {probe.change_with_effects("a")},
+        {probe.change_with_effects("b"), probe.change_with_effects("c")},
+        {probe.change_with_effects("d")}};
+    sql.run("CREATE TRIGGER veto BEFORE INSERT ON caf_gossip_items WHEN NEW.key = x'63' BEGIN "
+            "SELECT RAISE("
+            + veto + "); END");
+    BOOST_TEST(probe.commit(batch) == "drd");
+    BOOST_TEST((probe.has_effects("a") && probe.has_effects("d")));
+    BOOST_TEST((probe.is_untouched("b") && probe.is_untouched("c")));
+    sql.run("DROP TRIGGER veto");
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_group_keeps_types_apart_whose_names_collide_in_utf16) {
+  const sqlite_client creator{folder.file("utf16.db"), "UTF-16le"};
+  auto first = open_probe(folder.file("utf16.db"));
+  auto second = first;
+  first.type = "user1";
+  second.type = "user2";
+  BOOST_TEST(
+      first.commit({{first.change_with_effects("a", "1"), second.change_with_effects("a", "2")}})
+      == "d");
+  BOOST_TEST((first.has_effects("a", "1") && second.has_effects("a", "2")));
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
