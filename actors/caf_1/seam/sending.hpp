@@ -39,7 +39,9 @@ void tell(const Handle& receiver, Values&&... values) {
 
 template <class Handle, class... Values>
 void tell_after(const Handle& receiver, caf::actor_clock::duration_type delay, Values&&... values) {
-  caf::anon_mail(std::forward<Values>(values)...).delay(delay).send(sendable(receiver));
+  const auto handle = sendable(receiver);
+  const auto due = handle->home_system().clock().now() + delay; // `delay` ignores a virtual clock.
+  caf::anon_mail(std::forward<Values>(values)...).schedule(due).send(handle);
 }
 
 template <caf::message_priority Priority = caf::message_priority::normal, class Self, class Handle,
