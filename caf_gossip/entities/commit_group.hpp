@@ -21,7 +21,7 @@ struct row_id {
   std::string type;
   std::string key;
 
-  friend bool operator==(const row_id&, const row_id&) = default;
+  friend auto operator<=>(const row_id&, const row_id&) = default;
 };
 
 /// Records that a request has taken effect. It outlives the deletion of its entity.
@@ -51,15 +51,32 @@ struct inbox_id {
 
 struct outbox_message {
   row_id receiver;
-  /// The receiver's shard, below 4096.
+  /// `shard_of(receiver.key, shard_count)`.
   std::uint16_t shard = 0;
   std::string payload;
+};
+
+/// What hosts note on a message to find and park poison. The values are stored.
+enum class message_mark : std::uint8_t {
+  none = 0,
+  /// Its handler is about to run: beside others, or alone.
+  suspected = 1,
+  isolated = 2,
+  parked = 3,
+};
+
+struct mark_change {
+  row_id receiver;
+  /// Nothing selects all parked messages of the receiver.
+  std::optional<inbox_id> id{};
+  message_mark mark = message_mark::none;
 };
 
 struct inbox_message {
   inbox_id id;
   row_id sender;
   std::string payload;
+  message_mark mark = message_mark::none;
 
   friend bool operator==(const inbox_message&, const inbox_message&) = default;
 };
@@ -94,11 +111,25 @@ struct stored_entity {
   friend bool operator==(const stored_entity&, const stored_entity&) = default;
 };
 
+struct inbox_query {
+  row_id receiver;
+  /// Their messages are left out, and do not count for the limits.
+  std::vector<row_id> skipped_senders{};
+};
+
+struct inbox_size {
+  /// Without the parked messages.
+  std::size_t waiting = 0;
+  std::size_t parked = 0;
+
+  friend bool operator==(const inbox_size&, const inbox_size&) = default;
+};
+
 /// Bounds what is read of each inbox.
 struct inbox_limits {
-  std::size_t messages = 0;
+  std::size_t messages = 256;
   /// Of the payloads. The first message may exceed it.
-  std::size_t bytes = 0;
+  std::size_t bytes = std::size_t{256} << 10U;
 };
 
 /// Selects one page of the entities whose inbox is not empty, in any order that is the same for all
@@ -108,7 +139,7 @@ struct receiver_query {
   std::bitset<4096> shards;
   /// The last key of the previous page.
   std::optional<std::string> after_key{};
-  std::size_t limit = 0;
+  std::size_t limit = 1024;
 };
 
 } // namespace caf_gossip

@@ -63,24 +63,74 @@ BOOST_AUTO_TEST_CASE(a_missing_privilege_or_a_newer_format_fails_only_groups) {
              "GRANT SELECT, INSERT, UPDATE ON caf_gossip_states, caf_gossip_meta TO app");
   server.sql("CREATE SCHEMA AUTHORIZATION app"); // It must not get tables of its own.
   const auto limited = open_probe(server.connection_string("user=app password=secret"));
-  const auto check_failure = [&](const std::string& reason) {
+  const auto check_failure = [&](const std::string& reason,
+                                 write_status status = write_status::refused) {
     const store_write write{reason, "1", no_row, 10};
     const auto result = commit_once(*limited.store, {{"user", write}});
-    BOOST_TEST((result.status == write_status::unknown && mentions(result.reason, reason)),
-               result.reason);
+    BOOST_TEST((result.status == status && mentions(result.reason, reason)), result.reason);
+    const auto loaded = limited.transactional().load_entities(std::vector<row_id>(1));
+    BOOST_TEST_REQUIRE(!loaded);
+    BOOST_TEST((loaded.error().code == errc::invalid_argument && mentions(result.reason, "grant"))
+               == (status == write_status::refused));
     BOOST_CHECK(limited.status_of(write) == write_status::done);
   };
+  BOOST_TEST(limited.receivers({"user", 1}).empty());
   check_failure("cannot create the tables for groups: permission denied");
   BOOST_TEST(error_text(probe.transactional().prepare_groups()) == "");
+  check_failure("permission denied for the tables");
   // The grants in docs/atomic-groups.md.
   server.sql("GRANT SELECT, INSERT, UPDATE, DELETE ON caf_gossip_receipts, caf_gossip_inbox, "
              "caf_gossip_items TO app; GRANT SELECT ON caf_gossip_group_meta TO app");
   server.sql("UPDATE caf_gossip_group_meta SET format = 2");
-  check_failure("have format 2, expected 1");
+  check_failure("have format 2, expected 1", write_status::unknown);
   server.sql("UPDATE caf_gossip_group_meta SET format = 1");
   conformance::check_receipt_expiry(limited, limited);
   server.sql("UPDATE caf_gossip_receipts SET expires_at = 1");
   BOOST_TEST(limited.transactional().delete_expired_receipts(10).value() == 1U);
+  server.sql("REVOKE ALL ON caf_gossip_items FROM app");
+  check_failure("permission denied for table caf_gossip_items");
+}
+
+BOOST_AUTO_TEST_CASE(polls_create_nothing_and_cause_no_error) {
+  const auto rollbacks = [&] {
+    probe.store.reset(); // A session reports its statistics when it ends.
+    server.await("SELECT count(*) = 1 FROM pg_stat_activity WHERE backend_type = 'client backend'");
+    return server.sql("SELECT sum(xact_rollback) FROM pg_stat_database");
+  };
+  const auto before = rollbacks();
+  probe = open_probe(server.connection_string());
+  BOOST_TEST(probe.receivers({"user", 1}).empty());
+  BOOST_TEST(probe.transactional().delete_expired_receipts(1).value() == 0U);
+  BOOST_TEST(server.sql("SELECT to_regclass('caf_gossip_inbox') IS NULL") == "t");
+  const auto sender = [&] { return open_probe(server.connection_string()); };
+  sender().apply(sender().change_with_effects("a"));
+  BOOST_TEST(probe.receivers({"user", 1}).size() == 1U);
+  BOOST_TEST(rollbacks() == before);
+}
+
+BOOST_AUTO_TEST_CASE(a_mark_skips_a_locked_message_and_fails_no_commit) {
+  probe.apply(probe.change_with_effects("a"));
+  auto change = probe.change("a");
+  const auto id = *change.consumed.insert(probe.inbox("a").at(0).id).first;
+  auto gate = begin("SELECT FROM caf_gossip_inbox FOR UPDATE");
+  probe.mark({{{"user", "a"}, id, message_mark::parked}});
+  BOOST_TEST(probe.count("a").parked == 0U);
+  server.sql("CREATE SEQUENCE attempts");
+  before_write(
+      "PERFORM set_config('lock_timeout', '0', true), pg_advisory_xact_lock(nextval('attempts'))");
+  std::future<write_result> result;
+  gate.reset();
+  const auto gates = begin("SELECT pg_advisory_lock(generate_series(1, 3))");
+  result = std::async(std::launch::async, [&] { return commit_once(*probe.store, {change}); });
+  for (const std::string attempt : {"1", "2", "3"}) {
+    // Some versions of the server follow the message to its new version, and need one attempt.
+    server.await("SELECT NOT EXISTS (TABLE caf_gossip_inbox) OR is_called AND last_value = "
+                 + attempt + " FROM attempts");
+    server.sql("UPDATE caf_gossip_inbox SET mark = " + attempt);
+    PQclear(PQexec(gates.get(), ("SELECT pg_advisory_unlock(" + attempt + ")").c_str()));
+  }
+  BOOST_TEST(initials({result.get()}) == "d");
+  BOOST_CHECK(probe.count("a") == inbox_size{});
 }
 
 BOOST_AUTO_TEST_CASE(a_row_that_changes_after_the_check_fails_its_whole_group) {
@@ -223,6 +273,9 @@ BOOST_AUTO_TEST_CASE(plans_from_tiny_tables_read_few_rows_of_large_ones) {
     change.items = {{name, name}, {"state", std::nullopt}};
     change.updated_receipts["state"] = name;
     change.consumed.insert(probe.inbox("large", {2, 100}).at(0).id);
+    probe.mark({{{"user", "large"}, *change.consumed.begin(), message_mark::suspected},
+                {{"user", "small"}}});
+    BOOST_TEST(probe.count("small").parked == 0U);
     BOOST_TEST(probe.commit({{change}, {probe.change("small", "")}}) == "dd");
     BOOST_TEST(probe.receipt("large", "state").value().value == name);
     BOOST_TEST(probe.receivers({"user", 1, std::nullopt, 10}).size() <= 2U);

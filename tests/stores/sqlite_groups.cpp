@@ -39,6 +39,18 @@ BOOST_AUTO_TEST_CASE(creates_its_tables_at_first_use_and_keeps_the_format_of_the
   }
 }
 
+BOOST_AUTO_TEST_CASE(idle_polls_create_nothing_and_need_no_write_lock) {
+  for (const std::string tables : {"0", "1"}) {
+    sql.run("BEGIN IMMEDIATE");
+    BOOST_TEST(probe.receivers({"other", 1}).empty());
+    BOOST_TEST(probe.transactional().delete_expired_receipts(1).value() == 0U);
+    sql.run("COMMIT");
+    BOOST_TEST(sql.run("SELECT count(*) FROM sqlite_master WHERE name = 'caf_gossip_inbox'")
+               == tables);
+    probe.apply(probe.change_with_effects(tables));
+  }
+}
+
 BOOST_AUTO_TEST_CASE(a_newer_format_fails_only_groups) {
   const auto change = probe.change("a");
   sql.run("UPDATE caf_gossip_group_meta SET format = 2");

@@ -221,9 +221,17 @@ public:
     return groups_.delete_expired_receipts(limit);
   }
 
-  expected<std::vector<std::vector<inbox_message>>> load_inboxes(std::span<const row_id> receivers,
-                                                                 inbox_limits limits) override {
-    return groups_.load_inboxes(receivers, limits);
+  expected<std::vector<std::vector<inbox_message>>>
+  load_inboxes(std::span<const inbox_query> queries, inbox_limits limits) override {
+    return groups_.load_inboxes(queries, limits);
+  }
+
+  expected<std::vector<inbox_size>> count_messages(std::span<const row_id> receivers) override {
+    return groups_.count_messages(receivers);
+  }
+
+  expected<void> mark_messages(std::span<const mark_change> changes) override {
+    return groups_.mark_messages(changes);
   }
 
   expected<std::vector<std::vector<std::string>>>

@@ -80,8 +80,10 @@ public:
   expected<std::vector<std::optional<stored_receipt>>>
   load_receipts(std::span<const receipt_key> keys) override;
   expected<std::size_t> delete_expired_receipts(std::size_t limit) override;
-  expected<std::vector<std::vector<inbox_message>>> load_inboxes(std::span<const row_id> receivers,
-                                                                 inbox_limits limits) override;
+  expected<std::vector<std::vector<inbox_message>>>
+  load_inboxes(std::span<const inbox_query> queries, inbox_limits limits) override;
+  expected<std::vector<inbox_size>> count_messages(std::span<const row_id> receivers) override;
+  expected<void> mark_messages(std::span<const mark_change> changes) override;
   expected<std::vector<std::vector<std::string>>>
   list_receivers(std::span<const receiver_query> queries) override;
   expected<std::vector<stored_entity>> load_entities(std::span<const row_id> entities) override;

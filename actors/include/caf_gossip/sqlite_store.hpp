@@ -2,6 +2,7 @@
 /// include this header need SQLite: they link `SQLite::SQLite3`, or `-lsqlite3`. Docs: stores.md.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -137,11 +138,7 @@ public:
 
   /// Checks the file each time, because a restore can remove the tables.
   expected<void> prepare_groups() override {
-    bool has_tables = false;
-    const auto check = [&] {
-      return effects_.exist().map([&](bool found) { has_tables = found; });
-    };
-    return transact(begin_read, check).and_then([&] {
+    return read_flag([&] { return effects_.exist(); }).and_then([&](bool has_tables) {
       return has_tables ? expected<void>{}
                         : transact(begin_write, [&] { return effects_.create(); });
     });
@@ -159,28 +156,50 @@ public:
   }
 
   expected<std::size_t> delete_expired_receipts(std::size_t limit) override {
+    if (const auto found = read_flag([&] { return effects_.has_expired_receipts(); });
+        !found.value_or(false))
+      return found.map([](bool) { return std::size_t{0}; });
     std::size_t deleted = 0;
-    const auto expire = [&] {
-      return effects_.create().and_then(
-          [&] { return effects_.delete_expired_receipts(limit, deleted); });
-    };
+    const auto expire = [&] { return effects_.delete_expired_receipts(limit, deleted); };
     return transact(begin_write, expire).map([&] { return deleted; });
   }
 
-  expected<std::vector<std::vector<inbox_message>>> load_inboxes(std::span<const row_id> receivers,
-                                                                 inbox_limits limits) override {
-    return read_effects<std::vector<inbox_message>>(
-        receivers, [&](const row_id& receiver, auto& inbox) {
-          return effects_.read_inbox(receiver, limits, inbox);
-        });
+  expected<std::vector<std::vector<inbox_message>>>
+  load_inboxes(std::span<const inbox_query> queries, inbox_limits limits) override {
+    const auto read = [&](const inbox_query& query, auto& inbox) {
+      return effects_.read_inbox(query, limits, inbox);
+    };
+    return read_effects<std::vector<inbox_message>>(queries, read);
+  }
+
+  expected<std::vector<inbox_size>> count_messages(std::span<const row_id> receivers) override {
+    return read_effects<inbox_size>(receivers, [&](const row_id& receiver, inbox_size& size) {
+      return effects_.count_messages(receiver, size);
+    });
+  }
+
+  expected<void> mark_messages(std::span<const mark_change> changes) override {
+    if (changes.empty())
+      return {};
+    // A change without an id must not select a message that this call parks.
+    std::vector<mark_change> ordered{changes.begin(), changes.end()};
+    std::partition(ordered.begin(), ordered.end(), [](const auto& change) { return !change.id; });
+    const auto mark = [&](const mark_change& change) { return effects_.mark_messages(change); };
+    return prepare_groups().and_then([&] { return transact_each(begin_write, ordered, mark); });
   }
 
   expected<std::vector<std::vector<std::string>>>
   list_receivers(std::span<const receiver_query> queries) override {
-    return read_effects<std::vector<std::string>>(queries,
-                                                  [&](const receiver_query& query, auto& page) {
-                                                    return effects_.read_receivers(query, page);
-                                                  });
+    std::vector<std::vector<std::string>> pages(queries.size());
+    auto page = pages.begin();
+    const auto read = [&](const receiver_query& query) {
+      return effects_.read_receivers(query, *page++);
+    };
+    return read_flag([&] { return effects_.exist(); })
+        .and_then([&](bool has_tables) {
+          return has_tables ? transact_each(begin_read, queries, read) : expected<void>{};
+        })
+        .map([&] { return std::move(pages); });
   }
 
   expected<std::vector<stored_entity>> load_entities(std::span<const row_id> entities) override {
@@ -291,6 +310,14 @@ private:
   void checkpoint() {
     (void)database_.transact(
         begin_write, [&] { return checkpointer_.execute("PRAGMA wal_checkpoint(PASSIVE)"); });
+  }
+
+  /// Evaluates `predicate` without the write lock.
+  template <class Predicate>
+  expected<bool> read_flag(const Predicate& predicate) {
+    bool holds = false;
+    const auto read = [&] { return predicate().map([&](bool value) { holds = value; }); };
+    return transact(begin_read, read).map([&] { return holds; });
   }
 
   /// Returns the first column of the first row.

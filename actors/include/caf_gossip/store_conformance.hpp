@@ -95,6 +95,9 @@ inline void add_group_checks(const conformance_options& options, std::vector<che
   add("receipt expiry", check_receipt_expiry);
   add("inbox order", check_inbox_order);
   add("consumption", check_consumption);
+  add("skipped senders", check_skipped_senders);
+  add("marks", check_marks);
+  add("concurrent marks", check_concurrent_marks);
   add("receiver listing", check_receiver_listing);
   add("items", check_items);
   add("item snapshots", check_item_snapshots);

@@ -19,8 +19,10 @@ namespace caf_gossip {
 /// the same rows, and fence each other.
 class transactional_store : public conditional_store {
 public:
-  /// Creates what the calls below need, unless it exists. They do that by themselves; this call is
-  /// for setting up a database, and for finding a missing privilege early.
+  /// Creates what the calls below need, unless it exists. They do that by themselves, except the
+  /// periodic `delete_expired_receipts` and `list_receivers`, which then find nothing. If a
+  /// privilege is missing, `commit` refuses all groups, and the other calls fail with
+  /// `invalid_argument`.
   virtual expected<void> prepare_groups() = 0;
 
   /// Commits each group wholly or not at all, independently of the other groups. An entity occurs
@@ -42,12 +44,19 @@ public:
   /// `commit`, so a late duplicate cannot add a deleted receipt again.
   virtual expected<std::size_t> delete_expired_receipts(std::size_t limit) = 0;
 
-  /// Returns the first messages of each inbox, by position. There is no cursor, because a message
-  /// can commit after another sender's message with a higher position.
+  /// Returns the first messages of each inbox that are not parked, by position. There is no cursor,
+  /// because a message can commit after another sender's message with a higher position.
   virtual expected<std::vector<std::vector<inbox_message>>>
-  load_inboxes(std::span<const row_id> receivers, inbox_limits limits) = 0;
+  load_inboxes(std::span<const inbox_query> queries, inbox_limits limits) = 0;
+
+  virtual expected<std::vector<inbox_size>> count_messages(std::span<const row_id> receivers) = 0;
+
+  /// No tag fences it, so a message can be parked although its receiver cannot run. It may skip a
+  /// message that another call is changing. No message is selected twice.
+  virtual expected<void> mark_messages(std::span<const mark_change> changes) = 0;
 
   /// Returns one page of keys for each query. Its cost must not grow with the length of an inbox.
+  /// It includes the receivers that have only parked messages.
   virtual expected<std::vector<std::vector<std::string>>>
   list_receivers(std::span<const receiver_query> queries) = 0;
 

@@ -57,14 +57,20 @@ result<row_set> execute_units(pool& connections, std::span<const typed_write> wr
 }
 
 /// The next attempt sees the winner of a race, so a group loses at most one. Two lost races halve a
-/// batch. For a single group they mean that the server does not write its rows.
+/// batch. For a single group they mean that the server does not write its rows. Races with
+/// `mark_messages` do not count, because a mark changes no tag.
 result<row_set> execute_units(pool& connections, std::span<const commit_group* const> groups,
                               deadline_clock::time_point& deadline) {
   const auto request = commit_statement(groups, connections.limits());
-  for (int attempt = 0; attempt < 2; ++attempt)
-    if (auto rows = connections.execute(request, access::write, deadline);
-        rows || !is_lost_race(rows.error()))
+  for (int races = 0; races < 2;) {
+    auto rows = connections.execute(request, access::write, deadline);
+    if (rows || !is_lost_race(rows.error()))
       return rows;
+    if (!is_lost_to_mark(rows.error()))
+      ++races;
+    else if (deadline_clock::now() >= deadline)
+      return connection_failure("timed out while other calls kept marking a consumed message");
+  }
   return data_failure("a trigger or policy ignored the write");
 }
 
@@ -87,6 +93,9 @@ public:
       const auto rows = send(part);
       if (rows)
         results.insert(results.end(), rows->begin(), rows->end());
+      else if (rows.error().kind == failure_kind::denied && !std::is_same_v<Unit, typed_write>)
+        results.resize(units.size(),
+                       {write_status::refused, pool_.to_group_error(rows.error()).text});
       else if (rows.error().kind != failure_kind::data)
         results.resize(units.size(), {write_status::unknown, pool_.to_error(rows.error()).text});
       else if (part.size() == 1)

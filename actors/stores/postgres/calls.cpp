@@ -19,21 +19,23 @@ std::optional<std::size_t> find_unconfirmed(const row_set& rows,
 
 } // namespace
 
-expected<row_set> run_statement(pool& connections, const statement& request, access mode) {
+expected<row_set> run_statement(pool& connections, const statement& request, access mode,
+                                error_converter convert) {
   auto deadline = deadline_clock::now() + connections.timeout();
   auto rows = connections.execute(request, mode, deadline);
   if (!rows)
-    return tl::unexpected<error>{connections.to_error(rows.error())};
+    return tl::unexpected<error>{(connections.*convert)(rows.error())};
   return std::move(*rows);
 }
 
 expected<row_set>
 run_confirmed_read(pool& connections, const statement& request,
-                   const std::function<typed_key(const row_set&, std::size_t)>& entity_of) {
+                   const std::function<typed_key(const row_set&, std::size_t)>& entity_of,
+                   error_converter convert) {
   auto deadline = deadline_clock::now() + connections.timeout();
   auto rows = connections.execute(request, access::read, deadline);
   if (!rows)
-    return tl::unexpected<error>{connections.to_error(rows.error())};
+    return tl::unexpected<error>{(connections.*convert)(rows.error())};
   if (const auto row = find_unconfirmed(*rows, connections.horizon())) {
     const auto barrier = connections.execute(
         barrier_statement(entity_of(*rows, *row), connections.limits()), access::barrier, deadline);

@@ -11,13 +11,17 @@
 
 namespace caf_gossip::postgres {
 
-expected<row_set> run_statement(pool& connections, const statement& request, access mode);
+using error_converter = error (pool::*)(const failure&) const;
+
+expected<row_set> run_statement(pool& connections, const statement& request, access mode,
+                                error_converter convert = &pool::to_error);
 
 /// Runs a read with the columns of `load_statement`, and returns when the standby has the rows.
 /// Otherwise an entity could confirm a change, for example to a repeated request, that a failover
 /// then undoes. `entity_of` returns the entity to which a row belongs.
 expected<row_set>
 run_confirmed_read(pool& connections, const statement& request,
-                   const std::function<typed_key(const row_set&, std::size_t)>& entity_of);
+                   const std::function<typed_key(const row_set&, std::size_t)>& entity_of,
+                   error_converter convert = &pool::to_error);
 
 } // namespace caf_gossip::postgres

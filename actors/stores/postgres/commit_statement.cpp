@@ -17,8 +17,9 @@ namespace {
 
 // It occurs as a value in the server's error message, so it is the same in all languages.
 #define CAF_GOSSIP_LOST_RACE "caf_gossip repeats this statement; rows changed concurrently: "
-#define CAF_GOSSIP_ABORT_IF_MISSING                                                                \
-  "(CASE missing WHEN 0 THEN 'true' ELSE '" CAF_GOSSIP_LOST_RACE "' || missing END)::boolean"
+#define CAF_GOSSIP_ABORT_IF_MISSING(detail)                                                        \
+  "(CASE missing WHEN 0 THEN 'true' ELSE '" CAF_GOSSIP_LOST_RACE "' || missing" detail             \
+  " END)::boolean"
 
 // 1. `verdicts` checks all conditions in the snapshot, without locks. A group's verdict is 0 to
 //    apply it, 1 for a conflict, and 2 for a repetition.
@@ -30,6 +31,7 @@ namespace {
 // 4. The effects follow. A receipt that the snapshot lacks may have just been deleted, so its
 //    expiry is compared with a later time than the snapshot's. `put` reads `erased`, because
 //    their order is otherwise unspecified. An effect without its row aborts the statement too.
+//    Only then `marked` runs. It finds the messages that have a newer version than the snapshot's.
 //
 // Correlated subqueries force index lookups, whatever the statistics.
 constexpr const char* commit_sql = R"(
@@ -75,7 +77,7 @@ written AS (
   WHERE s.tag = excluded.previous_tag
   RETURNING s.xmax <> 0 OR s.previous_tag = 0 AS is_applied),
 verified AS MATERIALIZED (
-  SELECT )" CAF_GOSSIP_ABORT_IF_MISSING R"(
+  SELECT )" CAF_GOSSIP_ABORT_IF_MISSING("") R"(
   FROM (SELECT count(*) - (SELECT count(*) FROM written WHERE is_applied) AS missing FROM changes
         WHERE (SELECT by_group FROM verdicts)[group_number] = 0) counted),
 applied AS MATERIALIZED (
@@ -117,8 +119,15 @@ put AS (
   SELECT type, key_hash, name_hash, name, value FROM applied
   WHERE kind = 'put' AND (SELECT count(*) FROM erased) >= 0
   ON CONFLICT (type, key_hash, name_hash) DO UPDATE SET value = excluded.value RETURNING 1),
+marked AS MATERIALIZED (
+  SELECT CASE count(*) WHEN 0 THEN '' ELSE ' (mark_messages)' END FROM applied e
+  WHERE kind = 'consume'
+    AND (SELECT i.ctid FROM caf_gossip_inbox i
+         WHERE (i.type, i.key_hash, i.position) = (e.type, e.key_hash, e.number))
+     <> (SELECT i.ctid FROM caf_gossip_inbox i
+         WHERE (i.type, i.key_hash, i.position) = (e.type, e.key_hash, e.number) FOR UPDATE)),
 effects_verified AS MATERIALIZED (
-  SELECT )" CAF_GOSSIP_ABORT_IF_MISSING R"( FROM (
+  SELECT )" CAF_GOSSIP_ABORT_IF_MISSING(" || (TABLE marked)") R"( FROM (
     SELECT count(*) - (SELECT count(*) FROM (TABLE added UNION ALL TABLE consumed UNION ALL
                                              TABLE sent UNION ALL TABLE put) done) AS missing
     FROM applied WHERE kind IN ('add', 'consume', 'send', 'put')) counted)
@@ -196,6 +205,10 @@ statement commit_statement(std::span<const commit_group* const> groups,
 bool is_lost_race(const failure& cause) {
   return cause.kind == failure_kind::data
          && cause.message.find(lost_race_text) != std::string::npos;
+}
+
+bool is_lost_to_mark(const failure& cause) {
+  return cause.message.find("(mark_messages)") != std::string::npos;
 }
 
 std::size_t statement_bytes(const commit_group& group) {

@@ -17,6 +17,8 @@ namespace caf_gossip::postgres {
 
 /// The statement was rolled back, because a row has changed between its check and its write.
 [[nodiscard]] bool is_lost_race(const failure& cause);
+/// For a lost race: the row was a consumed message whose mark has changed.
+[[nodiscard]] bool is_lost_to_mark(const failure& cause);
 
 /// The group's share of the statement's parameters.
 [[nodiscard]] std::size_t statement_bytes(const commit_group& group);

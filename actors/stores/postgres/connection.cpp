@@ -71,6 +71,8 @@ failure_kind classify(const PGresult* response) {
   // A row security policy rejects a row with the code of a missing privilege.
   if (error_field(response, PG_DIAG_SOURCE_FUNCTION) == "ExecWithCheckOptions")
     return failure_kind::data;
+  if (code == "42501")
+    return failure_kind::denied;
   // A trigger may raise any code, so this lists the classes that do not depend on the values.
   constexpr std::array<std::string_view, 15> classes{"0A", "25", "26", "28", "3D", "3F", "40", "42",
                                                      "53", "55", "57", "58", "72", "F0", "XX"};

@@ -42,6 +42,8 @@ enum class failure_kind : std::uint8_t {
   outdated_schema,
   /// The server rolled the statement back, because another transaction holds a lock.
   locked,
+  /// The role lacks a privilege.
+  denied,
   /// The server rolled the statement back for another reason.
   statement,
   /// The primary has committed, but has stopped waiting for its synchronous standby.

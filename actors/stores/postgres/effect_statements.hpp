@@ -1,4 +1,4 @@
-/// The SQL statements that read receipts, inboxes and items, and that expire receipts.
+/// The SQL statements that read receipts, inboxes and items, and that change them outside groups.
 #pragma once
 
 #include <cstddef>
@@ -16,8 +16,14 @@ namespace caf_gossip::postgres {
 [[nodiscard]] statement expire_receipts_statement(std::size_t limit);
 
 /// Returns `pg_is_in_recovery()`, the index of the receiver, the position, the sender's tag, type
-/// and key, and the payload. An empty inbox is one row whose position is NULL.
-[[nodiscard]] statement inboxes_statement(std::span<const row_id> receivers, inbox_limits limits);
+/// and key, the payload and the mark. An empty inbox is one row whose position is NULL.
+[[nodiscard]] statement inboxes_statement(std::span<const inbox_query> queries,
+                                          inbox_limits limits);
+
+/// Returns `pg_is_in_recovery()` and the numbers of waiting and parked messages, in order.
+[[nodiscard]] statement inbox_sizes_statement(std::span<const row_id> receivers);
+
+[[nodiscard]] statement mark_statement(std::span<const mark_change> changes);
 
 /// Returns `pg_is_in_recovery()`, the index of the query, and the key. An empty page is one row
 /// whose key is NULL.

@@ -153,7 +153,9 @@ result<void> pool::initialize() {
 result<row_set> pool::execute(const statement& request, access mode,
                               deadline_clock::time_point& deadline) {
   auto rows = execute_pooled(request, mode, deadline);
-  if (!rows && rows.error().kind == failure_kind::outdated_schema)
+  if (!rows
+      && (rows.error().kind == failure_kind::outdated_schema
+          || rows.error().kind == failure_kind::denied))
     has_group_tables_ = false;
   if (mode == access::claim && !rows && rows.error().kind == failure_kind::read_only)
     if (auto repeated = claim_anew(request, deadline))
@@ -261,6 +263,16 @@ result<void> pool::configure(connection& database, deadline_clock::time_point& d
 
 error pool::to_error(const failure& cause) const {
   return {errc::invalid_state, description() + ": " + connector_.target().redact(cause.message)};
+}
+
+error pool::to_group_error(const failure& cause) const {
+  if (cause.kind != failure_kind::denied)
+    return to_error(cause);
+  return {errc::invalid_argument,
+          to_error(cause).text
+              + "; call prepare_groups as the owner of the schema, then grant this role SELECT, "
+                "INSERT, UPDATE, DELETE on caf_gossip_receipts, caf_gossip_inbox and "
+                "caf_gossip_items, and SELECT on caf_gossip_group_meta"};
 }
 
 } // namespace caf_gossip::postgres

@@ -68,7 +68,7 @@ public:
     return deadline_clock::now() < locks_expected_until_.load();
   }
   /// The tables for groups have the expected format. The pool forgets that when it finds a table
-  /// missing or opens a connection.
+  /// or privilege missing, or opens a connection.
   void note_group_tables() { has_group_tables_ = true; }
   [[nodiscard]] bool has_group_tables() const { return has_group_tables_; }
   [[nodiscard]] const std::string& identity() const { return identity_; }
@@ -77,6 +77,8 @@ public:
 
   /// Names the database and removes passwords.
   [[nodiscard]] error to_error(const failure& cause) const;
+  /// The same for the calls of `transactional_store`: a missing privilege is `invalid_argument`.
+  [[nodiscard]] error to_group_error(const failure& cause) const;
 
 private:
   /// The right to use one connection. Its destructor returns the connection to the pool.

@@ -58,7 +58,7 @@ IF NOT EXISTS (TABLE caf_gossip_group_meta) THEN
     type bytea, key_hash bytea, position bigint GENERATED ALWAYS AS IDENTITY (CACHE 1),
     key bytea NOT NULL, shard smallint NOT NULL, sender_type bytea NOT NULL,
     sender_key bytea NOT NULL, sender_tag bigint NOT NULL, payload bytea NOT NULL,
-    PRIMARY KEY (type, key_hash, position));
+    mark smallint NOT NULL DEFAULT 0, PRIMARY KEY (type, key_hash, position));
   CREATE TABLE caf_gossip_items (
     type bytea, key_hash bytea, name_hash bytea, name bytea NOT NULL, value bytea NOT NULL,
     PRIMARY KEY (type, key_hash, name_hash)) WITH (fillfactor = 80);
@@ -93,6 +93,11 @@ result<void> upgrade_tables(connection& database, deadline_clock::time_point& de
             "cannot create or migrate the tables, which needs their owner's role: " + cause.message;
         return std::move(cause);
       });
+}
+
+statement group_access_statement() {
+  return {"SELECT pg_is_in_recovery(), "
+          "has_table_privilege(to_regclass('caf_gossip_group_meta')::oid, 'SELECT')"};
 }
 
 statement group_format_statement() {

@@ -15,6 +15,10 @@ result<std::string> read_identity(connection& database, const std::string& pream
 /// Creates or migrates the tables. Safe when several nodes call it at once.
 result<void> upgrade_tables(connection& database, deadline_clock::time_point& deadline);
 
+/// Returns `pg_is_in_recovery()`, and whether the role may read the format of the tables for
+/// groups: NULL if they do not exist. Neither case is an error in the server's log.
+[[nodiscard]] statement group_access_statement();
+
 /// Returns `pg_is_in_recovery()` and the format of the tables for groups. Fails with
 /// `failure_kind::outdated_schema` if they do not exist.
 [[nodiscard]] statement group_format_statement();

@@ -106,6 +106,66 @@ inline void check_consumption(const group_probe& first, const group_probe& secon
   require(consume("a", id) == "c", "consuming a message again must conflict");
 }
 
+inline void check_skipped_senders(const group_probe& first, const group_probe& second) {
+  std::vector<row_id> senders;
+  for (auto change : {first.change("x"), first.other_type().change("x"), first.change("y")}) {
+    change.sent.assign(2, {{first.type, "a"}, 0, "1"});
+    first.apply(change);
+    senders.push_back({change.type, change.row.key});
+  }
+  const auto inbox = second.inbox("a", {3, 3}, {senders[0]});
+  require(inbox.size() == 3 && inbox[0].sender == senders[1] && inbox[2].sender == senders[2]
+              && second.inbox("a", {}, senders).empty(),
+          "exactly the skipped senders must be left out, and must not count for the limits");
+}
+
+inline void check_marks(const group_probe& first, const group_probe& second) {
+  const row_id receiver{first.type, "a"};
+  auto sending = first.change("sender");
+  sending.sent = {{receiver, 0, "1"}, {receiver, 0, "2"}, {receiver, 0, "3"}};
+  first.apply(sending);
+  auto sent = second.inbox("a");
+  require(sent.size() == 3 && sent[0].mark == message_mark::none,
+          "a new message must have no mark");
+  first.mark({{{first.type, "b"}, sent[0].id, message_mark::parked},
+              {receiver, inbox_id{sent[1].id.position, fresh_tag()}, message_mark::parked}});
+  require(second.inbox("a") == sent, "a mark must match the receiver and the sender's tag");
+  sent[1].mark = message_mark::suspected;
+  sent[2].mark = message_mark::isolated;
+  first.mark({{receiver, sent[0].id, message_mark::parked},
+              {receiver, sent[1].id, sent[1].mark},
+              {receiver, sent[2].id, sent[2].mark}});
+  require(second.inbox("a", {2, 2}) == std::vector{sent[1], sent[2]},
+          "load_inboxes must return the marks, and no parked message");
+  require(second.count("a") == inbox_size{2, 1}, "parked messages must be counted apart");
+  first.mark({{receiver, std::nullopt, message_mark::none}});
+  require(second.inbox("a") == sent, "a change without an id must select the parked messages");
+  for (const auto& message : sent)
+    first.mark({{receiver, message.id, message_mark::parked}});
+  require(second.receivers({first.type, 1}).size() == 1,
+          "a receiver with only parked messages must be listed");
+}
+
+inline void check_concurrent_marks(const group_probe& first, const group_probe& second) {
+  for (int round = 0; round < 20; ++round) {
+    const row_id receiver{first.type, std::to_string(round)};
+    first.apply(first.change_with_effects(receiver.key));
+    const auto id = first.inbox(receiver.key).at(0).id;
+    auto change = first.change(receiver.key);
+    change.consumed.insert(id);
+    const auto results = in_parallel(2, [&](std::size_t task) {
+      if (task == 0)
+        return first.commit({{change}});
+      for (const auto mark :
+           {message_mark::suspected, message_mark::isolated, message_mark::parked})
+        second.mark({{receiver, id, mark}});
+      return std::string{};
+    });
+    require(results[0] == "d" && second.count(receiver.key) == inbox_size{},
+            "a mark must neither prevent nor undo the consumption of its message");
+  }
+}
+
 inline void check_receiver_listing(const group_probe& first, const group_probe& second) {
   auto change = first.change("sender");
   receiver_query query{first.type, {}, std::nullopt, 3};

@@ -39,6 +39,10 @@ struct group_probe : store_probe {
     require(commit({{valid}}) == "d", "a group whose conditions hold must be done");
   }
 
+  void mark(const std::vector<mark_change>& changes) const {
+    complete("mark_messages", [&] { return transactional().mark_messages(changes); });
+  }
+
   /// Returns a write that expects the row's present tag.
   [[nodiscard]] entity_change change(const std::string& key,
                                      const std::string& state = "state") const {
@@ -81,10 +85,17 @@ struct group_probe : store_probe {
   }
 
   [[nodiscard]] std::vector<inbox_message> inbox(const std::string& key,
-                                                 inbox_limits limits = {SIZE_MAX, SIZE_MAX}) const {
-    const std::vector<row_id> ids{{type, "absent"}, {type, key}};
+                                                 inbox_limits limits = {SIZE_MAX, SIZE_MAX},
+                                                 const std::vector<row_id>& skipped = {}) const {
+    const std::vector<inbox_query> queries{{{type, "absent"}, {{type, "sender"}}},
+                                           {{type, key}, skipped}};
     return second_of(
-        retry("load_inboxes", [&] { return transactional().load_inboxes(ids, limits); }));
+        retry("load_inboxes", [&] { return transactional().load_inboxes(queries, limits); }));
+  }
+
+  [[nodiscard]] inbox_size count(const std::string& key) const {
+    const std::vector<row_id> ids{{type, "absent"}, {type, key}};
+    return second_of(retry("count_messages", [&] { return transactional().count_messages(ids); }));
   }
 
   [[nodiscard]] std::vector<std::string> receivers(const receiver_query& query) const {

@@ -8,6 +8,7 @@
 #include <limits>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -91,7 +92,7 @@ public:
       change_row("DELETE FROM caf_gossip_inbox WHERE type = ?1 AND key = ?2 AND position = ?3",
                  id.position);
     for (const auto& message : change.sent)
-      change_row("INSERT INTO caf_gossip_inbox VALUES (NULL, ?3, ?4, ?5, ?1, ?2, ?6, ?7)",
+      change_row("INSERT INTO caf_gossip_inbox VALUES (NULL, ?3, ?4, ?5, ?1, ?2, ?6, 0, ?7)",
                  message.receiver.type, message.receiver.key, std::int64_t{message.shard},
                  static_cast<std::int64_t>(change.row.tag), message.payload);
     if (detail::clears_items(change))
@@ -118,6 +119,16 @@ public:
         });
   }
 
+  /// The tables need not exist.
+  result<bool> has_expired_receipts() {
+    return exist().and_then([&](bool is_created) -> result<bool> {
+      if (!is_created)
+        return false;
+      return database_.has_row("SELECT 1 FROM caf_gossip_receipts WHERE expires_at <= ?",
+                               {now_ms()});
+    });
+  }
+
   result<void> delete_expired_receipts(std::size_t limit, std::size_t& deleted) {
     return database_
         .execute("DELETE FROM caf_gossip_receipts WHERE rowid IN (SELECT rowid FROM "
@@ -127,21 +138,52 @@ public:
   }
 
   /// `messages` must be empty.
-  result<void> read_inbox(const row_id& receiver, inbox_limits limits,
+  result<void> read_inbox(const inbox_query& query, inbox_limits limits,
                           std::vector<inbox_message>& messages) {
+    if (limits.messages == 0)
+      return {};
+    const std::set<row_id> skipped{query.skipped_senders.begin(), query.skipped_senders.end()};
     std::size_t bytes = 0;
     return database_.scan(
-        "SELECT position, sender_tag, sender_type, sender_key, payload FROM caf_gossip_inbox WHERE "
-        "type = ?1 AND key = ?2 ORDER BY position LIMIT ?3",
-        {receiver.type, receiver.key, to_limit(limits.messages)}, [&](row&& found) {
+        "SELECT position, sender_tag, sender_type, sender_key, payload, mark FROM caf_gossip_inbox "
+        "WHERE type = ?1 AND key = ?2 AND mark != ?3 ORDER BY position",
+        {query.receiver.type, query.receiver.key, parked}, [&](row&& found) {
+          row_id sender{std::move(found[2].bytes), std::move(found[3].bytes)};
+          if (skipped.contains(sender))
+            return true;
           bytes += found[4].bytes.size();
           if (bytes > limits.bytes && !messages.empty())
             return false;
           messages.push_back({{found[0].integer, static_cast<write_tag>(found[1].integer)},
-                              {std::move(found[2].bytes), std::move(found[3].bytes)},
-                              std::move(found[4].bytes)});
-          return true;
+                              std::move(sender),
+                              std::move(found[4].bytes),
+                              static_cast<message_mark>(found[5].integer)});
+          return messages.size() < limits.messages;
         });
+  }
+
+  result<void> count_messages(const row_id& receiver, inbox_size& size) {
+    return database_
+        .query("SELECT sum(mark != ?3), sum(mark = ?3) FROM caf_gossip_inbox WHERE type = ?1 AND "
+               "key = ?2",
+               {receiver.type, receiver.key, parked})
+        .map([&](const row& sums) {
+          size = {static_cast<std::size_t>(sums[0].integer),
+                  static_cast<std::size_t>(sums[1].integer)};
+        });
+  }
+
+  result<void> mark_messages(const mark_change& change) {
+    const auto& [type, key] = change.receiver;
+    const auto mark = static_cast<std::int64_t>(change.mark);
+    if (!change.id)
+      return database_.execute(
+          "UPDATE caf_gossip_inbox SET mark = ?3 WHERE type = ?1 AND key = ?2 AND mark = ?4",
+          {type, key, mark, parked});
+    return database_.execute(
+        "UPDATE caf_gossip_inbox SET mark = ?3 WHERE type = ?1 AND key = ?2 AND position = ?4 AND "
+        "sender_tag = ?5",
+        {type, key, mark, change.id->position, static_cast<std::int64_t>(change.id->sender_tag)});
   }
 
   /// `keys` must be empty. Reads one row of each inbox.
@@ -170,6 +212,8 @@ public:
   }
 
 private:
+  static constexpr auto parked = static_cast<std::int64_t>(message_mark::parked);
+
   static constexpr const char* create_sql = R"(
 CREATE TABLE caf_gossip_receipts (
   type BLOB NOT NULL, key BLOB NOT NULL, id BLOB NOT NULL, expires_at INTEGER NOT NULL,
@@ -178,7 +222,7 @@ CREATE INDEX caf_gossip_receipts_by_expiry ON caf_gossip_receipts (expires_at);
 CREATE TABLE caf_gossip_inbox (
   position INTEGER PRIMARY KEY AUTOINCREMENT, type BLOB NOT NULL, key BLOB NOT NULL,
   shard INTEGER NOT NULL, sender_type BLOB NOT NULL, sender_key BLOB NOT NULL,
-  sender_tag INTEGER NOT NULL, payload BLOB NOT NULL);
+  sender_tag INTEGER NOT NULL, mark INTEGER NOT NULL, payload BLOB NOT NULL);
 CREATE INDEX caf_gossip_inbox_by_receiver ON caf_gossip_inbox (type, key);
 CREATE TABLE caf_gossip_items (
   type BLOB NOT NULL, key BLOB NOT NULL, name BLOB NOT NULL, value BLOB NOT NULL,
