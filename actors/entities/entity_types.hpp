@@ -13,7 +13,7 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
-#include "caf_gossip/entities/activation/wakeup_lock.hpp"
+#include "caf_gossip/entities/wakeup_lock.hpp"
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/membership/readiness.hpp"
 

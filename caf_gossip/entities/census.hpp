@@ -46,6 +46,9 @@ struct entity_census {
   std::uint64_t store_delay_ms = 0;
   /// 1 while this host's probe of the store fails, and otherwise 0.
   std::uint64_t store_failing = 0;
+  /// Durable messages for its entities at the last scan: those that wait, and the parked ones.
+  std::uint64_t inbox_messages = 0;
+  std::uint64_t parked_messages = 0;
 
   friend bool operator==(const entity_census&, const entity_census&) = default;
 };

@@ -12,6 +12,7 @@
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
+#include "caf_gossip/entities/entity_notice.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entities/shard_message.hpp"
@@ -78,6 +79,8 @@ struct activate {
   activation_index index = 0;
   /// An earlier record that this member knew of may have had subscriptions.
   bool was_subscribed = false;
+  /// Null if there are none.
+  std::unique_ptr<detail::item_map> items{};
 };
 
 struct deliver {
@@ -93,6 +96,48 @@ struct wake {
   /// Reminders that have failed, and wait for their retry.
   std::vector<detail::reminder_id> postponed{};
   activation_index index = 0;
+};
+
+/// Run one turn with `entity_turn::consume`, unless the activation terminates first.
+struct deliver_durable {
+  std::string key;
+  std::shared_ptr<const inbox_message> message;
+  /// Its turn may send to full inboxes. Otherwise two full inboxes could block each other.
+  bool is_retry = false;
+  activation_index index = 0;
+};
+
+/// A keyed request has a receipt. No retry can change this response.
+struct replay {
+  std::unique_ptr<entity_payload> request;
+  expected<std::string> response;
+};
+
+/// After the messages in its mailbox, the activation is to commit `entity_turn::begin_loan` and
+/// call `suspended`, in one step. It then reacts only to `resume` and `passivation_mode::at_once`.
+struct suspend {
+  std::string key;
+  activation_index index = 0;
+};
+
+/// Pass a record to `entity_turn::adopt`, and finish the turn.
+struct resume {
+  std::string key;
+  /// Nothing if the row is unchanged.
+  std::optional<std::string> record;
+  activation_index index = 0;
+};
+
+/// `to` may be this member. Its core gets the notice, and its coordinator the grants.
+struct notify {
+  member_ref to;
+  std::unique_ptr<detail::entity_notice> notice;
+};
+
+/// Pass the keys as hints to `notify_owners` of that type, if this process has its core.
+struct hint {
+  std::string type;
+  std::vector<std::string> keys;
 };
 
 /// The activation is to terminate. A later action may ask for a faster mode.
@@ -134,7 +179,8 @@ struct respond {
   time_point held_since = never;
 };
 
-/// Rows wait in this lane. Call `take_rows` once, when the store's scheduler says so.
+/// Rows wait in this lane. Call `take_rows` or `take_query` once, when the store's scheduler says
+/// so.
 struct offer {
   detail::store_lane lane = detail::store_lane::load;
 };
@@ -172,9 +218,10 @@ struct report_side {
   bool may_run = false;
 };
 
-using any = std::variant<send_control, forward, recall, reject, activate, deliver, wake, passivate,
-                         abandon, release_shard, reap, respond, offer, write_finally, poll, unfence,
-                         report_loss, warn, report_side>;
+using any =
+    std::variant<send_control, forward, recall, reject, activate, deliver, wake, passivate, abandon,
+                 release_shard, reap, respond, offer, write_finally, poll, unfence, report_loss,
+                 warn, report_side, deliver_durable, replay, suspend, resume, notify, hint>;
 
 } // namespace entity_action
 

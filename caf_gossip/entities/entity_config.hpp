@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/shard.hpp"
 
@@ -46,10 +47,27 @@ struct entity_config {
   std::size_t shard_bytes_max = std::numeric_limits<std::size_t>::max();
   /// Equal on all members, and at most `shard_count`.
   std::size_t shards = shard_count;
+  std::string type{};
+  /// The store is a `transactional_store`.
+  bool has_groups = false;
+  std::size_t inbox_max = 100'000;
 
   [[nodiscard]] bool has_store() const { return store != store_kind::none; }
   [[nodiscard]] bool is_write_through() const { return has_store() && !save_after; }
   [[nodiscard]] bool waits_for_replicas() const { return replicas > 0 && wait_for_replicas; }
+  [[nodiscard]] bool has_effects() const { return has_groups && is_write_through(); }
+  /// Errors: invalid_argument, with what `feature` needs.
+  [[nodiscard]] expected<void> require_effects(const char* feature) const {
+    if (has_effects())
+      return {};
+    return fail(errc::invalid_argument,
+                feature
+                    + (has_groups ? " needs write-through; remove save_after from the entity type '"
+                                        + type + "'"
+                                  : " needs sqlite_store, postgres_store or another "
+                                    "transactional_store for the entity type '"
+                                        + type + "'"));
+  }
   /// Does the core need each change and each response of an activation?
   [[nodiscard]] bool tracks_changes() const { return has_store() || replicas > 0; }
   /// Returns "STORE has failed: CAUSE", and names the store only once.

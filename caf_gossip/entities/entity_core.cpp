@@ -83,7 +83,7 @@ void entity_core::set_view(const entity_view& view, time_point now) {
     actions_.emplace_back(entity_action::report_side{standing_.may_run});
   if (previous.may_run != standing_.may_run || previous.living != standing_.living)
     placement_.set_members(standing_.living, standing_.self, standing_.may_run);
-  table_.rescan();
+  table_.rescan(now);
   last_progress_ = now;
   router_.set_members(standing_.self, standing_.present, now);
   settle(now);
@@ -190,6 +190,30 @@ void entity_core::reaped(const std::string& key, std::vector<entity_message> unr
   settle(now);
 }
 
+// -- durable messages and loans -------------------------------------------------------------------
+
+void entity_core::note_sent(std::vector<row_id> receivers, time_point now) {
+  table_.note_sent(std::move(receivers));
+  settle(now);
+}
+
+void entity_core::notify_owners(detail::entity_notice notice, time_point now) {
+  table_.notify_owners(std::move(notice));
+  settle(now);
+}
+
+void entity_core::receive(const member_ref& from, const detail::entity_notice& notice,
+                          time_point now) {
+  table_.receive(from, notice, now);
+  settle(now);
+}
+
+bool entity_core::suspended(const std::string& key, time_point now) {
+  const bool is_wanted = table_.suspended(key, now);
+  settle(now);
+  return is_wanted;
+}
+
 // -- the store ------------------------------------------------------------------------------------
 
 detail::batch_part entity_core::take_rows(detail::store_lane lane, detail::batch_size room,
@@ -200,8 +224,10 @@ detail::batch_part entity_core::take_rows(detail::store_lane lane, detail::batch
 }
 
 void entity_core::loaded(detail::store_lane lane, std::vector<expected<stored_state>> rows,
-                         time_point now) {
-  table_.apply(storage_.loaded(lane, std::move(rows), now), now);
+                         time_point now, detail::loaded_items items) {
+  auto progress = storage_.loaded(lane, std::move(rows), now);
+  progress.items = std::move(items);
+  table_.apply(std::move(progress), now);
   settle(now);
 }
 
@@ -214,6 +240,12 @@ void entity_core::checked(detail::store_lane lane, const expected<std::vector<wr
 void entity_core::written(detail::store_lane lane, const std::vector<write_result>& results,
                           time_point now) {
   table_.apply(storage_.written(lane, results, now), now);
+  settle(now);
+}
+
+void entity_core::queried(detail::store_lane lane, expected<detail::effect_rows> rows,
+                          time_point now) {
+  table_.queried(lane, std::move(rows), now);
   settle(now);
 }
 
@@ -248,6 +280,7 @@ void entity_core::settle(time_point now) {
   storage_.unfence(placement_.take_unfence_requests());
   storage_.dispatch(now);
   table_.poll(now);
+  table_.dispatch_effects(now);
 }
 
 time_point entity_core::next_deadline() const {

@@ -125,16 +125,42 @@ public:
   std::size_t resume_parked(const std::optional<std::string>& key, time_point now);
   [[nodiscard]] std::vector<parked_entity> parked() const { return table_.parked(); }
 
+  // -- durable messages and loans -----------------------------------------------------------------
+
+  /// May an entity of this type send another durable message? Errors: limit_reached.
+  [[nodiscard]] expected<void> admit_durable(const std::string& sender,
+                                             const row_id& receiver) const {
+    return table_.admit_durable(sender, receiver);
+  }
+  /// A transaction has committed messages of entities of this type.
+  void note_sent(std::vector<row_id> receivers, time_point now);
+  /// Before `reaped`: a successor would do no better, so a durable message has failed.
+  void failed_to_start(const std::string& key, const error& reason, time_point now) {
+    table_.failed_to_start(key, reason, now);
+  }
+  [[nodiscard]] const detail::inbox_backlog& backlog() const { return table_.backlog(); }
+  /// Sends each part of the notice to the owner of its entity.
+  void notify_owners(detail::entity_notice notice, time_point now);
+  void receive(const member_ref& from, const detail::entity_notice& notice, time_point now);
+  /// See `entity_action::suspend`. If it returns false, the loan is over: finish the turn.
+  [[nodiscard]] bool suspended(const std::string& key, time_point now);
+
   // -- the store ----------------------------------------------------------------------------------
 
   /// After `offer`. Unless the result is empty, one of the next three calls must follow, with one
   /// result for each row.
   [[nodiscard]] detail::batch_part take_rows(detail::store_lane lane, detail::batch_size room,
                                              time_point now);
-  void loaded(detail::store_lane lane, std::vector<expected<stored_state>> rows, time_point now);
+  void loaded(detail::store_lane lane, std::vector<expected<stored_state>> rows, time_point now,
+              detail::loaded_items items = {});
   void checked(detail::store_lane lane, const expected<std::vector<write_tag>>& tags,
                time_point now);
   void written(detail::store_lane lane, const std::vector<write_result>& results, time_point now);
+  /// After an `offer` of the lanes `lookup` and `scan`. `queried` must follow.
+  [[nodiscard]] detail::effect_query take_query(detail::store_lane lane, time_point now) {
+    return table_.take_query(lane, now);
+  }
+  void queried(detail::store_lane lane, expected<detail::effect_rows> rows, time_point now);
   void unfenced(const expected<void>& result, time_point now);
   void polled(const expected<std::vector<wakeup>>& rows, time_point now);
 

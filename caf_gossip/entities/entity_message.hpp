@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/keyed_call.hpp"
 #include "caf_gossip/entities/shard.hpp"
 
 namespace caf_gossip {
@@ -25,6 +26,8 @@ public:
 
   /// When a message has first reached its owner in this process.
   time_point arrival = never;
+  /// Set for a request with an idempotency key. Each message has an object of its own.
+  std::shared_ptr<const detail::keyed_call> call;
 };
 
 struct entity_header {

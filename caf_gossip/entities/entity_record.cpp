@@ -19,7 +19,12 @@ constexpr std::size_t record_guard_extra_max = 256;
 /// Follows the run. Then come the length of the header's body, and a checksum of that body.
 constexpr std::string_view record_magic{"\x7f\xc6gr"};
 
-enum class header_format : std::uint8_t { plain = 0, full = 1 };
+/// `with_items` is a full header followed by `items_version`. 0.4.0 refuses to run such an entity.
+enum class header_format : std::uint8_t { plain = 0, full = 1, with_items = 2 };
+
+bool is_full_format(header_format format) {
+  return format == header_format::full || format == header_format::with_items;
+}
 
 constexpr std::uint8_t remembered_flag = 1;
 constexpr std::uint8_t subscribed_flag = 2;
@@ -94,7 +99,7 @@ std::size_t header_size(std::string_view bytes, std::string_view body) {
 std::optional<std::string_view> full_header_body(std::string_view bytes) {
   const auto body = header_body(bytes);
   const bool is_full = body && body->size() > flags_offset
-                       && header_reader{*body}.number<header_format>() == header_format::full;
+                       && is_full_format(header_reader{*body}.number<header_format>());
   return is_full ? body : std::nullopt;
 }
 
@@ -114,6 +119,8 @@ void append_full_header(std::string& bytes, const record_header& header) {
   append_number(bytes, static_cast<std::uint32_t>(header.topics.size()));
   for (const auto& topic : header.topics)
     append_text(bytes, topic);
+  if (header.items_version != 0)
+    append_number(bytes, header.items_version);
 }
 
 void read_full_header(header_reader& reader, record_header& header) {
@@ -134,7 +141,8 @@ std::string encode_record(const record_header& header, std::string_view state) {
   if (is_plain && (state.empty() || (header.type.fingerprint == 0 && !header_body(state))))
     return std::string{state};
   std::string body;
-  append_number(body, is_plain ? header_format::plain : header_format::full);
+  const auto full = header.items_version == 0 ? header_format::full : header_format::with_items;
+  append_number(body, is_plain ? header_format::plain : full);
   append_number(body, header.type.fingerprint);
   if (!is_plain)
     append_full_header(body, header);
@@ -158,9 +166,11 @@ expected<entity_record> decode_record(std::string_view bytes) {
   header_reader reader{*body};
   const auto format = reader.number<header_format>();
   record.type.fingerprint = reader.number<std::uint64_t>();
-  if (format == header_format::full)
+  if (is_full_format(format))
     read_full_header(reader, record);
-  if (format > header_format::full || !reader.is_complete())
+  if (format == header_format::with_items)
+    record.items_version = reader.number<std::uint64_t>();
+  if (format > header_format::with_items || !reader.is_complete())
     return fail(errc::invalid_argument,
                 "the record has format " + std::to_string(static_cast<unsigned>(format))
                     + ", which this release cannot read; upgrade caf_gossip on this host");
@@ -178,7 +188,7 @@ std::size_t plain_header_size(std::string_view bytes) {
 wake_times wake_times_of(std::string_view bytes) {
   const auto body = header_body(bytes).value_or("");
   header_reader reader{body};
-  if (reader.number<header_format>() != header_format::full)
+  if (!is_full_format(reader.number<header_format>()))
     return {};
   (void)reader.number<std::uint64_t>();
   const auto flags = reader.number<std::uint8_t>();
@@ -193,6 +203,11 @@ wake_times wake_times_of(std::string_view bytes) {
     times.plausible_from = std::max(times.plausible_from, detail::plausible_from(due, period));
   }
   return times;
+}
+
+bool detail::has_items(std::string_view record) {
+  return header_reader{header_body(record).value_or("")}.number<header_format>()
+         == header_format::with_items;
 }
 
 detail::crash_mark detail::crash_mark_of(std::string_view bytes) {

@@ -49,10 +49,13 @@ struct record_header {
   bool is_remembered = false;
   std::vector<reminder_entry> reminders{};
   std::vector<std::string> topics{};
+  /// A hash of all changes of its items; 0 if it has never had one.
+  std::uint64_t items_version = 0;
 
   /// Has it nothing that a node of 7245f65 must not drop?
   [[nodiscard]] bool is_plain() const {
-    return type.version == 0 && !is_remembered && reminders.empty() && topics.empty();
+    return type.version == 0 && !is_remembered && reminders.empty() && topics.empty()
+           && items_version == 0;
   }
 
   friend bool operator==(const record_header&, const record_header&) = default;
@@ -105,6 +108,8 @@ struct crash_mark {
 
   friend bool operator==(const crash_mark&, const crash_mark&) = default;
 };
+
+[[nodiscard]] bool has_items(std::string_view record);
 
 [[nodiscard]] crash_mark crash_mark_of(std::string_view bytes);
 /// Leaves a record with a plain header unchanged, because that entity gets no wakeups.

@@ -3,10 +3,15 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
+#include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/store_records.hpp"
+#include "caf_gossip/entities/turn_effects.hpp"
 
 namespace caf_gossip::detail {
 
@@ -25,17 +30,23 @@ enum class store_lane : std::uint8_t {
   probe,
   /// Any other call. It does not overlap with a write.
   job,
+  /// An `effect_query` that requests wait for, and one in the background.
+  lookup,
+  scan,
 };
 
 inline constexpr std::size_t row_operation_count = 3;
 inline constexpr std::size_t row_lane_count = 2 * row_operation_count;
-inline constexpr std::size_t store_lane_count = 9;
+inline constexpr std::size_t store_lane_count = 11;
 
 [[nodiscard]] constexpr std::size_t index_of(store_lane lane) {
   return static_cast<std::size_t>(lane);
 }
 [[nodiscard]] constexpr bool has_rows(store_lane lane) {
   return index_of(lane) < row_lane_count;
+}
+[[nodiscard]] constexpr bool has_query(store_lane lane) {
+  return lane == store_lane::lookup || lane == store_lane::scan;
 }
 [[nodiscard]] constexpr bool is_retry(store_lane lane) {
   return has_rows(lane) && index_of(lane) >= row_operation_count;
@@ -62,6 +73,26 @@ struct batch_part {
   std::vector<std::string> keys;
   std::vector<store_write> writes;
   batch_size size;
+  /// The writes with effects, each with the index of its result. `writes` get the other results.
+  std::vector<std::pair<std::size_t, commit_group>> groups{};
+  /// For each key of a load: it needs the items too, if its record says that it has some.
+  std::vector<bool> needs_items{};
+
+  /// Returns one result for each row.
+  [[nodiscard]] std::vector<write_result>
+  merge_results(std::span<const write_result> of_writes,
+                std::span<const write_result> of_groups) const {
+    std::vector<write_result> results;
+    results.reserve(size.rows);
+    for (std::size_t row = 0, group = 0; row < size.rows; ++row)
+      results.push_back(group < groups.size() && groups[group].first == row
+                            ? of_groups[group++]
+                            : of_writes[row - group]);
+    return results;
+  }
 };
+
+/// The items of the loaded rows that have some, by key.
+using loaded_items = std::map<std::string, item_map>;
 
 } // namespace caf_gossip::detail

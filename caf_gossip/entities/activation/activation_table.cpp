@@ -36,6 +36,7 @@ activation_table::activation_table(const entity_config& config, shard_placement&
       actions_(actions),
       replica_lanes_(config.replicas > 0 ? config.shards : 0),
       poller_(config, actions),
+      inboxes_(config, actions, wakeup_lock),
       guard_(config, placement, storage, actions, std::move(wakeup_lock),
              [this](const std::string& key, std::string record, time_point now) {
                rewrite_record(key, std::move(record), now);
@@ -107,6 +108,9 @@ bool activation_table::accepts_work(shard_id shard, time_point now) {
 bool activation_table::try_deliver(shard_id shard, entity_message& message, time_point now) {
   if (!accepts_work(shard, now))
     return false;
+  if (message.payload->call)
+    if (const auto next = admit_call(shard, message, now); next != detail::receipt_table::step::run)
+      return next != detail::receipt_table::step::wait;
   const auto& key = message.header.key;
   const auto found = shards_[shard].activations.find(key);
   const bool is_new = found == shards_[shard].activations.end();
@@ -273,16 +277,23 @@ void activation_table::commit(const std::string& key, turn_result& result, time_
   const auto* wakeup = source.is_fenced ? nullptr : result.wakeup.get();
   if (wakeup != nullptr)
     guard_.returning(key, wakeup->has_more());
+  set_bytes(source, source.bytes - std::exchange(source.item_bytes, result.item_bytes));
   if (has_record && !source.is_fenced)
     record_state(shard, source, replaced != nullptr ? std::move(replaced->bytes) : "", now);
   else if (!result.outputs.empty() && config_.waits_for_replicas() && !config_.stale_reads)
     placement_.probe_replicas(shard);
+  if (result.effects && !source.is_fenced)
+    storage_.add_effects(shard, key, std::move(result.effects));
+  if (result.has_durable_message && !source.is_fenced)
+    inboxes_.handled(key, result.failure, now);
   for (auto& output : result.outputs)
     respond(shard, source, output, now);
   result.outputs.clear();
   if (wakeup == nullptr)
     return;
   guard_.returned(key, has_record, now);
+  if (wakeup->deferred && placement_.is_running(shard))
+    wakeups_.record({shard, key}, *wakeup->deferred, wall(now));
   wakeups_.finished({shard, key}, *wakeup, wall(now));
   deliver_buffered(shard, now);
   may_wake_more_ = true;
@@ -304,6 +315,7 @@ void activation_table::rewrite_record(const std::string& key, std::string record
 }
 
 void activation_table::set_bytes(activation& target, std::size_t bytes) {
+  bytes += target.item_bytes;
   if (target.is == phase::active)
     counters_.active_bytes += bytes - target.bytes;
   target.bytes = bytes;
@@ -405,21 +417,26 @@ void activation_table::apply(storage_progress progress, time_point now) {
     else
       unload_wakeup(shard, key, now);
   }
-  for (const auto& key : progress.discarded) {
+  for (const auto& [key, count] : progress.consumed)
+    inboxes_.committed(key, count, now);
+  note_sent(std::move(progress.receivers));
+  for (const auto& [key, refusal] : progress.discarded) {
+    inboxes_.discarded(key, refusal ? &*refusal : nullptr, now);
     wakeups_.discarded({shard_of(key, config_.shards), key}, wall(now));
     poller_.rescan();
   }
-  for (const auto& key : progress.fenced) {
-    const auto target = find(key);
-    target->is_fenced = true;
-    passivate(target, phase::stopping, now);
-  }
+  for (const auto& key : progress.fenced)
+    fence(key, now);
+  for (auto& [key, record] : progress.reloaded)
+    resume_after_loan(key, std::move(record), now);
   for (auto& item : progress.loaded) {
     const auto& key = item.first;
     auto& state = item.second;
     const auto shard = shard_of(key, config_.shards);
     if (state) {
-      start(find(key), std::move(*state), now);
+      const auto items = progress.items.extract(key);
+      start(find(key), std::move(*state), now,
+            items ? std::make_unique<detail::item_map>(std::move(items.mapped())) : nullptr);
       deliver_buffered(shard, now);
       continue;
     }
@@ -432,6 +449,8 @@ void activation_table::apply(storage_progress progress, time_point now) {
     });
     remove(find(key), now);
   }
+  deliver_durable(now);
+  advance_loans(now);
   if (!progress.loaded.empty() && !crowded_.empty())
     make_room(crowded_.front(), now);
   for (const auto shard : progress.draining)
@@ -496,19 +515,24 @@ void activation_table::make_room(shard_id shard, time_point now) {
   next_expiry_ = std::min(next_expiry_, now + patience);
 }
 
-void activation_table::start(activation_list::iterator target, std::string state, time_point now) {
+void activation_table::start(activation_list::iterator target, std::string state, time_point now,
+                             std::unique_ptr<detail::item_map> items) {
   assert(target->is == phase::loading);
   target->bytes = state.size();
   enter(target, phase::active, now + config_.idle);
   const auto shard = shard_of(target->key, config_.shards);
   const bool was_subscribed = wakeups_.stored({shard, target->key}) < first_reminder_time;
   guard_wakeup(shard, target->key, state, now);
-  actions_.emplace_back(
-      entity_action::activate{target->key, std::move(state), target->index, was_subscribed});
-  if (target->wants_wake) {
-    loaded_for_wakeup_.push_back(target->key);
-    may_wake_more_ = true;
-  }
+  actions_.emplace_back(entity_action::activate{target->key, std::move(state), target->index,
+                                                was_subscribed, std::move(items)});
+  queue_wakeup(*target);
+  inboxes_.offer_again(target->key);
+}
+
+void activation_table::fence(const std::string& key, time_point now) {
+  const auto target = find(key);
+  target->is_fenced = true;
+  passivate(target, phase::stopping, now);
 }
 
 void activation_table::proceed(time_point now) {
@@ -519,6 +543,7 @@ void activation_table::proceed(time_point now) {
   }
   if (may_wake_more_)
     wake_due_entities(now);
+  deliver_durable(now);
   for (auto& active = list_of(phase::active); counters_.active_bytes > config_.running_bytes_max
                                               && active.size() > 1
                                               && !awaits_wakeup(active.front());)
@@ -599,8 +624,8 @@ void activation_table::remove(activation_list::iterator target, time_point now) 
   const auto shard = shard_of(target->key, config_.shards);
   assert(target->is != phase::active);
   // With write-behind, a write of a former owner would make acknowledged changes conflict.
-  const bool may_write =
-      !target->is_fenced && !(placement_.is_revoked(shard) && config_.save_after);
+  const bool may_write = !target->is_fenced && target->suspension != suspension_state::suspended
+                         && !(placement_.is_revoked(shard) && config_.save_after);
   if (target->is != phase::loading)
     guard_.deactivating(target->key, may_write, now);
   may_wake_more_ |= !window_.has_room();
@@ -612,7 +637,10 @@ void activation_table::remove(activation_list::iterator target, time_point now) 
   wakeups_.deactivated({shard, target->key});
   unload_wakeup(shard, target->key, now);
   free_indexes_.push_back(target->index);
+  inboxes_.offer_again(target->key);
+  const auto key = std::move(target->key);
   list_of(target->is).erase(target);
+  advance_loan(key, now);
   while (!crowded_.empty() && size() < config_.running_max) {
     const auto next = crowded_.front();
     crowded_.pop_front();
@@ -648,6 +676,7 @@ bool activation_table::update_shard(shard_id shard, time_point now) {
   entry.draining_since = std::min(entry.draining_since, now);
   wakeups_.release(shard);
   poller_.release(shard);
+  scanner_.release(shard);
   expire_responses(shard, now);
   std::vector<activation_list::iterator> loading;
   for (const auto& [key, target] : entry.activations) {
@@ -673,6 +702,7 @@ void activation_table::adopt(shard_id shard, time_point now) {
     if (const auto times = wake_times_of(state.bytes); times.stored() != no_wake)
       wakeups_.adopt({shard, key}, times, wall(now));
   poller_.adopt(shard);
+  scanner_.adopt(shard, now);
 }
 
 void activation_table::try_handoff(shard_id shard, time_point now) {
@@ -685,8 +715,9 @@ void activation_table::try_handoff(shard_id shard, time_point now) {
     return;
   if (config_.has_store()
       && !storage_.prepare_handoff(shard, entry.draining_since, hurry_at_ != never, now)) {
-    if (const auto grace_end = entry.draining_since + storage_queue::handoff_grace; now < grace_end)
-      next_expiry_ = std::min<time_point>(next_expiry_, grace_end);
+    for (const duration grace : {duration{storage_queue::handoff_grace}, config_.wait / 2})
+      if (now < entry.draining_since + grace)
+        next_expiry_ = std::min(next_expiry_, entry.draining_since + grace);
     return;
   }
   if (!placement_.is_replicated(shard, placement_.content(shard).version.changes)
@@ -694,14 +725,16 @@ void activation_table::try_handoff(shard_id shard, time_point now) {
     return placement_.prioritize(shard);
   if (!pass_on_inherited(shard, now))
     return;
+  counters_.states -= placement_.content(shard).states.size();
   if (config_.has_store())
     storage_.release(shard);
+  inboxes_.release(shard);
+  std::erase_if(loans_, [&](const auto& loan) { return loan.second.shard == shard; });
   guard_.release(shard);
   actions_.emplace_back(entity_action::release_shard{shard, placement_.is_revoked(shard)});
   entry.is_local = false;
   entry.draining_since = never;
   entry.activations.rehash(0);
-  counters_.states -= placement_.content(shard).states.size();
   placement_.drained(shard);
 }
 
@@ -744,6 +777,7 @@ void activation_table::tick(time_point now) {
   };
   last_tick_ = now;
   window_.expire(now);
+  advance_loans(now);
   has_confirmations_ |= now >= guard_.next_deadline();
   wake_due_entities(now);
   while (is_due(phase::active))
@@ -825,7 +859,7 @@ time_point activation_table::expire_responses(shard_id shard, time_point now) {
 }
 
 time_point activation_table::next_deadline() const {
-  auto next = std::min(next_expiry_, next_wakeup());
+  auto next = std::min({next_expiry_, next_wakeup(), next_effect()});
   for (const auto timed :
        {phase::loading, phase::active, phase::evicting, phase::draining, phase::finishing})
     if (const auto& list = lists_[static_cast<std::size_t>(timed)]; !list.empty())
@@ -867,6 +901,8 @@ void activation_table::add_to(entity_stats& stats) const {
   stats.refused = counters_.rejected;
   stats.unsaved = config_.has_store() ? counters_.states : 0;
   stats.overdue_reminders = wakeups_.overdue(wall(last_tick_));
+  stats.inbox_messages = backlog().total.waiting;
+  stats.parked_messages = backlog().total.parked;
   stats.problem = poller_.problem();
 }
 

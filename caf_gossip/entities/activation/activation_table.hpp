@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <deque>
 #include <list>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -33,11 +34,17 @@
 #include "caf_gossip/entities/activation/wakeup_schedule.hpp"
 #include "caf_gossip/entities/activation/wakeup_window.hpp"
 #include "caf_gossip/entities/census.hpp"
+#include "caf_gossip/entities/effects/backlog_guard.hpp"
+#include "caf_gossip/entities/effects/entity_loan.hpp"
+#include "caf_gossip/entities/effects/inbox_scanner.hpp"
+#include "caf_gossip/entities/effects/inbox_table.hpp"
+#include "caf_gossip/entities/effects/receipt_table.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/placement/shard_placement.hpp"
 #include "caf_gossip/entities/shard.hpp"
+#include "caf_gossip/entities/storage/outage_backoff.hpp"
 #include "caf_gossip/entities/storage/storage_queue.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entities/turn/output_gate.hpp"
@@ -94,16 +101,37 @@ public:
   /// `offset` is the time of day minus the monotonic time.
   void set_clock(duration wall_offset, time_point now);
   void expect_reminder(const std::string& key, wake_time due);
-  void rescan() { poller_.rescan(); }
+  void rescan(time_point now) {
+    poller_.rescan();
+    scanner_.expect_messages(now);
+  }
   void wakeup_started(const std::string& key, time_point now);
-  void set_wakeups_paused(bool is_paused) { guard_.set_paused(is_paused); }
+  void set_wakeups_paused(bool is_paused) {
+    guard_.set_paused(is_paused);
+    inboxes_.set_paused(is_paused);
+  }
   std::size_t resume_parked(const std::optional<std::string>& key, time_point now);
-  [[nodiscard]] std::vector<parked_entity> parked() const { return guard_.parked(); }
+  [[nodiscard]] std::vector<parked_entity> parked() const;
   /// After each input: sends the wakeups that have become possible, and keeps the limit of bytes.
   void proceed(time_point now);
   /// Requests the next page of wakeups from the store if that is due.
   void poll(time_point now);
   void polled(const expected<std::vector<wakeup>>& rows, time_point now);
+
+  [[nodiscard]] expected<void> admit_durable(const std::string& sender,
+                                             const row_id& receiver) const;
+  void note_sent(std::vector<row_id> receivers);
+  void failed_to_start(const std::string& key, const error& reason, time_point now) {
+    inboxes_.handled(key, reason, now);
+  }
+  [[nodiscard]] const detail::inbox_backlog& backlog() const { return scanner_.backlog(); }
+  void notify_owners(detail::entity_notice notice);
+  void receive(const member_ref& from, const detail::entity_notice& notice, time_point now);
+  [[nodiscard]] bool suspended(const std::string& key, time_point now);
+  /// After each input: sends the notices, and offers the lanes of queries.
+  void dispatch_effects(time_point now);
+  [[nodiscard]] detail::effect_query take_query(detail::store_lane lane, time_point now);
+  void queried(detail::store_lane lane, expected<detail::effect_rows> rows, time_point now);
 
   void apply(storage_progress progress, time_point now);
   /// The placement has advanced a shard. Returns whether it has begun to run or to drain.
@@ -138,6 +166,16 @@ private:
     terminated,
   };
 
+  /// For a loan. No record of a suspended activation is written.
+  enum class suspension_state : std::uint8_t { none, requested, suspended };
+
+  struct query_lane {
+    /// It is offered, or in flight.
+    bool is_busy = false;
+    bool is_failing = false;
+    detail::outage_backoff backoff;
+  };
+
   struct activation {
     std::string key;
     phase is = phase::loading;
@@ -153,6 +191,9 @@ private:
     std::size_t bytes = 0;
     /// The `abandon` actions so far: one in a rebalance, and one more in a leave.
     std::uint8_t abandonments = 0;
+    suspension_state suspension = suspension_state::none;
+    /// `bytes` includes them.
+    std::size_t item_bytes = 0;
   };
   using activation_list = std::list<activation>;
 
@@ -228,7 +269,9 @@ private:
   void enter(activation_list::iterator target, phase next, time_point deadline);
   activation_list::iterator create(shard_id shard, const std::string& key, time_point now);
   void make_room(shard_id shard, time_point now);
-  void start(activation_list::iterator target, std::string state, time_point now);
+  void start(activation_list::iterator target, std::string state, time_point now,
+             std::unique_ptr<detail::item_map> items = nullptr);
+  void fence(const std::string& key, time_point now);
   /// Moves an activation on to a later phase of its passivation, unless it is there already.
   void passivate(activation_list::iterator target, phase next, time_point now);
   void remove(activation_list::iterator target, time_point now);
@@ -241,6 +284,7 @@ private:
   void wake_due_entities(time_point now);
   /// Returns false if the entity needs an activation, and there is no room for it.
   bool try_wake(shard_id shard, const std::string& key, time_point now);
+  void queue_wakeup(const activation& target);
   void wake_queued(std::deque<std::string>& keys, time_point now);
   void wake(shard_id shard, activation_list::iterator target, time_point now);
   /// Passivating it now would waste its load or its mark.
@@ -250,6 +294,25 @@ private:
   /// Forgets a distant reminder of an entity that is only in the store.
   void unload_wakeup(shard_id shard, const std::string& key, time_point now);
   [[nodiscard]] time_point next_wakeup() const;
+
+  // activation_effects.cpp
+  /// Takes the message, unless it is to run or to wait.
+  detail::receipt_table::step admit_call(shard_id shard, entity_message& message, time_point now);
+  void note_inbox(const std::string& key);
+  void deliver_durable(time_point now);
+  void deliver_durable(const std::string& key, time_point now);
+  std::size_t resume_messages(const std::optional<std::string>& key, time_point now);
+  [[nodiscard]] std::vector<parked_entity> parked_messages() const;
+  [[nodiscard]] time_point query_due(detail::store_lane lane) const;
+  [[nodiscard]] time_point next_effect() const;
+
+  // activation_loans.cpp
+  void borrow(const member_ref& borrower, const detail::loan_ref& wanted, time_point now);
+  void release_loan(const detail::loan_ref& released, time_point now);
+  void advance_loans(time_point now);
+  void advance_loan(const std::string& key, time_point now);
+  void request_suspension(activation& target, duration waited);
+  void resume_after_loan(const std::string& key, std::optional<std::string> record, time_point now);
 
   const entity_config& config_;
   shard_placement& placement_;
@@ -261,6 +324,15 @@ private:
   wakeup_schedule wakeups_;
   wakeup_poller poller_;
   detail::wakeup_window window_;
+  detail::receipt_table receipts_{config_};
+  detail::inbox_table inboxes_;
+  detail::inbox_scanner scanner_{config_};
+  detail::backlog_guard backlog_{config_.inbox_max};
+  query_lane lookups_;
+  query_lane scans_;
+  std::map<std::string, detail::entity_loan> loans_;
+  time_point next_loan_poll_ = never;
+  std::map<member_ref, detail::entity_notice> notices_;
   detail::crash_guard guard_;
   /// Entities that were loaded for a wakeup, and those whose crash marks have become durable.
   std::deque<std::string> loaded_for_wakeup_;

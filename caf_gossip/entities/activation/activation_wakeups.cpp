@@ -64,6 +64,13 @@ void activation_table::wake_due_entities(time_point now) {
     crowded_until_ = now + crowded_wakeup_pause;
 }
 
+void activation_table::queue_wakeup(const activation& target) {
+  if (target.wants_wake) {
+    loaded_for_wakeup_.push_back(target.key);
+    may_wake_more_ = true;
+  }
+}
+
 void activation_table::wake_queued(std::deque<std::string>& keys, time_point now) {
   const bool need_marks = &keys == &loaded_for_wakeup_;
   while (!keys.empty() && window_.has_room() && !(need_marks && guard_.is_saturated())) {
@@ -123,7 +130,11 @@ void activation_table::wake(shard_id shard, activation_list::iterator target, ti
   const auto postpone = [&](std::chrono::milliseconds delay) {
     wakeups_.postpone(id, wall(now) + delay.count());
   };
-  target->wants_wake = false;
+  // The guard would write its mark during the loan.
+  target->wants_wake =
+      target->suspension == suspension_state::suspended && guard_.is_suspect(target->key);
+  if (target->wants_wake)
+    return postpone(wakeup_poll);
   switch (guard_.admit(shard, target->key, wakeups_.has_due_reminder(id, wall(now)), now)) {
     case verdict::marking:
       return postpone(wakeup_schedule::retry_min);
@@ -175,7 +186,14 @@ std::size_t activation_table::resume_parked(const std::optional<std::string>& ke
   for (const auto& resumed_key : resumed)
     wakeups_.force({shard_of(resumed_key, config_.shards), resumed_key});
   wake_due_entities(now);
-  return resumed.size();
+  return resumed.size() + resume_messages(key, now);
+}
+
+std::vector<parked_entity> activation_table::parked() const {
+  auto result = guard_.parked();
+  for (auto& entity : parked_messages())
+    result.push_back(std::move(entity));
+  return result;
 }
 
 void activation_table::expect_reminder(const std::string& key, wake_time due) {

@@ -51,6 +51,15 @@ bool crash_guard::activated(shard_id shard, const std::string& key, std::string&
   return is_marked;
 }
 
+void crash_guard::reloaded(const std::string& key, std::string& record) {
+  set_crash_mark(record, {});
+  if (const auto target = suspects_.find(key); target != suspects_.end()) {
+    target->second.record = record;
+    if (wake_times_of(record).stored() == no_wake)
+      erase(target);
+  }
+}
+
 void crash_guard::stamp(const std::string& key, std::string& record, wake_time now) {
   const auto target = suspects_.find(key);
   if (target == suspects_.end())

@@ -30,13 +30,13 @@
 #include <vector>
 
 #include "caf_gossip/base/time.hpp"
-#include "caf_gossip/entities/activation/wakeup_lock.hpp"
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/placement/shard_placement.hpp"
 #include "caf_gossip/entities/storage/storage_queue.hpp"
+#include "caf_gossip/entities/wakeup_lock.hpp"
 
 namespace caf_gossip::detail {
 
@@ -74,6 +74,8 @@ public:
   /// Removes the mark from a loaded record. `is_inherited`: a wakeup was due when the shard
   /// arrived. Returns whether there was a mark, which then needs a wakeup.
   bool activated(shard_id shard, const std::string& key, std::string& record, bool is_inherited);
+  /// Removes the mark from the record that an activation gets after a loan.
+  void reloaded(const std::string& key, std::string& record);
   /// Adds the mark to a new record. `now` is the time of day.
   void stamp(const std::string& key, std::string& record, wake_time now);
   /// An active entity's wakeup is due.
@@ -98,6 +100,7 @@ public:
 
   [[nodiscard]] bool empty() const { return suspects_.empty() && !departed_; }
   [[nodiscard]] bool is_saturated() const { return lock_holders_ >= concurrent_max; }
+  [[nodiscard]] bool is_suspect(const std::string& key) const { return suspects_.contains(key); }
   [[nodiscard]] bool is_parked(const std::string& key) const;
   /// Has the entity a mark for a wakeup that it has not got yet?
   [[nodiscard]] bool awaits_wakeup(const std::string& key) const;

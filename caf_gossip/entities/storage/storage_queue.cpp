@@ -61,7 +61,8 @@ std::optional<std::string> storage_queue::activate(shard_id shard, const std::st
     next_sweep_ = std::min<time_point>(next_sweep_, now + sweep_interval);
   // An unacknowledged state may be in conflict with the store. The load follows its write.
   if (const auto* state = placement_.find_state(shard, key);
-      state != nullptr && (!config_.is_write_through() || state->lineage.is_acknowledged))
+      state != nullptr && (!config_.is_write_through() || state->lineage.is_acknowledged)
+      && !entry.second.has_effects())
     return state->bytes;
   entry.second.wants_load = true;
   reschedule(entry, now);
@@ -71,6 +72,7 @@ std::optional<std::string> storage_queue::activate(shard_id shard, const std::st
 void storage_queue::deactivate(shard_id shard, const std::string& key, time_point now) {
   auto& entry = entry_of(shard, key);
   entry.second.is_active = entry.second.wants_load = entry.second.wants_check = false;
+  entry.second.wants_reload = false;
   reschedule(entry, now);
 }
 
@@ -81,6 +83,7 @@ write_tag storage_queue::stored_tag(shard_id shard, const std::string& key) cons
 void storage_queue::changed(shard_id shard, const std::string& key, time_point now) {
   auto& entry = entry_of(shard, key);
   assert(entry.second.is_active && !entry.second.wants_load);
+  assert(!entry.second.is_lent && !entry.second.wants_reload);
   if (flush_at_ <= now)
     flush_at_ = now + config_.save_after.value_or(duration{});
   entry.second.write_due =
@@ -108,7 +111,7 @@ void storage_queue::flush(shard_id shard, const std::string& key, time_point now
 void storage_queue::verify(shard_id shard, const std::string& key, time_point now) {
   auto& entry = entry_of(shard, key);
   assert(entry.second.is_active && !entry.second.wants_load);
-  entry.second.wants_check = true;
+  entry.second.wants_check |= !entry.second.is_lent && !entry.second.wants_reload;
   reschedule(entry, now);
 }
 
@@ -116,13 +119,14 @@ void storage_queue::verify(shard_id shard, const std::string& key, time_point no
 
 void storage_queue::reschedule(row_entry& entry, time_point now) {
   auto& [key, target] = entry;
-  if (target.in_flight != operation::none && target.in_flight != operation::check)
+  if (target.is_lent
+      || (target.in_flight != operation::none && target.in_flight != operation::check))
     return;
   const bool is_saved = target.write_due == never;
   assert(is_saved == (placement_.find_state(target.shard, key) == nullptr));
   if (is_saved && !verifies_reads())
     release_responses(target, output_gate::all);
-  auto next = target.wants_load ? operation::load : operation::none;
+  auto next = target.wants_load || target.wants_reload ? operation::load : operation::none;
   if (target.in_flight == operation::check) // A sweep must not delay the reads above.
     return;
   if (!is_saved && !target.has_conflict)
@@ -192,6 +196,11 @@ bool storage_queue::prepare_handoff(shard_id shard, time_point draining_since, b
     const bool is_unsaved = is_writing || (target.write_due <= now && !target.is_refused);
     if (is_unsaved && (is_worth_waiting || !placement_.has_hosts()))
       return false;
+    // Its changes would be dropped, and some may come from one-way messages.
+    if (target.has_effects()
+        && (now < draining_since + config_.wait / 2
+            || placement_.find_state(shard, key)->lineage.is_acknowledged))
+      return false;
     // Nothing would fence this write, and a rebalance has time.
     if (is_writing && config_.store == store_kind::unconditional && !is_leaving)
       return false;
@@ -209,8 +218,11 @@ bool storage_queue::prepare_handoff(shard_id shard, time_point draining_since, b
 
 void storage_queue::release(shard_id shard) {
   assert(!gate_.holds(shard));
-  for (auto& [key, target] : shards_[shard].rows)
-    dequeue(target);
+  for (auto& entry : shards_[shard].rows) {
+    dequeue(entry.second);
+    if (entry.second.has_effects())
+      drop_state_with_effects(entry);
+  }
   shards_[shard] = shard_rows{};
 }
 
@@ -247,6 +259,8 @@ void storage_queue::write_finally(const std::vector<const entity_states*>& unsav
     for (const auto& [key, state] : *states) {
       const auto shard = shard_of(key, config_.shards);
       const auto found = shards_[shard].rows.find(key);
+      if (found != shards_[shard].rows.end() && found->second.has_effects())
+        continue;
       const bool is_writing =
           found != shards_[shard].rows.end() && found->second.in_flight == operation::write;
       action.writes.push_back({key, state.bytes,
@@ -319,7 +333,12 @@ detail::batch_part storage_queue::take_rows(detail::store_lane lane, detail::bat
     auto& entry = *source.waiting.begin()->second;
     if (kind != operation::write) {
       part.keys.push_back(entry.first);
+      if (kind == operation::load)
+        part.needs_items.push_back(entry.second.wants_load && config_.has_effects());
+      entry.second.is_reloading = entry.second.wants_reload;
       begin_operation(entry);
+    } else if (entry.second.has_effects()) {
+      take_group(entry, part, now);
     } else if (auto write = next_write(entry, now)) {
       part.size.bytes += write->key.size() + write->state.size();
       part.writes.push_back(std::move(*write));
@@ -443,12 +462,17 @@ storage_progress storage_queue::loaded(detail::store_lane lane,
       lane, now, error_of, [&](row_entry& entry, std::size_t index, storage_progress& progress) {
         auto& result = rows[index];
         // The error of an unconditional store may concern this key alone, so it is not retried.
-        if (!entry.second.wants_load || (!result && config_.store == store_kind::conditional))
+        if (!(entry.second.is_reloading ? entry.second.wants_reload : entry.second.wants_load)
+            || (!result && config_.store == store_kind::conditional))
           return;
         entry.second.wants_load = false;
-        entry.second.stored = result ? result->tag : no_row;
+        const auto previous = std::exchange(entry.second.stored, result ? result->tag : no_row);
         if (config_.store == store_kind::conditional && entry.second.history.observe(result->tag))
           rolled_back_.push_back(entry.second.shard);
+        if (std::exchange(entry.second.wants_reload, false))
+          return progress.reloaded.push_back(
+              {entry.first,
+               result->tag == previous ? std::nullopt : std::optional{std::move(result->state)}});
         progress.loaded.emplace_back(entry.first, std::move(result).map([](stored_state&& found) {
           return std::move(found.state);
         }));
@@ -476,8 +500,12 @@ void storage_queue::on_tag(row_entry& entry, write_tag tag, storage_progress& pr
   const bool is_rollback = target.history.observe(tag);
   if (!had_conflict && tag == target.stored)
     return release_responses(target, target.covered);
-  if (had_conflict && state->lineage.descends_from(tag)) {
-    state->lineage.stored = tag;
+  // A group that conflicts despite its expected tag is never accepted: a receipt exists or a
+  // message is gone.
+  if (had_conflict && state->lineage.descends_from(tag)
+      && !(target.sealed && tag == state->lineage.stored)) {
+    if (!target.sealed || tag != target.writing)
+      state->lineage.stored = tag;
     target.write_due = std::min(target.write_due, now);
     return;
   }
@@ -526,6 +554,8 @@ void storage_queue::on_saved(row_entry& entry, storage_progress& progress, time_
   target.history.observe(target.writing);
   lineage.earlier.clear();
   target.is_refused = false;
+  if (target.sealed)
+    on_group_saved(entry, progress);
   release_responses(target, target.covered);
   const bool is_current = lineage.tag() == target.writing;
   if (is_current || config_.is_write_through())
@@ -564,7 +594,9 @@ void storage_queue::discard(row_entry& entry, const error& failure, storage_prog
   release_responses(target, output_gate::all, failure);
   target.write_due = never;
   target.staged = nullptr;
-  progress.discarded.push_back(key);
+  drop_effects(target);
+  progress.discarded.emplace_back(
+      key, failure.code == errc::invalid_argument ? std::optional{failure} : std::nullopt);
   if (placement_.find_state(target.shard, key) != nullptr) {
     placement_.erase_state(target.shard, key);
     progress.erased.push_back(key);

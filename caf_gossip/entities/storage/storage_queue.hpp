@@ -13,6 +13,10 @@
 ///   ancestors of what its successor has.
 /// * A row exists while its entity is active, or has an unsaved state or a buffered response. It is
 ///   in at most one queue, and in none while it is in flight.
+/// * The first attempt to write effects *seals* them with their state. That group is repeated until
+///   its outcome is known, and later turns wait behind it.
+/// * A state with uncommitted effects never leaves this host except in its group.
+/// * A lent row has no operation.
 #pragma once
 
 #include <array>
@@ -48,12 +52,19 @@ struct storage_progress {
   std::vector<std::pair<std::string, expected<std::string>>> loaded;
   /// Entities whose state was erased from memory, because it is saved or discarded.
   std::vector<std::string> erased;
-  /// Entities whose last record was dropped in favor of the store's.
-  std::vector<std::string> discarded;
+  /// Entities whose last record was dropped in favor of the store's, with the reason of a refusal.
+  std::vector<std::pair<std::string, std::optional<error>>> discarded;
   /// Entities whose activation has a state that the store will never accept.
   std::vector<std::string> fenced;
   /// Draining shards that may be ready for their handoff.
   std::vector<shard_id> draining;
+  /// The items of `loaded`.
+  detail::loaded_items items;
+  /// Entities whose loan is over, with their record if the row has changed.
+  std::vector<std::pair<std::string, std::optional<std::string>>> reloaded;
+  /// Of committed groups: how many messages each entity has consumed, and each message's receiver.
+  std::vector<std::pair<std::string, std::size_t>> consumed;
+  std::vector<row_id> receivers;
 };
 
 class storage_queue {
@@ -92,6 +103,18 @@ public:
   void flush(shard_id shard, const std::string& key, time_point now);
   /// Fences an active entity if another owner has changed its row.
   void verify(shard_id shard, const std::string& key, time_point now);
+
+  // -- effects and loans --------------------------------------------------------------------------
+
+  /// After `changed`.
+  void add_effects(shard_id shard, const std::string& key,
+                   std::unique_ptr<detail::turn_effects> effects);
+  /// Errors: limit_reached, if too many effects wait for the store.
+  [[nodiscard]] expected<void> admit_effects(shard_id shard, const std::string& key) const;
+  /// Returns false while the row has work. Call `end_loan` in either case.
+  [[nodiscard]] bool try_lend(shard_id shard, const std::string& key);
+  /// `reloads`: the active entity needs `storage_progress::reloaded`.
+  void end_loan(shard_id shard, const std::string& key, bool reloads, time_point now);
 
   // -- shards -------------------------------------------------------------------------------------
 
@@ -151,6 +174,10 @@ private:
     bool is_active = false;
     bool wants_load = false;
     bool wants_check = false;
+    bool is_lent = false;
+    bool wants_reload = false;
+    /// The load in flight lacks the items, so no new activation can use it.
+    bool is_reloading = false;
     /// The last write had a conflict, and the row's tag has to be read.
     bool has_conflict = false;
     bool is_refused = false;
@@ -174,6 +201,12 @@ private:
     output_gate::lane responses{};
     output_gate::position operations = 0;
     output_gate::position covered = 0;
+    /// Of the changes after `sealed`, whose commit confirms `sealed_at`.
+    std::unique_ptr<detail::turn_effects> effects{};
+    std::unique_ptr<detail::turn_effects> sealed{};
+    output_gate::position sealed_at = 0;
+
+    [[nodiscard]] bool has_effects() const { return effects || sealed; }
   };
 
   struct shard_rows {
@@ -237,6 +270,12 @@ private:
   void on_tag(row_entry& entry, write_tag tag, storage_progress& progress, time_point now);
   void discard(row_entry& entry, const error& failure, storage_progress& progress);
 
+  // storage_effects.cpp
+  void take_group(row_entry& entry, detail::batch_part& part, time_point now);
+  void on_group_saved(row_entry& entry, storage_progress& progress);
+  void drop_effects(row& target);
+  void drop_state_with_effects(row_entry& entry);
+
   const entity_config& config_;
   shard_placement& placement_;
   output_gate& gate_;
@@ -251,6 +290,7 @@ private:
   std::vector<shard_id> rolled_back_;
   time_point next_sweep_ = never;
   std::size_t swept_shards_ = 0;
+  std::size_t effect_bytes_ = 0;
   /// When the changes that write-behind has collected are due.
   time_point flush_at_{};
 };

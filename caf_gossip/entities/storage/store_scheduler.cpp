@@ -45,7 +45,7 @@ time_point store_scheduler::due(store_lane lane) const {
     return never;
   if (lane == store_lane::job)
     return is_writing() ? never : time_point{};
-  if (lane == store_lane::poll)
+  if (lane == store_lane::poll || lane == store_lane::scan)
     return source.clients.size() < clients_ ? source.first_offer + poll_gathering : time_point{};
   if (const auto& jobs = state_of(store_lane::job);
       first_attempts_of(lane) == store_lane::write

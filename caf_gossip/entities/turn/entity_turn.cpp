@@ -12,6 +12,8 @@ namespace {
 
 /// A record below this share of its shard's limit is not checked against that limit.
 constexpr std::size_t checked_share = 256;
+/// Rewriting a smaller record costs about as much as any commit.
+constexpr std::size_t deferred_bytes_min = 4096;
 
 void fail_outputs(std::vector<turn_output>& outputs, const error& failure) {
   for (auto& output : outputs)
@@ -21,7 +23,11 @@ void fail_outputs(std::vector<turn_output>& outputs, const error& failure) {
 
 } // namespace
 
-entity_turn::entity_turn(const entity_config& config, std::string record) : config_(config) {
+entity_turn::entity_turn(const entity_config& config, std::string record,
+                         std::unique_ptr<detail::item_map> items)
+    : config_(config) {
+  if (items)
+    items_ = std::make_unique<detail::item_table>(std::move(*items));
   committed_.bytes = std::move(record);
   if (committed_.bytes.empty())
     return;
@@ -61,8 +67,14 @@ bool entity_turn::has_run_code() const {
   return draft_.end != turn_end::skipped || draft_.has_run_factory || draft_.has_new_header;
 }
 
+bool entity_turn::keeps_state() const {
+  return !has_run_code()
+         || (draft_.is_read_only && draft_.end == turn_end::returned && !draft_.has_run_factory
+             && !draft_.has_new_header);
+}
+
 bool entity_turn::needs_state() const {
-  if (!is_live() || draft_.failure || draft_.end == turn_end::quit || !has_run_code())
+  if (!is_live() || draft_.failure || draft_.end == turn_end::quit || keeps_state())
     return false;
   return draft_.end == turn_end::stopped || config_.tracks_changes() || draft_.has_new_header
          || committed_.bytes.size() <= config_.checked_bytes_max;
@@ -150,6 +162,8 @@ turn_result entity_turn::finish() {
     commit(result);
   if (result.next == after_turn::terminate && is_live())
     status_ = status::stopped;
+  result.has_durable_message = draft_.has_durable_message;
+  assert(!result.has_durable_message || result.effects || result.failure);
   if (draft_.wakeup)
     complete_wakeup(result);
   draft_ = {};
@@ -167,17 +181,37 @@ void entity_turn::complete_wakeup(turn_result& result) {
   if (outcome.has_failed)
     outcome.postponed.push_back(*outcome.fired);
   outcome.next = first_due_time(header_, outcome.now, outcome.postponed);
+  if (committed_.is_deferred)
+    outcome.deferred = wake_times_of(committed_.bytes);
+}
+
+bool entity_turn::may_defer_record() const {
+  if (!draft_.wakeup || !draft_.wakeup->fired || !config_.is_write_through()
+      || committed_.bytes.size() < deferred_bytes_min)
+    return false;
+  auto previous = decode_record(committed_.bytes).value_or(entity_record{});
+  const auto& [name, due] = *draft_.wakeup->fired;
+  if (const auto* fired = find_reminder(previous, name);
+      fired == nullptr || fired->period == 0 || fired->due != due || due > draft_.wakeup->now)
+    return false;
+  advance_reminder(previous, name, draft_.wakeup->now);
+  return encode_record(previous, previous.state) == draft_.record;
 }
 
 void entity_turn::commit(turn_result& result) {
-  if (has_run_code())
+  result.effects = std::move(draft_.effects);
+  if (items_)
+    items_->commit();
+  if (!keeps_state())
     committed_.is_current = draft_.has_state;
   if (draft_.record && *draft_.record != committed_.bytes) {
+    committed_.is_deferred = may_defer_record();
     committed_.bytes = std::move(*draft_.record);
     committed_.is_recorded = committed_.bytes.empty() && !recorded_type_;
   }
   // The core schedules wakeups from the header, and counts large records for the next check.
-  if (config_.tracks_changes() || draft_.has_new_header || draft_.size_to_check)
+  if (!committed_.is_deferred
+      && (config_.tracks_changes() || draft_.has_new_header || draft_.size_to_check))
     result.record = take_unrecorded();
   if (draft_.end == turn_end::stopped)
     result.next = after_turn::terminate;
@@ -185,6 +219,12 @@ void entity_turn::commit(turn_result& result) {
 
 void entity_turn::commit_deletion(turn_result& result) {
   status_ = status::deleted;
+  if (header_.items_version != 0 && config_.has_effects()) {
+    effects().change.clears_items = true;
+    effects().change.items.clear();
+  }
+  result.effects = std::move(draft_.effects);
+  items_.reset();
   if (std::exchange(recorded_type_, std::nullopt))
     result.record = record_change::deleted{};
   header_ = {};
@@ -195,6 +235,8 @@ void entity_turn::roll_back(turn_result& result) {
   result.failure = std::move(*draft_.failure);
   fail_outputs(outputs_, {errc::entity_failed, result.failure->text});
   header_ = decode_record(committed_.bytes).value_or(entity_record{});
+  if (items_)
+    items_->roll_back();
   const bool may_continue = draft_.end == turn_end::returned || draft_.end == turn_end::skipped
                             || (draft_.end == turn_end::thrown && !config_.restart_on_exception);
   // The first turn includes the factory, whose changes the behavior relies on.
@@ -220,6 +262,7 @@ record_change::any entity_turn::take_unrecorded() {
   if (std::exchange(committed_.is_recorded, true))
     return record_change::unchanged{};
   assert(!is_deleted());
+  committed_.is_deferred = false;
   recorded_type_ = committed_.bytes.empty() ? std::nullopt : std::optional{header_.type};
   return record_change::replaced{committed_.bytes};
 }
@@ -231,8 +274,11 @@ void entity_turn::release_outputs(turn_result& result) {
   for (auto& output : outputs_)
     output.is_barrier |= is_deleted();
   result.outputs = std::exchange(outputs_, {});
+  if (end == nullptr && config_.has_store())
+    complete_effects(result);
+  result.item_bytes = items_ ? items_->bytes() : 0;
   result.needs_core = !std::holds_alternative<record_change::unchanged>(result.record)
-                      || result.wakeup
+                      || result.wakeup || result.has_durable_message
                       || (end == nullptr && config_.tracks_changes() && !result.outputs.empty());
 }
 

@@ -6,7 +6,7 @@
 /// A turn is `begin`, the handler, `prepare` and `finish`.
 ///
 /// Invariants:
-/// * A turn has one result, in which state, reminders and subscriptions change together.
+/// * A turn has one result, in which state, reminders, subscriptions and effects change together.
 /// * An output is in the result of the turn that produced it, or in a later one.
 /// * A failed turn changes nothing, and all its outputs are errors.
 /// * Only `turn_end::quit` deletes. Every later output waits until the deletion is durable, and no
@@ -29,6 +29,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/turn/item_table.hpp"
 #include "caf_gossip/entities/turn/turn_result.hpp"
 
 namespace caf_gossip {
@@ -56,7 +57,8 @@ enum class turn_end : std::uint8_t {
 class entity_turn {
 public:
   /// `config` must outlive this object. `record` is empty for a new entity.
-  entity_turn(const entity_config& config, std::string record);
+  entity_turn(const entity_config& config, std::string record,
+              std::unique_ptr<detail::item_map> items = nullptr);
 
   // -- the draft ----------------------------------------------------------------------------------
 
@@ -71,6 +73,20 @@ public:
   void note_wakeup(wakeup_outcome outcome) {
     draft_.wakeup = std::make_unique<wakeup_outcome>(std::move(outcome));
   }
+  /// The handler does not change the state, so that need not be serialized.
+  void note_read_only() { draft_.is_read_only = true; }
+
+  /// A handler has taken a keyed request. `turn_output::receipt` completes the receipt.
+  void add_receipt(std::shared_ptr<const detail::keyed_call> call) {
+    effects().add_receipt(std::move(call));
+  }
+  void consume(inbox_id message);
+  /// Returns nullptr if the entity has items that were not loaded.
+  [[nodiscard]] const detail::item_table* items();
+  /// No value erases the item. After an error of these two, call `fail`.
+  [[nodiscard]] expected<void> set_item(const std::string& name, std::optional<std::string> value);
+  [[nodiscard]] expected<void> send(outbox_message message);
+
   /// The turn will be rolled back. The first reason counts.
   void fail(error reason);
   [[nodiscard]] const error* failure() const { return draft_.failure.get(); }
@@ -111,6 +127,11 @@ public:
   /// the output.
   [[nodiscard]] std::optional<turn_result> add_output(turn_output output, turn_number origin);
   [[nodiscard]] turn_result finish();
+  /// A loan is one long turn without a handler, so nothing is committed meanwhile.
+  [[nodiscard]] turn_result begin_loan();
+  /// Takes the stored record after a loan. If it returns false, more than the state has changed:
+  /// call `abandon`, and terminate.
+  [[nodiscard]] bool adopt(std::string record);
   /// The actor could not be restored. Its state is never committed, and its open requests fail.
   void abandon();
   /// The actor has terminated, which fails a running turn with `reason`. If delegated requests may
@@ -139,6 +160,9 @@ private:
     bool has_new_header = false;
     bool has_new_topics = false;
     bool has_state = false;
+    bool is_read_only = false;
+    bool has_durable_message = false;
+    std::unique_ptr<detail::turn_effects> effects{};
     std::optional<std::string> record{};
     std::optional<std::size_t> size_to_check{};
     std::unique_ptr<error> failure{};
@@ -149,6 +173,12 @@ private:
   [[nodiscard]] bool needs_state() const;
   void prepare_record(const serialized_state& state);
   [[nodiscard]] std::string encode(const typed_bytes& state);
+  [[nodiscard]] bool keeps_state() const;
+  /// Has the turn only moved a periodic reminder of a large stored record to its next time?
+  [[nodiscard]] bool may_defer_record() const;
+  [[nodiscard]] detail::turn_effects& effects();
+  /// Adds the receipts of the outputs, and the record that effects need.
+  void complete_effects(turn_result& result);
   void commit(turn_result& result);
   void commit_deletion(turn_result& result);
   void roll_back(turn_result& result);
@@ -165,7 +195,10 @@ private:
     bool is_current = true;
     /// The core has these bytes, or does not need them.
     bool is_recorded = true;
+    /// The core gets them with the next change, or when the activation ends.
+    bool is_deferred = false;
   } committed_;
+  std::unique_ptr<detail::item_table> items_;
   std::optional<state_type> recorded_type_;
 
   std::variant<running, idle, closed> phase_{running{}};

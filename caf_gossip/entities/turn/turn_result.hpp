@@ -1,6 +1,7 @@
 /// Everything that one turn of an entity produces. The core takes it as a whole.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -11,11 +12,18 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/entities/turn_effects.hpp"
 
 namespace caf_gossip {
 
 /// Counts the turns of one activation, from 1.
 using turn_number = std::uint64_t;
+
+/// The response to a keyed request, as it is stored.
+struct receipt_completion {
+  std::shared_ptr<const detail::keyed_call> call;
+  std::string response;
+};
 
 /// A response, the result for a one-way message, or the continuation of `when_durable`.
 struct turn_output {
@@ -24,6 +32,7 @@ struct turn_output {
   bool is_barrier = false;
   /// The receiver gets this error instead, at once.
   std::optional<error> failure{};
+  std::unique_ptr<receipt_completion> receipt{};
 };
 
 namespace record_change {
@@ -59,6 +68,8 @@ struct wakeup_outcome {
   bool has_failed = false;
   /// When the first of the other reminders is due; `now` if one is due already.
   wake_time next = no_wake;
+  /// Of a record that a later result will have.
+  std::optional<wake_times> deferred{};
 
   [[nodiscard]] bool has_more() const { return next <= now; }
 };
@@ -72,6 +83,11 @@ struct turn_result {
   std::optional<error> failure{};
   after_turn next = after_turn::proceed;
   std::unique_ptr<wakeup_outcome> wakeup{};
+  /// Never with an unchanged record.
+  std::unique_ptr<detail::turn_effects> effects{};
+  /// The turn was for `entity_action::deliver_durable`.
+  bool has_durable_message = false;
+  std::size_t item_bytes = 0;
 };
 
 } // namespace caf_gossip

@@ -1,0 +1,136 @@
+// How `activation_table` lends entities to transactions.
+#include <algorithm>
+#include <cassert>
+#include <chrono>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "caf_gossip/entities/activation/activation_table.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+using loan_stage = detail::entity_loan::stage;
+
+constexpr std::chrono::milliseconds loan_poll{20};
+/// Back-to-back loans leave an entity this long for durable messages, and for a guarded wakeup.
+constexpr std::chrono::milliseconds inbox_share{5};
+constexpr std::chrono::milliseconds wakeup_share{500};
+
+} // namespace
+
+void activation_table::borrow(const member_ref& borrower, const detail::loan_ref& wanted,
+                              time_point now) {
+  const auto shard = shard_of(wanted.key, config_.shards);
+  if (config_.stale_reads || loans_.size() >= detail::entity_loan::count_max
+      || !accepts_work(shard, now))
+    return;
+  const detail::entity_loan::request request{borrower, wanted.number,
+                                             now + detail::entity_loan::term};
+  auto& loan =
+      loans_.try_emplace(wanted.key, detail::entity_loan{shard, request, now}).first->second;
+  next_loan_poll_ = std::min<time_point>(next_loan_poll_, now + loan_poll);
+  if (loan.is != loan_stage::reloading && loan.current.number == wanted.number) {
+    loan.current = request;
+    if (loan.is == loan_stage::granted) // The grant may have been lost.
+      notices_[borrower].granted.push_back(wanted);
+  } else if (!loan.next || loan.next->borrower == borrower || loan.next->expiry <= now) {
+    loan.next = request;
+  }
+  advance_loan(wanted.key, now);
+}
+
+void activation_table::release_loan(const detail::loan_ref& released, time_point now) {
+  const auto found = loans_.find(released.key);
+  if (found == loans_.end())
+    return;
+  auto& loan = found->second;
+  if (loan.next && loan.next->number == released.number)
+    loan.next.reset();
+  if (loan.current.number == released.number)
+    loan.current.expiry = now;
+  advance_loan(released.key, now);
+}
+
+void activation_table::advance_loans(time_point now) {
+  for (auto next = loans_.begin(); next != loans_.end();)
+    if (const auto entry = next++;
+        entry->second.is != loan_stage::granted || now >= next_loan_poll_)
+      advance_loan(std::string{entry->first}, now);
+  if (now >= next_loan_poll_)
+    next_loan_poll_ = loans_.empty() ? never : now + loan_poll;
+}
+
+void activation_table::advance_loan(const std::string& key, time_point now) {
+  const auto found = loans_.find(key);
+  if (found == loans_.end())
+    return;
+  auto& loan = found->second;
+  const auto shard = loan.shard;
+  const auto& activations = shards_[shard].activations;
+  auto* const target = activations.contains(key) ? &*find(key) : nullptr;
+  const bool is_suspended = target != nullptr && target->suspension == suspension_state::suspended;
+  const bool is_over = now >= loan.current.expiry
+                       || (loan.is == loan_stage::requested && !placement_.is_running(shard));
+  if (loan.is != loan_stage::reloading && is_over) {
+    loan.is = loan_stage::reloading;
+    loan.since = now;
+    storage_.end_loan(shard, key, is_suspended, now);
+  }
+  if (loan.is == loan_stage::requested) {
+    if (target != nullptr && !is_suspended)
+      return request_suspension(*target, now - loan.since);
+    if (storage_.try_lend(shard, key)) {
+      loan.is = loan_stage::granted;
+      notices_[loan.current.borrower].granted.push_back({key, loan.current.number});
+    }
+  } else if (loan.is == loan_stage::reloading && is_suspended) {
+    if (now >= loan.since + config_.wait) // Its messages now fail as during any other outage.
+      fence(key, now);
+  } else if (loan.is == loan_stage::reloading && loan.next) {
+    loan = {shard, *loan.next, now};
+    advance_loan(key, now);
+  } else if (loan.is == loan_stage::reloading) {
+    loans_.erase(found);
+  }
+}
+
+void activation_table::request_suspension(activation& target, duration waited) {
+  if (target.is != phase::active || target.suspension != suspension_state::none
+      || (waited < inbox_share && inboxes_.is_running(target.key))
+      || (waited < wakeup_share && !guard_.is_paused() && awaits_wakeup(target)))
+    return;
+  target.suspension = suspension_state::requested;
+  actions_.emplace_back(entity_action::suspend{target.key, target.index});
+}
+
+bool activation_table::suspended(const std::string& key, time_point now) {
+  auto& target = *find(key);
+  assert(target.suspension == suspension_state::requested);
+  const bool is_wanted = loans_.contains(key) && !target.is_fenced;
+  target.suspension = is_wanted ? suspension_state::suspended : suspension_state::none;
+  advance_loan(key, now);
+  return is_wanted;
+}
+
+void activation_table::resume_after_loan(const std::string& key, std::optional<std::string> record,
+                                         time_point now) {
+  auto& target = *find(key);
+  assert(target.suspension == suspension_state::suspended);
+  if (target.is_fenced || target.is == phase::terminated)
+    return;
+  if (record) {
+    const auto shard = shard_of(key, config_.shards);
+    guard_.reloaded(key, *record);
+    set_bytes(target, record->size());
+    if (placement_.is_running(shard))
+      wakeups_.record({shard, key}, wake_times_of(*record), wall(now));
+  }
+  target.suspension = suspension_state::none;
+  actions_.emplace_back(entity_action::resume{key, std::move(record), target.index});
+  queue_wakeup(target);
+}
+
+} // namespace caf_gossip

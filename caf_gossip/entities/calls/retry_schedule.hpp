@@ -1,0 +1,63 @@
+/// Decides whether and when a caller repeats a keyed request.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+
+#include "caf_gossip/base/time.hpp"
+
+namespace caf_gossip::detail {
+
+enum class attempt_failure : std::uint8_t {
+  /// Of the transport, the ownership or the store.
+  transient,
+  /// The connection has closed, perhaps because the request has crashed its host.
+  disconnect,
+  /// A retry would add to the load.
+  overload,
+  permanent,
+};
+
+class retry_schedule {
+public:
+  /// The pause doubles between these.
+  static constexpr std::chrono::milliseconds pause_min{20};
+  static constexpr std::chrono::milliseconds pause_max{640};
+  /// An attempt without a response is repeated after this time. Its response still counts.
+  static constexpr std::chrono::seconds attempt_timeout{12};
+  /// So that a request which crashes its host does not visit all hosts.
+  static constexpr unsigned disconnects_max = 3;
+
+  explicit retry_schedule(time_point deadline) : deadline_(deadline) {}
+
+  /// Returns when the attempt that starts now has failed.
+  [[nodiscard]] time_point attempt_deadline(time_point now) const {
+    return std::min<time_point>(now + attempt_timeout, deadline_);
+  }
+
+  /// Returns the time of the next attempt, or `never`. `jitter` is a random number in [0, 1).
+  [[nodiscard]] time_point failed(attempt_failure kind, bool was_delivered, time_point now,
+                                  double jitter) {
+    if (kind == attempt_failure::permanent)
+      return never;
+    is_in_doubt_ |= was_delivered;
+    if ((kind == attempt_failure::overload && !is_in_doubt_)
+        || (kind == attempt_failure::disconnect && ++disconnects_ >= disconnects_max))
+      return never;
+    const auto next = now + std::chrono::duration_cast<duration>(pause_ * (1 - jitter / 2));
+    pause_ = std::min<duration>(2 * pause_, pause_max);
+    return next + pause_min < deadline_ ? next : never;
+  }
+
+  /// An attempt may have taken effect, or may still do so.
+  [[nodiscard]] bool is_in_doubt() const { return is_in_doubt_; }
+
+private:
+  time_point deadline_;
+  duration pause_ = pause_min;
+  unsigned disconnects_ = 0;
+  bool is_in_doubt_ = false;
+};
+
+} // namespace caf_gossip::detail

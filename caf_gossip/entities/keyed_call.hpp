@@ -1,0 +1,38 @@
+/// A request with an idempotency key, and the receipt that records its response.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/store_records.hpp"
+
+namespace caf_gossip::detail {
+
+struct keyed_call {
+  /// Unique for one entity.
+  std::string id;
+  std::uint64_t request_hash = 0;
+  wake_time expires_at = 0;
+  /// It is a retry, or its caller has chosen the key. Otherwise only its commit checks the receipt.
+  bool needs_lookup = false;
+};
+
+/// Without a response the receipt says that the handler has returned a promise.
+[[nodiscard]] std::string encode_receipt(const keyed_call& call,
+                                         std::optional<std::string_view> response);
+
+/// Returns the stored response. No retry can change an error: invalid_argument for the receipt of
+/// another request, and invalid_state for a receipt without a response.
+[[nodiscard]] expected<std::string> read_receipt(const keyed_call& call, std::string_view receipt);
+
+/// The store would refuse an expired receipt. Errors: invalid_argument.
+[[nodiscard]] expected<void> check_expiry(const keyed_call& call, wake_time now);
+
+[[nodiscard]] inline error call_in_progress() {
+  return {errc::invalid_state, "an earlier request with this key has not finished"};
+}
+
+} // namespace caf_gossip::detail

@@ -1,0 +1,98 @@
+// The effects of an `entity_turn`, and its loans to transactions.
+#include <cassert>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "caf_gossip/base/gossip/hashing.hpp"
+#include "caf_gossip/entities/turn/entity_turn.hpp"
+
+namespace caf_gossip {
+
+detail::turn_effects& entity_turn::effects() {
+  if (!draft_.effects)
+    draft_.effects = std::make_unique<detail::turn_effects>();
+  return *draft_.effects;
+}
+
+void entity_turn::consume(inbox_id message) {
+  draft_.has_durable_message = true;
+  effects().change.consumed.insert(message);
+}
+
+expected<void> entity_turn::send(outbox_message message) {
+  effects().send(std::move(message));
+  if (effects().bytes <= detail::turn_effects::bytes_max)
+    return {};
+  return caf_gossip::fail(errc::limit_reached, "the durable messages of one turn are limited to "
+                                                   + std::to_string(detail::turn_effects::bytes_max)
+                                                   + " bytes");
+}
+
+const detail::item_table* entity_turn::items() {
+  if (!items_ && header_.items_version == 0)
+    items_ = std::make_unique<detail::item_table>(detail::item_map{});
+  return items_.get();
+}
+
+expected<void> entity_turn::set_item(const std::string& name, std::optional<std::string> value) {
+  assert(items_);
+  if (const auto* present = items_->find(name); present != nullptr ? value == *present : !value)
+    return {};
+  auto& change = effects().change;
+  // A host of 0.4.0 deletes an entity without its items.
+  change.clears_items |= header_.items_version == 0;
+  const auto history = std::to_string(header_.items_version) + ' ' + std::to_string(name.size())
+                       + ' ' + name + (value ? '=' + *value : "");
+  edit_header().items_version = hash_bytes(history.data(), history.size()) | 1U;
+  change.items.insert_or_assign(name, value);
+  items_->set(name, std::move(value));
+  if (items_->bytes() <= detail::item_table::bytes_max)
+    return {};
+  return caf_gossip::fail(errc::limit_reached, "the maps of one entity are limited to "
+                                                   + std::to_string(detail::item_table::bytes_max)
+                                                   + " bytes");
+}
+
+void entity_turn::complete_effects(turn_result& result) {
+  for (auto& output : result.outputs) {
+    if (output.is_barrier && committed_.is_deferred)
+      result.record = take_unrecorded();
+    if (!output.receipt || output.failure)
+      continue;
+    if (!result.effects)
+      result.effects = std::make_unique<detail::turn_effects>();
+    result.effects->complete_receipt(std::move(output.receipt->call), output.receipt->response);
+  }
+  // Only a new tag fences the effects, so an absent entity gets a tombstone.
+  if (!result.effects || !std::holds_alternative<record_change::unchanged>(result.record))
+    return;
+  committed_.is_recorded &= !recorded_type_;
+  result.record = committed_.is_recorded ? record_change::deleted{} : take_unrecorded();
+}
+
+turn_result entity_turn::begin_loan() {
+  assert(is_live() && !is_running());
+  turn_result result{take_unrecorded()};
+  release_outputs(result);
+  begin(true);
+  return result;
+}
+
+bool entity_turn::adopt(std::string record) {
+  assert(is_running() && !has_run_code() && committed_.is_recorded);
+  if (record.empty())
+    return !recorded_type_;
+  const auto decoded = decode_record(record);
+  if (!decoded)
+    return false;
+  header_.type = decoded->type;
+  if (header_ != static_cast<const record_header&>(*decoded))
+    return false;
+  recorded_type_ = header_.type;
+  committed_.bytes = std::move(record);
+  return true;
+}
+
+} // namespace caf_gossip

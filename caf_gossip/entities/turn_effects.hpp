@@ -1,0 +1,77 @@
+/// What turns commit atomically with their entity's record: receipts, durable messages and items.
+#pragma once
+
+#include <algorithm>
+#include <cassert>
+#include <cstddef>
+#include <iterator>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "caf_gossip/entities/commit_group.hpp"
+#include "caf_gossip/entities/keyed_call.hpp"
+
+namespace caf_gossip::detail {
+
+/// The items of one entity, by name.
+using item_map = std::map<std::string, std::string>;
+
+struct turn_effects {
+  /// What a receipt or message takes in memory besides its content.
+  static constexpr std::size_t overhead = 128;
+  /// Of the receipts and messages of one turn, and of those that wait for one row.
+  static constexpr std::size_t bytes_max = std::size_t{32} << 20U;
+
+  /// Its type and row are set for the commit.
+  entity_change change{};
+  /// A call counts as running while anything holds it (`receipt_table`).
+  std::vector<std::shared_ptr<const keyed_call>> calls{};
+  /// Of receipts and messages.
+  std::size_t bytes = 0;
+
+  void add_receipt(std::shared_ptr<const keyed_call> call) {
+    change.added_receipts[call->id] = {encode_receipt(*call, std::nullopt), call->expires_at};
+    bytes += overhead + call->id.size();
+    calls.push_back(std::move(call));
+  }
+
+  void complete_receipt(std::shared_ptr<const keyed_call> call, const std::string& response) {
+    set_receipt(call->id, encode_receipt(*call, response));
+    bytes += response.size();
+    calls.push_back(std::move(call));
+  }
+
+  void send(outbox_message message) {
+    bytes += overhead + message.receiver.key.size() + message.payload.size();
+    change.sent.push_back(std::move(message));
+  }
+
+  /// Adds the effects of a later turn.
+  void append(turn_effects later) {
+    change.added_receipts.merge(later.change.added_receipts);
+    change.consumed.merge(later.change.consumed);
+    assert(later.change.added_receipts.empty() && later.change.consumed.empty());
+    for (auto& [id, receipt] : later.change.updated_receipts)
+      set_receipt(id, std::move(receipt));
+    std::ranges::move(later.change.sent, std::back_inserter(change.sent));
+    if (later.change.clears_items)
+      change.items.clear();
+    change.clears_items |= later.change.clears_items;
+    for (auto& [name, value] : later.change.items)
+      change.items.insert_or_assign(name, std::move(value));
+    std::ranges::move(later.calls, std::back_inserter(calls));
+    bytes += later.bytes;
+  }
+
+private:
+  void set_receipt(const std::string& id, std::string receipt) {
+    const auto added = change.added_receipts.find(id);
+    (added != change.added_receipts.end() ? added->second.value : change.updated_receipts[id]) =
+        std::move(receipt);
+  }
+};
+
+} // namespace caf_gossip::detail
