@@ -19,7 +19,7 @@
 #include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "caf_gossip/entities/turn/passivation_state.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
-#include "simulator/connections.hpp"
+#include "simulator/entity_hosts.hpp"
 #include "simulator/local_faults.hpp"
 #include "simulator/reminder_history.hpp"
 #include "simulator/scheduled_store.hpp"
@@ -35,111 +35,24 @@ using namespace std::chrono_literals;
 /// Requests have numbers from 1 on. The state of an entity is the last write that it has got. A
 /// reminder that fires counts as a write, and has the number of the request that has set it as its
 /// message.
-class entity_world final : public fault_target {
+class entity_world final : public entity_hosts, public fault_target {
 public:
   static constexpr std::size_t entity_count = 24;
   /// The entities from this id on are deleted now and then.
   static constexpr std::size_t first_deletable = 18;
-  static constexpr std::chrono::years wall_offset{50};
 
   entity_world(simulator& nodes, const entity_config& cfg, partition_policy policy)
-      : store(nodes, cfg.store == store_kind::conditional),
-        world_(nodes),
-        wires_(nodes),
+      : entity_hosts(nodes, cfg.shards),
+        store(nodes, cfg.store == store_kind::conditional),
         cfg_(cfg),
         policy_(policy) {
-    wires_.on_called = [this](host number) { settle(parts_.at(number)); };
     wires_.on_end = [this](host one, host other) {
       for (const auto& way : {std::pair{one, other}, std::pair{other, one}})
         while (!open_[way].empty())
           finish(*open_[way].begin(), result::unknown);
     };
-    world_.on_hand_over = [this](const sim_node& who) { hand_over(who.number); };
-    world_.on_end = [this](const sim_node& who) {
-      parts_.erase(who.number);
-      for (const auto& [other, one] : parts_)
-        break_connection(other, who.number);
-    };
-    world_.on_event = [this](const sim_node& who, const membership_event& what) {
-      if (parts_.contains(who.number))
-        notice(parts_.at(who.number), what);
-    };
     for (const auto number : world_.living())
       start(number);
-  }
-  ~entity_world() {
-    world_.on_event = nullptr;
-    world_.on_hand_over = world_.on_end = nullptr;
-  }
-
-  // -- what happens to the cluster ----------------------------------------------------------------
-
-  /// Requests go on all the time.
-  void run(duration span, duration gap = 1ms) {
-    for (const auto end = world_.now() + span; world_.now() < end; world_.run_for(gap)) {
-      if (!world_.network.is_whole())
-        last_cut_ = world_.now();
-      if (const auto from = any(); world_.node(from).process == process_state::running)
-        send(parts_.at(from), std::to_string(world_.random().below(entity_count)),
-             world_.random().below(4) == 0);
-    }
-  }
-
-  void join() {
-    const auto seeds = staying_;
-    const auto number = world_.add();
-    world_.start(number, seeds);
-    start(number);
-  }
-
-  /// Starts a node again whose process has ended, or ends soon. Nodes 0 and 1 are its seeds.
-  void restart(host number) {
-    for (const auto limit = world_.now() + 10s; parts_.contains(number) && world_.now() < limit;)
-      run(50ms, 25ms);
-    world_.kill(number);
-    run(50ms, 25ms); // until all have what the last process has published
-    start_again(number, {0, 1});
-  }
-
-  void start_again(host number, const std::vector<host>& seeds) {
-    for (std::size_t id = 1; id < requests_.size(); ++id)
-      if (requests_[id].origin == number && requests_[id].is == result::open)
-        finish(id, result::unknown);
-    for (auto& [other, node] : parts_)
-      node.hosts.erase(simulator::id_of(number));
-    world_.start(number, seeds);
-    start(number);
-  }
-
-  void leave(host number) {
-    std::erase(staying_, number);
-    if (const auto begun = world_.stop(number); !begun)
-      report("node " + std::to_string(number) + " cannot stop: " + begun.error().text);
-  }
-
-  void kill(host number) {
-    std::erase(staying_, number);
-    ++crashes_;
-    world_.kill(number);
-  }
-
-  void lose_host(host number) {
-    std::erase(staying_, number);
-    ++crashes_;
-    world_.lose_host(number);
-  }
-
-  void pause(host number, duration span) {
-    world_.pause(number, span);
-    parts_.at(number).calm_since = world_.node(number).paused_until;
-  }
-
-  void break_connection(host one, host other) { wires_.end(one, other); }
-
-  [[nodiscard]] host any() { return staying_[world_.random().below(staying_.size())]; }
-  [[nodiscard]] std::size_t staying() const override { return staying_.size(); }
-  [[nodiscard]] duration up_to(duration limit) {
-    return duration{world_.random().below(static_cast<std::uint64_t>(limit.count()))};
   }
 
   // -- local faults -------------------------------------------------------------------------------
@@ -174,6 +87,8 @@ public:
     return member == nullptr ? staying_.front() : world_.number_of(member->id);
   }
   [[nodiscard]] const entity_config& settings() const override { return cfg_; }
+  [[nodiscard]] std::size_t staying() const override { return staying_.size(); }
+  [[nodiscard]] std::string disorder() const override { return entity_hosts::disorder(); }
 
   void leave_within(host number, duration limit) override {
     parts_.at(number).core->begin_leave(limit, world_.now());
@@ -201,12 +116,6 @@ public:
   }
 
   // -- the end ------------------------------------------------------------------------------------
-
-  void settle_down() {
-    const auto is_calm = [this] { return world_.members_converged() && disorder().empty(); };
-    if (!world_.run_until(is_calm, 2min))
-      report("the entities do not come to rest: " + disorder() + world_.divergence());
-  }
 
   /// Asks each entity once more, and compares what it has with what was answered.
   entity_totals check() {
@@ -285,17 +194,12 @@ public:
       report("an entity was parked without repeated crashes");
   }
 
-  void report(const std::string& what) { world_.report(world_.node(0), what); }
-
   shard_set told_lost;
   store_model store;
   /// No acknowledged write may be lost, and no read may miss one.
   bool is_linearizable = false;
   /// Now and then an entity handles no message while it awaits a response.
   bool has_slow_entities = false;
-  /// If set, it collects the deleted entities, which then get only reads. A new state would hide a
-  /// deleted one that returns.
-  std::optional<std::set<std::string>> kept_deleted;
 
 private:
   enum class result : std::uint8_t { open, answered, not_delivered, unknown };
@@ -346,21 +250,11 @@ private:
   };
 
   /// What one node has of the entities.
-  struct part {
-    host number = 0;
-    member_ref name;
+  struct part : process {
     std::unique_ptr<entity_core> core;
     std::unique_ptr<scheduled_store> calls;
     std::unique_ptr<worker_pool> workers;
-    /// Whether the others have said that they are hosts.
-    std::map<node_id, bool> hosts;
-    std::set<member_ref> knows;
-    /// The last change of these, or the end of its last pause.
-    time_point calm_since{};
     std::map<std::string, actor> actors;
-    time_point armed = never;
-    bool has_founded = false;
-    std::map<node_id, time_point> met_at;
   };
   using action = std::function<void(part&)>;
 
@@ -371,113 +265,41 @@ private:
   static std::size_t id_in(const entity_payload& what) {
     return static_cast<const numbered&>(what).id;
   }
-  [[nodiscard]] const membership_coordinator& membership(const part& of) const {
-    return *world_.node(of.number).membership;
-  }
 
   // -- nodes and connections ----------------------------------------------------------------------
 
-  void start(host number) {
+  process& launch(host number, std::uint64_t seed) override {
     auto& self = parts_[number];
-    self.number = number;
-    self.core = std::make_unique<entity_core>(cfg_, policy_, ++processes_);
+    self.core = std::make_unique<entity_core>(cfg_, policy_, seed);
     const bool is_conditional = cfg_.store == store_kind::conditional;
     self.calls = std::make_unique<scheduled_store>(
         detail::store_scheduler::options{is_conditional && number % 2 == 0 ? 3U : 1U,
                                          is_conditional},
-        processes_);
+        seed);
     self.calls->add(*self.core, store);
     self.workers = std::make_unique<worker_pool>(
         [=, this](duration after, auto call) { wires_.later(number, after, std::move(call)); });
-    for (const auto other : staying_)
-      self.hosts[simulator::id_of(other)] = true;
-    staying_.push_back(number);
-    publish(number, true);
+    self.cores = {self.core.get()};
+    return self;
   }
 
-  /// Each learns it at another time.
-  void publish(host number, bool is_host) {
-    for (const auto& [other, one] : parts_)
-      later(other, up_to(25ms), [=, this](part& self) {
-        self.hosts.try_emplace(simulator::id_of(number), true).first->second &= is_host;
-        follow(self);
-      });
+  void on_exit(host number) override { parts_.erase(number); }
+
+  void on_restart(host number) override {
+    for (std::size_t id = 1; id < requests_.size(); ++id)
+      if (requests_[id].origin == number && requests_[id].is == result::open)
+        finish(id, result::unknown);
   }
 
-  void hand_over(host number) {
-    publish(number, false);
-    later(number, 30ms, [this](part& self) {
-      self.core->await_delivery(world_.now());
-      leave_if_empty(self);
-    });
+  void send_any(host from) override {
+    send(parts_.at(from), std::to_string(world_.random().below(entity_count)),
+         world_.random().below(4) == 0);
   }
 
-  void leave_if_empty(part& self) {
-    const auto number = self.number;
-    const bool is_awaited = std::any_of(open_.begin(), open_.end(), [&](const auto& way) {
+  [[nodiscard]] bool is_awaited(host number) const override {
+    return std::any_of(open_.begin(), open_.end(), [&](const auto& way) {
       return !way.second.empty() && (way.first.first == number || way.first.second == number);
     });
-    if (is_awaited || !self.core->is_empty())
-      return later(number, 5ms, [this](part& again) { leave_if_empty(again); });
-    if (const auto count = self.core->finish_leave(); count > 0 && disputed_.empty())
-      report("node " + std::to_string(number) + " leaves with " + std::to_string(count)
-             + " states");
-    world_.handed_over(number);
-  }
-
-  void notice(part& self, const membership_event& what) {
-    const auto* moved = std::get_if<member_status_changed>(&what);
-    if (moved == nullptr)
-      return;
-    const auto other = world_.number_of(moved->member.id);
-    self.core->observe(*moved);
-    if (moved->to == member_status::dead && world_.node(other).is_alive())
-      disputed_.insert({moved->member.id, moved->member.incarnation, {}});
-    if (is_final(moved->to))
-      break_connection(self.number, other);
-    later(self.number, {}, [this](part& same) { follow(same); });
-  }
-
-  /// A node that has founded a cluster sees the members that find it before it sees their actors.
-  bool knows_actors_of(part& self, const node_id& member) {
-    self.has_founded |= world_.node(self.number).run > 1 && membership(self).has_formed();
-    return !self.has_founded || member == simulator::id_of(self.number)
-           || world_.now() >= self.met_at.try_emplace(member, world_.now()).first->second + 100ms;
-  }
-
-  void follow(part& self) {
-    entity_view view{std::make_shared<membership_snapshot>(membership(self).snapshot()),
-                     {},
-                     membership(self).is_joined()};
-    view.wall_offset = wall_offset;
-    for (const auto& one : view.membership->members) {
-      const auto said = self.hosts.find(one.rec.id);
-      if (knows_actors_of(self, one.rec.id))
-        view.reachable.push_back(
-            {{one.rec.id, one.rec.incarnation, {}}, said != self.hosts.end() && said->second});
-      const auto other = parts_.find(world_.number_of(one.rec.id));
-      if (self.core->is_stopped() && other != parts_.end()
-          && wires_.reaches(self.number, other->first))
-        view.hosts.emplace_back(other->second.core->stats()).member = one.rec.id;
-    }
-    const auto was =
-        std::exchange(self.name, {view.membership->self.id, view.membership->self.incarnation, {}});
-    // A side that begins anew before it has heard of the other one is still a side.
-    for (const auto& [number, other] : parts_)
-      if (was != self.name && !self.knows.contains(other.name)
-          && strangers_.contains(std::minmax(was, other.name)))
-        strangers_.insert(std::minmax(self.name, other.name));
-    const auto before = std::exchange(self.knows, {});
-    for (const auto& one : view.living())
-      self.knows.insert(one.member);
-    if (self.knows != before)
-      self.calm_since = std::max(self.calm_since, world_.now());
-    const auto is_common = [&](const member_ref& who) { return self.knows.contains(who); };
-    if (!disputed_.empty())
-      for (const auto& [number, other] : parts_)
-        if (std::none_of(other.knows.begin(), other.knows.end(), is_common))
-          strangers_.insert(std::minmax({self.name, other.name}));
-    self.core->set_view(view, world_.now());
   }
 
   void later(host number, duration after, action call) {
@@ -488,36 +310,14 @@ private:
     wires_.transmit(from, to, [=, this, call = std::move(call)] { call(parts_.at(to)); });
   }
 
-  void settle(part& self) {
+  time_point run_actions(host number) override {
+    auto& self = parts_.at(number);
     for (bool has_started = true; has_started || self.core->pending_actions() > 0;) {
       for (auto& step : self.core->take_actions())
         std::visit([&](auto& alternative) { carry_out(self, alternative); }, step);
       has_started = start_store_call(self);
     }
-    const auto next = std::min(self.core->next_deadline(), self.calls->next_deadline());
-    if (next >= self.armed)
-      return;
-    self.armed = next;
-    later(self.number, std::max(duration{1us}, next - world_.now()), [=, this](part& same) {
-      if (same.armed != next)
-        return;
-      same.armed = never;
-      follow(same);
-      same.core->tick(world_.now());
-    });
-  }
-
-  [[nodiscard]] std::string disorder() const override {
-    std::uint64_t slots = 0;
-    for (const auto& [number, one] : parts_) {
-      const auto has = one.core->stats();
-      slots += has.slots;
-      if (!has.coming.empty() || !has.going.empty() || has.waiting > 0 || !has.problem.empty())
-        return "node " + std::to_string(number) + " still waits. " + has.problem;
-    }
-    if (parts_.size() != staying_.size())
-      return "a node cannot leave. ";
-    return slots == cfg_.shards ? "" : std::to_string(slots) + " slots run. ";
+    return std::min(self.core->next_deadline(), self.calls->next_deadline());
   }
 
   // -- requests -----------------------------------------------------------------------------------
@@ -720,12 +520,6 @@ private:
     if (change.is_rolled_back)
       entity.turn.fail({errc::entity_failed, "the handler has failed"});
     return quits ? turn_end::quit : choice == 0 ? turn_end::thrown : turn_end::returned;
-  }
-
-  [[nodiscard]] wake_time wall() const {
-    return std::chrono::floor<std::chrono::milliseconds>(world_.now().time_since_epoch()
-                                                         + wall_offset)
-        .count();
   }
 
   void set_reminder(actor& entity, std::size_t id, wake_time delay) {
@@ -989,14 +783,17 @@ private:
   static void carry_out(part&, const entity_action::warn&) {}
   static void carry_out(part&, const entity_action::release_shard&) {}
   static void carry_out(part&, const entity_action::report_side&) {}
+  // These need a transactional store (simulator/effects/).
+  static void carry_out(part&, const entity_action::deliver_durable&) {}
+  static void carry_out(part&, const entity_action::replay&) {}
+  static void carry_out(part&, const entity_action::suspend&) {}
+  static void carry_out(part&, const entity_action::resume&) {}
+  static void carry_out(part&, const entity_action::notify&) {}
+  static void carry_out(part&, const entity_action::hint&) {}
 
-  simulator& world_;
-  connections wires_;
   const entity_config cfg_;
   const partition_policy policy_;
   std::map<host, part> parts_;
-  /// Nodes that neither leave nor have gone.
-  std::vector<host> staying_;
   /// The requests that one node has sent to another.
   std::map<std::pair<host, host>, std::set<std::size_t>> open_;
   std::vector<request> requests_{1};
@@ -1007,210 +804,14 @@ private:
   std::map<std::string, std::size_t> acknowledged_;
   /// By `request::life`: the first request after the deletion was acknowledged.
   std::map<std::size_t, std::size_t> deleted_lives_;
-  /// Members that somebody has declared dead while they lived.
-  std::set<member_ref> disputed_;
-  /// Pairs that have had no member in common since then.
-  std::set<std::pair<member_ref, member_ref>> strangers_;
-  time_point last_cut_{};
   /// All hosts of a shard may crash, while the store keeps its states.
   bool may_lose_memory_ = false;
-  std::uint64_t processes_ = 0;
   std::uint64_t jobs_ = 0;
-  std::size_t crashes_ = 0;
   /// The cluster has been calm and without messages for long. These entities were active then.
   bool is_checking_ = false;
   std::set<std::string> was_active_;
   entity_totals totals_;
 };
-
-// -- schedules ------------------------------------------------------------------------------------
-
-void come_or_go(simulator& nodes, entity_world& all) {
-  if (all.staying() < 4 || nodes.random().below(2) == 0)
-    all.join();
-  else
-    all.leave(all.any());
-}
-
-void change_orderly(simulator& nodes, entity_world& all) {
-  for (int i = 0; i < 3; ++i)
-    all.join();
-  all.run(all.up_to(100ms));
-  all.leave(0);
-  all.leave(1);
-  for (auto left = nodes.random().below(6); left > 0; --left) {
-    all.run(all.up_to(100ms));
-    come_or_go(nodes, all);
-  }
-}
-
-void kill_singly(simulator& nodes, entity_world& all) {
-  for (int i = 0; i < 4; ++i) {
-    come_or_go(nodes, all);
-    come_or_go(nodes, all);
-    all.run(all.up_to(40ms));
-    all.kill(all.any());
-    all.run(200ms);
-    all.settle_down();
-    all.run(100ms);
-  }
-}
-
-/// Node 0 stays, so that somebody can know what was lost.
-void kill_at_random(simulator& nodes, entity_world& all) {
-  nodes.network.loss = nodes.random().fraction() * 0.1;
-  for (auto left = 4 + nodes.random().below(10); left > 0; --left) {
-    const auto what = nodes.random().below(5);
-    const auto who = all.any();
-    if (what < 2 || who == 0)
-      all.join();
-    else if (what == 2)
-      all.leave(who);
-    else if (what == 3)
-      all.kill(who);
-    all.run(all.up_to(30ms));
-    all.break_connection(who, all.any());
-    all.run(all.up_to(200ms));
-  }
-  nodes.network.loss = 0;
-}
-
-void break_network(simulator& nodes, entity_world& all) {
-  for (auto left = 3 + nodes.random().below(6); left > 0; --left) {
-    const auto who = all.any();
-    switch (nodes.random().below(6)) {
-      case 0:
-        all.join();
-        break;
-      case 1:
-        all.pause(who, all.up_to(20s));
-        break;
-      case 2:
-        nodes.network.cut(who, all.any());
-        break;
-      case 3:
-        nodes.network.set_group(all.any(), 1);
-        [[fallthrough]];
-      case 4:
-        nodes.network.set_group(who, 1);
-        break;
-      default:
-        nodes.network.heal();
-    }
-    all.run(all.up_to(8s), 10ms);
-  }
-  nodes.network.heal();
-  all.run(20s, 20ms);
-}
-
-void change_without_one(simulator& nodes, entity_world& all) {
-  const auto away = all.any();
-  nodes.network.set_group(away, 1);
-  all.run(20s, 50ms);
-  for (auto left = 1 + nodes.random().below(5); left > 0; --left) {
-    const auto who = all.any();
-    if (who == away || all.staying() < 4)
-      all.join();
-    else if (all.staying() > 4 && nodes.random().below(2) == 0)
-      all.kill(who);
-    else
-      all.leave(who);
-    all.run(11s, 50ms);
-  }
-  nodes.network.heal();
-  all.run(20s, 50ms);
-}
-
-/// No member dies, so all five count all the time.
-void shift_partitions(simulator& nodes, entity_world& all) {
-  all.run(1s, 20ms); // until all have a seat
-  nodes.network.set_group(all.any(), 1);
-  for (auto left = 3 + nodes.random().below(5); left > 0; --left) {
-    if (nodes.random().below(6) == 0)
-      nodes.network.heal();
-    else
-      nodes.network.set_group(all.any(), static_cast<unsigned>(nodes.random().below(2)));
-    all.run(all.up_to(nodes.random().below(2) == 0 ? 6s : 20s), 20ms);
-  }
-  nodes.network.heal();
-  all.run(20s, 50ms);
-}
-
-void restart_together(simulator& nodes, entity_world& all, const std::set<host>& victims) {
-  for (const auto victim : victims)
-    if (const auto fault = nodes.random().below(4); fault == 0)
-      all.leave(victim);
-    else if (fault == 1)
-      all.lose_host(victim);
-    else
-      all.kill(victim);
-  for (const auto victim : victims) {
-    all.run(all.up_to(nodes.random().below(2) == 0 ? 100ms : 4s), 25ms);
-    all.restart(victim);
-  }
-}
-
-/// The shards change owners more often than their histories remember.
-void restart_without_one(simulator& nodes, entity_world& all) {
-  const auto away = all.any();
-  const auto restarted = away == 4 ? 3U : 4U;
-  nodes.network.set_group(away, 1);
-  all.kept_deleted.emplace();
-  all.run(10s, 50ms);
-  for (auto left = 3 + nodes.random().below(3); left > 0; --left) {
-    all.leave(restarted);
-    all.restart(restarted);
-    all.run(2s, 25ms);
-  }
-}
-
-/// Without a state directory or `bootstrap-expect`, a partition may hide the survivors from a seed.
-void restart_minorities(simulator& nodes, entity_world& all) {
-  const bool is_protected = nodes.with_state_dir || nodes.cfg.bootstrap_expect > 0;
-  for (int round = 0; round < 2; ++round) {
-    all.run(1s, 20ms); // until all have a seat
-    const auto minority =
-        nodes.random().below(2) == 0 ? std::set<host>{0, 1} : std::set{all.any(), all.any()};
-    if (const auto fault = nodes.random().below(4); fault == 0) {
-      restart_without_one(nodes, all);
-    } else if (fault == 1 || !is_protected) {
-      restart_together(nodes, all, minority);
-    } else {
-      for (const auto number : minority)
-        nodes.network.set_group(number, 1);
-      all.run(all.up_to(10s), 50ms);
-      restart_together(nodes, all,
-                       nodes.random().below(3) == 0 ? std::set{*minority.begin()} : minority);
-    }
-    all.run(all.up_to(12s), 50ms);
-    nodes.network.heal();
-    all.run(3s, 50ms);
-    all.settle_down();
-    all.kept_deleted.reset();
-  }
-}
-
-/// Returns whether the cluster has converged.
-bool start_cluster(simulator& nodes, entity_schedule which, partition_policy policy) {
-  using enum entity_schedule;
-  nodes.cfg.in_partition = partition_names.at(static_cast<std::size_t>(policy));
-  if (which == restarts) {
-    const auto protection = nodes.random().below(3);
-    nodes.with_state_dir = protection == 0;
-    nodes.cfg.bootstrap_expect = protection == 1 ? 3 : 0;
-    while (nodes.size() < 5)
-      nodes.add();
-    for (host number = 0; number < nodes.size(); ++number)
-      nodes.start(number, {0, 1});
-  } else if (!nodes.start_converged(which <= deaths ? 4 : 5)) {
-    return false;
-  }
-  const auto has_started = [&] {
-    return nodes.converged()
-           && !partition_rule{policy}.awaits_bootstrap(nodes.node(0).membership->snapshot());
-  };
-  return nodes.run_until(has_started, 1min, 500ms);
-}
 
 entity_config config_for(entity_schedule which, random_source& random) {
   using enum entity_schedule;
@@ -1238,22 +839,10 @@ entity_config config_for(entity_schedule which, random_source& random) {
   return cfg;
 }
 
-partition_policy policy_for(entity_schedule which, const entity_config& cfg,
-                            random_source& random) {
-  using enum entity_schedule;
-  if (cfg.is_write_through() && (which == partitions || which == shifting))
-    return static_cast<partition_policy>(random.below(3));
-  if (which == absence)
-    return random.below(2) == 0 ? partition_policy::majority : partition_policy::oldest;
-  return which == majority || which == shifting || which == restarts ? partition_policy::majority
-                                                                     : partition_policy::everybody;
-}
-
 } // namespace
 
 entity_totals run_entities(simulator& nodes, entity_schedule which) {
   using enum entity_schedule;
-  const bool splits = which == partitions || which == majority;
   const auto cfg = config_for(which, nodes.random());
   const auto policy = policy_for(which, cfg, nodes.random());
   const bool has_started = start_cluster(nodes, which, policy);
@@ -1264,22 +853,7 @@ entity_totals run_entities(simulator& nodes, entity_schedule which) {
   all.has_slow_entities = cfg.running_max >= entity_world::entity_count;
   if (!has_started)
     all.report("the cluster does not start");
-  all.run(200ms);
-  if (splits)
-    break_network(nodes, all);
-  else if (which == shifting)
-    shift_partitions(nodes, all);
-  else if (which == restarts)
-    restart_minorities(nodes, all);
-  else if (which == absence)
-    change_without_one(nodes, all);
-  else if (which == deaths)
-    kill_at_random(nodes, all);
-  else if (which == single_deaths)
-    kill_singly(nodes, all);
-  else
-    change_orderly(nodes, all);
-  all.run(300ms);
+  run_schedule(nodes, all, which);
   const auto result = all.check();
   if (which == orderly && result.failed > 0)
     all.report(std::to_string(result.failed) + " requests have failed");

@@ -13,31 +13,10 @@
 #include <cstdint>
 #include <vector>
 
+#include "simulator/entity_schedules.hpp"
 #include "simulator/simulator.hpp"
 
 namespace caf_gossip::test {
-
-enum class entity_schedule : std::uint8_t {
-  /// Three join at once and two leave at once, then others. No request may fail.
-  orderly,
-  /// One at a time is killed while others come and go. With a copy nothing may be lost.
-  single_deaths,
-  /// Members come, leave and are killed at any time, and packets and connections get lost.
-  deaths,
-  /// Members freeze, links work in one direction, and the network splits. All sides go on.
-  partitions,
-  /// The same with a copy, and only the majority goes on.
-  majority,
-  /// One member is cut off while others come, leave and die. The majority goes on, or the oldest.
-  absence,
-  /// Members change sides in a chain of partitions. With two replicas the majority loses nothing.
-  shifting,
-  /// Seeds and other minorities restart, also inside a partition, with a state directory, with
-  /// `bootstrap-expect` or with neither. With two replicas the majority loses nothing.
-  restarts,
-};
-
-inline constexpr std::uint8_t entity_schedule_count = 8;
 
 struct entity_totals {
   std::uint64_t answered = 0;

@@ -50,6 +50,8 @@ std::shared_ptr<scheduled_store::call> scheduled_store::start(time_point now) {
       call::part part{client, {{}, {}, {1, 0}}};
       if (lane == detail::store_lane::poll)
         part.query = std::move(clients_[client].query);
+      else if (has_query(lane))
+        part.lookup = clients_[client].core->take_query(lane, now);
       else
         part.rows = clients_[client].core->take_rows(lane, room, now);
       const auto size = part.rows.size;
@@ -83,19 +85,31 @@ void scheduled_store::execute(call& running, call::part& part, row_database& dat
     const auto page = database.poll(*part.query);
     running.failures += page ? 0U : 1U;
     part.deliver = [page](entity_core& core, time_point now) { core.polled(page, now); };
+  } else if (has_query(lane)) {
+    const auto rows = database.look_up(part.lookup);
+    running.failures += rows ? 0U : 1U;
+    part.deliver = [=](entity_core& core, time_point now) { core.queried(lane, rows, now); };
   } else if (first_attempts_of(lane) == store_lane::load) {
     const auto rows = database.load(part.rows.keys);
     for (const auto& row : rows) {
       running.failures += row ? 0U : 1U;
       running.ticket.size.bytes += row ? row->state.size() : 0;
     }
-    part.deliver = [=](entity_core& core, time_point now) { core.loaded(lane, rows, now); };
+    detail::loaded_items items;
+    for (std::size_t index = 0; index < rows.size(); ++index)
+      if (part.rows.needs_items[index] && rows[index] && detail::has_items(rows[index]->state))
+        items[part.rows.keys[index]] = database.items(part.rows.keys[index]);
+    part.deliver = [=](entity_core& core, time_point now) { core.loaded(lane, rows, now, items); };
   } else if (first_attempts_of(lane) == store_lane::check) {
     const auto tags = database.check(part.rows.keys);
     running.failures += tags ? 0 : part.rows.keys.size();
     part.deliver = [=](entity_core& core, time_point now) { core.checked(lane, tags, now); };
   } else {
-    const auto results = database.write(part.rows.writes);
+    std::vector<write_result> of_groups;
+    of_groups.reserve(part.rows.groups.size());
+    for (const auto& [index, group] : part.rows.groups)
+      of_groups.push_back(database.commit(group));
+    const auto results = part.rows.merge_results(database.write(part.rows.writes), of_groups);
     running.failures += static_cast<std::size_t>(
         std::ranges::count(results, write_status::unknown, &write_result::status));
     part.deliver = [=](entity_core& core, time_point now) { core.written(lane, results, now); };

@@ -24,6 +24,13 @@ public:
   [[nodiscard]] virtual std::vector<write_result> write(const std::vector<store_write>& writes) = 0;
   [[nodiscard]] virtual expected<std::vector<wakeup>> poll(const wakeup_query& query) = 0;
 
+  /// Only a transactional store overrides these three.
+  [[nodiscard]] virtual write_result commit(const commit_group&) { return {}; }
+  [[nodiscard]] virtual detail::item_map items(const std::string& /*key*/) { return {}; }
+  [[nodiscard]] virtual expected<detail::effect_rows> look_up(const detail::effect_query&) {
+    return fail(errc::timeout, "timed out");
+  }
+
 protected:
   ~row_database() = default;
 };
@@ -36,6 +43,7 @@ public:
       detail::store_client_id client = 0;
       detail::batch_part rows{};
       std::shared_ptr<const wakeup_query> query{};
+      detail::effect_query lookup{};
       /// Passes the results to the core.
       std::function<void(entity_core&, time_point)> deliver{};
     };

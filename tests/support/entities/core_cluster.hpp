@@ -400,6 +400,13 @@ private:
   void execute(char, entity_action::report_loss& action) { losses.push_back(action); }
   void execute(char, entity_action::warn& action) { warnings.push_back(action); }
   static void execute(char, entity_action::report_side&) {}
+  // These need a transactional store.
+  static void execute(char, entity_action::deliver_durable&) {}
+  static void execute(char, entity_action::replay&) {}
+  static void execute(char, entity_action::suspend&) {}
+  static void execute(char, entity_action::resume&) {}
+  static void execute(char, entity_action::notify&) {}
+  static void execute(char, entity_action::hint&) {}
 
   [[nodiscard]] stored_state row_of(const std::string& key) const {
     return store.contains(key) ? store.at(key) : stored_state{};

@@ -1,0 +1,223 @@
+#include "simulator/entity_hosts.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <variant>
+
+namespace caf_gossip::test {
+
+using namespace std::chrono_literals;
+
+entity_hosts::entity_hosts(simulator& nodes, std::size_t shards)
+    : world_(nodes), wires_(nodes), shards_(shards) {
+  wires_.on_called = [this](host number) { settle(*processes_.at(number)); };
+  world_.on_hand_over = [this](const sim_node& who) { hand_over(who.number); };
+  world_.on_end = [this](const sim_node& who) {
+    processes_.erase(who.number);
+    on_exit(who.number);
+    for (const auto& [other, one] : processes_)
+      break_connection(other, who.number);
+  };
+  world_.on_event = [this](const sim_node& who, const membership_event& what) {
+    if (processes_.contains(who.number))
+      notice(*processes_.at(who.number), what);
+  };
+}
+
+entity_hosts::~entity_hosts() {
+  world_.on_event = nullptr;
+  world_.on_hand_over = world_.on_end = nullptr;
+}
+
+void entity_hosts::run(duration span, duration gap) {
+  for (const auto end = world_.now() + span; world_.now() < end; world_.run_for(gap)) {
+    if (!world_.network.is_whole())
+      last_cut_ = world_.now();
+    if (const auto from = any(); world_.node(from).process == process_state::running)
+      send_any(from);
+  }
+}
+
+void entity_hosts::join() {
+  const auto seeds = staying_;
+  const auto number = world_.add();
+  world_.start(number, seeds);
+  start(number);
+}
+
+/// Starts a node again whose process has ended, or ends soon. Nodes 0 and 1 are its seeds.
+void entity_hosts::restart(host number) {
+  for (const auto limit = world_.now() + 10s; processes_.contains(number) && world_.now() < limit;)
+    run(50ms, 25ms);
+  world_.kill(number);
+  run(50ms, 25ms); // until all have what the last process has published
+  start_again(number, {0, 1});
+}
+
+void entity_hosts::start_again(host number, const std::vector<host>& seeds) {
+  on_restart(number);
+  for (auto& [other, node] : processes_)
+    node->hosts.erase(simulator::id_of(number));
+  world_.start(number, seeds);
+  start(number);
+}
+
+void entity_hosts::leave(host number) {
+  std::erase(staying_, number);
+  if (const auto begun = world_.stop(number); !begun)
+    report("node " + std::to_string(number) + " cannot stop: " + begun.error().text);
+}
+
+void entity_hosts::kill(host number) {
+  std::erase(staying_, number);
+  ++crashes_;
+  world_.kill(number);
+}
+
+void entity_hosts::lose_host(host number) {
+  std::erase(staying_, number);
+  ++crashes_;
+  world_.lose_host(number);
+}
+
+void entity_hosts::pause(host number, duration span) {
+  world_.pause(number, span);
+  processes_.at(number)->calm_since = world_.node(number).paused_until;
+}
+
+void entity_hosts::settle_down() {
+  const auto is_calm = [this] { return world_.members_converged() && disorder().empty(); };
+  if (!world_.run_until(is_calm, 2min))
+    report("the entities do not come to rest: " + disorder() + world_.divergence());
+}
+
+void entity_hosts::start(host number) {
+  auto& self = launch(number, ++launches_);
+  self.number = number;
+  processes_[number] = &self;
+  for (const auto other : staying_)
+    self.hosts[simulator::id_of(other)] = true;
+  staying_.push_back(number);
+  publish(number, true);
+}
+
+/// Each learns it at another time.
+void entity_hosts::publish(host number, bool is_host) {
+  for (const auto& [other, one] : processes_)
+    later(other, up_to(25ms), [=, this](process& self) {
+      self.hosts.try_emplace(simulator::id_of(number), true).first->second &= is_host;
+      follow(self);
+    });
+}
+
+void entity_hosts::hand_over(host number) {
+  publish(number, false);
+  later(number, 30ms, [this](process& self) {
+    for (auto* core : self.cores)
+      core->await_delivery(world_.now());
+    leave_if_empty(self);
+  });
+}
+
+void entity_hosts::leave_if_empty(process& self) {
+  const auto number = self.number;
+  if (is_awaited(number) || !std::ranges::all_of(self.cores, &entity_core::is_empty))
+    return later(number, 5ms, [this](process& again) { leave_if_empty(again); });
+  for (auto* core : self.cores)
+    if (const auto count = core->finish_leave(); count > 0 && disputed_.empty())
+      report("node " + std::to_string(number) + " leaves with " + std::to_string(count)
+             + " states");
+  world_.handed_over(number);
+}
+
+void entity_hosts::notice(process& self, const membership_event& what) {
+  const auto* moved = std::get_if<member_status_changed>(&what);
+  if (moved == nullptr)
+    return;
+  const auto other = world_.number_of(moved->member.id);
+  for (auto* core : self.cores)
+    core->observe(*moved);
+  if (moved->to == member_status::dead && world_.node(other).is_alive())
+    disputed_.insert({moved->member.id, moved->member.incarnation, {}});
+  if (is_final(moved->to))
+    break_connection(self.number, other);
+  later(self.number, {}, [this](process& same) { follow(same); });
+}
+
+/// A node that has founded a cluster sees the members that find it before it sees their actors.
+bool entity_hosts::knows_actors_of(process& self, const node_id& member) {
+  self.has_founded |= world_.node(self.number).run > 1 && membership(self).has_formed();
+  return !self.has_founded || member == simulator::id_of(self.number)
+         || world_.now() >= self.met_at.try_emplace(member, world_.now()).first->second + 100ms;
+}
+
+void entity_hosts::follow(process& self) {
+  entity_view view{std::make_shared<membership_snapshot>(membership(self).snapshot()),
+                   {},
+                   membership(self).is_joined()};
+  view.wall_offset = wall_offset;
+  for (const auto& one : view.membership->members) {
+    const auto said = self.hosts.find(one.rec.id);
+    if (knows_actors_of(self, one.rec.id))
+      view.reachable.push_back(
+          {{one.rec.id, one.rec.incarnation, {}}, said != self.hosts.end() && said->second});
+    const auto other = processes_.find(world_.number_of(one.rec.id));
+    if (self.cores.front()->is_stopped() && other != processes_.end()
+        && wires_.reaches(self.number, other->first))
+      view.hosts.emplace_back(other->second->cores.front()->stats()).member = one.rec.id;
+  }
+  const auto was =
+      std::exchange(self.name, {view.membership->self.id, view.membership->self.incarnation, {}});
+  // A side that begins anew before it has heard of the other one is still a side.
+  for (const auto& [number, other] : processes_)
+    if (was != self.name && !self.knows.contains(other->name)
+        && strangers_.contains(std::minmax(was, other->name)))
+      strangers_.insert(std::minmax(self.name, other->name));
+  const auto before = std::exchange(self.knows, {});
+  for (const auto& one : view.living())
+    self.knows.insert(one.member);
+  if (self.knows != before)
+    self.calm_since = std::max(self.calm_since, world_.now());
+  const auto is_common = [&](const member_ref& who) { return self.knows.contains(who); };
+  if (!disputed_.empty())
+    for (const auto& [number, other] : processes_)
+      if (std::none_of(other->knows.begin(), other->knows.end(), is_common))
+        strangers_.insert(std::minmax({self.name, other->name}));
+  for (auto* core : self.cores)
+    core->set_view(view, world_.now());
+}
+
+void entity_hosts::later(host number, duration after, std::function<void(process&)> call) {
+  wires_.later(number, after, [=, this, call = std::move(call)] { call(*processes_.at(number)); });
+}
+
+void entity_hosts::settle(process& self) {
+  const auto next = run_actions(self.number);
+  if (next >= self.armed)
+    return;
+  self.armed = next;
+  later(self.number, std::max(duration{1us}, next - world_.now()), [=, this](process& same) {
+    if (same.armed != next)
+      return;
+    same.armed = never;
+    follow(same);
+    for (auto* core : same.cores)
+      core->tick(world_.now());
+  });
+}
+
+std::string entity_hosts::disorder() const {
+  std::uint64_t slots = 0;
+  for (const auto& [number, one] : processes_)
+    for (const auto* core : one->cores) {
+      const auto has = core->stats();
+      slots += has.slots;
+      if (!has.coming.empty() || !has.going.empty() || has.waiting > 0 || !has.problem.empty())
+        return "node " + std::to_string(number) + " still waits. " + has.problem;
+    }
+  if (processes_.size() != staying_.size())
+    return "a node cannot leave. ";
+  return slots == shards_ ? "" : std::to_string(slots) + " slots run. ";
+}
+
+} // namespace caf_gossip::test
