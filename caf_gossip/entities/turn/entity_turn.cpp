@@ -150,7 +150,11 @@ std::optional<turn_result> entity_turn::add_output(turn_output output, turn_numb
 turn_result entity_turn::finish() {
   assert(is_running());
   turn_result result;
-  if (status_ == status::stopped && has_run_code())
+  if (draft_.is_loan && draft_.end == turn_end::stopped) {
+    abandon();
+    result.next = after_turn::terminate;
+  }
+  if (status_ == status::stopped && (has_run_code() || draft_.is_loan))
     fail_outputs(outputs_, {errc::entity_failed, "its activation has stopped"});
   if (draft_.failure)
     roll_back(result);
@@ -288,6 +292,7 @@ turn_result entity_turn::close(const error& reason, std::unique_ptr<entity_paylo
   if (is_running()) {
     fail(reason);
     roll_back(result);
+    result.has_durable_message = draft_.has_durable_message;
   }
   result.record = take_unrecorded();
   closed end;

@@ -127,7 +127,8 @@ public:
   /// the output.
   [[nodiscard]] std::optional<turn_result> add_output(turn_output output, turn_number origin);
   [[nodiscard]] turn_result finish();
-  /// A loan is one long turn without a handler, so nothing is committed meanwhile.
+  /// A loan is one long turn without a handler, so nothing is committed meanwhile. If the
+  /// activation stops during that turn, it is abandoned, because its state may be stale.
   [[nodiscard]] turn_result begin_loan();
   /// Takes the stored record after a loan. If it returns false, more than the state has changed:
   /// call `abandon`, and terminate.
@@ -162,6 +163,7 @@ private:
     bool has_state = false;
     bool is_read_only = false;
     bool has_durable_message = false;
+    bool is_loan = false;
     std::unique_ptr<detail::turn_effects> effects{};
     std::optional<std::string> record{};
     std::optional<std::size_t> size_to_check{};

@@ -77,6 +77,7 @@ turn_result entity_turn::begin_loan() {
   turn_result result{take_unrecorded()};
   release_outputs(result);
   begin(true);
+  draft_.is_loan = true;
   return result;
 }
 
