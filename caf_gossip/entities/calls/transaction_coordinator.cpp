@@ -253,7 +253,29 @@ void transaction_coordinator::committed(const std::vector<write_result>& results
   end_round();
 }
 
+/// Other transactions could use its late participants in turn, so that they are never all lent.
+void transaction_coordinator::keep_late_loans() {
+  if (std::ranges::all_of(loans_, [](const auto& item) { return item.second.is_used; }))
+    return;
+  const time_point recently = next_renewal_ - hold_max;
+  const auto is_awaited = [this](const row_id& participant) {
+    const auto found = loans_.find(participant);
+    return found != loans_.end() && !found->second.is_used;
+  };
+  const auto oldest = std::ranges::find_if(waiting_, [&](const transaction& entry) {
+    return std::ranges::any_of(entry.call->participants, is_awaited)
+           && missing_loan(*entry.call, recently) == nullptr;
+  });
+  if (oldest == waiting_.end())
+    return;
+  for (const auto& participant : oldest->call->participants)
+    if (const auto found = loans_.find(participant);
+        found != loans_.end() && found->second.is_late && found->second.granted_at > recently)
+      found->second.is_used = false;
+}
+
 void transaction_coordinator::end_round() {
+  keep_late_loans();
   requeue(round_);
   release_if([](const loan& held) { return held.is_used; });
   phase_ = phase::idle;

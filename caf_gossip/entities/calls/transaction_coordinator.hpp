@@ -6,7 +6,8 @@
 /// * A transaction succeeds only through its receipt: just committed, or found in the store.
 /// * A round waits at most `patience` for its loans. A transaction with a *late* participant then
 ///   waits outside the rounds, and holds only late participants, each for at most `hold_max`.
-/// * A round releases all its loans, so that ordinary requests get their turn.
+/// * A round releases its loans, so that ordinary requests get their turn. Only the oldest
+///   transaction that waits for late participants keeps them, because it could starve otherwise.
 ///
 /// Not thread-safe. Call `proceed` after the inputs, and at `next_deadline`.
 #pragma once
@@ -116,6 +117,7 @@ private:
   void begin_round(time_point now);
   void begin_load();
   void end_round();
+  void keep_late_loans();
   void requeue(transaction_list& list);
   template <class Predicate>
   void release_if(const Predicate& is_released);
