@@ -7,6 +7,7 @@
 
 #include "actors/messages.hpp"
 #include "actors/messages/activation_signals.hpp"
+#include "actors/messages/call_messages.hpp"
 #include "actors/messages/entity_messages.hpp"
 #include "actors/messages/inspection_messages.hpp"
 #include "actors/messages/topic_messages.hpp"
@@ -63,6 +64,9 @@ CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::host_report))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::resume_request))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::pause_request))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::change_count))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::keyed_request))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::keyed_response))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::detail::entity_notice))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip_internal)
 
@@ -83,6 +87,9 @@ CAF_ADD_TYPE_ID(caf_gossip_local, (caf_gossip::local_box))
 CAF_ADD_TYPE_ID(caf_gossip_local, (caf_gossip::publication_mark))
 CAF_ADD_TYPE_ID(caf_gossip_local, (caf_gossip::wakeup_signal))
 CAF_ADD_TYPE_ID(caf_gossip_local, (caf_gossip::passivation_signal))
+CAF_ADD_TYPE_ID(caf_gossip_local, (caf_gossip::durable_signal))
+CAF_ADD_TYPE_ID(caf_gossip_local, (caf_gossip::suspend_signal))
+CAF_ADD_TYPE_ID(caf_gossip_local, (caf_gossip::resume_signal))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip_local)
 
@@ -102,3 +109,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::local_box)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::publication_mark)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::wakeup_signal)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::passivation_signal)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::durable_signal)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::suspend_signal)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::resume_signal)

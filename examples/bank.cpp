@@ -3,7 +3,6 @@
 #include <deque>
 #include <future>
 #include <iostream>
-#include <map>
 #include <random>
 #include <thread>
 
@@ -15,6 +14,7 @@
 #include "caf_gossip/postgres_store.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/sqlite_store.hpp"
+#include "caf_gossip/transaction.hpp"
 #include "example_seam/portable.hpp"
 #include "examples/node_process.hpp"
 
@@ -23,14 +23,14 @@ using namespace std::chrono_literals;
 using caf_gossip::compat::state_of;
 using examples::mail;
 
-// Unlike atoms, empty structs are the same type for all versions of CAF, also in a stored reminder.
-struct transfer_tag {};
+// Unlike atoms, empty structs are the same type for all versions of CAF, also when they are stored.
 struct deposit_tag {};
+struct pay_tag {};
 struct order_tag {};
 
 CAF_BEGIN_TYPE_ID_BLOCK(bank, first_custom_type_id)
-CAF_ADD_TYPE_ID(bank, (transfer_tag))
 CAF_ADD_TYPE_ID(bank, (deposit_tag))
+CAF_ADD_TYPE_ID(bank, (pay_tag))
 CAF_ADD_TYPE_ID(bank, (order_tag))
 CAF_END_TYPE_ID_BLOCK(bank)
 
@@ -40,65 +40,52 @@ constexpr auto or_throw = [](const caf_gossip::error& x) { throw std::runtime_er
 
 struct account {
   int balance = opening_balance;
-  std::map<std::uint64_t, int> debits, credits; // by transaction, so that a retry changes nothing
+  int withdraw(int amount) {
+    amount = amount <= balance ? amount : 0;
+    balance -= amount;
+    return amount;
+  }
 };
 
-template <class Inspector>
-auto inspect(Inspector& f, account& x) {
-  return examples::fields(f, x.balance, x.debits, x.credits);
+auto inspect(auto& f, account& x) {
+  return examples::fields(f, x.balance);
 }
 
 caf::behavior make_account(caf::stateful_actor<account>* self, int /*number*/) {
-  const auto accounts = caf_gossip::cluster::of(self->system()).entities<int>("account").value();
   auto& state = state_of(self);
-  const auto debit = [&state](std::uint64_t id, int amount) {
-    if (state.debits.emplace(id, amount <= state.balance ? amount : 0).second)
-      state.balance -= state.debits[id];
-    return state.debits[id]; // 0 if the balance was too low
-  };
-  const auto deposit = [&state](deposit_tag, std::uint64_t id, int amount) {
-    state.balance += state.credits.emplace(id, amount).second ? amount : 0;
-    return amount; // The library holds each response until the state is committed.
-  };
-  const auto transfer = [=](transfer_tag, std::uint64_t id, int payee, int amount) {
-    auto promise = self->make_response_promise();
-    const auto fail = [promise](const caf::error& reason) mutable { promise.deliver(reason); };
-    const auto pay = [=, debited = debit(id, amount)] {
-      mail(self, payee, deposit_tag{}, id, debited)
-          .request(accounts, 10s)
-          .then([promise = promise](int credited) mutable { promise.deliver(credited); }, fail);
-    };
-    caf_gossip::when_durable(self).then(pay, fail); // so that no crash undoes a debit that is paid
-    return promise;
-  };
-  // An order reserves money until it expires. The reminder is committed together with the debit.
-  const auto order = [=](order_tag, std::uint64_t id, int amount) {
-    caf_gossip::set_reminder(self, std::to_string(id), 2s, deposit_tag{}, id, debit(id, amount));
-    return state_of(self).debits[id];
-  };
-  return {transfer, deposit, order, [&state](caf::get_atom) { return state.balance; }};
+  const auto accounts = caf_gossip::entities_handle_of(self);
+  return {[&state](deposit_tag, int amount) { return state.balance += amount; },
+          [=, &state](pay_tag, int payee, int amount) { // The message is committed with the debit.
+            caf_gossip::send_durable(self, accounts, payee, deposit_tag{}, state.withdraw(amount));
+            return state.balance;
+          },
+          [=, &state](order_tag, const std::string& name, int amount) { // Reserves money for 2 s.
+            caf_gossip::set_reminder(self, name, 2s, deposit_tag{}, state.withdraw(amount));
+            return state.balance;
+          }};
 }
 
-/// A failed request may or may not have been applied. Ours are idempotent, so a retry is safe.
+using party = caf_gossip::participant<account, int>;
+int transfer(const party& payer, const party& payee, int amount) {
+  return payee->balance += payer->withdraw(amount);
+}
+
 template <class... Ts>
-int call(caf::actor_system& sys, const caf::actor& accounts, const Ts&... message) {
+int call(caf::actor_system& sys, const caf::actor& receiver, const Ts&... message) {
   const caf::scoped_actor self{sys};
-  for (int attempt = 1;; ++attempt) {
-    int result = 0;
-    caf::error failure;
-    mail(self, message...)
-        .request(accounts, 15s)
-        .receive([&](int x) { result = x; }, [&](const caf::error& reason) { failure = reason; });
-    if (!failure)
-      return result;
-    if (attempt == 50)
-      throw std::runtime_error{to_string(caf_gossip::from_caf(failure))};
-    std::this_thread::sleep_for(100ms);
-  }
+  int result = 0;
+  caf::error failure;
+  mail(self, message...)
+      .request(receiver, 40s)
+      .receive([&](int x) { result = x; }, [&](const caf::error& reason) { failure = reason; });
+  if (failure)
+    or_throw(caf_gossip::from_caf(failure));
+  return result;
 }
 
 int run_bank(caf::actor_system& sys, caf_gossip::cluster node, std::vector<std::string> options) {
-  const auto accounts = node.entities<int>("account").value();
+  const auto accounts = caf_gossip::once(node.entities<int>("account").value());
+  const auto transfers = caf_gossip::transaction(node, "transfer").value();
   options.push_back("--gossip.seeds=[\"" + to_string(node.self().address) + "\"]");
   std::deque<examples::node_process> hosts; // Removing a host kills its process.
   const auto start_hosts = [&] {
@@ -111,8 +98,11 @@ int run_bank(caf::actor_system& sys, caf_gossip::cluster node, std::vector<std::
     std::mt19937_64 random{std::random_device{}()};
     const auto pick = [&] { return std::uniform_int_distribution{1, account_count}(random); };
     for (int i = 0; i < 25; ++i)
-      call(sys, accounts, pick(), transfer_tag{}, std::uint64_t{random()}, pick(), pick());
-    call(sys, accounts, pick(), order_tag{}, std::uint64_t{random()}, pick());
+      if (i % 2 == 0)
+        call(sys, transfers, pick(), pick(), pick());
+      else
+        call(sys, accounts, pick(), pay_tag{}, pick(), pick());
+    call(sys, accounts, pick(), order_tag{}, std::to_string(random()), pick());
   };
   for (int round = 0; round < 5; ++round) {
     start_hosts();
@@ -131,7 +121,7 @@ int run_bank(caf::actor_system& sys, caf_gossip::cluster node, std::vector<std::
     std::this_thread::sleep_for(500ms); // The last orders have not expired yet.
     total = 0;
     for (int number = 1; number <= account_count; ++number)
-      total += call(sys, accounts, number, caf::get_atom_v);
+      total += call(sys, accounts, number, deposit_tag{}, 0);
   }
   std::cout << "1000 transfers, 40 expired orders, 8 killed hosts: the total is " << total << '\n';
   return total == account_count * opening_balance ? 0 : 1;
@@ -163,7 +153,9 @@ int main(int argc, char** argv) try {
   node.start().or_else(or_throw);
   if (get_or(cfg, "gossip.seeds", std::vector<std::string>{}).empty())
     return run_bank(sys, node, {argv + 1, argv + argc});
-  node.entities<int>("account", make_account, {.store = store, .request_age_max = 9s}).value();
+  const auto accounts =
+      node.entities<int>("account", make_account, {.store = store, .request_age_max = 9s}).value();
+  caf_gossip::transaction(node, "transfer", transfer, accounts, accounts).or_else(or_throw);
   std::cin.get(); // A host runs until it is killed, or until the first process exits.
 } catch (const std::exception& failure) {
   std::cerr << "bank: " << failure.what() << '\n';

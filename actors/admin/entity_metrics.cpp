@@ -37,6 +37,8 @@ constexpr entity_metric entity_metrics[] = {
     {"overdue_reminders", &entity_stats::overdue_reminders, "reminders that are late"},
     {"stalled_shards", &entity_stats::stalled_shards, "shards whose migration is stalled"},
     {"store_failing", &entity_stats::store_failing, "whether this host cannot use the store"},
+    {"inbox_messages", &entity_stats::inbox_messages, "durable messages that wait in the store"},
+    {"parked_messages", &entity_stats::parked_messages, "durable messages that are parked"},
     {"refused_total", &entity_stats::refused, "rejected messages"},
     {"dropped_total", &entity_stats::dropped, "messages that were accepted and then dropped"},
 };

@@ -14,7 +14,9 @@
 namespace caf_gossip {
 
 /// Which messages between actors a node understands. Nodes of 7245f65 have revision 0.
-inline constexpr std::uint8_t remoting_revision = 1;
+inline constexpr std::uint8_t remoting_revision = 2;
+/// The first with keyed requests, durable messages and loans.
+inline constexpr std::uint8_t effects_revision = 2;
 
 /// One actor under one name.
 struct published_actor {
@@ -51,6 +53,10 @@ inline constexpr std::string_view entity_prefix = "caf.entities/";
 
 [[nodiscard]] inline std::string region_name(const std::string& type) {
   return std::string{entity_prefix} + type;
+}
+
+[[nodiscard]] inline std::string transaction_name(const std::string& name) {
+  return "caf.transaction/" + name;
 }
 
 /// Nobody sends requests to the actors behind these names. They stay until their node has gone.

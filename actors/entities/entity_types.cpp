@@ -48,6 +48,7 @@ public:
     return region_->type().interface;
   }
   [[nodiscard]] const char* name() const override { return "caf_gossip.region_proxy"; }
+  [[nodiscard]] const std::shared_ptr<shard_region>& region() const { return region_; }
 
 private:
   const std::shared_ptr<shard_region> region_;
@@ -70,6 +71,8 @@ expected<void> check_entity_options(const config& node, const std::string& name,
                    + " or more");
   if (options.running_max == 0 || options.states_max == 0)
     return invalid("`running_max` and `states_max` must be 1 or more");
+  if (options.inbox_max == 0)
+    return invalid("`inbox_max` must be 1 or more");
   if (options.mailbox_max == 0 || options.running_bytes_max == 0
       || options.request_age_max.count() < 0)
     return invalid("`mailbox_max` and `running_bytes_max` must be 1 or more, and `request_age_max` "
@@ -176,6 +179,11 @@ std::shared_ptr<shard_region> entity_types::find(const std::string& name) const 
   return found == types_.end() ? nullptr : found->second.region;
 }
 
+std::shared_ptr<shard_region> entity_types::region_of(const caf::strong_actor_ptr& handle) {
+  const auto* proxy = handle ? dynamic_cast<const region_proxy*>(handle->get()) : nullptr;
+  return proxy == nullptr ? nullptr : proxy->region();
+}
+
 caf::actor entity_types::hosting_manager(const std::string& name) const {
   const std::lock_guard guard{mutex_};
   const auto found = types_.find(name);
@@ -237,6 +245,7 @@ expected<void> entity_types::finish_leave(compat::execution_unit* ctx) const {
 }
 
 void entity_types::clear() {
+  calls_.clear();
   std::map<std::string, entry> released;
   std::unique_lock guard{mutex_};
   released.swap(types_);

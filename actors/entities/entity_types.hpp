@@ -11,6 +11,7 @@
 #include <caf/actor.hpp>
 #include <caf/fwd.hpp>
 
+#include "actors/entities/calls/call_services.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities/wakeup_lock.hpp"
@@ -39,6 +40,9 @@ public:
                                       entity_kind_type type, const entity_options& options);
   /// Returns nullptr if there is none.
   [[nodiscard]] std::shared_ptr<shard_region> find(const std::string& name) const;
+  /// Returns nullptr unless `add` has returned the handle.
+  [[nodiscard]] static std::shared_ptr<shard_region> region_of(const caf::strong_actor_ptr& handle);
+  [[nodiscard]] call_services& calls() { return calls_; }
   /// Returns the manager of a type that this node hosts; otherwise nullptr.
   [[nodiscard]] caf::actor hosting_manager(const std::string& name) const;
   /// Spawns the inspector at the first call. Returns nullptr after `clear`.
@@ -58,6 +62,7 @@ private:
   executor_for(caf::actor_system& sys, const std::shared_ptr<entity_store>& store);
 
   const std::shared_ptr<detail::wakeup_lock> wakeup_lock_ = std::make_shared<detail::wakeup_lock>();
+  call_services calls_;
   mutable std::mutex mutex_;
   std::map<std::string, entry> types_;
   std::map<const entity_store*, std::weak_ptr<store_executor>> shared_executors_;

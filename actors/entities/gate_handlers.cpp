@@ -107,6 +107,10 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
             core.recall_acknowledged(ack.number, now);
           });
       },
+      [=](header_ref header, const detail::entity_notice& notice) {
+        if (const auto region = region_of(header))
+          region->receive(header.from, notice, gate->context());
+      },
       [=](header_ref header, caf::flush_atom) {
         if (const auto region = region_of(header))
           region->execute(gate->context());

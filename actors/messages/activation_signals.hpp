@@ -1,6 +1,8 @@
 /// What a region tells the actor of an activation. These messages never leave the process.
 #pragma once
 
+#include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,6 +19,18 @@ struct wakeup_signal {
 
 struct passivation_signal {
   passivation_mode mode = passivation_mode::drain;
+};
+
+/// See the actions `deliver_durable`, `suspend` and `resume`.
+struct durable_signal {
+  std::shared_ptr<const inbox_message> message;
+  bool is_retry = false;
+};
+
+struct suspend_signal {};
+
+struct resume_signal {
+  std::optional<std::string> record;
 };
 
 /// Stands in for the entity id in a message that has come through a subscription.

@@ -58,7 +58,9 @@ inline constexpr std::string_view host_profile_key = "caf.hosts";
 inline constexpr std::string_view required_profile_key = "caf.required";
 /// The same for a member that intends to host with a store, from before it has checked that store.
 inline constexpr std::string_view candidate_profile_key = "caf.pending";
-static_assert(std::max({entity_stats_key.size(), host_profile_key.size(),
+/// A host with write-behind and a `transactional_store` says here that it reads no inboxes.
+inline constexpr std::string_view write_behind_key = "caf.behind";
+static_assert(std::max({write_behind_key.size(), entity_stats_key.size(), host_profile_key.size(),
                         required_profile_key.size(), candidate_profile_key.size()})
                   <= 12,
               "the longest type name must fit behind each key");

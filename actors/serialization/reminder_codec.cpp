@@ -1,7 +1,9 @@
 #include "actors/serialization/reminder_codec.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -51,21 +53,23 @@ expected<std::string> encode_reminder_message(caf::actor_system& sys, const caf:
       .map([](saved_value&& saved) { return std::move(saved.bytes); });
 }
 
-expected<caf::message> decode_reminder_message(caf::actor_system& sys, std::string_view bytes) {
+expected<caf::message> decode_reminder_message(caf::actor_system& sys, std::string_view bytes,
+                                               std::size_t skipped) {
   named_values values;
   if (const auto read =
           load_state([&](caf::deserializer& from) { return compat::apply(from, values); }, bytes);
       !read)
     return tl::unexpected<error>{read.error()};
   caf::message message;
-  for (const auto& [name, fingerprint, value_bytes] : values) {
+  for (const auto& [name, fingerprint, value_bytes] :
+       std::span{values}.subspan(std::min(skipped, values.size()))) {
     auto value = compat::default_value_named(sys, name);
     if (value.empty())
       return fail(errc::invalid_argument,
                   "the type " + in_quotes(name) + " of its message is not registered; "
                       + (name == "@atom" || name.ends_with("_atom")
-                             ? "an atom cannot pass between CAF 0.17 and CAF 1.x, so set the "
-                               "reminder again with an empty struct"
+                             ? "an atom cannot pass between CAF 0.17 and CAF 1.x, so use "
+                               "an empty struct"
                              : "call " + std::string{compat::registration_name} + " for it"));
     if (!load_exactly([&](caf::deserializer& source) { return compat::load_at(value, 0, source); },
                       [&](caf::serializer& sink) { return compat::save_at(value, 0, sink); },

@@ -2,6 +2,7 @@
 /// type, and the value.
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 
@@ -16,8 +17,9 @@ namespace caf_gossip {
 [[nodiscard]] expected<std::string> encode_reminder_message(caf::actor_system& sys,
                                                             const caf::message& message);
 
+/// Leaves out the first `skipped` values.
 /// Errors: invalid_argument, if this program lacks a type or has another structure for it.
-[[nodiscard]] expected<caf::message> decode_reminder_message(caf::actor_system& sys,
-                                                             std::string_view bytes);
+[[nodiscard]] expected<caf::message>
+decode_reminder_message(caf::actor_system& sys, std::string_view bytes, std::size_t skipped = 0);
 
 } // namespace caf_gossip

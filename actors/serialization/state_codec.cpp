@@ -109,12 +109,17 @@ bool holds_handle_or_message(entity_body& body, const entity_kind_type& type) {
   return holds_handle(write) || holds_message(body.as_actor().system(), write);
 }
 
-expected<typed_bytes> save_entity_state(entity_body& body, const entity_kind_type& type) {
-  assert(type.schema);
-  auto saved = type.schema->save(body.state_address());
-  if (saved && holds_message(body.as_actor().system(), writer_of(body, type)))
+expected<typed_bytes> save_checked_state(caf::actor_system& sys, const state_schema& schema,
+                                         void* state) {
+  auto saved = schema.save(state);
+  if (saved && holds_message(sys, [&](caf::serializer& sink) { return schema.write(sink, state); }))
     return refuse_message();
   return saved;
+}
+
+expected<typed_bytes> save_entity_state(entity_body& body, const entity_kind_type& type) {
+  assert(type.schema);
+  return save_checked_state(body.as_actor().system(), *type.schema, body.state_address());
 }
 
 expected<void> load_entity_state(entity_body& body, const entity_kind_type& type,

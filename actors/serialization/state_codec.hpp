@@ -18,6 +18,11 @@ namespace caf_gossip {
 class entity_body;
 struct entity_kind_type;
 struct value_trace;
+class state_schema;
+
+/// Like `state_schema::save`, but it also refuses a state that holds a message.
+[[nodiscard]] expected<typed_bytes> save_checked_state(caf::actor_system& sys,
+                                                       const state_schema& schema, void* state);
 
 /// Both need a portable state, and have the errors of `state_schema`.
 [[nodiscard]] expected<typed_bytes> save_entity_state(entity_body& body,

@@ -50,6 +50,28 @@ std::vector<expected<stored_state>> store_adapter::load(const std::vector<std::s
                          keys.size());
 }
 
+detail::loaded_items store_adapter::load_items(const detail::batch_part& part,
+                                               std::span<expected<stored_state>> rows) {
+  std::vector<row_id> entities;
+  std::vector<expected<stored_state>*> targets;
+  for (std::size_t index = 0; index < rows.size(); ++index)
+    if (part.needs_items[index] && rows[index] && detail::has_items(rows[index]->state)) {
+      entities.push_back({type_, part.keys[index]});
+      targets.push_back(&rows[index]);
+    }
+  detail::loaded_items items;
+  if (entities.empty())
+    return items;
+  auto loaded = call_store_for<stored_entity>(store_call::load, entities.size(),
+                                              [&] { return groups()->load_entities(entities); });
+  for (std::size_t index = 0; index < entities.size(); ++index) {
+    auto& row = *targets[index] = loaded.map([&](auto& all) { return std::move(all[index].row); });
+    if (row && detail::has_items(row->state))
+      items.emplace(entities[index].key, std::move((*loaded)[index].items));
+  }
+  return items;
+}
+
 expected<std::vector<write_tag>> store_adapter::check(const std::vector<std::string>& keys) {
   return call_store_for<write_tag>(store_call::check, keys.size(),
                                    [&] { return conditional_->load_tags(type_, keys); });
@@ -81,12 +103,6 @@ expected<std::vector<std::string>> store_adapter::unstored(const std::vector<std
 }
 
 std::vector<write_result> store_adapter::write(std::span<const store_write> writes) {
-  auto results = write_batch(writes);
-  monitor_.count_rows(results);
-  return results;
-}
-
-std::vector<write_result> store_adapter::write_batch(std::span<const store_write> writes) {
   const auto write_rows = [&] { return conditional_->write_rows(type_, writes); };
   if (conditional_ != nullptr)
     return result_for_each(
@@ -132,6 +148,7 @@ void store_adapter::write_finally(std::span<const store_write> writes) {
   while (!writes.empty()) {
     const auto count = std::min(writes.size(), storage_queue::batch_keys_max);
     const auto results = write(writes.first(count));
+    monitor_.count_rows(results);
     if (std::ranges::count(results, write_status::unknown, &write_result::status) > 0)
       return;
     writes = writes.subspan(count);

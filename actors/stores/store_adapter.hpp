@@ -12,8 +12,10 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/conditional_store.hpp"
 #include "caf_gossip/entities/shard.hpp"
+#include "caf_gossip/entities/store_batch.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entity_store.hpp"
+#include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip {
 
@@ -27,6 +29,9 @@ public:
   store_adapter(std::shared_ptr<entity_store> store, std::string type);
 
   [[nodiscard]] std::vector<expected<stored_state>> load(const std::vector<std::string>& keys);
+  /// Reads the loaded rows that have items again, in one snapshot with these.
+  [[nodiscard]] detail::loaded_items load_items(const detail::batch_part& part,
+                                                std::span<expected<stored_state>> rows);
   [[nodiscard]] expected<std::vector<write_tag>> check(const std::vector<std::string>& keys);
   [[nodiscard]] std::vector<write_result> write(std::span<const store_write> writes);
   /// Writes in batches until all are done or the store fails.
@@ -40,7 +45,10 @@ public:
   /// Returns those of the keys that have no stored state.
   [[nodiscard]] expected<std::vector<std::string>> unstored(const std::vector<std::string>& keys);
 
-  /// For any thread.
+  /// For any thread. `groups` returns nullptr for any other store.
+  [[nodiscard]] transactional_store* groups() const {
+    return dynamic_cast<transactional_store*>(conditional_);
+  }
   [[nodiscard]] store_monitor& monitor() { return monitor_; }
   [[nodiscard]] const std::string& type() const { return type_; }
 
@@ -52,7 +60,6 @@ private:
   expected<std::vector<Result>> call_store_for(store_call kind, std::size_t count,
                                                const Call& call);
 
-  [[nodiscard]] std::vector<write_result> write_batch(std::span<const store_write> writes);
   [[nodiscard]] expected<void> save_all(std::span<const store_write> writes);
   [[nodiscard]] std::vector<write_result> write_singly(std::span<const store_write> writes,
                                                        const error& batch_error);

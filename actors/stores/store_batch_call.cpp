@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <cassert>
 #include <iterator>
+#include <span>
 #include <utility>
 
+#include "actors/stores/effect_queries.hpp"
 #include "actors/stores/monitored_call.hpp"
 #include "caf_gossip/batching_support.hpp"
 #include "caf_gossip/conditional_store.hpp"
@@ -29,8 +31,8 @@ void store_batch_call::run() {
     auto* const client = next++->get();
     if (client == nullptr)
       return {};
-    auto rows = ticket_.lane == store_lane::poll ? detail::batch_part{{}, {}, {1, 0}}
-                                                 : client->take_rows(ticket_.lane, room);
+    auto rows = !has_rows(ticket_.lane) ? detail::batch_part{{}, {}, {1, 0}}
+                                        : client->take_rows(ticket_.lane, room);
     const auto size = rows.size;
     if (size.rows > 0)
       parts_.push_back({client, std::move(rows)});
@@ -45,6 +47,8 @@ void store_batch_call::run() {
     check();
   else if (operation == store_lane::write)
     write();
+  else if (has_query(operation))
+    query();
   else
     poll();
 }
@@ -88,14 +92,24 @@ expected<std::vector<stored_state>> store_batch_call::load_all(bool with_states)
 void store_batch_call::load() {
   auto rows = parts_.size() == 1 ? parts_[0].client->adapter().load(parts_[0].rows.keys)
                                  : result_for_each(load_all(true), ticket_.size.rows);
+  std::vector<detail::loaded_items> items;
+  for (std::span rest{rows}; const auto& entry : parts_) {
+    items.push_back(
+        entry.client->adapter().load_items(entry.rows, rest.first(entry.rows.size.rows)));
+    rest = rest.subspan(entry.rows.size.rows);
+    for (const auto& [key, own] : items.back())
+      for (const auto& [name, value] : own)
+        ticket_.size.bytes += name.size() + value.size();
+  }
   std::size_t failures = 0;
   for (const auto& row : rows) {
     failures += row ? 0U : 1U;
     ticket_.size.bytes += row ? row->state.size() : 0;
   }
   on_outcome_(failures);
-  distribute(std::move(rows), [this](store_client& client, auto own) {
-    client.loaded(ticket_.lane, std::move(own));
+  auto next_items = items.begin();
+  distribute(std::move(rows), [&](store_client& client, auto own) {
+    client.loaded(ticket_.lane, std::move(own), std::move(*next_items++));
   });
 }
 
@@ -111,22 +125,63 @@ void store_batch_call::check() {
     entry.client->checked(ticket_.lane, tags);
 }
 
-void store_batch_call::write() {
-  const bool is_shared = parts_.size() > 1;
-  const auto write_all = [this] {
+std::vector<write_result> store_batch_call::write_plain() {
+  std::size_t count = 0;
+  for (const auto& entry : parts_)
+    count += entry.rows.writes.size();
+  if (count == 0)
+    return {};
+  if (parts_.size() == 1)
+    return parts_[0].client->adapter().write(parts_[0].rows.writes);
+  const auto write_all = [&] {
     return with_count<write_result>(batching_->write_batch(typed(&detail::batch_part::writes)),
-                                    ticket_.size.rows);
+                                    count);
   };
-  auto results = is_shared ? result_for_each(
-                     monitored_call(monitors(), store_call::write, write_all), ticket_.size.rows)
-                           : parts_[0].client->adapter().write(parts_[0].rows.writes);
+  return result_for_each(monitored_call(monitors(), store_call::write, write_all), count);
+}
+
+std::vector<write_result> store_batch_call::commit_groups() {
+  std::vector<commit_group> groups;
+  for (auto& entry : parts_)
+    for (auto& [index, group] : entry.rows.groups)
+      groups.push_back(std::move(group));
+  if (groups.empty())
+    return {};
+  return monitored_commit(monitors(), *parts_[0].client->adapter().groups(), groups);
+}
+
+void store_batch_call::write() {
+  const auto written = write_plain();
+  const auto committed = commit_groups();
   on_outcome_(static_cast<std::size_t>(
-      std::ranges::count(results, write_status::unknown, &write_result::status)));
-  distribute(std::move(results), [&](store_client& client, const auto& own) {
-    if (is_shared)
-      client.adapter().monitor().count_rows(own);
-    client.written(ticket_.lane, own);
-  });
+      std::ranges::count(written, write_status::unknown, &write_result::status)
+      + std::ranges::count(committed, write_status::unknown, &write_result::status)));
+  std::span of_writes{written};
+  std::span of_groups{committed};
+  for (const auto& [client, rows] : parts_) {
+    const auto results = rows.merge_results(of_writes, of_groups);
+    of_writes = of_writes.subspan(rows.writes.size());
+    of_groups = of_groups.subspan(rows.groups.size());
+    client->adapter().monitor().count_rows(results);
+    client->written(ticket_.lane, results);
+  }
+}
+
+/// A failed scan does not count against the store, because a role may lack only its tables.
+void store_batch_call::query() {
+  std::vector<detail::effect_query> queries;
+  queries.reserve(parts_.size());
+  for (const auto& entry : parts_)
+    queries.push_back(entry.client->take_effect_query(ticket_.lane));
+  const bool is_lookup = ticket_.lane == detail::store_lane::lookup;
+  auto rows =
+      monitored_call(is_lookup ? monitors() : std::vector<store_monitor*>{}, store_call::load, [&] {
+        return execute_queries(*parts_[0].client->adapter().groups(), queries);
+      });
+  on_outcome_(is_lookup && !rows ? parts_.size() : 0);
+  for (std::size_t index = 0; index < parts_.size(); ++index)
+    parts_[index].client->queried(ticket_.lane,
+                                  rows.map([index](auto& all) { return std::move(all[index]); }));
 }
 
 void store_batch_call::poll() {

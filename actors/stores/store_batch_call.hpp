@@ -28,7 +28,7 @@ public:
   store_batch_call(entity_store& store, detail::store_ticket& ticket,
                    std::vector<std::shared_ptr<store_client>> clients, outcome_handler on_outcome);
 
-  /// Both block. `run` is for rows and polls.
+  /// Both block. `run` is for rows, polls and queries.
   void run();
   void probe(const std::string& cluster);
 
@@ -41,7 +41,11 @@ private:
   void load();
   void check();
   void write();
+  /// Both return the results of all parts.
+  [[nodiscard]] std::vector<write_result> write_plain();
+  [[nodiscard]] std::vector<write_result> commit_groups();
   void poll();
+  void query();
   /// Adds the claims among namesakes to the claims of all parts.
   [[nodiscard]] expected<std::vector<cluster_claims>>
   claim_by_member(const std::string& cluster, const std::vector<detail::type_claim>& by_name);

@@ -8,6 +8,7 @@
 #include "actors/stores/store_adapter.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/batching_store.hpp"
+#include "caf_gossip/entities/effect_query.hpp"
 #include "caf_gossip/entities/store_batch.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 
@@ -26,9 +27,13 @@ public:
 
   [[nodiscard]] virtual detail::batch_part take_rows(detail::store_lane lane,
                                                      detail::batch_size room) = 0;
-  virtual void loaded(detail::store_lane lane, std::vector<expected<stored_state>> rows) = 0;
+  virtual void loaded(detail::store_lane lane, std::vector<expected<stored_state>> rows,
+                      detail::loaded_items items) = 0;
   virtual void checked(detail::store_lane lane, const expected<std::vector<write_tag>>& tags) = 0;
   virtual void written(detail::store_lane lane, const std::vector<write_result>& results) = 0;
+
+  [[nodiscard]] virtual detail::effect_query take_effect_query(detail::store_lane lane) = 0;
+  virtual void queried(detail::store_lane lane, expected<detail::effect_rows> rows) = 0;
 
   /// After an offer of the lane `poll`.
   [[nodiscard]] virtual std::shared_ptr<const wakeup_query> take_query() = 0;

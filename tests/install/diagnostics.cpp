@@ -11,6 +11,9 @@
 
 #ifndef MISSING_INCLUDE
 #  include <caf_gossip/entities.hpp>
+#  include <caf_gossip/read_only.hpp>
+#  include <caf_gossip/stored_map.hpp>
+#  include <caf_gossip/transaction.hpp>
 
 #  include "install_seam/entity_uses.hpp"
 #endif
@@ -48,7 +51,9 @@ using counter = caf::typed_actor<caf_gossip::compat::signature<int, int>>;
 
 counter::behavior_type make_typed(counter::stateful_pointer<int> self, const std::string&) {
   return {[self](int amount) {
-    return pass_on(self, caf_gossip::entities_handle_of<std::string>(self), std::string{}, amount);
+    const auto counters = caf_gossip::entities_handle_of<std::string>(self);
+    caf_gossip::send_durable(self, counters, "anna", amount);
+    return pass_on(self, caf_gossip::once(counters, "key"), std::string{}, amount);
   }};
 }
 
@@ -85,6 +90,21 @@ void host(caf_gossip::cluster& node) {
   (void)upgrade(0, 1, [](auto old) { return old; });        // error: is not `auto`
   (void)upgrade(0, 1, [](int& old) { return old; });        // error: by const reference
   (void)upgrade(0, 1, [](forgetful) { return 0; });         // error: need an `inspect`
+  using caf_gossip::transaction;
+  using party = caf_gossip::participant<int, int>;
+  actor* const self = nullptr;
+  const caf::actor all;
+  const auto pay = [](party, party) {};
+  const auto promising = [](party) { return caf::result<int>{1}; };
+  (void)caf_gossip::once(1);                               // error: once takes the handle
+  (void)caf_gossip::send_durable(self, all, 1);            // error: send_durable takes
+  (void)caf_gossip::send_durable(self, counter{}, 1, 0.5); // error: send_durable takes
+  (void)transaction(node, "a", with_auto, all);            // error: function may be `auto`
+  (void)transaction(node, "a", pay, all);                  // error: entity type for each
+  (void)transaction(node, "a", promising, all);            // error: no caf::result
+  (void)transaction<counter>(node, "a", pay, all, all);    // error: or the transaction_handle
+  (void)caf_gossip::read_only(self, [](int&, int) {});     // error: a read-only handler
+  (void)caf_gossip::stored_map<int, forgetful>(self, "a"); // error: of a stored_map
 }
 
 #  endif

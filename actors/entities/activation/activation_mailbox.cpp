@@ -93,7 +93,8 @@ bool entity_activation::shed_if_expired(entity_envelope& envelope, duration wait
 bool entity_activation::report_unhandled() {
   if (invocation_ == nullptr || (invocation_->is_direct && !invocation_->message->mid.is_request()))
     return false;
-  const auto& call = *invocation_;
+  auto& call = *invocation_;
+  call.is_unhandled = true;
   const std::string text = "no handler matches the message";
   region_->monitor().count_failure(request_failure::unhandled, key_, text, &signature_);
   if (!call.is_intercepted)

@@ -138,8 +138,7 @@ void entity_activation::fire(entity_body& body, const reminder_entry& fired, wak
     return;
   }
   advance_reminder(turn_.edit_header(), fired.name, now); // The handler may set it again.
-  signature_ = compat::signature_of(element->content());
-  region_->monitor().begin_turn(probe_, signature_, region_->now());
+  note_decoded(*element);
   call_handler(body, *element, call);
   if (call.result == caf::invoke_message_result::skipped || outcome.is_unhandled)
     (void)put_reminder(turn_.edit_header(), fired);

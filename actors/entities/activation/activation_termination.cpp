@@ -37,7 +37,9 @@ bool is_missed_silently(const caf::mailbox_element& element) {
   return element.mid.is_async() && !content.match_elements<caf::exit_msg>()
          && !content.match_elements<caf::down_msg>() && !content.match_elements<caf::timeout_msg>()
          && !content.match_elements<caf::error>() && !content.match_elements<wakeup_signal>()
-         && !content.match_elements<passivation_signal>();
+         && !content.match_elements<passivation_signal>()
+         && !content.match_elements<durable_signal>() && !content.match_elements<suspend_signal>()
+         && !content.match_elements<resume_signal>();
 }
 
 } // namespace
@@ -104,6 +106,7 @@ void entity_activation::stop(entity_body& body, bool is_idle) {
     reports.report_missed(key_, 1,
                           "it had to terminate while it was waiting for a response; a leave waits "
                           "for half of gossip.leave-timeout, a rebalance for handoff_timeout");
+  is_stopping_ = true;
   begin_turn(false, nullptr);
   const auto record = decode_record(turn_.committed()).value_or(entity_record{});
   const typed_bytes committed{record.type, std::string{record.state}};

@@ -49,11 +49,11 @@ bool has_requester(const caf::scheduled_actor& self, const caf::mailbox_element&
 } // namespace
 
 entity_activation::entity_activation(std::shared_ptr<shard_region> region, std::string key,
-                                     std::string record)
+                                     std::string record, std::unique_ptr<detail::item_map> items)
     : region_(std::move(region)),
       key_(std::move(key)),
       mailbox_(region_->mailbox_memory()),
-      turn_(region_->config(), std::move(record)) {}
+      turn_(region_->config(), std::move(record), std::move(items)) {}
 
 // -- the start ------------------------------------------------------------------------------------
 
@@ -121,11 +121,13 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
     terminate(self, to_response(abandonment_error()));
   else if (turn_.number() == 1 && actor_control::has_called_quit(self)) // The factory has refused.
     terminate(self, self.fail_state());
+  else if (is_lent_)
+    return consume_while_lent(body, element);
   else if (must_wait(self, element))
     return result;
   else
     result = take_measured_turn(body, element);
-  if (body.waits_for_answers())
+  if (is_lent_ || body.waits_for_answers())
     return result;
   if (passivation_.take_request() && self.alive() && !refuses_passivation(body)) {
     is_forgotten_ = true;
@@ -143,8 +145,12 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
 
 bool entity_activation::must_wait(const caf::scheduled_actor& self, caf::mailbox_element& element) {
   auto* const envelope = entity_envelope::in(element);
+  if (envelope == nullptr && element.content().match_elements<suspend_signal>())
+    return first_message_ != nullptr || streaming_actor_;
   if (envelope == nullptr)
-    return false;
+    return element.content().match_elements<durable_signal>()
+           && (leaves_messages_unread_ || first_message_ != nullptr || !turn_.is_live()
+               || actor_control::has_called_quit(self) || actor_control::is_awaiting(self));
   const bool is_command = envelope->is_command();
   has_waiting_message_ = actor_control::is_awaiting(self) && (has_waiting_message_ || !is_command);
   if (is_command && has_waiting_message_
@@ -168,6 +174,7 @@ entity_activation::take_turn(entity_body& body, caf::mailbox_element& element, d
   auto& self = body.as_actor();
   auto* const envelope = entity_envelope::in(element);
   const auto& content = element.content();
+  const bool suspends = envelope == nullptr && content.match_elements<suspend_signal>();
   const bool may_run =
       begin_turn(!element.mid.is_request() || element.sender == self.ctrl(), envelope);
   invocation call{actor_control::checkpoint_of(self)};
@@ -180,11 +187,18 @@ entity_activation::take_turn(entity_body& body, caf::mailbox_element& element, d
       stop(body, mode == passivation_mode::if_idle);
       return call.result;
     }
+  } else if (suspends) {
+    call.has_no_handler_run = true;
+  } else if (envelope == nullptr && content.match_elements<durable_signal>()) {
+    on_durable(body, element, call);
   } else if (envelope == nullptr) {
     handle_message(body, element, true, call);
   } else if (!envelope->is_command()) {
-    call.has_expired = shed_if_expired(*envelope, waited);
-    if (!call.has_expired)
+    if (shed_if_expired(*envelope, waited))
+      call.has_no_handler_run = true;
+    else if (envelope->call)
+      handle_keyed(body, *envelope, call);
+    else
       handle_message(body, envelope->element(), false, call);
   } else if (execute(envelope->element(), true, self.context())) {
     self.quit();
@@ -197,6 +211,8 @@ entity_activation::take_turn(entity_body& body, caf::mailbox_element& element, d
     try_finish_reactivation(body);
   turn_.prepare(end_of(self, call), [&] { return serialize(body); });
   finish_turn(body, call);
+  if (suspends)
+    suspend(body);
   return call.result;
 }
 
@@ -215,7 +231,7 @@ void entity_activation::handle_message(entity_body& body, caf::mailbox_element& 
     if (call.is_intercepted)
       call.stage = compat::push_stage<response_interceptor>(
           self.system(), element, shared_from_this(), element,
-          is_direct || !is_request ? self.ctrl() : nullptr);
+          is_direct || !is_request ? self.ctrl() : nullptr, call.keyed);
     senders_.present(self.system(), element, call.stage);
   }
   invocation_ = &call;
@@ -262,7 +278,7 @@ turn_end entity_activation::end_of(caf::scheduled_actor& self, const invocation&
   if (!self.alive())
     return turn_end::stopped;
   // CAF offers a skipped message again after each other one.
-  return (call.result == caf::invoke_message_result::skipped || call.has_expired)
+  return (call.result == caf::invoke_message_result::skipped || call.has_no_handler_run)
                  && !streaming_actor_
              ? turn_end::skipped
              : turn_end::returned;

@@ -28,6 +28,7 @@
 #include "actors/entities/region/entity_monitor.hpp"
 #include "actors/messages/activation_signals.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/durable_messages.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
@@ -55,7 +56,11 @@ public:
     std::optional<error> rejection;
   };
 
-  entity_activation(std::shared_ptr<shard_region> region, std::string key, std::string record);
+  entity_activation(std::shared_ptr<shard_region> region, std::string key, std::string record,
+                    std::unique_ptr<detail::item_map> items);
+
+  /// Errors: invalid_state, if `self` is no entity.
+  [[nodiscard]] static expected<entity_activation*> of(caf::scheduled_actor* self);
 
   // -- for the actor ------------------------------------------------------------------------------
 
@@ -74,6 +79,14 @@ public:
   [[nodiscard]] entity_turn& turn() { return turn_; }
   [[nodiscard]] bool is_in_factory() const { return turn_.number() == 1 && !is_in_handler(); }
   void request_passivation() { passivation_.request(); }
+  void note_read_only() {
+    if (invocation_ != nullptr && !streaming_actor_)
+      turn_.note_read_only();
+  }
+  /// Errors: invalid_state, where no turn would commit an effect.
+  [[nodiscard]] expected<void> check_effects_allowed() const;
+  expected<void> send_durable(const detail::durable_send& message);
+  [[nodiscard]] expected<std::string> idempotency_key() const;
   /// The core knows only the earliest reminder. While that stays due, it has to be told of the
   /// next.
   void announce_next_reminder(compat::execution_unit* ctx);
@@ -132,8 +145,11 @@ private:
     bool is_direct = false;
     /// Another entity has delegated it.
     bool had_stages = false;
-    /// Nobody waits for the request any more, so no handler has run.
-    bool has_expired = false;
+    /// The message is consumed all the same.
+    bool has_no_handler_run = false;
+    bool is_unhandled = false;
+    std::shared_ptr<const detail::keyed_call> keyed{};
+    const durable_signal* durable = nullptr;
   };
 
   // entity_activation.cpp: turns
@@ -177,6 +193,18 @@ private:
   void on_wakeup(entity_body& body, caf::mailbox_element& signal, invocation& call);
   void try_finish_reactivation(entity_body& body);
   void fire(entity_body& body, const reminder_entry& fired, wake_time now, invocation& call);
+
+  // activation_effects.cpp
+  /// Names the message that the present signal or envelope stands for.
+  void note_decoded(const caf::mailbox_element& message);
+  void handle_keyed(entity_body& body, entity_envelope& envelope, invocation& call);
+  void on_durable(entity_body& body, caf::mailbox_element& signal, invocation& call);
+
+  // activation_loans.cpp
+  void suspend(entity_body& body);
+  caf::invoke_message_result consume_while_lent(entity_body& body, caf::mailbox_element& element);
+  void resume(entity_body& body, const std::optional<std::string>& record);
+  void terminate_lent(entity_body& body);
 
   // activation_commands.cpp
   /// Returns whether the command deletes the entity.
@@ -222,6 +250,8 @@ private:
   /// A delivered message waits behind an awaited response, and a deletion must not overtake it.
   bool has_waiting_message_ = false;
   bool has_warned_ = false;
+  bool is_lent_ = false;
+  bool is_stopping_ = false;
   compat::sender_table senders_;
   /// The last turn that has called `when_durable`.
   turn_number barrier_turn_ = 0;

@@ -9,20 +9,13 @@
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
+#include "caf_gossip/once.hpp"
+#include "caf_gossip/read_only.hpp"
 #include "caf_gossip/reminders.hpp"
 
 namespace caf_gossip {
 
 namespace {
-
-expected<entity_activation*> activation_of(caf::scheduled_actor* self) {
-  auto* body = dynamic_cast<entity_body*>(self);
-  auto* activation = body == nullptr ? nullptr : dynamic_cast<entity_activation*>(body->home());
-  if (activation == nullptr)
-    return fail(errc::invalid_state,
-                "this actor is no entity; expected the `self` of an entity's factory");
-  return activation;
-}
 
 expected<void> add_reminder(caf::scheduled_actor& self, entity_activation& activation,
                             const std::string& name, detail::reminder_time time,
@@ -53,36 +46,64 @@ expected<void> add_reminder(caf::scheduled_actor& self, entity_activation& activ
 
 /// The functions of reminders.hpp return no error.
 void quit_unless_entity(caf::scheduled_actor* self) {
-  if (!activation_of(self))
+  if (!entity_activation::of(self))
     self->quit(to_caf({errc::invalid_state, "only an entity can have reminders"}));
 }
 
 } // namespace
 
+expected<entity_activation*> entity_activation::of(caf::scheduled_actor* self) {
+  auto* body = dynamic_cast<entity_body*>(self);
+  auto* activation = body == nullptr ? nullptr : dynamic_cast<entity_activation*>(body->home());
+  if (activation == nullptr)
+    return fail(errc::invalid_state,
+                "this actor is no entity; expected the `self` of an entity's factory");
+  return activation;
+}
+
 expected<void> detail::check_entity(caf::scheduled_actor* self) {
-  return activation_of(self).map([](const entity_activation*) {});
+  return entity_activation::of(self).map([](const entity_activation*) {});
 }
 
 caf::strong_actor_ptr detail::durability_barrier(caf::scheduled_actor* self) {
-  const auto activation = activation_of(self);
+  const auto activation = entity_activation::of(self);
   return activation ? (*activation)->durability_barrier(self->system())
                     : make_durability_barrier(self->system(), nullptr);
 }
 
 expected<void> passivate(caf::scheduled_actor* self) {
-  return activation_of(self).map(
+  return entity_activation::of(self).map(
       [](entity_activation* activation) { activation->request_passivation(); });
 }
 
+expected<void> detail::send_from_entity(caf::scheduled_actor* self, const durable_send& message) {
+  const auto activation = entity_activation::of(self);
+  if (activation)
+    return (*activation)->send_durable(message);
+  const error failure{errc::invalid_state, "only an entity can call send_durable; use once"};
+  self->quit(to_caf(failure)); // Callers may ignore the result.
+  return tl::unexpected<error>{failure};
+}
+
+expected<std::string> idempotency_key(caf::scheduled_actor* self) {
+  return entity_activation::of(self).and_then(
+      [](const entity_activation* activation) { return activation->idempotency_key(); });
+}
+
+void detail::note_read_only(caf::scheduled_actor* self) {
+  if (const auto activation = entity_activation::of(self))
+    (*activation)->note_read_only();
+}
+
 expected<void> detail::abort_turn(caf::scheduled_actor* self, std::string reason) {
-  return activation_of(self).map([&](entity_activation* activation) {
+  return entity_activation::of(self).map([&](entity_activation* activation) {
     activation->turn().fail({errc::entity_failed, std::move(reason)});
   });
 }
 
 expected<void> detail::set_reminder(caf::scheduled_actor* self, const std::string& name,
                                     reminder_time time, const caf::message& message) {
-  return activation_of(self).and_then([&](entity_activation* activation) {
+  return entity_activation::of(self).and_then([&](entity_activation* activation) {
     auto added = add_reminder(*self, *activation, name, time, message);
     if (!added)
       activation->turn().fail(added.error());
@@ -91,7 +112,7 @@ expected<void> detail::set_reminder(caf::scheduled_actor* self, const std::strin
 }
 
 expected<bool> detail::cancel_reminder(caf::scheduled_actor* self, const std::string& name) {
-  return activation_of(self).map([&](entity_activation* activation) {
+  return entity_activation::of(self).map([&](entity_activation* activation) {
     auto& turn = activation->turn();
     return find_reminder(turn.header(), name) != nullptr
            && remove_reminder(turn.edit_header(), name);
@@ -100,12 +121,13 @@ expected<bool> detail::cancel_reminder(caf::scheduled_actor* self, const std::st
 
 expected<std::optional<unix_time>> detail::reminder_due(caf::scheduled_actor* self,
                                                         const std::string& name) {
-  return activation_of(self).map([&](entity_activation* activation) -> std::optional<unix_time> {
-    const auto* found = find_reminder(activation->turn().header(), name);
-    if (found == nullptr)
-      return std::nullopt;
-    return unix_time{std::chrono::milliseconds{found->due}};
-  });
+  return entity_activation::of(self).map(
+      [&](entity_activation* activation) -> std::optional<unix_time> {
+        const auto* found = find_reminder(activation->turn().header(), name);
+        if (found == nullptr)
+          return std::nullopt;
+        return unix_time{std::chrono::milliseconds{found->due}};
+      });
 }
 
 void set_reminder_message(caf::scheduled_actor* self, const std::string& name,

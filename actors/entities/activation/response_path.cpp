@@ -7,6 +7,7 @@
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/error.hpp"
 #include "actors/passed_message.hpp"
+#include "actors/serialization/stored_messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/actors.hpp"
@@ -28,6 +29,12 @@ const caf::error* error_in(const caf::mailbox_element& element) {
   return content.match_elements<caf::error>() ? &content.get_as<caf::error>(0) : nullptr;
 }
 
+void replace_content(caf::mailbox_element_ptr& response, caf::message content) {
+  auto stages = compat::take_stages(*response);
+  response = compat::make_element(response->sender, response->mid, std::move(content));
+  compat::set_stages(*response, std::move(stages));
+}
+
 /// A handler that passes on the failure of another entity commits, so its response must not report
 /// a rollback.
 void remove_rollback_cause(caf::mailbox_element_ptr& response) {
@@ -37,13 +44,10 @@ void remove_rollback_cause(caf::mailbox_element_ptr& response) {
   auto text = text_of_context(failure.context());
   if (cause_in(text))
     text.erase(text.rfind(" ["));
-  auto stages = compat::take_stages(*response);
-  response = compat::make_element(
-      response->sender, response->mid,
-      caf::make_message(failure == errc::entity_failed
-                            ? to_caf({errc::application_error, text})
-                            : compat::with_context(failure, caf::make_message(text))));
-  compat::set_stages(*response, std::move(stages));
+  replace_content(response,
+                  caf::make_message(failure == errc::entity_failed
+                                        ? to_caf({errc::application_error, text})
+                                        : compat::with_context(failure, caf::make_message(text))));
 }
 
 class durability_actor final : public compat::mailboxless_actor {
@@ -93,12 +97,14 @@ void held_response::complete(const std::optional<error>& failure, compat::execut
 response_interceptor::response_interceptor(caf::actor_config& cfg,
                                            std::shared_ptr<entity_activation> activation,
                                            const caf::mailbox_element& request,
-                                           caf::actor_control_block* responder)
+                                           caf::actor_control_block* responder,
+                                           std::shared_ptr<const detail::keyed_call> keyed)
     : response_stage(cfg),
       activation_(std::move(activation)),
       responder_(responder),
       id_(request.mid),
-      origin_(activation_->turn().number()) {
+      origin_(activation_->turn().number()),
+      keyed_(std::move(keyed)) {
   activation_->count_open_requests(1);
 }
 
@@ -121,16 +127,34 @@ void response_interceptor::on_response(caf::mailbox_element_ptr response,
       && cause_of(*failure) != errc::application_error) {
     activation_->report_withheld_result(from_caf(*failure).text);
   } else if (id_.is_request() || !response->content().empty()) {
-    if (failure != nullptr && compat::is_broken_promise(*failure))
+    const bool is_dropped = failure != nullptr && compat::is_broken_promise(*failure);
+    if (is_dropped)
       response = compat::make_element(requester(), id_, caf::make_message(dropped_request()));
     else if (failure != nullptr && activation_->is_in_handler())
       remove_rollback_cause(response);
-    activation_->add_output(
-        {std::make_unique<held_response>(activation_, std::move(response), responder_.lock())},
-        origin_, ctx);
+    auto receipt = is_first && keyed_ && !is_dropped ? store(response) : nullptr;
+    if (is_first)
+      keyed_.reset();
+    activation_->add_output({.payload = std::make_unique<held_response>(
+                                 activation_, std::move(response), responder_.lock()),
+                             .receipt = std::move(receipt)},
+                            origin_, ctx);
   }
   if (is_first)
     activation_->count_open_requests(-1);
+}
+
+std::unique_ptr<receipt_completion>
+response_interceptor::store(caf::mailbox_element_ptr& response) {
+  if (const auto* failure = error_in(*response))
+    activation_->count_failure(request_failure::application_error, from_caf(*failure).text);
+  auto encoded = encode_response(home_system(), compat::take_content(*response));
+  if (!encoded && activation_->is_in_handler())
+    activation_->turn().fail(encoded.error());
+  auto receipt = std::make_unique<receipt_completion>(
+      receipt_completion{std::move(keyed_), response_or_error(home_system(), std::move(encoded))});
+  replace_content(response, caf::make_message(keyed_response{receipt->response}));
+  return receipt;
 }
 
 void response_interceptor::on_destroy() {
@@ -140,8 +164,10 @@ void response_interceptor::on_destroy() {
 
 bool response_interceptor::cancel() {
   const bool was_open = status_.exchange(request_status::cancelled) == request_status::open;
-  if (was_open)
+  if (was_open) {
+    keyed_.reset();
     activation_->count_open_requests(-1);
+  }
   return was_open;
 }
 

@@ -44,7 +44,8 @@ class response_interceptor final : public compat::response_stage {
 public:
   /// Create it in the turn that receives the request.
   response_interceptor(caf::actor_config& cfg, std::shared_ptr<entity_activation> activation,
-                       const caf::mailbox_element& request, caf::actor_control_block* responder);
+                       const caf::mailbox_element& request, caf::actor_control_block* responder,
+                       std::shared_ptr<const detail::keyed_call> keyed);
 
   [[nodiscard]] static response_interceptor& from(const caf::strong_actor_ptr& stage) {
     return *static_cast<response_interceptor*>(stage->get());
@@ -60,11 +61,15 @@ private:
 
   void on_response(caf::mailbox_element_ptr response, compat::execution_unit* ctx) override;
   void on_destroy() override;
+  /// Replaces the content with its stored form.
+  [[nodiscard]] std::unique_ptr<receipt_completion> store(caf::mailbox_element_ptr& response);
 
   const std::shared_ptr<entity_activation> activation_;
   const caf::weak_actor_ptr responder_;
   const caf::message_id id_;
   const turn_number origin_;
+  /// Null unless the request has a key and is open. The thread that closes the request takes it.
+  std::shared_ptr<const detail::keyed_call> keyed_;
   std::atomic<request_status> status_{request_status::open};
 };
 

@@ -152,4 +152,18 @@ expected<void> check_key_type(const cluster& node, actor_directory& directory,
   return {};
 }
 
+expected<std::string> published_inbox_database(const cluster& node, const std::string& type) {
+  const auto profiles = published_profiles(node, host_profile_key, type);
+  const auto excluded = published_profiles(node, required_profile_key, type);
+  if (const auto marks = node.get_merged_map_state(write_behind_key, type);
+      marks && marks->contains(type))
+    return fail(errc::invalid_argument,
+                "it needs write-through; remove save_after from the entity type "
+                    + in_quotes(type));
+  for (const auto& [member, profile] : profiles)
+    if (!excluded.contains(member))
+      return profile.store_identity;
+  return fail(errc::invalid_state, "no member hosts the entity type " + in_quotes(type));
+}
+
 } // namespace caf_gossip

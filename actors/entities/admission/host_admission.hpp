@@ -86,4 +86,8 @@ private:
 [[nodiscard]] expected<void> check_key_type(const cluster& node, actor_directory& directory,
                                             const std::string& type, const std::string& key_type);
 
+/// See `region_store::inbox_database`.
+[[nodiscard]] expected<std::string> published_inbox_database(const cluster& node,
+                                                             const std::string& type);
+
 } // namespace caf_gossip

@@ -182,6 +182,11 @@ void entity_faults::add_notices(const host_notices& notices, std::vector<finding
   if (parked.size() > named_max)
     result.push_back({std::to_string(parked.size() - named_max) + " more entities are parked",
                       "list them with `gossipctl entities parked`"});
+  if (notices.backlogged)
+    result.push_back({"entity " + reports_.printed_id(*notices.backlogged)
+                          + " has a backlog of durable messages beyond a tenth of inbox_max",
+                      "look for a failing or slow handler with `gossipctl top`, or spread the "
+                      "messages over more entities"});
   if (notices.are_wakeups_paused)
     result.push_back({"wakeups are paused: no reminder fires, and no entity is reactivated",
                       paused_wakeups_advice});

@@ -52,6 +52,8 @@ struct host_notices {
   /// is false.
   std::string rival_cluster;
   bool has_claim = true;
+  /// The entity with the longest inbox, if that is long.
+  std::optional<std::string> backlogged{};
 };
 
 /// The findings are gossiped, so a fault that continues keeps its text.

@@ -49,7 +49,7 @@ struct health_field {
   std::uint64_t entity_stats::*value;
 };
 
-inline constexpr std::array<health_field, 9> health_fields{{
+inline constexpr std::array<health_field, 11> health_fields{{
     {"unsaved", &entity_stats::unsaved},
     {"unreadable", &entity_stats::unreadable},
     {"overdue_reminders", &entity_stats::overdue_reminders},
@@ -59,6 +59,8 @@ inline constexpr std::array<health_field, 9> health_fields{{
     {"store_failures", &entity_stats::store_failures},
     {"store_delay_ms", &entity_stats::store_delay_ms},
     {"store_failing", &entity_stats::store_failing},
+    {"inbox_messages", &entity_stats::inbox_messages},
+    {"parked_messages", &entity_stats::parked_messages},
 }};
 
 /// Writes only the values that have changed.

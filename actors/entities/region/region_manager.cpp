@@ -104,6 +104,10 @@ void region_manager::refresh() {
     for (const auto& member : node_.blocks())
       if (member.reason != block_reason::gracefully_left)
         view.blocked.push_back({member.id, member.incarnation, {}});
+  if (const auto& config = region_->config();
+      config.has_groups && !config.has_effects()
+      && !node_.get_map_state(write_behind_key, config.type).value_or(std::nullopt))
+    (void)node_.set_map_state(write_behind_key, config.type, byte_buffer(1));
   if (admission_) {
     const auto previous_problem = admission_->problem();
     if (!admission_->update(view, proxy_, is_leaving(), *this)
@@ -153,10 +157,13 @@ void region_manager::publish_stats() {
   const bool is_store_slow =
       region_->store().monitor().add_to(stats, std::chrono::steady_clock::now());
   const bool has_claim = probe.rival_cluster.empty() || region_->storage().may_wake();
-  const bool has_findings = region_->monitor().tick(
-      node_,
-      {region_->parked(), region_->are_wakeups_paused(), std::move(probe.rival_cluster), has_claim},
-      clock().now());
+  host_notices notices{region_->parked(), region_->are_wakeups_paused(),
+                       std::move(probe.rival_cluster), has_claim};
+  region_->decide([&](const entity_core& core, time_point) {
+    if (core.backlog().longest > region_->config().inbox_max / 10)
+      notices.backlogged = core.backlog().longest_key;
+  });
+  const bool has_findings = region_->monitor().tick(node_, notices, clock().now());
   // An activation can get stuck in a message that its region does not see.
   if (is_store_slow || has_findings || stats.running > 0 || stats.store_failing > 0
       || !fitness_.is_fit())

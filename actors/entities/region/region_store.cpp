@@ -1,9 +1,12 @@
 #include "actors/entities/region/region_store.hpp"
 
+#include <chrono>
 #include <utility>
 
+#include "actors/entities/admission/host_admission.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/cluster.hpp"
 #include "seam/runtime.hpp"
 
 namespace caf_gossip {
@@ -42,6 +45,25 @@ region_store::probe_status region_store::status() const {
 bool region_store::may_wake() const {
   const std::lock_guard guard{mutex_};
   return claim_.may_wake() && namesakes_.may_wake();
+}
+
+expected<std::string> region_store::inbox_database() {
+  if (region_.type().make)
+    return region_.config().require_effects("it").map(
+        [&] { return adapter_.groups()->identity(); });
+  const auto now = region_.now();
+  std::unique_lock guard{mutex_};
+  if (now < inbox_database_until_)
+    return inbox_database_;
+  guard.unlock();
+  auto published = published_inbox_database(cluster::of(region_.system()), region_.name());
+  guard.lock();
+  if (published || published.error().code != errc::invalid_state)
+    inbox_database_ = std::move(published);
+  else if (inbox_database_until_ == time_point::min())
+    return published;
+  inbox_database_until_ = now + std::chrono::seconds{1};
+  return inbox_database_;
 }
 
 // -- actions --------------------------------------------------------------------------------------
@@ -88,9 +110,22 @@ detail::batch_part region_store::take_rows(detail::store_lane lane, detail::batc
   return part;
 }
 
-void region_store::loaded(detail::store_lane lane, std::vector<expected<stored_state>> rows) {
-  finish(rows.size(),
-         [&](entity_core& core, time_point now) { core.loaded(lane, std::move(rows), now); });
+void region_store::loaded(detail::store_lane lane, std::vector<expected<stored_state>> rows,
+                          detail::loaded_items items) {
+  finish(rows.size(), [&](entity_core& core, time_point now) {
+    core.loaded(lane, std::move(rows), now, std::move(items));
+  });
+}
+
+detail::effect_query region_store::take_effect_query(detail::store_lane lane) {
+  detail::effect_query query;
+  finish(0, [&](entity_core& core, time_point now) { query = core.take_query(lane, now); });
+  return query;
+}
+
+void region_store::queried(detail::store_lane lane, expected<detail::effect_rows> rows) {
+  finish(rows ? rows->receipts.size() + rows->inboxes.size() : 0,
+         [&](entity_core& core, time_point now) { core.queried(lane, std::move(rows), now); });
 }
 
 void region_store::checked(detail::store_lane lane, const expected<std::vector<write_tag>>& tags) {

@@ -48,11 +48,17 @@ public:
   [[nodiscard]] probe_status status() const;
   /// False before the first probe of a built-in store, and while another cluster has the claim.
   [[nodiscard]] bool may_wake() const;
+  /// Returns the identity of the store in which the type's hosts read durable messages. It stays
+  /// known while they are away. Errors: invalid_argument; invalid_state before the first host.
+  [[nodiscard]] expected<std::string> inbox_database();
 
 private:
   [[nodiscard]] detail::batch_part take_rows(detail::store_lane lane,
                                              detail::batch_size room) override;
-  void loaded(detail::store_lane lane, std::vector<expected<stored_state>> rows) override;
+  void loaded(detail::store_lane lane, std::vector<expected<stored_state>> rows,
+              detail::loaded_items items) override;
+  [[nodiscard]] detail::effect_query take_effect_query(detail::store_lane lane) override;
+  void queried(detail::store_lane lane, expected<detail::effect_rows> rows) override;
   void checked(detail::store_lane lane, const expected<std::vector<write_tag>>& tags) override;
   void written(detail::store_lane lane, const std::vector<write_result>& results) override;
   [[nodiscard]] std::shared_ptr<const wakeup_query> take_query() override;
@@ -72,6 +78,8 @@ private:
   mutable std::mutex mutex_;
   std::shared_ptr<const wakeup_query> query_;
   std::string failure_;
+  expected<std::string> inbox_database_;
+  time_point inbox_database_until_ = time_point::min();
   detail::wakeup_claim claim_;
   detail::namesake_claim namesakes_;
   std::uint64_t roster_hash_ = 0;

@@ -49,7 +49,8 @@ constexpr std::chrono::milliseconds stats_delay{500};
 /// The regions whose executor this thread is. Such a thread must never wait for another executor.
 thread_local std::size_t executing_regions = 0;
 
-entity_config entity_config_for(const config& node, const entity_options& options, bool is_host) {
+entity_config entity_config_for(const config& node, const std::string& name,
+                                const entity_options& options, bool is_host) {
   constexpr std::size_t overhead = shard_placement::batch_bytes + (std::size_t{64} << 10U);
   entity_config result{.idle = clamp_limit(options.idle),
                        .wait = clamp_limit(options.wait),
@@ -63,7 +64,9 @@ entity_config entity_config_for(const config& node, const entity_options& option
                        .running_max = options.running_max,
                        .states_max = options.states_max,
                        .mailbox_max = options.mailbox_max,
-                       .mailbox_bytes_max = node.network_bytes_max / 4};
+                       .mailbox_bytes_max = node.network_bytes_max / 4,
+                       .type = name,
+                       .inbox_max = options.inbox_max};
   if (options.request_age_max.count() > 0)
     result.request_age_max = clamp_limit(options.request_age_max);
   if (is_host)
@@ -74,6 +77,7 @@ entity_config entity_config_for(const config& node, const entity_options& option
     result.running_bytes_max = options.running_bytes_max;
   const auto* conditional = dynamic_cast<const conditional_store*>(options.store.get());
   result.store = conditional != nullptr ? store_kind::conditional : store_kind::unconditional;
+  result.has_groups = dynamic_cast<const transactional_store*>(conditional) != nullptr;
   result.store_name = conditional != nullptr ? conditional->description() : "the custom store";
   if (options.save_after != entity_options::write_through)
     result.save_after = clamp_limit(options.save_after);
@@ -91,6 +95,16 @@ std::uint64_t random_origin() {
 
 caf::mailbox_element_ptr for_region(entity_message message) {
   return entity_envelope::address(entity_envelope::addressee::region, std::move(message));
+}
+
+std::unique_ptr<entity_payload> make_envelope(caf::mailbox_element_ptr element, bool may_be_seen) {
+  std::shared_ptr<const detail::keyed_call> call;
+  if (const auto& content = element->content();
+      content.size() == 2 && content.match_element<keyed_request>(1))
+    call = std::make_shared<detail::keyed_call>(content.get_as<keyed_request>(1).call());
+  auto envelope = std::make_unique<entity_envelope>(std::move(element), may_be_seen);
+  envelope->call = std::move(call);
+  return envelope;
 }
 
 /// As the last stage of a request, it makes the response pass through this node.
@@ -120,7 +134,7 @@ shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind
       module_(*entity_services::of(sys)),
       name_(std::move(name)),
       type_(std::move(type)),
-      config_(entity_config_for(*module_.status(), options, type_.make != nullptr)),
+      config_(entity_config_for(*module_.status(), name_, options, type_.make != nullptr)),
       has_virtual_clock_(is_deterministic(sys)),
       subscriptions_(sys, *this),
       reports_(sys, name_, type_, config_),
@@ -200,8 +214,7 @@ void shard_region::receive(caf::mailbox_element_ptr element, compat::execution_u
   if (has_header && entity_envelope::in(*element) != nullptr) // It could not be sent.
     message = entity_envelope::unwrap(std::move(element));
   else
-    message.payload =
-        std::make_unique<entity_envelope>(std::move(element), message.header.may_be_seen);
+    message.payload = make_envelope(std::move(element), message.header.may_be_seen);
   // A tool that knows an id only as bytes sends a header without an origin or a number.
   const bool is_new = message.header.origin == 0 && !message.header.is_inherited();
   route(std::move(message), is_new, ctx);
@@ -210,9 +223,8 @@ void shard_region::receive(caf::mailbox_element_ptr element, compat::execution_u
 void shard_region::send(std::string key, caf::mailbox_element_ptr element,
                         compat::execution_unit* ctx) {
   const bool is_seen = may_be_seen(*element);
-  route({{std::move(key), 0, 0, 0, is_seen},
-         std::make_unique<entity_envelope>(std::move(element), is_seen)},
-        true, ctx);
+  route({{std::move(key), 0, 0, 0, is_seen}, make_envelope(std::move(element), is_seen)}, true,
+        ctx);
 }
 
 void shard_region::route(entity_message message, bool is_new, compat::execution_unit* ctx) {
@@ -450,14 +462,16 @@ void shard_region::run(entity_action::send_control& action, const action_context
 
 void shard_region::run(entity_action::forward& action, const action_context& context) {
   auto& envelope = static_cast<entity_envelope&>(*action.message.payload);
-  if (const auto gate =
-          envelope.is_command() ? context.to.gates.find(action.to.id) : context.to.gates.end();
-      gate != context.to.gates.end() && gate->second->revision == 0)
+  const bool is_keyed = envelope.call != nullptr;
+  if (const auto gate = is_keyed || envelope.is_command() ? context.to.gates.find(action.to.id)
+                                                          : context.to.gates.end();
+      gate != context.to.gates.end() && gate->second->revision < (is_keyed ? effects_revision : 1))
     return decide([&](entity_core& core, time_point) {
       core.reject(std::move(action.message),
-                  {errc::invalid_state, "the entity's owner " + in_quotes(action.to.id)
-                                            + " runs a release that cannot describe or delete "
-                                              "entities; upgrade it"});
+                  {errc::invalid_state,
+                   "the entity's owner " + in_quotes(action.to.id) + " runs a release that cannot "
+                       + (is_keyed ? "handle keyed requests" : "describe or delete entities")
+                       + "; upgrade it"});
     });
   if (action.message.header.is_inherited())
     keep_response_route(wire(), envelope);
@@ -518,8 +532,8 @@ void shard_region::run(entity_action::activate& action, const action_context&) {
   entities_.resize(std::max(entities_.size(), std::size_t{action.index} + 1));
   auto& entity = entities_[action.index];
   assert(!entity.activation);
-  entity.activation = std::make_shared<entity_activation>(shared_from_this(), std::move(action.key),
-                                                          std::move(action.state));
+  entity.activation = std::make_shared<entity_activation>(
+      shared_from_this(), std::move(action.key), std::move(action.state), std::move(action.items));
 }
 
 const shard_region::hosted_entity& shard_region::start(activation_index index,
@@ -570,9 +584,11 @@ void shard_region::run(entity_action::release_shard& action, const action_contex
 void shard_region::run(entity_action::reap& action, const action_context&) {
   auto [unread, rejection] = std::exchange(entities_[action.index], {}).activation->take_unread();
   decide([&, &messages = unread, &reason = rejection](entity_core& core, time_point at) {
-    if (reason)
+    if (reason) {
       for (auto& message : std::exchange(messages, {}))
         core.reject(std::move(message), *reason);
+      core.failed_to_start(action.key, *reason, at);
+    }
     core.reaped(action.key, std::move(messages), at);
   });
 }

@@ -87,6 +87,8 @@ public:
 
   /// A message has come to the proxy.
   void receive(caf::mailbox_element_ptr element, compat::execution_unit* ctx);
+  void receive(const member_ref& from, const detail::entity_notice& notice,
+               compat::execution_unit* ctx);
   /// Sends to an entity wherever it is. The first value of the element stands in for the id.
   void send(std::string key, caf::mailbox_element_ptr element, compat::execution_unit* ctx);
   /// The proxy `origin` of another process recalls its messages.
@@ -199,6 +201,14 @@ private:
   void run(entity_action::report_loss& action, const action_context& context);
   void run(entity_action::warn& action, const action_context& context);
   void run(entity_action::report_side& action, const action_context& context);
+
+  // region_effects.cpp
+  void run(entity_action::replay& action, const action_context& context);
+  void run(entity_action::deliver_durable& action, const action_context& context);
+  void run(entity_action::suspend& action, const action_context& context);
+  void run(entity_action::resume& action, const action_context& context);
+  void run(entity_action::notify& action, const action_context& context);
+  void run(entity_action::hint& action, const action_context& context);
 
   caf::actor_system& system_;
   entity_services& module_;

@@ -88,6 +88,8 @@ struct entity_options {
   /// The serialized states of this node's activations. With a store and without `remember`, the
   /// least recently used entities are passivated to stay below it.
   std::size_t running_bytes_max = std::size_t{128} << 20U;
+  /// `send_durable` from this type fails while about this many messages wait for the receiver.
+  std::size_t inbox_max = 100'000;
 };
 
 /// The last message of an entity that moves or is idle, if it has a handler for it. Where the state
@@ -95,6 +97,11 @@ struct entity_options {
 struct entity_ends {};
 
 CAF_GOSSIP_FIELDS(entity_ends)
+
+/// Precedes the receiver's id and the values of a durable message that the receiver has refused.
+struct returned_message {};
+
+CAF_GOSSIP_FIELDS(returned_message)
 
 template <class Key, class Handle>
 struct with_identity {

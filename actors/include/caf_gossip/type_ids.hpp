@@ -39,6 +39,7 @@ struct describe_entity;
 struct disseminated;
 struct down_member;
 struct entity_ends;
+struct returned_message;
 struct entity_info;
 struct entity_key_page;
 struct entity_state_unreadable;
@@ -220,5 +221,6 @@ CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::list_entities))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_key_page))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::describe_entity))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::delete_entity))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::returned_message))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip)

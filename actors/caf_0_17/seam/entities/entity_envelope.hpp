@@ -66,6 +66,7 @@ public:
     auto envelope = std::make_unique<entity_envelope>(std::move(original), may_be_seen());
     envelope->bytes_ = bytes_;
     envelope->arrival = arrival;
+    envelope->call = call ? std::make_shared<detail::keyed_call>(*call) : nullptr;
     return {*static_cast<const entity_header*>(header_.get()), std::move(envelope)};
   }
 

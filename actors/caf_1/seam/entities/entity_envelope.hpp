@@ -80,6 +80,7 @@ public:
     envelope->is_command_ = is_command_;
     envelope->has_id_ = has_id_;
     envelope->arrival = arrival;
+    envelope->call = call ? std::make_shared<detail::keyed_call>(*call) : nullptr;
     return {*header_, std::move(envelope)};
   }
 

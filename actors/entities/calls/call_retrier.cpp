@@ -1,0 +1,169 @@
+#include "actors/entities/calls/call_retrier.hpp"
+
+#include <random>
+#include <tuple>
+
+#include <caf/sec.hpp>
+
+#include "actors/directory/actor_directory.hpp"
+#include "actors/directory/published_actor.hpp"
+#include "actors/entities/region/shard_region.hpp"
+#include "actors/links/remoting.hpp"
+#include "actors/serialization/stored_messages.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/failure_cause.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+constexpr unsigned attempt_bits = 8;
+
+detail::attempt_failure classify_attempt(const caf::error& failure) {
+  using enum detail::attempt_failure;
+  const auto reason = from_caf(failure);
+  const auto cause = cause_of(reason);
+  if (cause == errc::entity_failed || cause == errc::application_error
+      || reason.code == errc::invalid_argument || failure == caf::sec::unknown_type)
+    return permanent;
+  if (cause == errc::limit_reached || reason.text.find("request_age_max") != std::string::npos)
+    return overload;
+  return failure == caf::sec::request_receiver_down && !not_delivered(failure) ? disconnect
+                                                                               : transient;
+}
+
+} // namespace
+
+call_retrier::call_retrier(caf::actor_config& cfg, std::shared_ptr<actor_directory> directory)
+    : service_actor(cfg), directory_(std::move(directory)), random_(std::random_device{}()) {
+  std::random_device device;
+  for (key_prefix_ = "g"; key_prefix_.size() <= 16;)
+    key_prefix_.push_back(static_cast<char>(device()));
+}
+
+void call_retrier::on_exit() {
+  calls_.clear();
+  sender_ = nullptr;
+  directory_ = nullptr;
+}
+
+void call_retrier::add(std::shared_ptr<retried_call> call) {
+  if (!sender_)
+    sender_ = function_actor::make(
+        system(), [self = caf::actor_cast<caf::actor>(this)](caf::mailbox_element& element) {
+          if (element.mid.is_response())
+            post<call_retrier>(self, [id = element.mid.request_id().integer_value(),
+                                      content = compat::take_content(element)](auto& retrier) {
+              retrier.on_response(id, content);
+            });
+        });
+  if (call->request.id.empty())
+    call->request.id = key_prefix_ + std::to_string(last_number_);
+  bytes_ += call->request.message.size();
+  const auto entry = calls_.emplace_hint(calls_.end(), ++last_number_, std::move(call));
+  if (calls_.size() <= calls_max && bytes_ <= bytes_max)
+    return attempt(entry);
+  give_up(entry, as_not_delivered(to_caf(
+                     {errc::limit_reached, "a node has at most " + std::to_string(calls_max)
+                                               + " keyed requests with " + std::to_string(bytes_max)
+                                               + " bytes in flight"})));
+}
+
+time_point call_retrier::proceed(time_point now) {
+  while (!deadlines_.empty() && deadlines_.begin()->first <= now)
+    if (const auto entry = calls_.find(deadlines_.begin()->second); entry->second->is_in_flight)
+      on_failure(entry, to_caf({errc::timeout, "no response has arrived within retry_for"}));
+    else
+      attempt(entry);
+  return deadlines_.empty() ? never : deadlines_.begin()->first;
+}
+
+void call_retrier::attempt(call_map::iterator entry) {
+  auto& call = *entry->second;
+  const auto id = caf::make_message_id(entry->first << attempt_bits | ++call.attempt);
+  call.is_in_flight = true;
+  call.request.needs_lookup |= call.schedule.is_in_doubt();
+  set_due(entry, call.schedule.attempt_deadline(clock().now()));
+  if (call.region)
+    call.region->send(call.target,
+                      compat::make_element(sender_, id, caf::make_message(true, call.request)),
+                      context());
+  else if (const auto coordinator = choose_coordinator(call))
+    compat::enqueue(coordinator, sender_, id, caf::make_message(call.request), context());
+  else
+    on_failure(entry, as_not_delivered(
+                          to_caf({errc::actor_not_found, "no member has registered the transaction "
+                                                             + in_quotes(call.target)})));
+}
+
+/// All callers prefer the same member, so that its rounds compete with no others.
+caf::strong_actor_ptr call_retrier::choose_coordinator(retried_call& call) const {
+  const auto rank = [&](const listed_actor& listed) {
+    const bool is_leaving = listed.local ? directory_->is_leaving() : listed.link->is_draining();
+    return std::tuple<bool, bool, const node_id&>{is_leaving, listed.member.id == call.avoided,
+                                                  listed.member.id};
+  };
+  const auto candidates = directory_->index().find(transaction_name(call.target));
+  const listed_actor* best = nullptr;
+  for (const auto& listed : *candidates)
+    if (best == nullptr || rank(*listed) < rank(*best))
+      best = listed.get();
+  if (best == nullptr)
+    return nullptr;
+  call.coordinator = best->member.id;
+  return best->handle();
+}
+
+void call_retrier::on_response(std::uint64_t request_id, const caf::message& response) {
+  const auto entry = calls_.find(request_id >> attempt_bits);
+  if (entry == calls_.end())
+    return;
+  auto& call = *entry->second;
+  if (response.match_elements<keyed_response>()) {
+    call.caller.respond(decode_response(system(), response.get_as<keyed_response>(0).response),
+                        context());
+    erase(entry);
+  } else if (response.match_elements<caf::error>() && call.is_in_flight
+             && static_cast<std::uint8_t>(request_id) == call.attempt) {
+    on_failure(entry, response.get_as<caf::error>(0));
+  }
+}
+
+void call_retrier::on_failure(call_map::iterator entry, const caf::error& failure) {
+  auto& call = *entry->second;
+  call.is_in_flight = false;
+  if (failure == caf::sec::request_receiver_down || cause_of(failure) == errc::store_unavailable)
+    call.avoided = call.coordinator;
+  const auto next = call.schedule.failed(classify_attempt(failure), !not_delivered(failure),
+                                         clock().now(), random_.fraction());
+  if (next != never)
+    return set_due(entry, next);
+  if (!call.schedule.is_in_doubt())
+    return give_up(entry, failure);
+  // The period hides a cause that would promise a rollback.
+  const auto text = from_caf(failure).text;
+  give_up(entry, to_caf({errc::timeout, "the outcome is unknown: " + text
+                                            + (cause_in(text) == errc::entity_failed ? "." : "")}));
+}
+
+void call_retrier::give_up(call_map::iterator entry, const caf::error& failure) {
+  if (auto& caller = entry->second->caller; caller.has_requester())
+    caller.fail(failure, !not_delivered(failure), context());
+  else
+    directory_->wire()->give_up(*compat::make_element(nullptr, caf::make_message_id(), {}),
+                                failure);
+  erase(entry);
+}
+
+void call_retrier::set_due(call_map::iterator entry, time_point due) {
+  deadlines_.erase({std::exchange(entry->second->due, due), entry->first});
+  deadlines_.emplace(due, entry->first);
+}
+
+void call_retrier::erase(call_map::iterator entry) {
+  deadlines_.erase({entry->second->due, entry->first});
+  bytes_ -= entry->second->request.message.size();
+  calls_.erase(entry);
+}
+
+} // namespace caf_gossip

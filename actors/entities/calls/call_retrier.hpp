@@ -1,0 +1,82 @@
+/// Sends the keyed requests of one node, and repeats them as `retry_schedule` says.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "actors/entities/calls/open_request.hpp"
+#include "actors/entities/calls/service_actor.hpp"
+#include "actors/messages/call_messages.hpp"
+#include "caf_gossip/base/member_ref.hpp"
+#include "caf_gossip/base/random.hpp"
+#include "caf_gossip/entities/calls/retry_schedule.hpp"
+
+namespace caf_gossip {
+
+class actor_directory;
+class shard_region;
+
+struct retried_call {
+  retried_call(caf::mailbox_element& element, time_point deadline)
+      : caller(element), schedule(deadline) {}
+
+  open_request caller;
+  detail::retry_schedule schedule;
+  /// An entity in this region, or without a region the name of a transaction.
+  std::shared_ptr<shard_region> region;
+  std::string target;
+  /// An empty id is generated.
+  keyed_request request;
+
+  std::uint8_t attempt = 0;
+  bool is_in_flight = false;
+  /// Of the next attempt, or of the timeout.
+  time_point due = never;
+  /// Of a transaction: the last coordinator, and one that has failed.
+  node_id coordinator;
+  node_id avoided;
+};
+
+class call_retrier final : public service_actor {
+public:
+  static constexpr std::size_t calls_max = 1'000'000;
+  static constexpr std::size_t bytes_max = std::size_t{256} << 20U;
+
+  call_retrier(caf::actor_config& cfg, std::shared_ptr<actor_directory> directory);
+
+  void add(std::shared_ptr<retried_call> call);
+
+  void on_exit() override;
+  [[nodiscard]] const char* name() const override { return "caf_gossip.call_retrier"; }
+
+private:
+  using call_map = std::map<std::uint64_t, std::shared_ptr<retried_call>>;
+
+  time_point proceed(time_point now) override;
+  void attempt(call_map::iterator entry);
+  /// Returns null if no member has registered the transaction.
+  [[nodiscard]] caf::strong_actor_ptr choose_coordinator(retried_call& call) const;
+  void on_response(std::uint64_t request_id, const caf::message& response);
+  void on_failure(call_map::iterator entry, const caf::error& failure);
+  void give_up(call_map::iterator entry, const caf::error& failure);
+  void set_due(call_map::iterator entry, time_point due);
+  void erase(call_map::iterator entry);
+
+  std::shared_ptr<actor_directory> directory_;
+  /// The sender of all attempts. A request id is a call's number followed by its `attempt`.
+  caf::strong_actor_ptr sender_;
+  call_map calls_;
+  std::set<std::pair<time_point, std::uint64_t>> deadlines_;
+  std::uint64_t last_number_ = 0;
+  std::size_t bytes_ = 0;
+  /// Random, so generated keys differ between processes.
+  std::string key_prefix_;
+  random_source random_;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,78 @@
+#include "actors/entities/calls/call_services.hpp"
+
+#include <utility>
+
+#include "actors/directory/actor_directory.hpp"
+#include "actors/directory/published_actor.hpp"
+#include "actors/entities/calls/call_retrier.hpp"
+#include "actors/entities/calls/coordinator_actor.hpp"
+#include "actors/entities/entity_services.hpp"
+#include "actors/entities/region/shard_region.hpp"
+#include "actors/stores/storage_worker.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+
+namespace caf_gossip {
+
+caf::actor call_services::retrier(caf::actor_system& sys) {
+  const std::lock_guard guard{mutex_};
+  if (retrier_ || is_cleared_)
+    return retrier_;
+  if (auto* module = entity_services::of(sys)) {
+    retrier_ = sys.spawn<call_retrier, caf::hidden>(module->directory());
+    module->add(retrier_);
+  }
+  return retrier_;
+}
+
+expected<void> call_services::add(caf::actor_system& sys,
+                                  const std::shared_ptr<const hosted_transaction>& transaction) {
+  auto& region = *transaction->regions.front();
+  auto& module = region.services();
+  const auto& name = transaction->name;
+  std::unique_lock guard{mutex_};
+  if (is_cleared_)
+    return fail(errc::already_stopped, "this node is terminating");
+  if (transactions_.contains(name))
+    return fail(errc::already_started, "this node already has the transaction " + in_quotes(name));
+  auto& coordinator = coordinators_[region.store().groups()->identity()];
+  if (!coordinator) {
+    const auto worker = spawn_storage_worker(sys);
+    coordinator = sys.spawn<coordinator_actor, caf::hidden>(worker);
+    module.add(coordinator);
+    module.add(worker);
+  }
+  const auto entry = transactions_[name] = coordinator_actor::make_entry(coordinator, transaction);
+  guard.unlock();
+  auto published =
+      module.directory()->publish(transaction_name(name), entry, transaction->definition.interface);
+  guard.lock();
+  if (!published)
+    transactions_.erase(name);
+  return published;
+}
+
+void call_services::granted(const std::string& type, const std::vector<detail::loan_ref>& loans) {
+  if (loans.empty())
+    return;
+  std::unique_lock guard{mutex_};
+  const auto coordinators = coordinators_;
+  guard.unlock();
+  for (const auto& [store, coordinator] : coordinators)
+    service_actor::post<coordinator_actor>(coordinator,
+                                           [=](auto& actor) { actor.granted(type, loans); });
+}
+
+void call_services::clear() {
+  std::unique_lock guard{mutex_};
+  is_cleared_ = true;
+  const auto retrier = std::exchange(retrier_, nullptr);
+  const auto coordinators = std::exchange(coordinators_, {});
+  const auto transactions = std::exchange(transactions_, {});
+  guard.unlock();
+  if (retrier)
+    compat::send_exit(retrier);
+  for (const auto& [store, coordinator] : coordinators)
+    compat::send_exit(coordinator);
+}
+
+} // namespace caf_gossip

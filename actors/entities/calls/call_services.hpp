@@ -1,0 +1,40 @@
+/// The retrier and the transaction coordinators of one node. Each is spawned at its first use.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include <caf/actor.hpp>
+#include <caf/fwd.hpp>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/entity_notice.hpp"
+
+namespace caf_gossip {
+
+struct hosted_transaction;
+
+/// Thread-safe. No region is called under `mutex_`.
+class call_services {
+public:
+  /// Returns a `call_retrier`; null after `clear`.
+  [[nodiscard]] caf::actor retrier(caf::actor_system& sys);
+  /// Publishes the transaction. Errors: already_started, already_stopped, and those of `publish`.
+  [[nodiscard]] expected<void> add(caf::actor_system& sys,
+                                   const std::shared_ptr<const hosted_transaction>& transaction);
+  void granted(const std::string& type, const std::vector<detail::loan_ref>& loans);
+  void clear();
+
+private:
+  std::mutex mutex_;
+  caf::actor retrier_;
+  /// By the identity of the store.
+  std::map<std::string, caf::actor> coordinators_;
+  std::map<std::string, caf::strong_actor_ptr> transactions_;
+  bool is_cleared_ = false;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,192 @@
+// The handles that `once` and `transaction` return.
+#include <chrono>
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <caf/make_actor.hpp>
+
+#include "actors/directory/actor_directory.hpp"
+#include "actors/directory/published_actor.hpp"
+#include "actors/entities/calls/call_retrier.hpp"
+#include "actors/entities/calls/transaction_request.hpp"
+#include "actors/entities/entity_services.hpp"
+#include "actors/entities/entity_types.hpp"
+#include "actors/entities/region/shard_region.hpp"
+#include "actors/links/remoting.hpp"
+#include "actors/serialization/reminder_codec.hpp"
+#include "actors/serialization/state_schema.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/once.hpp"
+#include "seam/messages.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+constexpr std::size_t idempotency_key_bytes_max = 1024;
+
+struct keyed_target {
+  /// One of these two is set, unless `once` has got another handle.
+  std::shared_ptr<shard_region> region{};
+  std::string transaction{};
+  actor_interface interface {};
+  std::optional<std::string> key{};
+  once_options options{};
+
+  [[nodiscard]] std::chrono::milliseconds key_lifetime() const {
+    using namespace std::chrono_literals;
+    return options.key_lifetime.value_or(key ? 24h : 10min);
+  }
+
+  [[nodiscard]] expected<void> check() const {
+    if (!region && transaction.empty())
+      return fail(errc::invalid_argument,
+                  "once needs a handle from `entities` or `transaction` on this node");
+    if (key && (key->empty() || key->size() > idempotency_key_bytes_max))
+      return fail(errc::invalid_argument, "an idempotency key must have 1 to "
+                                              + std::to_string(idempotency_key_bytes_max)
+                                              + " bytes");
+    if (options.retry_for.count() <= 0 || key_lifetime() <= options.retry_for
+        || key_lifetime() > std::chrono::years{100})
+      return fail(errc::invalid_argument, "retry_for must be 1ms or more, and key_lifetime longer "
+                                          "than retry_for and at most 100 years");
+    return {};
+  }
+};
+
+class keyed_handle final : public compat::mailboxless_actor {
+public:
+  keyed_handle(caf::actor_config& cfg, keyed_target target)
+      : compat::mailboxless_actor(cfg), target_(std::move(target)) {}
+
+  static caf::strong_actor_ptr make(caf::actor_system& sys, keyed_target target) {
+    caf::actor_config cfg;
+    return caf::make_actor<keyed_handle, caf::strong_actor_ptr>(sys.next_actor_id(), sys.node(),
+                                                                &sys, cfg, std::move(target));
+  }
+
+  [[nodiscard]] const keyed_target& target() const { return target_; }
+  [[nodiscard]] std::set<std::string> message_types() const override {
+    return target_.region ? target_.region->type().interface : target_.interface;
+  }
+
+private:
+  void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit*) override {
+    auto& sys = home_system();
+    const auto* module = entity_services::of(sys);
+    if (element->content().match_elements<caf::exit_msg>())
+      return;
+    if (module == nullptr || !module->directory() || !module->directory()->wire())
+      return turn_back(*element, to_caf({errc::not_started, "this node has no entities"}));
+    if (auto call = target_.check().and_then([&] { return make_call(*element); }))
+      service_actor::post<call_retrier>(
+          module->entities().calls().retrier(sys),
+          [added = std::move(*call)](auto& retrier) mutable { retrier.add(std::move(added)); });
+    else
+      module->directory()->wire()->give_up(*element, to_caf(call.error()));
+  }
+
+  expected<std::shared_ptr<retried_call>> make_call(caf::mailbox_element& element) const {
+    auto& sys = home_system();
+    auto content = compat::copy_content(element);
+    auto name = target_.transaction;
+    if (target_.region) {
+      const auto key = target_.region->type().key_of(content);
+      if (!key)
+        return tl::unexpected<error>{key.error()};
+      name.assign(key->begin(), key->end());
+      content = compat::without_first(content);
+    }
+    auto message = encode_reminder_message(sys, content);
+    if (!message)
+      return fail(message.error().code, "cannot send a keyed request: " + message.error().text);
+    auto call =
+        std::make_shared<retried_call>(element, sys.clock().now() + target_.options.retry_for);
+    // The database has no virtual clock.
+    const auto now = std::chrono::system_clock::now().time_since_epoch();
+    call->region = target_.region;
+    call->target = std::move(name);
+    call->request = {target_.key ? 'k' + *target_.key : "",
+                     (now + target_.key_lifetime()) / std::chrono::milliseconds{1},
+                     target_.key.has_value(), std::move(*message)};
+    return call;
+  }
+
+  const keyed_target target_;
+};
+
+expected<void> check_participant(shard_region* region, const detail::participant_type& type,
+                                 shard_region* first) {
+  if (region == nullptr || !region->type().make)
+    return fail(errc::invalid_argument, "each handle must be that of a type which this node hosts");
+  const auto invalid = [&](const char* text) {
+    return fail(errc::invalid_argument, "the entity type " + in_quotes(region->name()) + text);
+  };
+  if (auto supported = region->config().require_effects("it"); !supported)
+    return supported;
+  if (region->config().stale_reads)
+    return invalid(" must not have stale_reads");
+  if (!region->type().schema->format().has_type_of(state_format{*type.state})
+      || region->type().key_type != type.key_type)
+    return invalid(" has another state type or id type than its participant");
+  if (region->store().groups()->identity() != first->store().groups()->identity())
+    return invalid(" must use the same database as the other participants");
+  return {};
+}
+
+} // namespace
+
+caf::strong_actor_ptr detail::make_keyed_handle(const caf::strong_actor_ptr& target,
+                                                std::optional<std::string> key,
+                                                const once_options& options) {
+  if (!target)
+    return nullptr;
+  const auto* keyed = dynamic_cast<const keyed_handle*>(target->get());
+  auto result = keyed != nullptr ? keyed->target() : keyed_target{entity_types::region_of(target)};
+  if (key)
+    result.key = std::move(key);
+  result.options = options;
+  return keyed_handle::make(*target->home_system, std::move(result));
+}
+
+expected<caf::strong_actor_ptr> detail::find_transaction(caf::actor_system& sys,
+                                                         const std::string& name,
+                                                         const actor_interface& interface) {
+  const auto* module = entity_services::of(sys);
+  if (module == nullptr || !module->directory())
+    return fail(errc::not_started, "the module is not running; call caf_gossip::load");
+  if (name.empty() || !check_actor_name(transaction_name(name)))
+    return fail(errc::invalid_argument,
+                "the name of a transaction must have 1 to 239 bytes and no control characters");
+  if (auto found = module->directory()->find(transaction_name(name), interface);
+      !found && found.error().code != errc::actor_not_found
+      && (found.error().code != errc::wrong_interface || !interface.empty()))
+    return found;
+  return keyed_handle::make(sys, {.transaction = name, .interface = interface});
+}
+
+expected<caf::strong_actor_ptr>
+detail::add_transaction(caf::actor_system& sys, const std::string& name,
+                        transaction_definition definition,
+                        const std::vector<caf::strong_actor_ptr>& handles) {
+  std::vector<std::shared_ptr<shard_region>> regions;
+  for (const auto& handle : handles) {
+    const auto& type = definition.types.at(regions.size());
+    auto* const region = regions.emplace_back(entity_types::region_of(handle)).get();
+    if (const auto valid = check_participant(region, type, regions.front().get()); !valid)
+      return fail(valid.error().code, "transaction " + in_quotes(name) + ": " + valid.error().text);
+  }
+  auto& calls = regions.front()->services().entities().calls();
+  const auto hosted = std::make_shared<const hosted_transaction>(
+      hosted_transaction{name, std::move(definition), std::move(regions)});
+  return find_transaction(sys, name, {})
+      .and_then([&](const auto&) { return calls.add(sys, hosted); })
+      .and_then([&] { return find_transaction(sys, name, hosted->definition.interface); });
+}
+
+} // namespace caf_gossip

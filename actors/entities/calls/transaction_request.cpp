@@ -1,0 +1,164 @@
+#include "actors/entities/calls/transaction_request.hpp"
+
+#include <chrono>
+#include <map>
+
+#include "actors/entities/calls/outbox.hpp"
+#include "actors/entities/region/shard_region.hpp"
+#include "actors/links/remoting.hpp"
+#include "actors/serialization/reminder_codec.hpp"
+#include "actors/serialization/state_codec.hpp"
+#include "actors/serialization/state_schema.hpp"
+#include "actors/serialization/stored_messages.hpp"
+#include "actors/type_ids.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/base/text/thrown.hpp"
+#include "seam/message_signature.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+class state_copy final : public detail::participant_copy {
+public:
+  state_copy(shard_region& region, const std::string& key) : region_(region), key_(key) {}
+
+  [[nodiscard]] void* state() const override { return state_.get(); }
+
+  expected<void> send(const detail::durable_send& message) override {
+    auto sent = make_outbox_message(region_, key_, message, true).and_then([&](auto&& encoded) {
+      effects_.send(std::forward<decltype(encoded)>(encoded));
+      return effects_.bytes <= detail::turn_effects::bytes_max
+                 ? expected<void>{}
+                 : fail(errc::limit_reached, "the durable messages of a participant are too large");
+    });
+    if (all_sent_)
+      all_sent_ = sent;
+    return sent;
+  }
+
+  expected<void> load(const std::optional<entity_record>& record) {
+    const auto& type = region_.type();
+    is_new_ = !record;
+    if (record && type.may_use_last_message && record->type == state_type{}
+        && region_.wire().decode(record->state))
+      return fail(errc::invalid_argument, "its stored state is the result of entity_ends");
+    return type.schema->format().construct().and_then([&](std::shared_ptr<void> state) {
+      state_ = std::move(state);
+      return is_new_ || (type.may_use_last_message && record->state.empty())
+                 ? expected<void>{}
+                 : type.schema->load(state_.get(), record->type, record->state);
+    });
+  }
+
+  expected<detail::participant_change> save() {
+    const auto& schema = *region_.type().schema;
+    return save_checked_state(region_.system(), schema, state_.get()).map([&](typed_bytes saved) {
+      detail::participant_change change{std::nullopt, std::move(effects_.change.sent)};
+      if (!is_new_ || !region_.defaults().is_default(schema, saved))
+        change.state = std::move(saved);
+      return change;
+    });
+  }
+
+  [[nodiscard]] const expected<void>& all_sent() const { return all_sent_; }
+  [[nodiscard]] tl::unexpected<error> blame(const error& failure) const {
+    return fail(errc::entity_failed, region_.reports().label(key_) + failure.text);
+  }
+
+private:
+  shard_region& region_;
+  const std::string& key_;
+  std::shared_ptr<void> state_;
+  bool is_new_ = false;
+  detail::turn_effects effects_;
+  expected<void> all_sent_;
+};
+
+} // namespace
+
+caf::actor_system& transaction_request::system() const {
+  return transaction_->regions.front()->system();
+}
+
+expected<void> transaction_request::decode(const keyed_request& request) {
+  auto arguments = decode_reminder_message(system(), request.message);
+  if (!arguments)
+    return tl::unexpected<error>{arguments.error()};
+  arguments_ = std::move(*arguments);
+  const auto ids = transaction_->definition.ids_in(arguments_);
+  if (!ids)
+    return fail(errc::invalid_argument,
+                "the values " + compat::to_text(system(), compat::signature_of(arguments_))
+                    + " do not match its parameters; send an id for each participant");
+  std::map<row_id, std::size_t> known;
+  for (std::size_t parameter = 0; parameter < ids->size(); ++parameter)
+    for (const auto& id : (*ids)[parameter]) {
+      if (!id)
+        return fail(errc::invalid_argument, id.error().text);
+      auto& region = *transaction_->regions[parameter];
+      const auto [entry, is_new] =
+          known.try_emplace({region.name(), {id->begin(), id->end()}}, participants.size());
+      positions_.push_back(entry->second);
+      if (is_new) {
+        participants.push_back(entry->first);
+        regions_.push_back(&region);
+      }
+    }
+  key = request.call();
+  key.id = 't' + transaction_->name + '\0' + key.id;
+  return detail::check_expiry(key, transaction_->regions.front()->time_of_day()
+                                       / std::chrono::milliseconds{1});
+}
+
+expected<detail::transaction_output>
+transaction_request::run(std::span<const std::optional<entity_record>> records) {
+  std::vector<state_copy> copies;
+  copies.reserve(records.size());
+  for (std::size_t index = 0; index < records.size(); ++index) {
+    auto& copy = copies.emplace_back(*regions_[index], participants[index].key);
+    if (const auto loaded = copy.load(records[index]); !loaded)
+      return copy.blame(loaded.error());
+  }
+  std::vector<detail::participant_copy*> bound;
+  bound.reserve(positions_.size());
+  for (const auto position : positions_)
+    bound.push_back(&copies[position]);
+  caf::message result;
+  if (const auto thrown =
+          thrown_by([&] { result = transaction_->definition.run(arguments_, bound.begin()); }))
+    return fail(errc::entity_failed, "its function has thrown: " + *thrown);
+  auto response = encode_response(system(), result);
+  if (!response)
+    return fail(errc::entity_failed, response.error().text);
+  detail::transaction_output output{std::move(*response)};
+  for (auto& copy : copies) {
+    if (!copy.all_sent())
+      return copy.blame(copy.all_sent().error());
+    if (result.match_elements<caf::error>())
+      continue;
+    auto change = copy.save();
+    if (!change)
+      return copy.blame(change.error());
+    output.changes.push_back(std::move(*change));
+  }
+  return output;
+}
+
+void transaction_request::respond(expected<std::string> response, compat::execution_unit* ctx) {
+  caller_->respond(
+      caf::make_message(keyed_response{response_or_error(system(), std::move(response))}), ctx);
+}
+
+void transaction_request::reject(const error& failure, bool is_in_doubt,
+                                 compat::execution_unit* ctx) {
+  const auto text = "transaction " + in_quotes(transaction_->name) + ": " + failure.text;
+  if (!participants.empty())
+    regions_.front()->monitor().count_failure(failure_kind_of(failure), participants.front().key,
+                                              text, nullptr);
+  // Only an error that is retried leaves the caller in doubt.
+  caller_->fail(to_caf({is_in_doubt ? errc::timeout : failure.code, text}),
+                is_in_doubt || failure.code == errc::entity_failed, ctx);
+}
+
+} // namespace caf_gossip

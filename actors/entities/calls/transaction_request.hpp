@@ -1,0 +1,57 @@
+/// One call of a transaction at its coordinator: decodes it, and runs its function on records.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <caf/message.hpp>
+
+#include "actors/entities/calls/open_request.hpp"
+#include "actors/messages/call_messages.hpp"
+#include "caf_gossip/entities/calls/transaction_batch.hpp"
+#include "caf_gossip/transaction_support.hpp"
+
+namespace caf_gossip {
+
+class shard_region;
+
+struct hosted_transaction {
+  std::string name;
+  detail::transaction_definition definition;
+  /// One for each of the definition's types.
+  std::vector<std::shared_ptr<shard_region>> regions;
+};
+
+class transaction_request final : public detail::transaction_call {
+public:
+  transaction_request(std::shared_ptr<const hosted_transaction> transaction,
+                      std::shared_ptr<open_request> caller)
+      : transaction_(std::move(transaction)), caller_(std::move(caller)) {}
+
+  /// Sets the key and the participants. Errors: invalid_argument.
+  [[nodiscard]] expected<void> decode(const keyed_request& request);
+  [[nodiscard]] expected<detail::transaction_output>
+  run(std::span<const std::optional<entity_record>> records) override;
+
+  void respond(expected<std::string> response, compat::execution_unit* ctx);
+  /// Also counts the failure for the first participant's type.
+  void reject(const error& failure, bool is_in_doubt, compat::execution_unit* ctx);
+
+private:
+  [[nodiscard]] caf::actor_system& system() const;
+
+  const std::shared_ptr<const hosted_transaction> transaction_;
+  const std::shared_ptr<open_request> caller_;
+  caf::message arguments_;
+  /// Of each participant.
+  std::vector<shard_region*> regions_;
+  /// The participant for each id of the call.
+  std::vector<std::size_t> positions_;
+};
+
+} // namespace caf_gossip

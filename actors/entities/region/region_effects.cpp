@@ -1,0 +1,77 @@
+// The actions of a `shard_region` for keyed requests, durable messages and loans.
+#include <utility>
+
+#include "actors/directory/published_actor.hpp"
+#include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/entity_services.hpp"
+#include "actors/entities/entity_types.hpp"
+#include "actors/entities/region/shard_region.hpp"
+#include "actors/passed_message.hpp"
+#include "actors/serialization/stored_messages.hpp"
+#include "actors/type_ids.hpp"
+#include "seam/entities/entity_envelope.hpp"
+#include "seam/mailbox.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+template <class Signal>
+void signal_activation(const caf::strong_actor_ptr& actor, Signal signal,
+                       compat::execution_unit* ctx) {
+  if (actor)
+    compat::enqueue(actor, nullptr, caf::make_message_id(), caf::make_message(std::move(signal)),
+                    ctx);
+}
+
+} // namespace
+
+void shard_region::receive(const member_ref& from, const detail::entity_notice& notice,
+                           compat::execution_unit* ctx) {
+  module_.entities().calls().granted(name_, notice.granted);
+  drive(ctx, [&](entity_core& core, time_point at) { core.receive(from, notice, at); });
+}
+
+void shard_region::run(entity_action::replay& action, const action_context& context) {
+  answer_request(
+      static_cast<entity_envelope&>(*action.request).element(), nullptr,
+      caf::make_message(keyed_response{response_or_error(system_, std::move(action.response))}),
+      context.unit);
+}
+
+void shard_region::run(entity_action::deliver_durable& action, const action_context& context) {
+  signal_activation(start(action.index, context.unit).actor,
+                    durable_signal{std::move(action.message), action.is_retry}, context.unit);
+}
+
+void shard_region::run(entity_action::suspend& action, const action_context& context) {
+  if (auto& entity = entities_[action.index]; std::exchange(entity.is_started, true))
+    signal_activation(entity.actor, suspend_signal{}, context.unit);
+  else
+    entity.activation->close_without_actor(context.unit);
+}
+
+void shard_region::run(entity_action::resume& action, const action_context& context) {
+  signal_activation(entities_[action.index].actor, resume_signal{std::move(action.record)},
+                    context.unit);
+}
+
+void shard_region::run(entity_action::notify& action, const action_context& context) {
+  const member_ref self{own_id(), 0, {}};
+  if (action.to.id == self.id)
+    return receive(self, *action.notice, context.unit);
+  if (const auto gate = context.to.gates.find(action.to.id);
+      gate != context.to.gates.end() && gate->second->revision >= effects_revision)
+    compat::enqueue(gate->second->handle(), nullptr, caf::make_message_id(),
+                    caf::make_message(control_header{name_, self}, std::move(*action.notice)),
+                    context.unit);
+}
+
+void shard_region::run(entity_action::hint& action, const action_context& context) {
+  if (const auto receivers = module_.entities().find(action.type))
+    receivers->drive(context.unit, [&](entity_core& core, time_point at) {
+      core.notify_owners({.hinted = std::move(action.keys)}, at);
+    });
+}
+
+} // namespace caf_gossip

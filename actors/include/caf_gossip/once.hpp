@@ -1,0 +1,66 @@
+/// Requests to entities that take effect exactly once. Docs: exactly-once.md.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include <caf/actor_cast.hpp>
+#include <caf/actor_control_block.hpp>
+#include <caf/fwd.hpp>
+
+#include "caf_gossip/base/errc.hpp"
+
+namespace caf_gossip {
+
+struct once_options {
+  /// A request is retried for this long. Give the request itself a longer timeout.
+  std::chrono::milliseconds retry_for{std::chrono::seconds{30}};
+  /// How long the store remembers a key: by default 10 minutes if generated, 24 hours if chosen.
+  /// It must exceed `retry_for`.
+  std::optional<std::chrono::milliseconds> key_lifetime{};
+};
+
+namespace detail {
+
+[[nodiscard]] caf::strong_actor_ptr make_keyed_handle(const caf::strong_actor_ptr& target,
+                                                      std::optional<std::string> key,
+                                                      const once_options& options);
+
+template <class Handle>
+[[nodiscard]] Handle with_key(const Handle& target, std::optional<std::string> key,
+                              const once_options& options) {
+  constexpr bool is_handle = requires {
+    typename Handle::signatures;
+  };
+  static_assert(is_handle, "once takes the handle of an entity type or of a transaction");
+  if constexpr (is_handle)
+    return caf::actor_cast<Handle>(
+        make_keyed_handle(caf::actor_cast<caf::strong_actor_ptr>(target), std::move(key), options));
+  else
+    return target;
+}
+
+} // namespace detail
+
+/// Returns a handle that gives each request a new idempotency key, and retries it after failures of
+/// the network, the hosts and the store. `target` comes from this node's `entities` or
+/// `transaction`. After a wrong use each request fails with `invalid_argument`.
+template <class Handle>
+[[nodiscard]] Handle once(const Handle& target, const once_options& options = {}) {
+  return detail::with_key(target, std::nullopt, options);
+}
+
+/// The same with a key of 1 to 1024 bytes. A later request with this key to the same entity, from
+/// any process, gets the stored response.
+template <class Handle>
+[[nodiscard]] Handle once(const Handle& target, std::string key, const once_options& options = {}) {
+  return detail::with_key(target, std::move(key), options);
+}
+
+/// For calls to outside services: 32 hexadecimal digits that are the same each time an entity
+/// handles this keyed request or durable message. Errors: invalid_state, in any other handler.
+[[nodiscard]] expected<std::string> idempotency_key(caf::scheduled_actor* self);
+
+} // namespace caf_gossip

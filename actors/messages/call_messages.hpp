@@ -1,0 +1,40 @@
+/// The wire format of keyed requests, transactions and notices. Nodes need `effects_revision`.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "caf_gossip/base/gossip/hashing.hpp"
+#include "caf_gossip/entities/entity_notice.hpp"
+#include "caf_gossip/entities/keyed_call.hpp"
+#include "caf_gossip/fields.hpp"
+
+namespace caf_gossip {
+
+/// One attempt. It gets a `keyed_response`, or an error that no handler has returned.
+struct keyed_request {
+  std::string id;
+  std::int64_t expires_at = 0;
+  bool needs_lookup = false;
+  /// As a reminder stores it; for an entity without the entity's id.
+  std::string message;
+
+  [[nodiscard]] detail::keyed_call call() const {
+    return {id, hash_bytes(message.data(), message.size()), expires_at, needs_lookup};
+  }
+};
+
+/// The result of `encode_response`. No retry can change it.
+struct keyed_response {
+  std::string response;
+};
+
+CAF_GOSSIP_FIELDS(keyed_request, id, expires_at, needs_lookup, message)
+CAF_GOSSIP_FIELDS(keyed_response, response)
+
+namespace detail {
+CAF_GOSSIP_FIELDS(loan_ref, key, number)
+CAF_GOSSIP_FIELDS(entity_notice, hinted, released, borrowed, granted)
+} // namespace detail
+
+} // namespace caf_gossip

@@ -1,0 +1,35 @@
+/// Responses and durable messages as bytes that any later process can read.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include <caf/fwd.hpp>
+#include <caf/message.hpp>
+
+#include "caf_gossip/base/errc.hpp"
+
+namespace caf_gossip {
+
+inline constexpr std::size_t stored_message_bytes_max = std::size_t{4} << 20U;
+
+/// An error keeps its code, and its context or else the text of that.
+/// Errors: those of `encode_reminder_message`, and limit_reached.
+[[nodiscard]] expected<std::string> encode_response(caf::actor_system& sys,
+                                                    const caf::message& response);
+/// Returns the encoded response, or else encodes its error.
+[[nodiscard]] std::string response_or_error(caf::actor_system& sys, expected<std::string> response);
+/// Returns an error message if the bytes cannot be read.
+[[nodiscard]] caf::message decode_response(caf::actor_system& sys, std::string_view bytes);
+
+/// `content` starts with the receiver's id. Errors: as `encode_response`.
+[[nodiscard]] expected<std::string> encode_durable(caf::actor_system& sys,
+                                                   const caf::message& content);
+/// Returns what the handler gets.
+[[nodiscard]] expected<caf::message> decode_durable(caf::actor_system& sys,
+                                                    std::string_view payload);
+[[nodiscard]] bool is_returned(std::string_view payload);
+[[nodiscard]] std::string as_returned(std::string payload);
+
+} // namespace caf_gossip

@@ -1,0 +1,108 @@
+#include "actors/stores/effect_queries.hpp"
+
+#include <cstddef>
+#include <string>
+#include <utility>
+
+#include "actors/stores/monitored_call.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+using detail::effect_query;
+using detail::effect_rows;
+
+class query_batch {
+public:
+  query_batch(transactional_store& store, std::span<const effect_query> queries)
+      : store_(store), queries_(queries), rows_(queries.size()) {}
+
+  expected<std::vector<effect_rows>> execute() {
+    return read(&effect_query::receipts, &effect_rows::receipts,
+                [this](const auto& keys) { return store_.load_receipts(keys); })
+        .and_then([this] {
+          const auto marks = gather(&effect_query::marks);
+          return marks.empty() ? expected<void>{} : store_.mark_messages(marks);
+        })
+        .and_then([this] {
+          return read(&effect_query::inboxes, &effect_rows::inboxes,
+                      [this](const auto& inboxes) { return store_.load_inboxes(inboxes, {}); });
+        })
+        .and_then([this] { return list_receivers(); })
+        .and_then([this] {
+          return read(&effect_query::counted, &effect_rows::counted,
+                      [this](const auto& receivers) { return store_.count_messages(receivers); });
+        })
+        .and_then([this] { return delete_expired_receipts(); })
+        .map([this] { return std::move(rows_); });
+  }
+
+private:
+  template <class Argument>
+  [[nodiscard]] std::vector<Argument> gather(std::vector<Argument> effect_query::*field) const {
+    std::vector<Argument> all;
+    for (const auto& query : queries_)
+      all.insert(all.end(), (query.*field).begin(), (query.*field).end());
+    return all;
+  }
+
+  template <class Argument, class Result, class Call>
+  expected<void> read(std::vector<Argument> effect_query::*arguments,
+                      std::vector<Result> effect_rows::*results, const Call& call) {
+    const auto all = gather(arguments);
+    if (all.empty())
+      return {};
+    return with_count(call(all), all.size()).map([&](std::vector<Result> found) {
+      for (std::size_t query = 0, next = 0; query < queries_.size(); ++query)
+        for (auto left = (queries_[query].*arguments).size(); left > 0; --left)
+          (rows_[query].*results).push_back(std::move(found[next++]));
+    });
+  }
+
+  expected<void> list_receivers() {
+    std::vector<receiver_query> scans;
+    for (const auto& query : queries_)
+      if (query.receivers)
+        scans.push_back(*query.receivers);
+    if (scans.empty())
+      return {};
+    const auto pages = with_count(store_.list_receivers(scans), scans.size());
+    if (!pages)
+      return tl::unexpected<error>{pages.error()};
+    std::vector<row_id> receivers;
+    for (std::size_t scan = 0; scan < scans.size(); ++scan)
+      for (const auto& key : (*pages)[scan])
+        receivers.push_back({scans[scan].type, key});
+    if (receivers.empty())
+      return {};
+    return with_count(store_.count_messages(receivers), receivers.size())
+        .map([&](const std::vector<inbox_size>& sizes) {
+          for (std::size_t query = 0, scan = 0, next = 0; query < queries_.size(); ++query)
+            if (queries_[query].receivers)
+              for (const auto& key : (*pages)[scan++])
+                rows_[query].receivers.emplace_back(key, sizes[next++]);
+        });
+  }
+
+  expected<void> delete_expired_receipts() {
+    for (std::size_t query = 0; query < queries_.size(); ++query)
+      if (queries_[query].deletes_expired_receipts)
+        return store_.delete_expired_receipts(effect_query::expired_receipts_max)
+            .map([&](std::size_t count) { rows_[query].deleted_receipts = count; });
+    return {};
+  }
+
+  transactional_store& store_;
+  const std::span<const effect_query> queries_;
+  std::vector<effect_rows> rows_;
+};
+
+} // namespace
+
+expected<std::vector<effect_rows>> execute_queries(transactional_store& store,
+                                                   std::span<const effect_query> queries) {
+  return query_batch{store, queries}.execute();
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,155 @@
+// A transaction changes all its participants or none, beside their ordinary requests.
+#include "caf_gossip/reminders.hpp"
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "tests/actors/entities/calls/bank_nodes.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+using account = participant<ledger, int>;
+using transfer_handle = transaction_handle<int, int, int, int>;
+
+expected<int> move_money(const account& from, const account& to, int amount) {
+  from->balance -= amount;
+  to->balance += amount;
+  if (amount < 0)
+    throw std::runtime_error{"negative"};
+  if (amount > 1000)
+    return fail(errc::application_error, "too much");
+  return to->balance;
+}
+
+struct transferring_bank : bank_nodes {
+  transferring_bank() {
+    for (int count = 0; count < 2; ++count) {
+      const auto local = hosts.emplace_back(add_host());
+      BOOST_REQUIRE(transaction<transfer_handle>(nodes.back()->facade(), "transfer", move_money,
+                                                 local, local));
+    }
+    world.advance(1s);
+  }
+
+  std::vector<caf::actor> hosts;
+  transfer_handle transfer = transaction<transfer_handle>(facade(0), "transfer").value();
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(transactions, transferring_bank)
+
+BOOST_AUTO_TEST_CASE(commit_wholly_or_not_at_all) {
+  BOOST_TEST(call(once(transfer, "key"), 1, 2, 30).value() == 30);
+  BOOST_TEST(balance(1) == -30);
+  BOOST_TEST(call(transfer, 1, 2, 1).value() == 31);
+  BOOST_TEST(call(once(transfer, "key"), 1, 2, 30).value() == 30);
+  BOOST_TEST(call(transfer, 2, 2, 7).value() == 31);
+  BOOST_TEST(call(transfer, 1, 2, 2000).text() == "too much");
+  BOOST_TEST(call(transfer, 1, 2, -1).code() == errc::entity_failed);
+  BOOST_TEST(call(transfer, 3, 4, 0).value() == 0);
+  BOOST_TEST(balance(1) == -31);
+  BOOST_TEST(balance(2) == 31);
+  BOOST_TEST(as_conditional(options.store)->list_keys("account", {}, 9).value().size() == 2U);
+}
+
+BOOST_AUTO_TEST_CASE(active_participants_keep_their_messages_and_reminders) {
+  int activations = 0;
+  on_activation = [&](ledger_actor* self) {
+    ++activations;
+    set_reminder(self, "bonus", 1s, 1000);
+  };
+  int responses = 0;
+  const std::function<void(caf::event_based_actor*, int, int)> deposit = [&](auto* self, int id,
+                                                                             int left) {
+    compat::request(self, accounts, 9s, id, 1).then([&, self, id, left](int) {
+      ++responses;
+      compat::tell(transfer, id, (id + 1) % 4, id);
+      compat::tell<caf::message_priority::high>(accounts, id, 1);
+      if (left > 1)
+        deposit(self, id, left - 1);
+    });
+  };
+  for (int id = 0; id < 4; ++id)
+    spawn_role(nodes[0]->sys(), [&, id](caf::event_based_actor* self) { deposit(self, id, 20); });
+  world.advance(2s);
+  BOOST_TEST(responses == 80);
+  BOOST_TEST(activations == 4);
+  for (int id = 0; id < 4; ++id)
+    BOOST_TEST(balance(id) == 1040 + (id == 0 ? 60 : -20));
+}
+
+BOOST_AUTO_TEST_CASE(an_entity_can_await_its_own_transaction) {
+  on_command = [](ledger_actor* self, const std::string&, int amount) {
+    auto promise = self->make_response_promise<int>();
+    balance_of(self) += 100;
+    compat::request(self, transaction(cluster::of(self->system()), "transfer").value(), 9s, 1, 2,
+                    amount)
+        .await([=](int) mutable { promise.deliver(balance_of(self)); });
+    for (int count = 0; count < 5; ++count)
+      compat::tell(entities_handle_of(self), 1, 1);
+    return promise;
+  };
+  BOOST_TEST(call(once(accounts), 1, "pay", 30).value() == 70);
+  BOOST_TEST(call(transfer, 2, 1, 0).value() == 75);
+}
+
+BOOST_AUTO_TEST_CASE(take_a_list_of_another_type_and_send_messages) {
+  const auto stock = host<item_id>(*nodes[2], "stock");
+  const auto buy = [local = hosts[1]](const account& buyer,
+                                      const std::vector<participant<ledger, item_id>>& items) {
+    for (const auto& item : items) {
+      --item->balance;
+      buyer->balance -= item.id().number;
+      send_durable(buyer, local, 9, item.id().number);
+    }
+  };
+  BOOST_REQUIRE(transaction(facade(2), "checkout", buy, hosts[1], stock));
+  const auto checkout = transaction(facade(0), "checkout").value();
+  BOOST_TEST(call<void>(checkout, 1, std::vector<item_id>{{3}, {4}, {3}}).code() == errc::none);
+  BOOST_TEST(call<void>(checkout, 1, std::vector<item_id>{}).code() == errc::none);
+  BOOST_TEST(await(nodes[2]->ask<int>(stock, item_id{3}, 0)).value() == -2);
+  BOOST_TEST(balance(1) == -10);
+  BOOST_TEST(balance(9) == 10);
+  std::vector<item_id> all(1024);
+  for (int number = 0; auto& item : all)
+    item.number = ++number;
+  CAF_GOSSIP_FAILS_WITH(call<void>(checkout, 1, all), "expected 1 to 1024");
+}
+
+BOOST_AUTO_TEST_CASE(continue_when_their_coordinator_leaves) {
+  const auto stopped = nodes[1]->stop();
+  for (int count = 1; count <= 20; ++count) {
+    BOOST_TEST(call(transfer, count, 0, 1).value() == count);
+    world.advance(20ms);
+  }
+  BOOST_TEST(await(stopped).code() == errc::none);
+}
+
+BOOST_AUTO_TEST_CASE(a_wrong_use_gets_a_sentence) {
+  const auto add = [&](const std::string& name, const caf::actor& second) {
+    return error_text(transaction(facade(1), name, move_money, hosts[0], second));
+  };
+  BOOST_TEST(mentions(add("transfer", hosts[0]), "already has"));
+  BOOST_TEST(mentions(add("", hosts[0]), "1 to 239 bytes"));
+  BOOST_TEST(mentions(add("new", accounts), "which this node hosts"));
+  BOOST_TEST(mentions(add("new", host<std::string>(*nodes[1], "named")), "id type"));
+  options.stale_reads = true;
+  BOOST_TEST(mentions(add("new", host(*nodes[1], "stale")), "stale_reads"));
+  options = {.store = sqlite_store::open(":memory:").value()};
+  BOOST_TEST(mentions(add("new", host(*nodes[1], "apart")), "same database"));
+  options = {};
+  BOOST_TEST(mentions(add("new", host(*nodes[1], "memory")), "transactional_store"));
+  BOOST_TEST((!transaction<transaction_handle<int, int>>(facade(0), "transfer")));
+  CAF_GOSSIP_FAILS_WITH(call(transfer, 1, 2), "do not match");
+  CAF_GOSSIP_FAILS_WITH(call(once(transaction(facade(0), "typo").value(), {.retry_for = 1s}), 1),
+                        "no member has registered");
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
