@@ -27,6 +27,13 @@ namespace detail {
 /// Hosts derive the higher tags from the row's previous tag. Imports choose a tag up to this one.
 inline constexpr write_tag last_unordered_tag = (write_tag{1} << 63U) - 1;
 
+/// After a type's n-th purge, its keys without a row load with this tag plus n instead of `no_row`.
+inline constexpr write_tag first_epoch_tag = write_tag{0xE} << 60U;
+
+[[nodiscard]] constexpr bool is_epoch_tag(write_tag tag) {
+  return tag >> 32U == first_epoch_tag >> 32U;
+}
+
 } // namespace detail
 
 /// Returns the tag of a row that was written without a condition. It follows from the state, so an

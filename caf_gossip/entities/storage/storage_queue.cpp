@@ -379,6 +379,7 @@ std::optional<store_write> storage_queue::next_write(row_entry& entry, time_poin
                     wake_times_of(state->bytes).stored()};
   begin_operation(entry);
   target.writing = write.tag;
+  target.is_writing_empty = write.state.empty();
   if (state == &current) // Later changes set the time of the next write.
     target.write_due = never;
   else
@@ -467,6 +468,7 @@ storage_progress storage_queue::loaded(detail::store_lane lane,
           return;
         entry.second.wants_load = false;
         const auto previous = std::exchange(entry.second.stored, result ? result->tag : no_row);
+        entry.second.is_stored_empty = result && result->state.empty();
         if (config_.store == store_kind::conditional && entry.second.history.observe(result->tag))
           rolled_back_.push_back(entry.second.shard);
         if (std::exchange(entry.second.wants_reload, false))
@@ -498,6 +500,10 @@ void storage_queue::on_tag(row_entry& entry, write_tag tag, storage_progress& pr
   const bool had_conflict = std::exchange(target.has_conflict, false);
   target.wants_check = false;
   const bool is_rollback = target.history.observe(tag);
+  // A purge has changed only the tag. An unsaved state keeps its expected tag for the store to
+  // judge.
+  if (target.is_stored_empty && detail::is_epoch_tag(tag) && !is_rollback)
+    target.stored = tag;
   if (!had_conflict && tag == target.stored)
     return release_responses(target, target.covered);
   // A group that conflicts despite its expected tag is never accepted: a receipt exists or a
@@ -552,6 +558,7 @@ void storage_queue::on_saved(row_entry& entry, storage_progress& progress, time_
   auto& lineage = placement_.find_state(target.shard, key)->lineage;
   lineage.stored = target.stored = target.writing;
   target.history.observe(target.writing);
+  target.is_stored_empty = target.is_writing_empty;
   lineage.earlier.clear();
   target.is_refused = false;
   if (target.sealed)

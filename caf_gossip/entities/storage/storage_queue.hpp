@@ -185,6 +185,9 @@ private:
     bool has_failed = false;
     /// The log has named this row as the cause.
     bool is_blamed = false;
+    /// Whether the states with the tags `stored` and `writing` are empty.
+    bool is_stored_empty = false;
+    bool is_writing_empty = false;
     operation queued = operation::none;
     operation in_flight = operation::none;
     schedule::iterator position{};

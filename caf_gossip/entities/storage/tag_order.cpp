@@ -14,7 +14,7 @@ constexpr write_tag tag_ring_size = write_tag{1} << 62U;
 constexpr write_tag tag_step_max = write_tag{1} << 40U;
 
 bool is_ordered_tag(write_tag tag) {
-  return tag > detail::last_unordered_tag;
+  return tag > detail::last_unordered_tag && !detail::is_epoch_tag(tag);
 }
 
 } // namespace
@@ -29,9 +29,12 @@ bool tag_history::observe(write_tag tag) {
   const auto previous = std::exchange(latest_, tag);
   if (is_ordered_tag(tag))
     return is_ordered_tag(previous) && (tag - previous) % tag_ring_size > tag_ring_size / 2;
-  const bool has_returned = std::exchange(unordered_, tag) == tag && is_ordered_tag(previous);
-  // A deletion leaves a tombstone, so a fenced row never disappears.
-  return has_returned || (tag == no_row && previous >= first_write_tag);
+  const auto earlier = std::exchange(unordered_, tag);
+  // A fenced row disappears only in a later epoch.
+  const bool has_returned =
+      detail::is_epoch_tag(tag) && detail::is_epoch_tag(earlier) ? tag <= earlier : tag == earlier;
+  return (has_returned && is_ordered_tag(previous))
+         || (tag == no_row && previous >= first_write_tag);
 }
 
 void recent_histories::add(std::string_view key, const tag_history& history) {

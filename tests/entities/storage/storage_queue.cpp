@@ -154,6 +154,39 @@ BOOST_AUTO_TEST_CASE(reports_rows_that_a_restore_has_set_back_before_all_that_it
   BOOST_TEST(losses.empty());
 }
 
+BOOST_AUTO_TEST_CASE(a_purge_disturbs_only_an_activation_with_an_outdated_state) {
+  show("a");
+  send('a', "absent", "");
+  send('a', "outdated", "1");
+  for (const std::string key : {"absent", "outdated"}) {
+    store[key] = {"", detail::first_epoch_tag + 1};
+    send('a', key, "");
+    BOOST_TEST(error_names("another owner") == (key == "outdated"));
+    send('a', key, "2");
+    BOOST_TEST(state_of(key) == "2");
+  }
+  BOOST_TEST(losses.empty());
+}
+
+BOOST_AUTO_TEST_CASE(a_purge_during_a_sweep_loses_no_acknowledged_change) {
+  cfg.save_after = 1s;
+  show("a");
+  for (const auto* text : {"1", "quit", ""})
+    send('a', "anna", text);
+  pass(2s);
+  const auto tombstone = store.at("anna");
+  slow_stores = {'a'};
+  pass(6s);
+  store["anna"].tag = detail::first_epoch_tag + 2;
+  send('a', "anna", "2");
+  slow_stores.clear();
+  release_call('a');
+  store["anna"] = tombstone; // A real store accepts both tags until the next purge.
+  pass(2s);
+  BOOST_TEST(state_of("anna") == "2");
+  BOOST_TEST(losses.empty());
+}
+
 BOOST_AUTO_TEST_CASE(covers_no_read_by_a_check_that_began_before_it) {
   show("a");
   send('a', "anna", "1");

@@ -41,6 +41,17 @@ BOOST_AUTO_TEST_CASE(takes_an_unordered_tag_for_a_later_write_unless_the_row_had
   BOOST_TEST(!ends_in_rollback({unfenced_tag("state"), no_row}));
 }
 
+BOOST_AUTO_TEST_CASE(a_row_may_disappear_only_in_a_later_epoch) {
+  const auto epoch = detail::first_epoch_tag + 5;
+  for (const auto written : {tag_after(epoch, 0), tag_after(epoch, write_tag{3} << 60U)}) {
+    BOOST_TEST(!ends_in_rollback({epoch, written}));
+    BOOST_TEST(!ends_in_rollback({written, epoch}));
+    BOOST_TEST(!ends_in_rollback({epoch, written, epoch + 1}));
+    BOOST_TEST(ends_in_rollback({epoch, written, epoch}));
+    BOOST_TEST(ends_in_rollback({epoch, written, epoch - 1}));
+  }
+}
+
 BOOST_AUTO_TEST_CASE(keeps_the_histories_of_a_limited_number_of_passivated_entities) {
   tag_history written;
   written.observe(first_write_tag);
