@@ -27,6 +27,14 @@ inline constexpr std::int64_t group_format = 1;
          + std::to_string(group_format) + "; upgrade caf_gossip on this node";
 }
 
+/// The SHA-256 of `key`, which stands for the id in rows that outlive their entity.
+[[nodiscard]] std::string key_hash(std::string_view key);
+
+[[nodiscard]] inline std::string erasure_disabled_error(const std::string& type) {
+  return "call enable_erasure for '" + type
+         + "' before a purge, once no host runs 0.4.0 or earlier";
+}
+
 [[nodiscard]] inline bool clears_items(const entity_change& change) {
   return change.clears_items || change.row.state.empty();
 }

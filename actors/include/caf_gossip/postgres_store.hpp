@@ -87,6 +87,9 @@ public:
   expected<std::vector<std::vector<std::string>>>
   list_receivers(std::span<const receiver_query> queries) override;
   expected<std::vector<stored_entity>> load_entities(std::span<const row_id> entities) override;
+  expected<void> enable_erasure(const std::string& type) override;
+  expected<purge_result> purge_tombstones(const std::string& type,
+                                          std::chrono::milliseconds grace) override;
 
   // For the library's scheduler; see `detail::batching_store`.
 

@@ -15,6 +15,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -36,12 +37,14 @@
 #include "caf_gossip/sqlite/fenced_writer.hpp"
 #include "caf_gossip/sqlite/leases.hpp"
 #include "caf_gossip/sqlite/schema.hpp"
+#include "caf_gossip/sqlite/tombstones.hpp"
 #include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip {
 
 /// Thread-safe. Each call is one transaction, which takes `mutex_` and then the file's lock. Both
-/// are free between calls. All errors are `invalid_state`, with the file and SQLite's message.
+/// are free between calls. Errors of SQLite are `invalid_state`, with the file and SQLite's
+/// message.
 class sqlite_store final : public transactional_store, public detail::batching_store {
 public:
   /// Opens, creates or migrates the file. It may also contain the application's tables.
@@ -123,6 +126,7 @@ public:
   }
 
   /// A fenced key gets a new tag. Any other key stays unfenced, so older nodes can still write it.
+  /// With erasure, each key gets a tag.
   expected<void> save(const std::string& type, const std::string& key,
                       const std::string& state) override {
     return transact(begin_write, [&] { return overwrite(type, key, state); });
@@ -213,6 +217,31 @@ public:
     });
   }
 
+  expected<void> enable_erasure(const std::string& type) override {
+    if (is_utf16_) // Types share rows there, and `caf_gossip_utf16_owners` must keep their keys.
+      return fail(errc::invalid_argument, description() + ": erasure needs a file in UTF-8");
+    return transact(begin_write, [&] { return sqlite_impl::tombstones{database_, type}.enable(); });
+  }
+
+  expected<purge_result> purge_tombstones(const std::string& type,
+                                          std::chrono::milliseconds grace) override {
+    sqlite_impl::tombstones rows{database_, type};
+    purge_result outcome;
+    auto done = read_flag([&] {
+                  return rows.is_enabled();
+                }).and_then([&](bool is_enabled) -> expected<void> {
+      if (!is_enabled)
+        return fail(errc::invalid_argument, detail::erasure_disabled_error(type));
+      return transact(begin_write, [&] { return rows.advance_epoch(grace, outcome.has_run); });
+    });
+    for (sqlite_impl::tombstones::cursor position; done && outcome.has_run && !position.is_done;) {
+      std::this_thread::sleep_for(purge_pause);
+      done = transact(begin_write, [&] { return rows.purge_page(position); });
+      outcome.deleted = position.deleted;
+    }
+    return done.map([&] { return outcome; });
+  }
+
   // For the library's scheduler; see `detail::batching_store`.
 
   [[nodiscard]] std::size_t concurrent_calls_max() const override { return 1; }
@@ -269,6 +298,8 @@ private:
   static constexpr std::chrono::seconds lock_timeout{2};
   /// Longer, because no caller retries `open`.
   static constexpr std::chrono::seconds open_timeout{10};
+  /// Between the pages of a purge. Waiting writers poll the lock several times meanwhile.
+  static constexpr std::chrono::milliseconds purge_pause{2};
   /// SQLite's default.
   static constexpr int checkpoint_pages = 1000;
 
@@ -388,8 +419,9 @@ private:
     return rows.read(key, false).and_then([&](const sqlite_impl::entity_rows::entry& current) {
       std::uniform_int_distribution<write_tag> tags{first_write_tag, detail::last_unordered_tag};
       const auto shard = static_cast<shard_id>(current.shard.value_or(shard_of(key, shard_count)));
-      return rows.write({key, state, current.stored.tag, current.shard ? tags(random_) : no_row,
-                         shard, wake_times_of(state).stored()},
+      return rows.write({key, state, current.stored.tag,
+                         current.shard || current.needs_fence ? tags(random_) : no_row, shard,
+                         wake_times_of(state).stored()},
                         current);
     });
   }

@@ -2,6 +2,7 @@
 /// atomic-groups.md.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <optional>
 #include <span>
@@ -14,6 +15,12 @@
 #include "caf_gossip/entities/store_records.hpp"
 
 namespace caf_gossip {
+
+struct purge_result {
+  /// False if the purge came too early, and has changed nothing.
+  bool has_run = false;
+  std::size_t deleted = 0;
+};
 
 /// The contract of `conditional_store` applies to these calls too. Groups and `write_rows` work on
 /// the same rows, and fence each other.
@@ -62,6 +69,23 @@ public:
 
   /// Like `load_rows`, with the items.
   virtual expected<std::vector<stored_entity>> load_entities(std::span<const row_id> entities) = 0;
+
+  // For operators; see erasure.md. The defaults fail.
+
+  /// From now on, deleting an entity of this type erases its id. It cannot be undone, and hosts of
+  /// 0.4.0 and earlier can no longer use the database.
+  virtual expected<void> enable_erasure(const std::string& type) {
+    return fail(errc::invalid_argument, description() + " cannot erase the ids of " + type);
+  }
+
+  /// Runs only if the type's last purge ended at least `grace` ago. The third purge after a
+  /// deletion removes its tombstone. A write that is based on a load older than `grace` may
+  /// conflict. Needs `enable_erasure`. It uses many short transactions, and has no overall
+  /// deadline.
+  virtual expected<purge_result>
+  purge_tombstones(const std::string& type, [[maybe_unused]] std::chrono::milliseconds grace) {
+    return fail(errc::invalid_argument, description() + " cannot purge the tombstones of " + type);
+  }
 };
 
 } // namespace caf_gossip

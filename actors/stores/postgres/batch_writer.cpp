@@ -52,17 +52,24 @@ void append_rows(const commit_group* group, std::vector<typed_write>& rows) {
 
 result<row_set> execute_units(pool& connections, std::span<const typed_write> writes,
                               deadline_clock::time_point& deadline) {
-  return connections.execute(write_statement(writes, connections.limits()), access::write,
+  if (!connections.has_erasure()) {
+    auto rows =
+        connections.execute(write_statement(writes, connections.limits()), access::write, deadline);
+    if (rows || !needs_erasure(rows.error()))
+      return rows;
+    connections.note_erasure();
+  }
+  return connections.execute(write_statement(writes, connections.limits(), true), access::write,
                              deadline);
 }
 
-/// The next attempt sees the winner of a race, so a group loses at most one. Two lost races halve a
-/// batch. For a single group they mean that the server does not write its rows. Races with
-/// `mark_messages` do not count, because a mark changes no tag.
+/// The next attempt sees the winner of a race, so a group loses at most one to a writer, and rarely
+/// one to a purge. Three lost races halve a batch. For a single group they mean that the server
+/// does not write its rows. Races with `mark_messages` do not count, because a mark changes no tag.
 result<row_set> execute_units(pool& connections, std::span<const commit_group* const> groups,
                               deadline_clock::time_point& deadline) {
   const auto request = commit_statement(groups, connections.limits());
-  for (int races = 0; races < 2;) {
+  for (int races = 0; races < 3;) {
     auto rows = connections.execute(request, access::write, deadline);
     if (rows || !is_lost_race(rows.error()))
       return rows;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/stores/postgres/binary_format.hpp"
+#include "actors/stores/postgres/erasure_sql.hpp"
 #include "actors/stores/postgres/write_settings.hpp"
 #include "caf_gossip/group_support.hpp"
 
@@ -49,8 +50,11 @@ effects AS MATERIALIZED (
 verdicts AS MATERIALIZED (
   SELECT array_agg(verdict ORDER BY group_number) AS by_group FROM (
     SELECT group_number, max(verdict) AS verdict FROM (
-      SELECT group_number, CASE stored_tag WHEN tag THEN 2 WHEN expected THEN 0 ELSE 1 END AS verdict
-      FROM changes
+      SELECT group_number, CASE WHEN stored_tag = tag THEN 2 WHEN CASE stored_tag
+        WHEN 0 THEN )" CAF_GOSSIP_MAY_INSERT R"( WHEN expected THEN true
+        ELSE (SELECT )" CAF_GOSSIP_ROW_ACCEPTS("w.expected") R"( FROM caf_gossip_states s
+              WHERE s.type = w.type AND s.key_hash = sha256(w.key)) END THEN 0 ELSE 1 END AS verdict
+      FROM changes w
       UNION ALL
       SELECT group_number, 1 FROM effects e WHERE CASE kind
         WHEN 'add' THEN number <= (SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint)
@@ -60,7 +64,8 @@ verdicts AS MATERIALIZED (
           SELECT i.sender_tag FROM caf_gossip_inbox i
           WHERE (i.type, i.key_hash, i.position) = (e.type, e.key_hash, e.number)) END) checks
     GROUP BY group_number) grouped),
-settings AS MATERIALIZED (SELECT )" CAF_GOSSIP_ROW_SETTINGS R"(),
+settings AS MATERIALIZED (
+  SELECT )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_ROW_SETTINGS R"(),
 repeated AS MATERIALIZED (
   SELECT count(*) FROM changes c, LATERAL (
     SELECT FROM caf_gossip_states s WHERE s.type = c.type AND s.key_hash = sha256(c.key)
@@ -68,12 +73,13 @@ repeated AS MATERIALIZED (
   WHERE (TABLE settings) AND stored_tag = tag),
 written AS (
   INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at)
-  SELECT type, sha256(key), key, shard, tag, stored_tag, state, nullif(wake_at, 9223372036854775807)
-  FROM changes
+  SELECT type, sha256(key), )" CAF_GOSSIP_STORED_KEY R"(, shard, tag, stored_tag, state,
+         nullif(wake_at, 9223372036854775807)
+  FROM changes w
   WHERE (TABLE settings) AND (SELECT by_group FROM verdicts)[group_number] = 0
   ON CONFLICT (type, key_hash) DO UPDATE
   SET shard = excluded.shard, tag = excluded.tag, previous_tag = excluded.previous_tag,
-      state = excluded.state, wake_at = excluded.wake_at
+      state = excluded.state, wake_at = excluded.wake_at, )" CAF_GOSSIP_SET_KEY R"(
   WHERE s.tag = excluded.previous_tag
   RETURNING s.xmax <> 0 OR s.previous_tag = 0 AS is_applied),
 verified AS MATERIALIZED (

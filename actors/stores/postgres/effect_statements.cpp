@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "actors/stores/postgres/binary_format.hpp"
+#include "actors/stores/postgres/erasure_sql.hpp"
 
 namespace caf_gossip::postgres {
 
@@ -94,8 +95,9 @@ SELECT pg_is_in_recovery(), part.tag, part.state, part.xmin,
         WHERE current_setting('synchronous_standby_names') <> ''),
        k.ordinal - 1, part.name
 FROM unnest($1::bytea[], $2::bytea[]) WITH ORDINALITY AS k(type, key, ordinal) LEFT JOIN LATERAL (
-  SELECT tag, state, xmin, NULL AS name FROM caf_gossip_states
-  WHERE type = k.type AND key_hash = sha256(k.key)
+  SELECT )" CAF_GOSSIP_LOADED_TAG R"( AS tag, s.state, s.xmin, NULL AS name
+  FROM (SELECT) AS always
+  LEFT JOIN caf_gossip_states s ON s.type = k.type AND s.key_hash = sha256(k.key)
   UNION ALL
   SELECT NULL, value, NULL, name FROM caf_gossip_items
   WHERE type = k.type AND key_hash = sha256(k.key) OFFSET 0) part ON true)";

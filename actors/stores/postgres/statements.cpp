@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/stores/postgres/binary_format.hpp"
+#include "actors/stores/postgres/erasure_sql.hpp"
 #include "actors/stores/postgres/write_settings.hpp"
 
 namespace caf_gossip::postgres {
@@ -47,11 +48,12 @@ FROM unnest($1::bytea[], $2::bytea[]) WITH ORDINALITY AS k(type, key, position))
 
 // The lateral subquery with LIMIT forces one index lookup for each key, whatever the statistics.
 constexpr const char* load_sql = R"(
-SELECT pg_is_in_recovery(), s.tag, CASE WHEN $3::boolean THEN s.state END, s.xmin,
+SELECT pg_is_in_recovery(), )" CAF_GOSSIP_LOADED_TAG R"(,
+       CASE WHEN $3::boolean THEN s.state END, s.xmin,
        (SELECT pg_snapshot_xmax(pg_current_snapshot())
         WHERE $3 AND current_setting('synchronous_standby_names') <> '')
 FROM unnest($1::bytea[], $2::bytea[]) WITH ORDINALITY AS k(type, key, position) LEFT JOIN LATERAL (
-  SELECT tag, state, xmin FROM caf_gossip_states
+  SELECT tag, previous_tag, is_live, state, xmin FROM caf_gossip_states
   WHERE type = k.type AND key_hash = sha256(k.key) LIMIT 1) s ON true
 ORDER BY k.position)";
 
@@ -109,11 +111,12 @@ SELECT pg_is_in_recovery(), (SELECT key_type FROM caf_gossip_key_types WHERE typ
 static_assert(no_wake == 9223372036854775807, "the writes store this number as NULL");
 
 // Only a transaction that has written to the log waits for the standby. The weakest row lock does
-// that, and neither blocks a writer nor fires a trigger.
+// that, and neither blocks a writer nor fires a trigger. The epoch row stands in for a purged row.
 constexpr const char* barrier_sql = R"(
 SELECT pg_snapshot_xmin(pg_current_snapshot()) FROM caf_gossip_states
-WHERE type = $2::bytea AND key_hash = sha256($3::bytea) AND )" CAF_GOSSIP_SERIAL_SETTINGS R"(
-FOR KEY SHARE)";
+WHERE type = $2::bytea AND key_hash IN (sha256($3::bytea), '')
+  AND )" CAF_GOSSIP_SERIAL_SETTINGS R"(
+LIMIT 1 FOR KEY SHARE)";
 
 // All writers lock rows in the order of type and key, so they cannot deadlock. A repeated write
 // updates its row again: its commit then waits for the standby, which the first may not have done.
@@ -158,6 +161,42 @@ SELECT $2::bytea, sha256($3::bytea), $3, $4::bigint, $5::bigint, $6::bigint, $8:
        nullif($7::bigint, 9223372036854775807)
 WHERE )" CAF_GOSSIP_ROW_SETTINGS R"(
 ON CONFLICT (type, key_hash) DO UPDATE SET tag = s.tag WHERE s.tag = $5 RETURNING '1')";
+
+// These two replace the three above in a database with erasure. A purge can delete a stamped row
+// during the statement, so such a row is checked in the snapshot too.
+constexpr const char* erasing_batch_sql = R"(
+WITH done AS (
+  INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at)
+  SELECT w.type, w.key_hash, )" CAF_GOSSIP_STORED_KEY R"(, w.shard, w.tag, w.expected, w.state,
+         nullif(w.wake_at, 9223372036854775807)
+  FROM (SELECT *, sha256(key) AS key_hash
+        FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[],
+                    $7::bigint[], $8::bytea[]) WITH ORDINALITY
+          AS w(type, key, shard, tag, expected, wake_at, state, position)
+        ORDER BY position OFFSET 0) w
+  WHERE (SELECT )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_ROW_SETTINGS R"() AND coalesce(
+    (SELECT NOT )" CAF_GOSSIP_IS_STAMPED R"( OR s.tag = w.tag
+       OR )" CAF_GOSSIP_ROW_ACCEPTS("w.expected") R"(
+     FROM caf_gossip_states s WHERE s.type = w.type AND s.key_hash = w.key_hash),
+    )" CAF_GOSSIP_MAY_INSERT R"()
+  ORDER BY w.position
+  ON CONFLICT (type, key_hash) DO UPDATE
+  SET shard = excluded.shard, tag = excluded.tag, previous_tag = excluded.previous_tag,
+      state = excluded.state, wake_at = excluded.wake_at, )" CAF_GOSSIP_SET_KEY R"(
+  WHERE )" CAF_GOSSIP_ROW_ACCEPTS("excluded.previous_tag") R"( OR s.tag = excluded.tag
+  RETURNING s.type, s.key_hash)
+SELECT CASE WHEN count(*) = cardinality($3::bytea[]) THEN repeat('1', cardinality($3)) ELSE (
+  SELECT string_agg(CASE WHEN (type, sha256(key)) IN (TABLE done) THEN '1' ELSE '0' END, ''
+                    ORDER BY position)
+  FROM unnest($2::bytea[], $3::bytea[]) WITH ORDINALITY AS k(type, key, position)) END
+FROM done)";
+
+constexpr const char* erasing_update_sql = R"(
+UPDATE caf_gossip_states
+SET shard = $4::bigint, tag = $5::bigint, previous_tag = $6::bigint, state = $8::bytea,
+    wake_at = nullif($7::bigint, 9223372036854775807), key = CASE key WHEN '' THEN $3 ELSE key END
+WHERE type = $2::bytea AND key_hash = sha256($3::bytea) AND (tag = $6 OR tag = $5)
+  AND )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_ROW_SETTINGS " RETURNING '1'";
 
 constexpr const char* record_key_type_sql = R"(
 INSERT INTO caf_gossip_key_types AS k (type, key_type) SELECT $2::bytea, $3::bytea
@@ -244,14 +283,27 @@ std::vector<std::string> batch_parameters(std::span<const typed_write> writes,
   return parameters;
 }
 
-statement write_statement(std::span<const typed_write> writes, const session_limits& limits) {
-  if (const auto& write = *writes.front().row; writes.size() == 1)
-    return {write.expected_tag == no_row ? insert_row_sql : update_row_sql,
+statement write_statement(std::span<const typed_write> writes, const session_limits& limits,
+                          bool has_erasure) {
+  const auto& write = *writes.front().row;
+  const bool has_epoch = std::ranges::any_of(
+      writes, [](const typed_write& each) { return detail::is_epoch_tag(each.row->expected_tag); });
+  const bool is_update = writes.size() == 1 && write.expected_tag != no_row && !write.state.empty();
+  if (has_epoch || (has_erasure && !is_update))
+    return {erasing_batch_sql, batch_parameters(writes, limits)};
+  const auto* update_sql = has_erasure ? erasing_update_sql : update_row_sql;
+  if (writes.size() == 1)
+    return {write.expected_tag == no_row ? insert_row_sql : update_sql,
             {row_timeout_text(limits), std::string{writes.front().type}, write.key,
              binary_bigint(write.shard), binary_bigint(write.tag),
              binary_bigint(write.expected_tag), binary_bigint(write.wake_at), write.state,
              binary_bigint(limits.first_lock), binary_bigint(limits.last_lock)}};
   return {write_batch_sql, batch_parameters(writes, limits)};
+}
+
+bool needs_erasure(const failure& cause) {
+  return cause.kind == failure_kind::data
+         && cause.message.find(CAF_GOSSIP_ERASURE_GUARD) != std::string::npos;
 }
 
 statement barrier_statement(const typed_key& key, const session_limits& limits) {

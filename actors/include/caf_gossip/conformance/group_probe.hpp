@@ -75,7 +75,10 @@ struct group_probe : store_probe {
 
   [[nodiscard]] stored_entity entity(const std::string& key) const {
     const std::vector<row_id> ids{{type, "absent"}, {type, key}};
-    return second_of(retry("load_entities", [&] { return transactional().load_entities(ids); }));
+    auto loaded = retry("load_entities", [&] { return transactional().load_entities(ids); });
+    if (!loaded.empty() && detail::is_epoch_tag(loaded.front().row.tag)) // After a purge.
+      loaded.front().row.tag = no_row;
+    return second_of(std::move(loaded));
   }
 
   [[nodiscard]] std::optional<stored_receipt> receipt(const std::string& key,

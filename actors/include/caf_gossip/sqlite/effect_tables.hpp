@@ -24,6 +24,7 @@
 namespace caf_gossip::sqlite_impl {
 
 /// All calls must be inside a transaction. In all statements ?1 is the type and ?2 the key.
+/// Receipts outlive their entity, so they have only the hash of its key.
 class effect_tables {
 public:
   explicit effect_tables(connection& database) : database_(database) {}
@@ -54,8 +55,8 @@ public:
     for (const auto& [id, receipt] : change.added_receipts) {
       auto is_new = database_.has_row(
           "SELECT 1 WHERE ?4 > ?5 AND NOT EXISTS (SELECT 1 FROM caf_gossip_receipts WHERE type = "
-          "?1 AND key = ?2 AND id = ?3)",
-          {change.type, change.row.key, id, receipt.expires_at, now_ms()});
+          "?1 AND key_hash = ?2 AND id = ?3)",
+          {change.type, detail::key_hash(change.row.key), id, receipt.expires_at, now_ms()});
       if (!is_new || !*is_new)
         return is_new;
     }
@@ -83,11 +84,11 @@ public:
         done = ignored_write();
     };
     for (const auto& [id, receipt] : change.added_receipts)
-      change_row("INSERT INTO caf_gossip_receipts VALUES (?1, ?2, ?3, ?4, ?5)", id,
-                 receipt.expires_at, receipt.value);
+      change_row("INSERT INTO caf_gossip_receipts VALUES (?1, ?3, ?4, ?5, ?6)",
+                 detail::key_hash(change.row.key), id, receipt.expires_at, receipt.value);
     for (const auto& [id, value] : change.updated_receipts)
-      run("UPDATE caf_gossip_receipts SET value = ?4 WHERE type = ?1 AND key = ?2 AND id = ?3", id,
-          value);
+      run("UPDATE caf_gossip_receipts SET value = ?5 WHERE type = ?1 AND key_hash = ?3 AND id = ?4",
+          detail::key_hash(change.row.key), id, value);
     for (const auto& id : change.consumed)
       change_row("DELETE FROM caf_gossip_inbox WHERE type = ?1 AND key = ?2 AND position = ?3",
                  id.position);
@@ -110,9 +111,9 @@ public:
 
   result<void> read_receipt(const receipt_key& key, std::optional<stored_receipt>& receipt) {
     return database_
-        .query("SELECT value, expires_at FROM caf_gossip_receipts WHERE type = ?1 AND key = ?2 AND "
-               "id = ?3",
-               {key.entity.type, key.entity.key, key.id})
+        .query("SELECT value, expires_at FROM caf_gossip_receipts WHERE type = ?1 AND key_hash = "
+               "?2 AND id = ?3",
+               {key.entity.type, detail::key_hash(key.entity.key), key.id})
         .map([&](row&& found) {
           if (!found.empty())
             receipt = {std::move(found[0].bytes), found[1].integer};
@@ -216,8 +217,8 @@ private:
 
   static constexpr const char* create_sql = R"(
 CREATE TABLE caf_gossip_receipts (
-  type BLOB NOT NULL, key BLOB NOT NULL, id BLOB NOT NULL, expires_at INTEGER NOT NULL,
-  value BLOB NOT NULL, PRIMARY KEY (type, key, id));
+  type BLOB NOT NULL, key_hash BLOB NOT NULL, id BLOB NOT NULL, expires_at INTEGER NOT NULL,
+  value BLOB NOT NULL, PRIMARY KEY (type, key_hash, id));
 CREATE INDEX caf_gossip_receipts_by_expiry ON caf_gossip_receipts (expires_at);
 CREATE TABLE caf_gossip_inbox (
   position INTEGER PRIMARY KEY AUTOINCREMENT, type BLOB NOT NULL, key BLOB NOT NULL,

@@ -15,6 +15,7 @@
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/sqlite/connection.hpp"
+#include "caf_gossip/sqlite/tombstones.hpp"
 
 namespace caf_gossip::sqlite_impl {
 
@@ -34,6 +35,14 @@ public:
     /// Only fenced keys have a shard.
     std::optional<std::int64_t> shard;
     std::int64_t has_blob_kind = 0;
+    /// The key is not fenced, but its type has erasure, so the next write must fence it.
+    bool needs_fence = false;
+    std::optional<erased_key> erased{};
+
+    [[nodiscard]] write_tag written_tag() const { return erased ? erased->tag : stored.tag; }
+    [[nodiscard]] bool accepts(write_tag expected_tag) const {
+      return erased ? erased->accepts(expected_tag) : stored.tag == expected_tag;
+    }
   };
 
   entity_rows(connection& database, std::string_view type, bool is_utf16)
@@ -64,16 +73,27 @@ public:
     const auto state = std::string_view{change.state}.substr(header.size());
     const auto blob = current.has_blob_kind;
     const std::int64_t shard = change.shard;
-    return claim(key, blob)
+    const auto erases = change.state.empty() && change.wake_at == no_wake
+                            ? tombstones{database_, type_}.is_enabled()
+                            : false;
+    return erases
+        .and_then([&](bool) {
+          return current.needs_fence ? add_tag_row(change, current) : claim(key, blob);
+        })
         .and_then(
             [&] { return current.shard ? update_tag(key, blob, no_row, header) : result<void>{}; })
         .and_then(
             [&] { return state.empty() ? erase_state(key, blob) : put_state(key, blob, state); })
-        .and_then([&] { return set_wakeup(change, blob); })
+        .and_then([&] {
+          const bool is_new = current.erased || current.stored.tag == no_row;
+          return is_new && change.wake_at == no_wake ? result<void>{} : set_wakeup(change, blob);
+        })
         .and_then([&]() -> result<void> {
           if (change.tag == no_row)
             return {};
-          if (current.shard == shard) // Leaves the index page clean.
+          if (*erases)
+            return tombstones{database_, type_}.add(key, change.tag);
+          if (current.shard == shard || current.needs_fence) // Leaves the index page clean.
             return update_tag(key, blob, change.tag, header);
           return database_.execute(
               "REPLACE INTO caf_gossip_tags VALUES (iif(?3, ?1, CAST(?1 AS TEXT)), ?2, ?1, ?4, ?5, "
@@ -139,13 +159,14 @@ private:
   result<entry> read_at(std::string_view key, std::int64_t blob, bool with_state) {
     return database_
         .query("SELECT t.tag, t.shard, e.key IS NOT NULL, CASE WHEN ?4 OR t.tag IS NULL THEN "
-               "e.state END, t.header FROM "
+               "e.state END, t.header, CASE WHEN t.tag IS NULL THEN (SELECT token FROM "
+               "caf_gossip_leases WHERE name = CAST('caf.epoch\t' || ?1 AS BLOB)) END FROM "
                "(SELECT 1) LEFT JOIN caf_gossip_tags t ON t.kind = iif(?3, ?1, CAST(?1 AS TEXT)) "
                "AND t.key = ?2 LEFT JOIN caf_gossip_entities e ON e.kind = iif(?3, ?1, CAST(?1 AS "
                "TEXT)) AND e.key = ?2",
                {type_, key, blob, std::int64_t{with_state ? 1 : 0}})
-        .map([&](row&& found) {
-          entry current{{std::move(found[3].bytes), no_row}, {}, blob};
+        .and_then([&](row&& found) -> result<entry> {
+          entry current{{std::move(found[3].bytes), no_row}, {}, blob, !found[5].is_null};
           if (!found[0].is_null) {
             current.stored.tag = static_cast<write_tag>(found[0].integer);
             current.shard = found[1].integer;
@@ -153,8 +174,25 @@ private:
               current.stored.state.insert(0, found[4].bytes);
           } else if (found[2].integer != 0) {
             current.stored.tag = unfenced_tag(current.stored.state);
+          } else if (current.needs_fence) {
+            erased_key erased{static_cast<std::uint64_t>(found[5].integer)};
+            if (const auto done = tombstones{database_, type_}.read(key, erased); !done)
+              return tl::unexpected<failure>{done.error()};
+            current.stored.tag = erased.loaded_tag();
+            current.erased = erased;
           }
           return current;
+        });
+  }
+
+  /// The row has the tag 0, and replaces any tombstone.
+  result<void> add_tag_row(const store_write& change, const entry& current) {
+    return database_
+        .execute("INSERT INTO caf_gossip_tags VALUES (CAST(?1 AS TEXT), ?2, ?1, ?3, 0, x'')",
+                 {type_, change.key, std::int64_t{change.shard}})
+        .and_then([&] {
+          return current.written_tag() == no_row ? result<void>{}
+                                                 : tombstones{database_, type_}.remove(change.key);
         });
   }
 

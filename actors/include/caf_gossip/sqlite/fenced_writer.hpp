@@ -27,7 +27,7 @@ public:
     const auto current = rows.read(write.row->key, false);
     if (!current)
       return refuse_if_too_big(current.error(), outcome);
-    if (const auto tag = current->stored.tag; tag != write.row->expected_tag) {
+    if (const auto tag = current->written_tag(); !current->accepts(write.row->expected_tag)) {
       outcome = {tag == write.row->tag ? write_status::done : write_status::conflict};
       return {};
     }
@@ -43,11 +43,11 @@ public:
           current.and_then([&](const auto&) { return effects.conditions_hold(change); });
       if (!holds)
         return refuse_if_too_big(holds.error(), outcome);
-      if (current->stored.tag == change.row.tag) {
+      if (current->written_tag() == change.row.tag) {
         outcome = {write_status::done};
         return {};
       }
-      has_conflict = has_conflict || !*holds || current->stored.tag != change.row.expected_tag;
+      has_conflict = has_conflict || !*holds || !current->accepts(change.row.expected_tag);
     }
     if (has_conflict) {
       outcome = {write_status::conflict};

@@ -1,0 +1,119 @@
+// The calls that enable erasure and purge tombstones.
+#include <chrono>
+#include <string>
+#include <utility>
+
+#include "actors/stores/postgres/binary_format.hpp"
+#include "actors/stores/postgres/calls.hpp"
+#include "actors/stores/postgres/connection.hpp"
+#include "actors/stores/postgres/erasure_sql.hpp"
+#include "actors/stores/postgres/pool.hpp"
+#include "actors/stores/postgres/write_settings.hpp"
+#include "caf_gossip/group_support.hpp"
+#include "caf_gossip/postgres_store.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+// Its table lock waits for all running writes. NOT VALID reads no row, and makes a restore add the
+// constraint after the data. The commit of the epoch row makes it durable.
+constexpr const char* add_guard_sql = R"(DO $$
+BEGIN
+PERFORM set_config('synchronous_commit', 'off', true);
+IF NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = 'caf_gossip_states'::regclass
+               AND conname = ')" CAF_GOSSIP_ERASURE_GUARD R"(') THEN
+  ALTER TABLE caf_gossip_states ADD CONSTRAINT ")" CAF_GOSSIP_ERASURE_GUARD R"("
+    CHECK ((current_setting('caf_gossip.knows_erasure', true) = 'on') IS TRUE) NOT VALID;
+END IF;
+EXCEPTION WHEN duplicate_object THEN
+END $$)";
+
+constexpr const char* add_epoch_sql = R"(
+INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state)
+SELECT $2::bytea, $3::bytea, '', 0, )" CAF_GOSSIP_EPOCH_0 R"(, 0, ''
+WHERE )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_SERIAL_SETTINGS R"(
+ON CONFLICT (type, key_hash) DO UPDATE SET tag = s.tag)";
+
+// Writes check the epoch in their snapshots, without a lock. So the epoch advances only when each
+// snapshot contains the last purge. A frozen row can have a negative age.
+constexpr const char* advance_epoch_sql = R"(
+WITH epoch AS MATERIALIZED (
+  SELECT tag, age(xmin) AS age FROM caf_gossip_states WHERE type = $2::bytea AND key_hash = ''),
+advanced AS (
+  UPDATE caf_gossip_states
+  SET tag = tag + 1, previous_tag = floor(extract(epoch FROM clock_timestamp()) * 1000)
+  WHERE type = $2 AND key_hash = '' AND tag = (SELECT tag FROM epoch)
+    AND extract(epoch FROM clock_timestamp()) * 1000 - previous_tag >= $3::bigint
+    AND NOT EXISTS (SELECT FROM pg_stat_activity, epoch
+                    WHERE datname = current_database() AND usesysid IS NOT NULL
+                      AND pid <> pg_backend_pid() AND epoch.age BETWEEN 0 AND age(backend_xmin))
+    AND )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_SERIAL_SETTINGS R"(
+  RETURNING 1)
+SELECT EXISTS (TABLE epoch), EXISTS (TABLE advanced))";
+
+// The lock on the epoch row keeps a stamp ahead of the epoch until its commit. The statement waits
+// for no other row, so it cannot deadlock.
+constexpr const char* purge_page_sql = R"(
+WITH epoch AS (
+  UPDATE caf_gossip_states SET previous_tag = floor(extract(epoch FROM clock_timestamp()) * 1000)
+  WHERE type = $2::bytea AND key_hash = ''
+    AND )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_SERIAL_SETTINGS R"(
+  RETURNING tag),
+page AS MATERIALIZED (
+  SELECT ctid AS id, key_hash FROM caf_gossip_states
+  WHERE type = $2 AND key_hash > $3::bytea AND EXISTS (TABLE epoch) ORDER BY key_hash LIMIT 1024),
+tombstones AS MATERIALIZED (
+  SELECT ctid AS id, CASE WHEN )" CAF_GOSSIP_IS_STAMPED R"( THEN )" CAF_GOSSIP_STAMP
+                                       R"( END AS stamp
+  FROM caf_gossip_states s
+  WHERE ctid = ANY (ARRAY(SELECT id FROM page)) AND NOT is_live AND wake_at IS NULL
+  FOR UPDATE SKIP LOCKED),
+stamped AS (
+  UPDATE caf_gossip_states SET key = '', previous_tag = ((TABLE epoch) + 1) # 4294967296
+  WHERE ctid = ANY (ARRAY(SELECT id FROM tombstones WHERE stamp IS NULL))),
+deleted AS (
+  DELETE FROM caf_gossip_states
+  WHERE ctid = ANY (ARRAY(SELECT id FROM tombstones WHERE stamp < (TABLE epoch))) RETURNING 1)
+SELECT count(*), (SELECT key_hash FROM page ORDER BY key_hash DESC LIMIT 1) FROM deleted)";
+
+expected<postgres::row_set> run_for_type(postgres::pool& connections, const char* sql,
+                                         const std::string& type, std::string argument) {
+  const auto& limits = connections.limits();
+  return run_statement(connections,
+                       {sql,
+                        {std::to_string(limits.lock_timeout.count()), type, std::move(argument),
+                         postgres::binary_bigint(limits.last_lock)}},
+                       postgres::access::write);
+}
+
+} // namespace
+
+expected<void> postgres_store::enable_erasure(const std::string& type) {
+  return run_statement(*pool_, {add_guard_sql}, postgres::access::write)
+      .and_then([&](const auto&) { return run_for_type(*pool_, add_epoch_sql, type, ""); })
+      .map([](const postgres::row_set&) {});
+}
+
+expected<purge_result> postgres_store::purge_tombstones(const std::string& type,
+                                                        std::chrono::milliseconds grace) {
+  const auto epoch =
+      run_for_type(*pool_, advance_epoch_sql, type, postgres::binary_bigint(grace.count()));
+  if (!epoch)
+    return tl::unexpected<error>{epoch.error()};
+  if (epoch->number(0, 0) == 0)
+    return fail(errc::invalid_argument, detail::erasure_disabled_error(type));
+  purge_result outcome{.has_run = epoch->number(0, 1) != 0};
+  for (std::string after; outcome.has_run;) {
+    const auto page = run_for_type(*pool_, purge_page_sql, type, after);
+    if (!page)
+      return tl::unexpected<error>{page.error()};
+    outcome.deleted += page->number(0, 0);
+    if (page->is_null(0, 1))
+      break;
+    after = page->bytes(0, 1);
+  }
+  return outcome;
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,124 @@
+// Erased ids and purged tombstones in PostgreSQL.
+#include <chrono>
+#include <future>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/postgres_store.hpp"
+#include "tests/support/conditional_stores.hpp"
+#include "tests/support/erasure_checks.hpp"
+#include "tests/support/postgres/primary_server.hpp"
+#include "tests/support/postgres/servers.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+conformance::group_probe open_probe(const std::string& target) {
+  return {{as_conditional(postgres_store::open(target, {60s})), "user", 10s}};
+}
+
+struct open_store : primary_server {
+  /// Runs `meanwhile` between the snapshot of a batch and its writes. The first key must be "a".
+  template <class Call>
+  [[nodiscard]] std::string write_slowly(const std::vector<store_write>& writes,
+                                         const Call& meanwhile) const {
+    server.sql("CREATE FUNCTION hook() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM "
+               "set_config('lock_timeout', '0', true), pg_advisory_xact_lock(1); RETURN NEW; END "
+               "$$; CREATE TRIGGER hook BEFORE INSERT ON caf_gossip_states FOR EACH ROW WHEN "
+               "(NEW.key = 'a') EXECUTE FUNCTION hook()");
+    std::future<std::string> results;
+    auto gate = begin("SELECT pg_advisory_xact_lock(1)");
+    results = std::async(std::launch::async, [&] { return initials(probe.write(writes)); });
+    server.await("SELECT count(*) = 1 FROM pg_stat_activity WHERE wait_event = 'advisory'");
+    meanwhile();
+    gate.reset();
+    return results.get();
+  }
+
+  conformance::group_probe probe = open_probe(server.connection_string());
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(postgres_erasure, open_store)
+
+BOOST_AUTO_TEST_CASE(the_tables_lack_the_ids_of_deleted_entities) {
+  check_erased_ids(probe, [&](const std::string& id) {
+    return server.sql("SELECT strpos(concat(ARRAY(SELECT s FROM caf_gossip_states s), ARRAY(SELECT "
+                      "r FROM caf_gossip_receipts r)), encode('"
+                      + id + "', 'hex')) > 0")
+           == "t";
+  });
+}
+
+BOOST_AUTO_TEST_CASE(a_purge_rejects_exactly_the_stale_writers) {
+  check_purges(probe);
+  const pgbouncer pooler{server};
+  check_purges(open_probe(pooler.connection_string()).other_type());
+}
+
+BOOST_AUTO_TEST_CASE(the_statements_for_erasure_conform) {
+  enable_erasure(probe);
+  for (const auto& failure :
+       check_store_conformance([&] { return postgres_store::open(server.connection_string()); }))
+    BOOST_ERROR(failure);
+}
+
+BOOST_AUTO_TEST_CASE(earlier_releases_recreate_entities_until_erasure_is_enabled) {
+  const std::string recreate =
+      "UPDATE caf_gossip_states SET state = '1' WHERE key_hash = sha256('a')";
+  probe.apply(probe.change("a", ""));
+  server.sql(recreate);
+  BOOST_TEST(probe.store->list_keys("user", {}, 9).value().at(0) == "a");
+  enable_erasure(probe);
+  BOOST_CHECK(probe.store->remove("user", "a"));
+  BOOST_CHECK_EXCEPTION(server.sql(recreate), std::runtime_error, [](const auto& cause) {
+    return mentions(cause.what(), "newer than 0.4.0");
+  });
+}
+
+BOOST_AUTO_TEST_CASE(a_tombstone_that_vanishes_during_a_write_still_fences_it) {
+  enable_erasure(probe);
+  const auto stale = probe.put("b", "1", no_row);
+  probe.put("b", "", stale);
+  probe.put("c", "", no_row);
+  purge(probe, 2);
+  const auto results =
+      write_slowly({probe.change("a").row, {"b", "late", stale, 10}, probe.change("c").row},
+                   [&] { BOOST_TEST(purge(probe) == 2U); });
+  BOOST_TEST(results == "dcd");
+}
+
+BOOST_AUTO_TEST_CASE(purges_wait_for_a_stalled_write_of_another_role) {
+  enable_erasure(probe);
+  server.sql("CREATE ROLE purger LOGIN; GRANT SELECT, UPDATE, DELETE ON caf_gossip_states TO "
+             "purger; GRANT SELECT ON caf_gossip_meta TO purger");
+  const auto purger = open_probe(server.connection_string("user=purger"));
+  const auto results = write_slowly({probe.change("a").row, probe.change("b").row}, [&] {
+    probe.put("b", "", probe.put("b", "1", no_row));
+    for (const bool runs : {true, false, false})
+      BOOST_TEST(purger.transactional().purge_tombstones("user", {}).value().has_run == runs);
+  });
+  BOOST_TEST(results == "dc");
+  BOOST_TEST(purge(purger, 2) == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(the_standby_confirms_a_receipt_without_its_tombstone) {
+  enable_erasure(probe);
+  probe.apply(probe.change_with_effects("a"));
+  probe.apply(probe.change("a", ""));
+  BOOST_TEST(purge(probe, 3) == 1U);
+  const postgres_server standby{&server};
+  require_standby("*");
+  BOOST_TEST(probe.receipt("a", "state").has_value());
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test

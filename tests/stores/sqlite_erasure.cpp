@@ -1,0 +1,65 @@
+// Erased ids and purged tombstones in an SQLite file.
+#include <fstream>
+#include <sstream>
+#include <string>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/sqlite_store.hpp"
+#include "tests/support/conditional_stores.hpp"
+#include "tests/support/erasure_checks.hpp"
+#include "tests/support/sqlite_client.hpp"
+#include "tests/support/temporary_folder.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+struct open_file {
+  temporary_folder folder;
+  conformance::group_probe probe{
+      {as_conditional(sqlite_store::open(folder.file("db"))), "user", {}}};
+  sqlite_client sql{folder.file("db")};
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(sqlite_erasure, open_file)
+
+BOOST_AUTO_TEST_CASE(a_backup_lacks_the_ids_of_deleted_entities) {
+  check_erased_ids(probe, [&](const std::string& id) {
+    const temporary_folder backup;
+    sql.run("VACUUM INTO '" + backup.file("db") + "'");
+    std::ostringstream bytes;
+    bytes << std::ifstream{backup.file("db")}.rdbuf();
+    return mentions(bytes.str(), id);
+  });
+  BOOST_TEST(sql.run("SELECT count(*) FROM caf_gossip_tombstones") == "0");
+}
+
+BOOST_AUTO_TEST_CASE(a_purge_rejects_exactly_the_stale_writers) {
+  check_purges(probe);
+}
+
+BOOST_AUTO_TEST_CASE(earlier_releases_cannot_recreate_an_erased_entity) {
+  BOOST_TEST(sql.save("user", "a", "unfenced") == "");
+  enable_erasure(probe);
+  BOOST_CHECK(probe.store->remove("user", "a"));
+  for (const std::string type : {"user", "other"})
+    for (const auto& message :
+         {sql.save(type, "a", "late"),
+          sql.run("REPLACE INTO caf_gossip_tags VALUES (CAST(?1 AS TEXT), ?2, ?1, 0, 10, x'')",
+                  {type, "a"})})
+      BOOST_TEST(message == (type == "user" ? "erasure needs a caf_gossip newer than 0.4.0" : ""));
+  BOOST_TEST(purge(probe, 3) == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(refuses_a_file_in_utf16) {
+  const sqlite_client creator{folder.file("utf16"), "UTF-16le"};
+  probe.store = as_conditional(sqlite_store::open(folder.file("utf16")));
+  BOOST_TEST(mentions(error_text(probe.transactional().enable_erasure("user")), "UTF-8"));
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test

@@ -1,0 +1,146 @@
+/// The checks of erasure and purges that both stores pass.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/store_conformance.hpp"
+#include "tests/support/conditional_stores.hpp"
+
+namespace caf_gossip::test {
+
+inline void enable_erasure(const conformance::group_probe& probe) {
+  BOOST_TEST_REQUIRE(error_text(probe.transactional().enable_erasure(probe.type)) == "");
+}
+
+/// Returns the number of deleted tombstones.
+inline std::size_t purge(const conformance::group_probe& probe, int times = 1) {
+  std::size_t deleted = 0;
+  for (int run = 0; run < times; ++run) {
+    const auto result = value_or_throw(probe.transactional().purge_tombstones(probe.type, {}));
+    BOOST_TEST_REQUIRE(result.has_run);
+    deleted += result.deleted;
+  }
+  return deleted;
+}
+
+/// Writes alone ('s'), in a batch ('b') or in a group ('g'), and returns the result's initial.
+inline char write_as(char form, const conformance::group_probe& probe, const store_write& write) {
+  if (form == 'g')
+    return probe.commit({{{probe.type, write}}})[0];
+  std::vector writes{write};
+  if (form == 'b')
+    writes.push_back({"conflicting", "1", 10, 11});
+  return initials(probe.write(writes))[0];
+}
+
+/// `is_stored` tells whether any table contains these bytes.
+inline void check_erased_ids(const conformance::group_probe& probe,
+                             const std::function<bool(const std::string&)>& is_stored) {
+  probe.put("earlier-id", "", probe.put("earlier-id", "1", no_row));
+  BOOST_TEST(mentions(error_text(probe.transactional().purge_tombstones(probe.type, {})),
+                      "call enable_erasure"));
+  enable_erasure(probe);
+  for (const char form : {'s', 'b', 'g'})
+    for (const std::string state : {"", "1", ""}) {
+      const auto key = std::string{"private-id-"} + form;
+      auto write = probe.change(key, state).row;
+      write.wake_at = state.empty() ? no_wake : wake_on_adoption;
+      BOOST_TEST(write_as(form, probe, write) == 'd');
+      BOOST_TEST(write_as(form, probe, write) == 'd');
+      BOOST_CHECK((probe.row(key) == stored_state{state, write.tag}));
+      BOOST_TEST(is_stored(key) == !state.empty());
+      BOOST_CHECK(probe.store->list_keys(probe.type, std::nullopt, 9).value()
+                  == std::vector(state.size(), key));
+      BOOST_CHECK(probe.store->load_wakeups(probe.type, {.shards = 1, .limit = 9}).value()
+                  == std::vector(state.size(), wakeup{wake_on_adoption, key}));
+    }
+  auto keyed = probe.change("keyed-id", "");
+  keyed.added_receipts["request"] = {"response", conformance::no_expiry};
+  probe.apply(keyed);
+  probe.other_type().put("other-id", "", no_row);
+  BOOST_TEST((is_stored("earlier-id") && !is_stored("keyed-id")));
+  BOOST_TEST(purge(probe) == 0U);
+  BOOST_TEST((!is_stored("earlier-id") && is_stored("other-id")));
+  BOOST_TEST(purge(probe, 2) == 5U);
+  keyed.row = probe.change("keyed-id").row;
+  BOOST_TEST(probe.commit({{keyed}}) == "c"); // The receipt has outlived the tombstone.
+  BOOST_CHECK(probe.store->save(probe.type, "keyed-id", "imported"));
+  BOOST_TEST(probe.row("keyed-id").state == "imported");
+  BOOST_CHECK(probe.other_type().row("absent") == stored_state{});
+}
+
+/// No tag from before a deletion works in any stage of a purge, also in the entity's later lives.
+inline void check_stale_writers(const conformance::group_probe& probe) {
+  enable_erasure(probe);
+  std::vector<write_tag> stale;
+  for (const int purges : {4, 1, 2, 3}) {
+    stale.push_back(probe.row("a").tag);
+    stale.push_back(probe.put("a", "1", stale.back()));
+    probe.put("a", "", stale.back());
+    for (int stage = 0; stage <= purges; ++stage) {
+      BOOST_TEST(purge(probe, stage == 0 ? 0 : 1) == (stage == 3 ? 1U : 0U));
+      for (const auto tag : stale)
+        for (const char form : {'s', 'b', 'g'})
+          BOOST_TEST_REQUIRE(write_as(form, probe, {"a", "late", tag, 10}) == 'c');
+    }
+  }
+}
+
+/// One purge between a load and its write causes no conflict, in any stage.
+inline void check_current_writers(const conformance::group_probe& probe) {
+  enable_erasure(probe);
+  for (int stage = 0; stage < 4; ++stage) {
+    std::vector<store_write> writes;
+    for (const char form : {'s', 'b', 'g'})
+      for (const auto* kind : {"absent", "deleted"})
+        writes.push_back({form + std::to_string(stage) + kind, "1", no_row, 10});
+    for (const auto& write : writes)
+      if (write.key.ends_with("deleted"))
+        probe.put(write.key, "", probe.row(write.key).tag, 11);
+    purge(probe, stage);
+    for (auto& write : writes) {
+      write.expected_tag = probe.row(write.key).tag;
+      BOOST_TEST(probe.entity(write.key).row.tag == write.expected_tag);
+      // A host needs the tombstone's own tag to settle a deletion with an unknown outcome.
+      BOOST_TEST((write.expected_tag == 11) == (stage < 2 && write.key.ends_with("deleted")));
+    }
+    purge(probe);
+    for (const auto& write : writes)
+      BOOST_TEST(write_as(write.key[0], probe, write) == 'd', write.key);
+    BOOST_TEST(purge(probe, 3) == 0U);
+  }
+}
+
+inline void check_purge_pages_and_grace(const conformance::group_probe& probe) {
+  std::vector<store_write> writes;
+  while (writes.size() < 2200)
+    writes.push_back(
+        {std::to_string(writes.size()), writes.size() % 2 == 0 ? "" : "1", no_row, 10});
+  (void)probe.write(writes);
+  enable_erasure(probe);
+  for (const bool is_due : {true, false, false})
+    BOOST_TEST(
+        probe.transactional().purge_tombstones(probe.type, std::chrono::hours{1}).value().has_run
+        == is_due);
+  enable_erasure(probe);
+  BOOST_TEST(purge(probe) == 0U);
+  BOOST_TEST(purge(probe) == 1100U);
+  BOOST_TEST(probe.store->list_keys(probe.type, std::nullopt, 2200).value().size() == 1100U);
+}
+
+inline void check_purges(conformance::group_probe probe) {
+  for (const auto check :
+       {check_stale_writers, check_current_writers, check_purge_pages_and_grace}) {
+    probe.type += std::string{"\0\xff", 2};
+    check(probe);
+  }
+}
+
+} // namespace caf_gossip::test
