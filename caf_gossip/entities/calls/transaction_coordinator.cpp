@@ -13,6 +13,14 @@ namespace {
 /// Further transactions of a participant that is this late fail at once, and fill no queue.
 constexpr std::chrono::seconds stuck_loan{1};
 
+/// A late participant waits for the others twice as long as its own grant has taken. So the slowest
+/// outlasts a new grant of the others, and a stuck one delays a fast one only briefly.
+bool is_held_too_long(const auto& held, time_point now) {
+  return held.granted_at != never
+         && now - held.granted_at >= std::min<duration>(2 * (held.granted_at - held.requested_at),
+                                                        transaction_coordinator::hold_max);
+}
+
 auto not_lent() {
   return fail(errc::timeout, "a participant is not available");
 }
@@ -107,7 +115,7 @@ void transaction_coordinator::renew_and_expire(time_point now) {
   }
   release_if([&](const loan& held) {
     return !held.is_used
-           && (held.granted_at <= now - hold_max
+           && (is_held_too_long(held, now)
                || (held.granted_at == never && held.requested_at < now - 2 * wait_max));
   });
   for (const auto& [entity, held] : loans_)
@@ -257,20 +265,21 @@ void transaction_coordinator::committed(const std::vector<write_result>& results
 void transaction_coordinator::keep_late_loans() {
   if (std::ranges::all_of(loans_, [](const auto& item) { return item.second.is_used; }))
     return;
-  const time_point recently = next_renewal_ - hold_max;
+  const time_point last_renewal = next_renewal_ - renewal_interval;
   const auto is_awaited = [this](const row_id& participant) {
     const auto found = loans_.find(participant);
     return found != loans_.end() && !found->second.is_used;
   };
   const auto oldest = std::ranges::find_if(waiting_, [&](const transaction& entry) {
     return std::ranges::any_of(entry.call->participants, is_awaited)
-           && missing_loan(*entry.call, recently) == nullptr;
+           && missing_loan(*entry.call, last_renewal - hold_max) == nullptr;
   });
   if (oldest == waiting_.end())
     return;
   for (const auto& participant : oldest->call->participants)
     if (const auto found = loans_.find(participant);
-        found != loans_.end() && found->second.is_late && found->second.granted_at > recently)
+        found != loans_.end() && found->second.is_late
+        && !is_held_too_long(found->second, last_renewal))
       found->second.is_used = false;
 }
 
