@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <string>
+#include <utility>
 #include <variant>
 
 #include <boost/test/unit_test.hpp>
@@ -86,6 +87,67 @@ BOOST_AUTO_TEST_CASE(a_state_in_memory_reaches_the_core_at_the_end_and_an_oversi
   turn.fail_for_size();
   BOOST_TEST(turn.finish().failure.has_value());
   BOOST_TEST(change_in(turn.close({}, nullptr)) == "small");
+}
+
+BOOST_AUTO_TEST_CASE(a_read_only_turn_serializes_nothing_but_commits_its_receipt) {
+  turn.note_read_only();
+  BOOST_TEST(change_in(run(turn_end::returned, "new")) == "unchanged");
+  BOOST_TEST(turn.is_current());
+  turn.note_read_only();
+  turn.add_receipt(std::make_shared<detail::keyed_call>());
+  const auto keyed = run(turn_end::returned, "new");
+  BOOST_TEST((change_in(keyed) == "old" && keyed.effects));
+}
+
+BOOST_AUTO_TEST_CASE(a_periodic_reminder_alone_defers_a_large_record) {
+  const auto fire = [this](const std::string& state) {
+    auto& due = turn.edit_header().reminders.at(0).due;
+    turn.note_wakeup({due, {}, due, detail::reminder_id{"r", due}});
+    due += 10;
+    return run(turn_end::returned, state);
+  };
+  const std::string large(5000, 'x');
+  turn.edit_header().reminders = {{"r", 1000, 10}};
+  (void)run(turn_end::returned, "small");
+  BOOST_TEST(change_in(fire("small")) == "small");
+  BOOST_TEST(change_in(fire(large)) == large);
+  const auto deferred = fire(large);
+  BOOST_TEST(change_in(deferred) == "unchanged");
+  BOOST_TEST(deferred.wakeup->deferred.value().reminder == 1030);
+  BOOST_TEST(change_in(run(turn_end::returned, large)) == "unchanged");
+  BOOST_TEST(change_in(turn.close({}, nullptr)) == large);
+}
+
+BOOST_AUTO_TEST_CASE(items_change_the_format_of_the_record_and_roll_back_with_their_turn) {
+  BOOST_TEST((turn.items() && turn.set_item("a", "1") && !detail::has_items(turn.committed())));
+  BOOST_TEST(run(turn_end::returned, "old").effects->change.clears_items);
+  const auto record = decode_record(turn.committed()).value();
+  BOOST_TEST((detail::has_items(turn.committed()) && record.state == "old"));
+  BOOST_TEST(record.items_version == turn.header().items_version);
+  BOOST_TEST(plain_header_size(turn.committed()) == 0U);
+  BOOST_TEST(!turn.set_item("a", std::string(detail::item_table::bytes_max, 'x')));
+  BOOST_TEST(!turn.send({{}, 0, std::string(detail::turn_effects::bytes_max, 'x')}));
+  turn.fail({errc::limit_reached, "too large"});
+  BOOST_TEST(!run(turn_end::returned, "old").effects);
+  BOOST_TEST(*turn.items()->find("a") == "1");
+}
+
+BOOST_AUTO_TEST_CASE(an_activation_that_stops_during_a_loan_commits_nothing) {
+  (void)turn.begin_loan();
+  auto promised = output();
+  promised.receipt = std::make_unique<receipt_completion>();
+  promised.receipt->call = std::make_shared<detail::keyed_call>();
+  BOOST_TEST(!turn.add_output(std::move(promised), 1));
+  const auto result = run(turn_end::stopped, "stale");
+  BOOST_TEST((change_in(result) == "unchanged" && !result.effects && result.outputs.at(0).failure));
+}
+
+BOOST_AUTO_TEST_CASE(a_durable_message_fails_if_its_actor_terminates_during_the_turn) {
+  turn.begin(false);
+  turn.consume({});
+  const auto result = turn.close({errc::entity_failed, "killed"}, nullptr);
+  BOOST_TEST(
+      (result.needs_core && result.has_durable_message && result.failure && !result.effects));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

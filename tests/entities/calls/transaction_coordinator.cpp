@@ -1,0 +1,144 @@
+/// The limits and the fairness of transaction rounds.
+#include "caf_gossip/entities/calls/transaction_coordinator.hpp"
+
+#include <chrono>
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+namespace caf_gossip::test {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+using limits = detail::transaction_coordinator;
+
+struct named_call final : detail::transaction_call {
+  expected<detail::transaction_output> run(std::span<const std::optional<entity_record>>) override {
+    return detail::transaction_output{key.id};
+  }
+};
+
+/// The store responds within one step of a millisecond.
+struct coordinated {
+  void submit(const std::string& id, const std::vector<std::string>& keys) {
+    auto call = std::make_unique<named_call>();
+    call->key.id = id;
+    for (const auto& key : keys)
+      call->participants.push_back({"t", key});
+    coordinator.submit(std::move(call), now);
+  }
+
+  static std::vector<std::string> numbers(std::size_t first, std::size_t count) {
+    std::vector<std::string> keys(count);
+    for (auto& key : keys)
+      key = std::to_string(first++);
+    return keys;
+  }
+
+  void pass(duration span) {
+    for (const auto end = now + span; now < end; now += 1ms) {
+      for (; !grants.empty() && grants.begin()->first <= now; grants.erase(grants.begin()))
+        coordinator.granted("t", {grants.begin()->second}, now);
+      auto actions = coordinator.proceed(now);
+      for (const auto& loan : actions.notices["t"].borrowed)
+        grants.emplace(now + grant_delay, loan);
+      for (const auto& result : actions.responses)
+        results[result.call->key.id] = result.response;
+      if (!actions.rows.empty())
+        coordinator.loaded(detail::transaction_rows{{rounds.emplace_back(actions.rows.size()), row},
+                                                    {actions.receipts.size(), std::nullopt}});
+      std::vector<write_result> outcomes;
+      for (const auto& group : actions.groups)
+        outcomes.push_back({group.front().added_receipts.contains("bad") ? write_status::refused
+                                                                         : write_status::done});
+      if (!outcomes.empty())
+        coordinator.committed(outcomes);
+    }
+  }
+
+  [[nodiscard]] bool has_failed(const std::string& id, errc code) const {
+    return results.contains(id) && !results.at(id) && results.at(id).error().code == code;
+  }
+
+  detail::transaction_coordinator coordinator{16, 1};
+  time_point now{1h};
+  duration grant_delay{};
+  stored_state row;
+  std::multimap<time_point, detail::loan_ref> grants;
+  std::map<std::string, expected<std::string>> results;
+  /// The number of rows in each.
+  std::vector<std::size_t> rounds;
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(transaction_coordinator, coordinated)
+
+BOOST_AUTO_TEST_CASE(participants_and_waiting_calls_are_limited) {
+  submit("none", {});
+  submit("many", numbers(0, limits::participants_max + 1));
+  for (const auto& id : numbers(0, limits::waiting_max))
+    submit(id, {id});
+  submit("last", {"a"});
+  pass(2ms);
+  BOOST_TEST(has_failed("none", errc::invalid_argument));
+  BOOST_TEST(has_failed("many", errc::invalid_argument));
+  BOOST_TEST(has_failed("last", errc::limit_reached));
+  BOOST_TEST(rounds.at(0) == limits::round_rows_max);
+}
+
+BOOST_AUTO_TEST_CASE(rounds_shrink_when_rows_are_large) {
+  row.state.resize(limits::round_bytes_max / 2);
+  submit("first", {"a"});
+  pass(10ms);
+  submit("second", {"b"});
+  submit("third", {"c"});
+  pass(10ms);
+  BOOST_TEST(rounds.size() == 3U);
+}
+
+BOOST_AUTO_TEST_CASE(a_refused_transaction_fails_alone) {
+  for (const auto* id : {"first", "bad", "last"})
+    submit(id, {"a"});
+  pass(50ms);
+  BOOST_TEST(has_failed("bad", errc::invalid_argument));
+  BOOST_TEST((results.at("first") && results.at("last")));
+}
+
+BOOST_AUTO_TEST_CASE(calls_for_a_stuck_participant_expire_and_later_ones_fail_at_once) {
+  grant_delay = 1h;
+  submit("early", {"a"});
+  pass(1100ms);
+  submit("late", {"a"});
+  pass(1ms);
+  BOOST_TEST((has_failed("late", errc::timeout) && !results.contains("early")));
+  pass(limits::wait_max);
+  BOOST_TEST(has_failed("early", errc::timeout));
+  BOOST_TEST((coordinator.next_deadline() == never));
+}
+
+BOOST_AUTO_TEST_CASE(a_transaction_gets_late_participants_that_others_use_in_turn) {
+  grant_delay = 100ms;
+  submit("first", {"a"});
+  pass(50ms);
+  submit("both", {"a", "b"});
+  for (const auto& id : numbers(0, 400)) {
+    submit(id, {"a"});
+    submit(id, {"b"});
+    pass(1ms);
+  }
+  BOOST_TEST(results.contains("both"));
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test

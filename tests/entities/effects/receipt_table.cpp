@@ -1,0 +1,50 @@
+/// Which keyed requests run, wait, or get a stored response.
+#include "caf_gossip/entities/effects/receipt_table.hpp"
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include <boost/test/unit_test.hpp>
+
+namespace caf_gossip::test {
+
+using step = detail::receipt_table::step;
+
+BOOST_AUTO_TEST_SUITE(receipt_table)
+
+BOOST_AUTO_TEST_CASE(a_duplicate_is_rejected_while_its_original_runs_and_is_looked_up_afterwards) {
+  const entity_config settings;
+  detail::receipt_table table{settings};
+  auto original = std::make_shared<detail::keyed_call>();
+  const auto duplicate = std::make_shared<detail::keyed_call>();
+  BOOST_TEST((table.admit("a", original).next == step::run));
+  BOOST_TEST((table.admit("a", duplicate).next == step::reject));
+  original.reset();
+  BOOST_TEST((table.admit("a", duplicate).next == step::wait));
+  duplicate->needs_lookup = true;
+  for (std::size_t key = 0; key < detail::receipt_table::batch_max; ++key)
+    (void)table.admit(std::to_string(key), duplicate);
+  detail::effect_query query;
+  table.fill(query);
+  BOOST_TEST((query.receipts.size() == detail::receipt_table::batch_max && table.has_lookups()));
+  detail::effect_rows rows;
+  rows.receipts.resize(query.receipts.size());
+  rows.receipts.front() = {encode_receipt(*duplicate, "done")};
+  (void)table.finish(rows);
+  BOOST_TEST(table.admit("a", duplicate).response.value() == "done");
+  BOOST_TEST((table.admit("0", duplicate).next == step::run));
+}
+
+BOOST_AUTO_TEST_CASE(another_request_a_broken_promise_and_an_expired_key_are_errors) {
+  const detail::keyed_call call{"k", 1, 100};
+  BOOST_TEST(read_receipt(call, encode_receipt(call, "")).value().empty());
+  BOOST_TEST(!read_receipt(call, detail::encode_receipt({"k", 2}, "done")));
+  BOOST_TEST(!read_receipt(call, encode_receipt(call, std::nullopt)));
+  BOOST_TEST((check_expiry(call, 99) && !check_expiry(call, 100)));
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
