@@ -3,6 +3,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "simulator/effects/effect_scenario.hpp"
 #include "simulator/entity_world.hpp"
 
 namespace caf_gossip::test {
@@ -70,6 +71,16 @@ BOOST_AUTO_TEST_CASE(a_store_or_two_replicas_lose_nothing_in_a_chain_of_partitio
 
 BOOST_AUTO_TEST_CASE(restarts_of_seeds_and_minorities_lose_nothing) {
   BOOST_TEST(losses_in(entity_schedule::restarts, 8) == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(requests_messages_and_transactions_take_effect_once) {
+  for (std::uint8_t seed = 0; seed < entity_schedule_count; ++seed) {
+    simulator nodes{seed};
+    const auto totals = run_effects(nodes, static_cast<entity_schedule>(seed));
+    for (const auto& violation : nodes.violations())
+      BOOST_TEST(false, "seed " << unsigned{seed} << ": " << violation);
+    BOOST_TEST((totals.requests > 0 && totals.transactions > 0 && totals.messages > 0));
+  }
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -1,4 +1,5 @@
 /// Entities under the schedule that the seed chooses.
+#include "simulator/effects/effect_scenario.hpp"
 #include "simulator/entity_world.hpp"
 #include "tools/gossip_sim/scenarios/scenarios.hpp"
 
@@ -18,6 +19,18 @@ void run_entity_schedule(test::simulator& world, const options&, outcome& result
   result.add("deletions", static_cast<double>(totals.deleted), "");
   result.add("resurrected entities", static_cast<double>(totals.resurrected), "");
   result.add("entities that lost changes", static_cast<double>(totals.losses), "");
+}
+
+void run_effect_schedule(test::simulator& world, const options&, outcome& result) {
+  const auto which = static_cast<test::entity_schedule>(result.seed % test::entity_schedule_count);
+  const auto totals = test::run_effects(world, which);
+  result.add("answered requests", static_cast<double>(totals.requests), "", true);
+  result.add("transactions", static_cast<double>(totals.transactions), "", true);
+  result.add("durable messages", static_cast<double>(totals.messages), "", true);
+  result.add("retries", static_cast<double>(totals.retries), "");
+  result.add("stored responses", static_cast<double>(totals.replays), "");
+  result.add("failed calls", static_cast<double>(totals.failed), "");
+  result.add("harmless messages parked", static_cast<double>(totals.parked), "");
 }
 
 } // namespace caf_gossip::tools

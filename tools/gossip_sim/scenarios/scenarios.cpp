@@ -19,7 +19,7 @@ namespace caf_gossip::tools {
 
 namespace {
 
-constexpr std::array<scenario, 21> scenarios{{
+constexpr std::array<scenario, 22> scenarios{{
     {"update", "one node sets a key ten times: dissemination latency", 100, 0, true, run_update},
     {"kill", "a process is killed: failure detection time", 100, 0, true, run_kill},
     {"host-loss", "a host disappears: failure detection time", 100, 0, true, run_host_loss},
@@ -50,6 +50,8 @@ constexpr std::array<scenario, 21> scenarios{{
      true, run_clocks},
     {"entities", "entities under load during joins, leaves, crashes and partitions", 5, 0, false,
      run_entity_schedule},
+    {"effects", "keyed requests, durable messages and transactions under the same faults", 5, 0,
+     false, run_effect_schedule},
     {"zones", "three zones, 2 ms apart: cross-zone traffic, suspicions, loss of a zone", 9, 10,
      true, run_zones},
     {"regions", "the same with two zones, 150 ms apart", 6, 10, true, run_regions},

@@ -1,0 +1,147 @@
+/// Hosts of two account types, each host with a transaction coordinator and callers that retry.
+///
+/// effect_world.cpp executes the actions of the cores; effect_callers.cpp has the workload.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "caf_gossip/entities/calls/retry_schedule.hpp"
+#include "caf_gossip/entities/calls/transaction_coordinator.hpp"
+#include "simulator/effects/account_actor.hpp"
+#include "simulator/effects/group_store.hpp"
+#include "simulator/effects/ledger.hpp"
+#include "simulator/entity_hosts.hpp"
+#include "simulator/scheduled_store.hpp"
+
+namespace caf_gossip::test {
+
+class effect_world final : public entity_hosts {
+public:
+  static constexpr std::array types{"checking", "savings"};
+
+  effect_world(simulator& nodes, const entity_config& config, partition_policy policy);
+
+  /// Starts a caller of the operation.
+  void call(host from, std::size_t operation, bool needs_lookup = false);
+  /// The sides of a partition each have one.
+  [[nodiscard]] host coordinator_for(host caller) const;
+  void resume_parked();
+  /// Counts the hosts that have crashed, were declared dead by mistake, or have lost the store.
+  [[nodiscard]] std::size_t host_failures() const { return crashes_ + disputed_.size() + outages_; }
+
+  group_store store;
+  ledger history;
+  /// The activation of this account does not react.
+  std::optional<row_id> stuck;
+  /// The hosts that a message has killed.
+  std::vector<host> crashed;
+
+private:
+  /// One type on one host.
+  struct region {
+    region(host at, entity_config settings, partition_policy policy, std::uint64_t seed,
+           std::shared_ptr<detail::wakeup_lock> lock)
+        : number(at), config(std::move(settings)), core(config, policy, seed, std::move(lock)) {}
+
+    host number;
+    entity_config config;
+    entity_core core;
+    detail::store_client_id client = 0;
+    std::map<std::string, account_actor> actors;
+  };
+
+  struct account_host : process {
+    explicit account_host(std::uint64_t seed)
+        : calls({seed % 2 == 0 ? 3U : 1U}, seed), coordinator(ledger::shards, ~seed) {}
+
+    std::map<std::string, region> regions;
+    scheduled_store calls;
+    detail::transaction_coordinator coordinator;
+    /// It cannot reach the store until then.
+    time_point outage_until{};
+  };
+
+  struct caller_state {
+    host origin = 0;
+    std::size_t operation = 0;
+    detail::retry_schedule retries;
+  };
+
+  // effect_callers.cpp
+  void send_any(host from) override;
+  [[nodiscard]] bool is_awaited(host number) const override;
+  void start_attempt(const std::shared_ptr<caller_state>& caller, bool needs_lookup);
+  /// Returns false, and fails the attempt, if there is no connection.
+  bool route_attempt(std::size_t attempt, host from, host to);
+  void fail_attempt(std::size_t attempt, detail::attempt_failure kind, bool was_delivered);
+  void disconnected(host first, host second);
+  void reply(host from, const entity_payload& request, const expected<std::string>& response,
+             bool was_delivered, bool is_final = false);
+
+  // effect_world.cpp
+  process& launch(host number, std::uint64_t seed) override;
+  void on_exit(host number) override { hosts_.erase(number); }
+  time_point run_actions(host number) override;
+  [[nodiscard]] bool happens(unsigned one_in) {
+    return store.has_faults && world_.random().below(one_in) == 0;
+  }
+  void transmit(host from, host to, connections::action arrive);
+  void transmit(const region& from, host to, std::function<void(region&)> arrive);
+  void transmit(const region& from, host to, const entity_message& message);
+  /// `act` gets whether the store is reachable.
+  void call_store(account_host& self, std::function<void(bool)> act, connections::action finish);
+  void run_coordinator(account_host& self);
+  void load_round(account_host& self, detail::coordinator_actions& actions);
+  void commit_round(account_host& self, std::vector<commit_group> groups);
+  /// Returns the activation, which will look at its inputs.
+  account_actor& schedule(region& self, const std::string& key);
+  void work(region& self, const std::string& key);
+
+  void execute(region& self, entity_action::send_control& action);
+  void execute(region& self, entity_action::forward& action);
+  void execute(region& self, entity_action::recall& action);
+  void execute(region& self, entity_action::reject& action);
+  void execute(region& self, entity_action::respond& action);
+  void execute(region& self, entity_action::replay& action);
+  void execute(region& self, entity_action::activate& action);
+  void execute(region& self, entity_action::deliver& action);
+  void execute(region& self, entity_action::deliver_durable& action);
+  void execute(region& self, entity_action::wake& action);
+  void execute(region& self, entity_action::suspend& action);
+  void execute(region& self, entity_action::resume& action);
+  void execute(region& self, entity_action::passivate& action);
+  void execute(region& self, entity_action::reap& action);
+  void execute(region& self, entity_action::notify& action);
+  void execute(region& self, entity_action::hint& action);
+  void execute(region& self, entity_action::offer& action);
+  void execute(region& self, entity_action::poll& action);
+  void execute(region& self, entity_action::write_finally& action);
+  void execute(region&, entity_action::abandon&) { report("an activation is abandoned"); }
+  void execute(region&, entity_action::unfence&) { report("no member needs unfenced rows"); }
+  void execute(region&, entity_action::report_loss&) { report("a loss is reported"); }
+  static void execute(region&, entity_action::warn&) {}
+  static void execute(region&, entity_action::release_shard&) {}
+  static void execute(region&, entity_action::report_side&) {}
+
+  const entity_config config_;
+  const partition_policy policy_;
+  /// Of each type. Few accounts are contended, and many are passivated.
+  const std::uint64_t accounts_;
+  std::map<host, account_host> hosts_;
+  std::deque<std::shared_ptr<caller_state>> attempts_;
+  /// The attempts without a result, and the host that each was last sent to.
+  std::map<std::size_t, host> in_flight_;
+  std::size_t outages_ = 0;
+};
+
+} // namespace caf_gossip::test

@@ -1,0 +1,83 @@
+/// A transactional database for simulated entities. Its commits may be late, repeated, refused, or
+/// of unknown outcome.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "caf_gossip/entities/commit_group.hpp"
+#include "caf_gossip/entities/effect_query.hpp"
+#include "simulator/scheduled_store.hpp"
+#include "simulator/simulator.hpp"
+#include "simulator/wakeup_index.hpp"
+
+namespace caf_gossip::test {
+
+/// The simulator must not run after the end of this object, because late commits refer to it.
+class group_store {
+public:
+  group_store(simulator& world, std::function<wake_time()> clock)
+      : world_(world), clock_(std::move(clock)) {}
+
+  [[nodiscard]] row_database& table_of(const std::string& type) {
+    return tables_.try_emplace(type, *this, type).first->second;
+  }
+  [[nodiscard]] write_result commit(const commit_group& group);
+  [[nodiscard]] expected<detail::effect_rows> look_up(const detail::effect_query& query);
+  [[nodiscard]] inbox_size count(const row_id& receiver);
+
+  /// Otherwise every call succeeds.
+  bool has_faults = true;
+  /// Called after a group or a plain write has changed the tables.
+  std::function<void(const commit_group&)> on_commit;
+  std::function<void(const inbox_message&)> on_parked;
+
+  std::map<row_id, stored_entity> entities;
+  std::map<std::pair<row_id, std::string>, stored_receipt> receipts;
+
+private:
+  class table final : public row_database {
+  public:
+    table(group_store& store, std::string type) : store_(store), type_(std::move(type)) {}
+
+    std::vector<expected<stored_state>> load(const std::vector<std::string>& keys) override;
+    expected<std::vector<write_tag>> check(const std::vector<std::string>& keys) override;
+    std::vector<write_result> write(const std::vector<store_write>& writes) override;
+    expected<std::vector<wakeup>> poll(const wakeup_query& query) override {
+      return store_.wakeups_[type_].select(query);
+    }
+    write_result commit(const commit_group& group) override { return store_.commit(group); }
+    detail::item_map items(const std::string& key) override {
+      return store_.entities[{type_, key}].items;
+    }
+    expected<detail::effect_rows> look_up(const detail::effect_query& query) override {
+      return store_.look_up(query);
+    }
+
+  private:
+    group_store& store_;
+    const std::string type_;
+  };
+
+  [[nodiscard]] bool happens(unsigned one_in) {
+    return has_faults && world_.random().below(one_in) == 0;
+  }
+  [[nodiscard]] bool meets_conditions(const entity_change& change);
+  write_status try_commit(const commit_group& group);
+  void apply(const entity_change& change);
+  void mark(const mark_change& change);
+
+  simulator& world_;
+  const std::function<wake_time()> clock_;
+  std::map<std::string, table> tables_;
+  std::map<std::string, wakeup_index> wakeups_;
+  std::map<row_id, std::map<inbox_id, inbox_message>> inboxes_;
+  /// As the senders have named them.
+  std::map<row_id, shard_id> inbox_shards_;
+  inbox_id last_message_;
+};
+
+} // namespace caf_gossip::test
