@@ -446,6 +446,7 @@ void cluster_module::dismiss_users() {
   const auto terminate = terminator_through(stream_, watchdog_);
   for (const auto& subscriber : topics_->subscribers())
     terminate(subscriber);
+  entities_->calls().clear();
   // Their regions fail the requests that are buffered for entities.
   for (const auto& type : entities_->all())
     compat::send_exit(type.manager);

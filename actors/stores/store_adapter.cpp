@@ -62,8 +62,8 @@ detail::loaded_items store_adapter::load_items(const detail::batch_part& part,
   detail::loaded_items items;
   if (entities.empty())
     return items;
-  auto loaded = call_store_for<stored_entity>(store_call::load, entities.size(),
-                                              [&] { return groups()->load_entities(entities); });
+  auto loaded = call_store_for<stored_entity>(
+      store_call::load, entities.size(), [&] { return transactional()->load_entities(entities); });
   for (std::size_t index = 0; index < entities.size(); ++index) {
     auto& row = *targets[index] = loaded.map([&](auto& all) { return std::move(all[index].row); });
     if (row && detail::has_items(row->state))

@@ -45,8 +45,8 @@ public:
   /// Returns those of the keys that have no stored state.
   [[nodiscard]] expected<std::vector<std::string>> unstored(const std::vector<std::string>& keys);
 
-  /// For any thread. `groups` returns nullptr for any other store.
-  [[nodiscard]] transactional_store* groups() const {
+  /// For any thread. `transactional` returns nullptr for any other store.
+  [[nodiscard]] transactional_store* transactional() const {
     return dynamic_cast<transactional_store*>(conditional_);
   }
   [[nodiscard]] store_monitor& monitor() { return monitor_; }

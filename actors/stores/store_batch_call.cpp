@@ -147,7 +147,7 @@ std::vector<write_result> store_batch_call::commit_groups() {
       groups.push_back(std::move(group));
   if (groups.empty())
     return {};
-  return monitored_commit(monitors(), *parts_[0].client->adapter().groups(), groups);
+  return monitored_commit(monitors(), *parts_[0].client->adapter().transactional(), groups);
 }
 
 void store_batch_call::write() {
@@ -176,7 +176,7 @@ void store_batch_call::query() {
   const bool is_lookup = ticket_.lane == detail::store_lane::lookup;
   auto rows =
       monitored_call(is_lookup ? monitors() : std::vector<store_monitor*>{}, store_call::load, [&] {
-        return execute_queries(*parts_[0].client->adapter().groups(), queries);
+        return execute_queries(*parts_[0].client->adapter().transactional(), queries);
       });
   on_outcome_(is_lookup && !rows ? parts_.size() : 0);
   for (std::size_t index = 0; index < parts_.size(); ++index)

@@ -1,4 +1,5 @@
 // How an `entity_activation` is suspended while a transaction has its entity.
+#include <algorithm>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -9,10 +10,47 @@
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/serialization/state_codec.hpp"
+#include "actors/serialization/state_schema.hpp"
 #include "actors/type_ids.hpp"
 #include "seam/actors.hpp"
 
 namespace caf_gossip {
+
+namespace {
+
+/// A refused transaction leaves a row in its earlier version, which the actor has upgraded.
+std::string in_saved_version(const state_schema& schema, const std::string& record,
+                             state_type current) {
+  auto stored = decode_record(record);
+  if (record.empty() || !stored || stored->type.version == current.version)
+    return record;
+  const auto state = schema.format().construct().value_or(nullptr);
+  if (!state || !schema.load(state.get(), stored->type, stored->state))
+    return record;
+  return schema.save(state.get())
+      .map([&](const typed_bytes& saved) {
+        stored->type = saved.type;
+        return encode_record(*stored, saved.bytes);
+      })
+      .value_or(record);
+}
+
+} // namespace
+
+void entity_activation::note_transaction(entity_body& body, caf::message_id request) {
+  if (!is_in_handler())
+    return;
+  std::erase_if(transactions_,
+                [&](auto id) { return !actor_control::awaits(body.as_actor(), id); });
+  transactions_.push_back(request);
+}
+
+/// Nothing may change the state during an `await`, unless the actor awaits a transaction.
+bool entity_activation::may_suspend(const caf::scheduled_actor& self) const {
+  const auto is_awaited = [&](caf::message_id id) { return actor_control::awaits(self, id); };
+  return first_message_ == nullptr && !streaming_actor_
+         && (!actor_control::is_awaiting(self) || std::ranges::any_of(transactions_, is_awaited));
+}
 
 void entity_activation::suspend(entity_body& body) {
   auto& self = body.as_actor();
@@ -49,10 +87,11 @@ caf::invoke_message_result entity_activation::consume_while_lent(entity_body& bo
 
 void entity_activation::resume(entity_body& body, const std::optional<std::string>& record) {
   if (record) {
+    const auto bytes = in_saved_version(*region_->type().schema, *record, turn_.header().type);
     std::unique_lock guard{mutex_};
-    const bool is_adopted = turn_.adopt(*record);
+    const bool is_adopted = turn_.adopt(bytes);
     guard.unlock();
-    const auto stored = decode_record(*record).value_or(entity_record{});
+    const auto stored = decode_record(bytes).value_or(entity_record{});
     if (!is_adopted
         || (!record->empty()
             && !reset_entity_state(body, region_->type(),

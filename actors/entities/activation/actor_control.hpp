@@ -1,6 +1,7 @@
 /// What an activation needs of its CAF actor beyond calling handlers. Only for the actor's thread.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <exception>
 #include <tuple>
@@ -31,6 +32,12 @@ public:
 
   [[nodiscard]] static bool is_awaiting(const caf::scheduled_actor& self) {
     return !(self.*&actor_control::awaited_responses_).empty();
+  }
+
+  [[nodiscard]] static bool awaits(const caf::scheduled_actor& self, caf::message_id request) {
+    return std::ranges::any_of(self.*&actor_control::awaited_responses_, [&](const auto& pending) {
+      return number_of(std::get<0>(pending)) == number_of(request);
+    });
   }
 
   /// Also after `quit()`, which CAF would not repeat.

@@ -146,7 +146,7 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
 bool entity_activation::must_wait(const caf::scheduled_actor& self, caf::mailbox_element& element) {
   auto* const envelope = entity_envelope::in(element);
   if (envelope == nullptr && element.content().match_elements<suspend_signal>())
-    return first_message_ != nullptr || streaming_actor_;
+    return !may_suspend(self);
   if (envelope == nullptr)
     return element.content().match_elements<durable_signal>()
            && (leaves_messages_unread_ || first_message_ != nullptr || !turn_.is_live()
@@ -175,8 +175,9 @@ entity_activation::take_turn(entity_body& body, caf::mailbox_element& element, d
   auto* const envelope = entity_envelope::in(element);
   const auto& content = element.content();
   const bool suspends = envelope == nullptr && content.match_elements<suspend_signal>();
-  const bool may_run =
-      begin_turn(!element.mid.is_request() || element.sender == self.ctrl(), envelope);
+  const bool is_durable = envelope == nullptr && content.match_elements<durable_signal>();
+  const bool may_run = begin_turn(
+      !is_durable && (!element.mid.is_request() || element.sender == self.ctrl()), envelope);
   invocation call{actor_control::checkpoint_of(self)};
   if (!may_run) {
     call.result = caf::invoke_message_result::skipped;
@@ -189,7 +190,7 @@ entity_activation::take_turn(entity_body& body, caf::mailbox_element& element, d
     }
   } else if (suspends) {
     call.has_no_handler_run = true;
-  } else if (envelope == nullptr && content.match_elements<durable_signal>()) {
+  } else if (is_durable) {
     on_durable(body, element, call);
   } else if (envelope == nullptr) {
     handle_message(body, element, true, call);
@@ -307,7 +308,9 @@ void entity_activation::finish_turn(entity_body& body, const invocation& call) {
   auto& self = body.as_actor();
   auto* const ctx = self.context();
   const bool has_barrier = barrier_turn_ == turn_.number();
-  const auto result = commit(compat::has_streams(self) ? self.ctrl() : nullptr, ctx);
+  const auto result =
+      commit(compat::has_streams(self) ? self.ctrl() : nullptr, ctx,
+             call.is_intercepted ? &response_interceptor::from(call.stage) : nullptr);
   if (result.failure) {
     region_->monitor().count_failure(request_failure::handler_failed, key_,
                                      result.failure->text + "; the change was rolled back",
@@ -341,7 +344,7 @@ void entity_activation::finish_turn(entity_body& body, const invocation& call) {
 }
 
 turn_result entity_activation::commit(caf::strong_actor_ptr streaming_actor,
-                                      compat::execution_unit* ctx) {
+                                      compat::execution_unit* ctx, response_interceptor* request) {
   handler_thread_.store({}, std::memory_order_relaxed);
   // A subscription is in effect before its acknowledgment leaves.
   const auto topics = is_abandoned_ ? std::nullopt : turn_.prepared_topics();
@@ -362,6 +365,8 @@ turn_result entity_activation::commit(caf::strong_actor_ptr streaming_actor,
     });
   if (!is_submitted)
     result = turn_.finish();
+  if (request != nullptr && result.failure)
+    request->is_rolled_back = true;
   if (turn_.is_deleted())
     is_absent_ = true;
   streaming_actor_.swap(streaming_actor);
@@ -413,8 +418,11 @@ caf::strong_actor_ptr entity_activation::durability_barrier(caf::actor_system& s
 }
 
 void entity_activation::add_output(turn_output output, turn_number origin,
-                                   compat::execution_unit* ctx) {
+                                   compat::execution_unit* ctx,
+                                   const response_interceptor* source) {
   std::unique_lock guard{mutex_};
+  if (source != nullptr && source->is_rolled_back)
+    output.failure = {errc::entity_failed, "its turn was rolled back"};
   if (auto result = turn_.add_output(std::move(output), origin))
     return submit(guard, *result, ctx);
   const auto actor = streaming_actor_;

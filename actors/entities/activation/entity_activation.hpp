@@ -45,6 +45,7 @@ namespace caf_gossip {
 
 class entity_core;
 class entity_envelope;
+class response_interceptor;
 class shard_region;
 
 class entity_activation final : public entity_home,
@@ -87,6 +88,8 @@ public:
   [[nodiscard]] expected<void> check_effects_allowed() const;
   expected<void> send_durable(const detail::durable_send& message);
   [[nodiscard]] expected<std::string> idempotency_key() const;
+  /// This request of the actor has reached the handle of a transaction. From any thread.
+  void note_transaction(entity_body& body, caf::message_id request);
   /// The core knows only the earliest reminder. While that stays due, it has to be told of the
   /// next.
   void announce_next_reminder(compat::execution_unit* ctx);
@@ -114,7 +117,8 @@ public:
   // -- for the response path, on any thread -------------------------------------------------------
 
   /// See `entity_turn`.
-  void add_output(turn_output output, turn_number origin, compat::execution_unit* ctx);
+  void add_output(turn_output output, turn_number origin, compat::execution_unit* ctx,
+                  const response_interceptor* source = nullptr);
   void settle(const std::optional<error>& failure, compat::execution_unit* ctx);
   /// Counts the requests that may still get a response.
   void count_open_requests(int change) { open_requests_ += change; }
@@ -168,7 +172,8 @@ private:
   /// Commits or rolls back the prepared turn, and lets the actor continue or terminate.
   void finish_turn(entity_body& body, const invocation& call);
   /// Passes the result of the prepared turn on, and returns the rest of it.
-  turn_result commit(caf::strong_actor_ptr streaming_actor, compat::execution_unit* ctx);
+  turn_result commit(caf::strong_actor_ptr streaming_actor, compat::execution_unit* ctx,
+                     response_interceptor* request = nullptr);
   /// Unlocks.
   void submit(std::unique_lock<std::mutex>& guard, turn_result& result,
               compat::execution_unit* ctx);
@@ -201,6 +206,7 @@ private:
   void on_durable(entity_body& body, caf::mailbox_element& signal, invocation& call);
 
   // activation_loans.cpp
+  [[nodiscard]] bool may_suspend(const caf::scheduled_actor& self) const;
   void suspend(entity_body& body);
   caf::invoke_message_result consume_while_lent(entity_body& body, caf::mailbox_element& element);
   void resume(entity_body& body, const std::optional<std::string>& record);
@@ -252,6 +258,8 @@ private:
   bool has_warned_ = false;
   bool is_lent_ = false;
   bool is_stopping_ = false;
+  /// The calls of transactions that the actor may be awaiting.
+  std::vector<caf::message_id> transactions_;
   compat::sender_table senders_;
   /// The last turn that has called `when_durable`.
   turn_number barrier_turn_ = 0;

@@ -83,7 +83,8 @@ void held_response::complete(const std::optional<error>& failure, compat::execut
   if (failure && !element_->mid.is_request()) { // CAF would terminate the receiver of the error.
     source_->report_withheld_result(failure->text);
   } else if (failure) {
-    answer_request(*element_, nullptr, caf::make_message(source_->to_response(*failure)), ctx);
+    const error reason{is_in_doubt ? errc::timeout : failure->code, failure->text};
+    answer_request(*element_, nullptr, caf::make_message(source_->to_response(reason)), ctx);
   } else if (compat::stages_of(*element_).empty() && error_in(*element_) == nullptr) {
     element_->mid = element_->mid.response_id();
     const auto requester = std::exchange(element_->sender, std::move(responder_));
@@ -132,13 +133,16 @@ void response_interceptor::on_response(caf::mailbox_element_ptr response,
       response = compat::make_element(requester(), id_, caf::make_message(dropped_request()));
     else if (failure != nullptr && activation_->is_in_handler())
       remove_rollback_cause(response);
-    auto receipt = is_first && keyed_ && !is_dropped ? store(response) : nullptr;
-    if (is_first)
+    const bool is_keyed = is_first && keyed_;
+    auto receipt = is_keyed && !is_dropped ? store(response) : nullptr;
+    auto held =
+        std::make_unique<held_response>(activation_, std::move(response), responder_.lock());
+    if (is_keyed) {
       keyed_.reset();
-    activation_->add_output({.payload = std::make_unique<held_response>(
-                                 activation_, std::move(response), responder_.lock()),
-                             .receipt = std::move(receipt)},
-                            origin_, ctx);
+      held->is_in_doubt = !activation_->is_in_handler() || activation_->turn().number() != origin_;
+    }
+    activation_->add_output({.payload = std::move(held), .receipt = std::move(receipt)}, origin_,
+                            ctx, this);
   }
   if (is_first)
     activation_->count_open_requests(-1);

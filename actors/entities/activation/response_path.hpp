@@ -33,6 +33,9 @@ public:
 
   void complete(const std::optional<error>& failure, compat::execution_unit* ctx);
 
+  /// The first turn of this keyed request may have committed, so no error may claim a rollback.
+  bool is_in_doubt = false;
+
 private:
   const std::shared_ptr<entity_activation> source_;
   caf::mailbox_element_ptr element_;
@@ -55,6 +58,10 @@ public:
   bool cancel();
   /// The same, and the sender of an open request gets this error.
   void fail(const caf::error& reason, compat::execution_unit* ctx);
+
+  /// The turn that received the request has failed. A delegate can respond before `fail` is called,
+  /// so the activation's lock guards this.
+  bool is_rolled_back = false;
 
 private:
   enum class request_status : std::uint8_t { open, responded, cancelled };

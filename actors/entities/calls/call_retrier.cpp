@@ -23,6 +23,8 @@ detail::attempt_failure classify_attempt(const caf::error& failure) {
   using enum detail::attempt_failure;
   const auto reason = from_caf(failure);
   const auto cause = cause_of(reason);
+  if (cause == errc::entity_failed && failure == caf::sec::request_receiver_down)
+    return transient; // A promise was dropped. The receipt tells whether its turn has committed.
   if (cause == errc::entity_failed || cause == errc::application_error
       || reason.code == errc::invalid_argument || failure == caf::sec::unknown_type)
     return permanent;
@@ -100,8 +102,8 @@ void call_retrier::attempt(call_map::iterator entry) {
 caf::strong_actor_ptr call_retrier::choose_coordinator(retried_call& call) const {
   const auto rank = [&](const listed_actor& listed) {
     const bool is_leaving = listed.local ? directory_->is_leaving() : listed.link->is_draining();
-    return std::tuple<bool, bool, const node_id&>{is_leaving, listed.member.id == call.avoided,
-                                                  listed.member.id};
+    return std::tuple<bool, std::size_t, const node_id&>{
+        is_leaving, call.avoided.count(listed.member.id), listed.member.id};
   };
   const auto candidates = directory_->index().find(transaction_name(call.target));
   const listed_actor* best = nullptr;
@@ -133,7 +135,7 @@ void call_retrier::on_failure(call_map::iterator entry, const caf::error& failur
   auto& call = *entry->second;
   call.is_in_flight = false;
   if (failure == caf::sec::request_receiver_down || cause_of(failure) == errc::store_unavailable)
-    call.avoided = call.coordinator;
+    call.avoided.insert(call.coordinator);
   const auto next = call.schedule.failed(classify_attempt(failure), !not_delivered(failure),
                                          clock().now(), random_.fraction());
   if (next != never)

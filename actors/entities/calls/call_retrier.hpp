@@ -37,9 +37,9 @@ struct retried_call {
   bool is_in_flight = false;
   /// Of the next attempt, or of the timeout.
   time_point due = never;
-  /// Of a transaction: the last coordinator, and one that has failed.
+  /// Of a transaction: the last coordinator, and how often each has failed.
   node_id coordinator;
-  node_id avoided;
+  std::multiset<node_id> avoided;
 };
 
 class call_retrier final : public service_actor {

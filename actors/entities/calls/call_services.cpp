@@ -34,7 +34,7 @@ expected<void> call_services::add(caf::actor_system& sys,
     return fail(errc::already_stopped, "this node is terminating");
   if (transactions_.contains(name))
     return fail(errc::already_started, "this node already has the transaction " + in_quotes(name));
-  auto& coordinator = coordinators_[region.store().groups()->identity()];
+  auto& coordinator = coordinators_[region.store().transactional()->identity()];
   if (!coordinator) {
     const auto worker = spawn_storage_worker(sys);
     coordinator = sys.spawn<coordinator_actor, caf::hidden>(worker);

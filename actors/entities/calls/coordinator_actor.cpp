@@ -10,6 +10,7 @@
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/stores/monitored_call.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/failure_cause.hpp"
 #include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip {
@@ -74,7 +75,15 @@ void coordinator_actor::submit(const std::shared_ptr<const hosted_transaction>& 
   for (const auto& region : transaction->regions)
     regions_.try_emplace(region->name(), region);
   auto call = std::make_unique<transaction_request>(transaction, std::move(caller));
-  if (const auto decoded = call->decode(request))
+  // An excluded host may have another database than the owners.
+  if (!std::ranges::all_of(transaction->regions, &shard_region::is_admitted))
+    call->reject(
+        {errc::invalid_state,
+         with_cause(
+             errc::store_unavailable,
+             "its coordinator does not host all its entity types now; see gossipctl entities")},
+        false, context());
+  else if (const auto decoded = call->decode(request))
     core_->submit(std::move(call), clock().now());
   else
     call->reject(decoded.error(), false, context());
@@ -105,7 +114,7 @@ void coordinator_actor::load(std::vector<row_id> entities, std::vector<receipt_k
               receipts = std::move(receipts)] {
     auto& store = region->store();
     auto rows = monitored_call(std::array{&store.monitor()}, store_call::load, [&] {
-      return load_participants(*store.groups(), entities, receipts);
+      return load_participants(*store.transactional(), entities, receipts);
     });
     post<coordinator_actor>(self, [rows = std::move(rows)](auto& actor) mutable {
       actor.core_->loaded(std::move(rows));
@@ -118,7 +127,7 @@ void coordinator_actor::commit(std::vector<commit_group> groups) {
   const auto region = regions_.at(groups.front().front().type);
   auto job = [region, self = caf::actor_cast<caf::actor>(this), groups = std::move(groups)] {
     auto& store = region->store();
-    auto results = monitored_commit(std::array{&store.monitor()}, *store.groups(), groups);
+    auto results = monitored_commit(std::array{&store.monitor()}, *store.transactional(), groups);
     store.monitor().count_rows(results);
     post<coordinator_actor>(
         self, [results = std::move(results)](auto& actor) { actor.core_->committed(results); });

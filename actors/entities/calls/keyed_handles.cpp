@@ -12,6 +12,7 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
+#include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/calls/call_retrier.hpp"
 #include "actors/entities/calls/transaction_request.hpp"
 #include "actors/entities/entity_services.hpp"
@@ -83,6 +84,9 @@ private:
       return;
     if (module == nullptr || !module->directory() || !module->directory()->wire())
       return turn_back(*element, to_caf({errc::not_started, "this node has no entities"}));
+    if (!target_.region && element->sender)
+      if (auto* const caller = dynamic_cast<entity_body*>(element->sender->get()))
+        static_cast<entity_activation*>(caller->home())->note_transaction(*caller, element->mid);
     if (auto call = target_.check().and_then([&] { return make_call(*element); }))
       service_actor::post<call_retrier>(
           module->entities().calls().retrier(sys),
@@ -134,7 +138,7 @@ expected<void> check_participant(shard_region* region, const detail::participant
   if (!region->type().schema->format().has_type_of(state_format{*type.state})
       || region->type().key_type != type.key_type)
     return invalid(" has another state type or id type than its participant");
-  if (region->store().groups()->identity() != first->store().groups()->identity())
+  if (region->store().transactional()->identity() != first->store().transactional()->identity())
     return invalid(" must use the same database as the other participants");
   return {};
 }

@@ -19,7 +19,7 @@ expected<row_id> durable_receiver(shard_region& senders, const detail::durable_s
     const auto database = receivers->storage().inbox_database();
     if (!database)
       return tl::unexpected<error>{database.error()};
-    if (*database != senders.store().groups()->identity())
+    if (*database != senders.store().transactional()->identity())
       return fail(errc::invalid_argument, "the entity type " + in_quotes(receivers->name())
                                               + " must use the sender's database");
   }

@@ -50,7 +50,7 @@ bool region_store::may_wake() const {
 expected<std::string> region_store::inbox_database() {
   if (region_.type().make)
     return region_.config().require_effects("it").map(
-        [&] { return adapter_.groups()->identity(); });
+        [&] { return adapter_.transactional()->identity(); });
   const auto now = region_.now();
   std::unique_lock guard{mutex_};
   if (now < inbox_database_until_)

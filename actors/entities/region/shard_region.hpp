@@ -118,6 +118,8 @@ public:
   [[nodiscard]] std::atomic<std::size_t>& mailbox_memory() { return mailbox_memory_; }
   /// Set while this host gives up its shards, because it alone cannot use the store.
   [[nodiscard]] std::atomic<bool>& is_unfit() { return is_unfit_; }
+  /// False while this node is excluded, unfit or leaving, and before its admission.
+  [[nodiscard]] bool is_admitted() const { return is_admitted_; }
 
   /// Errors: invalid_state, if the store cannot find the entities that need a wakeup.
   [[nodiscard]] expected<void> check_wakeups_supported() const;
@@ -223,6 +225,7 @@ private:
   region_store storage_;
   std::atomic<bool> are_wakeups_paused_;
   std::atomic<bool> is_unfit_ = false;
+  std::atomic<bool> is_admitted_ = false;
   std::atomic<std::size_t> mailbox_memory_ = 0;
   std::atomic<std::uint64_t> shed_ = 0;
 

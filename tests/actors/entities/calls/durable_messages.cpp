@@ -121,6 +121,19 @@ BOOST_AUTO_TEST_CASE(a_message_without_a_handler_or_activation_stays) {
   BOOST_TEST(rows("inbox") == 1);
 }
 
+BOOST_AUTO_TEST_CASE(an_unhandled_message_fails_no_open_request) {
+  add_host();
+  caf::typed_response_promise<int> promise;
+  on_command = [&](ledger_actor* self, const std::string&, int) {
+    send_durable(self, entities_handle_of(self), 1, 0.5);
+    return promise = self->make_response_promise<int>();
+  };
+  const auto open = nodes[0]->ask<int>(accounts, 1, "send", 0);
+  world.advance(2s);
+  promise.deliver(7);
+  BOOST_TEST(await(open).value() == 7);
+}
+
 BOOST_AUTO_TEST_CASE(a_full_inbox_fails_the_turn_of_its_sender) {
   options.inbox_max = 3;
   add_host();

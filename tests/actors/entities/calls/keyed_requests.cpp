@@ -103,9 +103,24 @@ BOOST_AUTO_TEST_CASE(a_duplicate_waits_for_a_promise_and_never_runs) {
   promises.clear();
   BOOST_TEST(await(first).value() == 42);
   BOOST_TEST(await(duplicate).value() == 42);
-  BOOST_TEST(await(dropped).code() != errc::none);
+  CAF_GOSSIP_FAILS_WITH(await(dropped), "outcome is unknown");
   CAF_GOSSIP_FAILS_WITH(call(once(accounts, "dropped"), 1, "later", 1), "outcome is unknown");
   BOOST_TEST(balance(1) == 6);
+}
+
+BOOST_AUTO_TEST_CASE(a_failed_continuation_is_not_reported_as_a_rollback) {
+  add_host();
+  on_command = [](ledger_actor* self, const std::string&, int amount) {
+    balance_of(self) += amount;
+    auto promise = self->make_response_promise<int>();
+    when_durable(self).then([promise]() mutable {
+      promise.deliver(0);
+      throw std::runtime_error{"broken"};
+    });
+    return promise;
+  };
+  CAF_GOSSIP_FAILS_WITH(call(once(accounts), 1, "later", 5), "outcome is unknown");
+  BOOST_TEST(balance(1) == 5);
 }
 
 BOOST_AUTO_TEST_CASE(a_wrong_use_fails_at_once) {

@@ -98,6 +98,56 @@ BOOST_AUTO_TEST_CASE(an_entity_can_await_its_own_transaction) {
   BOOST_TEST(call(transfer, 2, 1, 0).value() == 75);
 }
 
+BOOST_AUTO_TEST_CASE(an_awaiting_participant_delays_only_its_own_transactions) {
+  caf::typed_response_promise<int> held;
+  int seen = -1;
+  on_command = [&](ledger_actor* self, const std::string& command, int) -> caf::result<int> {
+    if (command == "hold")
+      return held = self->make_response_promise<int>();
+    compat::request(self, entities_handle_of(self), 60s, 9, "hold", 0).await([&, self](int) {
+      seen = balance_of(self);
+    });
+    return 0;
+  };
+  call(accounts, 1, "await", 0);
+  const auto delayed = nodes[0]->ask<int>(transfer, 2, 1, 5);
+  const auto unrelated = nodes[0]->ask<int>(transfer, 2, 3, 7);
+  world.advance(50ms);
+  BOOST_TEST(unrelated.value() == 7);
+  world.advance(2s);
+  CAF_GOSSIP_FAILS_WITH(call(once(transfer, {.retry_for = 1s}), 1, 3, 1), "entity account 1");
+  held.deliver(0);
+  BOOST_TEST(await(delayed).value() == 5);
+  BOOST_TEST(seen == 0);
+}
+
+BOOST_FIXTURE_TEST_CASE(a_host_with_another_database_does_not_coordinate, bank_nodes) {
+  auto& preferred = add_node();
+  const auto admitted = add_host();
+  options.store = sqlite_store::open(":memory:").value();
+  const auto excluded = host(preferred);
+  BOOST_REQUIRE(transaction(facade(1), "transfer", move_money, excluded, excluded));
+  BOOST_REQUIRE(transaction(facade(2), "transfer", move_money, admitted, admitted));
+  BOOST_TEST(call(transaction(facade(0), "transfer").value(), 1, 2, 5).value() == 5);
+  BOOST_TEST(balance(2) == 5);
+}
+
+BOOST_FIXTURE_TEST_CASE(a_refusal_keeps_an_upgraded_participant_active, bank_nodes) {
+  add_host();
+  call(accounts, 1, 5);
+  await(nodes[1]->stop());
+  options.state_version = 1;
+  options.upgrades = {upgrade(0, 1, [](ledger old) { return old; })};
+  int activations = 0;
+  on_activation = [&](ledger_actor*) { ++activations; };
+  const auto local = add_host();
+  BOOST_REQUIRE(transaction(facade(2), "transfer", move_money, local, local));
+  BOOST_TEST(balance(1) == 5);
+  BOOST_TEST(call(transaction(facade(0), "transfer").value(), 1, 2, 2000).text() == "too much");
+  BOOST_TEST(balance(1) == 5);
+  BOOST_TEST(activations == 1);
+}
+
 BOOST_AUTO_TEST_CASE(take_a_list_of_another_type_and_send_messages) {
   const auto stock = host<item_id>(*nodes[2], "stock");
   const auto buy = [local = hosts[1]](const account& buyer,
