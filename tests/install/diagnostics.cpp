@@ -89,7 +89,7 @@ void host(caf_gossip::cluster& node) {
   (void)caf_gossip::entities_handle_of(counter::pointer{}); // error: names its id type
   (void)upgrade(0, 1, [](auto old) { return old; });        // error: is not `auto`
   (void)upgrade(0, 1, [](int& old) { return old; });        // error: by const reference
-  (void)upgrade(0, 1, [](forgetful) { return 0; });         // error: need an `inspect`
+  (void)upgrade(0, 1, [](forgetful) { return 0; });         // error: function need an `inspect`
   using caf_gossip::transaction;
   using party = caf_gossip::participant<int, int>;
   actor* const self = nullptr;

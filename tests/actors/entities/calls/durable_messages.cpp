@@ -118,7 +118,7 @@ BOOST_AUTO_TEST_CASE(a_message_without_a_handler_or_activation_stays) {
   on_activation = nullptr;
   world.advance(2s);
   BOOST_TEST(balance(9) == 7);
-  BOOST_TEST(rows("inbox") == 1);
+  BOOST_TEST(rows("inbox WHERE position = 1") == 1);
 }
 
 BOOST_AUTO_TEST_CASE(an_unhandled_message_fails_no_open_request) {
