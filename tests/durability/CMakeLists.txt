@@ -19,7 +19,13 @@ add_test(NAME durability.faults COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/durability_
                                         --in-partition everybody --rate 40 --reminders sqlite ${options})
 set_tests_properties(durability.faults PROPERTIES LABELS integration TIMEOUT 600 RUN_SERIAL ON
                                                   SKIP_REGULAR_EXPRESSION "skipped: ")
-# Six hosts, for the same reason. scripts/nightly runs all checks in both layouts.
+add_test(NAME durability.ledger_history COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/ledger_history_test.py")
+set_tests_properties(durability.ledger_history PROPERTIES LABELS unit)
+add_test(NAME durability.transactions COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/transaction_test.py"
+                                              "$<TARGET_FILE:durability_node>" short --rate 20 ${options})
+set_tests_properties(durability.transactions PROPERTIES LABELS integration TIMEOUT 600 RUN_SERIAL ON
+                                                        SKIP_REGULAR_EXPRESSION "skipped: ")
+# Six hosts, because sanitized hosts are slow. scripts/nightly runs all checks in both layouts.
 add_test(NAME durability.zones COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/zones_test.py"
                                        "$<TARGET_FILE:durability_node>" --layout regions --check kill --rate 20)
 set_tests_properties(durability.zones PROPERTIES LABELS integration TIMEOUT 600 RUN_SERIAL ON

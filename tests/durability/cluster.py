@@ -88,6 +88,7 @@ class Cluster(contextlib.ExitStack):
         self.security = security
         self.bootstrap = Bootstrap()
         self.timed_types = []  # see alarms.py
+        self.on_ledger_result = None  # see ledgers.py
         self.firings = {}  # by (type, key): how many seconds late the reminder has fired
         self.last_firing = 0
         self.last_active = {}  # by (type, key): when a remembered entity has last reported
@@ -134,6 +135,8 @@ class Cluster(contextlib.ExitStack):
             "gossip.admin-address": f"unix:{self.directory}/n{index}.admin",
             **security_options(self.security, self.directory, f"n{index}", self.network.address(index)),
         }
+        if self.on_ledger_result:
+            options["ledgers"] = json.dumps(self.types)
         if bootstrap.has_state_dir:
             options["gossip.state-dir"] = self.directory / f"n{index}.state"
         if bootstrap.expect:
@@ -203,6 +206,8 @@ class Cluster(contextlib.ExitStack):
             self.last_firing = event["time"] / 1e9
         elif event["event"] == "active":
             self.last_active[event["type"], event["key"]] = event["time"] / 1e9
+        elif "attempt" in event:
+            self.on_ledger_result(event)
         else:
             request = self.requests[event["id"]]
             request.begin = event["begin"] / 1e9

@@ -6,6 +6,7 @@
 /// monotonic clock. At the end of its input it leaves the cluster.
 ///
 /// The types "*-alarms" and "*-remembered" have other entities, which take the same requests.
+/// A line "ledger ID STORE IDEMPOTENCY_KEY OPERATION" goes to the entities of ledger.hpp.
 ///
 /// scripts/check_released compiles this file against the releases 7245f65 and adfde30 too.
 #include <unistd.h>
@@ -41,6 +42,7 @@
 #include "seam/runtime.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/types.hpp"
+#include "tests/durability/ledger.hpp"
 
 #ifdef CAF_GOSSIP_WITH_POSTGRES
 #  include "caf_gossip/postgres_store.hpp"
@@ -54,10 +56,15 @@ namespace {
 namespace compat = caf_gossip::compat;
 using namespace std::chrono_literals;
 using regions = std::map<std::string, caf::actor>;
+using ledgers_by_store = std::map<std::string, ledger::handles>;
 using store_ptr = std::shared_ptr<caf_gossip::entity_store>;
 
 /// Longer than `entity_options::wait`, so that the library's own errors arrive first.
 constexpr auto request_timeout = 8s;
+/// The same for the retries of a keyed request.
+constexpr auto ledger_timeout = 20s;
+/// Short enough that some entities are passivated and reloaded during each fault.
+constexpr auto idle_time = 3s;
 
 /// The message of a reminder. A stored atom could not be read with the other version of CAF.
 struct alarm_rings {};
@@ -69,14 +76,16 @@ struct settings : caf::actor_system_config {
     opt_group{custom_options_, "global"}
         .add(types, "types",
              "entity types; sqlite, postgres, replicas and one-replica configure them")
+        .add(ledgers, "ledgers", "those of the types whose store also has ledgers")
         .add(sqlite, "sqlite", "path of the SQLite file")
         .add(postgres, "postgres", "PostgreSQL connection string");
-    caf_gossip::test::add_type<alarm_rings>(*this);
+    caf_gossip::test::add_type<alarm_rings, ledger::id, std::vector<ledger::id>>(*this);
     compat::set_policy(*this, "sharing");
     set(compat::option_name("scheduler.max-threads"), 2);
   }
 
   std::vector<std::string> types;
+  std::vector<std::string> ledgers;
   std::string sqlite;
   std::string postgres;
 };
@@ -139,9 +148,40 @@ caf::behavior make_list(caf::stateful_actor<list_state>* self, std::int32_t /*ke
   }};
 }
 
+auto failure_printer(caf::event_based_actor* self, const std::string& fields) {
+  return [self, fields](const caf::error& reason) {
+    print(caf_gossip::not_delivered(reason) ? "not_delivered" : "failed",
+          fields + R"(,"reason":)" + json_string(compat::render(self->system(), reason)));
+  };
+}
+
+void request_ledger(caf::event_based_actor* self, const ledgers_by_store& ledgers,
+                    const std::string& line) {
+  std::istringstream words{line.substr(line.find(' '))};
+  std::string id;
+  std::string store;
+  std::string key;
+  std::string operation;
+  std::getline(words >> id >> store >> key, operation);
+  const auto fields = R"("attempt":)" + id;
+  const auto print_views = [fields](const std::string& views) {
+    print("ok", fields + R"(,"views":[)" + views + ']');
+  };
+  const auto send = [&](const caf::actor& receiver, const auto&... values) {
+    if (!receiver)
+      return print("not_delivered", fields);
+    compat::request(self, receiver, ledger_timeout, values...)
+        .then(print_views, failure_printer(self, fields));
+  };
+  ledger::call(ledgers.at(store), key, operation, send);
+}
+
 /// Sends each input line as one request, and never retries.
-caf::behavior make_requester(caf::event_based_actor* self, const regions& types) {
-  return {[self, types](const std::string& line) {
+caf::behavior make_requester(caf::event_based_actor* self, const regions& types,
+                             const ledgers_by_store& ledgers) {
+  return {[self, types, ledgers](const std::string& line) {
+    if (line.starts_with("ledger "))
+      return request_ledger(self, ledgers, line);
     std::string id;
     std::string type;
     std::int32_t key = 0;
@@ -153,10 +193,7 @@ caf::behavior make_requester(caf::event_based_actor* self, const regions& types)
             [fields](const std::string& values) {
               print("ok", fields + R"(,"values":[)" + values + ']');
             },
-            [self, fields](const caf::error& reason) {
-              print(caf_gossip::not_delivered(reason) ? "not_delivered" : "failed",
-                    fields + R"(,"reason":)" + json_string(compat::render(self->system(), reason)));
-            });
+            failure_printer(self, fields));
   }};
 }
 
@@ -268,8 +305,7 @@ caf::actor add_type(caf_gossip::cluster& node, const std::string& type, const se
   if (get_or(cfg, "gossip.mode", "member") == "client")
     return checked(node.entities<std::int32_t>(type));
   caf_gossip::entity_options options;
-  // Short enough that some entities are passivated and reloaded during each fault.
-  options.idle = 3s;
+  options.idle = idle_time;
   const bool is_timed = type.ends_with("-alarms") || type.ends_with("-remembered");
   const auto base = is_timed ? type.substr(0, type.rfind('-')) : type;
   if (!stores.contains(base))
@@ -311,10 +347,17 @@ int run(settings& cfg) {
   node.subscribe<caf_gossip::entity_states_lost>(subscriber);
   for (const auto& type : cfg.types)
     types[type] = add_type(node, type, cfg, stores);
+  ledgers_by_store ledgers;
+  for (const auto& type : cfg.ledgers) {
+    caf_gossip::entity_options options;
+    options.idle = idle_time;
+    options.store = stores[type];
+    ledger::add_types(node, type, options, ledgers[type]);
+  }
   if (const auto started = node.start(); !started)
     throw std::runtime_error{started.error().text};
   const std::jthread reporter{report_members, node};
-  const auto requester = sys.spawn(make_requester, types);
+  const auto requester = sys.spawn(make_requester, types, ledgers);
   for (std::string line; std::getline(std::cin, line);)
     compat::tell(requester, line);
   const auto stopped = node.stop();

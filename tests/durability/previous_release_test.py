@@ -15,6 +15,7 @@ from compatibility_test import replace_hosts  # noqa: E402
 from faults import BOOTSTRAPS, FAULTS  # noqa: E402
 from runner import compare_programs  # noqa: E402
 from scenario import Plan  # noqa: E402
+from transaction_test import upgrade_plan  # noqa: E402
 
 TYPES = ["sqlite", "postgres", "replicas"]
 KNOWN_VIOLATIONS = {"restart-seeds": "lost", "restart-in-partition": "lost", "restart-in-partition-state-dir": "lost",
@@ -30,6 +31,7 @@ def make_plans(old, new, rate):
     yield plan("mixed-kill-two", FAULTS["kill-two"], "majority", [old, old, new, new, new])
     # Both sides write the same rows and compete for the same leases.
     yield plan("mixed-partition-20", FAULTS["partition-20"], "everybody", [old, new, old, new, new])
+    yield upgrade_plan(old, new, rate)
     for name in KNOWN_VIOLATIONS:
         bootstrap = dataclasses.replace(BOOTSTRAPS.get(name, Bootstrap()), expect=0)  # adfde30 lacks the setting
         yield Plan(f"old-{name}", FAULTS[name], "majority", ["replicas"], [old] * 7, rate, bootstrap=bootstrap)

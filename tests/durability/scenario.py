@@ -32,6 +32,7 @@ class Plan:
     reminders: tuple = ()  # those of `types` that are also tested with reminders and remembered entities
     with_old_nodes: bool = False  # of 7245f65, which have no leases or rollbacks, and report false losses
     bootstrap: Bootstrap = Bootstrap()
+    scenario: type | None = None  # a subclass of Scenario
 
 
 @dataclasses.dataclass
@@ -144,6 +145,9 @@ class Scenario:
         self.alarms.await_remembered()
         self.alarms.read_all()
 
+    def history(self):
+        return self.cluster.requests.values()
+
     def check(self):
         requests = self.cluster.requests.values()
         findings = {name: check_lists([request for request in requests if request.type == name], self.durable_since)
@@ -175,7 +179,7 @@ def run_scenario(plan):
     begin = time.monotonic()
     directory = pathlib.Path(tempfile.mkdtemp(prefix=f"durability-{plan.name}-{plan.in_partition}-"))
     cluster = Cluster(directory, plan.programs, plan.types, plan.in_partition, plan.security)
-    scenario = Scenario(plan, cluster)
+    scenario = (plan.scenario or Scenario)(plan, cluster)
     findings, alarm_findings = {}, {}
     try:
         with cluster:
@@ -189,6 +193,6 @@ def run_scenario(plan):
         shutil.rmtree(directory)
     else:
         with open(directory / "history", "w") as history:
-            print(f"monotonic time 0 is Unix time {time.time() - time.monotonic():.3f}", *cluster.requests.values(),
+            print(f"monotonic time 0 is Unix time {time.time() - time.monotonic():.3f}", *scenario.history(),
                   sep="\n", file=history)
     return result
