@@ -65,6 +65,7 @@ if(TARGET caf_gossip_postgres)
   find_package(SQLite3 REQUIRED)
   caf_gossip_benchmark(reminders SOURCES entities/reminders.cpp
                        LIBRARIES caf_gossip_postgres SQLite::SQLite3)
+  caf_gossip_benchmark(transactions SOURCES entities/transactions.cpp LIBRARIES caf_gossip_postgres)
   caf_gossip_benchmark(overload_node SOURCES overload/node.cpp LIBRARIES caf_gossip_postgres)
   target_include_directories(bench_overload_node
                              PRIVATE "${PROJECT_SOURCE_DIR}/examples/${CAF_GOSSIP_SEAM}")
