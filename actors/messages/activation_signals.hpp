@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include <caf/actor_control_block.hpp>
+
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 
@@ -25,6 +27,8 @@ struct passivation_signal {
 struct durable_signal {
   std::shared_ptr<const inbox_message> message;
   bool is_retry = false;
+  /// Instead of a message: the `durable_attempt` that another actor has refused.
+  caf::strong_actor_ptr refused{};
 };
 
 struct suspend_signal {};

@@ -34,7 +34,7 @@ CAF_GOSSIP_FIELDS(keyed_response, response)
 
 namespace detail {
 CAF_GOSSIP_FIELDS(loan_ref, key, number)
-CAF_GOSSIP_FIELDS(entity_notice, hinted, released, borrowed, granted)
+CAF_GOSSIP_FIELDS(entity_notice, hinted, released, borrowed, granted, relayed_for)
 } // namespace detail
 
 } // namespace caf_gossip

@@ -23,6 +23,8 @@ struct entity_notice {
   std::vector<loan_ref> borrowed{};
   /// To the coordinator: the store has all changes of these entities, and no handler runs.
   std::vector<loan_ref> granted{};
+  /// The node id of the coordinator, if the next owner relays its loans to the previous owner.
+  std::string relayed_for{};
 };
 
 } // namespace caf_gossip::detail

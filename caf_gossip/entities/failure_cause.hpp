@@ -16,6 +16,8 @@ namespace detail {
 inline constexpr std::string_view parked_text =
     "the entity is parked, because its host has crashed during its reactivation; see gossipctl "
     "doctor";
+/// Ends the text of a request that was shed for its age.
+inline constexpr std::string_view expired_text = " for longer than request_age_max";
 } // namespace detail
 
 [[nodiscard]] inline std::string with_cause(errc cause, std::string text) {

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <string>
 
+#include "caf_gossip/entities/turn/durable_handling.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
 
 namespace caf_gossip::test {
@@ -125,9 +126,14 @@ void account_actor::handle(const entity_action::deliver_durable& action) {
   has_crashed_host = ledger_.operations[id].kind == operation_kind::crashing_credit;
   if (has_crashed_host)
     return;
-  const auto end = run_handler(id, action.is_retry);
-  turn_.consume(action.message->id);
-  end_turn(end);
+  if (turn_.is_running()) // The turn of the factory.
+    end_turn(turn_end::skipped);
+  turn_.begin(false);
+  const bool asks_first = world_.random().below(8) == 0;
+  prepare_turn(asks_first ? turn_end::returned : run_handler(id, action.is_retry));
+  if (!detail::durable_handling{action.message->id}.conclude(turn_, asks_first || id % 4 == 0))
+    mailbox.emplace_back(action); // It stands for the response.
+  finish_turn();
 }
 
 void account_actor::handle(const entity_action::wake& action) {
@@ -217,9 +223,17 @@ void account_actor::change_items_or_reminder(account_step& step) {
 }
 
 void account_actor::end_turn(turn_end end) {
+  prepare_turn(end);
+  finish_turn();
+}
+
+void account_actor::prepare_turn(turn_end end) {
   turn_.prepare(end, [this]() -> serialized_state {
     return typed_bytes{{}, state_ == 0 ? "" : std::to_string(state_)};
   });
+}
+
+void account_actor::finish_turn() {
   auto result = turn_.finish();
   if (result.next == after_turn::restore)
     state_ = ledger::state_in(turn_.committed());

@@ -73,6 +73,8 @@ private:
   [[nodiscard]] turn_end run_handler(std::size_t id, bool ignores_backlog);
   void change_items_or_reminder(account_step& step);
   void end_turn(turn_end end);
+  void prepare_turn(turn_end end);
+  void finish_turn();
   void close();
   void submit(turn_result result);
 

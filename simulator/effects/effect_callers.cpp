@@ -35,9 +35,16 @@ void effect_world::send_any(host from) {
   call(from, id, is_chosen);
 }
 
-host effect_world::coordinator_for(host caller) const {
-  const auto* owner = hosts_.at(caller).cores.front()->owner("coordinator");
-  return owner == nullptr ? caller : world_.number_of(owner->id);
+host effect_world::coordinator_for(host caller, const detail::coordinator_choice& choice) const {
+  const auto& self = hosts_.at(caller);
+  const auto rank = [&](const node_id& member) {
+    return choice.rank(member, std::ranges::count(staying_, world_.number_of(member)) == 0);
+  };
+  const auto* best = &self.name.id;
+  for (const auto& member : self.knows)
+    if (rank(member.id) < rank(*best))
+      best = &member.id;
+  return world_.number_of(*best);
 }
 
 void effect_world::call(host from, std::size_t operation, bool needs_lookup) {
@@ -62,7 +69,11 @@ void effect_world::start_attempt(const std::shared_ptr<caller_state>& caller, bo
     return hosts_.at(from).regions.at(type).core.send(
         key, std::make_unique<account_payload>(request), world_.now());
   // The callers disagree about the coordinator now and then, also without a partition.
-  if (const auto to = happens(20) ? from : coordinator_for(from); route_attempt(attempt, from, to))
+  const auto to = happens(20) ? from : coordinator_for(from, caller->coordinator);
+  for (const auto& member : hosts_.at(from).knows)
+    if (world_.number_of(member.id) == to)
+      caller->coordinator.choose(member.id);
+  if (route_attempt(attempt, from, to))
     transmit(from, to, [=, this] {
       hosts_.at(to).coordinator.submit(std::make_unique<account_transaction>(history, request),
                                        world_.now());
@@ -71,6 +82,7 @@ void effect_world::start_attempt(const std::shared_ptr<caller_state>& caller, bo
 
 bool effect_world::route_attempt(std::size_t attempt, host from, host to) {
   if (from != to && !wires_.reaches(from, to)) {
+    attempts_[attempt]->coordinator.note_unreachable();
     fail_attempt(attempt, detail::attempt_failure::transient, false);
     return false;
   }
@@ -84,6 +96,8 @@ void effect_world::fail_attempt(std::size_t attempt, detail::attempt_failure kin
   const auto caller = attempts_[attempt];
   if (in_flight_.erase(attempt) == 0 || history.operations[caller->operation].expires_at == 0)
     return;
+  if (kind == detail::attempt_failure::disconnect)
+    caller->coordinator.note_unreachable();
   const auto next =
       caller->retries.failed(kind, was_delivered, world_.now(), world_.random().fraction());
   ++(next == never ? history.totals.failed : history.totals.retries);
@@ -113,13 +127,9 @@ void effect_world::reply(host from, const entity_payload& request,
       in_flight_.erase(attempt);
       return history.acknowledged(attempts_[attempt]->operation, ledger::number_in(*response));
     }
-    const auto code = response.error().code;
-    const bool is_permanent =
-        is_final || code == errc::invalid_argument || code == errc::entity_failed;
-    fail_attempt(attempt,
-                 is_permanent                  ? permanent
-                 : code == errc::limit_reached ? overload
-                                               : transient,
+    if (in_flight_.contains(attempt))
+      attempts_[attempt]->coordinator.note_error(response.error());
+    fail_attempt(attempt, is_final ? permanent : detail::classify_failure(response.error()),
                  was_delivered);
   });
 }

@@ -112,7 +112,7 @@ void effect_world::run_coordinator(account_host& self) {
   for (const auto& result : actions.responses)
     reply(self.number, static_cast<account_transaction&>(*result.call).request, result.response,
           result.is_in_doubt, result.is_final);
-  if (!actions.rows.empty())
+  if (!actions.rows.empty() || !actions.receipts.empty())
     load_round(self, actions);
   if (!actions.groups.empty())
     commit_round(self, std::move(actions.groups));

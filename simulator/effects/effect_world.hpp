@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "caf_gossip/entities/calls/coordinator_choice.hpp"
 #include "caf_gossip/entities/calls/retry_schedule.hpp"
 #include "caf_gossip/entities/calls/transaction_coordinator.hpp"
 #include "simulator/effects/account_actor.hpp"
@@ -34,7 +35,8 @@ public:
   /// Starts a caller of the operation.
   void call(host from, std::size_t operation, bool needs_lookup = false);
   /// The sides of a partition each have one.
-  [[nodiscard]] host coordinator_for(host caller) const;
+  [[nodiscard]] host coordinator_for(host caller,
+                                     const detail::coordinator_choice& choice = {}) const;
   void resume_parked();
   /// Counts the hosts that have crashed, were declared dead by mistake, or have lost the store.
   [[nodiscard]] std::size_t host_failures() const { return crashes_ + disputed_.size() + outages_; }
@@ -75,6 +77,7 @@ private:
     host origin = 0;
     std::size_t operation = 0;
     detail::retry_schedule retries;
+    detail::coordinator_choice coordinator{};
   };
 
   // effect_callers.cpp

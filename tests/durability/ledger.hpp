@@ -117,10 +117,12 @@ inline caf::behavior make(actor* self, const handles& all) {
               self->quit();
             return response;
           },
-          caf_gossip::read_only(self,
-                                [index](const state& seen, bool /*read*/) {
-                                  return seen.json(std::to_string(index.size()));
-                                }),
+          caf_gossip::read_only(
+              self,
+              [](const state& seen, const decltype(index)& entries, bool /*read*/) {
+                return seen.json(std::to_string(entries.size()));
+              },
+              index),
           [&current](const std::string& action, std::int32_t number,
                      std::int32_t amount) -> caf::result<bool> {
             if (action == "poison")

@@ -94,6 +94,7 @@ void host(caf_gossip::cluster& node) {
   using party = caf_gossip::participant<int, int>;
   actor* const self = nullptr;
   const caf::actor all;
+  const auto capturing = [&node](const int&, int) { (void)node; };
   const auto pay = [](party, party) {};
   const auto promising = [](party) { return caf::result<int>{1}; };
   (void)caf_gossip::once(1);                               // error: once takes the handle
@@ -103,7 +104,8 @@ void host(caf_gossip::cluster& node) {
   (void)transaction(node, "a", pay, all);                  // error: entity type for each
   (void)transaction(node, "a", promising, all);            // error: no caf::result
   (void)transaction<counter>(node, "a", pay, all, all);    // error: or the transaction_handle
-  (void)caf_gossip::read_only(self, [](int&, int) {});     // error: a read-only handler
+  (void)caf_gossip::read_only(self, [](int&, int) {});     // error: a read-only handler takes
+  (void)caf_gossip::read_only(self, capturing);            // error: captures nothing
   (void)caf_gossip::stored_map<int, forgetful>(self, "a"); // error: of a stored_map
 }
 

@@ -107,6 +107,7 @@ void entity_activation::stop(entity_body& body, bool is_idle) {
                           "it had to terminate while it was waiting for a response; a leave waits "
                           "for half of gossip.leave-timeout, a rebalance for handoff_timeout");
   is_stopping_ = true;
+  durable_.reset(); // It stays in the inbox.
   begin_turn(false, nullptr);
   const auto record = decode_record(turn_.committed()).value_or(entity_record{});
   const typed_bytes committed{record.type, std::string{record.state}};
@@ -206,6 +207,7 @@ void entity_activation::ended(entity_body& body, const caf::error& reason) {
     region_->reports().report_missed(
         key_, 0, "it has terminated before its first message, and keeps its state: " + text);
   senders_.clear();
+  durable_.reset();
   close(&self, text, self.context());
 }
 

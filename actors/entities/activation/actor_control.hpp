@@ -78,14 +78,29 @@ public:
     if (has_called_quit(self) || checkpoint_of(self).behavior != earlier.behavior
         || !has_all_handlers(self))
       return false;
-    const auto is_later = [&](const auto& pending) {
-      return number_of(std::get<0>(pending)) > earlier.last_request;
-    };
-    (self.*&actor_control::awaited_responses_).remove_if(is_later);
+    drop_continuations(self, [&](std::uint64_t request) { return request > earlier.last_request; });
+    return true;
+  }
+
+  /// Both call `is_selected` with the numbers of the requests that have no response yet.
+  template <class Predicate>
+  static void drop_continuations(caf::scheduled_actor& self, const Predicate& is_selected) {
+    const auto matches = by_number(is_selected);
+    (self.*&actor_control::awaited_responses_).remove_if(matches);
     auto& multiplexed = self.*&actor_control::multiplexed_responses_;
     for (auto pending = multiplexed.begin(); pending != multiplexed.end();)
-      pending = is_later(*pending) ? multiplexed.erase(pending) : pending + 1;
-    return true;
+      pending = matches(*pending) ? multiplexed.erase(pending) : pending + 1;
+  }
+  template <class Predicate>
+  [[nodiscard]] static bool has_continuation(const caf::scheduled_actor& self,
+                                             const Predicate& is_selected) {
+    const auto& multiplexed = self.*&actor_control::multiplexed_responses_;
+    return std::ranges::any_of(self.*&actor_control::awaited_responses_, by_number(is_selected))
+           || std::any_of(multiplexed.begin(), multiplexed.end(), by_number(is_selected));
+  }
+
+  [[nodiscard]] static std::uint64_t number_of(caf::message_id id) {
+    return id.request_id().integer_value();
   }
 
 private:
@@ -95,7 +110,10 @@ private:
            && self.*&actor_control::exit_handler_ && self.*&actor_control::error_handler_;
   }
 
-  static std::uint64_t number_of(caf::message_id id) { return id.request_id().integer_value(); }
+  template <class Predicate>
+  static auto by_number(const Predicate& is_selected) {
+    return [&](const auto& pending) { return is_selected(number_of(std::get<0>(pending))); };
+  }
 };
 
 } // namespace caf_gossip

@@ -25,6 +25,8 @@ namespace caf_gossip {
 
 namespace {
 
+thread_local entity_activation* running_activation = nullptr;
+
 /// A one-way message to a handler that returns a value makes CAF send that value back. If the
 /// sender has no handler for it, CAF returns an error, which must not terminate the entity. For an
 /// empty error, CAF would call `quit()` without a reason, and so delete the entity.
@@ -54,6 +56,17 @@ entity_activation::entity_activation(std::shared_ptr<shard_region> region, std::
       key_(std::move(key)),
       mailbox_(region_->mailbox_memory()),
       turn_(region_->config(), std::move(record), std::move(items)) {}
+
+entity_activation* entity_activation::running() {
+  return running_activation;
+}
+
+bool entity_activation::is_in_own_code() {
+  if (is_in_handler())
+    return true;
+  const std::lock_guard guard{mutex_};
+  return !turn_.is_closed() && (streaming_actor_ || turn_.number() == 1);
+}
 
 // -- the start ------------------------------------------------------------------------------------
 
@@ -176,8 +189,14 @@ entity_activation::take_turn(entity_body& body, caf::mailbox_element& element, d
   const auto& content = element.content();
   const bool suspends = envelope == nullptr && content.match_elements<suspend_signal>();
   const bool is_durable = envelope == nullptr && content.match_elements<durable_signal>();
-  const bool may_run = begin_turn(
-      !is_durable && (!element.mid.is_request() || element.sender == self.ctrl()), envelope);
+  if (is_durable && !commit_factory(body))
+    return caf::invoke_message_result::skipped;
+  if (durable_)
+    note_durable_continuation(element.mid);
+  const bool may_run =
+      begin_turn(!is_durable && !is_durable_turn()
+                     && (!element.mid.is_request() || element.sender == self.ctrl()),
+                 envelope);
   invocation call{actor_control::checkpoint_of(self)};
   if (!may_run) {
     call.result = caf::invoke_message_result::skipped;
@@ -211,7 +230,9 @@ entity_activation::take_turn(entity_body& body, caf::mailbox_element& element, d
   if (reactivation_.is_open())
     try_finish_reactivation(body);
   turn_.prepare(end_of(self, call), [&] { return serialize(body); });
-  finish_turn(body, call);
+  const auto concluded = durable_ ? conclude_durable(self, call) : nullptr;
+  if (const bool is_committed = finish_turn(body, call); concluded)
+    finish_durable(self, *concluded, is_committed);
   if (suspends)
     suspend(body);
   return call.result;
@@ -252,6 +273,7 @@ void entity_activation::handle_message(entity_body& body, caf::mailbox_element& 
 void entity_activation::call_handler(entity_body& body, caf::mailbox_element& element,
                                      invocation& call) {
   const bool is_timeout = element.content().match_elements<caf::timeout_msg>();
+  auto* const outer = std::exchange(running_activation, this);
   try {
     call.result = body.handle(element);
   } catch (...) {
@@ -269,6 +291,7 @@ void entity_activation::call_handler(entity_body& body, caf::mailbox_element& el
              && call.thrown.context().match_elements<std::string>())
       call.thrown = to_response({errc::entity_failed, text_of_context(call.thrown.context())});
   }
+  running_activation = outer;
 }
 
 turn_end entity_activation::end_of(caf::scheduled_actor& self, const invocation& call) const {
@@ -304,7 +327,7 @@ expected<void> entity_activation::set_subscribed(const std::string& topic, bool 
       .map([&] { turn_.set_subscribed(topic, is_subscribed); });
 }
 
-void entity_activation::finish_turn(entity_body& body, const invocation& call) {
+bool entity_activation::finish_turn(entity_body& body, const invocation& call) {
   auto& self = body.as_actor();
   auto* const ctx = self.context();
   const bool has_barrier = barrier_turn_ == turn_.number();
@@ -341,6 +364,7 @@ void entity_activation::finish_turn(entity_body& body, const invocation& call) {
           key_, 1,
           "quit() has dropped a continuation of when_durable; call quit() in that continuation");
   }
+  return !result.failure;
 }
 
 turn_result entity_activation::commit(caf::strong_actor_ptr streaming_actor,

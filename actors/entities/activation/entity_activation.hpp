@@ -13,6 +13,7 @@
 
 #include <atomic>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -34,6 +35,7 @@
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/turn/deferred_wakeup.hpp"
+#include "caf_gossip/entities/turn/durable_handling.hpp"
 #include "caf_gossip/entities/turn/entity_turn.hpp"
 #include "caf_gossip/entities/turn/passivation_state.hpp"
 #include "caf_gossip/entities/turn/unread_list.hpp"
@@ -57,11 +59,19 @@ public:
     std::optional<error> rejection;
   };
 
+  struct derived_key {
+    std::string id;
+    /// Null in a turn of a durable message.
+    std::shared_ptr<const detail::keyed_call> outer;
+  };
+
   entity_activation(std::shared_ptr<shard_region> region, std::string key, std::string record,
                     std::unique_ptr<detail::item_map> items);
 
   /// Errors: invalid_state, if `self` is no entity.
   [[nodiscard]] static expected<entity_activation*> of(caf::scheduled_actor* self);
+  /// Returns the activation whose handler this thread runs; otherwise nullptr.
+  [[nodiscard]] static entity_activation* running();
 
   // -- for the actor ------------------------------------------------------------------------------
 
@@ -76,6 +86,8 @@ public:
   void missed(const caf::mailbox_element& element) override;
 
   [[nodiscard]] const shard_region& region() const { return *region_; }
+  [[nodiscard]] std::weak_ptr<shard_region> weak_region() const { return region_; }
+  [[nodiscard]] const std::string& key() const { return key_; }
   /// Only for the calls on its draft.
   [[nodiscard]] entity_turn& turn() { return turn_; }
   [[nodiscard]] bool is_in_factory() const { return turn_.number() == 1 && !is_in_handler(); }
@@ -88,6 +100,8 @@ public:
   [[nodiscard]] expected<void> check_effects_allowed() const;
   expected<void> send_durable(const detail::durable_send& message);
   [[nodiscard]] expected<std::string> idempotency_key() const;
+  /// Returns the key for the handler's next keyed call to `target`, if the handler may run again.
+  [[nodiscard]] std::optional<derived_key> derive_key(const std::string& target);
   /// This request of the actor has reached the handle of a transaction. From any thread.
   void note_transaction(entity_body& body, caf::message_id request);
   /// The core knows only the earliest reminder. While that stays due, it has to be told of the
@@ -124,6 +138,8 @@ public:
   void count_open_requests(int change) { open_requests_ += change; }
   /// Is the calling thread in a handler of this activation?
   [[nodiscard]] bool is_in_handler() const { return handler_thread_ == std::this_thread::get_id(); }
+  /// Does the calling thread run code of this activation? A stream handler may be any thread's.
+  [[nodiscard]] bool is_in_own_code();
   /// Is it terminating the actor? What cancelled flows and streams then change is not saved.
   [[nodiscard]] bool is_terminating() const {
     return terminating_thread_ == std::this_thread::get_id();
@@ -134,6 +150,9 @@ public:
   void count_failure(request_failure kind, const std::string& text) const;
 
 private:
+  /// By target, for `derive_key`.
+  using call_counts = std::map<std::string, unsigned>;
+
   /// One call of a handler.
   struct invocation {
     actor_control::checkpoint before;
@@ -153,7 +172,18 @@ private:
     bool has_no_handler_run = false;
     bool is_unhandled = false;
     std::shared_ptr<const detail::keyed_call> keyed{};
-    const durable_signal* durable = nullptr;
+    call_counts keyed_calls{};
+  };
+
+  class durable_attempt;
+  struct unconsumed_message {
+    durable_signal delivery;
+    detail::durable_handling handling;
+    /// Its last turn.
+    turn_number turn = 0;
+    caf::strong_actor_ptr attempt{};
+    bool is_refused = false;
+    call_counts keyed_calls{};
   };
 
   // entity_activation.cpp: turns
@@ -169,8 +199,9 @@ private:
   void call_handler(entity_body& body, caf::mailbox_element& element, invocation& call);
   [[nodiscard]] turn_end end_of(caf::scheduled_actor& self, const invocation& call) const;
   [[nodiscard]] serialized_state serialize(entity_body& body);
-  /// Commits or rolls back the prepared turn, and lets the actor continue or terminate.
-  void finish_turn(entity_body& body, const invocation& call);
+  /// Commits or rolls back the prepared turn, and lets the actor continue or terminate. Returns
+  /// false after a rollback.
+  bool finish_turn(entity_body& body, const invocation& call);
   /// Passes the result of the prepared turn on, and returns the rest of it.
   turn_result commit(caf::strong_actor_ptr streaming_actor, compat::execution_unit* ctx,
                      response_interceptor* request = nullptr);
@@ -203,7 +234,23 @@ private:
   /// Names the message that the present signal or envelope stands for.
   void note_decoded(const caf::mailbox_element& message);
   void handle_keyed(entity_body& body, entity_envelope& envelope, invocation& call);
+
+  // activation_durable.cpp
+  /// Returns whether the activation continues.
+  bool commit_factory(entity_body& body);
   void on_durable(entity_body& body, caf::mailbox_element& signal, invocation& call);
+  void note_durable_continuation(caf::message_id id);
+  [[nodiscard]] bool is_durable_turn() const {
+    return durable_ && durable_->turn == turn_.number();
+  }
+  void retry_durable(const std::string& reason);
+  void return_refused(durable_attempt& attempt);
+  /// After `prepare`. Returns the message if this turn ends its attempt; then call
+  /// `finish_durable`.
+  [[nodiscard]] std::unique_ptr<unconsumed_message> conclude_durable(caf::scheduled_actor& self,
+                                                                     const invocation& call);
+  static void finish_durable(caf::scheduled_actor& self, const unconsumed_message& concluded,
+                             bool is_committed);
 
   // activation_loans.cpp
   [[nodiscard]] bool may_suspend(const caf::scheduled_actor& self) const;
@@ -260,6 +307,7 @@ private:
   bool is_stopping_ = false;
   /// The calls of transactions that the actor may be awaiting.
   std::vector<caf::message_id> transactions_;
+  std::unique_ptr<unconsumed_message> durable_;
   compat::sender_table senders_;
   /// The last turn that has called `when_durable`.
   turn_number barrier_turn_ = 0;

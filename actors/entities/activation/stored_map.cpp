@@ -17,29 +17,34 @@ constexpr std::size_t map_name_bytes_max = 256;
 /// The item NAME has the map's key type. The item NAME, zero, KEY has a value as a record.
 class entity_map final : public detail::map_items {
 public:
-  entity_map(std::weak_ptr<entity_activation> activation, const std::string& name,
-             std::string key_type, const state_class& key, expected<state_schema> values)
-      : activation_(std::move(activation)),
-        name_(name),
+  entity_map(entity_activation* activation, const std::string& name, std::string key_type,
+             const state_class& key, expected<state_schema> values)
+      : name_(name),
         prefix_(name + '\0'),
         key_type_(std::move(key_type)),
         keys_(key),
-        values_(std::move(values)) {}
+        values_(std::move(values)) {
+    if (activation == nullptr)
+      return;
+    activation_ = activation->weak_from_this();
+    region_ = activation->weak_region();
+    entity_ = activation->key();
+  }
 
   bool get(void* key, void* value) override {
     bool is_found = false;
-    const bool is_read = with_items([&](entity_activation&, const detail::item_table& items) {
+    const auto read = with_items([&](entity_activation&, const detail::item_table& items) {
       return keys_.save(key).and_then([&](const saved_value& saved) {
         const auto* item = items.find(prefix_ + saved.bytes);
         is_found = item != nullptr;
         return is_found && value != nullptr ? load(value, *item) : expected<void>{};
       });
     });
-    return is_read && is_found;
+    return read && is_found;
   }
 
-  void set(void* key, void* value) override {
-    with_items([&](entity_activation& activation, const detail::item_table&) {
+  expected<void> set(void* key, void* value) override {
+    return with_items([&](entity_activation& activation, const detail::item_table&) {
       auto& turn = activation.turn();
       std::optional<std::string> item;
       auto ready = activation.check_effects_allowed();
@@ -57,7 +62,7 @@ public:
   }
 
   bool next(std::string& position, void* key, void* value) override {
-    const bool is_read = with_items([&](entity_activation&, const detail::item_table& items) {
+    const auto read = with_items([&](entity_activation&, const detail::item_table& items) {
       const auto item = items.all().upper_bound(position.empty() ? name_ : position);
       position = item != items.all().end() && item->first.starts_with(prefix_) ? item->first : "";
       if (position.empty())
@@ -66,11 +71,11 @@ public:
         return load(value, item->second);
       });
     });
-    return is_read && !position.empty();
+    return read && !position.empty();
   }
 
-  void clear() override {
-    with_items([&](entity_activation& activation, const detail::item_table& items) {
+  expected<void> clear() override {
+    return with_items([&](entity_activation& activation, const detail::item_table& items) {
       auto erased = activation.check_effects_allowed();
       while (erased && items.count(prefix_) > 0)
         erased = activation.turn().set_item(std::string{items.all().lower_bound(prefix_)->first},
@@ -81,7 +86,7 @@ public:
 
   std::size_t size() override {
     std::size_t count = 0;
-    with_items([&](entity_activation&, const detail::item_table& items) {
+    (void)with_items([&](entity_activation&, const detail::item_table& items) {
       count = items.count(prefix_);
       return expected<void>{};
     });
@@ -107,25 +112,33 @@ private:
     return values_.map([](const state_schema&) {});
   }
 
-  /// Returns false, and fails the turn, after an error.
+  /// An error fails the turn. Without a turn it is reported.
   template <class Call>
-  bool with_items(const Call& call) {
+  expected<void> with_items(const Call& call) {
     const auto activation = activation_.lock();
-    if (!activation)
-      return false;
+    if (!activation || !activation->is_in_own_code()) {
+      const auto text =
+          "stored_map " + in_quotes(name_)
+          + " was used outside the factory and the handlers of its activation, without effect";
+      if (const auto region = region_.lock())
+        region->reports().report_missed(entity_, 1, text);
+      return fail(errc::invalid_state, text);
+    }
     const auto* items = activation->turn().items();
-    const auto done = activation->region()
-                          .config()
-                          .require_effects("it")
-                          .and_then([&] { return check(items); })
-                          .and_then([&] { return call(*activation, *items); });
+    auto done = activation->region()
+                    .config()
+                    .require_effects("it")
+                    .and_then([&] { return check(items); })
+                    .and_then([&] { return call(*activation, *items); });
     if (!done)
       activation->turn().fail(
           {done.error().code, "stored_map " + in_quotes(name_) + ": " + done.error().text});
-    return done.has_value();
+    return done;
   }
 
-  const std::weak_ptr<entity_activation> activation_;
+  std::weak_ptr<entity_activation> activation_;
+  std::weak_ptr<shard_region> region_;
+  std::string entity_;
   const std::string name_;
   const std::string prefix_;
   const std::string key_type_;
@@ -143,7 +156,7 @@ detail::open_map(caf::scheduled_actor* self, const std::string& name, const std:
   if (!activation)
     self->quit(to_caf({errc::invalid_state, "create a stored_map in the factory of an entity"}));
   return std::make_shared<entity_map>(
-      activation ? (*activation)->shared_from_this() : nullptr, name, key_type, key,
+      activation.value_or(nullptr), name, key_type, key,
       state_schema::make(value, {.state_version = options.value_version,
                                  .upgrades = options.upgrades,
                                  .downgrade = options.downgrade}));

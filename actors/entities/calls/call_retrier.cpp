@@ -1,7 +1,6 @@
 #include "actors/entities/calls/call_retrier.hpp"
 
 #include <random>
-#include <tuple>
 
 #include <caf/sec.hpp>
 
@@ -21,17 +20,13 @@ constexpr unsigned attempt_bits = 8;
 
 detail::attempt_failure classify_attempt(const caf::error& failure) {
   using enum detail::attempt_failure;
-  const auto reason = from_caf(failure);
-  const auto cause = cause_of(reason);
-  if (cause == errc::entity_failed && failure == caf::sec::request_receiver_down)
-    return transient; // A promise was dropped. The receipt tells whether its turn has committed.
-  if (cause == errc::entity_failed || cause == errc::application_error
-      || reason.code == errc::invalid_argument || failure == caf::sec::unknown_type)
+  if (failure == caf::sec::unknown_type)
     return permanent;
-  if (cause == errc::limit_reached || reason.text.find("request_age_max") != std::string::npos)
-    return overload;
-  return failure == caf::sec::request_receiver_down && !not_delivered(failure) ? disconnect
-                                                                               : transient;
+  if (failure != caf::sec::request_receiver_down)
+    return detail::classify_failure(from_caf(failure));
+  // After a dropped promise, the receipt tells whether its turn has committed.
+  return not_delivered(failure) || cause_of(failure) == errc::entity_failed ? transient
+                                                                            : disconnect;
 }
 
 } // namespace
@@ -98,12 +93,10 @@ void call_retrier::attempt(call_map::iterator entry) {
                                                              + in_quotes(call.target)})));
 }
 
-/// All callers prefer the same member, so that its rounds compete with no others.
 caf::strong_actor_ptr call_retrier::choose_coordinator(retried_call& call) const {
   const auto rank = [&](const listed_actor& listed) {
     const bool is_leaving = listed.local ? directory_->is_leaving() : listed.link->is_draining();
-    return std::tuple<bool, std::size_t, const node_id&>{
-        is_leaving, call.avoided.count(listed.member.id), listed.member.id};
+    return call.coordinator.rank(listed.member.id, is_leaving);
   };
   const auto candidates = directory_->index().find(transaction_name(call.target));
   const listed_actor* best = nullptr;
@@ -112,7 +105,7 @@ caf::strong_actor_ptr call_retrier::choose_coordinator(retried_call& call) const
       best = listed.get();
   if (best == nullptr)
     return nullptr;
-  call.coordinator = best->member.id;
+  call.coordinator.choose(best->member.id);
   return best->handle();
 }
 
@@ -134,8 +127,10 @@ void call_retrier::on_response(std::uint64_t request_id, const caf::message& res
 void call_retrier::on_failure(call_map::iterator entry, const caf::error& failure) {
   auto& call = *entry->second;
   call.is_in_flight = false;
-  if (failure == caf::sec::request_receiver_down || cause_of(failure) == errc::store_unavailable)
-    call.avoided.insert(call.coordinator);
+  if (failure == caf::sec::request_receiver_down)
+    call.coordinator.note_unreachable();
+  else
+    call.coordinator.note_error(from_caf(failure));
   const auto next = call.schedule.failed(classify_attempt(failure), !not_delivered(failure),
                                          clock().now(), random_.fraction());
   if (next != never)

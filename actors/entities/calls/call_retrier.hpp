@@ -12,8 +12,8 @@
 #include "actors/entities/calls/open_request.hpp"
 #include "actors/entities/calls/service_actor.hpp"
 #include "actors/messages/call_messages.hpp"
-#include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/random.hpp"
+#include "caf_gossip/entities/calls/coordinator_choice.hpp"
 #include "caf_gossip/entities/calls/retry_schedule.hpp"
 
 namespace caf_gossip {
@@ -37,9 +37,7 @@ struct retried_call {
   bool is_in_flight = false;
   /// Of the next attempt, or of the timeout.
   time_point due = never;
-  /// Of a transaction: the last coordinator, and how often each has failed.
-  node_id coordinator;
-  std::multiset<node_id> avoided;
+  detail::coordinator_choice coordinator;
 };
 
 class call_retrier final : public service_actor {

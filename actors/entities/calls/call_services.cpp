@@ -36,10 +36,12 @@ expected<void> call_services::add(caf::actor_system& sys,
     return fail(errc::already_started, "this node already has the transaction " + in_quotes(name));
   auto& coordinator = coordinators_[region.store().transactional()->identity()];
   if (!coordinator) {
-    const auto worker = spawn_storage_worker(sys);
-    coordinator = sys.spawn<coordinator_actor, caf::hidden>(worker);
+    const auto reader = spawn_storage_worker(sys);
+    const auto writer = spawn_storage_worker(sys);
+    coordinator = sys.spawn<coordinator_actor, caf::hidden>(reader, writer);
     module.add(coordinator);
-    module.add(worker);
+    module.add(reader);
+    module.add(writer);
   }
   const auto entry = transactions_[name] = coordinator_actor::make_entry(coordinator, transaction);
   guard.unlock();

@@ -41,8 +41,8 @@ expected<detail::transaction_rows> load_participants(transactional_store& store,
 
 } // namespace
 
-coordinator_actor::coordinator_actor(caf::actor_config& cfg, caf::actor worker)
-    : service_actor(cfg), worker_(std::move(worker)) {
+coordinator_actor::coordinator_actor(caf::actor_config& cfg, caf::actor reader, caf::actor writer)
+    : service_actor(cfg), reader_(std::move(reader)), writer_(std::move(writer)) {
   std::random_device device;
   core_ = std::make_unique<detail::transaction_coordinator>(
       shard_count, std::uniform_int_distribution<std::uint64_t>{}(device));
@@ -51,7 +51,7 @@ coordinator_actor::coordinator_actor(caf::actor_config& cfg, caf::actor worker)
 void coordinator_actor::on_exit() {
   core_.reset();
   regions_.clear();
-  worker_ = nullptr;
+  reader_ = writer_ = nullptr;
 }
 
 caf::strong_actor_ptr
@@ -91,10 +91,10 @@ void coordinator_actor::submit(const std::shared_ptr<const hosted_transaction>& 
 
 time_point coordinator_actor::proceed(time_point now) {
   auto actions = core_->proceed(now);
-  if (!actions.rows.empty())
-    load(std::move(actions.rows), std::move(actions.receipts));
   if (!actions.groups.empty())
     commit(std::move(actions.groups));
+  if (!actions.rows.empty() || !actions.receipts.empty())
+    load(std::move(actions.rows), std::move(actions.receipts));
   for (auto& notice : actions.notices)
     regions_.at(notice.first)->drive(context(), [&](entity_core& core, time_point at) {
       core.notify_owners(std::move(notice.second), at);
@@ -109,7 +109,8 @@ time_point coordinator_actor::proceed(time_point now) {
 }
 
 void coordinator_actor::load(std::vector<row_id> entities, std::vector<receipt_key> receipts) {
-  const auto region = regions_.at(entities.front().type);
+  const auto region =
+      regions_.at((entities.empty() ? receipts.front().entity : entities.front()).type);
   auto job = [region, self = caf::actor_cast<caf::actor>(this), entities = std::move(entities),
               receipts = std::move(receipts)] {
     auto& store = region->store();
@@ -120,7 +121,7 @@ void coordinator_actor::load(std::vector<row_id> entities, std::vector<receipt_k
       actor.core_->loaded(std::move(rows));
     });
   };
-  compat::tell(worker_, directory_call{std::move(job)});
+  compat::tell(reader_, directory_call{std::move(job)});
 }
 
 void coordinator_actor::commit(std::vector<commit_group> groups) {
@@ -132,7 +133,7 @@ void coordinator_actor::commit(std::vector<commit_group> groups) {
     post<coordinator_actor>(
         self, [results = std::move(results)](auto& actor) { actor.core_->committed(results); });
   };
-  compat::tell(worker_, directory_call{std::move(job)});
+  compat::tell(writer_, directory_call{std::move(job)});
 }
 
 void coordinator_actor::complete(detail::transaction_response& outcome) {

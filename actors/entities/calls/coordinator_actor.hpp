@@ -1,4 +1,4 @@
-/// The shell of a `transaction_coordinator`. It runs the functions; its worker calls the store.
+/// The shell of a `transaction_coordinator`. It runs the functions; its workers call the store.
 #pragma once
 
 #include <map>
@@ -14,8 +14,8 @@ namespace caf_gossip {
 
 class coordinator_actor final : public service_actor {
 public:
-  /// `worker` is from `spawn_storage_worker`.
-  coordinator_actor(caf::actor_config& cfg, caf::actor worker);
+  /// Both workers are from `spawn_storage_worker`.
+  coordinator_actor(caf::actor_config& cfg, caf::actor reader, caf::actor writer);
 
   /// Returns the actor that takes the `keyed_request`s of one transaction.
   [[nodiscard]] static caf::strong_actor_ptr
@@ -36,7 +36,8 @@ private:
   void commit(std::vector<commit_group> groups);
   void complete(detail::transaction_response& outcome);
 
-  caf::actor worker_;
+  caf::actor reader_;
+  caf::actor writer_;
   /// Null after `on_exit`.
   std::unique_ptr<detail::transaction_coordinator> core_;
   std::map<std::string, std::shared_ptr<shard_region>> regions_;

@@ -39,9 +39,9 @@ struct keyed_target {
   std::optional<std::string> key{};
   once_options options{};
 
-  [[nodiscard]] std::chrono::milliseconds key_lifetime() const {
+  [[nodiscard]] std::chrono::milliseconds key_lifetime(bool is_derived = false) const {
     using namespace std::chrono_literals;
-    return options.key_lifetime.value_or(key ? 24h : 10min);
+    return options.key_lifetime.value_or(key || is_derived ? 24h : 10min);
   }
 
   [[nodiscard]] expected<void> check() const {
@@ -111,14 +111,28 @@ private:
       return fail(message.error().code, "cannot send a keyed request: " + message.error().text);
     auto call =
         std::make_shared<retried_call>(element, sys.clock().now() + target_.options.retry_for);
-    // The database has no virtual clock.
-    const auto now = std::chrono::system_clock::now().time_since_epoch();
     call->region = target_.region;
+    call->request = make_request(name, std::move(*message));
     call->target = std::move(name);
-    call->request = {target_.key ? 'k' + *target_.key : "",
-                     (now + target_.key_lifetime()) / std::chrono::milliseconds{1},
-                     target_.key.has_value(), std::move(*message)};
     return call;
+  }
+
+  /// A handler that runs again repeats its calls with the same keys.
+  [[nodiscard]] keyed_request make_request(const std::string& name, std::string message) const {
+    auto* const caller = target_.key ? nullptr : entity_activation::running();
+    const auto derived =
+        caller == nullptr
+            ? std::nullopt
+            : caller->derive_key(target_.region ? target_.region->name() + '\0' + name : name);
+    if (derived && derived->outer)
+      return {'d' + derived->id, derived->outer->expires_at, derived->outer->needs_lookup,
+              std::move(message)};
+    auto id = derived ? 'd' + derived->id : target_.key ? 'k' + *target_.key : "";
+    // The database has no virtual clock.
+    const auto expiry = std::chrono::system_clock::now().time_since_epoch()
+                        + target_.key_lifetime(derived.has_value());
+    return {std::move(id), expiry / std::chrono::milliseconds{1}, derived || target_.key,
+            std::move(message)};
   }
 
   const keyed_target target_;

@@ -28,19 +28,34 @@ auto bind_state(Self* self, std::function<Result(const State&, Values...)> handl
   };
 }
 
+template <class Self, class Result, class State, class Parameter, class... Values>
+auto bind_state(Self* self, std::function<Result(const State&, Parameter, Values...)> handler,
+                std::decay_t<Parameter> first, auto... others) {
+  std::function<Result(const State&, Values...)> bound =
+      [handler = std::move(handler), first = std::move(first)](const State& state,
+                                                               Values... values) {
+        return handler(state, first, std::forward<Values>(values)...);
+      };
+  return detail::bind_state(self, std::move(bound), std::move(others)...);
+}
+
 } // namespace detail
 
-/// Returns a message handler from a function that takes `const State&`, and then the values of the
-/// message. The function must not change the state by any other way.
-template <class Self, class Handler>
-[[nodiscard]] auto read_only(Self* self, Handler handler) {
+/// Returns a message handler from a function that takes `const State&`, then the `context`, and
+/// then the values of the message. The function captures nothing, so it cannot change the state.
+template <class Self, class Handler, class... Context>
+[[nodiscard]] auto read_only(Self* self, Handler handler, Context... context) {
   constexpr bool takes_state = requires {
-    detail::bind_state(self, std::function{handler});
+    detail::bind_state(self, std::function{handler}, context...);
   };
   static_assert(takes_state, "a read-only handler takes `const State&` as its first parameter, and "
                              "no parameter may be `auto`");
+  constexpr bool is_pure = std::is_empty_v<Handler> || std::is_pointer_v<Handler>;
+  static_assert(is_pure && (!std::is_pointer_v<Context> && ...),
+                "a read-only handler captures nothing and gets no pointer, because a change of the "
+                "state would be lost; pass values as further arguments of read_only");
   if constexpr (takes_state)
-    return detail::bind_state(self, std::function{std::move(handler)});
+    return detail::bind_state(self, std::function{std::move(handler)}, std::move(context)...);
   else
     return [](int) {};
 }

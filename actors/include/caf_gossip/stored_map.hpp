@@ -35,10 +35,10 @@ public:
   /// Returns whether the entry exists. `value` may be null.
   virtual bool get(void* key, void* value) = 0;
   /// A null `value` erases the entry.
-  virtual void set(void* key, void* value) = 0;
+  virtual expected<void> set(void* key, void* value) = 0;
   /// Reads the entry after `position`, which starts empty. Returns false at the end.
   virtual bool next(std::string& position, void* key, void* value) = 0;
-  virtual void clear() = 0;
+  virtual expected<void> clear() = 0;
   virtual std::size_t size() = 0;
 };
 
@@ -75,9 +75,10 @@ public:
   [[nodiscard]] bool contains(Key key) const { return items_->get(&key, nullptr); }
   [[nodiscard]] std::size_t size() const { return items_->size(); }
 
-  void set(Key key, Value value) const { items_->set(&key, &value); }
-  void erase(Key key) const { items_->set(&key, nullptr); }
-  void clear() const { items_->clear(); }
+  /// Outside the factory and the handlers of the activation, these three fail with invalid_state.
+  expected<void> set(Key key, Value value) const { return items_->set(&key, &value); }
+  expected<void> erase(Key key) const { return items_->set(&key, nullptr); }
+  expected<void> clear() const { return items_->clear(); }
 
   /// Calls `visit(key, value)` in an unspecified order. `visit` may change the map.
   template <class Visit>

@@ -194,9 +194,13 @@ result<row_set> pool::execute_pooled(const statement& request, access mode,
   auto& database = slot.database();
   const bool was_pooled = database.has_value();
   auto rows = attempt(database, request, mode, deadline);
-  if (was_pooled && !database && mode != access::barrier && deadline_clock::now() < deadline)
-    return attempt(database, request, mode, deadline);
-  return rows;
+  if (!was_pooled || database || mode == access::barrier || deadline_clock::now() >= deadline)
+    return rows;
+  auto repeated = attempt(database, request, mode, deadline);
+  // The first attempt may have committed before the privilege was revoked.
+  if (mode == access::write && !repeated && repeated.error().kind == failure_kind::denied)
+    return connection_failure(repeated.error().message);
+  return repeated;
 }
 
 result<row_set> pool::attempt(std::optional<connection>& database, const statement& request,

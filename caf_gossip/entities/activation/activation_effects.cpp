@@ -121,7 +121,9 @@ std::vector<parked_entity> activation_table::parked_messages() const {
 void activation_table::notify_owners(detail::entity_notice notice) {
   const auto route = [&](auto field, const auto& key_of) {
     for (auto& item : notice.*field)
-      if (const auto* owner = placement_.owner(shard_of(key_of(item), config_.shards)))
+      if (const auto* owner = placement_.has_hosts()
+                                  ? placement_.owner(shard_of(key_of(item), config_.shards))
+                                  : placement_.own_member())
         (notices_[*owner].*field).push_back(std::move(item));
   };
   route(&detail::entity_notice::hinted, std::identity{});
@@ -140,7 +142,9 @@ void activation_table::receive(const member_ref& from, const detail::entity_noti
   for (const auto& loan : notice.released)
     release_loan(loan, now);
   for (const auto& loan : notice.borrowed)
-    borrow(from, loan, now);
+    borrow(notice.relayed_for.empty() ? from : member_ref{notice.relayed_for, 0, {}}, loan, now);
+  if (notice.relayed_for.empty())
+    relay_loans(from, notice);
 }
 
 // -- queries of the store -------------------------------------------------------------------------

@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <cassert>
 #include <chrono>
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -21,11 +23,30 @@ constexpr std::chrono::milliseconds wakeup_share{500};
 
 } // namespace
 
+bool activation_table::lends_while_draining(shard_id shard) const {
+  return placement_.is_draining(shard) && !placement_.is_revoked(shard)
+         && !shards_[shard].activations.empty();
+}
+
+void activation_table::relay_loans(const member_ref& borrower,
+                                   const detail::entity_notice& notice) {
+  std::map<member_ref, detail::entity_notice> relayed;
+  for (const auto field : {&detail::entity_notice::released, &detail::entity_notice::borrowed})
+    for (const auto& loan : notice.*field)
+      if (const auto* previous = placement_.awaited_member(shard_of(loan.key, config_.shards)))
+        (relayed[*previous].*field).push_back(loan);
+  for (auto& [member, loans] : relayed) {
+    loans.relayed_for = borrower.id;
+    actions_.emplace_back(
+        entity_action::notify{member, std::make_unique<detail::entity_notice>(std::move(loans))});
+  }
+}
+
 void activation_table::borrow(const member_ref& borrower, const detail::loan_ref& wanted,
                               time_point now) {
   const auto shard = shard_of(wanted.key, config_.shards);
   if (config_.stale_reads || loans_.size() >= detail::entity_loan::count_max
-      || !accepts_work(shard, now))
+      || (!accepts_work(shard, now) && !lends_while_draining(shard)))
     return;
   const detail::entity_loan::request request{borrower, wanted.number,
                                              now + detail::entity_loan::term};
@@ -73,7 +94,8 @@ void activation_table::advance_loan(const std::string& key, time_point now) {
   auto* const target = activations.contains(key) ? &*find(key) : nullptr;
   const bool is_suspended = target != nullptr && target->suspension == suspension_state::suspended;
   const bool is_over = now >= loan.current.expiry
-                       || (loan.is == loan_stage::requested && !placement_.is_running(shard));
+                       || (loan.is == loan_stage::requested && !placement_.is_running(shard)
+                           && !lends_while_draining(shard));
   if (loan.is != loan_stage::reloading && is_over) {
     loan.is = loan_stage::reloading;
     loan.since = now;
@@ -98,7 +120,10 @@ void activation_table::advance_loan(const std::string& key, time_point now) {
 }
 
 void activation_table::request_suspension(activation& target, duration waited) {
-  if (target.is != phase::active || target.suspension != suspension_state::none
+  // An activation that is still not passivated waits for a response, perhaps of this transaction.
+  const bool is_lingering =
+      target.is >= phase::evicting && target.is <= phase::finishing && waited >= loan_poll;
+  if ((target.is != phase::active && !is_lingering) || target.suspension != suspension_state::none
       || (waited < inbox_share && inboxes_.is_running(target.key))
       || (waited < wakeup_share && !guard_.is_paused() && awaits_wakeup(target)))
     return;

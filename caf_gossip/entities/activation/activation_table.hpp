@@ -307,6 +307,10 @@ private:
   [[nodiscard]] time_point next_effect() const;
 
   // activation_loans.cpp
+  /// A draining shard lends while it waits for an activation, which may wait for a transaction.
+  [[nodiscard]] bool lends_while_draining(shard_id shard) const;
+  /// Passes the loans of claimed shards on to their previous owners.
+  void relay_loans(const member_ref& borrower, const detail::entity_notice& notice);
   void borrow(const member_ref& borrower, const detail::loan_ref& wanted, time_point now);
   void release_loan(const detail::loan_ref& released, time_point now);
   void advance_loans(time_point now);

@@ -5,7 +5,9 @@
 #include <chrono>
 #include <cstdint>
 
+#include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/failure_cause.hpp"
 
 namespace caf_gossip::detail {
 
@@ -18,6 +20,17 @@ enum class attempt_failure : std::uint8_t {
   overload,
   permanent,
 };
+
+/// For the error of a host or a coordinator.
+[[nodiscard]] inline attempt_failure classify_failure(const error& reason) {
+  const auto cause = cause_in(reason.text).value_or(reason.code);
+  if (cause == errc::entity_failed || cause == errc::application_error
+      || reason.code == errc::invalid_argument)
+    return attempt_failure::permanent;
+  return cause == errc::limit_reached || reason.text.ends_with(expired_text)
+             ? attempt_failure::overload
+             : attempt_failure::transient;
+}
 
 class retry_schedule {
 public:

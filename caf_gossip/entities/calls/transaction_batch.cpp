@@ -9,14 +9,15 @@
 
 namespace caf_gossip::detail {
 
-transaction_batch::transaction_batch(std::span<const row_id> entities,
-                                     std::vector<stored_state> rows) {
-  assert(entities.size() == rows.size());
-  for (std::size_t index = 0; index < rows.size(); ++index) {
-    const auto& [type, key] = entities[index];
-    rows_.emplace_hint(rows_.end(), entities[index],
-                       row{{type, {key, std::move(rows[index].state), rows[index].tag}}});
-  }
+void transaction_batch::add_row(const row_id& entity, const stored_state& stored) {
+  if (const auto [entry, is_new] = rows_.try_emplace(entity); is_new)
+    entry->second.change = {entity.type, {entity.key, stored.state, stored.tag}};
+}
+
+void transaction_batch::remove_row(const row_id& entity) {
+  if (const auto found = rows_.find(entity);
+      found != rows_.end() && found->second.parent == nullptr)
+    rows_.erase(found);
 }
 
 transaction_batch::row& transaction_batch::root_of(row& member) {
@@ -66,8 +67,7 @@ std::vector<commit_group> transaction_batch::take_groups(std::size_t shards,
                                                          random_source& random) {
   std::vector<commit_group> groups;
   for (auto& [id, member] : rows_) {
-    if (member.parent == nullptr)
-      continue;
+    assert(member.parent != nullptr);
     auto& group = root_of(member).group;
     if (!group) {
       group = groups.size();

@@ -49,7 +49,11 @@ public:
 
 class transaction_batch {
 public:
-  transaction_batch(std::span<const row_id> entities, std::vector<stored_state> rows);
+  /// Does nothing if the batch has that row.
+  void add_row(const row_id& entity, const stored_state& stored);
+  /// Does nothing if a transaction has succeeded on that row.
+  void remove_row(const row_id& entity);
+  [[nodiscard]] std::size_t size() const { return rows_.size(); }
 
   /// Returns the response, which counts once the call's group is committed.
   [[nodiscard]] expected<std::string> run(transaction_call& call);

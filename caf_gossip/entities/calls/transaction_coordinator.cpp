@@ -62,6 +62,7 @@ void transaction_coordinator::submit(std::unique_ptr<transaction_call> call, tim
 transaction_coordinator::transaction_list::iterator
 transaction_coordinator::respond(transaction_list& list, transaction_list::iterator target,
                                  expected<std::string> response, bool is_final) {
+  leave_loans(*target);
   keys_.erase({target->call->participants.front(), target->call->key.id});
   actions_.responses.push_back(
       {std::move(target->call), std::move(response), is_final, target->is_in_doubt});
@@ -88,19 +89,80 @@ void transaction_coordinator::granted(const std::string& type, const std::vector
         || found->second.granted_at != never)
       continue;
     found->second.granted_at = now;
-    missing_ -= found->second.is_used ? 1 : 0;
+    missing_ -= found->second.users > 0 ? 1U : 0U;
   }
 }
 
-template <class Predicate>
-void transaction_coordinator::release_if(const Predicate& is_released) {
-  std::erase_if(loans_, [&](const auto& item) {
-    const auto& [entity, held] = item;
-    if (!is_released(held))
-      return false;
-    actions_.notices[entity.type].released.push_back({entity.key, held.number});
-    return true;
+bool transaction_coordinator::transaction::has_rows() const {
+  return std::ranges::all_of(loans, [](auto held) { return held->second.row.has_value(); });
+}
+
+bool transaction_coordinator::has_exhausted_loan(const transaction_call& call) const {
+  return std::ranges::any_of(call.participants, [this](const row_id& participant) {
+    const auto found = loans_.find(participant);
+    return found != loans_.end() && found->second.users > 0
+           && found->second.commits >= loan_commits_max;
   });
+}
+
+std::size_t transaction_coordinator::use_loans(transaction& entry, time_point now) {
+  std::size_t added = 0;
+  entry.loans.reserve(entry.call->participants.size());
+  for (const auto& participant : entry.call->participants) {
+    const auto [held, is_new] = loans_.try_emplace(participant, loan{++last_loan_, now});
+    entry.loans.push_back(held);
+    added += held->second.users++ == 0 ? 1U : 0U;
+    missing_ += is_new ? 1U : 0U;
+    if (is_new)
+      actions_.notices[participant.type].borrowed.push_back({participant.key, last_loan_});
+  }
+  return added;
+}
+
+void transaction_coordinator::leave_loans(transaction& entry) {
+  for (const auto held : std::exchange(entry.loans, {}))
+    if (--held->second.users == 0) {
+      held->second.row.reset();
+      held->second.is_finished = true;
+      finished_.push_back(held);
+    }
+}
+
+/// Other transactions could use its late participants in turn, so that they are never all lent.
+void transaction_coordinator::keep_late_loans() {
+  if (std::ranges::none_of(finished_, [](auto held) { return held->second.is_late; }))
+    return;
+  const time_point last_renewal = next_renewal_ - renewal_interval;
+  const auto is_awaited = [this](const row_id& participant) {
+    const auto found = loans_.find(participant);
+    return found != loans_.end() && !found->second.is_finished
+           && (found->second.users == 0 || found->second.granted_at == never);
+  };
+  const auto oldest = std::ranges::find_if(waiting_, [&](const transaction& entry) {
+    return std::ranges::any_of(entry.call->participants, is_awaited)
+           && missing_loan(*entry.call, last_renewal - hold_max) == nullptr;
+  });
+  if (oldest == waiting_.end())
+    return;
+  for (const auto& participant : oldest->call->participants)
+    if (const auto found = loans_.find(participant);
+        found != loans_.end() && found->second.is_late
+        && !is_held_too_long(found->second, last_renewal))
+      found->second.is_finished = false;
+}
+
+void transaction_coordinator::release_finished() {
+  keep_late_loans();
+  for (const auto held : std::exchange(finished_, {}))
+    if (held->second.is_finished)
+      release(held);
+}
+
+transaction_coordinator::loan_map::iterator
+transaction_coordinator::release(loan_map::iterator held) {
+  assert(held->second.users == 0);
+  actions_.notices[held->first.type].released.push_back({held->first.key, held->second.number});
+  return loans_.erase(held);
 }
 
 void transaction_coordinator::renew_and_expire(time_point now) {
@@ -113,26 +175,33 @@ void transaction_coordinator::renew_and_expire(time_point now) {
     if (late != nullptr)
       actions_.responses.back().late = *late;
   }
-  release_if([&](const loan& held) {
-    return !held.is_used
-           && (is_held_too_long(held, now)
-               || (held.granted_at == never && held.requested_at < now - 2 * wait_max));
-  });
-  for (const auto& [entity, held] : loans_)
+  for (auto next = loans_.begin(); next != loans_.end();) {
+    const auto& [entity, held] = *next;
+    const bool is_needless =
+        waiting_.empty() || is_held_too_long(held, now)
+        || (held.granted_at == never && held.requested_at < now - 2 * wait_max);
+    if (held.users == 0 && is_needless) {
+      next = release(next);
+      continue;
+    }
     if (held.requested_at <= now - patience)
       actions_.notices[entity.type].borrowed.push_back({entity.key, held.number});
+    ++next;
+  }
 }
 
 // -- rounds ---------------------------------------------------------------------------------------
 
 coordinator_actions transaction_coordinator::proceed(time_point now) {
-  for (bool has_begun = false;; has_begun = true) {
-    if (phase_ == phase::borrowing && (missing_ == 0 || now >= borrowing_until_))
+  assert(finished_.empty());
+  do {
+    if (phase_ == round_phase::borrowing && (missing_ == 0 || now >= borrowing_until_))
       begin_load();
-    if (phase_ != phase::idle || has_begun)
-      break;
-    begin_round(now);
-  }
+    if (committing_.empty() && !batched_.empty())
+      begin_commit();
+    if (phase_ == round_phase::idle)
+      begin_round(now);
+  } while (phase_ == round_phase::borrowing && missing_ == 0);
   if (now >= next_renewal_)
     renew_and_expire(now);
   return std::exchange(actions_, {});
@@ -141,116 +210,146 @@ coordinator_actions transaction_coordinator::proceed(time_point now) {
 time_point transaction_coordinator::next_deadline() const {
   if (loans_.empty() && waiting_.empty())
     return never;
-  return std::min(next_renewal_, phase_ == phase::borrowing ? borrowing_until_ : never);
+  return std::min(next_renewal_, phase_ == round_phase::borrowing ? borrowing_until_ : never);
 }
 
 void transaction_coordinator::begin_round(time_point now) {
   assert(round_.empty() && missing_ == 0);
-  std::size_t rows = 0;
-  std::size_t size_max = round_rows_max;
+  std::size_t rows = batch_.size();
+  std::size_t size_max = batch_rows_max;
+  for (const auto& entry : batched_)
+    size_max = std::min(size_max, entry.batch_size_max);
   for (auto next = waiting_.begin(); next != waiting_.end() && rows < rows_max_;) {
     const auto target = next++;
     if (missing_loan(*target->call, now) != nullptr)
       continue;
-    size_max = std::min(size_max, target->round_size_max);
-    if (round_.size() >= size_max)
+    size_max = std::min(size_max, target->batch_size_max);
+    // Later transactions must not pass it, because they could exhaust its other loans in turn.
+    if (batched_.size() + round_.size() >= size_max || has_exhausted_loan(*target->call))
       break;
-    for (const auto& participant : target->call->participants) {
-      const auto [held, is_new] = loans_.try_emplace(participant, loan{++last_loan_, now});
-      rows += std::exchange(held->second.is_used, true) ? 0U : 1U;
-      missing_ += is_new ? 1 : 0;
-      if (is_new)
-        actions_.notices[participant.type].borrowed.push_back({participant.key, last_loan_});
-    }
+    rows += use_loans(*target, now);
     round_.splice(round_.end(), waiting_, target);
   }
-  phase_ = round_.empty() ? phase::idle : phase::borrowing;
+  phase_ = round_.empty() ? round_phase::idle : round_phase::borrowing;
   borrowing_until_ = now + patience;
-  if (waiting_.empty())
-    release_if([](const loan& held) { return !held.is_used; });
+}
+
+void transaction_coordinator::postpone_late() {
+  for (auto& [entity, held] : loans_)
+    held.is_late |= held.granted_at == never;
+  transaction_list late;
+  for (auto next = round_.begin(); next != round_.end();)
+    if (const auto target = next++; missing_loan(*target->call, never) != nullptr)
+      late.splice(late.end(), round_, target);
+  requeue(late);
+  for (const auto held : finished_)
+    held->second.is_finished = !held->second.is_late;
+  release_finished();
 }
 
 void transaction_coordinator::begin_load() {
-  if (std::exchange(missing_, 0) > 0) {
-    for (auto& [entity, held] : loans_) {
-      held.is_late |= held.granted_at == never;
-      held.is_used = false;
-    }
-    transaction_list late;
-    for (auto next = round_.begin(); next != round_.end();)
-      if (const auto target = next++; missing_loan(*target->call, never) != nullptr)
-        late.splice(late.end(), round_, target);
-      else
-        for (const auto& participant : target->call->participants)
-          loans_.at(participant).is_used = true;
-    requeue(late);
-    release_if([](const loan& held) { return !held.is_used && !held.is_late; });
-  }
-  phase_ = round_.empty() ? phase::idle : phase::loading;
-  for (const auto& [entity, held] : loans_)
-    if (held.is_used)
-      actions_.rows.push_back(entity);
-  loading_ = actions_.rows;
+  if (std::exchange(missing_, 0) > 0)
+    postpone_late();
+  loading_.clear();
+  for (auto held = loans_.begin(); held != loans_.end(); ++held)
+    if (held->second.users > 0 && !held->second.row)
+      actions_.rows.push_back(loading_.emplace_back(held)->first);
   for (const auto& entry : round_)
     if (entry.call->key.needs_lookup)
       actions_.receipts.push_back({entry.call->participants.front(), entry.call->key.id});
+  phase_ = round_phase::loading;
+  if (actions_.rows.empty() && actions_.receipts.empty())
+    run_round({});
 }
 
 void transaction_coordinator::loaded(expected<transaction_rows> rows) {
-  assert(phase_ == phase::loading);
+  assert(phase_ == round_phase::loading && (!rows || rows->rows.size() == loading_.size()));
   if (!rows) {
     const auto& [code, text] = rows.error();
     for (auto& entry : round_)
-      entry.round_size_max = round_.size() / 2;
+      entry.batch_size_max = round_.size() / 2;
     if (round_.size() == 1)
       respond(round_, round_.begin(), fail(code, with_cause(errc::store_unavailable, text)), false);
-    return end_round();
+    requeue(round_);
+    return run_round({});
   }
   std::size_t bytes = 1;
-  for (const auto& row : rows->rows)
-    bytes += row.state.size();
-  rows_max_ = std::clamp<std::size_t>(loading_.size() * round_bytes_max / bytes, 1, round_rows_max);
-  transaction_batch batch{loading_, std::move(rows->rows)};
-  auto receipt = rows->receipts.begin();
+  for (std::size_t index = 0; index < loading_.size(); ++index)
+    bytes += loading_[index]->second.row.emplace(std::move(rows->rows[index])).state.size();
+  if (!loading_.empty())
+    rows_max_ =
+        std::clamp<std::size_t>(loading_.size() * batch_bytes_max / bytes, 1, batch_rows_max);
+  run_round(std::move(rows->receipts));
+}
+
+void transaction_coordinator::run_round(std::vector<std::optional<stored_receipt>> receipts) {
+  auto receipt = receipts.begin();
   for (auto next = round_.begin(); next != round_.end();) {
-    auto& call = *next->call;
-    if (const auto found = call.key.needs_lookup ? std::move(*receipt++) : std::nullopt)
-      next = respond(round_, next, read_receipt(call.key, found->value), true);
-    else if (auto response = batch.run(call))
-      next++->response = std::move(*response);
-    else
-      next = respond(round_, next, std::move(response), false);
+    const auto& key = next->call->key;
+    if (const auto found = key.needs_lookup ? std::move(*receipt++) : std::nullopt)
+      next = respond(round_, next, read_receipt(key, found->value), true);
+    else if (next->has_rows())
+      next = run(next);
+    else // A commit has failed during the load.
+      ++next;
   }
-  if (round_.empty())
-    return end_round();
-  phase_ = phase::committing;
-  actions_.groups = batch.take_groups(shards_, random_);
-  for (auto& entry : round_)
-    entry.group = batch.group_of(*entry.call);
+  requeue(round_);
+  release_finished();
+  phase_ = round_phase::idle;
+}
+
+transaction_coordinator::transaction_list::iterator
+transaction_coordinator::run(transaction_list::iterator target) {
+  for (const auto held : target->loans)
+    batch_.add_row(held->first, held->second.row.value());
+  auto response = batch_.run(*target->call);
+  if (!response) {
+    for (const auto held : target->loans)
+      batch_.remove_row(held->first);
+    return respond(round_, target, std::move(response), false);
+  }
+  target->response = std::move(*response);
+  batched_.splice(batched_.end(), round_, target++);
+  return target;
+}
+
+// -- commits --------------------------------------------------------------------------------------
+
+void transaction_coordinator::begin_commit() {
+  committing_.swap(batched_);
+  actions_.groups = batch_.take_groups(shards_, random_);
+  for (auto& entry : committing_)
+    entry.group = batch_.group_of(*entry.call);
+  batch_ = {};
   sent_.assign(actions_.groups.size(), {});
   for (std::size_t group = 0; group < sent_.size(); ++group)
-    for (const auto& change : actions_.groups[group])
+    for (const auto& change : actions_.groups[group]) {
+      auto& held = loans_.at({change.type, change.row.key});
+      held.row = stored_state{change.row.state, change.row.tag};
+      ++held.commits;
       for (const auto& message : change.sent)
         sent_[group].emplace_back(change.type, message.receiver);
+    }
 }
 
 /// A group that has not succeeded is never repeated. Its transactions run again, and their receipts
 /// let at most one of the two commits land.
 void transaction_coordinator::committed(const std::vector<write_result>& results) {
-  assert(phase_ == phase::committing && results.size() == sent_.size());
+  assert(!committing_.empty() && results.size() == sent_.size());
+  discard_failed_rows(results);
   std::vector<std::size_t> group_sizes(results.size());
-  for (const auto& entry : round_)
+  for (const auto& entry : committing_)
     ++group_sizes[entry.group];
-  for (auto next = round_.begin(); next != round_.end();) {
+  for (auto next = committing_.begin(); next != committing_.end();) {
     const auto& result = results[next->group];
     // A committed group conflicts when the store repeats it after its rows have changed again.
     next->is_in_doubt |= result.status != write_status::refused;
     next->call->key.needs_lookup = true;
-    next->round_size_max = group_sizes[next->group] / 2;
+    next->batch_size_max = group_sizes[next->group] / 2;
     if (result.status == write_status::done)
-      next = respond(round_, next, std::move(next->response), true);
-    else if (next->round_size_max == 0)
-      next = respond(round_, next, commit_failure(result), false);
+      next = respond(committing_, next, std::move(next->response), true);
+    else if (next->batch_size_max == 0)
+      next = respond(committing_, next, commit_failure(result), false);
     else
       ++next;
   }
@@ -258,42 +357,29 @@ void transaction_coordinator::committed(const std::vector<write_result>& results
     if (results[group].status == write_status::done)
       for (auto& [sender_type, receiver] : sent_[group])
         actions_.receivers[sender_type].push_back(std::move(receiver));
-  end_round();
+  requeue(committing_);
+  release_finished();
 }
 
-/// Other transactions could use its late participants in turn, so that they are never all lent.
-void transaction_coordinator::keep_late_loans() {
-  if (std::ranges::all_of(loans_, [](const auto& item) { return item.second.is_used; }))
+void transaction_coordinator::discard_failed_rows(const std::vector<write_result>& results) {
+  for (const auto& entry : committing_)
+    if (results[entry.group].status != write_status::done)
+      for (const auto held : entry.loans)
+        held->second.row.reset();
+  if (std::ranges::all_of(batched_, &transaction::has_rows))
     return;
-  const time_point last_renewal = next_renewal_ - renewal_interval;
-  const auto is_awaited = [this](const row_id& participant) {
-    const auto found = loans_.find(participant);
-    return found != loans_.end() && !found->second.is_used;
-  };
-  const auto oldest = std::ranges::find_if(waiting_, [&](const transaction& entry) {
-    return std::ranges::any_of(entry.call->participants, is_awaited)
-           && missing_loan(*entry.call, last_renewal - hold_max) == nullptr;
-  });
-  if (oldest == waiting_.end())
-    return;
-  for (const auto& participant : oldest->call->participants)
-    if (const auto found = loans_.find(participant);
-        found != loans_.end() && found->second.is_late
-        && !is_held_too_long(found->second, last_renewal))
-      found->second.is_used = false;
-}
-
-void transaction_coordinator::end_round() {
-  keep_late_loans();
-  requeue(round_);
-  release_if([](const loan& held) { return held.is_used; });
-  phase_ = phase::idle;
+  batch_ = {};
+  requeue(batched_);
 }
 
 void transaction_coordinator::requeue(transaction_list& list) {
-  waiting_.merge(list, [](const transaction& left, const transaction& right) {
+  const auto is_earlier = [](const transaction& left, const transaction& right) {
     return left.deadline < right.deadline;
-  });
+  };
+  for (auto& entry : list)
+    leave_loans(entry);
+  list.sort(is_earlier);
+  waiting_.merge(list, is_earlier);
 }
 
 } // namespace caf_gossip::detail

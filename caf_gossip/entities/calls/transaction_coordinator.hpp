@@ -1,13 +1,19 @@
-/// Runs the transactions of one store in rounds. Rules: docs/protocol/exactly-once.md.
+/// Runs the transactions of one store. Rules: docs/protocol/exactly-once.md.
 ///
-///     idle -> borrowing -> loading -> committing -> idle
+///     waiting -> round (borrowing -> loading) -> open batch -> commit
+///
+/// While one batch commits, rounds fill the next. They take a row that is being written from
+/// memory.
 ///
 /// It keeps nothing durable, and several coordinators are safe. Invariants:
 /// * A transaction succeeds only through its receipt: just committed, or found in the store.
+/// * No batch is sent that builds on a failed group.
 /// * A round waits at most `patience` for its loans. A transaction with a *late* participant then
 ///   waits outside the rounds, and holds only late participants, each for at most `hold_max`.
-/// * A round releases its loans, so that ordinary requests get their turn. Only the oldest
-///   transaction that waits for late participants keeps them, because it could starve otherwise.
+/// * A loan ends with its last transaction, and takes no new one after `loan_commits_max` commits,
+/// so
+///   that ordinary requests get their turn. Only the oldest transaction that waits for late
+///   participants keeps them, because it could starve otherwise.
 ///
 /// Not thread-safe. Call `proceed` after the inputs, and at `next_deadline`.
 #pragma once
@@ -46,7 +52,7 @@ struct transaction_response {
 struct coordinator_actions {
   /// By entity type, for `entity_core::notify_owners`.
   std::map<std::string, entity_notice> notices;
-  /// Unless empty, read these sorted rows and then the receipts, and call `loaded`.
+  /// Unless both are empty, read these sorted rows and then the receipts, and call `loaded`.
   std::vector<row_id> rows;
   std::vector<receipt_key> receipts;
   /// Unless empty, call `committed`.
@@ -65,10 +71,11 @@ class transaction_coordinator {
 public:
   static constexpr std::size_t waiting_max = 100'000;
   static constexpr std::size_t participants_max = 1024;
-  /// A round takes no further transaction beyond this many participants.
-  static constexpr std::size_t round_rows_max = 2048;
-  /// The rounds shrink while they load more.
-  static constexpr std::size_t round_bytes_max = std::size_t{16} << 20U;
+  /// A batch takes no further transaction beyond this many participants.
+  static constexpr std::size_t batch_rows_max = 2048;
+  /// The batches shrink while they load more.
+  static constexpr std::size_t batch_bytes_max = std::size_t{16} << 20U;
+  static constexpr unsigned loan_commits_max = 4;
   static constexpr std::chrono::milliseconds patience{20};
   static constexpr std::chrono::milliseconds hold_max{500};
   static constexpr std::chrono::milliseconds renewal_interval{100};
@@ -90,38 +97,59 @@ public:
   [[nodiscard]] time_point next_deadline() const;
 
 private:
-  enum class phase : std::uint8_t { idle, borrowing, loading, committing };
-
-  struct transaction {
-    std::unique_ptr<transaction_call> call;
-    time_point deadline{};
-    /// It is halved after a failure, so that a bad transaction ends up alone.
-    std::size_t round_size_max = round_rows_max;
-    bool is_in_doubt = false;
-    std::string response{};
-    std::size_t group = 0;
-  };
-  using transaction_list = std::list<transaction>;
+  enum class round_phase : std::uint8_t { idle, borrowing, loading };
 
   struct loan {
     std::uint64_t number = 0;
     time_point requested_at{};
     time_point granted_at = never;
     bool is_late = false;
-    /// By the present round.
-    bool is_used = false;
+    /// It is in `finished_`.
+    bool is_finished = false;
+    /// The transactions that have this participant, and are not waiting.
+    std::size_t users = 0;
+    unsigned commits = 0;
+    /// As it was loaded, or as the last commit has written it.
+    std::optional<stored_state> row{};
   };
+  using loan_map = std::map<row_id, loan>;
+
+  struct transaction {
+    std::unique_ptr<transaction_call> call;
+    time_point deadline{};
+    /// It is halved after a failure, so that a bad transaction ends up alone.
+    std::size_t batch_size_max = batch_rows_max;
+    bool is_in_doubt = false;
+    /// Empty while it waits.
+    std::vector<loan_map::iterator> loans{};
+    std::string response{};
+    std::size_t group = 0;
+
+    [[nodiscard]] bool has_rows() const;
+  };
+  using transaction_list = std::list<transaction>;
 
   /// Returns a participant that was requested by `limit` and is not lent; otherwise nullptr.
   [[nodiscard]] const row_id* missing_loan(const transaction_call& call, time_point limit) const;
-  void begin_round(time_point now);
-  void begin_load();
-  void end_round();
+  [[nodiscard]] bool has_exhausted_loan(const transaction_call& call) const;
+  /// Returns the number of new loans.
+  std::size_t use_loans(transaction& entry, time_point now);
+  void leave_loans(transaction& entry);
   void keep_late_loans();
-  void requeue(transaction_list& list);
-  template <class Predicate>
-  void release_if(const Predicate& is_released);
+  void release_finished();
+  loan_map::iterator release(loan_map::iterator held);
   void renew_and_expire(time_point now);
+
+  void begin_round(time_point now);
+  void postpone_late();
+  void begin_load();
+  void run_round(std::vector<std::optional<stored_receipt>> receipts);
+  /// Returns the next transaction of the round.
+  transaction_list::iterator run(transaction_list::iterator target);
+  void begin_commit();
+  /// Forgets the rows of failed groups, and the open batch if it builds on them.
+  void discard_failed_rows(const std::vector<write_result>& results);
+  void requeue(transaction_list& list);
   /// Returns the next transaction of the list.
   transaction_list::iterator respond(transaction_list& list, transaction_list::iterator target,
                                      expected<std::string> response, bool is_final);
@@ -129,20 +157,25 @@ private:
   const std::size_t shards_;
   random_source random_;
   std::uint64_t last_loan_;
-  phase phase_ = phase::idle;
-  /// Both are ordered by deadline.
+  /// Ordered by deadline.
   transaction_list waiting_;
   transaction_list round_;
-  /// The first participants and the keys of both lists.
+  transaction_list batched_;
+  transaction_list committing_;
+  /// The first participants and the keys of all lists.
   std::set<std::pair<row_id, std::string>> keys_;
-  std::map<row_id, loan> loans_;
+  loan_map loans_;
+  /// The loans that have just lost their last user.
+  std::vector<loan_map::iterator> finished_;
   /// Of the present round.
+  round_phase phase_ = round_phase::idle;
   std::size_t missing_ = 0;
   time_point borrowing_until_{};
-  std::vector<row_id> loading_;
+  std::vector<loan_map::iterator> loading_;
+  transaction_batch batch_;
   /// By group: the type of each sender, and the receiver.
   std::vector<std::vector<std::pair<std::string, row_id>>> sent_;
-  std::size_t rows_max_ = round_rows_max;
+  std::size_t rows_max_ = batch_rows_max;
   time_point next_renewal_{};
   coordinator_actions actions_;
 };

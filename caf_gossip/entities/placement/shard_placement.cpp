@@ -149,6 +149,14 @@ const member_ref* shard_placement::heir(shard_id shard) const {
   return other != peers_.end() && other->second.is_legacy ? nullptr : next;
 }
 
+const member_ref* shard_placement::awaited_member(shard_id shard) const {
+  if (phases_.claimed[shard])
+    for (const auto& [id, other] : peers_)
+      if (!other.granted[shard])
+        return &other.member;
+  return nullptr;
+}
+
 shard_placement::peer* shard_placement::find_peer(const member_ref& member) {
   const auto found = peers_.find(member.id);
   return found != peers_.end() && found->second.member == member ? &found->second : nullptr;

@@ -118,6 +118,9 @@ public:
   [[nodiscard]] const member_ref* owner(shard_id shard) const;
   /// Returns that owner if it can take inherited messages; otherwise nullptr.
   [[nodiscard]] const member_ref* heir(shard_id shard) const;
+  /// Returns a member that has not granted this member's claim yet; otherwise nullptr.
+  [[nodiscard]] const member_ref* awaited_member(shard_id shard) const;
+  [[nodiscard]] const member_ref* own_member() const { return view_.self ? &*view_.self : nullptr; }
   /// Should this member own the shard?
   [[nodiscard]] bool is_wanted(shard_id shard) const { return phases_.wanted[shard]; }
   [[nodiscard]] bool runs_any() const { return phases_.running.any(); }

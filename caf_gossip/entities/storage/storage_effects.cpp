@@ -42,6 +42,7 @@ expected<void> storage_queue::admit_effects(shard_id shard, const std::string& k
 
 void storage_queue::take_group(row_entry& entry, detail::batch_part& part, time_point now) {
   auto& [key, target] = entry;
+  target.is_group_in_doubt = target.sealed != nullptr;
   if (target.sealed) {
     begin_operation(entry);
     target.covered = target.sealed_at;

@@ -583,7 +583,8 @@ void storage_queue::on_saved(row_entry& entry, storage_progress& progress, time_
 void storage_queue::on_refused(row_entry& entry, const std::string& reason,
                                storage_progress& progress, time_point now) {
   auto& [key, target] = entry;
-  const error failure{errc::invalid_argument,
+  const error failure{target.sealed && target.is_group_in_doubt ? errc::timeout
+                                                                : errc::invalid_argument,
                       config_.store_name + " has refused the entity's state: " + reason};
   const bool is_acknowledged = placement_.find_state(target.shard, key)->lineage.is_acknowledged;
   if (!std::exchange(target.is_refused, is_acknowledged))

@@ -181,6 +181,8 @@ private:
     /// The last write had a conflict, and the row's tag has to be read.
     bool has_conflict = false;
     bool is_refused = false;
+    /// An attempt of `sealed` may have landed.
+    bool is_group_in_doubt = false;
     /// The last operation has failed. It selects the lane, so it changes only outside a queue.
     bool has_failed = false;
     /// The log has named this row as the cause.

@@ -99,6 +99,8 @@ public:
     draft_.end = end;
     prepare_record(needs_state() ? save() : serialized_state{});
   }
+  /// The prepared turn has returned without a change, an effect or a failure.
+  [[nodiscard]] bool changes_nothing() const;
   /// The prepared state is the reproducible one of a new entity.
   void omit_default_record();
   /// The size of the prepared record, if its shard might no longer fit into a message.

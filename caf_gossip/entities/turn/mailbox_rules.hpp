@@ -3,10 +3,12 @@
 
 #include <cstddef>
 #include <optional>
+#include <string>
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
+#include "caf_gossip/entities/failure_cause.hpp"
 
 namespace caf_gossip::detail {
 
@@ -39,7 +41,7 @@ template <class HasCallerEnded>
 [[nodiscard]] std::optional<error> request_expiry(const entity_config& config, duration waited,
                                                   const HasCallerEnded& has_caller_ended) {
   if (config.request_age_max && waited > *config.request_age_max)
-    return error{errc::timeout, "the request has waited for longer than request_age_max"};
+    return error{errc::timeout, "the request has waited" + std::string{expired_text}};
   // A caller that terminates right after its request may still want the effect.
   if (waited > config.wait && has_caller_ended())
     return error{errc::timeout, "the request's caller has terminated while the request waited"};

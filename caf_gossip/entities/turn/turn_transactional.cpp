@@ -21,6 +21,11 @@ void entity_turn::consume(inbox_id message) {
   effects().change.consumed.insert(message);
 }
 
+bool entity_turn::changes_nothing() const {
+  return draft_.end == turn_end::returned && !draft_.failure && !draft_.effects
+         && (!draft_.record || *draft_.record == committed_.bytes);
+}
+
 expected<void> entity_turn::send(outbox_message message) {
   effects().send(std::move(message));
   if (effects().bytes <= detail::turn_effects::bytes_max)

@@ -5,6 +5,8 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/entities/turn/mailbox_rules.hpp"
+
 namespace caf_gossip::test {
 
 using namespace std::chrono_literals;
@@ -34,6 +36,15 @@ BOOST_AUTO_TEST_CASE(overload_is_retried_only_in_doubt_and_disconnects_only_twic
   BOOST_TEST((retries.failed(disconnect, true, {}, 0) != never));
   BOOST_TEST((retries.failed(disconnect, true, {}, 0) == never));
   BOOST_TEST(retries.is_in_doubt());
+}
+
+BOOST_AUTO_TEST_CASE(shed_requests_count_as_overload) {
+  const entity_config config{.request_age_max = 1s};
+  for (const auto& shed : {detail::request_expiry(config, 2s, [] { return false; }),
+                           detail::arrival_expiry(config, {1, 0}, 2s),
+                           detail::mailbox_overflow(config, {config.mailbox_max, 0}, 0)})
+    BOOST_TEST((detail::classify_failure(shed.value()) == overload));
+  BOOST_TEST((detail::classify_failure({errc::timeout, "no owner"}) == transient));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

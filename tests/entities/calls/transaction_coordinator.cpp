@@ -53,15 +53,17 @@ struct coordinated {
         grants.emplace(now + grant_delay, loan);
       for (const auto& result : actions.responses)
         results[result.call->key.id] = result.response;
-      if (!actions.rows.empty())
+      if (!actions.rows.empty() || !actions.receipts.empty())
         coordinator.loaded(detail::transaction_rows{{rounds.emplace_back(actions.rows.size()), row},
                                                     {actions.receipts.size(), std::nullopt}});
-      std::vector<write_result> outcomes;
+      releases += actions.notices["t"].released.size();
+      for (const auto& group : actions.groups)
+        writes.push_back(group.front().row);
       for (const auto& group : actions.groups)
         outcomes.push_back({group.front().added_receipts.contains("bad") ? write_status::refused
                                                                          : write_status::done});
-      if (!outcomes.empty())
-        coordinator.committed(outcomes);
+      if (!outcomes.empty() && !holds_commits)
+        coordinator.committed(std::exchange(outcomes, {}));
     }
   }
 
@@ -73,6 +75,12 @@ struct coordinated {
   time_point now{1h};
   duration grant_delay{};
   stored_state row;
+  bool holds_commits = false;
+  /// Of the commit in flight.
+  std::vector<write_result> outcomes;
+  /// The first of each group.
+  std::vector<store_write> writes;
+  std::size_t releases = 0;
   std::multimap<time_point, detail::loan_ref> grants;
   std::map<std::string, expected<std::string>> results;
   /// The number of rows in each.
@@ -93,11 +101,11 @@ BOOST_AUTO_TEST_CASE(participants_and_waiting_calls_are_limited) {
   BOOST_TEST(has_failed("none", errc::invalid_argument));
   BOOST_TEST(has_failed("many", errc::invalid_argument));
   BOOST_TEST(has_failed("last", errc::limit_reached));
-  BOOST_TEST(rounds.at(0) == limits::round_rows_max);
+  BOOST_TEST(rounds.at(0) == limits::batch_rows_max);
 }
 
 BOOST_AUTO_TEST_CASE(rounds_shrink_when_rows_are_large) {
-  row.state.resize(limits::round_bytes_max / 2);
+  row.state.resize(limits::batch_bytes_max / 2);
   submit("first", {"a"});
   pass(10ms);
   submit("second", {"b"});
@@ -137,6 +145,32 @@ BOOST_AUTO_TEST_CASE(a_transaction_gets_late_participants_that_others_use_in_tur
     pass(1ms);
   }
   BOOST_TEST(results.contains("both"));
+}
+
+BOOST_AUTO_TEST_CASE(the_next_batch_builds_on_the_commit_in_flight_unless_that_fails) {
+  for (const std::string first : {"good", "bad"}) {
+    writes.clear();
+    holds_commits = true;
+    submit(first, {"a"});
+    pass(5ms);
+    submit("next", {"a"});
+    pass(5ms);
+    BOOST_TEST(writes.size() == 1U);
+    holds_commits = false;
+    pass(10ms);
+    BOOST_TEST(writes.at(1).expected_tag == (first == "good" ? writes[0].tag : row.tag));
+  }
+  BOOST_TEST(rounds.size() == 3U);
+}
+
+BOOST_AUTO_TEST_CASE(a_hot_participant_is_released_regularly) {
+  for (const auto& id : numbers(0, 100)) {
+    holds_commits = !holds_commits;
+    submit(id, {"a"});
+    pass(1ms);
+  }
+  BOOST_TEST(releases < writes.size() / 2);
+  BOOST_TEST(releases >= writes.size() / (limits::loan_commits_max + 1));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

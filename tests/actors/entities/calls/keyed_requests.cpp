@@ -7,6 +7,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/entities/calls/call_retrier.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -121,6 +122,28 @@ BOOST_AUTO_TEST_CASE(a_failed_continuation_is_not_reported_as_a_rollback) {
   };
   CAF_GOSSIP_FAILS_WITH(call(once(accounts), 1, "later", 5), "outcome is unknown");
   BOOST_TEST(balance(1) == 5);
+}
+
+BOOST_AUTO_TEST_CASE(a_refusal_after_an_unknown_commit_leaves_the_outcome_open) {
+  add_host();
+  BOOST_TEST(call(once(accounts), 1, 1).value() == 1);
+  BOOST_TEST(sql("ALTER TABLE caf_gossip_receipts RENAME COLUMN value TO hidden").empty());
+  const auto doubtful = nodes[0]->ask<int>(once(accounts), 1, 5);
+  world.advance(1s);
+  BOOST_TEST(sql("ALTER TABLE caf_gossip_receipts RENAME COLUMN hidden TO value").empty());
+  BOOST_TEST(sql("CREATE TRIGGER refuse BEFORE INSERT ON caf_gossip_receipts BEGIN SELECT "
+                 "RAISE(ABORT, 'refused'); END")
+                 .empty());
+  CAF_GOSSIP_FAILS_WITH(await(doubtful), "outcome is unknown");
+  BOOST_TEST(call(once(accounts), 1, 5).code() == errc::invalid_argument);
+}
+
+BOOST_AUTO_TEST_CASE(the_requests_in_flight_are_limited) {
+  const std::string content(call_retrier::bytes_max / 128, 'x');
+  const auto unhosted = transaction(facade(0), "unhosted").value();
+  for (int count = 1; count < 128; ++count)
+    BOOST_TEST(!nodes[0]->ask<int>(unhosted, content, count).arrived());
+  CAF_GOSSIP_FAILS_WITH(call(unhosted, content, 0), "bytes in flight");
 }
 
 BOOST_AUTO_TEST_CASE(a_wrong_use_fails_at_once) {

@@ -1,6 +1,7 @@
 // Maps and read-only handlers make a turn cost what it changes.
 #include "caf_gossip/read_only.hpp"
 #include "caf_gossip/stored_map.hpp"
+#include <optional>
 #include <stdexcept>
 #include <string>
 
@@ -109,8 +110,12 @@ BOOST_AUTO_TEST_CASE(a_map_needs_a_transactional_store) {
 
 BOOST_AUTO_TEST_CASE(a_read_only_handler_serializes_nothing) {
   const auto make = [](caf::stateful_actor<counted_state>* self, int) -> caf::behavior {
-    const auto get =
-        read_only(self, [](const counted_state& state, caf::get_atom) { return state.value; });
+    const auto get = read_only(
+        self,
+        [](const counted_state& state, int factor, const std::string& offset, caf::get_atom) {
+          return factor * state.value + std::stoi(offset);
+        },
+        1, std::string{"0"});
     return {get, [=](int amount) {
               compat::state_of(self).value += amount;
               return get(caf::get_atom{});
@@ -123,6 +128,17 @@ BOOST_AUTO_TEST_CASE(a_read_only_handler_serializes_nothing) {
   BOOST_TEST(counted_state::inspections == before);
   BOOST_TEST(call(counters, 1, 1).value() == 2);
   BOOST_TEST(counted_state::inspections > before);
+}
+
+BOOST_AUTO_TEST_CASE(a_map_refuses_changes_outside_its_handlers) {
+  std::optional<stored_map<int, int>> leaked;
+  on_activation = [&](ledger_actor* self) { leaked.emplace(self, "squares"); };
+  run("set", 2);
+  BOOST_TEST(mentions(error_text(leaked.value().set(3, 9)), "outside the factory"));
+  BOOST_TEST(run("sum") == 1004);
+  restart(1);
+  BOOST_TEST(mentions(error_text(leaked.value().clear()), "outside the factory"));
+  BOOST_TEST(run("sum") == 1004);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

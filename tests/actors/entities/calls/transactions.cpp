@@ -98,6 +98,36 @@ BOOST_AUTO_TEST_CASE(an_entity_can_await_its_own_transaction) {
   BOOST_TEST(call(transfer, 2, 1, 0).value() == 75);
 }
 
+BOOST_AUTO_TEST_CASE(a_migrating_entity_can_finish_its_own_transaction) {
+  caf::typed_response_promise<int> held;
+  const auto delay = spawn_role(nodes[0]->sys(), [&](caf::event_based_actor* self) {
+    return caf::behavior{[&held, self](int) { return held = self->make_response_promise<int>(); }};
+  });
+  on_command = [&](ledger_actor* self, const std::string&, int id) {
+    auto promise = self->make_response_promise<int>();
+    compat::request(self, delay, 60s, 0).then([=](int) {
+      compat::request(self, transaction(cluster::of(self->system()), "transfer").value(), 60s, id,
+                      0, 5)
+          .await([self, result = promise](int) mutable { result.deliver(--balance_of(self)); });
+    });
+    return promise;
+  };
+  int id = 1;
+  while (facade(0).owner("account", id).value() != facade(2).self().id)
+    ++id;
+  for (int expected_balance = 0; const auto leaver : {2U, 1U}) { // The last host has no successor.
+    const auto paid = nodes[0]->ask<int>(accounts, id, "pay", id);
+    world.advance(100ms);
+    const auto stopped = nodes[leaver]->stop();
+    world.advance(200ms);
+    held.deliver(0);
+    world.advance(200ms);
+    BOOST_REQUIRE(paid.arrived());
+    BOOST_TEST(paid.value() == (expected_balance -= 6));
+    BOOST_TEST(await(stopped).code() == errc::none);
+  }
+}
+
 BOOST_AUTO_TEST_CASE(an_awaiting_participant_delays_only_its_own_transactions) {
   caf::typed_response_promise<int> held;
   int seen = -1;
