@@ -13,6 +13,17 @@ namespace {
 constexpr write_tag tag_ring_size = write_tag{1} << 62U;
 constexpr write_tag tag_step_max = write_tag{1} << 40U;
 
+/// The young tags have a band for each epoch, which lasts for about 2000 commits.
+constexpr write_tag first_young_tag = write_tag{0xD} << 60U;
+constexpr write_tag tag_band_size = write_tag{1} << 50U;
+constexpr write_tag tag_bands = 1024;
+
+/// Returns `tag_bands` for a tag that is not young.
+write_tag band_of_tag(write_tag tag) {
+  return tag < first_young_tag ? tag_bands
+                               : std::min((tag - first_young_tag) / tag_band_size, tag_bands);
+}
+
 bool is_ordered_tag(write_tag tag) {
   return tag > detail::last_unordered_tag && !detail::is_epoch_tag(tag);
 }
@@ -20,15 +31,21 @@ bool is_ordered_tag(write_tag tag) {
 } // namespace
 
 write_tag tag_after(write_tag previous, std::uint64_t random_bits) {
-  const auto position =
-      is_ordered_tag(previous) ? previous + 1 + random_bits % tag_step_max : random_bits;
+  const auto step = 1 + random_bits % tag_step_max;
+  if (detail::is_epoch_tag(previous))
+    return first_young_tag + previous % tag_bands * tag_band_size + step;
+  if (band_of_tag(previous) < tag_bands
+      && previous % tag_band_size < tag_band_size - 2 * tag_step_max)
+    return previous + step;
+  const auto position = is_ordered_tag(previous) ? previous + step : random_bits;
   return detail::last_unordered_tag + 1 + position % tag_ring_size;
 }
 
 bool tag_history::observe(write_tag tag) {
   const auto previous = std::exchange(latest_, tag);
   if (is_ordered_tag(tag))
-    return is_ordered_tag(previous) && (tag - previous) % tag_ring_size > tag_ring_size / 2;
+    return is_ordered_tag(previous) && band_of_tag(tag) == band_of_tag(previous)
+           && (tag - previous) % tag_ring_size > tag_ring_size / 2;
   const auto earlier = std::exchange(unordered_, tag);
   // A fenced row disappears only in a later epoch.
   const bool has_returned =

@@ -15,6 +15,9 @@ namespace caf_gossip {
 /// Returns the tag of a state that follows the state with the tag `previous`. It is a random step
 /// of up to 2^40 further on a ring of 2^62 *ordered* tags, so that two owners choose different
 /// tags. The tags of imports and of earlier releases are outside the ring.
+///
+/// A purge ends a row's order. So a row that is created after a purge starts with *young* tags,
+/// which are compared only with the young tags of the same epoch.
 [[nodiscard]] write_tag tag_after(write_tag previous, std::uint64_t random_bits);
 
 /// What a host has seen of one row. Ordered tags are compared as serial numbers, which

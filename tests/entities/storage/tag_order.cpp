@@ -52,6 +52,22 @@ BOOST_AUTO_TEST_CASE(a_row_may_disappear_only_in_a_later_epoch) {
   }
 }
 
+BOOST_AUTO_TEST_CASE(a_row_that_is_created_again_after_a_purge_is_no_rollback) {
+  const auto epoch = detail::first_epoch_tag + 1024;
+  auto tag = tag_after(epoch, 0);
+  for (const auto earlier : {no_row, epoch - 2})
+    for (write_tag quarter = 0; quarter < 4; ++quarter)
+      BOOST_TEST(!ends_in_rollback({tag_after(earlier, quarter << 60U), tag}));
+  int undetected = 0;
+  for (int commits = 0; commits < 3000; ++commits) {
+    const auto next = tag_after(tag, UINT64_MAX);
+    BOOST_TEST(!ends_in_rollback({tag, next}));
+    undetected += ends_in_rollback({next, tag}) ? 0 : 1;
+    tag = next;
+  }
+  BOOST_TEST(undetected == 1, "the step from the young tags to the ring");
+}
+
 BOOST_AUTO_TEST_CASE(keeps_the_histories_of_a_limited_number_of_passivated_entities) {
   tag_history written;
   written.observe(first_write_tag);
