@@ -46,6 +46,7 @@ entity_core::entity_core(entity_config config, partition_policy in_partition, st
 
 void entity_core::set_view(const entity_view& view, time_point now) {
   table_.set_clock(view.wall_offset, now);
+  table_.crash_evidence().set_time(now);
   const auto& membership = *view.membership;
   const member_ref self{membership.self.id, membership.self.incarnation, {}};
   standing next{std::nullopt, view.living(), {}, standing_.may_run};
@@ -294,7 +295,7 @@ error entity_core::stopped_error() const {
 }
 
 bool entity_core::is_empty() const {
-  return placement_.is_empty() && table_.buffered() == 0
+  return placement_.is_empty() && table_.buffered() == 0 && !table_.is_writing_marks()
          && (router_.is_empty() || !placement_.has_hosts());
 }
 

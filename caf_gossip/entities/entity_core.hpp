@@ -66,7 +66,10 @@ public:
 
   /// Call it when the view has changed, and before each `tick`.
   void set_view(const entity_view& view, time_point now);
-  void observe(const member_status_changed& change) { partition_rule_.observe(change); }
+  void observe(const member_status_changed& change) {
+    partition_rule_.observe(change);
+    table_.crash_evidence().observe(change);
+  }
   void receive(const member_ref& from, shard_message message, time_point now);
   /// This node leaves, and has `limit` for that. Activations and responses get the first half. An
   /// activation that does not react is abandoned after three quarters.

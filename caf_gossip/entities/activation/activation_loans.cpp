@@ -45,7 +45,8 @@ void activation_table::relay_loans(const member_ref& borrower,
 void activation_table::borrow(const member_ref& borrower, const detail::loan_ref& wanted,
                               time_point now) {
   const auto shard = shard_of(wanted.key, config_.shards);
-  if (config_.stale_reads || loans_.size() >= detail::entity_loan::count_max
+  if (config_.stale_reads
+      || (loans_.size() >= detail::entity_loan::count_max && !loans_.contains(wanted.key))
       || (!accepts_work(shard, now) && !lends_while_draining(shard)))
     return;
   const detail::entity_loan::request request{borrower, wanted.number,

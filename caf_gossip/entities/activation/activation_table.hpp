@@ -125,6 +125,11 @@ public:
     inboxes_.handled(key, reason, now);
   }
   [[nodiscard]] const detail::inbox_backlog& backlog() const { return scanner_.backlog(); }
+  [[nodiscard]] detail::inbox_evidence& crash_evidence() { return inboxes_.evidence(); }
+  /// A leave waits for this, because a mark that stays looks like a crash.
+  [[nodiscard]] bool is_writing_marks() const {
+    return inboxes_.has_unwritten_marks() && !lookups_.is_failing;
+  }
   void notify_owners(detail::entity_notice notice);
   void receive(const member_ref& from, const detail::entity_notice& notice, time_point now);
   [[nodiscard]] bool suspended(const std::string& key, time_point now);

@@ -10,13 +10,10 @@ namespace caf_gossip::detail {
 
 namespace {
 
-constexpr std::size_t inboxes_per_read = 256;
-/// After a crash each marked message runs alone, so these two bound the recovery.
-constexpr std::size_t marks_per_round = 16;
-constexpr std::size_t guarded_rounds_max = 64;
 /// For an entity that cannot be activated yet, or waits for the lock.
 constexpr std::chrono::milliseconds inbox_poll{20};
-/// A previous owner that lives has this long to consume a message, or to remove its mark.
+/// A previous owner that lives has this long to consume a message, or to remove its mark. The
+/// pause also keeps one burst of unrelated crashes from leaving both marks.
 constexpr std::chrono::seconds mark_grace{2};
 
 } // namespace
@@ -181,10 +178,8 @@ void inbox_table::begin_round(entry target, std::vector<inbox_message> page, tim
   constexpr inbox_limits limits;
   source.has_more |=
       size > 0 && (size < page.size() || size >= limits.messages || round.bytes > limits.bytes / 8);
-  if (size > 0 && round.page.front().mark == message_mark::isolated) {
-    suspect_crashes(target, round.page.front(), now);
+  if (size > 0 && !judge_mark(target, round.page.front(), now))
     round.page.clear();
-  }
   if (round.page.empty() || (source.guarded == 0 && round.page.front().mark == message_mark::none))
     return continue_round(target, now);
   source.is = stage::locking;
@@ -203,7 +198,7 @@ void inbox_table::try_mark(entry target, time_point now) {
   if (round.lock == mode::none || (runs_alone && lock_->has_sharers()))
     return set_timer(target, now + inbox_poll);
   for (const auto& message : round.page) {
-    round.marked.emplace(message.id, message.mark);
+    round.marked.emplace(message.id, std::min(message.mark, message_mark::suspected));
     marks_[{target->first.second, message.id}] =
         runs_alone ? message_mark::isolated : message_mark::suspected;
   }
@@ -254,12 +249,29 @@ void inbox_table::plan_round(entry target, time_point now) {
 
 // -- failures -------------------------------------------------------------------------------------
 
-void inbox_table::suspect_crashes(entry target, const inbox_message& message, time_point now) {
-  if (auto& failure = target->second.failed[message.sender];
-      failure.id != message.id || failure.attempts > 0)
-    failure = {message.id, 0, now + mark_grace};
-  else
+bool inbox_table::judge_mark(entry target, const inbox_message& message, time_point now) {
+  using verdict = inbox_evidence::verdict;
+  auto& source = target->second;
+  failed_message waiting{message.id, 0, now + mark_grace};
+  auto found_at = now;
+  if (const auto known = source.failed.find(message.sender);
+      known != source.failed.end() && known->second.id == message.id) {
+    waiting.attempts = known->second.attempts;
+    found_at = std::min(now, std::exchange(known->second.isolated_since, never));
+  }
+  if (message.mark == message_mark::none)
+    return true;
+  source.suspected_since = std::min(source.suspected_since, now);
+  auto next = now < source.suspected_since + mark_grace ? verdict::wait : verdict::run;
+  if (message.mark == message_mark::isolated) {
+    waiting.isolated_since = found_at;
+    next = evidence_.judge(found_at, now);
+  }
+  if (next == verdict::wait)
+    source.failed[message.sender] = waiting;
+  else if (next == verdict::park)
     park(target, message, "its host has crashed repeatedly while its handler ran");
+  return next == verdict::run;
 }
 
 void inbox_table::count_failure(entry target, const inbox_message& message,
@@ -307,7 +319,8 @@ entity_action::deliver_durable inbox_table::begin(const std::string& key) {
   const auto& message = source.round->page.front();
   const auto failure = source.failed.find(message.sender);
   return {key, std::make_shared<const inbox_message>(message),
-          failure != source.failed.end() && failure->second.id == message.id};
+          failure != source.failed.end() && failure->second.id == message.id
+              && failure->second.attempts > 0};
 }
 
 void inbox_table::postpone(const std::string& key, time_point now) {

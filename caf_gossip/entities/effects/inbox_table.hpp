@@ -6,7 +6,7 @@
 ///     idle -> queued -> reading -> [locking -> marking] -> ready <-> running -> committing
 ///
 /// The first messages after an adoption are *guarded*: they get a mark in the store before they
-/// run. A message that is found with a mark runs alone, and a second mark parks it.
+/// run. A message that is found with a mark runs alone, and `inbox_evidence` judges a second mark.
 ///
 /// Invariants:
 /// * An entity has at most one message in its mailbox, so none overtakes a failed message.
@@ -30,6 +30,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/effect_query.hpp"
+#include "caf_gossip/entities/effects/inbox_evidence.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/entities/wakeup_lock.hpp"
@@ -48,6 +49,10 @@ public:
   /// No further inbox is read while the rounds reach one of these.
   static constexpr std::size_t rounds_max = 4096;
   static constexpr std::size_t page_bytes_max = std::size_t{64} << 20U;
+  static constexpr std::size_t inboxes_per_read = 256;
+  /// After a crash each marked message runs alone, so these two bound the recovery.
+  static constexpr std::size_t marks_per_round = 16;
+  static constexpr std::size_t guarded_rounds_max = 64;
 
   /// The references must outlive this object.
   inbox_table(const entity_config& config, entity_actions& actions,
@@ -64,10 +69,12 @@ public:
   /// The shard has no activations and no uncommitted effects.
   void release(shard_id shard);
   void set_paused(bool is_paused) { is_paused_ = is_paused; }
+  [[nodiscard]] inbox_evidence& evidence() { return evidence_; }
 
   // -- the store ----------------------------------------------------------------------------------
 
   [[nodiscard]] bool has_lookups() const { return !marks_.empty() || may_read(); }
+  [[nodiscard]] bool has_unwritten_marks() const { return !marks_.empty() || !writing_.empty(); }
   void fill(effect_query& query);
   void finish(expected<effect_rows>& rows, time_point now);
   void committed(const std::string& key, std::size_t messages, time_point now);
@@ -108,6 +115,8 @@ private:
     unsigned attempts = 0;
     /// Until then its sender is skipped. Nothing: it is due.
     std::optional<time_point> retry_at{};
+    /// Each read since then has found it marked `isolated`.
+    time_point isolated_since = never;
   };
 
   struct round_state {
@@ -132,6 +141,8 @@ private:
     std::size_t isolated = 0;
     /// By sender.
     std::map<row_id, failed_message> failed{};
+    /// When the first message with a mark was found.
+    time_point suspected_since = never;
     time_point timer = never;
   };
   using inbox_map = std::map<std::pair<shard_id, std::string>, inbox>;
@@ -150,7 +161,8 @@ private:
                                               const std::vector<inbox_message>& page);
   void try_mark(entry target, time_point now);
   void unlock(round_state& round);
-  void suspect_crashes(entry target, const inbox_message& message, time_point now);
+  /// Returns whether the message may run. Otherwise its sender waits, or it is parked.
+  [[nodiscard]] bool judge_mark(entry target, const inbox_message& message, time_point now);
   void count_failure(entry target, const inbox_message& message, const std::string& reason,
                      time_point now);
   void park(entry target, const inbox_message& message, const std::string& reason);
@@ -162,6 +174,7 @@ private:
   const entity_config& config_;
   entity_actions& actions_;
   const std::shared_ptr<wakeup_lock> lock_;
+  inbox_evidence evidence_;
   inbox_map inboxes_;
   /// These may name entities that have left the stage.
   std::deque<std::string> queued_;

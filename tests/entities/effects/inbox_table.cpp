@@ -75,9 +75,24 @@ struct one_inbox {
     return log;
   }
 
-  void note_entities(std::size_t count) {
+  void observe(member_status status, cause_kind reason, const std::string& member = "b") {
+    table->evidence().observe(
+        {{}, {member, 1, {member, 1}}, {}, status, {reason}, status == member_status::dead});
+    table->evidence().set_time(now);
+  }
+
+  /// Adds "1" with this mark and "2" behind it, on a host that has run for a day.
+  void inherit(message_mark mark) {
+    table->evidence().set_time(now);
+    now += 24h;
+    add("x", "1");
+    add("x", "2");
+    stored.front().mark = mark;
+  }
+
+  void note_entities(std::size_t count, bool is_inherited = false) {
     for (std::size_t key = 0; key < count; ++key)
-      table->note(std::to_string(key), false);
+      table->note(std::to_string(key), is_inherited);
   }
 
   entity_config settings;
@@ -116,6 +131,69 @@ BOOST_AUTO_TEST_CASE(a_message_is_parked_after_three_crashes_and_its_neighbors_a
   add("y", "y");
   BOOST_TEST(pass(1min) == "CCCyx");
   BOOST_TEST((stored.at(0).mark == message_mark::parked));
+}
+
+BOOST_AUTO_TEST_CASE(a_suspect_waits_for_its_previous_owner_before_it_runs_alone) {
+  inherit(message_mark::suspected);
+  BOOST_TEST(pass(1900ms).empty());
+  BOOST_TEST(pass(1s) == "12");
+}
+
+BOOST_AUTO_TEST_CASE(marks_park_nothing_without_a_crash) {
+  inherit(message_mark::isolated);
+  BOOST_TEST(pass(9s).empty());
+  BOOST_TEST(pass(2s) == "12");
+}
+
+BOOST_AUTO_TEST_CASE(a_sender_waits_until_a_dead_member_returns_and_removes_its_mark) {
+  inherit(message_mark::isolated);
+  add("y", "y");
+  observe(member_status::dead, cause_kind::suspicion_timeout);
+  BOOST_TEST(pass(4min) == "y");
+  observe(member_status::up, cause_kind::gossip);
+  BOOST_TEST(pass(9s).empty());
+  stored.front().mark = message_mark::suspected;
+  BOOST_TEST(pass(3s) == "12");
+}
+
+BOOST_AUTO_TEST_CASE(doubt_ends_after_five_minutes_despite_further_deaths) {
+  inherit(message_mark::isolated);
+  for (int minute = 0; minute < 5; ++minute) {
+    observe(member_status::dead, cause_kind::gossip);
+    BOOST_TEST(pass(1min).empty());
+  }
+  BOOST_TEST(pass(3s) == "2");
+}
+
+BOOST_AUTO_TEST_CASE(a_closed_port_a_restart_and_a_forgotten_death_leave_no_doubt) {
+  inherit(message_mark::isolated);
+  observe(member_status::dead, cause_kind::gossip, "forgotten");
+  for (const auto status : {member_status::dead, member_status::up})
+    for (std::size_t member = 0; member < detail::inbox_evidence::missing_max; ++member)
+      observe(status, cause_kind::gossip, std::to_string(member));
+  observe(member_status::dead, cause_kind::refused);
+  BOOST_TEST(pass(11s) == "2");
+}
+
+BOOST_AUTO_TEST_CASE(guarded_rounds_and_their_marks_are_limited) {
+  for (std::size_t count = 0; count <= limits::marks_per_round; ++count)
+    add("x", "x");
+  restart(true);
+  note_entities(limits::guarded_rounds_max, true);
+  serve();
+  BOOST_TEST((stored.at(limits::marks_per_round - 1).mark == message_mark::suspected));
+  BOOST_TEST((stored.back().mark == message_mark::none));
+  std::size_t ready = 0;
+  while (table->next_ready(now))
+    ++ready;
+  BOOST_TEST(ready == limits::guarded_rounds_max);
+}
+
+BOOST_AUTO_TEST_CASE(the_inboxes_of_one_read_are_limited) {
+  note_entities(limits::inboxes_per_read);
+  detail::effect_query query;
+  table->fill(query);
+  BOOST_TEST((query.inboxes.size() == limits::inboxes_per_read && table->has_lookups()));
 }
 
 BOOST_AUTO_TEST_CASE(a_handoff_removes_the_marks) {

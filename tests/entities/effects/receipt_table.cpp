@@ -37,6 +37,18 @@ BOOST_AUTO_TEST_CASE(a_duplicate_is_rejected_while_its_original_runs_and_is_look
   BOOST_TEST((table.admit("0", duplicate).next == step::run));
 }
 
+BOOST_AUTO_TEST_CASE(a_full_table_forgets_only_the_calls_that_have_ended) {
+  const entity_config settings;
+  detail::receipt_table table{settings};
+  const auto running = std::make_shared<detail::keyed_call>();
+  (void)table.admit("a", running);
+  for (std::size_t key = 1; key < detail::receipt_table::batch_max; ++key)
+    (void)table.admit(std::to_string(key), std::make_shared<detail::keyed_call>());
+  const auto duplicate = std::make_shared<detail::keyed_call>();
+  BOOST_TEST((table.admit("1", duplicate).next == step::run));
+  BOOST_TEST((table.admit("a", duplicate).next == step::reject));
+}
+
 BOOST_AUTO_TEST_CASE(another_request_a_broken_promise_and_an_expired_key_are_errors) {
   const detail::keyed_call call{"k", 1, 100};
   BOOST_TEST(read_receipt(call, encode_receipt(call, "")).value().empty());
