@@ -2,7 +2,6 @@
 
 #include <chrono>
 #include <cstddef>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -37,7 +36,8 @@ void expect_responses(simulator& nodes, effect_world& all, const std::vector<std
 
 void expect_completion(simulator& nodes, effect_world& all) {
   const auto is_complete = [&] {
-    all.resume_parked();
+    if (all.history.poison != 0)
+      all.resume_parked();
     return all.history.unfinished().empty() && all.store.receipts.empty();
   };
   if (nodes.run_until(is_complete, 90s, 500ms))
@@ -90,13 +90,29 @@ void kill_coordinator(simulator& nodes, effect_world& all) {
   expect_responses(nodes, all, calls, 2s, "after the coordinator's crash");
 }
 
+/// Three owners in a row freeze while they run a harmless message, which leaves the marks of
+/// poison.
+void freeze_owners(simulator& nodes, effect_world& all) {
+  const auto receiver = fresh_account(0);
+  all.stuck = receiver;
+  call_with_key(all, all.any(), {operation_kind::pay, {fresh_account(1), receiver, receiver}});
+  const auto thaw = nodes.now() + 80s;
+  for (int round = 0; round < 3; ++round) {
+    all.stuck_host.reset();
+    if (nodes.run_until([&] { return all.stuck_host.has_value(); }, 26s, 100ms))
+      all.pause(all.stuck_host.value(), thaw - nodes.now());
+  }
+  all.stuck.reset();
+  nodes.run_for(thaw - nodes.now());
+}
+
 void send_poison(simulator& nodes, effect_world& all, bool crashes) {
   using enum operation_kind;
   constexpr unsigned always = 1000;
   const auto receiver = fresh_account(0);
   const auto poison = all.history.add(
       {crashes ? crashing_credit : credit, {receiver, fresh_account(1)}, 0, always});
-  all.history.parked.clear();
+  all.history.poison = poison;
   for (std::size_t sender = 1; sender < 4; ++sender)
     call_with_key(all, all.any(),
                   {pay,
@@ -104,32 +120,38 @@ void send_poison(simulator& nodes, effect_world& all, bool crashes) {
                    0,
                    0,
                    sender == 1 ? poison : 0});
+  // Parking waits for minutes if a host never returns.
+  const bool restarts = nodes.random().below(8) != 0;
   std::size_t replaced = 0;
   const auto is_parked = [&] {
     for (; replaced < all.crashed.size(); ++replaced)
-      all.join();
+      if (restarts)
+        all.start_again(all.crashed[replaced], nodes.living());
+      else
+        all.join();
     return replaced > 3 || all.store.count(receiver) == inbox_size{0, 1};
   };
   auto& message = all.history.operations[poison];
-  if (!nodes.run_until(is_parked, 3min, 10ms) || all.history.parked != std::set{poison}
-      || replaced > 3
+  if (!nodes.run_until(is_parked, crashes && !restarts ? 6min : 3min, 100ms) || replaced > 3
       || (!crashes && always - message.failures != detail::inbox_table::attempts_max))
-    all.history.report(poison, "is poison, and is not parked alone and in time");
+    all.history.report(poison, "is poison, and is not parked in time");
   message.kind = credit;
   message.failures = 0;
 }
 
-void suffer_effect_fault(simulator& nodes, effect_world& all, partition_policy policy) {
-  while (all.staying() < 5)
+void suffer_effect_fault(simulator& nodes, effect_world& all) {
+  const auto choice = nodes.random().below(20);
+  // Seven hosts keep their majority without three.
+  while (all.staying() < (choice > 10 ? 7U : 5U))
     all.join();
   nodes.run_for(2s);
   all.settle_down();
-  // Under another policy, several crashes in a row can stop the whole cluster.
-  const auto choices = policy == partition_policy::everybody ? 20U : 11U;
-  if (const auto choice = nodes.random().below(choices); choice < 5)
+  if (choice < 5)
     block_participant(nodes, all);
   else if (choice < 10)
     kill_coordinator(nodes, all);
+  else if (choice == 11)
+    freeze_owners(nodes, all);
   else
     send_poison(nodes, all, choice > 10);
 }
@@ -149,6 +171,7 @@ effect_totals run_effects(simulator& nodes, entity_schedule which) {
   effect_world all{nodes, config, policy};
   if (!has_started)
     all.report("the cluster does not start");
+  all.store.has_purges = random.below(2) == 0;
   run_schedule(nodes, all, which);
   nodes.run_for(3s); // for the last duplicates
   all.store.has_faults = false;
@@ -156,11 +179,9 @@ effect_totals run_effects(simulator& nodes, entity_schedule which) {
   all.settle_down();
   expect_completion(nodes, all);
   auto totals = all.history.totals;
-  totals.parked = all.history.parked.size();
-  if (totals.parked > 0 && all.host_failures() < 2)
-    all.history.report(*all.history.parked.begin(), "was parked without repeated crashes");
+  totals.purged = all.store.purged;
   expect_service(nodes, all);
-  suffer_effect_fault(nodes, all, policy);
+  suffer_effect_fault(nodes, all);
   expect_completion(nodes, all);
   return totals;
 }

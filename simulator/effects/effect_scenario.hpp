@@ -20,8 +20,8 @@ struct effect_totals {
   std::uint64_t replays = 0;
   /// Callers that have given up.
   std::uint64_t failed = 0;
-  /// Harmless messages that were parked after repeated failures of hosts.
-  std::uint64_t parked = 0;
+  /// Tombstones that purges have deleted.
+  std::uint64_t purged = 0;
 };
 
 /// Starts a cluster in an empty simulator, which gets the violations and must not run afterwards.

@@ -90,10 +90,8 @@ void effect_world::transmit(const region& from, host to, const entity_message& m
 
 void effect_world::call_store(account_host& self, std::function<void(bool)> act,
                               connections::action finish) {
-  if (happens(5000)) {
+  if (happens(5000))
     self.outage_until = world_.now() + up_to(7s);
-    ++outages_;
-  }
   wires_.later(self.number, up_to(happens(200) ? 200ms : 2ms),
                [this, &self, act = std::move(act), finish = std::move(finish)]() mutable {
                  act(world_.now() >= self.outage_until);
@@ -128,7 +126,7 @@ void effect_world::load_round(account_host& self, detail::coordinator_actions& a
       return;
     *result = detail::transaction_rows{{}, found->receipts};
     for (const auto& row : rows)
-      (*result)->rows.push_back(store.entities[row].row);
+      (*result)->rows.push_back(store.load(row));
   };
   call_store(self, std::move(load),
              [&self, result] { self.coordinator.loaded(std::move(*result)); });
@@ -163,8 +161,10 @@ void effect_world::work(region& self, const std::string& key) {
   const auto found = self.actors.find(key);
   if (found == self.actors.end())
     return;
-  if (stuck == row_id{self.config.type, key})
+  if (stuck == row_id{self.config.type, key}) {
+    stuck_host = self.number;
     return wires_.later(self.number, 100ms, [this, &self, key] { work(self, key); });
+  }
   auto& actor = found->second;
   if (happens(200)) // An exit message.
     return actor.stop();

@@ -38,13 +38,13 @@ public:
   [[nodiscard]] host coordinator_for(host caller,
                                      const detail::coordinator_choice& choice = {}) const;
   void resume_parked();
-  /// Counts the hosts that have crashed, were declared dead by mistake, or have lost the store.
-  [[nodiscard]] std::size_t host_failures() const { return crashes_ + disputed_.size() + outages_; }
 
   group_store store;
   ledger history;
   /// The activation of this account does not react.
   std::optional<row_id> stuck;
+  /// The last host on which that activation had work.
+  std::optional<host> stuck_host;
   /// The hosts that a message has killed.
   std::vector<host> crashed;
 
@@ -144,7 +144,6 @@ private:
   std::deque<std::shared_ptr<caller_state>> attempts_;
   /// The attempts without a result, and the host that each was last sent to.
   std::map<std::size_t, host> in_flight_;
-  std::size_t outages_ = 0;
 };
 
 } // namespace caf_gossip::test

@@ -11,14 +11,14 @@ std::vector<expected<stored_state>> group_store::table::load(const std::vector<s
   std::vector<expected<stored_state>> rows(keys.size(), fail(errc::timeout, "no response"));
   if (!store_.happens(100))
     for (std::size_t index = 0; index < keys.size(); ++index)
-      rows[index] = store_.entities[{type_, keys[index]}].row;
+      rows[index] = store_.load({type_, keys[index]});
   return rows;
 }
 
 expected<std::vector<write_tag>> group_store::table::check(const std::vector<std::string>& keys) {
   expected<std::vector<write_tag>> tags;
   for (const auto& key : keys)
-    tags->push_back(store_.entities[{type_, key}].row.tag);
+    tags->push_back(store_.load({type_, key}).tag);
   return store_.happens(100) ? fail(errc::timeout, "no response") : tags;
 }
 
@@ -30,7 +30,41 @@ std::vector<write_result> group_store::table::write(const std::vector<store_writ
   return results;
 }
 
+stored_state group_store::load(const row_id& entity) {
+  auto row = entities[entity].row;
+  if (epoch_ > 0 && (row.tag == no_row || (stamps_.contains(entity) && stamps_[entity] <= epoch_)))
+    row.tag = detail::first_epoch_tag + epoch_;
+  return row;
+}
+
+bool group_store::accepts(const row_id& entity, write_tag expected_tag) {
+  const auto tag = entities[entity].row.tag;
+  if (expected_tag != no_row && !detail::is_epoch_tag(expected_tag))
+    return tag == expected_tag;
+  const auto loaded_in = expected_tag == no_row ? 0 : expected_tag - detail::first_epoch_tag;
+  if (tag == no_row)
+    return loaded_in + 1 >= epoch_;
+  return stamps_.contains(entity) && stamps_[entity] <= loaded_in;
+}
+
+void group_store::purge() {
+  ++epoch_;
+  for (auto& [id, entity] : entities) {
+    if (entity.row.tag == no_row || !entity.row.state.empty()
+        || stamps_.try_emplace(id, epoch_ + 1).first->second >= epoch_)
+      continue;
+    entity = {};
+    stamps_.erase(id);
+    ++purged;
+    for (const auto& group : std::exchange(first_writes_[id], {}))
+      try_commit(group);
+  }
+}
+
 write_result group_store::commit(const commit_group& group) {
+  if (has_purges && happens(20))
+    for (auto left = 1 + world_.random().below(3); left > 0; --left)
+      purge();
   if (has_faults && group.front().row.tag % 199 == 0) // A repetition is refused too.
     return {write_status::refused, "violates a constraint"};
   if (!happens(40))
@@ -52,7 +86,7 @@ bool group_store::meets_conditions(const entity_change& change) {
   for (const auto& id : change.consumed)
     if (!inboxes_[entity].contains(id))
       return false;
-  return entities[entity].row.tag == change.row.expected_tag;
+  return accepts(entity, change.row.expected_tag);
 }
 
 write_status group_store::try_commit(const commit_group& group) {
@@ -62,8 +96,11 @@ write_status group_store::try_commit(const commit_group& group) {
   for (const auto& change : group)
     if (!meets_conditions(change))
       return write_status::conflict;
-  for (const auto& change : group)
+  for (const auto& change : group) {
+    if (change.row.expected_tag == no_row || detail::is_epoch_tag(change.row.expected_tag))
+      first_writes_[{change.type, change.row.key}].push_back(group);
     apply(change);
+  }
   on_commit(group);
   return write_status::done;
 }
@@ -72,6 +109,7 @@ void group_store::apply(const entity_change& change) {
   const row_id entity{change.type, change.row.key};
   auto& [row, items] = entities[entity];
   row = {change.row.state, change.row.tag};
+  stamps_.erase(entity);
   wakeups_[change.type].apply(change.row);
   if (change.clears_items || row.state.empty())
     items.clear();

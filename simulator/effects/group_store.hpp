@@ -1,7 +1,8 @@
 /// A transactional database for simulated entities. Its commits may be late, repeated, refused, or
-/// of unknown outcome.
+/// of unknown outcome. Its purges follow docs/decisions/0058-purges-advance-an-epoch.md.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <string>
@@ -25,12 +26,17 @@ public:
   [[nodiscard]] row_database& table_of(const std::string& type) {
     return tables_.try_emplace(type, *this, type).first->second;
   }
+  /// With the tag that a load returns.
+  [[nodiscard]] stored_state load(const row_id& entity);
   [[nodiscard]] write_result commit(const commit_group& group);
   [[nodiscard]] expected<detail::effect_rows> look_up(const detail::effect_query& query);
   [[nodiscard]] inbox_size count(const row_id& receiver);
 
   /// Otherwise every call succeeds.
   bool has_faults = true;
+  /// Purges run while there are faults, without a grace period.
+  bool has_purges = false;
+  std::uint64_t purged = 0;
   /// Called after a group or a plain write has changed the tables.
   std::function<void(const commit_group&)> on_commit;
   std::function<void(const inbox_message&)> on_parked;
@@ -66,6 +72,8 @@ private:
     return has_faults && world_.random().below(one_in) == 0;
   }
   [[nodiscard]] bool meets_conditions(const entity_change& change);
+  [[nodiscard]] bool accepts(const row_id& entity, write_tag expected_tag);
+  void purge();
   write_status try_commit(const commit_group& group);
   void apply(const entity_change& change);
   void mark(const mark_change& change);
@@ -78,6 +86,11 @@ private:
   /// As the senders have named them.
   std::map<row_id, shard_id> inbox_shards_;
   inbox_id last_message_;
+  std::uint64_t epoch_ = 0;
+  /// The epoch from which a tombstone loads like an absent key.
+  std::map<row_id, std::uint64_t> stamps_;
+  /// The groups that have expected an absent key. A duplicate arrives when the row is purged.
+  std::map<row_id, std::vector<commit_group>> first_writes_;
 };
 
 } // namespace caf_gossip::test

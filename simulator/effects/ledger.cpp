@@ -8,7 +8,10 @@ ledger::ledger(simulator& world, group_store& store) : world_(world), store_(sto
   steps.front().is_committed = true;
   store.on_commit = [this](const commit_group& group) { committed(group); };
   store.on_parked = [this](const inbox_message& message) {
-    parked.insert(number_in(message.payload));
+    if (const auto id = number_in(message.payload); id == poison)
+      is_poison_parked_ = true;
+    else
+      report(id, "is a harmless message, and is parked");
   };
 }
 
@@ -99,7 +102,7 @@ void ledger::replay(account_step& step) {
     if (found == queue.end())
       return report(step.operation, "is a message that is not in transit");
     if (!std::all_of(queue.begin(), found,
-                     [this](auto earlier) { return parked.contains(earlier); }))
+                     [this](auto earlier) { return earlier == poison && is_poison_parked_; }))
       report(step.operation, "overtakes an earlier message of its sender");
     queue.erase(found);
   } else if (operation.kind == erase) {

@@ -106,8 +106,8 @@ public:
   /// Both count from 1.
   std::deque<account_operation> operations{1};
   std::deque<account_step> steps{1};
-  /// The messages that have ever been parked.
-  std::set<std::size_t> parked;
+  /// The only message that may be parked, and then be overtaken; or 0.
+  std::size_t poison = 0;
   effect_totals totals;
 
 private:
@@ -123,6 +123,7 @@ private:
   /// By receiver and sender.
   std::map<std::vector<row_id>, std::deque<std::size_t>> in_transit_;
   std::int64_t total_ = 0;
+  bool is_poison_parked_ = false;
 };
 
 } // namespace caf_gossip::test

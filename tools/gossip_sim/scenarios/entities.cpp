@@ -30,7 +30,7 @@ void run_effect_schedule(test::simulator& world, const options&, outcome& result
   result.add("retries", static_cast<double>(totals.retries), "");
   result.add("stored responses", static_cast<double>(totals.replays), "");
   result.add("failed calls", static_cast<double>(totals.failed), "");
-  result.add("harmless messages parked", static_cast<double>(totals.parked), "");
+  result.add("tombstones purged", static_cast<double>(totals.purged), "");
 }
 
 } // namespace caf_gossip::tools
