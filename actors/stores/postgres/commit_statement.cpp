@@ -34,46 +34,48 @@ namespace {
 //    their order is otherwise unspecified. An effect without its row aborts the statement too.
 //    Only then `marked` runs. It finds the messages that have a newer version than the snapshot's.
 //
-// Correlated subqueries force index lookups, whatever the statistics.
+// Correlated subqueries force index lookups, whatever the statistics. The client computes the
+// hashes, because the server's `sha256` sets up an OpenSSL context for each call.
 constexpr const char* commit_sql = R"(
 WITH changes AS MATERIALIZED (
   SELECT *, coalesce((SELECT s.tag FROM caf_gossip_states s
-                      WHERE s.type = c.type AND s.key_hash = sha256(c.key)), 0) AS stored_tag
+                      WHERE s.type = c.type AND s.key_hash = c.key_hash), 0) AS stored_tag
   FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[], $7::bigint[],
-              $8::bytea[], $11::bigint[])
-    AS c(type, key, shard, tag, expected, wake_at, state, group_number)),
+              $8::bytea[], $11::bigint[], $12::bytea[])
+    AS c(type, key, shard, tag, expected, wake_at, state, group_number, key_hash)),
 effects AS MATERIALIZED (
-  SELECT *, sha256(key) AS key_hash, sha256(name) AS name_hash
-  FROM unnest($12::bigint[], $13::bytea[], $14::bytea[], $15::bytea[], $16::bytea[], $17::bytea[],
-              $18::bigint[], $19::bigint[], $20::bytea[])
-    AS e(group_number, kind, type, key, name, value, number, tag, sender_type)),
+  SELECT *, CASE kind WHEN 'consume' THEN (
+    SELECT i.ctid FROM caf_gossip_inbox i
+    WHERE (i.type, i.key_hash, i.position, i.sender_tag) = (e.type, e.key_hash, e.number, e.tag))
+    END AS message
+  FROM unnest($13::bigint[], $14::bytea[], $15::bytea[], $16::bytea[], $17::bytea[], $18::bytea[],
+              $19::bigint[], $20::bigint[], $21::bytea[], $22::bytea[], $23::bytea[])
+    AS e(group_number, kind, type, key, name, value, number, tag, sender_type, key_hash, name_hash)),
 verdicts AS MATERIALIZED (
   SELECT array_agg(verdict ORDER BY group_number) AS by_group FROM (
     SELECT group_number, max(verdict) AS verdict FROM (
       SELECT group_number, CASE WHEN stored_tag = tag THEN 2 WHEN CASE stored_tag
         WHEN 0 THEN )" CAF_GOSSIP_MAY_INSERT R"( WHEN expected THEN true
         ELSE (SELECT )" CAF_GOSSIP_ROW_ACCEPTS("w.expected") R"( FROM caf_gossip_states s
-              WHERE s.type = w.type AND s.key_hash = sha256(w.key)) END THEN 0 ELSE 1 END AS verdict
+              WHERE s.type = w.type AND s.key_hash = w.key_hash) END THEN 0 ELSE 1 END AS verdict
       FROM changes w
       UNION ALL
       SELECT group_number, 1 FROM effects e WHERE CASE kind
         WHEN 'add' THEN number <= (SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint)
           OR (SELECT true FROM caf_gossip_receipts r
               WHERE (r.type, r.key_hash, r.id_hash) = (e.type, e.key_hash, e.name_hash))
-        WHEN 'consume' THEN tag IS DISTINCT FROM (
-          SELECT i.sender_tag FROM caf_gossip_inbox i
-          WHERE (i.type, i.key_hash, i.position) = (e.type, e.key_hash, e.number)) END) checks
+        WHEN 'consume' THEN message IS NULL END) checks
     GROUP BY group_number) grouped),
 settings AS MATERIALIZED (
   SELECT )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_ROW_SETTINGS R"(),
 repeated AS MATERIALIZED (
   SELECT count(*) FROM changes c, LATERAL (
-    SELECT FROM caf_gossip_states s WHERE s.type = c.type AND s.key_hash = sha256(c.key)
+    SELECT FROM caf_gossip_states s WHERE s.type = c.type AND s.key_hash = c.key_hash
     FOR KEY SHARE) locked
   WHERE (TABLE settings) AND stored_tag = tag),
 written AS (
   INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at)
-  SELECT type, sha256(key), )" CAF_GOSSIP_STORED_KEY R"(, shard, tag, stored_tag, state,
+  SELECT type, key_hash, )" CAF_GOSSIP_STORED_KEY R"(, shard, tag, stored_tag, state,
          nullif(wake_at, 9223372036854775807)
   FROM changes w
   WHERE (TABLE settings) AND (SELECT by_group FROM verdicts)[group_number] = 0
@@ -100,10 +102,8 @@ updated AS (
   WHERE kind = 'update'
   ON CONFLICT (type, key_hash, id_hash) DO UPDATE SET value = excluded.value),
 consumed AS (
-  DELETE FROM caf_gossip_inbox WHERE ctid = ANY (ARRAY(
-    SELECT (SELECT i.ctid FROM caf_gossip_inbox i
-            WHERE (i.type, i.key_hash, i.position) = (e.type, e.key_hash, e.number))
-    FROM applied e WHERE kind = 'consume'))
+  DELETE FROM caf_gossip_inbox
+  WHERE ctid = ANY (ARRAY(SELECT message FROM applied WHERE kind = 'consume'))
   RETURNING 1),
 sent AS (
   INSERT INTO caf_gossip_inbox (type, key_hash, key, shard, sender_type, sender_key, sender_tag,
@@ -127,9 +127,7 @@ put AS (
   ON CONFLICT (type, key_hash, name_hash) DO UPDATE SET value = excluded.value RETURNING 1),
 marked AS MATERIALIZED (
   SELECT CASE count(*) WHEN 0 THEN '' ELSE ' (mark_messages)' END FROM applied e
-  WHERE kind = 'consume'
-    AND (SELECT i.ctid FROM caf_gossip_inbox i
-         WHERE (i.type, i.key_hash, i.position) = (e.type, e.key_hash, e.number))
+  WHERE kind = 'consume' AND message
      <> (SELECT i.ctid FROM caf_gossip_inbox i
          WHERE (i.type, i.key_hash, i.position) = (e.type, e.key_hash, e.number) FOR UPDATE)),
 effects_verified AS MATERIALIZED (
@@ -160,6 +158,14 @@ struct effect_row {
   /// From 1.
   std::size_t group_number = 0;
 };
+
+std::string effect_key_hash(const effect_row& row) {
+  return detail::key_hash(row.key);
+}
+
+std::string effect_name_hash(const effect_row& row) {
+  return row.kind == "send" || row.kind == "consume" ? std::string{} : detail::key_hash(row.name);
+}
 
 template <class Visit>
 void visit_effects(const entity_change& change, const Visit& visit) {
@@ -199,12 +205,14 @@ statement commit_statement(std::span<const commit_group* const> groups,
   std::ranges::transform(numbered, writes.begin(), &numbered_write::first);
   statement request{commit_sql, batch_parameters(writes, limits)};
   request.parameters.push_back(binary_array<numbered_write>(numbered, &numbered_write::second));
+  request.parameters.push_back(binary_array<typed_write>(
+      writes, [](const typed_write& write) { return detail::key_hash(write.row->key); }));
   const auto append = [&](auto... fields) {
     (request.parameters.push_back(binary_array<effect_row>(effects, fields)), ...);
   };
   append(&effect_row::group_number, &effect_row::kind, &effect_row::type, &effect_row::key,
          &effect_row::name, &effect_row::value, &effect_row::number, &effect_row::sender_tag,
-         &effect_row::sender_type);
+         &effect_row::sender_type, effect_key_hash, effect_name_hash);
   return request;
 }
 
@@ -218,7 +226,8 @@ bool is_lost_to_mark(const failure& cause) {
 }
 
 std::size_t statement_bytes(const commit_group& group) {
-  constexpr std::size_t row_overhead = 72; // The numbers and the lengths of the strings.
+  constexpr std::size_t row_overhead =
+      144; // The numbers, the hashes and the lengths of the strings.
   std::size_t bytes = 0;
   for (const auto& change : group) {
     bytes += row_overhead + change.type.size() + change.row.key.size() + change.row.state.size();

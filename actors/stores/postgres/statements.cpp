@@ -11,6 +11,7 @@
 #include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/erasure_sql.hpp"
 #include "actors/stores/postgres/write_settings.hpp"
+#include "caf_gossip/group_support.hpp"
 
 namespace caf_gossip::postgres {
 
@@ -52,9 +53,9 @@ SELECT pg_is_in_recovery(), )" CAF_GOSSIP_LOADED_TAG R"(,
        CASE WHEN $3::boolean THEN s.state END, s.xmin,
        (SELECT pg_snapshot_xmax(pg_current_snapshot())
         WHERE $3 AND current_setting('synchronous_standby_names') <> '')
-FROM unnest($1::bytea[], $2::bytea[]) WITH ORDINALITY AS k(type, key, position) LEFT JOIN LATERAL (
+FROM unnest($1::bytea[], $2::bytea[]) WITH ORDINALITY AS k(type, hash, position) LEFT JOIN LATERAL (
   SELECT tag, previous_tag, is_live, state, xmin FROM caf_gossip_states
-  WHERE type = k.type AND key_hash = sha256(k.key) LIMIT 1) s ON true
+  WHERE type = k.type AND key_hash = k.hash LIMIT 1) s ON true
 ORDER BY k.position)";
 
 // Rows of other shards are skipped within the index. The empty string sorts before all hashes.
@@ -264,7 +265,7 @@ statement locked_rows_statement(std::span<const typed_write> writes) {
 statement load_statement(std::span<const typed_key> keys, bool with_states) {
   return {load_sql,
           {binary_array(keys, &typed_key::type),
-           binary_array(keys, [](const typed_key& key) { return std::string_view{*key.row}; }),
+           binary_array(keys, [](const typed_key& key) { return detail::key_hash(*key.row); }),
            binary_boolean(with_states)}};
 }
 
