@@ -6,7 +6,7 @@ import pathlib
 import subprocess
 from collections.abc import Iterator
 
-from scenarios import BOTTLENECKS, FAULTS, LOADS, Overload
+from scenarios import FAULTS, LOADS, Overload
 
 SAMPLES_PER_POINT = 4  # a second
 PANELS = ("successes, % of capacity", "p99 latency with retries, ms", "memory of the host, MiB")
@@ -27,6 +27,8 @@ def figures(result: Result) -> Iterator[tuple[str, str]]:
             yield f"{bottleneck}: successes at {phase}, of capacity", f"{100 * run.share(phase):.0f} %"
         yield (f"{bottleneck}: peak memory {', '.join(run.phases)}",
                ", ".join(f"{run.memory_mib(phase):.0f}" for phase in run.phases) + " MiB")
+        yield (f"{bottleneck}: the same of the client",
+               ", ".join(f"{max(each.client_mib for each in samples):.0f}" for samples in run.phases.values()) + " MiB")
         yield (f"{bottleneck}: latency is normal after",
                f"more than {observed:.0f} s" if recovery is None else f"{recovery:.1f} s")
     for fault in FAULTS:
@@ -55,6 +57,7 @@ def points(run: Overload) -> Iterator[str]:
 
 
 def plot(results: dict[str, Result], scale: float, path: pathlib.Path) -> None:
+    bottlenecks = list(next(iter(results.values())).overloads)
     ends = list(itertools.accumulate(scale * seconds for _, _, seconds in LOADS))
     loads = ", ".join(f"'{load:g}×' {end - scale * seconds / 2}" for (_, load, seconds), end in zip(LOADS, ends))
     script = ["set encoding utf8",
@@ -64,10 +67,10 @@ def plot(results: dict[str, Result], scale: float, path: pathlib.Path) -> None:
               "set offsets 0, 0, graph 0.25, 0; set key top right horizontal",
               *(f"set arrow from {end}, graph 0 to {end}, graph 1 nohead dashtype 2 linecolor 'gray'"
                 for end in ends[:-1])]
-    for (column, bottleneck), (curve, result) in itertools.product(enumerate(BOTTLENECKS), enumerate(results.values())):
+    for (column, bottleneck), (curve, result) in itertools.product(enumerate(bottlenecks), enumerate(results.values())):
         script += [f"$run_{column}_{curve} << END", *points(result.overloads[bottleneck]), "END"]
-    script.append(f"set multiplot layout {len(PANELS)},{len(BOTTLENECKS)}")
-    for (row, panel), (column, bottleneck) in itertools.product(enumerate(PANELS), enumerate(BOTTLENECKS)):
+    script.append(f"set multiplot layout {len(PANELS)},{len(bottlenecks)}")
+    for (row, panel), (column, bottleneck) in itertools.product(enumerate(PANELS), enumerate(bottlenecks)):
         title = f"{bottleneck}, by offered load" if row == 0 else ""
         curves = (f"$run_{column}_{curve} using 1:{row + 2} with lines linewidth 2 title '{version}'"
                   for curve, version in enumerate(results))

@@ -16,11 +16,13 @@ from scenarios import BOTTLENECKS, FAULTS, measure_isolation, measure_overload
 from testbed import Testbed, temporary_database
 
 
-def measure(program: pathlib.Path, database: Any, scale: float) -> Result:
+def measure(program: pathlib.Path, database: Any, scale: float, calls: str) -> Result:
     result = Result({}, {})
     for scenario in *BOTTLENECKS, *FAULTS:
+        if (calls, scenario) == ("transaction", "slow handlers"):
+            continue  # a transaction runs no handler
         print(f"{program}: {scenario}", file=sys.stderr, flush=True)
-        with Testbed(program, database) as testbed:
+        with Testbed(program, database, calls) as testbed:
             testbed.start()
             if scenario in BOTTLENECKS:
                 result.overloads[scenario] = measure_overload(testbed, scenario, scale)
@@ -42,11 +44,13 @@ def main() -> None:
                         help="a label, and bench_overload_node as built against that version")
     parser.add_argument("--svg", type=pathlib.Path, help="plot all versions into this file; needs gnuplot")
     parser.add_argument("--scale", type=float, default=1, help="shortens all phases by this factor, for a smoke test")
+    parser.add_argument("--calls", choices=("plain", "once", "transaction"), default="plain",
+                        help="the last two add the library's automatic retries to those of the callers")
     options = parser.parse_args()
     if not 0.05 <= options.scale <= 1:
         parser.error("--scale must be between 0.05 and 1")
     with temporary_database() as database:
-        results = {name: measure(program, database, options.scale) for name, program in options.versions}
+        results = {name: measure(program, database, options.scale, options.calls) for name, program in options.versions}
     print(table(results), flush=True)
     if options.svg:
         plot(results, options.scale, options.svg)

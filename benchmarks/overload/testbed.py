@@ -37,18 +37,19 @@ class Phase:
 
 @dataclasses.dataclass(frozen=True)
 class Sample:
-    """What has completed in `seconds`, and the host's resident memory afterwards."""
+    """What has completed in `seconds`, and the resident memory of the host and the client afterwards."""
     seconds: float
     successes: int
     failures: int
     p99_ms: float
     memory_mib: float
+    client_mib: float
 
 
 class Testbed(contextlib.ExitStack):
-    def __init__(self, program: pathlib.Path, database: Any) -> None:
+    def __init__(self, program: pathlib.Path, database: Any, calls: str) -> None:
         super().__init__()
-        self.program, self.database = program, database
+        self.program, self.database, self.calls = program, database, calls
         self.events: queue.Queue[dict[str, Any]] = queue.Queue()
         self.nodes: list[Any] = []
 
@@ -73,7 +74,7 @@ class Testbed(contextlib.ExitStack):
         self.nodes[1].send(" ".join(map(str, dataclasses.astuple(phase))))
         samples = []
         while (event := self._next()).pop("event") != "done":
-            samples.append(Sample(**event, memory_mib=self._host_memory()))
+            samples.append(Sample(**event, memory_mib=self._memory(0), client_mib=self._memory(1)))
         return samples
 
     def settle(self) -> list[Sample]:
@@ -82,7 +83,7 @@ class Testbed(contextlib.ExitStack):
 
     def _spawn(self, log: pathlib.Path, *options: str) -> None:
         command = ["setpriv", "--pdeathsig=KILL", self.program, "--gossip.bind-address=127.0.0.1", "--gossip.port=0",
-                   *options]
+                   f"--calls={self.calls}", *options]
         node = Node(log.name, command, log, lambda _, event: self.events.put(event))
         self.nodes.append(node)
         for step in node.wait, node.close_input, node.process.kill:  # in reverse order
@@ -97,8 +98,8 @@ class Testbed(contextlib.ExitStack):
                 return self.events.get(timeout=1)
         raise RuntimeError(f"{self.program} has printed nothing for {PATIENCE} s")
 
-    def _host_memory(self) -> float:
-        pages = int(pathlib.Path(f"/proc/{self.nodes[0].process.pid}/statm").read_text().split()[1])
+    def _memory(self, node: int) -> float:
+        pages = int(pathlib.Path(f"/proc/{self.nodes[node].process.pid}/statm").read_text().split()[1])
         return pages * os.sysconf("SC_PAGE_SIZE") / (1 << 20)
 
 
