@@ -58,6 +58,21 @@ BOOST_AUTO_TEST_CASE(five_nodes_create_the_tables_at_once_and_keep_the_format_of
   BOOST_TEST(server.sql("SELECT format FROM caf_gossip_meta") == "2");
 }
 
+BOOST_AUTO_TEST_CASE(five_nodes_migrate_an_inbox_without_marks_at_once) {
+  probe.apply(probe.change_with_effects("a"));
+  server.sql("ALTER TABLE caf_gossip_inbox DROP mark");
+  probe = open_probe(server.connection_string());
+  BOOST_TEST(probe.receivers({"user", 1}).size() == 1U);
+  const auto errors = conformance::in_parallel(5, [&](auto) {
+    return error_text(open_probe(server.connection_string()).transactional().prepare_groups());
+  });
+  for (const auto& text : errors)
+    BOOST_TEST(text == "");
+  BOOST_TEST_REQUIRE(server.sql("SELECT mark FROM caf_gossip_inbox") == "0");
+  probe.apply(probe.change_with_effects("b"));
+  BOOST_TEST((probe.has_effects("a") && probe.has_effects("b")));
+}
+
 BOOST_AUTO_TEST_CASE(a_missing_privilege_or_a_newer_format_fails_only_groups) {
   server.sql("CREATE ROLE app LOGIN PASSWORD 'secret'; REVOKE CREATE ON SCHEMA public FROM PUBLIC; "
              "GRANT SELECT, INSERT, UPDATE ON caf_gossip_states, caf_gossip_meta TO app");

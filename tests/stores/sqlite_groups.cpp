@@ -51,6 +51,25 @@ BOOST_AUTO_TEST_CASE(idle_polls_create_nothing_and_need_no_write_lock) {
   }
 }
 
+BOOST_AUTO_TEST_CASE(migrates_tables_without_marks_and_with_plain_keys) {
+  probe.apply(probe.change_with_effects("a"));
+  probe.apply(probe.change_with_effects("b"));
+  const auto change = probe.change_with_effects("c");
+  for (const bool commits_first : {false, true}) {
+    sql.run("SELECT 1 FROM sqlite_master"); // ALTER TABLE does not reload a changed schema.
+    BOOST_REQUIRE(
+        sql.run_script("ALTER TABLE caf_gossip_inbox DROP mark; "
+                       "ALTER TABLE caf_gossip_receipts RENAME key_hash TO key; "
+                       "UPDATE caf_gossip_receipts SET key = iif(rowid = 1, x'61', x'62')"));
+    BOOST_TEST(probe.receivers({"user", 1}).size() == 2U);
+    BOOST_TEST(probe.transactional().delete_expired_receipts(1).value() == 0U);
+    if (commits_first)
+      probe.apply(change);
+    BOOST_TEST((probe.has_effects("a") && probe.has_effects("b")));
+  }
+  BOOST_TEST(probe.has_effects("c"));
+}
+
 BOOST_AUTO_TEST_CASE(a_newer_format_fails_only_groups) {
   const auto change = probe.change("a");
   sql.run("UPDATE caf_gossip_group_meta SET format = 2");

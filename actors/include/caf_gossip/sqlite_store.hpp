@@ -142,7 +142,7 @@ public:
 
   /// Checks the file each time, because a restore can remove the tables.
   expected<void> prepare_groups() override {
-    return read_flag([&] { return effects_.exist(); }).and_then([&](bool has_tables) {
+    return read_flag([&] { return effects_.are_current(); }).and_then([&](bool has_tables) {
       return has_tables ? expected<void>{}
                         : transact(begin_write, [&] { return effects_.create(); });
     });

@@ -24,7 +24,7 @@ namespace {
 
 constexpr auto group_error = &postgres::pool::to_group_error;
 
-/// Returns whether the tables exist. Fails if they have an unknown format.
+/// Returns whether the tables are usable. Fails if they have an unknown format.
 postgres::result<bool> find_group_tables(postgres::pool& connections, postgres::access mode,
                                          postgres::deadline_clock::time_point& deadline) {
   using postgres::failure;
@@ -41,6 +41,8 @@ postgres::result<bool> find_group_tables(postgres::pool& connections, postgres::
         if (const auto format = static_cast<std::int64_t>(meta.number(0, 1));
             format != detail::group_format)
           return postgres::connection_failure(detail::group_format_error(format));
+        if (meta.number(0, 2) == 0) // Polls read no marks.
+          return mode == postgres::access::poll;
         connections.note_group_tables();
         return true;
       });

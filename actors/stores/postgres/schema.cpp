@@ -41,6 +41,7 @@ END $$)";
 // The tables join the states in their schema, so that all roles find the same tables.
 // The positions of one sender increase only with CACHE 1. The first commit of a group makes these
 // tables durable, so this commit waits for neither the disk nor the standby.
+// The first tables of format 1 had no marks.
 constexpr const char* create_group_tables_sql = R"(DO $$
 BEGIN
 PERFORM set_config('synchronous_commit', 'off', true);
@@ -62,6 +63,9 @@ IF NOT EXISTS (TABLE caf_gossip_group_meta) THEN
   CREATE TABLE caf_gossip_items (
     type bytea, key_hash bytea, name_hash bytea, name bytea NOT NULL, value bytea NOT NULL,
     PRIMARY KEY (type, key_hash, name_hash)) WITH (fillfactor = 80);
+ELSIF NOT EXISTS (SELECT FROM pg_attribute
+                  WHERE attrelid = 'caf_gossip_inbox'::regclass AND attname = 'mark') THEN
+  ALTER TABLE caf_gossip_inbox ADD COLUMN IF NOT EXISTS mark smallint NOT NULL DEFAULT 0;
 END IF;
 END $$)";
 
@@ -101,7 +105,9 @@ statement group_access_statement() {
 }
 
 statement group_format_statement() {
-  return {"SELECT pg_is_in_recovery(), max(format) FROM caf_gossip_group_meta"};
+  return {"SELECT pg_is_in_recovery(), max(format), EXISTS (SELECT FROM pg_attribute WHERE "
+          "attrelid = to_regclass('caf_gossip_inbox') AND attname = 'mark') "
+          "FROM caf_gossip_group_meta"};
 }
 
 statement create_group_tables_statement() {

@@ -19,11 +19,11 @@ result<void> upgrade_tables(connection& database, deadline_clock::time_point& de
 /// groups: NULL if they do not exist. Neither case is an error in the server's log.
 [[nodiscard]] statement group_access_statement();
 
-/// Returns `pg_is_in_recovery()` and the format of the tables for groups. Fails with
-/// `failure_kind::outdated_schema` if they do not exist.
+/// Returns `pg_is_in_recovery()`, the format of the tables for groups, and whether the inbox has
+/// marks. Fails with `failure_kind::outdated_schema` if they do not exist.
 [[nodiscard]] statement group_format_statement();
 
-/// Safe when several nodes run it at once.
+/// Also migrates them. Safe when several nodes run it at once.
 [[nodiscard]] statement create_group_tables_statement();
 
 } // namespace caf_gossip::postgres

@@ -44,10 +44,19 @@ public:
         });
   }
 
-  /// Another process may have created them before.
+  /// They exist and need no migration.
+  result<bool> are_current() {
+    return exist().and_then([&](bool is_created) -> result<bool> {
+      if (!is_created)
+        return false;
+      return database_.has_row(outdated_sql).map([](bool is_outdated) { return !is_outdated; });
+    });
+  }
+
+  /// Creates or migrates them. Another process may have done so before.
   result<void> create() {
     return exist().and_then([&](bool is_created) {
-      return is_created ? result<void>{} : database_.execute_script(create_sql);
+      return is_created ? migrate() : database_.execute_script(create_sql);
     });
   }
 
@@ -93,7 +102,8 @@ public:
       change_row("DELETE FROM caf_gossip_inbox WHERE type = ?1 AND key = ?2 AND position = ?3",
                  id.position);
     for (const auto& message : change.sent)
-      change_row("INSERT INTO caf_gossip_inbox VALUES (NULL, ?3, ?4, ?5, ?1, ?2, ?6, 0, ?7)",
+      change_row("INSERT INTO caf_gossip_inbox (type, key, shard, sender_type, sender_key, "
+                 "sender_tag, mark, payload) VALUES (?3, ?4, ?5, ?1, ?2, ?6, 0, ?7)",
                  message.receiver.type, message.receiver.key, std::int64_t{message.shard},
                  static_cast<std::int64_t>(change.row.tag), message.payload);
     if (detail::clears_items(change))
@@ -230,6 +240,41 @@ CREATE TABLE caf_gossip_items (
   PRIMARY KEY (type, key, name));
 CREATE TABLE caf_gossip_group_meta AS SELECT 1 AS format;
 )";
+
+  /// The first tables of format 1 had no marks, and had plain keys in their receipts.
+  static constexpr const char* outdated_sql = R"(
+SELECT name FROM sqlite_master WHERE (name = 'caf_gossip_inbox' AND NOT instr(sql, 'mark'))
+  OR (name = 'caf_gossip_receipts' AND NOT instr(sql, 'key_hash')))";
+
+  result<void> migrate() {
+    for (;;) {
+      const auto table = database_.query(outdated_sql);
+      if (!table || table->empty())
+        return table.map([](const row&) {});
+      if (auto done = (*table)[0].bytes == "caf_gossip_inbox" ? add_marks() : hash_receipt_keys();
+          !done)
+        return done;
+    }
+  }
+
+  result<void> add_marks() {
+    return database_.execute_script(
+        "ALTER TABLE caf_gossip_inbox ADD COLUMN mark INTEGER NOT NULL DEFAULT 0");
+  }
+
+  result<void> hash_receipt_keys() {
+    auto done = database_.execute_script("ALTER TABLE caf_gossip_receipts RENAME key TO key_hash");
+    for (std::int64_t last = 0; done;) {
+      const auto next = database_.query(
+          "SELECT rowid, key_hash FROM caf_gossip_receipts WHERE rowid > ? ORDER BY rowid", {last});
+      if (!next || next->empty())
+        return next.map([](const row&) {});
+      last = (*next)[0].integer;
+      done = database_.execute("UPDATE caf_gossip_receipts SET key_hash = ? WHERE rowid = ?",
+                               {detail::key_hash((*next)[1].bytes), last});
+    }
+    return done;
+  }
 
   static std::int64_t now_ms() {
     const auto now = std::chrono::system_clock::now().time_since_epoch();
