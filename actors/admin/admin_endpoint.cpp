@@ -26,6 +26,7 @@
 #include "actors/admin/metrics_text.hpp"
 #include "actors/admin/page.hpp"
 #include "actors/admin/report_json.hpp"
+#include "actors/admin/tombstone_purger.hpp"
 #include "actors/admin/traffic_json.hpp"
 #include "actors/clocks.hpp"
 #include "actors/directory/published_actor.hpp"
@@ -75,6 +76,8 @@ struct admin_context {
       std::make_shared<event_log>(event_log::first_of_run(time_of_day()), cfg.tombstone_ttl);
   const std::shared_ptr<event_durations> durations = std::make_shared<event_durations>();
   const std::shared_ptr<label_history> labels = std::make_shared<label_history>();
+  const std::shared_ptr<detail::tombstone_purger> purger =
+      std::make_shared<detail::tombstone_purger>();
   /// When `doctor` was asked last.
   doctor_baseline last_counted = {};
   doctor_window polled_counters = {};
@@ -404,6 +407,36 @@ http_response remove_entity(admin_context& at, const admin_request& request) {
   return done(at.node.delete_entity({selected_entity(request)}));
 }
 
+http_response start_purge(admin_context& at, const admin_request& request) {
+  std::optional<std::chrono::seconds> grace;
+  if (const auto text = query_value(request.request.target, "grace_seconds"); !text.empty()) {
+    std::uint32_t seconds = 0;
+    const auto parsed = std::from_chars(text.data(), text.data() + text.size(), seconds);
+    if (parsed.ec != std::errc{} || parsed.ptr != text.data() + text.size())
+      return problem(400, "grace_seconds must be 0 to 4294967295");
+    grace = std::chrono::seconds{seconds};
+  }
+  if (query_value(request.request.target, "irreversible") != "true")
+    return problem(400, "a purge enables erasure, which cannot be undone and rules out a rollback "
+                        "to 0.4.0; confirm with --irreversible (HTTP: ?irreversible=true)");
+  if (const auto started = at.purger->start(at.node, *at.entities, request.name, grace); !started)
+    return refusal(started.error());
+  auto response = json_answer({{"status", "running"}});
+  response.status = 202;
+  return response;
+}
+
+http_response show_purge(admin_context& at, const admin_request& request) {
+  const auto outcome = at.purger->outcome(request.name);
+  if (!outcome)
+    return refusal(outcome.error());
+  const auto& result = *outcome;
+  if (!result)
+    return json_answer({{"status", "running"}});
+  return json_answer(
+      {{"status", result->has_run ? "done" : "skipped"}, {"deleted", result->deleted}});
+}
+
 http_response top(admin_context& at, const admin_request& request) {
   const auto limit = limit_in(request.request, 10, report_request::ranked_max);
   if (!limit)
@@ -645,6 +678,9 @@ constexpr admin_route routes[] = {
     {"GET", "/v1/entities/", "type", answers::entity_ids, "list one page of entity ids"},
     {"GET", "/v1/entity/", "type", answers::show_entity, "describe the entity given by `?id=`"},
     {"DELETE", "/v1/entity/", "type", answers::remove_entity, "delete the entity given by `?id=`"},
+    {"POST", "/v1/purge/", "type", answers::start_purge,
+     "enable erasure and start to purge tombstones; needs `?irreversible=true`"},
+    {"GET", "/v1/purge/", "type", answers::show_purge, "show the last purge on this node"},
     {"GET", "/v1/top", "", answers::top, "show the load and the top entities of each type"},
     {"GET", "/v1/parked", "", answers::parked, "list the parked entities"},
     {"DELETE", "/v1/parked/", "type", answers::resume_parked,

@@ -127,8 +127,13 @@ public:
   }
 
   std::string run(const std::string& arguments, int exit_code = 0) {
-    const auto command = std::string{CAF_GOSSIP_CONTROL_PROGRAM}
-                         + " -a unix:" + folder_.file("admin") + " " + arguments + " 2>&1";
+    return run_at("unix:" + folder_.file("admin"), arguments, exit_code);
+  }
+
+  static std::string run_at(const std::string& address, const std::string& arguments,
+                            int exit_code) {
+    const auto command =
+        std::string{CAF_GOSSIP_CONTROL_PROGRAM} + " -a " + address + " " + arguments + " 2>&1";
     auto* pipe = ::popen(command.c_str(), "r");
     BOOST_REQUIRE(pipe != nullptr);
     std::string output;
@@ -211,6 +216,55 @@ BOOST_AUTO_TEST_CASE(show_a_locked_database_and_bound_the_listings_that_wait_for
   other.run("ROLLBACK");
 }
 
+BOOST_AUTO_TEST_CASE(are_not_purged_by_mistake_or_beside_an_old_host) {
+  create<int>("order", {7});
+  auto facade = node.facade();
+  BOOST_REQUIRE(facade.entities<int>("plain", make_booking<int>).has_value());
+  BOOST_REQUIRE(
+      facade.entities<int>("lazy", make_booking<int>, {.idle = 24h, .store = store}).has_value());
+  const auto purge = [&](const std::string& type, const std::string& query = "") {
+    return http("POST /v1/purge/" + type + "?irreversible=true" + query);
+  };
+  BOOST_TEST(mentions(http("POST /v1/purge/order").body, "cannot be undone"));
+  BOOST_TEST(http("POST /v1/purge/order?irreversible=true", "Origin: http://elsewhere\r\n").status
+             == 403);
+  for (const std::string grace : {"-1", "1h", "4294967296"})
+    BOOST_TEST(purge("order", "&grace_seconds=" + grace).status == 400);
+  BOOST_TEST(purge("unknown").status == 404);
+  BOOST_TEST(mentions(purge("plain").body, "needs a transactional_store"));
+  BOOST_TEST(mentions(purge("lazy").body, "grace period is too short"));
+  entity_stats outdated;
+  outdated.kind = "other";
+  outdated.member = "old"; // It publishes no `entity_reports_key`.
+  publish_entity_stats(facade, outdated);
+  BOOST_TEST(eventually([&] { return mentions(purge("order").body, "first upgrade 'old'"); }));
+  BOOST_TEST(http("GET /v1/purge/order").status == 404);
+  BOOST_TEST(mentions(sqlite_client{folder.file("db")}.run("SELECT 1 FROM caf_gossip_tombstones"),
+                      "no such table"));
+}
+
+BOOST_AUTO_TEST_CASE(are_served_during_a_purge_which_ends_with_its_node) {
+  const auto orders = create<int>("order", {7});
+  BOOST_REQUIRE(dynamic_cast<transactional_store&>(*store).enable_erasure("order").has_value());
+  sqlite_client sql{folder.file("db")};
+  // The trigger undoes each page, so the purge never finishes.
+  BOOST_REQUIRE(sql.run_script(R"(
+WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 1024)
+INSERT INTO caf_gossip_tombstones SELECT CAST('order' AS BLOB), i, 10, 0 FROM n;
+CREATE TRIGGER undo AFTER UPDATE ON caf_gossip_tombstones BEGIN
+  UPDATE caf_gossip_tombstones SET stamp = 0, tag = 11
+  WHERE type = NEW.type AND key_hash = NEW.key_hash;
+END)"));
+  const std::string request = "POST /v1/purge/order?irreversible=true";
+  BOOST_REQUIRE(eventually([&] { return http(request).status == 202; }));
+  BOOST_TEST(eventually([&] { return sql.run("SELECT tag FROM caf_gossip_tombstones") == "11"; }));
+  caf::scoped_actor self{node.sys()};
+  compat::request(self, orders, process_patience, 8, 1)
+      .receive([](int) {}, [](const caf::error& failure) { BOOST_FAIL(from_caf(failure).text); });
+  BOOST_TEST(mentions(http(request).body, "still purging 'order'"));
+  BOOST_TEST(json::parse(http("GET /v1/purge/order").body)["status"] == "running");
+}
+
 #ifdef CAF_GOSSIP_SERVICE_PROGRAM
 BOOST_AUTO_TEST_CASE(are_reached_through_a_gossipd_that_knows_no_key_type) {
   const std::string long_id(9000, 'x');
@@ -240,6 +294,29 @@ BOOST_AUTO_TEST_CASE(are_reached_through_a_gossipd_that_knows_no_key_type) {
     BOOST_TEST(console.run("entities delete " + entity) == "");
   BOOST_TEST(console.run("entities list user") == "anna\n");
   BOOST_TEST(console.run("entities list seat") == "");
+}
+
+BOOST_AUTO_TEST_CASE(are_purged_on_a_host) {
+  create<int>("order", {7, 8});
+  BOOST_TEST(error_text(node.facade().delete_entity<int>("order", 7)) == "");
+  BOOST_REQUIRE(eventually([&] { return node.facade().is_ready(); }));
+  const auto purge = [&](const std::string& arguments, int exit_code) {
+    return operator_console::run_at(node.facade().admin_address().value(),
+                                    "entities purge order " + arguments, exit_code);
+  };
+  BOOST_TEST(mentions(purge("", 1), "confirm with --irreversible"));
+  for (const std::string grace : {"12", "-1s", "99999d"})
+    purge("--irreversible " + grace, 2);
+  BOOST_TEST(mentions(purge("--irreversible", 0), "deleted 0 "));
+  BOOST_TEST(mentions(purge("--irreversible", 1), "skipped"));
+  BOOST_TEST(mentions(purge("1h --irreversible", 1), "skipped"));
+  for (const int deleted : {0, 1})
+    BOOST_TEST(json::parse(purge("0s --irreversible --json", 0))["deleted"] == deleted);
+  BOOST_TEST(value_or_throw(node.facade().list_entities<int>("order")).ids.size() == 1U);
+  operator_console console{node, false};
+  BOOST_TEST(eventually([&] {
+    return mentions(console.run("entities purge order --irreversible", 1), "such as 'host'");
+  }));
 }
 
 BOOST_AUTO_TEST_CASE(are_diagnosed_by_a_gossipd_without_actors) {

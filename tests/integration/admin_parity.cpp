@@ -33,6 +33,8 @@ const std::map<std::string, std::string> function_of{
     {"GET /v1/entities/", "list_entities"},
     {"GET /v1/entity/", "describe_entity"},
     {"DELETE /v1/entity/", "delete_entity"},
+    {"POST /v1/purge/", ""}, // programs call the store
+    {"GET /v1/purge/", ""},
     {"GET /v1/top", ""},
     {"GET /v1/parked", ""},
     {"DELETE /v1/parked/", ""},

@@ -1,6 +1,7 @@
 /// The checks of erasure and purges that both stores pass.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <functional>
@@ -10,6 +11,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/store_conformance.hpp"
 #include "tests/support/conditional_stores.hpp"
 
@@ -135,9 +137,19 @@ inline void check_purge_pages_and_grace(const conformance::group_probe& probe) {
   BOOST_TEST(probe.store->list_keys(probe.type, std::nullopt, 2200).value().size() == 1100U);
 }
 
+inline void check_cancelled_purge(const conformance::group_probe& probe) {
+  probe.put("a", "", no_row);
+  enable_erasure(probe);
+  BOOST_TEST(purge(probe, 2) == 0U);
+  auto& store = dynamic_cast<detail::batching_store&>(*probe.store);
+  const std::atomic<bool> is_cancelled{true};
+  BOOST_TEST(store.purge_until_cancelled(probe.type, {}, is_cancelled).value().deleted == 0U);
+  BOOST_TEST(purge(probe) == 1U);
+}
+
 inline void check_purges(conformance::group_probe probe) {
-  for (const auto check :
-       {check_stale_writers, check_current_writers, check_purge_pages_and_grace}) {
+  for (const auto check : {check_stale_writers, check_current_writers, check_purge_pages_and_grace,
+                           check_cancelled_purge}) {
     probe.type += std::string{"\0\xff", 2};
     check(probe);
   }

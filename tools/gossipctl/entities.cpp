@@ -1,10 +1,12 @@
 #include "tools/gossipctl/entities.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <iostream>
 #include <optional>
 #include <stdexcept>
+#include <thread>
 #include <utility>
 
 #include <nlohmann/json.hpp>
@@ -113,6 +115,27 @@ void show_entity(const node& at, const entity_arguments& arguments) {
 
 void delete_entity(const node& at, const entity_arguments& arguments) {
   ask_about_entity(at, "DELETE", arguments);
+}
+
+void purge_entities(const node& at, const entity_arguments& arguments) {
+  constexpr std::chrono::milliseconds poll_interval{100};
+  const auto path = "/v1/purge/" + encode_url(arguments.type);
+  auto target = path + "?irreversible=" + (arguments.is_confirmed ? "true" : "false");
+  if (arguments.grace_seconds)
+    target += "&grace_seconds=" + std::to_string(*arguments.grace_seconds);
+  auto purge = json::parse(at.ask("POST", target));
+  while (purge.at("status") == "running") {
+    std::this_thread::sleep_for(poll_interval);
+    purge = at.get(path);
+  }
+  if (at.as_json)
+    std::cout << purge.dump(2) << '\n';
+  if (purge.at("status") != "done")
+    throw std::runtime_error{"skipped: the last purge ended within the grace period, or a "
+                             "PostgreSQL session has a snapshot from before it; try again later"};
+  if (!at.as_json)
+    std::cout << "deleted " << purge.at("deleted")
+              << " tombstones; the third purge after a deletion removes its tombstone\n";
 }
 
 void list_parked(const node& at) {

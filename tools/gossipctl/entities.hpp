@@ -1,6 +1,7 @@
-/// The commands of gossipctl that list, show, delete and resume single entities.
+/// The commands of gossipctl that list, show, delete, purge and resume entities.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include <nlohmann/json.hpp>
@@ -16,6 +17,9 @@ struct entity_arguments {
   std::string after;
   /// 0 = all ids.
   unsigned limit = 0;
+  /// Nothing = the node's default.
+  std::optional<unsigned> grace_seconds;
+  bool is_confirmed = false;
 };
 
 /// These throw what `node::ask` throws.
@@ -23,6 +27,8 @@ void list_entities(const node& at, const entity_arguments& arguments);
 void show_entity(const node& at, const entity_arguments& arguments);
 void delete_entity(const node& at, const entity_arguments& arguments);
 void list_parked(const node& at);
+/// Waits for the end of the purge. Also throws if the store has skipped it.
+void purge_entities(const node& at, const entity_arguments& arguments);
 /// Also throws if the entity is not parked, or if a host may have missed the command.
 void resume_parked(const node& at, const entity_arguments& arguments, bool resumes_all);
 /// An empty `host` is the node itself.

@@ -1,6 +1,7 @@
 /// What the library's own stores offer beyond `conditional_store`. It is no interface for programs.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <span>
@@ -10,6 +11,7 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/store_records.hpp"
+#include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip::detail {
 
@@ -62,6 +64,11 @@ public:
   virtual expected<std::vector<type_claim>> claim_types(const std::string& cluster,
                                                         std::span<const std::string> types,
                                                         std::chrono::milliseconds term) = 0;
+
+  /// Like `purge_tombstones`, but starts no further page once `is_cancelled` is set.
+  virtual expected<purge_result> purge_until_cancelled(const std::string& type,
+                                                       std::chrono::milliseconds grace,
+                                                       const std::atomic<bool>& is_cancelled) = 0;
 
 protected:
   ~batching_store() = default;

@@ -2,6 +2,7 @@
 /// Docs: stores.md.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <memory>
@@ -103,6 +104,9 @@ public:
   expected<std::vector<detail::type_claim>> claim_types(const std::string& cluster,
                                                         std::span<const std::string> types,
                                                         std::chrono::milliseconds term) override;
+  expected<purge_result> purge_until_cancelled(const std::string& type,
+                                               std::chrono::milliseconds grace,
+                                               const std::atomic<bool>& is_cancelled) override;
 
 private:
   explicit postgres_store(std::unique_ptr<postgres::pool> pool);

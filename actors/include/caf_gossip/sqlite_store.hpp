@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -225,6 +226,14 @@ public:
 
   expected<purge_result> purge_tombstones(const std::string& type,
                                           std::chrono::milliseconds grace) override {
+    return purge_until_cancelled(type, grace, std::atomic<bool>{false});
+  }
+
+  // For the library's scheduler; see `detail::batching_store`.
+
+  expected<purge_result> purge_until_cancelled(const std::string& type,
+                                               std::chrono::milliseconds grace,
+                                               const std::atomic<bool>& is_cancelled) override {
     sqlite_impl::tombstones rows{database_, type};
     purge_result outcome;
     auto done = read_flag([&] {
@@ -234,15 +243,17 @@ public:
         return fail(errc::invalid_argument, detail::erasure_disabled_error(type));
       return transact(begin_write, [&] { return rows.advance_epoch(grace, outcome.has_run); });
     });
-    for (sqlite_impl::tombstones::cursor position; done && outcome.has_run && !position.is_done;) {
-      std::this_thread::sleep_for(purge_pause);
+    sqlite_impl::connection::clock::duration page_time{};
+    for (sqlite_impl::tombstones::cursor position;
+         done && outcome.has_run && !position.is_done && !is_cancelled;) {
+      std::this_thread::sleep_for(purge_pause + page_time); // Entities get half of the time.
+      const auto begun = sqlite_impl::connection::clock::now();
       done = transact(begin_write, [&] { return rows.purge_page(position); });
+      page_time = sqlite_impl::connection::clock::now() - begun;
       outcome.deleted = position.deleted;
     }
     return done.map([&] { return outcome; });
   }
-
-  // For the library's scheduler; see `detail::batching_store`.
 
   [[nodiscard]] std::size_t concurrent_calls_max() const override { return 1; }
 

@@ -1,6 +1,8 @@
 // The calls that enable erasure and purge tombstones.
+#include <atomic>
 #include <chrono>
 #include <string>
+#include <thread>
 #include <utility>
 
 #include "actors/stores/postgres/binary_format.hpp"
@@ -15,6 +17,9 @@
 namespace caf_gossip {
 
 namespace {
+
+/// Lets a waiting call take the connection, because the pool is not fair.
+constexpr std::chrono::milliseconds purge_page_pause{2};
 
 // Its table lock waits for all running writes. NOT VALID reads no row, and makes a restore add the
 // constraint after the data. The commit of the epoch row makes it durable.
@@ -97,6 +102,12 @@ expected<void> postgres_store::enable_erasure(const std::string& type) {
 
 expected<purge_result> postgres_store::purge_tombstones(const std::string& type,
                                                         std::chrono::milliseconds grace) {
+  return purge_until_cancelled(type, grace, std::atomic<bool>{false});
+}
+
+expected<purge_result>
+postgres_store::purge_until_cancelled(const std::string& type, std::chrono::milliseconds grace,
+                                      const std::atomic<bool>& is_cancelled) {
   const auto epoch =
       run_for_type(*pool_, advance_epoch_sql, type, postgres::binary_bigint(grace.count()));
   if (!epoch)
@@ -104,7 +115,7 @@ expected<purge_result> postgres_store::purge_tombstones(const std::string& type,
   if (epoch->number(0, 0) == 0)
     return fail(errc::invalid_argument, detail::erasure_disabled_error(type));
   purge_result outcome{.has_run = epoch->number(0, 1) != 0};
-  for (std::string after; outcome.has_run;) {
+  for (std::string after; outcome.has_run && !is_cancelled;) {
     const auto page = run_for_type(*pool_, purge_page_sql, type, after);
     if (!page)
       return tl::unexpected<error>{page.error()};
@@ -112,6 +123,7 @@ expected<purge_result> postgres_store::purge_tombstones(const std::string& type,
     if (page->is_null(0, 1))
       break;
     after = page->bytes(0, 1);
+    std::this_thread::sleep_for(purge_page_pause);
   }
   return outcome;
 }
