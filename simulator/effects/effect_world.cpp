@@ -138,7 +138,9 @@ void effect_world::commit_round(account_host& self, std::vector<commit_group> gr
     for (std::size_t index = 0; is_reachable && index < groups.size(); ++index)
       (*results)[index] = store.commit(groups[index]);
   };
-  const auto finish = [&self, results] { self.coordinator.committed(*results); };
+  const auto finish = [this, &self, results] {
+    self.coordinator.committed(*results, world_.now());
+  };
   if (!happens(200))
     return call_store(self, commit, finish);
   // The store repeats the call after it has reconnected.

@@ -37,7 +37,8 @@ public:
   bool is_consumed = false;
 
 private:
-  void on_response(caf::mailbox_element_ptr result, compat::execution_unit* ctx) override {
+  /// A promise that another thread delivers passes a stale execution unit.
+  void on_response(caf::mailbox_element_ptr result, compat::execution_unit*) override {
     if (has_result_.exchange(true) || !result->content().match_elements<caf::error>())
       return;
     const auto& failure = result->content().get_as<caf::error>(0);
@@ -48,7 +49,7 @@ private:
       activation_->return_refused(*this);
     else if (const auto receiver = receiver_.lock())
       compat::enqueue(receiver, nullptr, caf::make_message_id(),
-                      caf::make_message(durable_signal{nullptr, false, ctrl()}), ctx);
+                      caf::make_message(durable_signal{nullptr, false, ctrl()}), nullptr);
   }
 
   void on_destroy() override {

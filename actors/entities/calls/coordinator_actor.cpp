@@ -130,8 +130,9 @@ void coordinator_actor::commit(std::vector<commit_group> groups) {
     auto& store = region->store();
     auto results = monitored_commit(std::array{&store.monitor()}, *store.transactional(), groups);
     store.monitor().count_rows(results);
-    post<coordinator_actor>(
-        self, [results = std::move(results)](auto& actor) { actor.core_->committed(results); });
+    post<coordinator_actor>(self, [results = std::move(results)](auto& actor) {
+      actor.core_->committed(results, actor.clock().now());
+    });
   };
   compat::tell(writer_, directory_call{std::move(job)});
 }

@@ -1,5 +1,6 @@
 #include "actors/entities/calls/transaction_request.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 
@@ -105,6 +106,9 @@ expected<void> transaction_request::decode(const keyed_request& request) {
         regions_.push_back(&region);
       }
     }
+  for (const auto& region : transaction_->regions)
+    if (const auto limit = region->config().request_age_max)
+      age_max = std::min(*limit, age_max.value_or(*limit));
   key = request.call();
   key.id = 't' + transaction_->name + '\0' + key.id;
   return detail::check_expiry(key, transaction_->regions.front()->time_of_day()

@@ -266,9 +266,12 @@ void shard_region::refresh(entity_view view, compat::execution_unit* ctx) {
     return;
   if (is_stopped)
     view.hosts = cluster::of(system_).entities_of(name_).value_or(view.hosts);
-  is_admitted_ = std::ranges::any_of(view.reachable, [&](const placement_member& entry) {
-    return entry.is_host && entry.member.id == view.membership->self.id;
-  });
+  // The last host coordinates while it leaves, because its entities may wait for transactions.
+  const bool is_last =
+      is_admitted_ && std::ranges::none_of(view.reachable, &placement_member::is_host);
+  is_admitted_ = is_last || std::ranges::any_of(view.reachable, [&](const placement_member& entry) {
+                   return entry.is_host && entry.member.id == view.membership->self.id;
+                 });
   std::set<node_id> members;
   for (const auto& member : view.membership->members)
     members.insert(member.rec.id);

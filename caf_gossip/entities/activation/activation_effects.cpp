@@ -163,10 +163,15 @@ time_point activation_table::next_effect() const {
   if (!config_.has_effects())
     return never;
   return std::min({query_due(detail::store_lane::lookup), query_due(detail::store_lane::scan),
-                   inboxes_.next_deadline(), next_loan_poll_});
+                   inboxes_.next_deadline(), next_loan_poll_,
+                   grants_.empty() ? never : grants_due_});
 }
 
 void activation_table::dispatch_effects(time_point now) {
+  if (now >= grants_due_)
+    fresh_suspensions_ = 0;
+  for (; fresh_suspensions_ == 0 && !grants_.empty(); grants_.erase(grants_.begin()))
+    notices_[grants_.begin()->first].granted = std::move(grants_.begin()->second);
   for (; !notices_.empty(); notices_.erase(notices_.begin())) {
     auto& [member, notice] = *notices_.begin();
     actions_.emplace_back(

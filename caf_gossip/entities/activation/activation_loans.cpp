@@ -17,6 +17,8 @@ namespace {
 using loan_stage = detail::entity_loan::stage;
 
 constexpr std::chrono::milliseconds loan_poll{20};
+/// Grants wait up to this long for further suspensions, so that one notice has them all.
+constexpr std::chrono::milliseconds grant_gathering{2};
 /// Back-to-back loans leave an entity this long for durable messages, and for a guarded wakeup.
 constexpr std::chrono::milliseconds inbox_share{5};
 constexpr std::chrono::milliseconds wakeup_share{500};
@@ -57,7 +59,7 @@ void activation_table::borrow(const member_ref& borrower, const detail::loan_ref
   if (loan.is != loan_stage::reloading && loan.current.number == wanted.number) {
     loan.current = request;
     if (loan.is == loan_stage::granted) // The grant may have been lost.
-      notices_[borrower].granted.push_back(wanted);
+      grants_[borrower].push_back(wanted);
   } else if (!loan.next || loan.next->borrower == borrower || loan.next->expiry <= now) {
     loan.next = request;
   }
@@ -77,12 +79,14 @@ void activation_table::release_loan(const detail::loan_ref& released, time_point
 }
 
 void activation_table::advance_loans(time_point now) {
+  for (const auto& key : std::exchange(blocked_loans_, {}))
+    advance_loan(key, now);
+  if (now < next_loan_poll_)
+    return;
   for (auto next = loans_.begin(); next != loans_.end();)
-    if (const auto entry = next++;
-        entry->second.is != loan_stage::granted || now >= next_loan_poll_)
+    if (const auto entry = next++; now >= entry->second.since + loan_poll)
       advance_loan(std::string{entry->first}, now);
-  if (now >= next_loan_poll_)
-    next_loan_poll_ = loans_.empty() ? never : now + loan_poll;
+  next_loan_poll_ = loans_.empty() ? never : now + loan_poll;
 }
 
 void activation_table::advance_loan(const std::string& key, time_point now) {
@@ -92,7 +96,8 @@ void activation_table::advance_loan(const std::string& key, time_point now) {
   auto& loan = found->second;
   const auto shard = loan.shard;
   const auto& activations = shards_[shard].activations;
-  auto* const target = activations.contains(key) ? &*find(key) : nullptr;
+  const auto active = activations.find(key);
+  auto* const target = active != activations.end() ? &*active->second : nullptr;
   const bool is_suspended = target != nullptr && target->suspension == suspension_state::suspended;
   const bool is_over = now >= loan.current.expiry
                        || (loan.is == loan_stage::requested && !placement_.is_running(shard)
@@ -104,10 +109,12 @@ void activation_table::advance_loan(const std::string& key, time_point now) {
   }
   if (loan.is == loan_stage::requested) {
     if (target != nullptr && !is_suspended)
-      return request_suspension(*target, now - loan.since);
+      return request_suspension(*target, now - loan.since, now);
     if (storage_.try_lend(shard, key)) {
       loan.is = loan_stage::granted;
-      notices_[loan.current.borrower].granted.push_back({key, loan.current.number});
+      grants_[loan.current.borrower].push_back({key, loan.current.number});
+    } else {
+      blocked_loans_.insert(key);
     }
   } else if (loan.is == loan_stage::reloading && is_suspended) {
     if (now >= loan.since + config_.wait) // Its messages now fail as during any other outage.
@@ -120,14 +127,20 @@ void activation_table::advance_loan(const std::string& key, time_point now) {
   }
 }
 
-void activation_table::request_suspension(activation& target, duration waited) {
+void activation_table::request_suspension(activation& target, duration waited, time_point now) {
+  if (target.suspension != suspension_state::none)
+    return;
   // An activation that is still not passivated waits for a response, perhaps of this transaction.
   const bool is_lingering =
       target.is >= phase::evicting && target.is <= phase::finishing && waited >= loan_poll;
-  if ((target.is != phase::active && !is_lingering) || target.suspension != suspension_state::none
+  if ((target.is != phase::active && !is_lingering)
       || (waited < inbox_share && inboxes_.is_running(target.key))
-      || (waited < wakeup_share && !guard_.is_paused() && awaits_wakeup(target)))
+      || (waited < wakeup_share && !guard_.is_paused() && awaits_wakeup(target))) {
+    blocked_loans_.insert(target.key);
     return;
+  }
+  if (fresh_suspensions_++ == 0)
+    grants_due_ = now + grant_gathering;
   target.suspension = suspension_state::requested;
   actions_.emplace_back(entity_action::suspend{target.key, target.index});
 }
@@ -135,6 +148,7 @@ void activation_table::request_suspension(activation& target, duration waited) {
 bool activation_table::suspended(const std::string& key, time_point now) {
   auto& target = *find(key);
   assert(target.suspension == suspension_state::requested);
+  fresh_suspensions_ -= fresh_suspensions_ > 0 ? 1U : 0U;
   const bool is_wanted = loans_.contains(key) && !target.is_fenced;
   target.suspension = is_wanted ? suspension_state::suspended : suspension_state::none;
   advance_loan(key, now);
@@ -157,6 +171,7 @@ void activation_table::resume_after_loan(const std::string& key, std::optional<s
   target.suspension = suspension_state::none;
   actions_.emplace_back(entity_action::resume{key, std::move(record), target.index});
   queue_wakeup(target);
+  advance_loan(key, now);
 }
 
 } // namespace caf_gossip

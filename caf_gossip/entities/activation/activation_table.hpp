@@ -21,6 +21,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -320,7 +321,7 @@ private:
   void release_loan(const detail::loan_ref& released, time_point now);
   void advance_loans(time_point now);
   void advance_loan(const std::string& key, time_point now);
-  void request_suspension(activation& target, duration waited);
+  void request_suspension(activation& target, duration waited, time_point now);
   void resume_after_loan(const std::string& key, std::optional<std::string> record, time_point now);
 
   const entity_config& config_;
@@ -339,7 +340,13 @@ private:
   detail::backlog_guard backlog_{config_.inbox_max};
   query_lane lookups_;
   query_lane scans_;
-  std::map<std::string, detail::entity_loan> loans_;
+  std::unordered_map<std::string, detail::entity_loan> loans_;
+  /// Their grants wait for the store, or for other work of the entity.
+  std::set<std::string> blocked_loans_;
+  /// While there are any, the grants wait until `grants_due_`.
+  std::size_t fresh_suspensions_ = 0;
+  time_point grants_due_{};
+  std::map<member_ref, std::vector<detail::loan_ref>> grants_;
   time_point next_loan_poll_ = never;
   std::map<member_ref, detail::entity_notice> notices_;
   detail::crash_guard guard_;

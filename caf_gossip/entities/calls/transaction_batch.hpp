@@ -14,6 +14,7 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/random.hpp"
+#include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/keyed_call.hpp"
 #include "caf_gossip/entities/turn/entity_turn.hpp"
@@ -45,6 +46,8 @@ public:
   keyed_call key;
   /// Distinct, and not empty. The first one has the receipt.
   std::vector<row_id> participants;
+  /// The least `request_age_max` of its entity types.
+  std::optional<duration> age_max;
 };
 
 class transaction_batch {

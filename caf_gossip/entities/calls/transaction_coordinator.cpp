@@ -21,6 +21,10 @@ bool is_held_too_long(const auto& held, time_point now) {
                                                         transaction_coordinator::hold_max);
 }
 
+auto coordinator_overload() {
+  return fail(errc::limit_reached, "the coordinator is overloaded");
+}
+
 auto not_lent() {
   return fail(errc::timeout, "a participant is not available");
 }
@@ -170,7 +174,10 @@ void transaction_coordinator::renew_and_expire(time_point now) {
   while (!waiting_.empty() && waiting_.front().deadline <= now) {
     const auto* late = missing_loan(*waiting_.front().call, now);
     respond(waiting_, waiting_.begin(),
-            late != nullptr ? not_lent() : fail(errc::timeout, "the coordinator is overloaded"),
+            late != nullptr ? not_lent()
+            : pace_.has_succeeded_since(now - wait_max / 2)
+                ? coordinator_overload()
+                : fail(errc::timeout, with_cause(errc::store_unavailable, "the store is too slow")),
             false);
     if (late != nullptr)
       actions_.responses.back().late = *late;
@@ -198,7 +205,7 @@ coordinator_actions transaction_coordinator::proceed(time_point now) {
     if (phase_ == round_phase::borrowing && (missing_ == 0 || now >= borrowing_until_))
       begin_load();
     if (committing_.empty() && !batched_.empty())
-      begin_commit();
+      begin_commit(now);
     if (phase_ == round_phase::idle)
       begin_round(now);
   } while (phase_ == round_phase::borrowing && missing_ == 0);
@@ -221,9 +228,22 @@ void transaction_coordinator::begin_round(time_point now) {
     size_max = std::min(size_max, entry.batch_size_max);
   for (auto next = waiting_.begin(); next != waiting_.end() && rows < rows_max_;) {
     const auto target = next++;
-    if (missing_loan(*target->call, now) != nullptr)
+    if (missing_loan(*target->call, now) != nullptr) {
+      target->is_postponed = true;
       continue;
-    size_max = std::min(size_max, target->batch_size_max);
+    }
+    const auto age_max = target->call->age_max;
+    const auto waited = now + wait_max - target->deadline;
+    // A postponed call is shed only behind a full batch.
+    if (age_max && pace_.is_too_late(waited, *age_max)
+        && (!target->is_postponed
+            || batched_.size() + round_.size() >= pace_.batch_size_max(*age_max))) {
+      respond(waiting_, target, coordinator_overload(), false);
+      continue;
+    }
+    size_max =
+        std::min({size_max, target->batch_size_max,
+                  pace_.batch_size_max(std::min<duration>(age_max.value_or(wait_max), wait_max))});
     // Later transactions must not pass it, because they could exhaust its other loans in turn.
     if (batched_.size() + round_.size() >= size_max || has_exhausted_loan(*target->call))
       break;
@@ -315,7 +335,8 @@ transaction_coordinator::run(transaction_list::iterator target) {
 
 // -- commits --------------------------------------------------------------------------------------
 
-void transaction_coordinator::begin_commit() {
+void transaction_coordinator::begin_commit(time_point now) {
+  pace_.note_start(now);
   committing_.swap(batched_);
   actions_.groups = batch_.take_groups(shards_, random_);
   for (auto& entry : committing_)
@@ -334,9 +355,11 @@ void transaction_coordinator::begin_commit() {
 
 /// A group that has not succeeded is never repeated. Its transactions run again, and their receipts
 /// let at most one of the two commits land.
-void transaction_coordinator::committed(const std::vector<write_result>& results) {
+void transaction_coordinator::committed(const std::vector<write_result>& results, time_point now) {
   assert(!committing_.empty() && results.size() == sent_.size());
   discard_failed_rows(results);
+  if (std::ranges::count(results, write_status::done, &write_result::status) > 0)
+    pace_.note_success(committing_.size(), now);
   std::vector<std::size_t> group_sizes(results.size());
   for (const auto& entry : committing_)
     ++group_sizes[entry.group];
@@ -376,8 +399,10 @@ void transaction_coordinator::requeue(transaction_list& list) {
   const auto is_earlier = [](const transaction& left, const transaction& right) {
     return left.deadline < right.deadline;
   };
-  for (auto& entry : list)
+  for (auto& entry : list) {
     leave_loans(entry);
+    entry.is_postponed = true;
+  }
   list.sort(is_earlier);
   waiting_.merge(list, is_earlier);
 }

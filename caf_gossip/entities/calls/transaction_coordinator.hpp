@@ -33,6 +33,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/calls/commit_pace.hpp"
 #include "caf_gossip/entities/calls/transaction_batch.hpp"
 #include "caf_gossip/entities/entity_notice.hpp"
 
@@ -91,7 +92,7 @@ public:
   /// Runs the functions.
   void loaded(expected<transaction_rows> rows);
   /// With one result for each group.
-  void committed(const std::vector<write_result>& results);
+  void committed(const std::vector<write_result>& results, time_point now);
 
   [[nodiscard]] coordinator_actions proceed(time_point now);
   [[nodiscard]] time_point next_deadline() const;
@@ -120,6 +121,8 @@ private:
     /// It is halved after a failure, so that a bad transaction ends up alone.
     std::size_t batch_size_max = batch_rows_max;
     bool is_in_doubt = false;
+    /// It has waited for a loan or after a failure, so its age says nothing about the load.
+    bool is_postponed = false;
     /// Empty while it waits.
     std::vector<loan_map::iterator> loans{};
     std::string response{};
@@ -146,7 +149,7 @@ private:
   void run_round(std::vector<std::optional<stored_receipt>> receipts);
   /// Returns the next transaction of the round.
   transaction_list::iterator run(transaction_list::iterator target);
-  void begin_commit();
+  void begin_commit(time_point now);
   /// Forgets the rows of failed groups, and the open batch if it builds on them.
   void discard_failed_rows(const std::vector<write_result>& results);
   void requeue(transaction_list& list);
@@ -173,6 +176,7 @@ private:
   time_point borrowing_until_{};
   std::vector<loan_map::iterator> loading_;
   transaction_batch batch_;
+  commit_pace pace_;
   /// By group: the type of each sender, and the receiver.
   std::vector<std::vector<std::pair<std::string, row_id>>> sent_;
   std::size_t rows_max_ = batch_rows_max;

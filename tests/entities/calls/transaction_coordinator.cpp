@@ -32,6 +32,7 @@ struct coordinated {
   void submit(const std::string& id, const std::vector<std::string>& keys) {
     auto call = std::make_unique<named_call>();
     call->key.id = id;
+    call->age_max = age_max;
     for (const auto& key : keys)
       call->participants.push_back({"t", key});
     coordinator.submit(std::move(call), now);
@@ -56,14 +57,16 @@ struct coordinated {
       if (!actions.rows.empty() || !actions.receipts.empty())
         coordinator.loaded(detail::transaction_rows{{rounds.emplace_back(actions.rows.size()), row},
                                                     {actions.receipts.size(), std::nullopt}});
+      if (!actions.groups.empty())
+        commit_end = now + group_time * static_cast<int>(actions.groups.size());
       releases += actions.notices["t"].released.size();
       for (const auto& group : actions.groups)
         writes.push_back(group.front().row);
       for (const auto& group : actions.groups)
         outcomes.push_back({group.front().added_receipts.contains("bad") ? write_status::refused
                                                                          : write_status::done});
-      if (!outcomes.empty() && !holds_commits)
-        coordinator.committed(std::exchange(outcomes, {}));
+      if (!outcomes.empty() && !holds_commits && now >= commit_end)
+        coordinator.committed(std::exchange(outcomes, {}), now);
     }
   }
 
@@ -75,6 +78,9 @@ struct coordinated {
   time_point now{1h};
   duration grant_delay{};
   stored_state row;
+  std::optional<duration> age_max;
+  duration group_time{};
+  time_point commit_end{};
   bool holds_commits = false;
   /// Of the commit in flight.
   std::vector<write_result> outcomes;
@@ -171,6 +177,32 @@ BOOST_AUTO_TEST_CASE(a_hot_participant_is_released_regularly) {
   }
   BOOST_TEST(releases < writes.size() / 2);
   BOOST_TEST(releases >= writes.size() / (limits::loan_commits_max + 1));
+}
+
+BOOST_AUTO_TEST_CASE(overload_is_shed_and_the_other_calls_succeed_in_time) {
+  age_max = 800ms;
+  group_time = 10ms;
+  std::size_t successes = 0;
+  for (std::size_t index = 0; index < 5800; ++index) {
+    submit(std::to_string(index), numbers(index, 1));
+    pass(1ms);
+    if (index >= 1800 && !has_failed(std::to_string(index - 800), errc::limit_reached))
+      successes += results.at(std::to_string(index - 800)) ? 1U : 0U;
+  }
+  BOOST_TEST(successes > 360U);
+}
+
+BOOST_AUTO_TEST_CASE(an_expired_call_is_retried_after_an_outage_but_not_after_overload) {
+  group_time = 10ms;
+  submit("first", {"a"});
+  pass(20ms);
+  for (const auto code : {errc::limit_reached, errc::timeout}) {
+    for (const auto& id : numbers(0, 1000))
+      submit(id, {id});
+    pass(10s);
+    BOOST_TEST(has_failed("999", code));
+    holds_commits = true;
+  }
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -24,6 +24,10 @@ struct approving_bank : bank_nodes {
                         int amount) -> caf::result<int> {
       if (command == "approve")
         return approvals.emplace_back(self->make_response_promise<int>());
+      if (command == "grant")
+        approvals.at(static_cast<std::size_t>(amount)).deliver(0);
+      if (command == "deny")
+        refuse(approvals.back());
       if (command == "payment") {
         auto result = self->make_response_promise<int>();
         on_payment(self, amount, result);
@@ -42,7 +46,7 @@ struct approving_bank : bank_nodes {
     });
   }
   void approve(std::size_t index) {
-    approvals.at(index).deliver(0);
+    call(accounts, 5, "grant", static_cast<int>(index));
     world.advance(2s);
   }
   static void refuse(promise result) {
@@ -78,7 +82,7 @@ BOOST_AUTO_TEST_CASE(a_message_stays_until_its_change_and_requests_pass_it) {
 
 BOOST_AUTO_TEST_CASE(an_unhandled_error_of_a_request_retries_the_message) {
   call(accounts, 1, "pay", 7);
-  refuse(approvals.at(0));
+  call(accounts, 5, "deny", 0);
   world.advance(2s);
   approve(1);
   BOOST_TEST(balance(9) == 107);

@@ -127,13 +127,15 @@ BOOST_AUTO_TEST_CASE(a_failed_continuation_is_not_reported_as_a_rollback) {
 BOOST_AUTO_TEST_CASE(a_refusal_after_an_unknown_commit_leaves_the_outcome_open) {
   add_host();
   BOOST_TEST(call(once(accounts), 1, 1).value() == 1);
-  BOOST_TEST(sql("ALTER TABLE caf_gossip_receipts RENAME COLUMN value TO hidden").empty());
+  sqlite_client blocker{path};
+  BOOST_TEST(blocker.run("BEGIN IMMEDIATE").empty());
   const auto doubtful = nodes[0]->ask<int>(once(accounts), 1, 5);
-  world.advance(1s);
-  BOOST_TEST(sql("ALTER TABLE caf_gossip_receipts RENAME COLUMN hidden TO value").empty());
-  BOOST_TEST(sql("CREATE TRIGGER refuse BEFORE INSERT ON caf_gossip_receipts BEGIN SELECT "
-                 "RAISE(ABORT, 'refused'); END")
+  world.advance(1ms);
+  BOOST_TEST(blocker
+                 .run("CREATE TRIGGER refuse BEFORE INSERT ON caf_gossip_receipts BEGIN SELECT "
+                      "RAISE(ABORT, 'refused'); END")
                  .empty());
+  BOOST_TEST(blocker.run("COMMIT").empty());
   CAF_GOSSIP_FAILS_WITH(await(doubtful), "outcome is unknown");
   BOOST_TEST(call(once(accounts), 1, 5).code() == errc::invalid_argument);
 }

@@ -101,7 +101,8 @@ BOOST_AUTO_TEST_CASE(an_entity_can_await_its_own_transaction) {
 BOOST_AUTO_TEST_CASE(a_migrating_entity_can_finish_its_own_transaction) {
   caf::typed_response_promise<int> held;
   const auto delay = spawn_role(nodes[0]->sys(), [&](caf::event_based_actor* self) {
-    return caf::behavior{[&held, self](int) { return held = self->make_response_promise<int>(); }};
+    return caf::behavior{[&held, self](int) { return held = self->make_response_promise<int>(); },
+                         [&held](bool) { held.deliver(0); }};
   });
   on_command = [&](ledger_actor* self, const std::string&, int id) {
     auto promise = self->make_response_promise<int>();
@@ -120,7 +121,7 @@ BOOST_AUTO_TEST_CASE(a_migrating_entity_can_finish_its_own_transaction) {
     world.advance(100ms);
     const auto stopped = nodes[leaver]->stop();
     world.advance(200ms);
-    held.deliver(0);
+    compat::tell(delay, true);
     world.advance(200ms);
     BOOST_REQUIRE(paid.arrived());
     BOOST_TEST(paid.value() == (expected_balance -= 6));
