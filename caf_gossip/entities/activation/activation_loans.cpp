@@ -47,6 +47,9 @@ void activation_table::relay_loans(const member_ref& borrower,
 void activation_table::borrow(const member_ref& borrower, const detail::loan_ref& wanted,
                               time_point now) {
   const auto shard = shard_of(wanted.key, config_.shards);
+  // The last host leaves, and its remaining activations may need a participant without an owner.
+  if (hurry_at_ != never && !placement_.has_hosts() && size() > 0 && !shards_[shard].is_local)
+    return grants_[borrower].push_back(wanted);
   if (config_.stale_reads
       || (loans_.size() >= detail::entity_loan::count_max && !loans_.contains(wanted.key))
       || (!accepts_work(shard, now) && !lends_while_draining(shard)))
