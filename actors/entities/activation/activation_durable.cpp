@@ -69,12 +69,13 @@ void entity_activation::retry_durable(const std::string& reason) {
   turn_.fail({errc::entity_failed, "a durable message is retried, because " + reason});
 }
 
-/// Otherwise the factory's changes would count as those of the message.
-bool entity_activation::commit_factory(entity_body& body) {
-  if (turn_.number() > 1 || turn_.failure() != nullptr)
+/// Otherwise the factory's changes, or the new order of a reloaded hash table, would count as a
+/// change by the message.
+bool entity_activation::commit_baseline(entity_body& body) {
+  if (!std::exchange(needs_baseline_, false) || turn_.failure() != nullptr)
     return true;
   begin_turn(false, nullptr);
-  turn_.prepare(turn_end::skipped, [&] { return serialize(body); });
+  turn_.prepare(turn_end::returned, [&] { return serialize(body); });
   if (turn_.failure() == nullptr)
     finish_turn(body, {});
   return turn_.is_live();
@@ -128,9 +129,9 @@ void entity_activation::return_refused(durable_attempt& attempt) {
     turn_.fail(sent.error());
 }
 
-void entity_activation::note_durable_continuation(caf::message_id id) {
-  if (id.is_response() && durable_->handling.has_request(actor_control::number_of(id)))
-    durable_->turn = turn_.number();
+bool entity_activation::continues_durable(caf::message_id id) const {
+  return durable_ && id.is_response()
+         && durable_->handling.has_request(actor_control::number_of(id));
 }
 
 std::unique_ptr<entity_activation::unconsumed_message>

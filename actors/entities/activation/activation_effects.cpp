@@ -83,13 +83,16 @@ expected<std::string> entity_activation::idempotency_key() const {
 }
 
 std::optional<entity_activation::derived_key>
-entity_activation::derive_key(const std::string& target) {
-  const auto key = idempotency_key();
+entity_activation::derive_key(const std::string& target, const std::string& message) {
+  auto key = idempotency_key();
   if (!key)
     return std::nullopt;
   const auto& outer = invocation_->keyed;
   auto& counts = outer ? invocation_->keyed_calls : durable_->keyed_calls;
-  return derived_key{*key + std::to_string(counts[target]++), outer};
+  // Continuations may run in another order, so their calls are told apart by content.
+  if (invocation_->message->mid.is_response())
+    *key += std::to_string(hash_bytes(message.data(), message.size())) + '.';
+  return derived_key{*key + std::to_string(counts[*key + target]++), outer};
 }
 
 } // namespace caf_gossip

@@ -87,6 +87,7 @@ caf::invoke_message_result entity_activation::consume_while_lent(entity_body& bo
 
 void entity_activation::resume(entity_body& body, const std::optional<std::string>& record) {
   if (record) {
+    needs_baseline_ = true;
     const auto bytes = in_saved_version(*region_->type().schema, *record, turn_.header().type);
     std::unique_lock guard{mutex_};
     const bool is_adopted = turn_.adopt(bytes);

@@ -189,14 +189,14 @@ entity_activation::take_turn(entity_body& body, caf::mailbox_element& element, d
   const auto& content = element.content();
   const bool suspends = envelope == nullptr && content.match_elements<suspend_signal>();
   const bool is_durable = envelope == nullptr && content.match_elements<durable_signal>();
-  if (is_durable && !commit_factory(body))
+  const bool continues = continues_durable(element.mid);
+  if ((is_durable || continues) && !commit_baseline(body))
     return caf::invoke_message_result::skipped;
-  if (durable_)
-    note_durable_continuation(element.mid);
-  const bool may_run =
-      begin_turn(!is_durable && !is_durable_turn()
-                     && (!element.mid.is_request() || element.sender == self.ctrl()),
-                 envelope);
+  if (continues)
+    durable_->turn = turn_.number();
+  const bool may_run = begin_turn(
+      !is_durable && !continues && (!element.mid.is_request() || element.sender == self.ctrl()),
+      envelope);
   invocation call{actor_control::checkpoint_of(self)};
   if (!may_run) {
     call.result = caf::invoke_message_result::skipped;
@@ -335,6 +335,7 @@ bool entity_activation::finish_turn(entity_body& body, const invocation& call) {
       commit(compat::has_streams(self) ? self.ctrl() : nullptr, ctx,
              call.is_intercepted ? &response_interceptor::from(call.stage) : nullptr);
   if (result.failure) {
+    needs_baseline_ = true;
     region_->monitor().count_failure(request_failure::handler_failed, key_,
                                      result.failure->text + "; the change was rolled back",
                                      &signature_);

@@ -101,7 +101,8 @@ public:
   expected<void> send_durable(const detail::durable_send& message);
   [[nodiscard]] expected<std::string> idempotency_key() const;
   /// Returns the key for the handler's next keyed call to `target`, if the handler may run again.
-  [[nodiscard]] std::optional<derived_key> derive_key(const std::string& target);
+  [[nodiscard]] std::optional<derived_key> derive_key(const std::string& target,
+                                                      const std::string& message);
   /// This request of the actor has reached the handle of a transaction. From any thread.
   void note_transaction(entity_body& body, caf::message_id request);
   /// The core knows only the earliest reminder. While that stays due, it has to be told of the
@@ -237,9 +238,9 @@ private:
 
   // activation_durable.cpp
   /// Returns whether the activation continues.
-  bool commit_factory(entity_body& body);
+  bool commit_baseline(entity_body& body);
   void on_durable(entity_body& body, caf::mailbox_element& signal, invocation& call);
-  void note_durable_continuation(caf::message_id id);
+  [[nodiscard]] bool continues_durable(caf::message_id id) const;
   [[nodiscard]] bool is_durable_turn() const {
     return durable_ && durable_->turn == turn_.number();
   }
@@ -305,6 +306,8 @@ private:
   bool has_warned_ = false;
   bool is_lent_ = false;
   bool is_stopping_ = false;
+  /// Since `commit_baseline`, the state was loaded or the factory has run.
+  bool needs_baseline_ = true;
   /// The calls of transactions that the actor may be awaiting.
   std::vector<caf::message_id> transactions_;
   std::unique_ptr<unconsumed_message> durable_;

@@ -123,7 +123,8 @@ private:
     const auto derived =
         caller == nullptr
             ? std::nullopt
-            : caller->derive_key(target_.region ? target_.region->name() + '\0' + name : name);
+            : caller->derive_key(target_.region ? target_.region->name() + '\0' + name : name,
+                                 message);
     if (derived && derived->outer)
       return {'d' + derived->id, derived->outer->expires_at, derived->outer->needs_lookup,
               std::move(message)};

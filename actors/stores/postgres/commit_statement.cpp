@@ -226,8 +226,7 @@ bool is_lost_to_mark(const failure& cause) {
 }
 
 std::size_t statement_bytes(const commit_group& group) {
-  constexpr std::size_t row_overhead =
-      144; // The numbers, the hashes and the lengths of the strings.
+  constexpr std::size_t row_overhead = 144; // Numbers, hashes and the lengths of the strings.
   std::size_t bytes = 0;
   for (const auto& change : group) {
     bytes += row_overhead + change.type.size() + change.row.key.size() + change.row.state.size();

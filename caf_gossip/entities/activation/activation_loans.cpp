@@ -82,14 +82,16 @@ void activation_table::release_loan(const detail::loan_ref& released, time_point
 }
 
 void activation_table::advance_loans(time_point now) {
+  const bool polls = now >= next_loan_poll_;
+  if (polls)
+    next_loan_poll_ = loans_.empty() ? never : now + loan_poll;
   for (const auto& key : std::exchange(blocked_loans_, {}))
     advance_loan(key, now);
-  if (now < next_loan_poll_)
+  if (!polls)
     return;
   for (auto next = loans_.begin(); next != loans_.end();)
     if (const auto entry = next++; now >= entry->second.since + loan_poll)
       advance_loan(std::string{entry->first}, now);
-  next_loan_poll_ = loans_.empty() ? never : now + loan_poll;
 }
 
 void activation_table::advance_loan(const std::string& key, time_point now) {
@@ -140,6 +142,8 @@ void activation_table::request_suspension(activation& target, duration waited, t
       || (waited < inbox_share && inboxes_.is_running(target.key))
       || (waited < wakeup_share && !guard_.is_paused() && awaits_wakeup(target))) {
     blocked_loans_.insert(target.key);
+    if (waited < inbox_share)
+      next_loan_poll_ = std::min<time_point>(next_loan_poll_, now + inbox_share);
     return;
   }
   if (fresh_suspensions_++ == 0)

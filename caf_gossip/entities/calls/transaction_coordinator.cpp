@@ -151,8 +151,10 @@ void transaction_coordinator::keep_late_loans() {
   for (const auto& participant : oldest->call->participants)
     if (const auto found = loans_.find(participant);
         found != loans_.end() && found->second.is_late
-        && !is_held_too_long(found->second, last_renewal))
+        && !is_held_too_long(found->second, last_renewal)) {
       found->second.is_finished = false;
+      found->second.commits = 0;
+    }
 }
 
 void transaction_coordinator::release_finished() {

@@ -145,6 +145,23 @@ BOOST_AUTO_TEST_CASE(a_repeated_handler_repeats_its_keys) {
   BOOST_TEST(balance(3) == 116);
 }
 
+BOOST_AUTO_TEST_CASE(continuations_repeat_their_keys_in_any_order) {
+  on_payment = [](ledger_actor* self, int, const promise&) {
+    for (const int amount : {1, 10})
+      after_approval(self, [=] {
+        compat::request(self, once(entities_handle_of(self)), 60s, 3, amount).then([](int) {});
+      });
+  };
+  call(accounts, 1, "pay", 7);
+  approve(0);
+  call(accounts, 5, "deny", 0);
+  world.advance(2s);
+  approve(3);
+  approve(2);
+  BOOST_TEST(balance(3) == 111);
+  BOOST_TEST(rows("inbox") == 0);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
