@@ -104,6 +104,13 @@ BOOST_AUTO_TEST_CASE(a_missing_privilege_or_a_newer_format_fails_only_groups) {
   BOOST_TEST(limited.transactional().delete_expired_receipts(10).value() == 1U);
   server.sql("REVOKE ALL ON caf_gossip_items FROM app");
   check_failure("permission denied for table caf_gossip_items");
+  // A commit on a connection that breaks may have landed.
+  server.sql("GRANT ALL ON caf_gossip_items TO app");
+  BOOST_TEST(error_text(limited.transactional().prepare_groups()) == "");
+  server.sql("REVOKE ALL ON caf_gossip_items FROM app");
+  server.sql("SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE usename = 'app'");
+  const auto repeated = commit_once(*limited.store, {{"user", {"late", "1", no_row, 10}}});
+  BOOST_TEST((repeated.status == write_status::unknown), repeated.reason);
 }
 
 BOOST_AUTO_TEST_CASE(polls_create_nothing_and_cause_no_error) {

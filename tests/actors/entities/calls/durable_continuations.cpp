@@ -3,6 +3,7 @@
 #include <functional>
 #include <stdexcept>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
@@ -159,6 +160,27 @@ BOOST_AUTO_TEST_CASE(continuations_repeat_their_keys_in_any_order) {
   approve(3);
   approve(2);
   BOOST_TEST(balance(3) == 111);
+  BOOST_TEST(rows("inbox") == 0);
+}
+
+BOOST_AUTO_TEST_CASE(a_reloaded_hash_table_is_no_change) {
+  using table = std::unordered_map<int, int>;
+  const auto make = [this](caf::stateful_actor<table>* self, int) -> caf::behavior {
+    compat::state_of(self) = {{1, 1}, {2, 2}, {3, 3}};
+    return {[self](int) {
+              send_durable(self, entities_handle_of(self), 1, true);
+              return 0;
+            },
+            [this, self, runs = 0](bool) mutable {
+              if (++runs == 1)
+                throw std::runtime_error{"broken"};
+              compat::request(self, accounts, 60s, 5, "approve", 0).then([](int) {});
+            }};
+  };
+  call(facade(0).entities<int>("table", make, options).value(), 1, 0);
+  world.advance(2s);
+  BOOST_TEST(rows("inbox") == 1);
+  approve(0);
   BOOST_TEST(rows("inbox") == 0);
 }
 
