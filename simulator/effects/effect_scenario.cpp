@@ -106,7 +106,7 @@ void freeze_owners(simulator& nodes, effect_world& all) {
   nodes.run_for(thaw - nodes.now());
 }
 
-void send_poison(simulator& nodes, effect_world& all, bool crashes) {
+void send_poison(simulator& nodes, effect_world& all, bool crashes, partition_policy policy) {
   using enum operation_kind;
   constexpr unsigned always = 1000;
   const auto receiver = fresh_account(0);
@@ -120,8 +120,9 @@ void send_poison(simulator& nodes, effect_world& all, bool crashes) {
                    0,
                    0,
                    sender == 1 ? poison : 0});
-  // Parking waits for minutes if a host never returns.
-  const bool restarts = nodes.random().below(8) != 0;
+  // Parking waits for minutes if a host never returns. `oldest` stops until the return if it
+  // loses the oldest member and another.
+  const bool restarts = nodes.random().below(8) != 0 || policy == partition_policy::oldest;
   std::size_t replaced = 0;
   const auto is_parked = [&] {
     for (; replaced < all.crashed.size(); ++replaced)
@@ -139,7 +140,7 @@ void send_poison(simulator& nodes, effect_world& all, bool crashes) {
   message.failures = 0;
 }
 
-void suffer_effect_fault(simulator& nodes, effect_world& all) {
+void suffer_effect_fault(simulator& nodes, effect_world& all, partition_policy policy) {
   const auto choice = nodes.random().below(20);
   // Seven hosts keep their majority without three.
   while (all.staying() < (choice > 10 ? 7U : 5U))
@@ -153,7 +154,7 @@ void suffer_effect_fault(simulator& nodes, effect_world& all) {
   else if (choice == 11)
     freeze_owners(nodes, all);
   else
-    send_poison(nodes, all, choice > 10);
+    send_poison(nodes, all, choice > 10, policy);
 }
 
 } // namespace
@@ -181,7 +182,7 @@ effect_totals run_effects(simulator& nodes, entity_schedule which) {
   auto totals = all.history.totals;
   totals.purged = all.store.purged;
   expect_service(nodes, all);
-  suffer_effect_fault(nodes, all);
+  suffer_effect_fault(nodes, all, policy);
   expect_completion(nodes, all);
   return totals;
 }
