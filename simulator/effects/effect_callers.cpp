@@ -40,7 +40,8 @@ host effect_world::coordinator_for(host caller, const detail::coordinator_choice
   const auto rank = [&](const node_id& member) {
     return choice.rank(member, std::ranges::count(staying_, world_.number_of(member)) == 0);
   };
-  const auto* best = &self.name.id;
+  const node_id own_id = simulator::id_of(caller); // A host has no name before its first view.
+  const auto* best = &own_id;
   for (const auto& member : self.knows)
     if (rank(member.id) < rank(*best))
       best = &member.id;
