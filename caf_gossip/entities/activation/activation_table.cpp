@@ -408,7 +408,10 @@ time_point activation_table::release_replicated(shard_id shard, time_point limit
 
 void activation_table::apply(storage_progress progress, time_point now) {
   has_confirmations_ = true;
+  for (const auto& [key, refusal] : progress.discarded)
+    guard_.discarded(key);
   for (const auto& key : progress.erased) {
+    guard_.settled(key);
     --counters_.states;
     const auto shard = shard_of(key, config_.shards);
     const auto& activations = shards_[shard].activations;

@@ -28,6 +28,7 @@ crash_guard::~crash_guard() {
 bool crash_guard::activated(shard_id shard, const std::string& key, std::string& record,
                             bool is_inherited) {
   const auto mark = crash_mark_of(record);
+  const auto found = discount_own_mark(key, mark);
   const bool is_marked = mark.attempts > 0;
   if (is_marked)
     set_crash_mark(record, {});
@@ -43,12 +44,32 @@ bool crash_guard::activated(shard_id shard, const std::string& key, std::string&
   auto& entry = target->second;
   entry.record = record;
   entry.current = mark;
-  entry.found = entry.is_resumed ? crash_mark{} : mark;
+  entry.found = entry.is_resumed ? crash_mark{} : found;
   if (entry.found.attempts >= attempts_max)
     stop(target, stage::parked);
   else if (entry.is == stage::parked)
     entry.is = stage::waiting;
   return is_marked;
+}
+
+crash_mark crash_guard::discount_own_mark(const std::string& key, crash_mark loaded) {
+  const auto own = own_marks_.find(key);
+  if (own == own_marks_.end())
+    return loaded;
+  if (loaded.attempts > own->second.found.attempts && loaded.attempts <= own->second.attempts)
+    return own->second.found;
+  own_marks_.erase(own);
+  return loaded;
+}
+
+void crash_guard::discarded(const std::string& key) {
+  if (const auto own = own_marks_.find(key); own != own_marks_.end())
+    own->second.is_removed = false;
+}
+
+void crash_guard::settled(const std::string& key) {
+  if (const auto own = own_marks_.find(key); own != own_marks_.end() && own->second.is_removed)
+    own_marks_.erase(own);
 }
 
 void crash_guard::reloaded(const std::string& key, std::string& record) {
@@ -62,6 +83,10 @@ void crash_guard::reloaded(const std::string& key, std::string& record) {
 
 void crash_guard::stamp(const std::string& key, std::string& record, wake_time now) {
   const auto target = suspects_.find(key);
+  if (const auto own = own_marks_.find(key); own != own_marks_.end())
+    own->second.is_removed = target == suspects_.end()
+                             || target->second.current == target->second.found
+                             || wake_times_of(record).stored() == no_wake;
   if (target == suspects_.end())
     return;
   auto& entry = target->second;
@@ -117,6 +142,10 @@ crash_guard::verdict crash_guard::begin_marking(suspect_map::iterator target, bo
   if (!lock(target, now))
     return verdict::busy;
   entry.current = {static_cast<std::uint8_t>(entry.found.attempts + 1), !has_due_reminder};
+  if (config_.has_store()) {
+    auto& own = own_marks_[target->first];
+    own = {entry.shard, std::max(own.attempts, entry.current.attempts), entry.found};
+  }
   write_(target->first, entry.record, now);
   await_durability(target, stage::marking);
   if (is_durable(*target))
@@ -177,6 +206,7 @@ void crash_guard::forget_departed() {
 }
 
 void crash_guard::release(shard_id shard) {
+  std::erase_if(own_marks_, [shard](const auto& own) { return own.second.shard == shard; });
   if (departed_ && departed_->second.shard == shard)
     forget_departed();
   for (auto next = suspects_.begin(); next != suspects_.end();)
@@ -261,6 +291,8 @@ std::vector<std::string> crash_guard::take_marked(time_point now) {
 crash_guard::suspect_map::iterator crash_guard::erase(suspect_map::iterator target) {
   unlock(target->second);
   watched_.erase(target->first);
+  if (const auto own = own_marks_.find(target->first); own != own_marks_.end())
+    own->second.found = target->second.found;
   return suspects_.erase(target);
 }
 

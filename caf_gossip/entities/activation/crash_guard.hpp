@@ -13,6 +13,7 @@
 ///
 /// Invariants:
 /// * Activations never see a mark: `activated` removes it, and `stamp` adds it.
+/// * A mark that this owner has written counts as no crash, also if its removal is discarded.
 /// * A suspect has an activation, unless it is held, parked or resumed.
 /// * While a wakeup runs alone, and until its mark is durably gone, no guarded wakeup of this
 ///   process starts. That exclusion ends after `wait`, so a slow handler does not stop the others.
@@ -86,6 +87,10 @@ public:
   void returned(const std::string& key, bool has_new_record, time_point now);
   /// The activation ends, so this host has not crashed. `may_write` is false if it is fenced.
   void deactivating(const std::string& key, bool may_write, time_point now);
+  /// The entity's unsaved records are dropped, so the store may still have its mark.
+  void discarded(const std::string& key);
+  /// The entity has no unsaved record any more. Call `discarded` first.
+  void settled(const std::string& key);
   void release(shard_id shard);
   /// Meanwhile a suspected factory cannot prove harmless, so its entity counts as parked.
   void set_paused(bool is_paused) { is_paused_ = is_paused; }
@@ -98,7 +103,7 @@ public:
   [[nodiscard]] std::vector<std::string> take_marked(time_point now);
   [[nodiscard]] time_point next_deadline() const { return next_unlock_; }
 
-  [[nodiscard]] bool empty() const { return suspects_.empty() && !departed_; }
+  [[nodiscard]] bool empty() const { return suspects_.empty() && own_marks_.empty() && !departed_; }
   [[nodiscard]] bool is_saturated() const { return lock_holders_ >= concurrent_max; }
   [[nodiscard]] bool is_suspect(const std::string& key) const { return suspects_.contains(key); }
   [[nodiscard]] bool is_parked(const std::string& key) const;
@@ -127,6 +132,17 @@ private:
   };
   using suspect_map = std::map<std::string, suspect>;
 
+  struct own_mark {
+    shard_id shard = 0;
+    /// The highest count that this owner has written, and what crashes have left of it.
+    std::uint8_t attempts = 0;
+    crash_mark found{};
+    /// The newest record, which is unsaved, no longer has the mark.
+    bool is_removed = false;
+  };
+
+  /// Returns the part of a loaded mark that crashes may have left.
+  [[nodiscard]] crash_mark discount_own_mark(const std::string& key, crash_mark loaded);
   [[nodiscard]] verdict begin_marking(suspect_map::iterator target, bool has_due_reminder,
                                       time_point now);
   [[nodiscard]] bool lock(suspect_map::iterator target, time_point now);
@@ -146,6 +162,8 @@ private:
   const std::shared_ptr<wakeup_lock> lock_;
   const record_writer write_;
   suspect_map suspects_;
+  /// The marks of this owner that may be in the store. They outlast their activations.
+  std::map<std::string, own_mark> own_marks_;
   /// A suspect whose activation has ended keeps the exclusive lock until its mark is durably gone.
   std::optional<suspect_map::value_type> departed_;
   /// The suspects that hold the lock, or wait for a change to become durable.

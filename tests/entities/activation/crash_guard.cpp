@@ -144,6 +144,34 @@ BOOST_AUTO_TEST_CASE(acquits_a_suspected_factory_that_fails_cleanly) {
   BOOST_TEST(detail::crash_mark_of(store["17"].state).attempts == 0);
 }
 
+BOOST_AUTO_TEST_CASE(takes_no_discarded_commit_for_a_crash) {
+  write_reminders(1, wall());
+  survives_wakeup = [this](char, const std::string& key) {
+    if (wakeups.size() <= 3)
+      store[key].tag += 1000; // A transaction has changed the row, and has kept the mark.
+    return true;
+  };
+  show(members);
+  pass(20s);
+  BOOST_TEST(parked_keys().empty());
+  BOOST_TEST((wakeups.size() == 4U && state_of("0") == "x*"));
+}
+
+BOOST_AUTO_TEST_CASE(acquits_a_suspect_that_returns_while_the_store_refuses_its_row) {
+  write_reminders(1, wall());
+  detail::set_crash_mark(store["0"].state, {1, false});
+  survives_wakeup = [this](char, const std::string& key) {
+    if (wakeups.size() == 1)
+      refused_keys.insert(key);
+    return true;
+  };
+  show(members);
+  pass(10s);
+  refused_keys.clear();
+  pass(10s);
+  BOOST_TEST((parked_keys().empty() && state_of("0") == "x*"));
+}
+
 BOOST_AUTO_TEST_CASE(lists_a_suspected_factory_while_wakeups_are_paused) {
   write_row("17", {{}, true});
   detail::set_crash_mark(store["17"].state, {1, true});
