@@ -1,5 +1,6 @@
 #include "simulator/connections.hpp"
 
+#include <algorithm>
 #include <chrono>
 
 namespace caf_gossip::test {
@@ -21,7 +22,9 @@ void connections::transmit(host from, host to, action call) {
     return end(from, to);
   on_the_way_[{from, to}].push_back(std::move(call));
   const auto latency = world_.network.latency(from, to, world_.random());
-  later(to, latency + world_.network.retransmission(from, to, 1, world_.random()), [=, this] {
+  const auto backoff = world_.network.retransmission(from, to, 1, world_.random());
+  last_retransmission_ = std::max(last_retransmission_, world_.now() + backoff);
+  later(to, latency + backoff, [=, this] {
     auto& all = on_the_way_[{from, to}];
     if (all.empty())
       return;

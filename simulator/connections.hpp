@@ -27,10 +27,13 @@ public:
   void transmit(host from, host to, action call);
   void end(host one, host other);
   [[nodiscard]] bool reaches(host from, host to) const;
+  /// A lost packet delays its connection until then, also if the loss has ended.
+  [[nodiscard]] time_point last_retransmission() const { return last_retransmission_; }
 
 private:
   simulator& world_;
   std::map<std::pair<host, host>, std::deque<action>> on_the_way_;
+  time_point last_retransmission_{};
 };
 
 } // namespace caf_gossip::test

@@ -177,6 +177,8 @@ effect_totals run_effects(simulator& nodes, entity_schedule which) {
   nodes.run_for(3s); // for the last duplicates
   all.store.has_faults = false;
   nodes.run_for(7s); // for the last outage
+  if (all.last_retransmission() > nodes.now())
+    nodes.run_for(all.last_retransmission() - nodes.now());
   all.settle_down();
   expect_completion(nodes, all);
   auto totals = all.history.totals;

@@ -38,6 +38,7 @@ public:
   [[nodiscard]] host coordinator_for(host caller,
                                      const detail::coordinator_choice& choice = {}) const;
   void resume_parked();
+  [[nodiscard]] time_point last_retransmission() const { return wires_.last_retransmission(); }
 
   group_store store;
   ledger history;
