@@ -82,17 +82,20 @@ expected<std::string> entity_activation::idempotency_key() const {
   return digits;
 }
 
-std::optional<entity_activation::derived_key>
-entity_activation::derive_key(const std::string& target, const std::string& message) {
-  auto key = idempotency_key();
+expected<std::optional<entity_activation::derived_key>>
+entity_activation::derive_key(const std::string& target) {
+  const auto key = idempotency_key();
   if (!key)
     return std::nullopt;
   const auto& outer = invocation_->keyed;
-  auto& counts = outer ? invocation_->keyed_calls : durable_->keyed_calls;
-  // Continuations may run in another order, so their calls are told apart by content.
-  if (invocation_->message->mid.is_response())
-    *key += std::to_string(hash_bytes(message.data(), message.size())) + '.';
-  return derived_key{*key + std::to_string(counts[*key + target]++), outer};
+  const auto number =
+      outer ? invocation_->keyed_calls[target]++ : durable_->handling.number_call(target);
+  if (!number)
+    return fail(
+        errc::invalid_state,
+        "concurrent continuations of a durable message call the same entity or transaction, "
+        "so each needs a key: once(handle, *idempotency_key(self) + suffix)");
+  return derived_key{*key + std::to_string(*number), outer};
 }
 
 } // namespace caf_gossip

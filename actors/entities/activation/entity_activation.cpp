@@ -192,8 +192,10 @@ entity_activation::take_turn(entity_body& body, caf::mailbox_element& element, d
   const bool continues = continues_durable(element.mid);
   if ((is_durable || continues) && !commit_baseline(body))
     return caf::invoke_message_result::skipped;
-  if (continues)
+  if (continues) {
     durable_->turn = turn_.number();
+    durable_->handling.begin_continuation(actor_control::number_of(element.mid));
+  }
   const bool may_run = begin_turn(
       !is_durable && !continues && (!element.mid.is_request() || element.sender == self.ctrl()),
       envelope);

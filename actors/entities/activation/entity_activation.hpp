@@ -101,8 +101,11 @@ public:
   expected<void> send_durable(const detail::durable_send& message);
   [[nodiscard]] expected<std::string> idempotency_key() const;
   /// Returns the key for the handler's next keyed call to `target`, if the handler may run again.
-  [[nodiscard]] std::optional<derived_key> derive_key(const std::string& target,
-                                                      const std::string& message);
+  /// Errors: invalid_state, if the next run could give the call another key.
+  [[nodiscard]] expected<std::optional<derived_key>> derive_key(const std::string& target);
+  [[nodiscard]] bool is_in_continuation() const {
+    return invocation_ != nullptr && invocation_->message->mid.is_response();
+  }
   /// This request of the actor has reached the handle of a transaction. From any thread.
   void note_transaction(entity_body& body, caf::message_id request);
   /// The core knows only the earliest reminder. While that stays due, it has to be told of the
@@ -151,9 +154,6 @@ public:
   void count_failure(request_failure kind, const std::string& text) const;
 
 private:
-  /// By target, for `derive_key`.
-  using call_counts = std::map<std::string, unsigned>;
-
   /// One call of a handler.
   struct invocation {
     actor_control::checkpoint before;
@@ -173,7 +173,8 @@ private:
     bool has_no_handler_run = false;
     bool is_unhandled = false;
     std::shared_ptr<const detail::keyed_call> keyed{};
-    call_counts keyed_calls{};
+    /// By target, for `derive_key`.
+    std::map<std::string, unsigned> keyed_calls{};
   };
 
   class durable_attempt;
@@ -184,7 +185,6 @@ private:
     turn_number turn = 0;
     caf::strong_actor_ptr attempt{};
     bool is_refused = false;
-    call_counts keyed_calls{};
   };
 
   // entity_activation.cpp: turns

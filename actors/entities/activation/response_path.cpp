@@ -71,6 +71,20 @@ private:
   const std::shared_ptr<entity_activation> activation_;
 };
 
+class commit_waiter final : public compat::mailboxless_actor {
+public:
+  commit_waiter(caf::actor_config& cfg, commit_callback callback)
+      : compat::mailboxless_actor(cfg), callback_(std::move(callback)) {}
+
+  void on_enqueue(caf::mailbox_element_ptr response, compat::execution_unit*) override {
+    const auto* failure = error_in(*response);
+    callback_(failure != nullptr ? *failure : caf::error{});
+  }
+
+private:
+  const commit_callback callback_;
+};
+
 } // namespace
 
 void held_response::complete(const std::optional<error>& failure, compat::execution_unit* ctx) {
@@ -111,6 +125,8 @@ response_interceptor::response_interceptor(caf::actor_config& cfg,
 
 void response_interceptor::on_response(caf::mailbox_element_ptr response,
                                        compat::execution_unit* ctx) {
+  if (!activation_->is_in_handler()) // Another thread's promise passes a stale execution unit.
+    ctx = nullptr;
   if (compat::opens_stream(*response)) {
     cancel();
     requester()->enqueue(std::move(response), ctx);
@@ -185,6 +201,14 @@ caf::strong_actor_ptr make_durability_barrier(caf::actor_system& sys,
   caf::actor_config cfg;
   return caf::make_actor<durability_actor, caf::strong_actor_ptr>(sys.next_actor_id(), sys.node(),
                                                                   &sys, cfg, std::move(activation));
+}
+
+void after_commit(caf::actor_system& sys, entity_activation& activation, commit_callback callback) {
+  caf::actor_config cfg;
+  compat::enqueue(make_durability_barrier(sys, activation.shared_from_this()),
+                  caf::make_actor<commit_waiter, caf::strong_actor_ptr>(
+                      sys.next_actor_id(), sys.node(), &sys, cfg, std::move(callback)),
+                  caf::make_message_id(1), caf::make_message(), nullptr);
 }
 
 } // namespace caf_gossip

@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -84,5 +85,10 @@ private:
 /// Without an activation it responds with `invalid_state`.
 [[nodiscard]] caf::strong_actor_ptr
 make_durability_barrier(caf::actor_system& sys, std::shared_ptr<entity_activation> activation);
+
+using commit_callback = std::function<void(const caf::error& failure)>;
+
+/// Calls back, on any thread, once the present turn is durable or has failed.
+void after_commit(caf::actor_system& sys, entity_activation& activation, commit_callback callback);
 
 } // namespace caf_gossip

@@ -143,12 +143,16 @@ void call_retrier::on_failure(call_map::iterator entry, const caf::error& failur
                                             + (cause_in(text) == errc::entity_failed ? "." : "")}));
 }
 
-void call_retrier::give_up(call_map::iterator entry, const caf::error& failure) {
-  if (auto& caller = entry->second->caller; caller.has_requester())
-    caller.fail(failure, !not_delivered(failure), context());
+void call_retrier::fail_call(retried_call& call, const caf::error& failure) {
+  if (call.caller.has_requester())
+    call.caller.fail(failure, !not_delivered(failure), context());
   else
     directory_->wire()->give_up(*compat::make_element(nullptr, caf::make_message_id(), {}),
                                 failure);
+}
+
+void call_retrier::give_up(call_map::iterator entry, const caf::error& failure) {
+  fail_call(*entry->second, failure);
   erase(entry);
 }
 

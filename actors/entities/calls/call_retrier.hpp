@@ -48,6 +48,8 @@ public:
   call_retrier(caf::actor_config& cfg, std::shared_ptr<actor_directory> directory);
 
   void add(std::shared_ptr<retried_call> call);
+  /// Responds with the failure, or reports it if the call is no request.
+  void fail_call(retried_call& call, const caf::error& failure);
 
   void on_exit() override;
   [[nodiscard]] const char* name() const override { return "caf_gossip.call_retrier"; }

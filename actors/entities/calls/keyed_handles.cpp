@@ -13,6 +13,7 @@
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
+#include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/calls/call_retrier.hpp"
 #include "actors/entities/calls/transaction_request.hpp"
 #include "actors/entities/entity_services.hpp"
@@ -87,12 +88,22 @@ private:
     if (!target_.region && element->sender)
       if (auto* const caller = dynamic_cast<entity_body*>(element->sender->get()))
         static_cast<entity_activation*>(caller->home())->note_transaction(*caller, element->mid);
-    if (auto call = target_.check().and_then([&] { return make_call(*element); }))
-      service_actor::post<call_retrier>(
-          module->entities().calls().retrier(sys),
-          [added = std::move(*call)](auto& retrier) mutable { retrier.add(std::move(added)); });
+    const auto call = target_.check().and_then([&] { return make_call(*element); });
+    if (!call)
+      return module->directory()->wire()->give_up(*element, to_caf(call.error()));
+    auto submit = [service = module->entities().calls().retrier(sys),
+                   added = *call](const caf::error& failure) {
+      service_actor::post<call_retrier>(service, [added, failure](auto& retrier) {
+        failure ? retrier.fail_call(*added, as_not_delivered(failure)) : retrier.add(added);
+      });
+    };
+    // A generated key is safe only if the handler before this continuation cannot run again.
+    auto* const entity = (*call)->request.id.empty() ? entity_activation::running() : nullptr;
+    if (entity != nullptr && entity->is_in_continuation()
+        && entity->region().config().has_effects())
+      after_commit(sys, *entity, std::move(submit));
     else
-      module->directory()->wire()->give_up(*element, to_caf(call.error()));
+      submit({});
   }
 
   expected<std::shared_ptr<retried_call>> make_call(caf::mailbox_element& element) const {
@@ -109,31 +120,37 @@ private:
     auto message = encode_reminder_message(sys, content);
     if (!message)
       return fail(message.error().code, "cannot send a keyed request: " + message.error().text);
+    auto request = make_request(name, std::move(*message));
+    if (!request)
+      return tl::unexpected<error>{request.error()};
     auto call =
         std::make_shared<retried_call>(element, sys.clock().now() + target_.options.retry_for);
     call->region = target_.region;
-    call->request = make_request(name, std::move(*message));
+    call->request = std::move(*request);
     call->target = std::move(name);
     return call;
   }
 
   /// A handler that runs again repeats its calls with the same keys.
-  [[nodiscard]] keyed_request make_request(const std::string& name, std::string message) const {
+  [[nodiscard]] expected<keyed_request> make_request(const std::string& name,
+                                                     std::string message) const {
     auto* const caller = target_.key ? nullptr : entity_activation::running();
-    const auto derived =
+    const auto derivation =
         caller == nullptr
             ? std::nullopt
-            : caller->derive_key(target_.region ? target_.region->name() + '\0' + name : name,
-                                 message);
+            : caller->derive_key(target_.region ? target_.region->name() + '\0' + name : name);
+    if (!derivation)
+      return tl::unexpected<error>{derivation.error()};
+    const auto& derived = *derivation;
     if (derived && derived->outer)
-      return {'d' + derived->id, derived->outer->expires_at, derived->outer->needs_lookup,
-              std::move(message)};
+      return keyed_request{'d' + derived->id, derived->outer->expires_at,
+                           derived->outer->needs_lookup, std::move(message)};
     auto id = derived ? 'd' + derived->id : target_.key ? 'k' + *target_.key : "";
     // The database has no virtual clock.
     const auto expiry = std::chrono::system_clock::now().time_since_epoch()
                         + target_.key_lifetime(derived.has_value());
-    return {std::move(id), expiry / std::chrono::milliseconds{1}, derived || target_.key,
-            std::move(message)};
+    return keyed_request{std::move(id), expiry / std::chrono::milliseconds{1},
+                         derived || target_.key, std::move(message)};
   }
 
   const keyed_target target_;

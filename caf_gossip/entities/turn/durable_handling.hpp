@@ -1,14 +1,15 @@
-/// Decides which turn consumes a durable message.
+/// Decides which turn consumes a durable message, and numbers the keyed calls of its turns.
 ///
 /// The *turns of a message* are its handler, and the continuations of the requests that they make.
 /// The first of them that changes something consumes the message; otherwise the last one does. So a
 /// crash repeats a handler that was still asking other actors, and never repeats a change.
 #pragma once
 
-#include <algorithm>
+#include <cassert>
 #include <cstdint>
-#include <utility>
-#include <vector>
+#include <map>
+#include <optional>
+#include <string>
 
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/turn/entity_turn.hpp"
@@ -19,15 +20,32 @@ class durable_handling {
 public:
   explicit durable_handling(inbox_id message) : message_(message) {}
 
-  /// A turn of the message has made the requests with the numbers in (`after`, `last`].
+  /// The present turn has made the requests with the numbers in (`after`, `last`].
   void add_requests(std::uint64_t after, std::uint64_t last) {
     if (after != last)
-      requests_.emplace_back(after, last);
+      requests_.emplace(last, request_range{after, turn_});
   }
   [[nodiscard]] bool has_request(std::uint64_t number) const {
-    return std::ranges::any_of(requests_, [&](const auto& range) {
-      return number > range.first && number <= range.second;
-    });
+    const auto range = requests_.lower_bound(number);
+    return range != requests_.end() && number > range->second.after;
+  }
+  void begin_continuation(std::uint64_t request) {
+    assert(has_request(request));
+    turn_ = request;
+  }
+
+  /// Returns the number of the present turn's next call to `target`, which is the same in each
+  /// attempt. Returns nothing if a concurrent continuation has made the previous call, because the
+  /// next attempt may run the two in the other order.
+  [[nodiscard]] std::optional<unsigned> number_call(const std::string& target) {
+    auto& calls = calls_[target];
+    auto ancestor = turn_;
+    while (ancestor > calls.last_turn)
+      ancestor = requests_.lower_bound(ancestor)->second.turn;
+    if (ancestor != calls.last_turn)
+      return std::nullopt;
+    calls.last_turn = turn_;
+    return calls.count++;
   }
 
   /// For a prepared turn of the message. `may_continue`: one of its requests has no response yet.
@@ -40,8 +58,23 @@ public:
   }
 
 private:
+  /// 0 for the handler, and otherwise the request that the turn continues. It exceeds the id of
+  /// the turn that has made this request.
+  using turn_id = std::uint64_t;
+  struct request_range {
+    std::uint64_t after = 0;
+    turn_id turn = 0;
+  };
+  struct call_sequence {
+    unsigned count = 0;
+    turn_id last_turn = 0;
+  };
+
   inbox_id message_;
-  std::vector<std::pair<std::uint64_t, std::uint64_t>> requests_;
+  turn_id turn_ = 0;
+  /// By their last request.
+  std::map<std::uint64_t, request_range> requests_;
+  std::map<std::string, call_sequence> calls_;
 };
 
 } // namespace caf_gossip::detail

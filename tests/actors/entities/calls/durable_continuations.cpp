@@ -50,6 +50,12 @@ struct approving_bank : bank_nodes {
     call(accounts, 5, "grant", static_cast<int>(index));
     world.advance(2s);
   }
+  /// Makes a keyed call to account 3.
+  void credit(ledger_actor* self, int amount) {
+    compat::request(self, once(entities_handle_of(self)), 60s, 3, amount)
+        .then([](int) {},
+              [this](const caf::error& failure) { failures += from_caf(failure).text; });
+  }
   static void refuse(promise result) {
     result.deliver(to_caf({errc::application_error, "closed"}));
   }
@@ -59,6 +65,7 @@ struct approving_bank : bank_nodes {
         after_approval(self, [=] { balance_of(self) += amount; });
       };
   std::vector<promise> approvals;
+  std::string failures;
 };
 
 } // namespace
@@ -146,11 +153,119 @@ BOOST_AUTO_TEST_CASE(a_repeated_handler_repeats_its_keys) {
   BOOST_TEST(balance(3) == 116);
 }
 
-BOOST_AUTO_TEST_CASE(continuations_repeat_their_keys_in_any_order) {
+BOOST_AUTO_TEST_CASE(a_repeated_continuation_with_other_values_fails) {
+  int runs = 0;
+  on_payment = [&](ledger_actor* self, int, const promise&) {
+    after_approval(self, [&, self] {
+      credit(self, ++runs);
+      if (runs == 1)
+        throw std::runtime_error{"broken"};
+    });
+  };
+  call(accounts, 1, "pay", 7);
+  approve(0);
+  approve(1);
+  BOOST_TEST(balance(3) == 101);
+  BOOST_TEST(mentions(failures, "different request"), failures);
+}
+
+BOOST_AUTO_TEST_CASE(a_join_repeats_its_keys_whichever_response_is_last) {
+  int responses = 0;
+  on_payment = [&](ledger_actor* self, int, const promise&) {
+    credit(self, 1);
+    for (int count = 0; count < 2; ++count)
+      after_approval(self, [&, self] {
+        if (++responses % 2 == 0)
+          credit(self, 10);
+        if (responses == 2)
+          throw std::runtime_error{"broken"};
+        if (responses == 4)
+          after_approval(self, [this, self] { credit(self, 100); });
+      });
+  };
+  call(accounts, 1, "pay", 7);
+  for (const auto index : {0U, 1U, 3U, 2U, 4U})
+    approve(index);
+  BOOST_TEST(balance(3) == 211);
+  BOOST_TEST(failures == "");
+}
+
+BOOST_AUTO_TEST_CASE(concurrent_continuations_need_keys_for_one_receiver) {
+  on_payment = [this](ledger_actor* self, int, const promise&) {
+    for (const int amount : {1, 10})
+      after_approval(self, [this, self, amount] { credit(self, amount); });
+  };
+  call(accounts, 1, "pay", 7);
+  approve(0);
+  approve(1);
+  BOOST_TEST(balance(3) == 101);
+  BOOST_TEST(mentions(failures, "each needs a key"), failures);
+}
+
+BOOST_AUTO_TEST_CASE(a_call_with_a_generated_key_leaves_only_after_its_commit) {
+  on_payment = [this](ledger_actor* self, int amount, promise result) {
+    result.deliver(0);
+    after_approval(self, [this, self, amount] {
+      balance_of(self) += amount;
+      credit(self, amount);
+    });
+  };
+  call(once(accounts), 9, "payment", 7);
+  approve(0);
+  BOOST_TEST(balance(3) == 107);
+  call(once(accounts), 9, "payment", 20);
+  BOOST_TEST(sql("CREATE TRIGGER refuse BEFORE UPDATE ON caf_gossip_entities WHEN hex(NEW.key) "
+                 "LIKE '%09%' BEGIN SELECT RAISE(ABORT, 'refused'); END")
+             == "");
+  approve(1);
+  BOOST_TEST(balance(9) == 107);
+  BOOST_TEST(balance(3) == 107);
+}
+
+BOOST_AUTO_TEST_CASE(when_durable_continues_after_the_consumption) {
+  int waiting = -1;
+  on_payment = [&](ledger_actor* self, int, const promise&) {
+    when_durable(self).then([&] { waiting = rows("inbox"); });
+  };
+  call(accounts, 1, "pay", 7);
+  BOOST_TEST(waiting == 0);
+}
+
+BOOST_AUTO_TEST_CASE(a_rollback_also_undoes_a_late_refusal) {
+  on_payment = [](ledger_actor* self, int amount, const promise& result) {
+    balance_of(self) += amount;
+    after_approval(self, [=] {
+      balance_of(self) -= amount;
+      refuse(result);
+      throw std::runtime_error{"broken"};
+    });
+  };
+  call(accounts, 1, "pay", 7);
+  approve(0);
+  BOOST_TEST(balance(1) == 93);
+  BOOST_TEST(balance(9) == 107);
+}
+
+BOOST_AUTO_TEST_CASE(a_promise_can_be_delivered_outside_the_entity) {
+  options = {};
+  const auto approver = host(*nodes[1], "approver");
+  on_payment = [&](ledger_actor* self, int, promise result) {
+    compat::request(self, approver, 60s, 5, "approve", 0).then([result](int value) mutable {
+      result.deliver(value);
+    });
+  };
+  const auto response = nodes[0]->ask<int>(accounts, 9, "payment", 0);
+  world.advance(1s);
+  approvals.at(0).deliver(4);
+  BOOST_TEST(await(response).value() == 4);
+}
+
+BOOST_AUTO_TEST_CASE(continuations_with_chosen_keys_repeat_in_any_order) {
   on_payment = [](ledger_actor* self, int, const promise&) {
     for (const int amount : {1, 10})
       after_approval(self, [=] {
-        compat::request(self, once(entities_handle_of(self)), 60s, 3, amount).then([](int) {});
+        const auto key = idempotency_key(self).value() + std::to_string(amount);
+        compat::request(self, once(entities_handle_of(self), key), 60s, 3, amount).then([](int) {});
       });
   };
   call(accounts, 1, "pay", 7);

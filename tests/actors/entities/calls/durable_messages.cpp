@@ -22,7 +22,7 @@ struct messaging_bank : bank_nodes {
       }
       if (is_broken && (command == "poison" || command == "send and throw"))
         throw std::runtime_error{"broken"};
-      if (command == "refuse" || (command == "returned by 9" && digit == 0))
+      if (command == "refuse" || (command == "returned by 9" && digit == 0 && is_broken))
         return to_caf({errc::application_error, "closed"});
       if (command == "send and quit")
         self->quit();
@@ -66,6 +66,9 @@ BOOST_AUTO_TEST_CASE(a_refused_message_returns_once) {
   world.advance(5s);
   BOOST_TEST(rows("inbox") == 1);
   BOOST_TEST(balance(9) == 0);
+  is_broken = false;
+  world.advance(5s);
+  BOOST_TEST(rows("inbox") == 0);
 }
 
 BOOST_AUTO_TEST_CASE(wait_for_the_host_of_another_type) {
@@ -148,6 +151,31 @@ BOOST_AUTO_TEST_CASE(a_full_inbox_fails_the_turn_of_its_sender) {
   world.advance(2s);
   call(accounts, 1, "send digit", 5);
   BOOST_TEST(balance(9) == 1235);
+}
+
+BOOST_AUTO_TEST_CASE(a_retried_message_may_send_to_a_full_inbox) {
+  options.inbox_max = 3;
+  add_host();
+  for (int digit = 1; digit <= 2; ++digit)
+    call(accounts, 1, "send poison", digit);
+  call(accounts, 2, "send send digit", 1);
+  world.advance(2s);
+  BOOST_TEST(balance(9) == -9);
+}
+
+BOOST_AUTO_TEST_CASE(a_deleted_sender_gets_an_error) {
+  std::string refusal;
+  on_command = [&](ledger_actor* self, const std::string&, int) {
+    self->quit();
+    compat::request(self, entities_handle_of(self), 9s, 2, 0).then([&, self](int) {
+      refusal = error_text(send_durable(self, entities_handle_of(self), 9, 1));
+    });
+    return 0;
+  };
+  add_host();
+  call(accounts, 1, "close", 0);
+  BOOST_TEST(mentions(refusal, "before entity_ends and the deletion"), refusal);
+  BOOST_TEST(balance(9) == 0);
 }
 
 BOOST_AUTO_TEST_CASE(a_message_that_could_not_arrive_fails_its_turn) {

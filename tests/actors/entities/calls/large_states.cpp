@@ -115,7 +115,7 @@ BOOST_AUTO_TEST_CASE(a_read_only_handler_serializes_nothing) {
         [](const counted_state& state, int factor, const std::string& offset, caf::get_atom) {
           return factor * state.value + std::stoi(offset);
         },
-        1, std::string{"0"});
+        10, std::string{"3"});
     return {get, [=](int amount) {
               compat::state_of(self).value += amount;
               return get(caf::get_atom{});
@@ -124,9 +124,9 @@ BOOST_AUTO_TEST_CASE(a_read_only_handler_serializes_nothing) {
   const auto counters = facade(0).entities<int>("counter", make, options).value();
   call(counters, 1, 1);
   const auto before = counted_state::inspections;
-  BOOST_TEST(call(counters, 1, caf::get_atom{}).value() == 1);
+  BOOST_TEST(call(counters, 1, caf::get_atom{}).value() == 13);
   BOOST_TEST(counted_state::inspections == before);
-  BOOST_TEST(call(counters, 1, 1).value() == 2);
+  BOOST_TEST(call(counters, 1, 1).value() == 23);
   BOOST_TEST(counted_state::inspections > before);
 }
 
