@@ -11,14 +11,19 @@ namespace caf_gossip::detail {
 namespace {
 
 /// Further transactions of a participant that is this late fail at once, and fill no queue.
-constexpr std::chrono::seconds stuck_loan{1};
+duration stuck_after(duration usual_delay) {
+  return std::max<duration>(std::chrono::seconds{1}, 4 * usual_delay);
+}
 
 /// A late participant waits for the others twice as long as its own grant has taken. So the slowest
 /// outlasts a new grant of the others, and a stuck one delays a fast one only briefly.
+duration hold_time(const auto& held) {
+  return std::min<duration>(2 * (held.granted_at - held.requested_at),
+                            transaction_coordinator::wait_max);
+}
+
 bool is_held_too_long(const auto& held, time_point now) {
-  return held.granted_at != never
-         && now - held.granted_at >= std::min<duration>(2 * (held.granted_at - held.requested_at),
-                                                        transaction_coordinator::hold_max);
+  return held.granted_at != never && now - held.granted_at >= hold_time(held);
 }
 
 auto coordinator_overload() {
@@ -55,7 +60,7 @@ void transaction_coordinator::submit(std::unique_ptr<transaction_call> call, tim
                                             + std::to_string(participants_max)));
   else if (waiting_.size() >= waiting_max)
     reject(fail(errc::limit_reached, std::to_string(waiting_max) + " transactions already wait"));
-  else if (const auto* stuck = missing_loan(*call, now - stuck_loan))
+  else if (const auto* stuck = missing_loan(*call, now - stuck_after(grant_delay_)))
     reject(not_lent()).late = *stuck;
   else if (!keys_.emplace(call->participants.front(), call->key.id).second)
     reject(tl::unexpected<error>{call_in_progress()});
@@ -93,6 +98,7 @@ void transaction_coordinator::granted(const std::string& type, const std::vector
         || found->second.granted_at != never)
       continue;
     found->second.granted_at = now;
+    grant_delay_ += (now - found->second.requested_at - grant_delay_) / 16;
     missing_ -= found->second.users > 0 ? 1U : 0U;
   }
 }
@@ -137,6 +143,10 @@ void transaction_coordinator::keep_late_loans() {
   if (std::ranges::none_of(finished_, [](auto held) { return held->second.is_late; }))
     return;
   const time_point last_renewal = next_renewal_ - renewal_interval;
+  duration longest_hold = hold_max;
+  for (const auto held : finished_)
+    if (held->second.granted_at != never)
+      longest_hold = std::max(longest_hold, hold_time(held->second));
   const auto is_awaited = [this](const row_id& participant) {
     const auto found = loans_.find(participant);
     return found != loans_.end() && !found->second.is_finished
@@ -144,7 +154,7 @@ void transaction_coordinator::keep_late_loans() {
   };
   const auto oldest = std::ranges::find_if(waiting_, [&](const transaction& entry) {
     return std::ranges::any_of(entry.call->participants, is_awaited)
-           && missing_loan(*entry.call, last_renewal - hold_max) == nullptr;
+           && missing_loan(*entry.call, last_renewal - longest_hold) == nullptr;
   });
   if (oldest == waiting_.end())
     return;
@@ -184,10 +194,17 @@ void transaction_coordinator::renew_and_expire(time_point now) {
     if (late != nullptr)
       actions_.responses.back().late = *late;
   }
+  std::set<row_id> unwanted;
+  for (const auto& [entity, held] : loans_)
+    if (held.users == 0 && held.granted_at <= now - hold_max)
+      unwanted.insert(entity);
+  for (auto entry = waiting_.begin(); entry != waiting_.end() && !unwanted.empty(); ++entry)
+    for (const auto& participant : entry->call->participants)
+      unwanted.erase(participant);
   for (auto next = loans_.begin(); next != loans_.end();) {
     const auto& [entity, held] = *next;
     const bool is_needless =
-        waiting_.empty() || is_held_too_long(held, now)
+        waiting_.empty() || is_held_too_long(held, now) || unwanted.contains(entity)
         || (held.granted_at == never && held.requested_at < now - 2 * wait_max);
     if (held.users == 0 && is_needless) {
       next = release(next);

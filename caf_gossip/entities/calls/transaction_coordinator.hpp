@@ -9,10 +9,10 @@
 /// * A transaction succeeds only through its receipt: just committed, or found in the store.
 /// * No batch is sent that builds on a failed group.
 /// * A round waits at most `patience` for its loans. A transaction with a *late* participant then
-///   waits outside the rounds, and holds only late participants, each for at most `hold_max`.
+///   waits outside the rounds, and holds only late participants, each for twice the delay of its
+///   grant. A participant that no transaction names is held for at most `hold_max`.
 /// * A loan ends with its last transaction, and takes no new one after `loan_commits_max` commits,
-/// so
-///   that ordinary requests get their turn. Only the oldest transaction that waits for late
+///   so that ordinary requests get their turn. Only the oldest transaction that waits for late
 ///   participants keeps them, because it could starve otherwise.
 ///
 /// Not thread-safe. Call `proceed` after the inputs, and at `next_deadline`.
@@ -177,6 +177,8 @@ private:
   std::vector<loan_map::iterator> loading_;
   transaction_batch batch_;
   commit_pace pace_;
+  /// The moving average of the time from a request to its grant.
+  duration grant_delay_{};
   /// By group: the type of each sender, and the receiver.
   std::vector<std::vector<std::pair<std::string, row_id>>> sent_;
   std::size_t rows_max_ = batch_rows_max;

@@ -51,7 +51,7 @@ struct coordinated {
         coordinator.granted("t", {grants.begin()->second}, now);
       auto actions = coordinator.proceed(now);
       for (const auto& loan : actions.notices["t"].borrowed)
-        grants.emplace(now + grant_delay, loan);
+        grants.emplace(now + grant_delay + extra_delays[loan.key], loan);
       for (const auto& result : actions.responses)
         results[result.call->key.id] = result.response;
       if (!actions.rows.empty() || !actions.receipts.empty())
@@ -77,6 +77,7 @@ struct coordinated {
   detail::transaction_coordinator coordinator{16, 1};
   time_point now{1h};
   duration grant_delay{};
+  std::map<std::string, duration> extra_delays;
   stored_state row;
   std::optional<duration> age_max;
   duration group_time{};
@@ -151,6 +152,41 @@ BOOST_AUTO_TEST_CASE(a_transaction_gets_late_participants_that_others_use_in_tur
     pass(1ms);
   }
   BOOST_TEST(results.contains("both"));
+}
+
+BOOST_AUTO_TEST_CASE(slow_participants_wait_for_each_other) {
+  extra_delays = {{"a", 800ms}, {"b", 1600ms}, {"c", 2400ms}};
+  submit("all", {"a", "b", "c", "fast"});
+  pass(limits::wait_max + 1s);
+  BOOST_TEST(results.at("all").has_value());
+}
+
+BOOST_AUTO_TEST_CASE(a_slow_participant_is_released_when_no_transaction_names_it) {
+  extra_delays = {{"slow", 6s}, {"stuck", 1h}};
+  submit("expired", {"slow"});
+  pass(4s);
+  submit("other", {"stuck"});
+  pass(2s + limits::hold_max + 2 * limits::renewal_interval);
+  BOOST_TEST(releases == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(transactions_of_any_width_proceed_while_all_hosts_are_slow) {
+  const auto accounts = numbers(0, 6);
+  random_source random{1};
+  for (const auto& account : accounts)
+    extra_delays[account] = 900ms + 200ms * std::stoi(account);
+  std::vector<std::vector<std::string>> calls;
+  for (std::size_t number = 0; number < 200; ++number) {
+    submit(std::to_string(number),
+           calls.emplace_back(number % 10 == 0 ? accounts : numbers(random.bits() % 5, 2)));
+    pass(250ms);
+    // The callers retry, and none fails for longer than 15 s.
+    for (const auto& [id, result] : std::exchange(results, {}))
+      if (!result) {
+        BOOST_REQUIRE(number < std::stoul(id) + 60);
+        submit(id, calls.at(std::stoul(id)));
+      }
+  }
 }
 
 BOOST_AUTO_TEST_CASE(the_next_batch_builds_on_the_commit_in_flight_unless_that_fails) {
