@@ -103,9 +103,6 @@ public:
   /// Returns the key for the handler's next keyed call to `target`, if the handler may run again.
   /// Errors: invalid_state, if the next run could give the call another key.
   [[nodiscard]] expected<std::optional<derived_key>> derive_key(const std::string& target);
-  [[nodiscard]] bool is_in_continuation() const {
-    return invocation_ != nullptr && invocation_->message->mid.is_response();
-  }
   /// This request of the actor has reached the handle of a transaction. From any thread.
   void note_transaction(entity_body& body, caf::message_id request);
   /// The core knows only the earliest reminder. While that stays due, it has to be told of the

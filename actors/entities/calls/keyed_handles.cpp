@@ -97,10 +97,9 @@ private:
         failure ? retrier.fail_call(*added, as_not_delivered(failure)) : retrier.add(added);
       });
     };
-    // A generated key is safe only if the handler before this continuation cannot run again.
+    // A generated key is safe only if the present turn cannot run again.
     auto* const entity = (*call)->request.id.empty() ? entity_activation::running() : nullptr;
-    if (entity != nullptr && entity->is_in_continuation()
-        && entity->region().config().has_effects())
+    if (entity != nullptr && entity->region().config().has_effects())
       after_commit(sys, *entity, std::move(submit));
     else
       submit({});

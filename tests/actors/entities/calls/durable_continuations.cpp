@@ -8,6 +8,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/reminders.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -219,6 +220,33 @@ BOOST_AUTO_TEST_CASE(a_call_with_a_generated_key_leaves_only_after_its_commit) {
              == "");
   approve(1);
   BOOST_TEST(balance(9) == 107);
+  BOOST_TEST(balance(3) == 107);
+}
+
+BOOST_AUTO_TEST_CASE(a_generated_key_in_a_message_a_timer_or_a_reminder_waits_for_the_commit) {
+  bool fails = true;
+  on_command = [&](ledger_actor* self, const std::string& command, int amount) {
+    if (command == "message")
+      compat::send(self, caf::actor_cast<caf::actor>(self), std::string{"credit"}, amount);
+    if (command == "timer")
+      compat::send_after(self, caf::actor_cast<caf::actor>(self), 1s, std::string{"credit"},
+                         amount);
+    if (command == "reminder")
+      set_reminder(self, "due", 1s, std::string{"credit"}, amount);
+    if (command != "credit")
+      return 0;
+    credit(self, amount);
+    if (fails)
+      throw std::runtime_error{"broken"};
+    return 0;
+  };
+  for (const auto* const command : {"message", "timer", "reminder"}) {
+    call(accounts, 9, command, 7);
+    world.advance(2s);
+    BOOST_TEST(balance(3) == 100, command);
+  }
+  fails = false;
+  world.advance(40s);
   BOOST_TEST(balance(3) == 107);
 }
 
