@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -176,16 +177,19 @@ BOOST_AUTO_TEST_CASE(transactions_of_any_width_proceed_while_all_hosts_are_slow)
   for (const auto& account : accounts)
     extra_delays[account] = 900ms + 200ms * std::stoi(account);
   std::vector<std::vector<std::string>> calls;
+  std::set<std::size_t> unfinished;
   for (std::size_t number = 0; number < 200; ++number) {
+    unfinished.insert(number);
     submit(std::to_string(number),
            calls.emplace_back(number % 10 == 0 ? accounts : numbers(random.bits() % 5, 2)));
     pass(250ms);
-    // The callers retry, and none fails for longer than 15 s.
+    // The callers retry, and each succeeds within 15 s.
     for (const auto& [id, result] : std::exchange(results, {}))
-      if (!result) {
-        BOOST_REQUIRE(number < std::stoul(id) + 60);
+      if (result)
+        unfinished.erase(std::stoul(id));
+      else
         submit(id, calls.at(std::stoul(id)));
-      }
+    BOOST_REQUIRE(unfinished.empty() || number < *unfinished.begin() + 60);
   }
 }
 
