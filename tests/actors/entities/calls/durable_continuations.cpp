@@ -250,6 +250,26 @@ BOOST_AUTO_TEST_CASE(a_generated_key_in_a_message_a_timer_or_a_reminder_waits_fo
   BOOST_TEST(balance(3) == 107);
 }
 
+BOOST_AUTO_TEST_CASE(a_generated_key_leaves_after_a_deletion_and_after_entity_ends) {
+  const auto make = [target = once(accounts)](ledger_actor* self, int) -> caf::behavior {
+    return {[self, target](int amount) {
+              if (amount > 0) {
+                compat::send(self, target, 3, amount);
+                self->quit();
+              }
+              return ++balance_of(self);
+            },
+            [self, target](entity_ends) { compat::send(self, target, 4, 1); }};
+  };
+  options.idle = 2s;
+  const auto closing = facade(0).entities<int>("closing", make, options).value();
+  call(closing, 1, 7);
+  call(closing, 2, 0);
+  world.advance(10s);
+  BOOST_TEST(balance(3) == 107);
+  BOOST_TEST(balance(4) == 101);
+}
+
 BOOST_AUTO_TEST_CASE(when_durable_continues_after_the_consumption) {
   int waiting = -1;
   on_payment = [&](ledger_actor* self, int, const promise&) {
