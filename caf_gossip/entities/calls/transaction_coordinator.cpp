@@ -22,6 +22,13 @@ duration hold_time(const auto& held) {
                             transaction_coordinator::wait_max);
 }
 
+/// A renewal costs two messages for each owner and type, which would keep slow hosts slow.
+bool is_renewal_due(duration usual_delay, time_point last_check, time_point now) {
+  constexpr auto interval = transaction_coordinator::renewal_interval;
+  const auto period = usual_delay > interval ? 4 * interval : interval;
+  return now.time_since_epoch() / period != last_check.time_since_epoch() / period;
+}
+
 bool is_held_too_long(const auto& held, time_point now) {
   return held.granted_at != never && now - held.granted_at >= hold_time(held);
 }
@@ -182,6 +189,7 @@ transaction_coordinator::release(loan_map::iterator held) {
 }
 
 void transaction_coordinator::renew_and_expire(time_point now) {
+  const bool renews = is_renewal_due(grant_delay_, next_renewal_ - renewal_interval, now);
   next_renewal_ = now + renewal_interval;
   while (!waiting_.empty() && waiting_.front().deadline <= now) {
     const auto* late = missing_loan(*waiting_.front().call, now);
@@ -210,7 +218,7 @@ void transaction_coordinator::renew_and_expire(time_point now) {
       next = release(next);
       continue;
     }
-    if (held.requested_at <= now - patience)
+    if (renews && held.requested_at <= now - patience)
       actions_.notices[entity.type].borrowed.push_back({entity.key, held.number});
     ++next;
   }

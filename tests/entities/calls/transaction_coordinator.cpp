@@ -193,6 +193,17 @@ BOOST_AUTO_TEST_CASE(transactions_of_any_width_proceed_while_all_hosts_are_slow)
   }
 }
 
+BOOST_AUTO_TEST_CASE(loans_are_renewed_less_often_while_the_hosts_are_slow) {
+  grant_delay = 1s;
+  submit("wide", numbers(0, 32));
+  pass(3s);
+  grant_delay = 1h;
+  submit("next", {"a"});
+  pass(4s);
+  BOOST_TEST(grants.size() >= 10U);
+  BOOST_TEST(grants.size() <= 12U);
+}
+
 BOOST_AUTO_TEST_CASE(the_next_batch_builds_on_the_commit_in_flight_unless_that_fails) {
   for (const std::string first : {"good", "bad"}) {
     writes.clear();
