@@ -2,6 +2,7 @@ find_package(nlohmann_json 3 REQUIRED)
 
 caf_gossip_layer(actors FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}"
                  EXCEPT "${CMAKE_CURRENT_SOURCE_DIR}/stores/postgres"
+                        "${CMAKE_CURRENT_SOURCE_DIR}/test_kit"
                         "${CMAKE_CURRENT_SOURCE_DIR}/${CAF_GOSSIP_OTHER_SEAM}")
 # What differs between the versions of CAF, included as "seam/...".
 target_include_directories(caf_gossip_actors
@@ -42,6 +43,14 @@ if(TARGET CAF::io)
   set_target_properties(caf_gossip_remote PROPERTIES EXPORT_NAME remote)
   target_link_libraries(caf_gossip_remote INTERFACE caf_gossip_actors CAF::io)
   set_property(GLOBAL APPEND PROPERTY CAF_GOSSIP_LAYERS remote)
+endif()
+
+# The test kit is always an archive, so that no library that a service loads needs SQLite.
+find_package(SQLite3)
+if(SQLite3_FOUND)
+  caf_gossip_layer(test_kit STATIC FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}/test_kit")
+  target_link_libraries(caf_gossip_test_kit PUBLIC caf_gossip_actors SQLite::SQLite3)
+  caf_gossip_sanitize_fast(caf_gossip_test_kit)
 endif()
 
 # postgres_store is a library of its own, so that only its users need libpq.

@@ -19,6 +19,7 @@
 #include "actors/routing/router.hpp"
 #include "actors/singleton/singleton_manager.hpp"
 #include "actors/topics/topic_registry.hpp"
+#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/messages.hpp"
 #include "caf_gossip/state/store/key.hpp"
@@ -265,10 +266,12 @@ actor_access::spawn_remotely(const node_id& member, const std::string& type, caf
     return tl::unexpected<error>{enabled.error()};
   caf::scoped_actor self{system(), true};
   expected<caf::strong_actor_ptr> result;
-  compat::request(self, directory(), limit,
-                  spawn_on_member{member, type, std::move(arguments), name, limit})
-      .receive([&](caf::strong_actor_ptr& who) { result = std::move(who); },
-               [&](const caf::error& why) { result = tl::unexpected<error>{from_caf(why)}; });
+  auto response = compat::request(self, directory(), limit,
+                                  spawn_on_member{member, type, std::move(arguments), name, limit});
+  detail::run_until_response(self, limit);
+  std::move(response).receive(
+      [&](caf::strong_actor_ptr& who) { result = std::move(who); },
+      [&](const caf::error& why) { result = tl::unexpected<error>{from_caf(why)}; });
   if (result)
     if (auto fits =
             check_interface(type, portable_interface((*result)->get()->message_types()), interface);

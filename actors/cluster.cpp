@@ -14,6 +14,7 @@
 #include "actors/messages.hpp"
 #include "actors/module/module.hpp"
 #include "actors/module/options.hpp"
+#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/rough_time.hpp"
 #include "caf_gossip/messages.hpp"
 #include "seam/sending.hpp"
@@ -30,9 +31,10 @@ expected<void> ask(caf::actor_system& sys, const Handle& whom, std::chrono::mill
                    Message what, Take take) {
   caf::scoped_actor self{sys, true};
   expected<void> result;
-  compat::request(self, whom, limit, std::move(what)).receive(take, [&](const caf::error& why) {
-    result = tl::unexpected<error>{from_caf(why)};
-  });
+  auto response = compat::request(self, whom, limit, std::move(what));
+  detail::run_until_response(self, limit);
+  std::move(response).receive(
+      take, [&](const caf::error& why) { result = tl::unexpected<error>{from_caf(why)}; });
   return result;
 }
 

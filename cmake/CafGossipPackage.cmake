@@ -22,9 +22,9 @@ set(CPACK_COMPONENT_LIBRARY_DESCRIPTION "The libraries that programs load.")
 
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libcaf-gossip-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
-set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libcaf-dev (>= 0.17.6), libexpected-dev")
+set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libcaf-dev (>= 0.17.6), libexpected-dev, libsqlite3-dev")
 set(CPACK_COMPONENT_DEVELOPMENT_DEPENDS library)
-set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION "Headers, and files for CMake and pkg-config.")
+set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION "Headers, the test kit, and files for CMake and pkg-config.")
 
 set(CPACK_DEBIAN_TOOLS_PACKAGE_NAME caf-gossip-tools)
 set(CPACK_DEBIAN_TOOLS_PACKAGE_SECTION net)

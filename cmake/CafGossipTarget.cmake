@@ -84,11 +84,11 @@ function(caf_gossip_allow_merged target)
                                            $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 endfunction()
 
-# caf_gossip_layer(<name> FOLDERS <folder>... [EXCEPT <folder>...]): the library caf_gossip_<name> (alias
+# caf_gossip_layer(<name> [STATIC] FOLDERS <folder>... [EXCEPT <folder>...]): the library caf_gossip_<name> (alias
 # caf_gossip::<name>) of all sources in and below the folders. A new file needs no entry here.
 # CafGossipInstall.cmake says which headers are for users.
 function(caf_gossip_layer name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "FOLDERS;EXCEPT")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "STATIC" "" "FOLDERS;EXCEPT")
   set(sources "")
   set(headers "")
   foreach(folder IN LISTS arg_FOLDERS)
@@ -102,6 +102,9 @@ function(caf_gossip_layer name)
     list(REMOVE_ITEM sources ${found})
     list(REMOVE_ITEM headers ${found})
   endforeach()
+  if(arg_STATIC)
+    set(BUILD_SHARED_LIBS OFF)
+  endif()
   add_library(caf_gossip_${name} ${sources} ${headers})
   add_library(caf_gossip::${name} ALIAS caf_gossip_${name})
   set_target_properties(caf_gossip_${name} PROPERTIES EXPORT_NAME ${name}

@@ -289,6 +289,11 @@ time_point entity_core::next_deadline() const {
                    router_.next_deadline(), next_poll_});
 }
 
+time_point entity_core::next_work() const {
+  return std::min({placement_.next_deadline(), table_.next_work(), storage_.next_deadline(),
+                   router_.next_deadline()});
+}
+
 error entity_core::stopped_error() const {
   return {errc::invalid_state, "no entities run on this side of a partition: "
                                    + std::string{why_stopped(partition_rule_.policy())}};

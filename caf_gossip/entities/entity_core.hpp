@@ -171,6 +171,15 @@ public:
 
   void tick(time_point now);
   [[nodiscard]] time_point next_deadline() const;
+  /// The same without the periodic polls of the store, the clock and the membership.
+  [[nodiscard]] time_point next_work() const;
+  [[nodiscard]] bool has_activation(const std::string& key) const {
+    return table_.has_activation(key);
+  }
+  /// As if `idle` had passed for this entity, which need not be active.
+  void passivate_if_idle(const std::string& key, time_point now) {
+    table_.passivate_if_idle(key, now);
+  }
   [[nodiscard]] std::size_t pending_actions() const { return actions_.size(); }
   [[nodiscard]] entity_actions take_actions() { return std::exchange(actions_, {}); }
 

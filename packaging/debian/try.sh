@@ -29,6 +29,8 @@ wait || true
 # A program of the user's own.
 g++ program.cpp -o program $(pkg-config --cflags --libs caf_gossip)
 ./program
+g++ unit_test.cpp -o unit_test $(pkg-config --cflags --libs caf_gossip-test-kit)
+./unit_test
 install_packages ./libcaf-gossip-postgres*.deb
 g++ postgres_program.cpp -o postgres_program $(pkg-config --cflags --libs caf_gossip-postgres)
 ./postgres_program

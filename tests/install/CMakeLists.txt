@@ -60,6 +60,7 @@ else()
   endif()
   caf_gossip_install_test(${CAF_GOSSIP_SEAM}/consumer CHECK_HEADERS PKG_CONFIG caf_gossip ${pkg_config_source}
                           CONFIGURE_ARGS -DCMAKE_DISABLE_FIND_PACKAGE_PostgreSQL=ON)
+  caf_gossip_install_test(test_kit_consumer PKG_CONFIG caf_gossip-test-kit test_kit_consumer/main.cpp)
   if(TARGET caf_gossip_postgres)
     caf_gossip_install_test(postgres_consumer
                             PKG_CONFIG caf_gossip-postgres postgres_consumer/main.cpp)

@@ -11,6 +11,7 @@ SEAM is caf_1 or caf_0_17. A block that opens with "```cpp caf_1" is for that ve
 examples/caf_0_17/manual/ stand for such blocks with CAF 0.17.
 """
 
+import os
 import pathlib
 import re
 import shutil
@@ -25,11 +26,12 @@ SETTINGS = {
     "caf_1": ("caf-application.conf", "hocon", "gossip.autostart = true\n"),
     "caf_0_17": ("caf-application.ini", "ini", "autostart=true\n"),
 }
-# What docs/stores.md tells readers to link when they include these headers.
+# What the manual tells readers to link when they include these headers.
 STORES = {
     "sqlite_store.hpp": "find_package(SQLite3 REQUIRED)\n"
                         "target_link_libraries(my_program PRIVATE SQLite::SQLite3)\n",
     "postgres_store.hpp": "target_link_libraries(my_program PRIVATE caf_gossip::postgres)\n",
+    "test_kit.hpp": "target_link_libraries(my_program PRIVATE caf_gossip::test_kit)\n",
 }
 
 
@@ -46,7 +48,7 @@ def programs(page, seam):
         return [page.read_text("utf-8")]
     found = []
     for text in blocks(page, "cpp", seam):
-        if "int main(" in text or "CAF_MAIN(" in text:
+        if "int main(" in text or "CAF_MAIN(" in text or "BOOST_TEST_MODULE" in text:
             found.append(text)
         elif found:
             found[-1] += text
@@ -68,6 +70,7 @@ def run_program(program, *options):
     """The output of a program that must end by itself."""
     try:
         done = subprocess.run([program, *options], cwd=program.parent, text=True,
+                              env={**os.environ, "BOOST_TEST_REPORT_SINK": "stdout"},
                               stdout=subprocess.PIPE, stderr=subprocess.PIPE, timeout=SECONDS_MAX)
     except subprocess.TimeoutExpired:
         sys.exit(f"{program} does not end by itself")

@@ -22,6 +22,7 @@
 #include "actors/links/remoting.hpp"
 #include "actors/serialization/reminder_codec.hpp"
 #include "actors/serialization/state_schema.hpp"
+#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/once.hpp"
 #include "seam/messages.hpp"
@@ -145,9 +146,8 @@ private:
       return keyed_request{'d' + derived->id, derived->outer->expires_at,
                            derived->outer->needs_lookup, std::move(message)};
     auto id = derived ? 'd' + derived->id : target_.key ? 'k' + *target_.key : "";
-    // The database has no virtual clock.
-    const auto expiry = std::chrono::system_clock::now().time_since_epoch()
-                        + target_.key_lifetime(derived.has_value());
+    const auto expiry =
+        detail::store_time_of_day(home_system()) + target_.key_lifetime(derived.has_value());
     return keyed_request{std::move(id), expiry / std::chrono::milliseconds{1},
                          derived || target_.key, std::move(message)};
   }

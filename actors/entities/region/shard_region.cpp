@@ -26,6 +26,7 @@
 #include "actors/spawn_blocking.hpp"
 #include "actors/topics/topic_registry.hpp"
 #include "actors/type_ids.hpp"
+#include "actors/virtual_time.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/base/time.hpp"
@@ -183,8 +184,7 @@ time_point shard_region::now() const {
 }
 
 duration shard_region::time_of_day() const {
-  constexpr std::chrono::years virtual_start{50};
-  return has_virtual_clock_ ? now().time_since_epoch() + virtual_start
+  return has_virtual_clock_ ? detail::virtual_time_of_day(now())
                             : std::chrono::system_clock::now().time_since_epoch();
 }
 

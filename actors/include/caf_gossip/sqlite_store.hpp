@@ -43,6 +43,10 @@
 
 namespace caf_gossip {
 
+namespace detail {
+class test_database;
+} // namespace detail
+
 /// Thread-safe. Each call is one transaction, which takes `mutex_` and then the file's lock. Both
 /// are free between calls. Errors of SQLite are `invalid_state`, with the file and SQLite's
 /// message.
@@ -303,6 +307,8 @@ public:
   }
 
 private:
+  friend class detail::test_database;
+
   static constexpr const char* begin_read = "BEGIN";
   static constexpr const char* begin_write = "BEGIN IMMEDIATE";
   /// How long a call waits for other writers: hundreds of commits.

@@ -162,8 +162,7 @@ time_point activation_table::query_due(detail::store_lane lane) const {
 time_point activation_table::next_effect() const {
   if (!config_.has_effects())
     return never;
-  return std::min({query_due(detail::store_lane::lookup), query_due(detail::store_lane::scan),
-                   inboxes_.next_deadline(), next_loan_poll_,
+  return std::min({query_due(detail::store_lane::lookup), inboxes_.next_deadline(), next_loan_poll_,
                    grants_.empty() ? never : grants_due_});
 }
 

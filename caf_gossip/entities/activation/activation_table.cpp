@@ -861,8 +861,8 @@ time_point activation_table::expire_responses(shard_id shard, time_point now) {
                   storage_.expire_responses(shard, is_revoked || is_hurried ? never : now, now));
 }
 
-time_point activation_table::next_deadline() const {
-  auto next = std::min({next_expiry_, next_wakeup(), next_effect()});
+time_point activation_table::next_timeout() const {
+  auto next = std::min(next_expiry_, next_effect());
   for (const auto timed :
        {phase::loading, phase::active, phase::evicting, phase::draining, phase::finishing})
     if (const auto& list = lists_[static_cast<std::size_t>(timed)]; !list.empty())

@@ -94,6 +94,13 @@ public:
   void retire(const std::string& key, time_point now) {
     passivate(find(key), phase::evicting, now);
   }
+  [[nodiscard]] bool has_activation(const std::string& key) const {
+    return shards_[shard_of(key, config_.shards)].activations.contains(key);
+  }
+  void passivate_if_idle(const std::string& key, time_point now) {
+    if (has_activation(key))
+      passivate(find(key), phase::idling, now);
+  }
   [[nodiscard]] bool cancel_passivation(const std::string& key, time_point now);
   void terminated(const std::string& key);
   void reaped(const std::string& key, std::vector<entity_message> unread, time_point now);
@@ -148,6 +155,7 @@ public:
 
   void tick(time_point now);
   [[nodiscard]] time_point next_deadline() const;
+  [[nodiscard]] time_point next_work() const;
   /// Messages and responses.
   [[nodiscard]] std::size_t buffered() const;
   /// Activations without a state in their shard's content.
@@ -299,7 +307,8 @@ private:
   void guard_wakeup(shard_id shard, const std::string& key, std::string& record, time_point now);
   /// Forgets a distant reminder of an entity that is only in the store.
   void unload_wakeup(shard_id shard, const std::string& key, time_point now);
-  [[nodiscard]] time_point next_wakeup() const;
+  /// A later wakeup counts as due `horizon` after the last tick.
+  [[nodiscard]] time_point next_wakeup(duration horizon) const;
 
   // activation_effects.cpp
   /// Takes the message, unless it is to run or to wait.
@@ -311,6 +320,7 @@ private:
   [[nodiscard]] std::vector<parked_entity> parked_messages() const;
   [[nodiscard]] time_point query_due(detail::store_lane lane) const;
   [[nodiscard]] time_point next_effect() const;
+  [[nodiscard]] time_point next_timeout() const;
 
   // activation_loans.cpp
   /// A draining shard lends while it waits for an activation, which may wait for a transaction.

@@ -229,16 +229,23 @@ void activation_table::polled(const expected<std::vector<wakeup>>& rows, time_po
   }
 }
 
-time_point activation_table::next_wakeup() const {
-  const auto others =
-      std::min(wakeups_.prefetched() < prefetched_max ? poller_.next_deadline() : never,
-               guard_.next_deadline());
+time_point activation_table::next_deadline() const {
+  return std::min({next_timeout(), next_wakeup(clock_check_interval),
+                   wakeups_.prefetched() < prefetched_max ? poller_.next_deadline() : never,
+                   config_.has_effects() ? query_due(detail::store_lane::scan) : never});
+}
+
+time_point activation_table::next_work() const {
+  return std::min(next_timeout(), next_wakeup(std::chrono::years{1}));
+}
+
+time_point activation_table::next_wakeup(duration horizon) const {
+  const auto others = guard_.next_deadline();
   if (wakeups_.next_time() == no_wake || guard_.is_paused())
     return others;
   if (!window_.has_room())
     return std::min(others, window_.next_deadline());
-  const auto next =
-      std::clamp(wakeups_.next_time(), wall(last_tick_), wall(last_tick_ + clock_check_interval));
+  const auto next = std::clamp(wakeups_.next_time(), wall(last_tick_), wall(last_tick_ + horizon));
   const time_point due{std::chrono::milliseconds{next} - wall_offset_};
   return std::min(others, std::max(due, crowded_until_));
 }

@@ -1,55 +1,45 @@
 /// A program of docs/testing.md, for CAF 0.17.6.
-#include <chrono>
-#include <stdexcept>
-#include <string>
-#include <vector>
-
-#include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
-#include <caf/scoped_actor.hpp>
-#include <caf/stateful_actor.hpp>
-#include <caf_gossip/cluster.hpp>
-#include <caf_gossip/entities.hpp>
+#define BOOST_TEST_MODULE carts
+#include <boost/test/included/unit_test.hpp>
+#include <caf_gossip/reminders.hpp>
+#include <caf_gossip/test_kit.hpp>
 
 using namespace std::chrono_literals;
 
-caf::behavior counter(caf::stateful_actor<int>* self, int /*id*/) {
-  return {[self](int amount) { return self->state += amount; }};
+caf::behavior cart(caf::stateful_actor<int>* self, const std::string& /*user*/) {
+  return {[self](int items) {
+            caf_gossip::set_reminder(self, "expiry", 30min, caf::delete_atom{});
+            self->state += items;
+          },
+          [self](caf::get_atom) { return self->state; },
+          [self](caf::delete_atom) { self->state = 0; }};
 }
 
-struct test_config : caf::actor_system_config {
-  explicit test_config(const std::vector<std::string>& seeds) {
-    caf_gossip::load(*this);
-    set("gossip.seeds", seeds);
-  }
-};
+// The service's main function calls this too, with its own store.
+auto host_carts(caf_gossip::cluster& node, const std::shared_ptr<caf_gossip::entity_store>& store) {
+  return node.entities<std::string>("cart", cart, {.store = store});
+}
 
-struct test_node {
-  test_config cfg;
-  caf::actor_system sys{cfg};
-  caf_gossip::cluster cluster = caf_gossip::cluster::of(sys);
-  caf::actor counters = cluster.entities<int>("counter", counter).value(); // throws on an error
+BOOST_AUTO_TEST_CASE(a_cart_expires_although_its_host_crashes) {
+  caf_gossip::test_cluster cluster{host_carts};
+  const auto carts = cluster.entities<std::string>("cart");
+  cluster.call(carts, "anna", 3);
+  cluster.crash(cluster.owner(carts, "anna"));
+  cluster.advance(29min);
+  BOOST_TEST(cluster.call<int>(carts, "anna", caf::get_atom{}) == 3);
+  cluster.advance(1min);
+  BOOST_TEST(cluster.call<int>(carts, "anna", caf::get_atom{}) == 0);
+}
 
-  explicit test_node(const std::vector<std::string>& seeds = {}) : cfg(seeds) {
-    if (const auto joined = cluster.start().and_then([&] { return cluster.await_joined(10s); });
-        !joined)
-      throw std::runtime_error{joined.error().text};
-  }
-
-  /// Adds 1 to the counters 0 to 99, and returns their sum.
-  int increment_all() {
-    int sum = 0;
-    caf::scoped_actor self{sys};
-    for (int id = 0; id < 100; ++id)
-      self->request(counters, 10s, id, 1)
-          .receive([&](int total) { sum += total; }, [](const caf::error&) {});
-    return sum;
-  }
-};
-
-int main() {
-  test_node first;
-  test_node second{{to_string(first.cluster.self().address)}};
-  return first.increment_all() == 100 && first.cluster.stop() && second.increment_all() == 200 ? 0
-                                                                                               : 1;
+BOOST_AUTO_TEST_CASE(a_retry_adds_nothing) {
+  caf_gossip::test_cluster cluster{host_carts};
+  const auto carts = cluster.entities<std::string>("cart");
+  cluster.fail_store(caf_gossip::store_fault::lost_acknowledgments);
+  const auto added = cluster.request(caf_gossip::once(carts), "anna", 3);
+  cluster.advance(1s);
+  BOOST_TEST(!added.is_ready()); // committed, but the host does not know
+  cluster.crash(cluster.owner(carts, "anna"));
+  cluster.heal_store();
+  BOOST_TEST(added.error_code() == caf_gossip::errc::none);
+  BOOST_TEST(cluster.call<int>(carts, "anna", caf::get_atom{}) == 3);
 }

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <initializer_list>
 #include <map>
 #include <optional>
@@ -79,6 +80,11 @@ public:
 
   /// Later calls wait for the locks of other connections until `deadline`.
   void deadline(clock::time_point deadline) { deadline_ = deadline; }
+
+  /// The clock of leases, receipts and purges.
+  std::function<std::chrono::system_clock::time_point()> time_of_day = [] {
+    return std::chrono::system_clock::now();
+  };
 
   /// Sleeps before the next attempt to get a lock, or returns false after the deadline. SQLite's
   /// own handler sleeps up to 100 ms, in which other processes commit hundreds of times.

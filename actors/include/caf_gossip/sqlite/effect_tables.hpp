@@ -276,8 +276,8 @@ SELECT name FROM sqlite_master WHERE (name = 'caf_gossip_inbox' AND NOT instr(sq
     return done;
   }
 
-  static std::int64_t now_ms() {
-    const auto now = std::chrono::system_clock::now().time_since_epoch();
+  [[nodiscard]] std::int64_t now_ms() const {
+    const auto now = database_.time_of_day().time_since_epoch();
     return std::chrono::floor<std::chrono::milliseconds>(now).count();
   }
 

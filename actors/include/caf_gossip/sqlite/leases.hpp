@@ -68,7 +68,7 @@ public:
 private:
   connection& database_;
   std::int64_t now_us_ = std::chrono::duration_cast<std::chrono::microseconds>(
-                             std::chrono::system_clock::now().time_since_epoch())
+                             database_.time_of_day().time_since_epoch())
                              .count();
 };
 

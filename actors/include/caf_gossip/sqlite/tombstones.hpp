@@ -152,8 +152,8 @@ SELECT key, tag, length(header) = 0
   AND NOT EXISTS (SELECT 1 FROM caf_gossip_wakeups WHERE kind = t.kind AND key = t.key)
 FROM caf_gossip_tags t WHERE kind = CAST(?1 AS TEXT) AND key >= ?2 ORDER BY key LIMIT ?3)";
 
-  static std::int64_t now_us() {
-    const auto now = std::chrono::system_clock::now().time_since_epoch();
+  [[nodiscard]] std::int64_t now_us() const {
+    const auto now = database_.time_of_day().time_since_epoch();
     return std::chrono::floor<std::chrono::microseconds>(now).count();
   }
 

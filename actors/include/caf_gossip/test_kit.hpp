@@ -1,0 +1,224 @@
+/// A whole cluster in one thread, with a manual clock, for unit tests in any framework. Link
+/// `caf_gossip::test_kit`. Docs: testing.md.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include <caf/actor.hpp>
+#include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
+#include <caf/timespan.hpp>
+
+#include "caf_gossip/any_actor.hpp"
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/entities.hpp"
+#include "caf_gossip/entity_store.hpp"
+#include "caf_gossip/test_response.hpp"
+#include "caf_gossip/transaction.hpp"
+
+#if CAF_GOSSIP_CAF_1
+#  include <caf/init_global_meta_objects.hpp>
+#endif
+
+namespace caf_gossip {
+
+struct test_options {
+  /// The hosts are named "host-1", "host-2" and so on.
+  std::size_t hosts = 2;
+  /// Registers types and changes settings, before each start of a node.
+  std::function<void(caf::actor_system_config&)> configure{};
+  /// How far waiting for a response may advance the clock. The default exceeds `retry_for`.
+  caf::timespan request_timeout = std::chrono::minutes{1};
+};
+
+/// For `test_options::configure`: `register_types<caf::id_block::my_block>`.
+template <class... IdBlocks>
+void register_types([[maybe_unused]] caf::actor_system_config& cfg) {
+#if CAF_GOSSIP_CAF_1
+  (caf::init_global_meta_objects<IdBlocks>(), ...);
+#else
+  (cfg.add_message_types<IdBlocks>(), ...);
+#endif
+}
+
+enum class store_fault : std::uint8_t {
+  /// Every call fails, and changes nothing.
+  unavailable,
+  /// Writes commit, but their host does not learn that. Reads work.
+  lost_acknowledgments,
+};
+
+namespace detail {
+
+template <class Value>
+Value value_or_throw(expected<Value> result) {
+  if (!result)
+    throw test_failure{result.error().text};
+  if constexpr (!std::is_void_v<Value>)
+    return std::move(*result);
+}
+
+} // namespace detail
+
+/// What a host runs before each of its starts: a function that takes a `cluster&` or a
+/// `caf::actor_system&`, and a `std::shared_ptr<entity_store>`. It may return an `expected`.
+class host_setup {
+public:
+  using store_ptr = std::shared_ptr<entity_store>;
+
+  template <class Function>
+  requires(!std::is_same_v<Function, host_setup>) host_setup(Function function)
+      : run_(
+          [function = std::move(function)](caf::actor_system& sys, const store_ptr& store) mutable {
+            if constexpr (std::is_invocable_v<Function&, cluster&, const store_ptr&>) {
+              auto node = cluster::of(sys);
+              run_checked(function, node, store);
+            } else {
+              run_checked(function, sys, store);
+            }
+          }) {}
+
+  void operator()(caf::actor_system& sys, const store_ptr& store) const { run_(sys, store); }
+
+private:
+  template <class Function, class Node>
+  static void run_checked(Function& function, Node& node, const store_ptr& store) {
+    if constexpr (requires { detail::value_or_throw(function(node, store)); })
+      (void)detail::value_or_throw(function(node, store));
+    else
+      (void)function(node, store);
+  }
+
+  std::function<void(caf::actor_system&, const store_ptr&)> run_;
+};
+
+/// Hosts that share an SQLite store in memory, and the member "caller", which hosts nothing, never
+/// fails, and sends the test's requests. Actors run only inside the calls of this class.
+///
+/// Not thread-safe. Calls throw `test_failure`. No actor handle may outlive the cluster.
+class test_cluster {
+public:
+  /// Returns when all hosts have joined and have their shards.
+  explicit test_cluster(host_setup setup, test_options options = {});
+  ~test_cluster();
+  test_cluster(const test_cluster&) = delete;
+  test_cluster& operator=(const test_cluster&) = delete;
+
+  // -- messages -----------------------------------------------------------------------------------
+
+  /// Returns the caller's handle of an entity type. `Handle` is that of one entity.
+  template <class Key, class Handle = caf::actor>
+  [[nodiscard]] entities_handle<Key, Handle> entities(const std::string& type) {
+    return detail::value_or_throw(node().entities<Key, Handle>(type));
+  }
+  template <class Handle = caf::actor>
+  [[nodiscard]] Handle transaction(const std::string& name) {
+    return detail::value_or_throw(caf_gossip::transaction<Handle>(node(), name));
+  }
+
+  /// Sends a request, and returns its `test_response` without running any actor. `Result` defaults
+  /// to the result of a typed handle, and otherwise to `caf::message`. Several values are a tuple.
+  template <class Result = detail::declared_result, class Handle, class... Values>
+  [[nodiscard]] auto request(const Handle& receiver, Values&&... values) {
+    return test_response<typename detail::test_result<Result, Handle, Values...>::type>{
+        send_request(receiver, caf::make_message(std::forward<Values>(values)...))};
+  }
+  /// Short for `request(...).value()`.
+  template <class Result = detail::declared_result, class Handle, class... Values>
+  auto call(const Handle& receiver, Values&&... values) {
+    return request<Result>(receiver, std::forward<Values>(values)...).value();
+  }
+  /// Sends a one-way message, and calls `run`.
+  template <class Handle, class... Values>
+  void send(const Handle& receiver, Values&&... values) {
+    static_assert(detail::test_result<void, Handle, Values...>::declared::valid);
+    send_message(receiver, caf::make_message(std::forward<Values>(values)...));
+  }
+
+  // -- time ---------------------------------------------------------------------------------------
+
+  /// The time of day that reminders and the store see. It starts at the real time.
+  [[nodiscard]] std::chrono::system_clock::time_point now() const;
+  /// Runs actors until all are idle. The clock stands still.
+  void run();
+  /// Lets one actor handle one message. Returns false if all are idle.
+  bool step();
+  /// Fires all timers and reminders of this span in order, each at its time. It skips idle time.
+  void advance(caf::timespan span);
+  /// The same until the condition holds. Returns false if it does not within `limit`.
+  [[nodiscard]] bool advance_until(const std::function<bool()>& condition,
+                                   caf::timespan limit = std::chrono::minutes{1});
+
+  // -- entities -----------------------------------------------------------------------------------
+
+  template <class Key>
+  [[nodiscard]] node_id owner(const any_actor& type, const Key& id) {
+    return owner_of(type, caf::make_message(id, entity_ends{}));
+  }
+  template <class Key>
+  [[nodiscard]] bool is_active(const any_actor& type, const Key& id) {
+    return has_activation(type, caf::make_message(id, entity_ends{}));
+  }
+  /// Ends the activation, if any, as `idle` would. Throws if the entity awaits a response.
+  template <class Key>
+  void passivate(const any_actor& type, const Key& id) {
+    end_activation(type, caf::make_message(id, entity_ends{}));
+  }
+
+  // -- hosts --------------------------------------------------------------------------------------
+  // A change advances the clock until the shards have their new owners, by at most 15 s.
+
+  /// The running hosts.
+  [[nodiscard]] std::vector<node_id> hosts() const;
+  [[nodiscard]] cluster node(const node_id& name = "caller");
+  [[nodiscard]] caf::actor_system& system(const node_id& name = "caller");
+
+  /// Like `kill -9`: the host handles no further message, and saves nothing.
+  void crash(const node_id& host);
+  void crash_all();
+  /// The host leaves gracefully.
+  void stop(const node_id& host);
+  /// Starts a host again with empty memory. A running host crashes first.
+  void restart(const node_id& host);
+  /// The same with other code from now on, as in an upgrade.
+  void restart(const node_id& host, host_setup setup);
+  void restart_all();
+  node_id add_host();
+
+  // -- faults that last ---------------------------------------------------------------------------
+
+  /// For all hosts, including later ones, or for one host.
+  void fail_store(store_fault fault = store_fault::unavailable);
+  void fail_store(const node_id& host, store_fault fault = store_fault::unavailable);
+  void heal_store();
+  /// The database itself, which never fails.
+  [[nodiscard]] std::shared_ptr<entity_store> store() const;
+
+  /// Cuts the network between these hosts and all other nodes. They still reach the store.
+  void partition(const std::vector<node_id>& side);
+  void heal_network();
+
+private:
+  struct impl;
+
+  std::shared_ptr<detail::pending_response> send_request(const any_actor& receiver,
+                                                         const caf::message& content);
+  void send_message(const any_actor& receiver, const caf::message& content);
+  node_id owner_of(const any_actor& type, const caf::message& id);
+  bool has_activation(const any_actor& type, const caf::message& id);
+  void end_activation(const any_actor& type, const caf::message& id);
+
+  std::unique_ptr<impl> impl_;
+};
+
+} // namespace caf_gossip

@@ -1,0 +1,154 @@
+#include "actors/test_kit/test_database.hpp"
+
+#include <atomic>
+#include <cstddef>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "caf_gossip/batching_store.hpp"
+#include "caf_gossip/batching_support.hpp"
+#include "caf_gossip/sqlite_store.hpp"
+#include "caf_gossip/transactional_store.hpp"
+
+namespace caf_gossip::detail {
+
+namespace {
+
+class faulty_connection final : public transactional_store, public batching_store {
+public:
+  faulty_connection(std::shared_ptr<sqlite_store> store, connection_hooks hooks)
+      : store_(std::move(store)), hooks_(std::move(hooks)) {}
+
+  [[nodiscard]] std::string identity() const override { return store_->identity(); }
+  [[nodiscard]] std::string description() const override { return "the test store"; }
+  [[nodiscard]] std::size_t concurrent_calls_max() const override { return 1; }
+
+  expected<std::vector<stored_state>> load_rows(const std::string& type,
+                                                std::span<const std::string> keys) override {
+    return is_down() ? outage() : store_->load_rows(type, keys);
+  }
+  std::vector<write_result> write_rows(const std::string& type,
+                                       std::span<const store_write> writes) override {
+    return write(writes.size(), [&] { return store_->write_rows(type, writes); });
+  }
+  std::vector<write_result> write_batch(std::span<const typed_rows<store_write>> parts) override {
+    return write(flatten(parts).size(), [&] { return store_->write_batch(parts); });
+  }
+  std::vector<write_result> commit(std::span<const commit_group> groups) override {
+    return write(groups.size(), [&] { return store_->commit(groups); });
+  }
+  expected<std::vector<wakeup>> load_wakeups(const std::string& type,
+                                             const wakeup_query& query) override {
+    return is_down() ? outage() : store_->load_wakeups(type, query);
+  }
+  expected<std::vector<std::string>> list_keys(const std::string& type,
+                                               const std::optional<std::string>& after,
+                                               std::size_t limit) override {
+    return is_down() ? outage() : store_->list_keys(type, after, limit);
+  }
+  expected<std::optional<std::string>> load_key_type(const std::string& type) override {
+    return is_down() ? outage() : store_->load_key_type(type);
+  }
+  expected<std::string> record_key_type(const std::string& type,
+                                        const std::string& key_type) override {
+    return is_down() ? outage() : store_->record_key_type(type, key_type);
+  }
+  expected<std::optional<fencing_token>> acquire_lease(const std::string& name,
+                                                       const std::string& holder,
+                                                       std::chrono::milliseconds term) override {
+    hooks_.on_lease(term);
+    return is_down() ? outage() : store_->acquire_lease(name, holder, term);
+  }
+  expected<void> release_lease(const std::string& name, const std::string& holder) override {
+    return is_down() ? outage() : store_->release_lease(name, holder);
+  }
+  expected<void> prepare_groups() override {
+    return is_down() ? outage() : store_->prepare_groups();
+  }
+  expected<std::vector<std::optional<stored_receipt>>>
+  load_receipts(std::span<const receipt_key> keys) override {
+    return is_down() ? outage() : store_->load_receipts(keys);
+  }
+  expected<std::size_t> delete_expired_receipts(std::size_t limit) override {
+    return is_down() ? outage() : store_->delete_expired_receipts(limit);
+  }
+  expected<std::vector<std::vector<inbox_message>>>
+  load_inboxes(std::span<const inbox_query> queries, inbox_limits limits) override {
+    return is_down() ? outage() : store_->load_inboxes(queries, limits);
+  }
+  expected<std::vector<inbox_size>> count_messages(std::span<const row_id> receivers) override {
+    return is_down() ? outage() : store_->count_messages(receivers);
+  }
+  expected<void> mark_messages(std::span<const mark_change> changes) override {
+    return is_down() ? outage() : store_->mark_messages(changes);
+  }
+  expected<std::vector<std::vector<std::string>>>
+  list_receivers(std::span<const receiver_query> queries) override {
+    return is_down() ? outage() : store_->list_receivers(queries);
+  }
+  expected<std::vector<stored_entity>> load_entities(std::span<const row_id> entities) override {
+    return is_down() ? outage() : store_->load_entities(entities);
+  }
+  expected<void> enable_erasure(const std::string& type) override {
+    return is_down() ? outage() : store_->enable_erasure(type);
+  }
+  expected<purge_result> purge_tombstones(const std::string& type,
+                                          std::chrono::milliseconds grace) override {
+    return is_down() ? outage() : store_->purge_tombstones(type, grace);
+  }
+  expected<purge_result> purge_until_cancelled(const std::string& type,
+                                               std::chrono::milliseconds grace,
+                                               const std::atomic<bool>& is_cancelled) override {
+    return is_down() ? outage() : store_->purge_until_cancelled(type, grace, is_cancelled);
+  }
+  expected<std::vector<stored_state>> load_batch(std::span<const typed_rows<std::string>> parts,
+                                                 bool with_states) override {
+    return is_down() ? outage() : store_->load_batch(parts, with_states);
+  }
+  expected<std::vector<std::vector<wakeup>>>
+  load_wakeup_pages(std::span<const typed_query> queries) override {
+    return is_down() ? outage() : store_->load_wakeup_pages(queries);
+  }
+  expected<std::vector<type_claim>> claim_types(const std::string& cluster_name,
+                                                std::span<const std::string> types,
+                                                std::chrono::milliseconds term) override {
+    return is_down() ? outage() : store_->claim_types(cluster_name, types, term);
+  }
+
+private:
+  static constexpr const char* outage_text = "the test has called fail_store";
+
+  [[nodiscard]] bool is_down() const { return hooks_.fault() == store_fault::unavailable; }
+  static tl::unexpected<error> outage() { return fail(errc::invalid_state, outage_text); }
+
+  template <class Write>
+  std::vector<write_result> write(std::size_t count, const Write& apply) {
+    auto results = is_down() ? std::vector<write_result>{} : apply();
+    if (hooks_.fault())
+      results.assign(count, {write_status::unknown, outage_text});
+    return results;
+  }
+
+  const std::shared_ptr<sqlite_store> store_;
+  const connection_hooks hooks_;
+};
+
+} // namespace
+
+test_database::test_database(std::function<std::chrono::system_clock::time_point()> time_of_day)
+    : store_(
+        std::static_pointer_cast<sqlite_store>(value_or_throw(sqlite_store::open(":memory:")))) {
+  store_->database_.time_of_day = std::move(time_of_day);
+}
+
+std::shared_ptr<entity_store> test_database::store() const {
+  return store_;
+}
+
+std::shared_ptr<entity_store> test_database::connect(connection_hooks hooks) const {
+  return std::make_shared<faulty_connection>(store_, std::move(hooks));
+}
+
+} // namespace caf_gossip::detail

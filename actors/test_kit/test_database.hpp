@@ -1,0 +1,36 @@
+/// The database of a `test_cluster`, and the hosts' connections to it, which can fail.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <optional>
+
+#include "caf_gossip/entity_store.hpp"
+#include "caf_gossip/test_kit.hpp"
+
+namespace caf_gossip {
+class sqlite_store;
+} // namespace caf_gossip
+
+namespace caf_gossip::detail {
+
+struct connection_hooks {
+  /// Is asked before each call.
+  std::function<std::optional<store_fault>()> fault;
+  /// A singleton asks for a lease of this duration.
+  std::function<void(std::chrono::milliseconds)> on_lease;
+};
+
+class test_database {
+public:
+  explicit test_database(std::function<std::chrono::system_clock::time_point()> time_of_day);
+
+  [[nodiscard]] std::shared_ptr<entity_store> store() const;
+  [[nodiscard]] std::shared_ptr<entity_store> connect(connection_hooks hooks) const;
+
+private:
+  std::shared_ptr<sqlite_store> store_;
+};
+
+} // namespace caf_gossip::detail

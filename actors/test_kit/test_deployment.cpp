@@ -1,0 +1,180 @@
+#include "actors/test_kit/test_deployment.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <utility>
+
+#include "actors/serialization/node_identity.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+
+namespace caf_gossip::detail {
+
+namespace {
+
+/// Covers the suspicion of a member, a scan of the inboxes, and a host that gives up its shards
+/// because it cannot use the store. These depend on polls, so no time is skipped meanwhile.
+constexpr std::chrono::seconds reaction_time{15};
+/// The same for a partition, in which an isolated node waits for `isolation-timeout`.
+constexpr std::chrono::seconds partition_reaction_time{45};
+
+time_point real_time_as_virtual() {
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  return time_point{std::chrono::floor<std::chrono::seconds>(now) - virtual_epoch};
+}
+
+} // namespace
+
+test_deployment::test_deployment(host_setup setup, test_options options)
+    : virtual_world(real_time_as_virtual()),
+      options_(std::move(options)),
+      database_([this] { return time_of_day(); }) {
+  setups_.push_back(std::move(setup));
+  machines_.push_back({"caller", at(0)});
+}
+
+test_deployment::~test_deployment() {
+  for (auto& process : processes_)
+    process.kill();
+  for (auto& process : processes_)
+    process.terminate();
+}
+
+std::chrono::system_clock::time_point test_deployment::time_of_day() const {
+  return std::chrono::system_clock::time_point{virtual_time_of_day(now())};
+}
+
+test_deployment::machine& test_deployment::host(const node_id& name) {
+  std::string names;
+  for (auto* candidate : hosts()) {
+    if (candidate->name == name)
+      return *candidate;
+    names += " " + candidate->name;
+  }
+  throw test_failure{in_quotes(name) + " is not a host; expected one of:" + names};
+}
+
+test_deployment::machine& test_deployment::running_host(const node_id& name) {
+  auto& found = host(name);
+  if (!found.is_running())
+    throw test_failure{in_quotes(name) + " is not running; call restart first"};
+  return found;
+}
+
+std::vector<test_deployment::machine*> test_deployment::hosts() {
+  std::vector<machine*> result;
+  for (auto& candidate : machines_)
+    if (candidate.setup != nullptr)
+      result.push_back(&candidate);
+  return result;
+}
+
+test_deployment::machine& test_deployment::add_host() {
+  const auto number = machines_.size();
+  machines_.push_back(
+      {"host-" + std::to_string(number), at(number), &setups_.front(), nullptr, caller().fault});
+  apply_partitions();
+  return machines_.back();
+}
+
+void test_deployment::launch(machine& target) {
+  auto& process = processes_.emplace_back(*this, target.name, target.address, options_.configure);
+  target.process = &process;
+  const auto fault = [&] { return process.is_running() ? target.fault : store_fault::unavailable; };
+  const auto on_lease = [this](duration term) { skipper_.hold_until(now() + term); };
+  try {
+    if (target.setup != nullptr)
+      (*target.setup)(process.system(), database_.connect({fault, on_lease}));
+    if (const auto started = process.facade().start();
+        !started && started.error().code != errc::already_started)
+      throw test_failure{target.name + " cannot start: " + started.error().text};
+  } catch (...) {
+    process.kill();
+    throw;
+  }
+}
+
+void test_deployment::start(const std::vector<machine*>& targets) {
+  expect_changes();
+  for (auto* target : targets)
+    launch(*target);
+  await_stable();
+}
+
+bool test_deployment::is_stable() {
+  const auto running = std::ranges::count_if(machines_, &machine::is_running);
+  std::map<std::string, std::size_t> missing_shards;
+  for (const auto& node : machines_) {
+    if (!node.is_running())
+      continue;
+    if (const auto facade = node.process->facade();
+        !facade.is_joined() || std::ssize(facade.members()) != running)
+      return false;
+    for (const auto& region : node.process->regions()) {
+      if (!region->type().make)
+        continue;
+      entity_stats stats;
+      region->decide([&](const entity_core& core, time_point) { stats = core.stats(); });
+      if (stats.slots == 0 || !stats.coming.empty() || !stats.going.empty())
+        return false;
+      missing_shards.try_emplace(region->name(), region->config().shards).first->second -=
+          stats.slots;
+    }
+  }
+  return std::ranges::all_of(missing_shards, [](const auto& type) { return type.second == 0; });
+}
+
+void test_deployment::expect_changes() {
+  skipper_.hold_until(now() + reaction_time);
+}
+
+void test_deployment::await_stable() {
+  constexpr std::chrono::milliseconds check_interval{50};
+  const auto end = now() + reaction_time;
+  expect_changes();
+  do
+    advance(check_interval);
+  while (now() < end && !is_stable());
+}
+
+void test_deployment::set_store_fault(machine* target, std::optional<store_fault> fault) {
+  for (auto& node : machines_)
+    if (target == nullptr || target == &node)
+      node.fault = fault;
+  expect_changes();
+}
+
+void test_deployment::partition(const std::vector<machine*>& side) {
+  last_side_ = side.empty() ? 0 : last_side_ + 1;
+  for (auto* node : side.empty() ? hosts() : side)
+    node->side = last_side_;
+  apply_partitions();
+  skipper_.hold_until(now() + partition_reaction_time);
+}
+
+void test_deployment::apply_partitions() {
+  wires->black_holes.clear();
+  for (const auto& from : machines_)
+    for (const auto& to : machines_) {
+      if (from.side == to.side) {
+        network.mend(from.address, to.address);
+        continue;
+      }
+      network.cut(from.address, to.address);
+      wires->cut(caf_node_of(from.name), caf_node_of(to.name));
+      wires->black_holes.emplace(caf_node_of(from.name), caf_node_of(to.name));
+    }
+}
+
+time_point test_deployment::next_stop(time_point end) {
+  const auto next = virtual_world::next_stop(end);
+  if (!skipper_.may_skip(now()))
+    return next;
+  auto work = never;
+  for (const auto& node : machines_)
+    if (node.is_running())
+      work = std::min(work, node.process->next_work());
+  return std::max(next, skipper_.skip(now(), work, end));
+}
+
+} // namespace caf_gossip::detail

@@ -1,0 +1,82 @@
+/// The nodes of a `test_cluster`: their processes, their faults and their clock.
+#pragma once
+
+#include <chrono>
+#include <deque>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "actors/test_kit/test_database.hpp"
+#include "actors/test_kit/test_process.hpp"
+#include "actors/test_kit/time_skipper.hpp"
+#include "actors/test_kit/virtual_world.hpp"
+#include "caf_gossip/test_kit.hpp"
+
+namespace caf_gossip::detail {
+
+class test_deployment : public virtual_world {
+public:
+  struct machine {
+    node_id name;
+    authority address;
+    /// Null for the caller.
+    const host_setup* setup = nullptr;
+    /// The last one; null before the first start.
+    test_process* process = nullptr;
+    std::optional<store_fault> fault{};
+    /// Only machines on the same side reach each other.
+    unsigned side = 0;
+
+    [[nodiscard]] bool is_running() const { return process != nullptr && process->is_running(); }
+  };
+
+  test_deployment(host_setup setup, test_options options);
+  ~test_deployment() override;
+
+  [[nodiscard]] const test_options& options() const { return options_; }
+  [[nodiscard]] const test_database& database() const { return database_; }
+  [[nodiscard]] std::chrono::system_clock::time_point time_of_day() const;
+
+  [[nodiscard]] machine& caller() { return machines_.front(); }
+  /// These two throw for any other name.
+  [[nodiscard]] machine& host(const node_id& name);
+  [[nodiscard]] machine& running_host(const node_id& name);
+  [[nodiscard]] std::vector<machine*> hosts();
+  machine& add_host();
+  void replace_setup(machine& target, host_setup setup) {
+    target.setup = &setups_.emplace_back(std::move(setup));
+  }
+
+  /// Starts a new process on each machine, and calls `await_stable`.
+  void start(const std::vector<machine*>& targets);
+  /// Advances the clock until all nodes agree on the members, and all shards run. It gives up
+  /// silently, because a fault or the split-brain strategy may prevent that.
+  void await_stable();
+  /// No time is skipped while the nodes react to a change.
+  void expect_changes();
+
+  /// Without a target, for all machines.
+  void set_store_fault(machine* target, std::optional<store_fault> fault);
+  /// An empty side heals all partitions.
+  void partition(const std::vector<machine*>& side);
+
+private:
+  time_point next_stop(time_point end) override;
+  void launch(machine& target);
+  void apply_partitions();
+  [[nodiscard]] bool is_stable();
+
+  /// New hosts get the first. Replaced ones stay, because actors may refer to their captures.
+  std::deque<host_setup> setups_;
+  const test_options options_;
+  test_database database_;
+  time_skipper skipper_;
+  unsigned last_side_ = 0;
+  /// The caller is the first. New hosts inherit its `fault`.
+  std::deque<machine> machines_;
+  std::deque<test_process> processes_;
+};
+
+} // namespace caf_gossip::detail

@@ -1,0 +1,108 @@
+#include "actors/test_kit/test_process.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include <caf/local_actor.hpp>
+#include <caf/settings.hpp>
+
+#include "actors/module/module.hpp"
+#include "actors/stores/store_adapter.hpp"
+#include "caf_gossip/test_response.hpp"
+
+namespace caf_gossip::detail {
+
+namespace {
+
+/// The actors whose timers repeat in an idle cluster. All other timers fire at their time.
+std::set<caf::actor_id> polling_actors(const cluster_module& node) {
+  constexpr std::array<std::string_view, 3> names{
+      "caf_gossip.region_manager", "caf_gossip.storage_worker", "caf_gossip.singleton_manager"};
+  std::set ids{node.gossiper().id(), node.membership().id(), node.directory_actor().id()};
+  for (const auto& actor : node.actors())
+    if (const auto* local = dynamic_cast<const caf::local_actor*>(actor->get());
+        local != nullptr && std::ranges::count(names, std::string_view{local->name()}) > 0)
+      ids.insert(actor->id());
+  return ids;
+}
+
+/// A region does not know the later reminders of passivated entities.
+time_point next_stored_reminder(shard_region& region) {
+  using std::chrono::milliseconds;
+  if (!region.type().make || region.config().store != store_kind::conditional)
+    return never;
+  constexpr milliseconds horizon = std::chrono::years{1};
+  const auto now = std::chrono::floor<milliseconds>(region.time_of_day()).count();
+  const auto rows =
+      region.store().poll({shard_set{}.set(), now + 1, now + horizon.count(), std::nullopt, 1});
+  return region.now()
+         + (rows && !rows->empty() ? milliseconds{rows->front().wake_at - now} : horizon);
+}
+
+} // namespace
+
+test_process::test_process(virtual_world& world, const node_id& name, const authority& address,
+                           const std::function<void(caf::actor_system_config&)>& configure)
+    : world_(world) {
+  caf_gossip::load(config_);
+  caf::put(config_.content, "gossip.quarantine-ttl", caf::timespan{0});
+  if (configure)
+    configure(config_);
+  // After `configure`, which may be the program's own and call `load`.
+  world.load_module(config_, name, address, [&world](const net::transport_config& limits) {
+    return std::make_shared<net::memory_transport>(world.network, limits);
+  });
+  caf::put(config_.content, "gossip.seeds", std::vector{to_string(virtual_world::at(0))});
+  // Skipped time would look like silence.
+  caf::put(config_.content, "gossip.heartbeat-expiration", std::string{"disabled"});
+  config_.run_until = [&world](const std::function<bool()>& condition, duration limit) {
+    if (!world.advance_until(condition, limit))
+      throw test_failure{"a blocking call has no response, because its node is not running"};
+  };
+  system_.emplace(config_);
+  system_->await_actors_before_shutdown(false);
+  world.attach(*system_);
+}
+
+std::vector<std::shared_ptr<shard_region>> test_process::regions() {
+  std::vector<std::shared_ptr<shard_region>> result;
+  for (auto& type : cluster_module::of(*system_)->entities().all())
+    result.push_back(std::move(type.region));
+  return result;
+}
+
+time_point test_process::next_work() {
+  auto next =
+      first_timer_except(scheduler_of(*system_), polling_actors(*cluster_module::of(*system_)));
+  for (const auto& region : regions()) {
+    region->decide(
+        [&](const entity_core& core, time_point) { next = std::min(next, core.next_work()); });
+    next = std::min(next, next_stored_reminder(*region));
+  }
+  return next;
+}
+
+void test_process::kill() {
+  if (!std::exchange(is_running_, false))
+    return;
+  world_.detach(*system_);
+  if (const auto& transport = cluster_module::of(*system_)->network())
+    transport->stop();
+  if (const auto found = world_.wires->systems.find(system_->node());
+      found != world_.wires->systems.end())
+    found->second->stop();
+}
+
+void test_process::terminate() {
+  end_module(*system_);
+  auto& scheduler = scheduler_of(*system_);
+  do // CAF 0.17 would fire a periodic timer forever.
+    scheduler.clock().cancel_all();
+  while (scheduler.run() > 0);
+}
+
+} // namespace caf_gossip::detail
