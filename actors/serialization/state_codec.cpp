@@ -133,9 +133,8 @@ bool has_entity_state(entity_body& body, const entity_kind_type& type, const typ
   if (!present || present->type.version != state.type.version
       || present->bytes.size() != state.bytes.size())
     return false;
-  const auto& format = type.schema->format();
-  return present->bytes == state.bytes
-         || (format.construct().value_or(nullptr) && format.are_equal(present->bytes, state.bytes));
+  detail::field_pass pass{state.type.version};
+  return type.schema->format().are_equal(present->bytes, state.bytes, &pass);
 }
 
 bool reset_entity_state(entity_body& body, const entity_kind_type& type, const typed_bytes& state) {

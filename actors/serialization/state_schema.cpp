@@ -9,7 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include "actors/serialization/added_fields.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/state_versions.hpp"
 
 namespace caf_gossip {
 
@@ -17,6 +19,21 @@ namespace {
 
 auto schema_error(std::string text) {
   return fail(errc::invalid_argument, std::move(text));
+}
+
+auto missing_upgrade(std::uint32_t version) {
+  return schema_error("add an upgrade from version " + std::to_string(version) + " to `upgrades`");
+}
+
+/// Calls a function of the program, and names it in each error.
+template <class Step, class Call>
+auto call_conversion(const Step& step, const Call& call) -> decltype(call()) {
+  decltype(call()) result;
+  if (const auto thrown = thrown_by([&] { result = call(); }))
+    return schema_error(step.name() + " has thrown: " + *thrown);
+  if (!result)
+    return schema_error(step.name() + " has failed: " + result.error().text);
+  return result;
 }
 
 } // namespace
@@ -75,6 +92,13 @@ expected<void> state_schema::check_downgrade(const step& downgrade) const {
   if (upgrade_after(downgrade) == nullptr)
     return schema_error(downgrade.name() + " needs an upgrade from version "
                         + std::to_string(downgrade.conversion.to) + " that takes its result type");
+  for (const auto* next = upgrade_after(downgrade); next != nullptr; next = upgrade_after(*next))
+    if (const auto* in_place = next->conversion.convert.target<detail::in_place_upgrade>();
+        in_place != nullptr && in_place->construct == nullptr)
+      return schema_error(
+          downgrade.name()
+          + " is verified on a copy of the state; give the state a default constructor, or let "
+          + next->name() + " return the state");
   return {};
 }
 
@@ -86,14 +110,31 @@ std::string state_schema::step::name() const {
          + std::to_string(conversion.to);
 }
 
-expected<saved_value> state_schema::step::apply(void* state) const {
-  expected<std::shared_ptr<void>> converted;
-  if (const auto thrown = thrown_by([&] { converted = conversion.convert(state); }))
-    return schema_error(name() + " has thrown: " + *thrown);
-  auto saved = converted.and_then([&](const auto& result) { return target.save(result.get()); });
-  if (!saved)
-    return schema_error(name() + " has failed: " + saved.error().text);
-  return saved;
+expected<typed_bytes> state_schema::step::apply(void* state) const {
+  return call_conversion(*this, [&] {
+    return conversion.convert(state).and_then(
+        [&](const auto& result) { return target.save_from(conversion.to, result.get()); });
+  });
+}
+
+expected<std::shared_ptr<void>> state_schema::step::read(const typed_bytes& state) const {
+  detail::field_pass pass{state.type.version, conversion.to};
+  auto loaded = source.load(state.bytes, state.type.fingerprint, &pass);
+  if (pass.version != conversion.from && pass.version != pass.highest_present)
+    return missing_upgrade(pass.version);
+  if (!loaded)
+    return schema_error(name() + " cannot read it: " + loaded.error().text
+                        + "; give the upgrade the type that wrote the state");
+  return loaded;
+}
+
+expected<void> state_schema::step::apply_to(void* earlier, void* state) const {
+  if (const auto* in_place = conversion.convert.target<detail::in_place_upgrade>())
+    return call_conversion(*this, [&] { return in_place->fill(earlier, state); });
+  return apply(earlier).and_then([&](const typed_bytes& upgraded) {
+    detail::field_pass pass{upgraded.type.version};
+    return target.load(state, upgraded.bytes, upgraded.type.fingerprint, &pass);
+  });
 }
 
 const state_schema::step* state_schema::upgrade_after(const step& previous) const {
@@ -104,25 +145,25 @@ const state_schema::step* state_schema::upgrade_after(const step& previous) cons
   return next == upgrades_.end() ? nullptr : &*next;
 }
 
-expected<const state_schema::step*> state_schema::first_upgrade(std::uint32_t version,
-                                                                const saved_value& state) const {
+expected<const state_schema::step*> state_schema::first_upgrade(const typed_bytes& state) const {
+  const auto version = state.type.version;
+  std::uint32_t from = 0;
+  for (const auto& candidate : upgrades_)
+    if (candidate.conversion.from <= version)
+      from = std::max(from, candidate.conversion.from);
   std::vector<const step*> fitting;
   for (const auto& candidate : upgrades_)
-    if (candidate.conversion.from == version)
+    if (candidate.conversion.from == from)
       fitting.push_back(&candidate);
-  if (fitting.empty())
-    return schema_error("add an upgrade from version " + std::to_string(version)
-                        + " to `upgrades`");
+  if (fitting.empty() || (from != version && !is_field_version(version)))
+    return missing_upgrade(version);
   if (fitting.size() > 1)
-    std::erase_if(fitting, [&](const step* candidate) {
-      return !candidate->source.load(state.bytes, state.fingerprint);
-    });
+    std::erase_if(fitting, [&](const step* candidate) { return !candidate->read(state); });
   // Two types have one fingerprint for a value whose differing containers are empty.
-  const auto result_of = [&](const step* first) {
-    return apply_upgrades(*first, state).value_or(saved_value{}).bytes;
-  };
   const auto agrees = [&](const step* other) {
-    return format_.are_equal(result_of(other), result_of(fitting.front()));
+    const auto first = apply_upgrades(*fitting.front(), state);
+    const auto second = apply_upgrades(*other, state);
+    return first && second && are_equal(*second, *first);
   };
   if (!fitting.empty() && std::all_of(fitting.begin() + 1, fitting.end(), agrees))
     return fitting.front();
@@ -131,12 +172,14 @@ expected<const state_schema::step*> state_schema::first_upgrade(std::uint32_t ve
       + " of the upgrades from its version; expected one, or the same result from each");
 }
 
-expected<saved_value> state_schema::apply_upgrades(const step& first, saved_value state) const {
+expected<typed_bytes> state_schema::apply_upgrades(const step& first, typed_bytes state,
+                                                   void* destination) const {
   for (const auto* next = &first; next != nullptr; next = upgrade_after(*next)) {
-    const auto loaded = next->source.load(state.bytes, state.fingerprint);
+    const auto loaded = next->read(state);
     if (!loaded)
-      return schema_error(next->name() + " cannot read it: " + loaded.error().text
-                          + "; give the upgrade the type that wrote the state");
+      return tl::unexpected<error>{loaded.error()};
+    if (destination != nullptr && next->conversion.to == version_)
+      return next->apply_to(loaded->get(), destination).map([] { return typed_bytes{}; });
     auto upgraded = next->apply(loaded->get());
     if (!upgraded)
       return upgraded;
@@ -148,31 +191,52 @@ expected<saved_value> state_schema::apply_upgrades(const step& first, saved_valu
 
 // -- states ---------------------------------------------------------------------------------------
 
+bool state_schema::are_equal(const typed_bytes& converted, const typed_bytes& original) const {
+  detail::field_pass pass{original.type.version};
+  return converted.type.version == pass.version
+         && format_.are_equal(converted.bytes, original.bytes, &pass);
+}
+
 expected<typed_bytes> state_schema::save(void* state) const {
-  return format_.save(state).map([&](saved_value&& present) -> typed_bytes {
-    auto earlier = downgrade_ ? downgrade_->apply(state).value_or(saved_value{}) : saved_value{};
-    if (!earlier.bytes.empty()) // No bytes would stand for a deleted entity.
-      if (const auto restored = apply_upgrades(*upgrade_after(*downgrade_), earlier);
-          restored && format_.are_equal(restored->bytes, present.bytes))
-        return {{downgrade_->conversion.to, earlier.fingerprint}, std::move(earlier.bytes)};
-    return {{version_, present.fingerprint}, std::move(present.bytes)};
-  });
+  auto present = format_.save_from(version_, state);
+  if (!present || !downgrade_)
+    return present;
+  // No bytes would stand for a deleted entity.
+  if (auto earlier = downgrade_->apply(state);
+      earlier && !earlier->bytes.empty()
+      && earlier->type.version < upgrade_after(*downgrade_)->conversion.to)
+    if (const auto restored = apply_upgrades(*upgrade_after(*downgrade_), *earlier);
+        restored && are_equal(*restored, *present))
+      return earlier;
+  return present;
+}
+
+expected<void> state_schema::load_present(void* state, state_type stored,
+                                          std::string_view bytes) const {
+  detail::field_pass pass{stored.version, version_};
+  expected<void> loaded;
+  // The program's `inspect` does not run on a version that cannot be its own.
+  if (stored.version == version_ || is_field_version(stored.version))
+    loaded = format_.load(state, bytes, stored.fingerprint, &pass);
+  if (stored.version != version_ && stored.version != pass.highest_present)
+    return schema_error("a newer program wrote it; run that program on this host");
+  if (!loaded && !pass.has_reserved_version)
+    loaded.error().text +=
+        "; after a change of the type, raise `state_version` and add an upgrade from the old type, "
+        "or declare a new field with `added_in` and a new version";
+  return loaded;
 }
 
 expected<void> state_schema::load(void* state, state_type stored, std::string_view bytes) const {
   expected<void> loaded;
-  if (stored.version > version_) {
-    loaded = schema_error("a newer program wrote it; run that program on this host");
-  } else if (stored.version < version_) {
-    const saved_value earlier{std::string{bytes}, stored.fingerprint};
-    loaded = first_upgrade(stored.version, earlier)
-                 .and_then([&](const step* first) { return apply_upgrades(*first, earlier); })
-                 .and_then([&](const saved_value& upgraded) {
-                   return format_.load(state, upgraded.bytes, upgraded.fingerprint);
-                 });
-  } else if (loaded = format_.load(state, bytes, stored.fingerprint); !loaded) {
-    loaded.error().text +=
-        "; after a change of the type, raise `state_version` and add an upgrade from the old type";
+  if (stored.version >= version_) {
+    loaded = load_present(state, stored, bytes);
+  } else {
+    const typed_bytes earlier{stored, std::string{bytes}};
+    loaded =
+        first_upgrade(earlier)
+            .and_then([&](const step* first) { return apply_upgrades(*first, earlier, state); })
+            .map([](const typed_bytes&) {});
   }
   if (loaded)
     return {};

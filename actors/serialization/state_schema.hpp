@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -23,6 +24,8 @@ namespace caf_gossip {
 /// Invariants:
 /// * Each upgrade raises the version, and leads to the present type or to another upgrade.
 /// * A state is written in an earlier version only if upgrading those bytes gives the same state.
+/// * A version that no conversion names comes from `added_in`. The state has a field of exactly
+///   that version, and the type of the next lower version that is named.
 class state_schema {
 public:
   /// Errors: invalid_argument, if the conversions in `options` do not fit `state` or each other.
@@ -43,7 +46,11 @@ private:
 
     [[nodiscard]] std::string name() const;
     /// Converts a state, and saves the result.
-    [[nodiscard]] expected<saved_value> apply(void* state) const;
+    [[nodiscard]] expected<typed_bytes> apply(void* state) const;
+    /// Returns the argument of an upgrade.
+    [[nodiscard]] expected<std::shared_ptr<void>> read(const typed_bytes& state) const;
+    /// Upgrades into an existing state.
+    [[nodiscard]] expected<void> apply_to(void* earlier, void* state) const;
 
     state_conversion conversion;
     state_format source;
@@ -56,10 +63,14 @@ private:
   [[nodiscard]] expected<void> check_downgrade(const step& downgrade) const;
   /// Returns the upgrade that takes the result of `previous`, or null.
   [[nodiscard]] const step* upgrade_after(const step& previous) const;
-  [[nodiscard]] expected<const step*> first_upgrade(std::uint32_t version,
-                                                    const saved_value& state) const;
-  /// Returns the state in the present version.
-  [[nodiscard]] expected<saved_value> apply_upgrades(const step& first, saved_value state) const;
+  [[nodiscard]] expected<const step*> first_upgrade(const typed_bytes& state) const;
+  /// Returns the state in the present type, or puts it into `destination` unless that is null.
+  [[nodiscard]] expected<typed_bytes> apply_upgrades(const step& first, typed_bytes state,
+                                                     void* destination = nullptr) const;
+  /// Both have the present type.
+  [[nodiscard]] bool are_equal(const typed_bytes& converted, const typed_bytes& original) const;
+  [[nodiscard]] expected<void> load_present(void* state, state_type stored,
+                                            std::string_view bytes) const;
 
   std::uint32_t version_;
   state_format format_;

@@ -42,6 +42,8 @@ public:
 
   explicit bit_vector_reader(caf::deserializer& source) : source_(source) {}
 
+  [[nodiscard]] caf::deserializer& wrapped_source() const { return source_; }
+
   template <class T>
   caf::error apply(T& value) {
     if constexpr (std::is_same_v<T, std::vector<bool>>) {

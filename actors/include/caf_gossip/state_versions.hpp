@@ -7,6 +7,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "caf_gossip/added_field.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/serializable.hpp"
 #include "caf_gossip/state_class.hpp"
@@ -40,11 +41,13 @@ template <bool IsUpgrade, class Function>
     using target = typename decltype(conversion_target(std::function{function}))::type;
     using argument = std::conditional_t<IsUpgrade, source&&, const source&>;
     constexpr bool is_callable = std::is_invocable_v<const Function&, argument>;
-    constexpr bool are_states = serializable_element<source> && serializable_element<target>;
+    constexpr bool are_states =
+        serializable<
+            source> && serializable<target> && std::is_default_constructible_v<std::conditional_t<IsUpgrade, source, target>>;
     static_assert(is_callable, "an upgrade or downgrade function takes its state by value or by "
                                "const reference, and is not `mutable`");
-    static_assert(are_states, "both types of an upgrade or downgrade function need an `inspect` "
-                              "and a default constructor");
+    static_assert(are_states, "both types of an upgrade or downgrade function need an `inspect`, "
+                              "and the earlier type a default constructor");
     if constexpr (is_callable && are_states) {
       const auto convert = [function = std::move(function)](void* state) {
         return expected<target>{function(static_cast<argument>(*static_cast<source*>(state)))}.map(
@@ -58,14 +61,72 @@ template <bool IsUpgrade, class Function>
   return {};
 }
 
+namespace detail {
+
+/// The `convert` of an upgrade that fills an existing state.
+struct in_place_upgrade {
+  std::function<expected<void>(void* earlier, void* state)> fill;
+  /// Null for a state without a default constructor.
+  std::shared_ptr<void> (*construct)() = nullptr;
+
+  expected<std::shared_ptr<void>> operator()(void* earlier) const {
+    if (construct == nullptr)
+      return fail(errc::invalid_argument, "the state has no default constructor");
+    const auto state = construct();
+    return fill(earlier, state.get()).map([&] { return state; });
+  }
+};
+
+template <class Result, class Earlier, class State>
+state_conversion make_in_place_upgrade(std::uint32_t from, std::uint32_t to,
+                                       std::function<Result(Earlier, State)> function) {
+  using source = std::remove_cvref_t<Earlier>;
+  using target = std::remove_cvref_t<State>;
+  constexpr bool fills_state =
+      std::is_same_v<State,
+                     target&> && (std::is_void_v<Result> || std::is_same_v<Result, expected<void>>);
+  constexpr bool are_states = serializable_element<source> && serializable<target>;
+  static_assert(fills_state, "an upgrade with two parameters takes the new state by reference, and "
+                             "returns void or expected<void>");
+  static_assert(
+      are_states,
+      "both types of an upgrade need an `inspect`, and the earlier type a default constructor");
+  if constexpr (fills_state && are_states) {
+    const auto fill = [function = std::move(function)](void* earlier,
+                                                       void* state) -> expected<void> {
+      const auto call = [&] {
+        return function(static_cast<Earlier&&>(*static_cast<source*>(earlier)),
+                        *static_cast<target*>(state));
+      };
+      if constexpr (std::is_void_v<Result>)
+        return expected<void>{}.map(call);
+      else
+        return call();
+    };
+    return {from, to, &class_of_state<source>, &class_of_state<target>,
+            in_place_upgrade{fill, std::is_default_constructible_v<target>
+                                       ? class_of_state<target>.construct
+                                       : nullptr}};
+  }
+  return {};
+}
+
+} // namespace detail
+
 // -- for programs ---------------------------------------------------------------------------------
 
 /// For `entity_options::upgrades`. `function` takes a state of version `from`, and returns one of
 /// the later version `to`, or an `expected` of it. It runs when an entity is activated, on any
 /// thread. If it fails or throws, the stored state is kept and the entity's requests fail.
+///
+/// A `function(Earlier, State&)` fills the entity's newly constructed state instead, and returns
+/// void or `expected<void>`. `State` then needs no default, copy or move constructor.
 template <class Function>
 [[nodiscard]] state_conversion upgrade(std::uint32_t from, std::uint32_t to, Function function) {
-  return make_conversion<true>(from, to, std::move(function));
+  if constexpr (requires { detail::make_in_place_upgrade(from, to, std::function{function}); })
+    return detail::make_in_place_upgrade(from, to, std::function{std::move(function)});
+  else
+    return make_conversion<true>(from, to, std::move(function));
 }
 
 /// For `entity_options::downgrade`. `function` takes a state of the present version `from`, and

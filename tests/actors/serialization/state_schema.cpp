@@ -2,9 +2,11 @@
 #include "actors/serialization/state_schema.hpp"
 
 #include <any>
+#include <cmath>
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <stdexcept>
 #include <string>
@@ -115,6 +117,46 @@ auto inspect(caf::deserializer& f, reads_signed& x) {
   x.number = static_cast<std::uint32_t>(number);
   return result;
 }
+
+/// Without its added field it has the bytes of `cents`.
+template <class T>
+struct extended {
+  cents amount = 0;
+  T added{};
+};
+
+template <class Inspector, class T>
+compat::inspect_result<Inspector> inspect(Inspector& f, extended<T>& x) {
+  return inspect_with_added(f, x.amount, added_in<1>("added", x.added, {}));
+}
+
+struct extended_twice {
+  cents amount = 0;
+  int added = 0;
+  std::string currency = "USD";
+};
+
+template <class Inspector>
+compat::inspect_result<Inspector> inspect(Inspector& f, extended_twice& x) {
+  return inspect_with_added(f, x.amount, added_in<2>("currency", x.currency, "EUR"),
+                            added_in<1>("added", x.added, 0));
+}
+
+struct pinned {
+  explicit pinned(int number) : owner(number) {}
+  int owner;
+  cents amount = 0;
+  std::mutex immovable;
+};
+
+CAF_GOSSIP_TEST_FIELDS(pinned, x.amount)
+
+struct constructed {
+  explicit constructed(cents initial) : amount(initial) {}
+  cents amount;
+};
+
+CAF_GOSSIP_TEST_FIELDS(constructed, x.amount)
 
 template <class State>
 caf_gossip::state_schema schema_of(const entity_options& options = {}) {
@@ -338,6 +380,82 @@ BOOST_AUTO_TEST_CASE(keeps_standard_optionals) {
   state[2].emplace();
   state[3] = std::vector<std::optional<int>>{std::nullopt, 0, 5};
   BOOST_TEST((loaded<nested>(saved(state)) == state));
+}
+
+BOOST_AUTO_TEST_CASE(an_added_field_gets_its_default_in_earlier_versions) {
+  BOOST_TEST(loaded<extended_twice>(saved(cents{5})).value().currency == "EUR");
+  const auto state = loaded<extended_twice>(saved(extended<int>{5, 7})).value();
+  BOOST_TEST((state.amount == 5 && state.added == 7 && state.currency == "EUR"));
+  BOOST_TEST(loaded<extended_twice>(saved(extended_twice{})).value().currency == "USD");
+  BOOST_TEST(loaded<extended<std::vector<bool>>>(saved(cents{5})).value().amount == 5);
+  BOOST_TEST(fails_with(loaded<extended<int>>(saved(2.5)), "fingerprint"));
+}
+
+BOOST_AUTO_TEST_CASE(an_earlier_program_reads_a_state_unless_it_would_drop_an_added_field) {
+  BOOST_TEST(loaded<cents>(saved(extended_twice{5, 0, "EUR"})).value() == 5);
+  BOOST_TEST(loaded<extended<int>>(saved(extended_twice{5, 7, "EUR"})).value().added == 7);
+  BOOST_TEST(fails_with(loaded<cents>(saved(extended<int>{5, 7})), "a newer program"));
+  BOOST_TEST(fails_with(loaded<extended<int>>(saved(extended_twice{})), "a newer program"));
+  BOOST_TEST(fails_with(loaded<cents>(saved(cents{5}, {.state_version = 1})), "a newer program"));
+  BOOST_TEST(
+      std::signbit(loaded<extended<double>>(saved(extended<double>{5, -0.0})).value().added));
+}
+
+BOOST_AUTO_TEST_CASE(a_field_may_be_added_to_the_elements_of_a_container) {
+  using list = std::vector<extended<std::optional<int>>>;
+  auto state = loaded<list>(saved(std::vector<cents>{5, 6})).value();
+  BOOST_TEST(saved(state).type.version == 0U);
+  state.at(1).added = 0;
+  state = loaded<list>(saved(state)).value();
+  BOOST_TEST((!state.at(0).added && state.at(1).added == 0 && state.at(1).amount == 6));
+}
+
+BOOST_AUTO_TEST_CASE(other_inspectors_see_each_added_field) {
+  BOOST_TEST((to_bytes(extended<int>{5, 0}).value() == to_bytes(std::pair{cents{5}, 0}).value()));
+  BOOST_TEST(caf::deep_to_string(extended_twice{5, 0, "EUR"}).find("EUR") != std::string::npos);
+}
+
+BOOST_AUTO_TEST_CASE(an_upgrade_also_reads_the_versions_of_its_added_fields) {
+  const auto sum = [](extended<int> old) { return old.amount + old.added; };
+  entity_options options{.state_version = 3, .upgrades = {upgrade(0, 3, sum)}};
+  BOOST_TEST(loaded<cents>(saved(cents{5}), options).value() == 5);
+  BOOST_TEST(loaded<cents>(saved(extended<int>{5, 7}), options).value() == 12);
+  BOOST_TEST(fails_with(loaded<cents>(saved(extended_twice{}), options), "upgrade from version 2"));
+  options.downgrade = downgrade(3, 0, [](cents all) { return extended<int>{all - 1, 1}; });
+  BOOST_TEST(loaded<extended<int>>(saved(cents{5}, options)).value().amount == 4);
+  options = {.state_version = 1, .upgrades = {upgrade(0, 1, sum)}};
+  BOOST_TEST(fails_with(loaded<cents>(saved(cents{5}), options), "added_in<1> has the same"));
+  BOOST_TEST(fails_with(loaded<extended<int>>(saved(extended<int>{5, 7}), {.state_version = 1}),
+                        "added_in<1> has the same"));
+}
+
+BOOST_AUTO_TEST_CASE(an_upgrade_fills_a_state_without_a_default_constructor) {
+  const auto fill = [](cents old, pinned& state) -> expected<void> {
+    state.amount = old + state.owner;
+    return old < 0 ? fail(errc::invalid_argument, "in debt") : expected<void>{};
+  };
+  entity_options options{
+      .state_version = 2,
+      .upgrades = {upgrade(0, 1, [](euros old, cents& all) { all = to_cents(old); }),
+                   upgrade(1, 2, fill)}};
+  pinned state{7};
+  BOOST_TEST(schema_of<pinned>(options).load(&state, {}, saved(euros{5}).bytes).has_value());
+  BOOST_TEST(state.amount == 507);
+  BOOST_TEST(fails_with(schema_of<pinned>(options).load(&state, {}, saved(euros{-5}).bytes),
+                        "has failed: in debt"));
+  options.downgrade = downgrade(2, 1, [](const pinned& present) { return present.amount; });
+  BOOST_TEST(fails_with(caf_gossip::state_schema::make(class_of_state<pinned>, options),
+                        "verified on a copy"));
+}
+
+BOOST_AUTO_TEST_CASE(an_upgrade_returns_a_state_without_a_default_constructor) {
+  const entity_options options{
+      .state_version = 1,
+      .upgrades = {upgrade(0, 1, [](euros old) { return constructed{to_cents(old)}; })},
+      .downgrade = downgrade(
+          1, 0, [](constructed state) { return static_cast<euros>(state.amount / 100); })};
+  BOOST_TEST(loaded<euros>(saved(constructed{500}, options)).value() == 5);
+  BOOST_TEST(saved(constructed{501}, options).type.version == 1U);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

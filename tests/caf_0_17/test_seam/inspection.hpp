@@ -4,6 +4,7 @@
 #include <functional>
 #include <optional>
 #include <stdexcept>
+#include <utility>
 #include <vector>
 
 #include <caf/actor_system.hpp>
@@ -88,6 +89,12 @@ value_written_by_caf(const std::function<caf::error(caf::serializer&)>& write) {
   if (write(sink))
     throw std::runtime_error{"CAF cannot write the value"};
   return bytes;
+}
+
+/// Inspects a value, and then the results of `added_in`.
+template <class Inspector, class Value, class... Added>
+typename Inspector::result_type inspect_with_added(Inspector& f, Value& value, Added... added) {
+  return f(value, std::move(added)...);
 }
 
 } // namespace caf_gossip::test

@@ -51,6 +51,11 @@ bool inspect_values(Inspector& f, Values&... values) {
   return (f.apply(values) && ...);
 }
 
+template <class Inspector, class Value, class... Added>
+bool inspect_with_added(Inspector& f, Value& value, Added... added) {
+  return f.virtual_object("state").fields(f.field("value", value), added...);
+}
+
 template <class Inspector, class OnLoad, class... Values>
 bool inspect_and_then(Inspector& f, OnLoad on_load, Values&... values) {
   if (!inspect_values(f, values...))
