@@ -151,8 +151,8 @@ expected<caf::actor> actor_access::router(const std::string& name, routing_polic
 }
 
 expected<caf::actor> actor_access::make_router(const std::string& name, routing_policy policy,
-                                               const routing_limits& limits,
-                                               bool prefers_zone) const {
+                                               const routing_limits& limits, bool prefers_zone,
+                                               const actor_interface& interface) const {
   return directory_of(require_module(), owner())
       .and_then([](auto* all) { return all->require_enabled(); })
       .and_then([&] { return check_actor_name(name); })
@@ -163,11 +163,11 @@ expected<caf::actor> actor_access::make_router(const std::string& name, routing_
         auto preference = prefers_zone ? owner()->directory()->own_zone() : zone_preference{};
         if (const auto* idle = std::get_if<route::idle>(&policy))
           return make_job_queue(system(), owner()->directory(), name, *idle, limits,
-                                std::move(preference));
+                                std::move(preference), interface);
         caf::actor_config cfg;
         return caf::make_actor<class router, caf::actor>(
             system().next_actor_id(), system().node(), &system(), cfg, owner()->directory(),
-            owner()->state(), name, std::move(policy), limits, std::move(preference));
+            owner()->state(), name, std::move(policy), limits, std::move(preference), interface);
       });
 }
 
@@ -181,17 +181,25 @@ expected<caf::actor> actor_access::singleton(const std::string& name, singleton_
 
 expected<caf::actor> actor_access::add_singleton(const std::string& name,
                                                  fenced_singleton_factory make,
-                                                 const singleton_options& options,
-                                                 bool needs_token) {
+                                                 const singleton_options& options, bool needs_token,
+                                                 const actor_interface& published,
+                                                 const actor_interface& required) {
   return directory_of(require_module(), owner())
       .and_then([](auto* all) { return all->require_member("run a singleton"); })
       .and_then([&] { return check_lease_options(options, needs_token); })
-      .and_then([&] { return router(name, route::round_robin{}, options.waiting); })
+      .and_then(
+          [&] { return make_router(name, route::round_robin{}, options.waiting, false, required); })
       .map([&](caf::actor proxy) {
         if (options.needs_majority)
           compat::tell(owner()->membership(), enable_voting{});
+        const auto publish_instance = [node = cluster::of(system()), name,
+                                       published](const caf::actor& instance) mutable {
+          return node.publish_actor(name, caf::actor_cast<caf::strong_actor_ptr>(instance),
+                                    published);
+        };
         owner()->add(system().spawn<singleton_manager, caf::hidden>(
-            name, std::move(make), options, *owner()->status(), owner()->event_stream()));
+            name, std::move(make), options, *owner()->status(), owner()->event_stream(),
+            publish_instance));
         return proxy;
       });
 }

@@ -1,6 +1,7 @@
 /// Which actors can be found under which names, and who wants to know when that changes.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <condition_variable>
 #include <cstddef>
@@ -46,6 +47,10 @@ struct listed_actor {
 
   [[nodiscard]] caf::strong_actor_ptr handle() const {
     return local ? local : link->proxy_of(id, interface);
+  }
+
+  [[nodiscard]] bool accepts(const actor_interface& messages) const {
+    return std::ranges::includes(interface, messages);
   }
 
   /// Passes on what `chooser` has got, which gets it back if the member leaves before it was sent.

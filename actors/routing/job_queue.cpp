@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <string>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -70,14 +71,17 @@ private:
 
 class job_queue final : public compat::intercepting<caf::event_based_actor> {
 public:
-  job_queue(caf::actor_config& cfg, std::shared_ptr<remoting> wire, std::string name,
-            route::idle how, const routing_limits& limits, zone_preference preference)
+  job_queue(caf::actor_config& cfg, const std::shared_ptr<actor_directory>& directory,
+            std::string name, route::idle how, const routing_limits& limits,
+            zone_preference preference, actor_interface interface)
       : intercepting(cfg),
-        wire_(std::move(wire)),
+        directory_(directory),
+        wire_(directory->wire()),
         name_(std::move(name)),
         how_(how),
         limits_(limits),
-        preference_(std::move(preference)) {}
+        preference_(std::move(preference)),
+        interface_(std::move(interface)) {}
 
   [[nodiscard]] const char* name() const override { return "caf_gossip.job_queue"; }
 
@@ -101,7 +105,10 @@ public:
     return {
         [this](caf::put_atom, const local_box& box) { take(job_envelope::open(box)); },
         [this](caf::ok_atom, const local_box& box) { answered(*job_envelope::open(box)); },
-        [this](const actor_up& what) { came(what.who, what.member.id); },
+        [this](const actor_up& what) {
+          if (has_interface(what))
+            came(what.who, what.member.id);
+        },
         [this](const actor_down& what) { went(what.who); },
         [this](caf::tick_atom) { go_on(); },
         [this](caf::close_atom) {
@@ -249,8 +256,10 @@ private:
       if (deadline > now)
         return wake_at(deadline, now);
       wire_->give_up(*first.what,
-                     to_caf({errc::actor_not_found, "no actor was published as " + in_quotes(name_)
-                                                        + " within " + rough(limits_.wait)}));
+                     to_caf({errc::actor_not_found,
+                             "no actor was published as " + in_quotes(name_)
+                                 + (interface_.empty() ? "" : " with the router's interface")
+                                 + " within " + rough(limits_.wait)}));
     }
   }
 
@@ -310,6 +319,17 @@ private:
     return best;
   }
 
+  [[nodiscard]] bool has_interface(const actor_up& event) const {
+    if (interface_.empty())
+      return true;
+    const auto directory = directory_.lock();
+    return directory
+           && std::ranges::any_of(*directory->index().find(name_), [&](const auto& listed) {
+                return listed->member.id == event.member.id && listed->accepts(interface_)
+                       && listed->handle()->id() == event.who->id();
+              });
+  }
+
   void came(const caf::strong_actor_ptr& who, const node_id& member) {
     const auto known = std::find_if(workers_.begin(), workers_.end(),
                                     [&](const auto& one) { return one->who == who; });
@@ -323,9 +343,10 @@ private:
   /// It may still answer. The handle is another one if that of `came` has ended.
   void went(const caf::strong_actor_ptr& who) {
     for (const auto& one : workers_)
-      if (one->who->id() == who->id() && one->who->node() == who->node())
+      if (one->who->id() == who->id() && one->who->node() == who->node()) {
         one->has_name = false;
-    last_loss_ = clock().now();
+        last_loss_ = clock().now();
+      }
     go_on();
   }
 
@@ -343,11 +364,14 @@ private:
     go_on();
   }
 
+  const std::weak_ptr<actor_directory> directory_;
   const std::shared_ptr<remoting> wire_;
   const std::string name_;
   const route::idle how_;
   const routing_limits limits_;
   const zone_preference preference_;
+  /// Empty for an untyped router.
+  const actor_interface interface_;
   std::vector<std::shared_ptr<worker>> workers_;
   /// By their places.
   std::map<std::uint64_t, job> waiting_;
@@ -363,12 +387,15 @@ private:
 
 class job_door final : public compat::mailboxless_actor {
 public:
-  job_door(caf::actor_config& cfg, caf::actor queue, std::weak_ptr<actor_directory> directory)
+  job_door(caf::actor_config& cfg, caf::actor queue, std::weak_ptr<actor_directory> directory,
+           actor_interface interface)
       : compat::mailboxless_actor(cfg),
         queue_(std::move(queue)),
-        directory_(std::move(directory)) {}
+        directory_(std::move(directory)),
+        interface_(std::move(interface)) {}
 
   [[nodiscard]] const char* name() const override { return "caf_gossip.router"; }
+  [[nodiscard]] std::set<std::string> message_types() const override { return interface_; }
 
   void on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* ctx) override {
     if (handle_system_message(*what, ctx, false))
@@ -389,6 +416,7 @@ public:
 private:
   const caf::actor queue_;
   const std::weak_ptr<actor_directory> directory_;
+  const actor_interface interface_;
 };
 
 } // namespace
@@ -396,17 +424,18 @@ private:
 expected<caf::actor> make_job_queue(caf::actor_system& sys,
                                     const std::shared_ptr<actor_directory>& directory,
                                     const std::string& name, route::idle how,
-                                    const routing_limits& limits, zone_preference preference) {
+                                    const routing_limits& limits, zone_preference preference,
+                                    const actor_interface& interface) {
   if (how.at_once == 0)
     return fail(errc::invalid_argument, "route::idle has at_once = 0; expected 1 or more");
   if (how.limit.count() < 0)
     return fail(errc::invalid_argument, "route::idle has a negative limit; expected 0 or more");
-  const auto queue = sys.spawn<job_queue, caf::hidden>(directory->wire(), name, how, limits,
-                                                       std::move(preference));
+  const auto queue = sys.spawn<job_queue, caf::hidden>(directory, name, how, limits,
+                                                       std::move(preference), interface);
   return directory->watch(name, caf::actor_cast<caf::strong_actor_ptr>(queue)).map([&] {
     caf::actor_config cfg;
     return caf::make_actor<job_door, caf::actor>(sys.next_actor_id(), sys.node(), &sys, cfg, queue,
-                                                 directory);
+                                                 directory, interface);
   });
 }
 

@@ -17,10 +17,9 @@
 namespace caf_gossip {
 
 /// Returns the door. Errors: invalid_argument, and those of `actor_directory::watch`.
-[[nodiscard]] expected<caf::actor> make_job_queue(caf::actor_system& sys,
-                                                  const std::shared_ptr<actor_directory>& directory,
-                                                  const std::string& name, route::idle how,
-                                                  const routing_limits& limits,
-                                                  zone_preference preference);
+[[nodiscard]] expected<caf::actor>
+make_job_queue(caf::actor_system& sys, const std::shared_ptr<actor_directory>& directory,
+               const std::string& name, route::idle how, const routing_limits& limits,
+               zone_preference preference, const actor_interface& interface);
 
 } // namespace caf_gossip

@@ -13,14 +13,14 @@ namespace caf_gossip {
 
 router::router(caf::actor_config& cfg, std::shared_ptr<actor_directory> directory,
                std::shared_ptr<shared_gossiper> state, std::string name, routing_policy how,
-               const routing_limits& limits, zone_preference preference)
+               const routing_limits& limits, zone_preference preference, actor_interface interface)
     : compat::mailboxless_actor(cfg),
       directory_(std::move(directory)),
       state_(state),
       name_(std::move(name)),
       limits_(limits),
       chooser_(std::move(how), std::move(state)),
-      filter_(std::move(preference)) {}
+      filter_(std::move(preference), std::move(interface)) {}
 
 void router::on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* ctx) {
   // Whoever ends the router does not mean the actors behind it.
@@ -31,11 +31,18 @@ void router::on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* c
   if (all->empty() || has_waiting_)
     keep(std::move(what));
   else
-    forward(*filter_.apply(all), std::move(what), ctx);
+    forward(all, std::move(what), ctx);
 }
 
-void router::forward(const actor_listing& to, caf::mailbox_element_ptr what,
+void router::forward(const zone_filter::listing_ptr& all, caf::mailbox_element_ptr what,
                      compat::execution_unit* ctx) {
+  const auto candidates = filter_.apply(all);
+  const auto& to = *candidates;
+  if (to.empty())
+    return directory_->wire()->give_up(
+        *what,
+        to_caf(
+            check_interface(name_, all->front()->interface, filter_.required_interface()).error()));
   if (!chooser_.is_broadcast()) {
     const auto chosen = chooser_.choose(to, what->content());
     if (!chosen)
@@ -93,7 +100,7 @@ void router::wake() {
       directory_->wire()->give_up(
           *next, to_caf(directory_->not_published(errc::actor_not_found, name_, limits_.wait)));
     else
-      forward(*filter_.apply(all), std::move(next), nullptr);
+      forward(all, std::move(next), nullptr);
     guard.lock();
   }
   is_flushing_ = false;

@@ -8,6 +8,7 @@
 #include <deque>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 
 #include "actors/directory/actor_directory.hpp"
@@ -22,10 +23,13 @@ class router final : public compat::mailboxless_actor {
 public:
   router(caf::actor_config& cfg, std::shared_ptr<actor_directory> directory,
          std::shared_ptr<shared_gossiper> state, std::string name, routing_policy how,
-         const routing_limits& limits, zone_preference preference);
+         const routing_limits& limits, zone_preference preference, actor_interface interface);
 
   void on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* ctx) override;
   [[nodiscard]] const char* name() const override { return "caf_gossip.router"; }
+  [[nodiscard]] std::set<std::string> message_types() const override {
+    return filter_.required_interface();
+  }
 
 private:
   struct waiting_message {
@@ -33,7 +37,8 @@ private:
     caf::mailbox_element_ptr what;
   };
 
-  void forward(const actor_listing& to, caf::mailbox_element_ptr what, compat::execution_unit* ctx);
+  void forward(const zone_filter::listing_ptr& all, caf::mailbox_element_ptr what,
+               compat::execution_unit* ctx);
   void keep(caf::mailbox_element_ptr what);
   void wait();
   /// There is an actor, or the time of the first message is over.

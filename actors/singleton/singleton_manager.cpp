@@ -47,12 +47,13 @@ expected<void> check_lease_options(const singleton_options& options, bool needs_
 singleton_manager::singleton_manager(caf::actor_config& cfg, std::string name,
                                      fenced_singleton_factory make, const singleton_options& how,
                                      const caf_gossip::config& settings,
-                                     event_stream_actor_handle events)
+                                     event_stream_actor_handle events, publisher publish)
     : caf::event_based_actor(cfg),
       node_(cluster::of(system())),
       stream_(std::move(events)),
       name_(std::move(name)),
       make_(std::move(make)),
+      publish_(std::move(publish)),
       rule_(how.settle, policy_of(settings, how.needs_majority)),
       lease_duration_(how.lease_duration),
       lease_(how.store ? how.lease_duration : lease_rule::duration_min) {
@@ -141,7 +142,7 @@ void singleton_manager::look() {
   else if (!running_ && may_run && rule_.should_start(now->self.id, clock().now()))
     run();
   if (running_ && may_run && !is_published_) // The state may have room now.
-    is_published_ = node_.publish(name_, running_).has_value();
+    is_published_ = publish_(running_).has_value();
 }
 
 void singleton_manager::follow_lease(bool is_wanted) {
@@ -213,7 +214,7 @@ void singleton_manager::run() {
   if (store_)
     lease_.started();
   compat::monitor(*this, caf::actor_cast<caf::strong_actor_ptr>(running_));
-  const auto published = node_.publish(name_, running_);
+  const auto published = publish_(running_);
   is_published_ = published.has_value();
   if (!published && published.error().code == errc::limit_reached)
     compat::send(

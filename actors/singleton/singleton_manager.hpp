@@ -5,6 +5,7 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -29,9 +30,12 @@ namespace caf_gossip {
 
 class singleton_manager : public caf::event_based_actor {
 public:
+  /// Publishes the running actor with its name and interface.
+  using publisher = std::function<expected<void>(const caf::actor&)>;
+
   singleton_manager(caf::actor_config& cfg, std::string name, fenced_singleton_factory make,
                     const singleton_options& how, const caf_gossip::config& settings,
-                    event_stream_actor_handle events);
+                    event_stream_actor_handle events, publisher publish);
 
   void on_exit() override;
   [[nodiscard]] const char* name() const override { return "caf_gossip.singleton_manager"; }
@@ -58,6 +62,7 @@ private:
   const event_stream_actor_handle stream_;
   const std::string name_;
   const fenced_singleton_factory make_;
+  const publisher publish_;
   singleton_rule rule_;
   const std::chrono::milliseconds lease_duration_;
   lease_rule lease_;

@@ -15,6 +15,7 @@
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/calls/call_retrier.hpp"
+#include "actors/entities/calls/entity_ref.hpp"
 #include "actors/entities/calls/transaction_request.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/entity_types.hpp"
@@ -181,6 +182,9 @@ caf::strong_actor_ptr detail::make_keyed_handle(const caf::strong_actor_ptr& tar
                                                 const once_options& options) {
   if (!target)
     return nullptr;
+  if (const auto* binding = entity_binding_of(target))
+    return make_entity_ref({make_keyed_handle(binding->entities, std::move(key), options),
+                            binding->id, binding->make_interface});
   const auto* keyed = dynamic_cast<const keyed_handle*>(target->get());
   auto result = keyed != nullptr ? keyed->target() : keyed_target{entity_types::region_of(target)};
   if (key)

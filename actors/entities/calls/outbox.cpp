@@ -14,7 +14,9 @@ namespace {
 expected<row_id> durable_receiver(shard_region& senders, const detail::durable_send& message) {
   const auto receivers = entity_types::region_of(message.receivers);
   if (!receivers)
-    return fail(errc::invalid_argument, "its handle must come from `entities` on this node");
+    return fail(
+        errc::invalid_argument,
+        "its handle must come from `entities` on this node, not from `once` or `entity_ref`");
   if (receivers.get() != &senders) {
     const auto database = receivers->storage().inbox_database();
     if (!database)

@@ -20,6 +20,7 @@
 #include "caf_gossip/actor_handles.hpp"
 #include "caf_gossip/any_actor.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/durations.hpp"
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/routing.hpp"
@@ -84,6 +85,11 @@ public:
     });
   }
 
+  template <class Handle = caf::actor, detail::fine_duration Timespan>
+  [[nodiscard]] expected<Handle> await(std::string_view name, Timespan limit) const {
+    return await<Handle>(name, to_milliseconds(limit));
+  }
+
   /// Waits until so many actors have this name. Errors: timeout, saying how many there are.
   [[nodiscard]] expected<void> await_actors(std::string_view name, std::size_t count,
                                             std::chrono::milliseconds limit) const;
@@ -119,6 +125,19 @@ public:
     return make_router(name, std::move(preference.policy), limits, true);
   }
 
+  /// Both with a typed handle. The router uses only the actors that are published with the messages
+  /// of `Handle`. Errors: also wrong_interface, if actors have the name and none of them fits.
+  template <detail::actor_handle Handle>
+  [[nodiscard]] expected<Handle> router(const std::string& name, routing_policy policy = {},
+                                        const routing_limits& limits = {}) const {
+    return typed_router<Handle>(name, std::move(policy), limits, false);
+  }
+  template <detail::actor_handle Handle, std::same_as<prefer_zone> Preference>
+  [[nodiscard]] expected<Handle> router(const std::string& name, Preference preference,
+                                        const routing_limits& limits = {}) const {
+    return typed_router<Handle>(name, std::move(preference.policy), limits, true);
+  }
+
   /// Offers to run the one actor of this name, and returns an actor that forwards to it, wherever
   /// it runs. All nodes that may run it make this call, once. The one that was admitted first
   /// runs it; the next one when that is gone (singleton.hpp). Errors: invalid_argument.
@@ -134,6 +153,28 @@ public:
       [[nodiscard]] expected<caf::actor> singleton(const std::string& name, Make make,
                                                    const singleton_options& options) {
     return add_singleton(name, std::move(make), options, true);
+  }
+
+  /// Both for a factory that returns a typed handle. The actor is published with that interface.
+  /// The result is an `expected` of that handle, or of `Handle` if one is named.
+  template <class Handle = void, detail::typed_singleton_factory Make>
+  [[nodiscard]] auto singleton(const std::string& name, Make make,
+                               const singleton_options& options = {}) {
+    using spawned = detail::singleton_handle<Make>;
+    using result = std::conditional_t<std::is_void_v<Handle>, spawned, Handle>;
+    static_assert(
+        std::is_convertible_v<spawned, result>,
+        "the factory of singleton<Handle> must return an actor with the messages of Handle");
+    auto untyped = [make = std::move(make)](caf::actor_system& sys,
+                                            [[maybe_unused]] fencing_token token) mutable {
+      if constexpr (detail::takes_token<Make>)
+        return caf::actor_cast<caf::actor>(make(sys, token));
+      else
+        return caf::actor_cast<caf::actor>(make(sys));
+    };
+    return add_singleton(name, std::move(untyped), options, detail::takes_token<Make>,
+                         wanted<spawned>(), wanted<result>())
+        .map([](const caf::actor& proxy) { return caf::actor_cast<result>(proxy); });
   }
 
   /// Runs its share of the actors that exist once for each identity: `make(self, identity)` returns
@@ -156,6 +197,22 @@ public:
                                                                   Make make,
                                                                   const entity_options& how = {}) {
     return host_entities<Key>(kind, std::move(make), how);
+  }
+  /// The same for `caf::actor_from_state`, with further arguments for the state's constructor. They
+  /// are stored once, and all activations get them as const references, on any thread.
+  template <class Key, entity_factory Make, class Argument, class... Arguments>
+  [[nodiscard]] auto entities(const std::string& type, Make, const entity_options& options,
+                              Argument first, Arguments... rest) {
+    return host_entities<Key>(
+        type, detail::argument_binder<Key, Make>::bind(std::move(first), std::move(rest)...),
+        options);
+  }
+  template <class Key, entity_factory Make, detail::constructor_argument Argument,
+            class... Arguments>
+  [[nodiscard]] auto entities(const std::string& type, Make make, Argument first,
+                              Arguments... rest) {
+    return entities<Key>(type, std::move(make), entity_options{}, std::move(first),
+                         std::move(rest)...);
   }
   /// Only talks to those that other members run. `Handle` is that of one entity. Errors:
   /// invalid_argument; wrong_interface, if hosts are known already.
@@ -192,6 +249,13 @@ public:
         .map([](const caf::strong_actor_ptr& who) { return caf::actor_cast<Handle>(who); });
   }
 
+  template <class Handle = caf::actor, detail::fine_duration Timespan>
+  [[nodiscard]] expected<Handle> spawn_on(const node_id& member, const std::string& type,
+                                          const caf::message& arguments, const std::string& name,
+                                          Timespan limit) {
+    return spawn_on<Handle>(member, type, arguments, name, to_milliseconds(limit));
+  }
+
   [[nodiscard]] caf_gossip::actor_metrics actor_metrics() const;
 
   /// The same calls as messages, for actors.
@@ -203,12 +267,21 @@ protected:
 
 private:
   [[nodiscard]] expected<caf::actor> make_router(const std::string& name, routing_policy policy,
-                                                 const routing_limits& limits,
-                                                 bool prefers_zone) const;
-  [[nodiscard]] expected<caf::actor> add_singleton(const std::string& name,
-                                                   fenced_singleton_factory make,
-                                                   const singleton_options& options,
-                                                   bool needs_token);
+                                                 const routing_limits& limits, bool prefers_zone,
+                                                 const actor_interface& interface = {}) const;
+  template <class Handle>
+  expected<Handle> typed_router(const std::string& name, routing_policy policy,
+                                const routing_limits& limits, bool prefers_zone) const {
+    if (auto found = find<Handle>(name);
+        detail::is_typed_handle<Handle> && !found && found.error().code == errc::wrong_interface)
+      return found;
+    return make_router(name, std::move(policy), limits, prefers_zone, wanted<Handle>())
+        .map([](const caf::actor& proxy) { return caf::actor_cast<Handle>(proxy); });
+  }
+  [[nodiscard]] expected<caf::actor>
+  add_singleton(const std::string& name, fenced_singleton_factory make,
+                const singleton_options& options, bool needs_token,
+                const actor_interface& published = {}, const actor_interface& required = {});
   template <class Key, class Make>
   auto host_entities(const std::string& name, Make make, const entity_options& options) {
     using made = entities_made_by<Key, Make>;

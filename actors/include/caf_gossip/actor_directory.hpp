@@ -15,6 +15,7 @@
 #include "caf_gossip/fields.hpp"
 #include "caf_gossip/inspect.hpp"
 #include "caf_gossip/membership/members/cause.hpp"
+#include "caf_gossip/pointer_view.hpp"
 
 namespace caf_gossip {
 
@@ -36,7 +37,9 @@ using actor_interface = std::set<std::string>;
 /// anyway.
 template <class Handle, class System>
 [[nodiscard]] actor_interface interface_of(const System& sys) {
-  if constexpr (requires { typename std::remove_pointer_t<Handle>::actor_hdl; })
+  if constexpr (detail::pointer_view<Handle>)
+    return interface_of<typename detail::self_traits<Handle>::handle>(sys);
+  else if constexpr (requires { typename std::remove_pointer_t<Handle>::actor_hdl; })
     return interface_of<typename std::remove_pointer_t<Handle>::actor_hdl>(sys);
   else
     return portable_interface(sys.template message_types<Handle>());

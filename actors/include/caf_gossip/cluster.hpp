@@ -24,6 +24,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/consensus_handle.hpp"
+#include "caf_gossip/durations.hpp"
 #include "caf_gossip/entity_inspection.hpp"
 #include "caf_gossip/event_selection.hpp"
 #include "caf_gossip/inspect.hpp"
@@ -91,12 +92,20 @@ public:
   /// `autostart` has begun to start the node, the first call joins that start and returns its
   /// result. Errors: already_started, invalid_config, network_error.
   [[nodiscard]] expected<void> start(std::chrono::milliseconds limit);
+  template <detail::fine_duration Timespan>
+  [[nodiscard]] expected<void> start(Timespan limit) {
+    return start(to_milliseconds(limit));
+  }
   [[nodiscard]] expected<void> start() override { return start(std::chrono::seconds{15}); }
 
   /// Leaves the cluster gracefully, within `shutdown-timeout`. A later `start` begins a new
   /// incarnation. Errors: not_started, already_stopped, invalid_state if entity states were neither
   /// migrated nor saved, and timeout if the shutdown is still in progress after `limit`.
   expected<void> stop(std::chrono::milliseconds limit);
+  template <detail::fine_duration Timespan>
+  expected<void> stop(Timespan limit) {
+    return stop(to_milliseconds(limit));
+  }
   /// Waits for as long as the settings allow the shutdown to take, and for at least 30 s.
   expected<void> stop() override;
 

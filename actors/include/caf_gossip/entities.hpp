@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <tuple>
 #include <type_traits>
 #include <utility>
 
@@ -24,6 +25,8 @@
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entity_options.hpp"
+#include "caf_gossip/entity_ref.hpp"
+#include "caf_gossip/pointer_view.hpp"
 #include "caf_gossip/state_declaration.hpp"
 #include "caf_gossip/state_versions.hpp"
 #include "caf_gossip/typed_state.hpp"
@@ -233,6 +236,21 @@ protected:
 
 #endif
 
+namespace detail {
+
+struct with_self {};
+
+/// The state has constructors with and without `self`, and CAF 1.x would choose the second. A
+/// parameter that takes any pointer, such as a `bool`, is no `self`.
+template <class State, class Actor, class... Arguments>
+concept needs_self =
+    CAF_GOSSIP_CAF_1 == 1
+    && std::is_constructible_v<
+        State,
+        Arguments...> && !std::is_aggregate_v<State> && std::is_constructible_v<State, Actor*, Arguments...> && !std::is_constructible_v<State, with_self*, Arguments...>;
+
+} // namespace detail
+
 /// `Actor` is a `caf::stateful_actor`.
 template <class Actor, class Key, class Make>
 class entity final : public entity_base<Actor>, public entity_body {
@@ -244,6 +262,13 @@ public:
       : entity_base<Actor>(cfg, std::forward<Arguments>(arguments)...),
         make_(std::move(make)),
         home_(std::move(home)) {}
+
+  /// The same with `self` in front of the `arguments`.
+  template <class... Arguments>
+  entity(caf::actor_config& cfg, detail::with_self, Make make, std::shared_ptr<entity_home> home,
+         Arguments&&... arguments)
+      : entity(cfg, std::move(make), std::move(home), static_cast<Actor*>(this),
+               std::forward<Arguments>(arguments)...) {}
 
   /// CAF lets an actor keep its worker until its mailbox is empty. An entity yields after a time
   /// slice, so that a backlog starves neither other actors nor the library's timers.
@@ -379,14 +404,18 @@ struct checked_factory<Key, Make, factory_fault::none> {
   static expected<entity_kind_type> type(caf::actor_system& in, const std::string& name, Make make,
                                          const entity_options& options) {
     const auto spawn = [make = std::move(make)](caf::actor_system& sys,
-                                                std::shared_ptr<entity_home> home) {
-      constexpr auto lazily = caf::hidden + caf::lazy_init;
-      if constexpr (requires { requires Make::passes_key; })
-        return caf::actor_cast<caf::strong_actor_ptr>(sys.spawn<entity<actor, Key, Make>, lazily>(
-            make, home, from_bytes<Key>(home->identity()).value_or(Key{})));
+                                                const std::shared_ptr<entity_home>& home) {
+      const auto spawn_with = [&](const auto&... arguments) {
+        if constexpr (requires { requires Make::passes_key; })
+          return spawn_entity(sys, make, home, from_bytes<Key>(home->identity()).value_or(Key{}),
+                              arguments...);
+        else
+          return spawn_entity(sys, make, home, arguments...);
+      };
+      if constexpr (requires { make.constructor_arguments; })
+        return std::apply(spawn_with, *make.constructor_arguments);
       else
-        return caf::actor_cast<caf::strong_actor_ptr>(
-            sys.spawn<entity<actor, Key, Make>, lazily>(make, std::move(home)));
+        return spawn_with();
     };
     return declare_state<state_of_actor<actor>>({.key_of = identity_in<Key>,
                                                  .interface = interface_of<handle>(in),
@@ -395,6 +424,21 @@ struct checked_factory<Key, Make, factory_fault::none> {
                                                  .print_key = print_key<Key>,
                                                  .is_key = is_key_of<Key>},
                                                 name, options);
+  }
+
+private:
+  template <class... Arguments>
+  static caf::strong_actor_ptr spawn_entity(caf::actor_system& sys, const Make& make,
+                                            const std::shared_ptr<entity_home>& home,
+                                            Arguments&&... arguments) {
+    using spawned = entity<actor, Key, Make>;
+    constexpr auto lazily = caf::hidden + caf::lazy_init;
+    if constexpr (detail::needs_self<state_of_actor<actor>, actor, Arguments...>)
+      return caf::actor_cast<caf::strong_actor_ptr>(sys.spawn<spawned, lazily>(
+          detail::with_self{}, make, home, std::forward<Arguments>(arguments)...));
+    else
+      return caf::actor_cast<caf::strong_actor_ptr>(
+          sys.spawn<spawned, lazily>(make, home, std::forward<Arguments>(arguments)...));
   }
 };
 
@@ -429,6 +473,39 @@ struct entities_made_by<Key, caf::actor_from_state_t<State>, void>
   }
 };
 
+namespace detail {
+
+template <class Key, class State, class... Arguments>
+struct bound_state_factory : state_factory<Key, State> {
+  using actor = typename state_factory<Key, State>::actor;
+
+  template <class... Leading>
+  static constexpr bool accepts = std::is_constructible_v<State, Leading..., const Arguments&...>;
+  static constexpr bool passes_key =
+      !std::is_aggregate_v<State> && (accepts<Key> || accepts<actor*, Key>);
+
+  static_assert(passes_key || accepts<actor*> || accepts<>,
+                "the state needs a constructor that takes `self` and the id, each optionally, and "
+                "then the further arguments of `entities`, by value or by const reference; "
+                "entity_options come before these arguments");
+  static_assert(
+      support_of_state<State>() != state_support::missing,
+      "the state has no `inspect`; add one, or derive the state from caf_gossip::transient_state");
+
+  /// Shared, because each activation has a copy of its factory.
+  std::shared_ptr<const std::tuple<Arguments...>> constructor_arguments;
+};
+
+template <class Key, class State>
+struct argument_binder<Key, caf::actor_from_state_t<State>> {
+  template <class... Arguments>
+  static bound_state_factory<Key, State, Arguments...> bind(Arguments... arguments) {
+    return {{}, std::make_shared<const std::tuple<Arguments...>>(std::move(arguments)...)};
+  }
+};
+
+} // namespace detail
+
 #endif
 
 namespace detail {
@@ -437,11 +514,37 @@ template <class Self>
 [[nodiscard]] auto request_flush(Self* self, const caf::strong_actor_ptr& barrier) {
   const auto receiver =
       caf::actor_cast<caf::typed_actor<compat::signature<caf::flush_atom>>>(barrier);
+  // The actor behind a `pointer_view` has neither `mail` nor `request`.
+  constexpr bool is_view = std::is_same_v<Self, caf::scheduled_actor>;
 #if CAF_GOSSIP_CAF_1
-  return self->mail(caf::flush_atom_v).request(receiver, caf::infinite);
+  if constexpr (is_view)
+    return caf::event_based_mail(caf::dynamically_typed{}, self, caf::flush_atom_v)
+        .request(receiver, caf::infinite);
+  else
+    return self->mail(caf::flush_atom_v).request(receiver, caf::infinite);
 #else
-  return self->request(receiver, caf::infinite, caf::flush_atom::value);
+  if constexpr (is_view) {
+    const auto id = self->new_request_id(caf::message_priority::normal);
+    if (receiver)
+      receiver->eq_impl(id, self->ctrl(), self->context(), caf::flush_atom::value);
+    else
+      self->eq_impl(id.response_id(), self->ctrl(), self->context(),
+                    caf::make_error(caf::sec::invalid_argument));
+    using response = caf::response_type_t<typename decltype(receiver)::signatures, caf::flush_atom>;
+    return caf::response_handle<Self, response, false>{id.response_id(), self};
+  } else {
+    return self->request(receiver, caf::infinite, caf::flush_atom::value);
+  }
 #endif
+}
+
+template <class Key, class Handle, class Self>
+[[nodiscard]] auto type_handle_of(Self* self) {
+  constexpr bool knows_key = !std::is_void_v<Key> || std::is_same_v<Handle, caf::actor>;
+  static_assert(knows_key, "a typed entity names its id type: entities_handle_of<Key>(self)");
+  auto* body = dynamic_cast<entity_body*>(self);
+  return caf::actor_cast<entities_handle<Key, std::conditional_t<knows_key, Handle, caf::actor>>>(
+      body != nullptr ? body->home()->type_handle() : nullptr);
 }
 
 } // namespace detail
@@ -453,13 +556,13 @@ template <class Self>
 /// is no entity, or its node has terminated.
 template <class Key = void, class Self>
 [[nodiscard]] auto entities_handle_of(Self* self) {
-  using own_handle = caf::infer_handle_from_class_t<Self>;
-  constexpr bool knows_key = !std::is_void_v<Key> || std::is_same_v<own_handle, caf::actor>;
-  static_assert(knows_key, "a typed entity names its id type: entities_handle_of<Key>(self)");
-  auto* body = dynamic_cast<entity_body*>(self);
-  return caf::actor_cast<
-      entities_handle<Key, std::conditional_t<knows_key, own_handle, caf::actor>>>(
-      body != nullptr ? body->home()->type_handle() : nullptr);
+  return detail::type_handle_of<Key, caf::infer_handle_from_class_t<Self>>(self);
+}
+
+template <class Key = void, detail::pointer_view View>
+[[nodiscard]] auto entities_handle_of(const View& self) {
+  return detail::type_handle_of<Key, typename detail::self_traits<View>::handle>(
+      self.internal_ptr());
 }
 
 /// Ends the activation and keeps its state, whereas `quit()` deletes the entity. That happens after
@@ -477,6 +580,11 @@ template <class Self>
 [[nodiscard]] auto when_durable(Self* self) {
   auto* body = dynamic_cast<entity_body*>(self);
   return detail::request_flush(self, body != nullptr ? body->durability_barrier() : nullptr);
+}
+
+template <detail::pointer_view View>
+[[nodiscard]] auto when_durable(const View& self) {
+  return when_durable(self.internal_ptr());
 }
 
 } // namespace caf_gossip

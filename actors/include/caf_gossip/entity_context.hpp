@@ -12,7 +12,9 @@
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/durations.hpp"
 #include "caf_gossip/entities.hpp"
+#include "caf_gossip/pointer_view.hpp"
 #include "caf_gossip/topic.hpp"
 
 namespace caf_gossip {
@@ -55,7 +57,7 @@ public:
 
   /// As in reminders.hpp. An error also rolls the turn back.
   template <class Value, class... Values>
-  expected<void> set_reminder(const std::string& name, std::chrono::milliseconds delay,
+  expected<void> set_reminder(const std::string& name, detail::any_duration delay,
                               const Value& first, const Values&... rest) const {
     return detail::set_reminder(self_, name, {delay}, caf::make_message(first, rest...));
   }
@@ -66,7 +68,7 @@ public:
     return detail::set_reminder(self_, name, {time, false}, caf::make_message(first, rest...));
   }
   template <class Value, class... Values>
-  expected<void> set_periodic_reminder(const std::string& name, std::chrono::milliseconds period,
+  expected<void> set_periodic_reminder(const std::string& name, detail::any_duration period,
                                        const Value& first, const Values&... rest) const {
     return detail::set_reminder(self_, name, {period, true, period},
                                 caf::make_message(first, rest...));
@@ -95,6 +97,11 @@ template <class Self>
 requires std::derived_from<Self, caf::scheduled_actor>
 [[nodiscard]] entity_context<Self> context_of(Self* self) {
   return entity_context<Self>{self};
+}
+
+template <detail::pointer_view View>
+[[nodiscard]] entity_context<caf::scheduled_actor> context_of(const View& self) {
+  return entity_context<caf::scheduled_actor>{self.internal_ptr()};
 }
 
 } // namespace caf_gossip

@@ -230,6 +230,21 @@ struct entities_made_by {
   }
 };
 
+namespace detail {
+
+template <class T>
+concept constructor_argument = !std::is_convertible_v<T&, const entity_options&>;
+
+/// entities.hpp specializes it.
+template <class Key, class Make>
+struct argument_binder {
+  static_assert(std::is_void_v<Make>,
+                "further arguments of `entities` need caf::actor_from_state and #include "
+                "<caf_gossip/entities.hpp>; a function captures its arguments");
+};
+
+} // namespace detail
+
 // -- for subscribers of events --------------------------------------------------------------------
 
 /// Is this entity in a shard that the event names? If not, this event does not concern it. `Key`

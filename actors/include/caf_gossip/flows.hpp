@@ -31,6 +31,7 @@
 
 #  include "caf_gossip/caf_error.hpp"
 #  include "caf_gossip/cluster.hpp"
+#  include "caf_gossip/pointer_view.hpp"
 
 namespace caf_gossip {
 
@@ -202,6 +203,27 @@ observe_topic(const topic_handle& topic, Self* self,
   };
   return observe_relay<T>(self, buffer_max, make_behavior,
                           [&](const caf::actor& relay) { return topic.subscribe(relay); });
+}
+
+/// The same three for a `Handle::pointer_view`.
+template <class Event, detail::pointer_view View>
+[[nodiscard]] auto observe(const cluster& node, const View& self,
+                           start_with first = start_with::live,
+                           std::size_t buffer_max = default_flow_buffer_max) {
+  return observe<Event>(node, self.internal_ptr(), first, buffer_max);
+}
+
+template <class T, detail::pointer_view View>
+[[nodiscard]] auto observe_state(const cluster& node, const View& self, const std::string& key,
+                                 start_with first = start_with::live,
+                                 std::size_t buffer_max = default_flow_buffer_max) {
+  return observe_state<T>(node, self.internal_ptr(), key, first, buffer_max);
+}
+
+template <class T, detail::pointer_view View>
+[[nodiscard]] auto observe_topic(const topic_handle& topic, const View& self,
+                                 std::size_t buffer_max = default_flow_buffer_max) {
+  return observe_topic<T>(topic, self.internal_ptr(), buffer_max);
 }
 
 } // namespace caf_gossip

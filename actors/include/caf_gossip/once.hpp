@@ -11,15 +11,16 @@
 #include <caf/fwd.hpp>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/durations.hpp"
 
 namespace caf_gossip {
 
 struct once_options {
   /// A request is retried for this long. Give the request itself a longer timeout.
-  std::chrono::milliseconds retry_for{std::chrono::seconds{30}};
+  detail::any_duration retry_for{std::chrono::seconds{30}};
   /// How long the store remembers a key: by default 10 minutes if generated, 24 hours if chosen.
   /// It must exceed `retry_for`.
-  std::optional<std::chrono::milliseconds> key_lifetime{};
+  std::optional<detail::any_duration> key_lifetime{};
 };
 
 namespace detail {
@@ -45,8 +46,8 @@ template <class Handle>
 } // namespace detail
 
 /// Returns a handle that gives each request a new idempotency key, and retries it after failures of
-/// the network, the hosts and the store. `target` comes from this node's `entities` or
-/// `transaction`. After a wrong use each request fails with `invalid_argument`.
+/// the network, the hosts and the store. `target` comes from this node's `entities`, `entity_ref`
+/// or `transaction`. After a wrong use each request fails with `invalid_argument`.
 template <class Handle>
 [[nodiscard]] Handle once(const Handle& target, const once_options& options = {}) {
   return detail::with_key(target, std::nullopt, options);

@@ -19,6 +19,7 @@
 #include <caf/scheduled_actor.hpp>
 
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/durations.hpp"
 #include "caf_gossip/entities.hpp"
 
 namespace caf_gossip {
@@ -56,6 +57,20 @@ void set_periodic_reminder(caf::scheduled_actor* self, const std::string& name,
   set_reminder_message(
       self, name, period, true, period,
       caf::make_message(std::forward<Value>(first), std::forward<Values>(rest)...));
+}
+
+/// The same two with a `caf::timespan`.
+template <detail::fine_duration Timespan, class... Values>
+void set_reminder(caf::scheduled_actor* self, const std::string& name, Timespan delay,
+                  Values&&... values) {
+  caf_gossip::set_reminder(self, name, to_milliseconds(delay), std::forward<Values>(values)...);
+}
+
+template <detail::fine_duration Timespan, class... Values>
+void set_periodic_reminder(caf::scheduled_actor* self, const std::string& name, Timespan period,
+                           Values&&... values) {
+  caf_gossip::set_periodic_reminder(self, name, to_milliseconds(period),
+                                    std::forward<Values>(values)...);
 }
 
 /// Returns whether there was such a reminder.

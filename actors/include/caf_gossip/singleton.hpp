@@ -4,6 +4,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <type_traits>
 
 #include <caf/actor.hpp>
 #include <caf/fwd.hpp>
@@ -21,6 +22,30 @@ using singleton_factory = std::function<caf::actor(caf::actor_system&)>;
 /// The same for a singleton with a lease. Each later holder gets a higher token, so a resource that
 /// rejects tokens below the highest one it has seen is safe from a former holder.
 using fenced_singleton_factory = std::function<caf::actor(caf::actor_system&, fencing_token)>;
+
+namespace detail {
+
+template <class Handle>
+inline constexpr bool is_typed_handle = false;
+template <class... Signatures>
+inline constexpr bool is_typed_handle<caf::typed_actor<Signatures...>> = true;
+
+template <class Handle>
+concept actor_handle = is_typed_handle<Handle> || std::is_same_v<Handle, caf::actor>;
+
+template <class Make>
+inline constexpr bool takes_token = !std::is_invocable_v<Make&, caf::actor_system&>;
+
+/// What a factory returns.
+template <class Make>
+using singleton_handle = std::remove_cvref_t<typename std::conditional_t<
+    takes_token<Make>, std::invoke_result<Make&, caf::actor_system&, fencing_token>,
+    std::invoke_result<Make&, caf::actor_system&>>::type>;
+
+template <class Make>
+concept typed_singleton_factory = is_typed_handle<singleton_handle<Make>>;
+
+} // namespace detail
 
 struct singleton_options {
   /// The next member starts its actor when the last one has been gone for this long, and when the

@@ -15,6 +15,7 @@
 
 #include "caf_gossip/any_actor.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/durations.hpp"
 #include "caf_gossip/start_with.hpp"
 #include "caf_gossip/state/gossiper_interface.hpp"
 #include "caf_gossip/state/liveness/member_heartbeat.hpp"
@@ -55,6 +56,10 @@ public:
   /// for less than 1 ms.
   [[nodiscard]] expected<void> set_state(std::string_view key, byte_buffer value,
                                          std::chrono::milliseconds ttl);
+  template <detail::fine_duration Timespan>
+  [[nodiscard]] expected<void> set_state(std::string_view key, byte_buffer value, Timespan ttl) {
+    return set_state(key, std::move(value), to_milliseconds(ttl));
+  }
   /// Removes a value of this node, or a whole map. Removing what is not there changes nothing.
   [[nodiscard]] expected<void> remove_state(std::string_view key);
   /// What one member has. Errors: unknown_authority (no such member), state_not_found.

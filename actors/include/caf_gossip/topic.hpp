@@ -10,6 +10,7 @@
 
 #include "caf_gossip/any_actor.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/pointer_view.hpp"
 
 namespace caf_gossip {
 
@@ -39,13 +40,15 @@ public:
   /// keep subscriptions.
   template <class Actor>
   [[nodiscard]] expected<void> subscribe(const Actor& subscriber) const {
-    return set_subscribed(subscriber, std::is_pointer_v<Actor>, true);
+    return set_subscribed(subscriber, std::is_pointer_v<Actor> || detail::pointer_view<Actor>,
+                          true);
   }
 
   /// Messages that are already under way to the subscriber still arrive. Errors: invalid_argument.
   template <class Actor>
   expected<void> unsubscribe(const Actor& subscriber) const {
-    return set_subscribed(subscriber, std::is_pointer_v<Actor>, false);
+    return set_subscribed(subscriber, std::is_pointer_v<Actor> || detail::pointer_view<Actor>,
+                          false);
   }
 
   friend bool operator==(const topic_handle&, const topic_handle&) = default;

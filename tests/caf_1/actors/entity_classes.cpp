@@ -1,15 +1,21 @@
 // Entities from `caf::actor_from_state`, and entities with flows.
+#include <algorithm>
 #include <cstddef>
 #include <memory>
 #include <string>
 #include <type_traits>
+#include <utility>
+#include <vector>
 
 #include <boost/test/unit_test.hpp>
 #include <caf/actor_from_state.hpp>
+#include <caf/policy/select_all.hpp>
 #include <caf/scheduled_actor/flow.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
 #include "caf_gossip/entities.hpp"
+#include "caf_gossip/flows.hpp"
+#include "caf_gossip/read_only.hpp"
 #include "test_seam/types.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/table_store.hpp"
@@ -59,6 +65,27 @@ struct typed_tally : tally {
   tally_actor::behavior_type make_behavior() { return {make_handler()}; }
 };
 
+struct with_optional_self : tally {
+  with_optional_self() = default;
+  explicit with_optional_self(caf::event_based_actor* self) : tally{self != nullptr ? 9 : 0} {}
+};
+
+struct with_arguments : tally {
+  with_arguments(tally_actor::pointer_view view, int id, const std::unique_ptr<int>& offset)
+      : tally{id + *offset}, self(view) {}
+
+  tally_actor::behavior_type make_behavior() {
+    const auto node = cluster::of(self->system());
+    observe_topic<int>(node.topic("amounts").value(), self).for_each([this](int amount) {
+      total += amount;
+    });
+    return {read_only(
+        self, [](const with_arguments& state, int) { return 100 * state.key + state.total; })};
+  }
+
+  tally_actor::pointer_view self;
+};
+
 /// Its flows change the state after the handler has returned.
 struct flowing : tally {
   explicit flowing(caf::event_based_actor* actor) : self(actor) {}
@@ -104,6 +131,41 @@ BOOST_AUTO_TEST_CASE(get_what_their_constructor_takes_and_are_loaded_before_thei
   BOOST_TEST(after_passivation<with_key>("key") == 723);
   BOOST_TEST(after_passivation<with_self>("self") == 923);
   BOOST_TEST(after_passivation<with_both>("both") == 823);
+}
+
+BOOST_AUTO_TEST_CASE(get_self_despite_a_default_constructor) {
+  BOOST_TEST(after_passivation<with_optional_self>("optional") == 923);
+}
+
+BOOST_AUTO_TEST_CASE(get_further_arguments_at_each_activation) {
+  const auto typed = facade(0)
+                         .entities<int>("typed", caf::actor_from_state<with_arguments>,
+                                        {.idle = 1h}, std::make_unique<int>(2))
+                         .value();
+  const auto without_id =
+      facade(0).entities<int>("plain", caf::actor_from_state<with_both>, 4).value();
+  world.advance(1s);
+  BOOST_TEST(nodes[0]->ask<int>(without_id, 7, 0).value() == 500);
+  BOOST_TEST(nodes[0]->ask<int>(typed, 1, 0).value() == 300);
+  BOOST_TEST(nodes[0]->ask<int>(typed, 7, 0).value() == 900);
+  facade(0).topic("amounts")->publish(5);
+  world.settle();
+  BOOST_TEST(nodes[0]->ask<int>(typed, 7, 0).value() == 905);
+}
+
+BOOST_AUTO_TEST_CASE(respond_to_a_fan_out_request) {
+  const auto tallies = host<typed_tally>(0, "typed");
+  (void)host<typed_tally>(1, "typed");
+  std::vector<int> responses;
+  spawn_role(nodes[0]->sys(), [&](caf::event_based_actor* self) {
+    const std::vector<tally_actor> all{entity_ref(tallies, 1), entity_ref(tallies, 2),
+                                       entity_ref(tallies, 3)};
+    self->fan_out_request<caf::policy::select_all>(all, caf::infinite, 4)
+        .then([&](std::vector<int> values) { responses = std::move(values); });
+  });
+  world.advance(1s);
+  std::ranges::sort(responses);
+  BOOST_TEST((responses == std::vector{104, 204, 304}));
 }
 
 BOOST_AUTO_TEST_CASE(may_be_typed_and_migrate_with_their_state) {

@@ -1,0 +1,43 @@
+/// Converts `caf::timespan` to the library's resolution of one millisecond.
+#pragma once
+
+#include <chrono>
+#include <concepts>
+
+namespace caf_gossip {
+
+/// Rounds away from zero, so that no timer is early and only zero gives zero. The largest value,
+/// which is `caf::infinite` with CAF 1.x, stays the largest.
+[[nodiscard]] constexpr std::chrono::milliseconds to_milliseconds(std::chrono::nanoseconds span) {
+  if (span == std::chrono::nanoseconds::max())
+    return std::chrono::milliseconds::max();
+  return span.count() < 0 ? std::chrono::floor<std::chrono::milliseconds>(span)
+                          : std::chrono::ceil<std::chrono::milliseconds>(span);
+}
+
+namespace detail {
+
+/// A duration that `std::chrono` does not convert to milliseconds implicitly.
+template <class T>
+concept fine_duration = std::convertible_to<T, std::chrono::nanoseconds> && !std::convertible_to<
+    T, std::chrono::milliseconds>;
+
+/// Milliseconds that also convert from `caf::timespan`.
+struct any_duration : std::chrono::milliseconds {
+  constexpr any_duration() : std::chrono::milliseconds(0) {}
+  template <class Rep, class Period>
+  constexpr any_duration(std::chrono::duration<Rep, Period> span)
+      : std::chrono::milliseconds(rounded(span)) {}
+
+private:
+  static constexpr std::chrono::milliseconds rounded(std::chrono::milliseconds span) {
+    return span;
+  }
+  static constexpr std::chrono::milliseconds rounded(fine_duration auto span) {
+    return to_milliseconds(span);
+  }
+};
+
+} // namespace detail
+
+} // namespace caf_gossip
