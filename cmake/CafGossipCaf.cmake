@@ -3,6 +3,10 @@
 find_package(CAF REQUIRED)
 
 set(select_caf "Select another installation with -DCMAKE_PREFIX_PATH=<prefix> in a new build directory.")
+if(CAF_DEVELOPMENT_BRANCH)
+  message(FATAL_ERROR "Found CAF's development branch, which calls itself ${CAF_VERSION} but has another API; "
+                      "expected a release from 1.1 on, the branch release/1, or 0.17.6. ${select_caf}")
+endif()
 # The installed package accepts a CAF from CAF_GOSSIP_CAF_MIN up to, but without, CAF_GOSSIP_CAF_END.
 if(CAF_VERSION VERSION_GREATER_EQUAL 1.1 AND CAF_VERSION VERSION_LESS 2)
   set(CAF_GOSSIP_CAF_1 1)

@@ -1,7 +1,8 @@
 # Finds the C++ Actor Framework: by its package configuration, which CAF 1.x has, or else by its files,
 # for Debian's CAF 0.17. A CAF::core that the project has defined already is kept.
 #
-# Defines CAF_VERSION, CAF::core, and CAF::io if the same installation has it.
+# Defines CAF_VERSION, CAF::core, and CAF::io if the same installation has it. CAF_DEVELOPMENT_BRANCH
+# is true for CAF's branch main, which has the version number of a 1.x release but another API.
 
 # Sets CAF_VERSION if these include directories hold CAF's headers.
 function(_caf_read_version directories)
@@ -24,6 +25,21 @@ function(_caf_read_version directories)
         return()
       endif()
     endforeach()
+  endforeach()
+endfunction()
+
+# Every CAF 1.x has resumable::resume_result, on which our schedulers depend.
+function(_caf_detect_development_branch directories)
+  list(TRANSFORM directories REPLACE "^\\$<BUILD_INTERFACE:(.*)>$" "\\1")
+  set(CAF_DEVELOPMENT_BRANCH FALSE PARENT_SCOPE)
+  foreach(directory IN LISTS directories)
+    if(CAF_VERSION MATCHES "^1\\." AND EXISTS "${directory}/caf/resumable.hpp")
+      file(STRINGS "${directory}/caf/resumable.hpp" lines REGEX "resume_result")
+      if(NOT lines)
+        set(CAF_DEVELOPMENT_BRANCH TRUE PARENT_SCOPE)
+      endif()
+      return()
+    endif()
   endforeach()
 endfunction()
 
@@ -65,6 +81,7 @@ if(TARGET CAF::core)
   set(CAF_CORE_TARGET CAF::core)
   get_target_property(CAF_INCLUDE_DIRS CAF::core INTERFACE_INCLUDE_DIRECTORIES)
   _caf_read_version("${CAF_INCLUDE_DIRS}")
+  _caf_detect_development_branch("${CAF_INCLUDE_DIRS}")
 endif()
 
 include(FindPackageHandleStandardArgs)

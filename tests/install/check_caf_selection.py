@@ -45,6 +45,7 @@ def caf_files(work, version):
     prefix = work / f"files-{version}"
     write(prefix / "include/caf/actor_system.hpp", "")
     write(prefix / "include/caf/detail/build_config.hpp", f'#define CAF_VERSION 0100\n#define CAF_VERSION_STR "{version}"\n')
+    write(prefix / "include/caf/resumable.hpp", "resume_result resume();\n")
     write(prefix / "lib/libcaf_core.so", "")
     return prefix
 
@@ -72,6 +73,9 @@ def main(source, build_dir, cxx, built_with, work):
     check(part, [caf_package(work, "1.1.0")], False, "Found CAF 1.1.0, but this build requires CAF 0.17.x",
           "-DCAF_GOSSIP_REQUIRE_CAF=0.17")
     check(part, [caf_package(work, "1.1.0")], False, "expected 1, 0.17 or nothing", "-DCAF_GOSSIP_REQUIRE_CAF=2")
+    development = caf_files(work / "development", "1.1.0")
+    write(development / "include/caf/resumable.hpp", "void resume();\n")
+    check(part, [development], False, "Found CAF's development branch")
     # The caf_io of another installation is never taken.
     write(work / "other/lib/libcaf_io.so", "")
     check(part, [caf_package(work, "1.2.0"), work / "other"], True, WITHOUT_IO)
@@ -83,6 +87,7 @@ def main(source, build_dir, cxx, built_with, work):
     for version in "0.17.6" if built_with.startswith("1.") else "1.1.0", "1.0.2", "2.0.0":
         check(package, [installed, caf_package(work, version)], False,
               f"caf_gossip was built for CAF {built_with}, but found CAF {version}")
+    check(package, [installed, development], False, "Found CAF's development branch")
     prefixes = [installed, caf_package(work, built_with)]
     check(package, prefixes, True, WITHOUT_IO)
     check("find_package(caf_gossip REQUIRED COMPONENTS remote)", prefixes, False, "needs a CAF with caf_io")
