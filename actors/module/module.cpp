@@ -20,8 +20,10 @@
 #include "actors/links/relay/relay_router.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/log/event_writer.hpp"
+#include "actors/module/config_file.hpp"
 #include "actors/module/exit_watchdog.hpp"
 #include "actors/module/options.hpp"
+#include "actors/module/settings_audit.hpp"
 #include "actors/module/threading.hpp"
 #include "actors/node/directory_actor.hpp"
 #include "actors/saved_state/voter_file.hpp"
@@ -248,12 +250,13 @@ cluster_module* cluster_module::of(caf::actor_system& sys) {
 
 void cluster_module::init(caf::actor_system_config& cfg) {
   bind(cfg, topics_);
-  merge_repeated_lists(cfg, process_command_line()); // for programs that use CAF's own parser
-  settings_ = check_nothing_lost(cfg).and_then([&] {
-    return read_config(cfg).map_error([&](const error& why) { return with_line(cfg, why); });
-  });
-  for (const auto& warning : earlier_names(cfg))
+  auto audited = audit_settings(cfg, process_command_line());
+  settings_ = std::move(audited.settings);
+  for (const auto& warning : audited.warnings)
     std::cerr << "caf_gossip: " << warning << '\n';
+  if (settings_ && !settings_->admin_address.empty() && !settings_->admin_token_file.empty())
+    if (const auto token = read_token(settings_->admin_token_file); !token)
+      settings_ = tl::unexpected{with_line(cfg, token.error())};
   if (settings_ && !settings_->state_dir.empty())
     recall_last_run();
   if (settings_ && settings_->node_id.empty())
@@ -365,6 +368,8 @@ void cluster_module::spawn_actors(const config& cfg) {
 
 void cluster_module::open_admin(const config& cfg) {
   admin_ = open_admin_endpoint(system_, cfg, state_, counter_, entities_, directory_->wire());
+  if (!admin_ && cfg.log_file.empty())
+    std::cerr << "caf_gossip: running without the admin endpoint: " << admin_.error().text << '\n';
   if (!admin_)
     return report(admin_.error());
   add_listener(std::exchange(admin_->keeper, nullptr));
@@ -372,8 +377,10 @@ void cluster_module::open_admin(const config& cfg) {
 
 void cluster_module::open_log(const config& cfg) {
   auto opened = line_output::open(cfg.log_file, cfg.log_format == "json");
-  if (!opened)
+  if (!opened) {
+    std::cerr << "caf_gossip: running without a log: " << opened.error().text << '\n';
     return report(opened.error());
+  }
   // Not on the service thread: a write to a file blocks while its disk hangs.
   add_listener(
       spawn_blocking(system_, event_writer, std::make_shared<line_output>(std::move(*opened))));

@@ -2,12 +2,8 @@
 
 #include <algorithm>
 #include <chrono>
-#include <filesystem>
 #include <iostream>
 #include <iterator>
-#include <limits>
-#include <map>
-#include <numeric>
 #include <optional>
 #include <sstream>
 #include <string>
@@ -28,6 +24,8 @@
 #include <caf/sec.hpp>
 #include <caf/settings.hpp>
 
+#include "actors/module/config_file.hpp"
+#include "actors/module/option_names.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/config/settings_file.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -42,79 +40,8 @@ namespace {
 
 using compat::view;
 
-/// Gives access to the options of a configuration whose class is not ours.
-struct config_access : caf::actor_system_config {
-  static const caf::config_option_set& options(const caf::actor_system_config& cfg) {
-    return cfg.*(&config_access::custom_options_);
-  }
-  static caf::config_option_set& options(caf::actor_system_config& cfg) {
-    return cfg.*(&config_access::custom_options_);
-  }
-};
-
 auto refuse(std::string why) {
   return fail(errc::invalid_config, std::move(why));
-}
-
-bool is_declared_group(const caf::actor_system_config& cfg, std::string_view group) {
-  const auto& options = config_access::options(cfg);
-  return std::any_of(options.begin(), options.end(),
-                     [&](const auto& option) { return option.category() == view(group); });
-}
-
-/// Returns an option that the program has declared, nullptr when there is none.
-const caf::config_option* find_option(const caf::actor_system_config& cfg, std::string_view group,
-                                      std::string_view name) {
-  return config_access::options(cfg).qualified_name_lookup(view(group), view(name));
-}
-
-// -- names that somebody got wrong ----------------------------------------------------------------
-
-/// So many errors in a word of this length still look like that word.
-constexpr std::size_t errors_forgiven(std::size_t length) {
-  return std::max<std::size_t>(2, length / 4);
-}
-
-std::string full(std::string_view name) {
-  return std::string{settings_group}.append(".").append(name);
-}
-
-/// Returns how many characters must be inserted, removed, replaced or exchanged with their
-/// neighbour to make `to` of `from` (optimal string alignment distance).
-std::size_t typing_errors(std::string_view from, std::string_view to) {
-  // Rows of the table of distances between the beginnings of both.
-  std::vector<std::size_t> before_last;
-  std::vector<std::size_t> last(to.size() + 1);
-  std::iota(last.begin(), last.end(), std::size_t{0});
-  for (std::size_t i = 1; i <= from.size(); ++i) {
-    std::vector<std::size_t> now(to.size() + 1, i);
-    for (std::size_t k = 1; k <= to.size(); ++k) {
-      const std::size_t replaced = from[i - 1] == to[k - 1] ? 0 : 1;
-      now[k] = std::min({last[k] + 1, now[k - 1] + 1, last[k - 1] + replaced});
-      if (i > 1 && k > 1 && from[i - 1] == to[k - 2] && from[i - 2] == to[k - 1])
-        now[k] = std::min(now[k], before_last[k - 2] + 1);
-    }
-    before_last = std::exchange(last, std::move(now));
-  }
-  return last.back();
-}
-
-/// Says what is wrong with the name of a setting that does not exist, given without its group:
-/// which one was probably meant, or which there are.
-std::string unknown_setting(std::string_view name) {
-  std::string_view nearest;
-  auto fewest = std::numeric_limits<std::size_t>::max();
-  std::string names;
-  for (const auto& what : all_settings()) {
-    names.append(names.empty() ? "" : ", ").append(what.name);
-    if (const auto errors = typing_errors(name, what.name); errors < fewest) {
-      fewest = errors;
-      nearest = what.name;
-    }
-  }
-  auto text = "unknown setting " + full(name) + "; ";
-  return fewest <= errors_forgiven(name.size()) ? text + "did you mean " + full(nearest) + "?"
-                                                : text + "the settings are " + names;
 }
 
 // -- declaring ----------------------------------------------------------------------------------
@@ -234,6 +161,10 @@ auto wrong_type(const setting& what, const Field& field, const std::string& writ
       duration_problem(written.substr(written.starts_with('"') ? 1 : 0, written.rfind('"') - 1));
   if (time_field<Field> && !problem.empty())
     text += "; " + problem;
+  else if (
+      std::is_integral_v<
+          Field> && !std::is_same_v<Field, bool> && written.find_first_of(".,") != std::string::npos)
+    text += "; write an integer without '.' or ','";
   else if (!word<Field> && written.find('"') == std::string::npos)
     text += "; strings need double quotes";
   return refuse(std::move(text));
@@ -292,7 +223,7 @@ std::string description(const setting& what, const auto& value) {
 void add_to_short_help(caf::config_option_set& options, const config& defaults) {
   for_each_setting(defaults, [&]<class Field>(const setting& what, const Field& value) {
     if (what.section == setting_section::everyday)
-      options.add(lenient<Field>("global", full(what.name), description(what, value)));
+      options.add(lenient<Field>("global", full_setting_name(what.name), description(what, value)));
   });
   options.add(lenient<std::string>("global", "gossip.*", "See --long-help for all settings"));
 }
@@ -310,7 +241,7 @@ std::string settings_help(bool is_long, const config& defaults) {
       text.append(text.empty() ? "" : "\n")
           .append(section_titles.at(static_cast<std::size_t>(entry.section)))
           .append(" settings:\n");
-    text.append("  --").append(full(entry.name)).append("=").append(show(value));
+    text.append("  --").append(full_setting_name(entry.name)).append("=").append(show(value));
     text.append("\n        ").append(entry.meaning);
     text.append("\n        Values: ").append(allowed(entry, value)).append("\n");
   });
@@ -320,7 +251,7 @@ std::string settings_help(bool is_long, const config& defaults) {
 }
 
 void add_options(caf::actor_system_config& cfg) {
-  auto& options = config_access::options(cfg);
+  auto& options = options_of(cfg);
   if (options.qualified_name_lookup("gossip.node-id") != nullptr)
     return;
   const config defaults;
@@ -357,97 +288,15 @@ expected<config> with_setting(config cfg, std::string_view name, std::string_vie
   });
 }
 
-std::vector<std::string> earlier_names(const caf::actor_system_config& cfg) {
-  std::vector<std::string> result;
-  const auto is_set = [&](std::string_view name) {
-    return caf::get_if(&cfg.content, full(name)) != nullptr;
-  };
-  for (const auto& [before, now] : renamed_settings)
-    if (is_set(before))
-      result.push_back(
-          full(before) + " was renamed to " + full(now) + "; "
-          + (is_set(now) ? "the value of the new name is used" : "the old name still works"));
-  for (const auto& entry : all_settings())
-    if (entry.section == setting_section::deprecated && is_set(entry.name))
-      result.push_back(full(entry.name) + " is ignored: actors use the node's port");
-  return result;
-}
-
-// -- the configuration file -----------------------------------------------------------------------
-
-namespace {
-
-constexpr std::string_view global_group = "global";
-constexpr std::string_view file_option = "--config-file=";
-
-std::string name_in_text(const std::string& file) {
-  return "the configuration file '" + printable(file) + "'";
-}
-
-/// The group and the name in it.
-std::pair<std::string_view, std::string_view> split(std::string_view full) {
-  const auto dot = full.rfind('.');
-  return dot == std::string_view::npos ? std::pair{global_group, full}
-                                       : std::pair{full.substr(0, dot), full.substr(dot + 1)};
-}
-
-bool is_ours(std::string_view full) {
-  return full.size() > settings_group.size() && full.starts_with(settings_group)
-         && full[settings_group.size()] == '.';
-}
-
-/// Would anybody call our group so? Other groups may belong to the program, which may read them
-/// without declaring them.
-bool is_meant_for_us(const caf::actor_system_config& cfg, std::string_view group) {
-  constexpr std::string_view others[] = {"global", "cluster", "caf_gossip", "caf-gossip", "GOSSIP"};
-  return std::find(std::begin(others), std::end(others), group) != std::end(others)
-         || typing_errors(group, settings_group) <= 1 || is_declared_group(cfg, group);
-}
-
-std::string kind_of(const caf::config_option& option) {
-  static const std::map<std::string, std::string> meanings{
-      {"string", "a string in double quotes"},
-      {"std::string", "a string in double quotes"},
-      {"caf::timespan", "a duration with a unit, such as 5s"},
-      {"atom", "a word in single quotes"},
-      {"timespan", "a duration with a unit, such as 5s"},
-      {"boolean", "true or false"},
-      {"bool", "true or false"}};
-  const auto type = option.type_name();
-  const std::string name{type.begin(), type.end()};
-  const auto known = meanings.find(name);
-  return known == meanings.end() ? "a value of type " + name : known->second;
-}
-
-/// CAF would take 010 for 8.
-std::string as_decimal(std::string word) {
-  const auto first = word.starts_with('-') ? 1U : 0U;
-  while (word.size() > first + 1 && word[first] == '0' && word[first + 1] >= '0'
-         && word[first + 1] <= '9')
-    word.erase(first, 1);
-  return word;
-}
-
-/// Times and truth values may be written as in our own group.
-caf::expected<caf::config_value> value_for(const caf::config_option* option,
-                                           const file_value& what) {
-  const auto takes = [&]<class T>(T) { return option != nullptr && compat::takes<T>(*option); };
-  constexpr auto longest = std::chrono::floor<std::chrono::milliseconds>(caf::timespan::max());
-  if (std::chrono::milliseconds time{};
-      takes(caf::timespan{}) && read_value(what.text, time) && time.count() > 0 && time <= longest)
-    return caf::config_value{caf::timespan{time}};
-  if (bool truth = false; takes(true) && read_value(what.text, truth))
-    return caf::config_value{truth};
-  return caf::config_value::parse(as_decimal(what.source));
-}
-
-expected<caf::config_value> own_value(std::string_view name, const file_value& value) {
+expected<caf::config_value> gossip_value(std::string_view name, const file_value& value,
+                                         bool is_native) {
   const auto* what = find_setting(name);
   if (what == nullptr)
     return refuse(unknown_setting(name));
   config read;
-  return with_field(*what, read, [&](auto& field) -> expected<caf::config_value> {
-    if (!take(value, field))
+  return with_field(*what, read, [&]<class Field>(Field& field) -> expected<caf::config_value> {
+    const bool is_like_argument = is_native && value.is == file_value::kind::text;
+    if (!(is_like_argument ? take(parse_anything<Field>(value.text), field) : take(value, field)))
       return wrong_type(*what, field, value.source);
     if (!accepts(*what, field))
       return refuse(refusal_text(name, value.source, allowed(*what, field)));
@@ -455,95 +304,34 @@ expected<caf::config_value> own_value(std::string_view name, const file_value& v
   });
 }
 
-/// Returns what a line says, of a setting of ours, of CAF or of the program.
-expected<caf::config_value> value_of_line(const caf::actor_system_config& cfg,
-                                          const file_setting& what) {
-  if (is_ours(what.name))
-    return own_value(what.name.substr(settings_group.size() + 1), what.value);
-  const auto full_name = compat::name_of_ini_setting(what.name);
-  const auto [group, name] = split(full_name);
-  const auto* option = find_option(cfg, group, name);
-  if (option == nullptr && find_setting(name) != nullptr && is_meant_for_us(cfg, group))
-    return refuse("unknown setting " + what.name + "; move it to the group [gossip]");
-  auto value = value_for(option, what.value);
-  const bool has_no_quotes = value && what.value.is == file_value::kind::word
-                             && !what.value.source.starts_with('\'')
-                             && caf::holds_alternative<std::string>(*value);
-  if (!value || has_no_quotes || (option != nullptr && !compat::accepts(*option, *value)))
-    return refuse(what.name + " = " + printable(what.value.source) + "; expected "
-                  + (option == nullptr ? "a string in double quotes, a number or a duration"
-                                       : kind_of(*option)));
-  return std::move(*value);
+std::vector<std::string> earlier_names(const caf::actor_system_config& cfg) {
+  std::vector<std::string> result;
+  const auto is_set = [&](std::string_view name) {
+    return caf::get_if(&cfg.content, full_setting_name(name)) != nullptr;
+  };
+  for (const auto& [before, now] : renamed_settings)
+    if (is_set(before))
+      result.push_back(
+          full_setting_name(before) + " was renamed to " + full_setting_name(now) + "; "
+          + (is_set(now) ? "the value of the new name is used" : "the old name still works"));
+  for (const auto& entry : all_settings())
+    if (entry.section == setting_section::deprecated && is_set(entry.name))
+      result.push_back(full_setting_name(entry.name) + " is ignored: actors use the node's port");
+  return result;
 }
 
-std::string in_line(const std::string& file, const file_setting& where, const std::string& why) {
-  return name_in_text(file) + ", line " + std::to_string(where.line) + ": " + why;
-}
+// -- the command line -----------------------------------------------------------------------------
 
-bool has_options_below(const caf::actor_system_config& cfg, const std::string& group) {
-  const auto& options = config_access::options(cfg);
-  return std::any_of(options.begin(), options.end(), [&](const auto& option) {
-    const auto name = option.full_name();
-    return std::string_view{name.data(), name.size()}.starts_with(group + '.');
-  });
-}
-
-/// A block such as `gossip { ... }` is read setting by setting, so it merges with the defaults.
-file_settings settings_in(const caf::actor_system_config& cfg, std::string_view text) {
-  return read_settings(text, [&cfg](const std::string& name) {
-    auto group = compat::name_of_ini_setting(name + '.');
-    group.pop_back();
-    return has_options_below(cfg, group) || (is_meant_for_us(cfg, name) && name != "cluster");
-  });
-}
-
-/// A pipe cannot be read a second time.
-std::string read_again(const caf::actor_system_config& cfg) {
-  std::error_code ignored;
-  if (!std::filesystem::is_regular_file(compat::config_file(cfg), ignored))
-    return {};
-  return net::read_text_file(compat::config_file(cfg)).value_or("");
-}
-
-expected<void> read_file(caf::actor_system_config& cfg, const std::string& path) {
-  const auto text = net::read_text_file(path);
-  if (!text)
-    return refuse(name_in_text(path) + " " + text.error().text);
-  const auto read = settings_in(cfg, *text);
-  if (read.failure)
-    return refuse(name_in_text(path) + ", " + read.failure->text);
-  for (const auto& one : read.all) {
-    auto value = value_of_line(cfg, one);
-    if (!value)
-      return refuse(in_line(path, one, value.error().text));
-    const auto full_name = compat::name_of_ini_setting(one.name);
-    const auto [group, name] = split(full_name);
-    if (const auto* option = find_option(cfg, group, name))
-      compat::store(*option, *value);
-    caf::put(cfg.content, full_name, std::move(*value));
-  }
-  return {};
-}
-
-std::vector<std::string> files_named_in(const std::vector<std::string>& arguments) {
-  std::vector<std::string> paths;
-  for (std::size_t index = 0; index < arguments.size(); ++index) {
-    if (arguments[index].starts_with(file_option))
-      paths.push_back(arguments[index].substr(file_option.size()));
-    else if (arguments[index] + '=' == file_option && index + 1 < arguments.size())
-      paths.push_back(arguments[++index]);
-  }
-  return paths;
-}
+namespace {
 
 /// `group` is the full name of `settings`, and empty for all settings.
 // NOLINTNEXTLINE(misc-no-recursion): as deep as the groups that CAF's parser has read
 std::string unread_setting_in(const caf::actor_system_config& cfg, const std::string& group,
                               const caf::settings& settings) {
   for (const auto& [name, value] : settings) {
-    if (find_option(cfg, group.empty() ? global_group : group, name) != nullptr)
-      continue;
     auto full_name = std::string{group}.append(group.empty() ? "" : ".").append(name);
+    if (find_option(cfg, full_name) != nullptr)
+      continue;
     const auto* inner = caf::get_if<caf::settings>(&value);
     if (inner == nullptr || (!group.empty() && !has_options_below(cfg, full_name)))
       return full_name;
@@ -585,11 +373,11 @@ std::optional<std::string> help_option(const std::vector<std::string>& arguments
 
 /// Prints our settings by section, and lets CAF print all other options.
 void print_help(caf::actor_system_config& cfg, std::string program, std::string option) {
-  auto& options = config_access::options(cfg);
+  auto& options = options_of(cfg);
   caf::config_option_set others;
   for (const auto& each : options) {
     const auto name = each.long_name();
-    if (each.category() != view(settings_group) && !is_ours({name.data(), name.size()}))
+    if (each.category() != view(settings_group) && !is_gossip_setting({name.data(), name.size()}))
       others.add(each);
   }
   if (others.size() != options.size())
@@ -628,10 +416,10 @@ std::string explain_with_options(const caf::actor_system_config& cfg, const caf:
   if (!argument.starts_with("--") || failure == caf::pec::missing_argument)
     return explain(failure);
   const auto name = argument.substr(2, argument.find('=') - 2);
-  const auto* option = config_access::options(cfg).cli_long_name_lookup(name);
-  return option == nullptr
-             ? explain(failure)
-             : printable(argument) + "; expected " + kind_of(*option) + lookalike_hint(argument);
+  const auto* option = options_of(cfg).cli_long_name_lookup(name);
+  return option == nullptr ? explain(failure)
+                           : printable(argument) + "; expected " + expected_value(*option)
+                                 + lookalike_hint(argument);
 }
 
 } // namespace
@@ -646,7 +434,8 @@ std::string explain(const caf::error& parse_error) {
     return compat::render(parse_error);
   return "the configuration file cannot be read at line " + std::to_string(place->first)
          + ", column " + std::to_string(place->second)
-         + "; strings need double quotes: name=\"value\"";
+         + "; strings need double quotes: name=\"value\"; caf_gossip::parse accepts more forms, "
+           "such as 0.5s and a byte order mark";
 }
 
 // -- parsing --------------------------------------------------------------------------------------
@@ -665,10 +454,10 @@ void merge_repeated_lists(caf::actor_system_config& cfg,
   const auto options = leading_options(
       {std::next(command_line.begin(), command_line.empty() ? 0 : 1), command_line.end()});
   for (const auto& entry : all_settings()) {
-    const auto* current = caf::get_if(&cfg.content, full(entry.name));
+    const auto* current = caf::get_if(&cfg.content, full_setting_name(entry.name));
     if (!std::holds_alternative<list config::*>(entry.field) || current == nullptr)
       continue;
-    const auto prefix = "--" + full(entry.name) + "=";
+    const auto prefix = "--" + full_setting_name(entry.name) + "=";
     list merged;
     std::optional<caf::config_value> last;
     for (const auto& option : options) {
@@ -687,8 +476,23 @@ void merge_repeated_lists(caf::actor_system_config& cfg,
     // Otherwise the value did not come from this command line, or has only one source.
     const auto is_this_option = [&prefix](const auto& each) { return each.starts_with(prefix); };
     if (last && *last == *current && std::ranges::count_if(options, is_this_option) > 1)
-      caf::put(cfg.content, full(entry.name), to_caf_value(merged));
+      caf::put(cfg.content, full_setting_name(entry.name), to_caf_value(merged));
   }
+}
+
+std::vector<ignored_option> ignored_options(const caf::actor_system_config& cfg) {
+  auto rest = compat::remainder(cfg);
+  const std::string end = rest.empty() || rest.front().starts_with('-') ? "--" : rest.front();
+  // If CAF stops at "--", the remainder also has options that it has read.
+  if (const auto dashes = std::ranges::find(rest, end); dashes != rest.end())
+    rest.erase(rest.begin(), dashes);
+  std::vector<ignored_option> result;
+  for (const auto& argument : rest)
+    if (argument.starts_with("--") && is_gossip_setting(argument.substr(2)))
+      result.push_back({argument.substr(2, argument.find('=') - 2),
+                        "options must come before " + in_quotes(end)
+                            + "; this one has no effect: " + printable(argument)});
+  return result;
 }
 
 expected<void> parse(caf::actor_system_config& cfg, int argc, char** argv) {
@@ -697,67 +501,23 @@ expected<void> parse(caf::actor_system_config& cfg, int argc, char** argv) {
     print_help(cfg, argv[0], std::move(*help));
     return {};
   }
-  const auto named = files_named_in(arguments);
+  const auto named = config_files_in(arguments);
   if (named.size() > 1)
     return refuse("--config-file is given more than once; expected one file");
-  const auto file = compat::ini_file(cfg, named.empty() ? std::nullopt : std::optional{named[0]});
+  const auto file =
+      compat::select_file(cfg, named.empty() ? std::nullopt : std::optional{named[0]});
   if (file) {
-    compat::set_config_file(cfg, *file);
-    if (auto read = read_file(cfg, *file); !read)
+    if (auto read = read_config_file(cfg, *file); !read)
       return read;
   }
   if (const auto failure = compat::parse_arguments(cfg, argc, argv, file.has_value()))
     return refuse(explain_with_options(cfg, failure));
+  if (file)
+    compat::set_config_file(cfg, *file);
   merge_repeated_lists(cfg, {argv, argv + argc});
-  const auto rest = compat::remainder(cfg);
-  for (const auto& argument : rest)
-    if (argument.starts_with("--" + std::string{settings_group} + "."))
-      return refuse("options must come before " + in_quotes(rest.front())
-                    + "; this one would be ignored: " + printable(argument));
+  if (const auto ignored = ignored_options(cfg); !ignored.empty())
+    return refuse(ignored.front().reason);
   return {};
-}
-
-error with_line(const caf::actor_system_config& cfg, error why) {
-  if (why.code != errc::invalid_config)
-    return why;
-  const auto lines = settings_in(cfg, read_again(cfg)).all;
-  std::istringstream words{why.text};
-  for (std::string name; words >> name;) {
-    name.erase(name.find_last_not_of(",.:;") + 1);
-    const auto line = std::ranges::find(lines, name, &file_setting::name);
-    const auto* in_effect = line == lines.end() ? nullptr : caf::get_if(&cfg.content, name);
-    if (in_effect == nullptr)
-      continue;
-    if (const auto written = value_of_line(cfg, *line); written && *written == *in_effect)
-      return {why.code, in_line(compat::config_file(cfg), *line, why.text)};
-  }
-  return why;
-}
-
-expected<void> check_nothing_lost(const caf::actor_system_config& cfg) {
-  if (auto ignored = compat::ignored_input(cfg))
-    return refuse(std::move(*ignored));
-  const auto text = read_again(cfg);
-  if (text.empty() || !compat::reads_ini_files)
-    return {};
-  // The program may not have read this file. What counts is what CAF drops without an error.
-  std::istringstream again{net::read_raw_file(compat::config_file(cfg)).value_or("")};
-  const auto by_caf = caf::actor_system_config::parse_config(again);
-  if (!by_caf)
-    return {};
-  const auto read = settings_in(cfg, text);
-  const auto is_lost = [&](const file_setting& one) {
-    return is_ours(one.name) && caf::get_if(&cfg.content, one.name) == nullptr
-           && caf::get_if(&*by_caf, one.name) == nullptr;
-  };
-  const bool has_lost_all = read.failure && text.find("[gossip]") != std::string::npos
-                            && cfg.content.find("gossip") == cfg.content.end();
-  if (!has_lost_all && std::none_of(read.all.begin(), read.all.end(), is_lost))
-    return {};
-  const auto why = read.failure ? read.failure->text
-                                : "line " + std::to_string(read.all.back().line) + ": "
-                                      + read.all.back().name + " is truncated";
-  return refuse(name_in_text(compat::config_file(cfg)) + " was only partly read: " + why);
 }
 
 std::string unread_setting(const caf::actor_system_config& cfg) {

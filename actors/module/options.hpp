@@ -10,6 +10,7 @@
 #include <caf/fwd.hpp>
 
 #include "caf_gossip/base/config/config.hpp"
+#include "caf_gossip/base/config/settings_file.hpp"
 #include "caf_gossip/base/errc.hpp"
 
 namespace caf_gossip {
@@ -29,6 +30,14 @@ void add_options(caf::actor_system_config& cfg);
 void merge_repeated_lists(caf::actor_system_config& cfg,
                           const std::vector<std::string>& command_line);
 
+struct ignored_option {
+  std::string name;
+  std::string reason;
+};
+
+/// Returns our options that follow a positional argument or "--", where CAF stops parsing.
+[[nodiscard]] std::vector<ignored_option> ignored_options(const caf::actor_system_config& cfg);
+
 /// Reads the group "gossip" and validates it. CAF drops file values of the wrong type in silence;
 /// here they are errors, and so are unknown names. Errors: invalid_config naming the option, the
 /// value and what is allowed.
@@ -42,17 +51,13 @@ void merge_repeated_lists(caf::actor_system_config& cfg,
 /// Returns a warning for each setting that is given under an earlier name.
 [[nodiscard]] std::vector<std::string> earlier_names(const caf::actor_system_config& cfg);
 
-/// CAF drops the last group of a file without a word when its last value is not finished: a node
-/// would start without its keys. Errors: invalid_config when settings were lost in this way.
-[[nodiscard]] expected<void> check_nothing_lost(const caf::actor_system_config& cfg);
+/// Validates a file's value of the setting `name`, given without its group. If the file `is_native`
+/// to CAF 1.x, a string means what it does on the command line. Errors: invalid_config.
+[[nodiscard]] expected<caf::config_value> gossip_value(std::string_view name,
+                                                       const file_value& value, bool is_native);
 
 /// Returns the full name of a setting that no option belongs to, so nobody reads it; empty = there
 /// is none.
 [[nodiscard]] std::string unread_setting(const caf::actor_system_config& cfg);
-
-/// For refusals that come after the file was read: puts file and line in front of an
-/// invalid_config. The line is that of the first setting which the text names and whose value is
-/// the one of the file.
-[[nodiscard]] error with_line(const caf::actor_system_config& cfg, error why);
 
 } // namespace caf_gossip

@@ -7,6 +7,8 @@
 #include <memory>
 #include <system_error>
 
+#include <unistd.h>
+
 #include "caf_gossip/base/text/lines.hpp"
 
 namespace caf_gossip::net {
@@ -35,6 +37,10 @@ expected<void> check_access(const std::string& file, fs::perms forbidden, const 
 }
 
 } // namespace
+
+bool may_read_file(const std::string& file) {
+  return ::access(file.c_str(), R_OK) == 0;
+}
 
 expected<std::string> read_raw_file(const std::string& file, std::size_t bytes_max) {
   std::string text(bytes_max + 1, '\0');

@@ -14,6 +14,9 @@ inline constexpr std::size_t secret_bytes_max = 16U << 10U;
 /// Room for some thousand nodes, and for all settings of a program.
 inline constexpr std::size_t text_bytes_max = 1U << 20U;
 
+/// Does not open the file, so it never blocks on a pipe.
+[[nodiscard]] bool may_read_file(const std::string& file);
+
 /// Returns the unchanged bytes of a file. Errors: as `read_text_file`.
 [[nodiscard]] expected<std::string> read_raw_file(const std::string& file,
                                                   std::size_t bytes_max = text_bytes_max);

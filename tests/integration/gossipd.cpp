@@ -119,6 +119,13 @@ BOOST_AUTO_TEST_CASE(shows_the_everyday_settings_in_its_help) {
   }
 }
 
+BOOST_AUTO_TEST_CASE(ignores_a_version_in_the_environment) {
+  for (const auto* variable : {"VERSION=1.2.3", "VERSION=true"}) {
+    node_process service{"/usr/bin/env", words{variable, CAF_GOSSIP_SERVICE_PROGRAM} + as_json()};
+    BOOST_TEST(service.wait_for(is("alive", "a"), process_patience).has_value(), service.errors());
+  }
+}
+
 BOOST_AUTO_TEST_CASE(prints_its_version) {
   node_process service{CAF_GOSSIP_SERVICE_PROGRAM, words{"--version"}};
   BOOST_TEST(service.wait_for_exit(process_patience).value_or(-1) == 0);

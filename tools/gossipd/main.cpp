@@ -29,6 +29,7 @@
 #include "actors/lines/event_lines.hpp"
 #include "actors/lines/readable_value.hpp"
 #include "actors/log/line_output.hpp"
+#include "actors/module/config_file.hpp"
 #include "actors/module/exit_watchdog.hpp"
 #include "actors/module/module.hpp"
 #include "actors/module/options.hpp"
@@ -55,7 +56,7 @@ struct service_config : caf::actor_system_config {
   bool prints_version = false;
 
   service_config() {
-    opt_group{custom_options_, "global"}.add(prints_version, "version",
+    opt_group{custom_options_, "global"}.add(prints_version, compat::without_variable("version"),
                                              "print the version and exit");
     opt_group{custom_options_, "gossipd"}
         .add(hook, "hook", "shell command that gets each event as JSON on its standard input")

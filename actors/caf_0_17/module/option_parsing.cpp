@@ -3,16 +3,26 @@
 #include <sstream>
 #include <system_error>
 
+#include "caf_gossip/net/text_file.hpp"
 #include "seam/module/options.hpp"
 
 namespace caf_gossip::compat {
 
-std::optional<std::string> ini_file(caf::actor_system_config& cfg,
-                                    const std::optional<std::string>& named) {
+std::optional<std::string> select_file(caf::actor_system_config& cfg,
+                                       const std::optional<std::string>& named) {
   std::error_code ignored;
   if (named || !std::filesystem::exists(cfg.config_file_path, ignored))
     return named;
   return cfg.config_file_path;
+}
+
+std::vector<std::string> skipped_files(caf::actor_system_config& cfg) {
+  if (cfg.config_file_path != default_file)
+    return {};
+  std::vector<std::string> paths{"caf-application.conf"};
+  if (!net::may_read_file(default_file))
+    paths.emplace_back(default_file);
+  return paths;
 }
 
 /// CAF takes the value of a long option only behind a `=`.

@@ -8,8 +8,6 @@
 #include <caf/config_option_set.hpp>
 #include <caf/pec.hpp>
 
-#include "actors/module/options.hpp"
-#include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/net/text_file.hpp"
 #include "seam/module/options.hpp"
 #include "seam/runtime.hpp"
@@ -33,28 +31,6 @@ std::string_view from_first_token(std::string_view text) {
       return text;
     text.remove_prefix(std::min(text.find('\n'), text.size()));
   }
-}
-
-/// A pipe cannot be read twice, so it counts as an INI file, which it is with CAF 0.17.
-bool is_ini_file(const std::string& path) {
-  if (path.ends_with(".ini") || !is_regular_file(path))
-    return true;
-  const auto text = net::read_text_file(path);
-  return !text || from_first_token(*text).starts_with('[')
-         || from_first_token(*text).starts_with(';');
-}
-
-/// CAF takes the end of the file inside of a string or a group for success, and drops the group.
-bool is_truncated(const std::string& path) {
-  if (!is_regular_file(path) || is_ini_file(path))
-    return false;
-  const auto raw = net::read_raw_file(path).value_or("");
-  const std::string text{from_first_token(raw)};
-  // Nothing may follow the braces around a whole file, so they become those of a group.
-  std::istringstream longer{(text.starts_with('{') ? "file = " : "") + text
-                            + "\nend-of-file = true\n"};
-  const auto whole = caf::actor_system_config::parse_config(longer);
-  return !whole || !whole->contains("end-of-file");
 }
 
 /// Returns the options without the variables that CAF would write to.
@@ -99,13 +75,19 @@ std::string with_present_name(caf::actor_system_config& cfg, const std::string& 
   return is_renamed ? "--" + name_of_ini_setting(argument.substr(2)) : argument;
 }
 
-/// Returns nothing unless the configuration has been parsed from them, as `CAF_MAIN` does.
-std::vector<std::string> process_arguments(const caf::actor_system_config& cfg) {
-  auto arguments = process_command_line();
-  if (arguments.empty() || arguments.front() != cfg.program_name())
-    return {};
-  arguments.erase(arguments.begin());
-  return arguments;
+std::vector<std::string> candidate_files(caf::actor_system_config& cfg) {
+  const auto paths = cfg.config_file_paths();
+  if (paths.empty())
+    return {default_file, default_ini_file};
+  return {paths.begin(), paths.end()};
+}
+
+/// As CAF does when it opens the file itself, so that the option is not in the remainder.
+void erase_file_option(std::vector<std::string>& arguments) {
+  std::erase_if(arguments, [](const auto& each) { return each.starts_with("--config-file="); });
+  if (const auto option = std::ranges::find(arguments, "--config-file");
+      arguments.end() - option > 1)
+    arguments.erase(option, option + 2);
 }
 
 } // namespace
@@ -137,26 +119,58 @@ std::vector<std::string> parse_texts(std::string_view text) {
 }
 
 /// For a service named "gossip", Kubernetes sets GOSSIP_PORT to a URL such as tcp://10.0.0.1:7946,
-/// and for "gossip-actors" it sets GOSSIP_ACTORS_PORT. An empty name of the variable disables it.
+/// and for "gossip-actors" it sets GOSSIP_ACTORS_PORT.
 std::string declared_name(std::string_view group, std::string_view name) {
   const caf::config_option by_default{group, name, "", nullptr};
   const char* const value = std::getenv(by_default.env_var_name_cstr());
   const bool is_url = name.ends_with("port") && value != nullptr
                       && std::string_view{value}.find("://") != std::string::npos;
-  return std::string{name} + (is_url ? ",," : "");
+  return is_url ? without_variable(name) : std::string{name};
 }
 
-std::optional<std::string> ini_file(caf::actor_system_config& cfg,
-                                    const std::optional<std::string>& named) {
+std::optional<std::string> select_file(caf::actor_system_config& cfg,
+                                       const std::optional<std::string>& named) {
   if (named)
-    return is_ini_file(*named) ? named : std::nullopt;
+    return named;
   if (const char* const path = std::getenv("CONFIG_FILE"))
-    return is_ini_file(path) ? std::optional<std::string>{path} : std::nullopt;
-  std::vector<std::string> paths{cfg.config_file_paths().begin(), cfg.config_file_paths().end()};
-  if (paths.empty())
-    paths = {"caf-application.conf", default_ini_file};
-  const auto first = std::ranges::find_if(paths, is_regular_file);
-  return first != paths.end() && is_ini_file(*first) ? std::optional{*first} : std::nullopt;
+    return path;
+  for (const auto& path : candidate_files(cfg))
+    if (std::error_code ignored; std::filesystem::exists(path, ignored))
+      return path;
+  return std::nullopt;
+}
+
+/// A pipe cannot be read twice, so it counts as an INI file, which it is with CAF 0.17.
+bool is_native_file(const std::string& path) {
+  if (path.ends_with(".ini") || !is_regular_file(path))
+    return false;
+  const auto text = net::read_text_file(path);
+  return text && !from_first_token(*text).starts_with('[')
+         && !from_first_token(*text).starts_with(';');
+}
+
+/// CAF takes the end of the file inside of a string or a group for success, and drops the group.
+bool is_truncated(const std::string& path) {
+  const auto raw = net::read_raw_file(path).value_or("");
+  if (std::istringstream as_is{raw}; !caf::actor_system_config::parse_config(as_is))
+    return false; // CAF reports that itself, unless our parser has read the file.
+  const std::string text{from_first_token(raw)};
+  // Nothing may follow the braces around a whole file, so they become those of a group.
+  std::istringstream longer{(text.starts_with('{') ? "file = " : "") + text
+                            + "\nend-of-file = true\n"};
+  const auto whole = caf::actor_system_config::parse_config(longer);
+  return !whole || !whole->contains("end-of-file");
+}
+
+std::vector<std::string> skipped_files(caf::actor_system_config& cfg) {
+  const auto used = config_file(cfg);
+  if (cfg.program_name().empty() || (!used.empty() && used != default_file))
+    return {};
+  std::vector<std::string> paths{default_ini_file};
+  for (const auto& path : candidate_files(cfg))
+    if (used.empty() && !net::may_read_file(path))
+      paths.push_back(path);
+  return paths;
 }
 
 std::string name_of_ini_setting(const std::string& name) {
@@ -169,6 +183,8 @@ std::string name_of_ini_setting(const std::string& name) {
 caf::error parse_arguments(caf::actor_system_config& cfg, int argc, char** argv,
                            bool has_read_file) {
   std::vector<std::string> arguments(argv + std::min(argc, 1), argv + argc);
+  if (has_read_file)
+    erase_file_option(arguments);
   std::vector<char*> pointers(argv, argv + std::min(argc, 1));
   for (auto& argument : arguments) {
     argument = with_present_name(cfg, argument);
@@ -176,9 +192,10 @@ caf::error parse_arguments(caf::actor_system_config& cfg, int argc, char** argv,
   }
   if (const auto option = option_without_value(cfg, arguments))
     return caf::make_error(caf::pec::missing_argument, *option);
+  const auto count = static_cast<int>(pointers.size());
   std::istringstream nothing;
-  return has_read_file ? cfg.parse(argc, pointers.data(), nothing)
-                       : cfg.parse(argc, pointers.data());
+  return has_read_file ? cfg.parse(count, pointers.data(), nothing)
+                       : cfg.parse(count, pointers.data());
 }
 
 parse_position position_of(const caf::error& failure) {
@@ -196,20 +213,14 @@ parse_position position_of(const caf::error& failure) {
   return {std::nullopt, place};
 }
 
-std::optional<std::string> ignored_input(const caf::actor_system_config& cfg) {
-  const auto path = config_file(cfg);
-  if (is_truncated(path))
-    return "the configuration file '" + printable(path) + "' ends inside a value or a group";
+std::optional<std::string> ignored_input(const caf::actor_system_config& cfg,
+                                         const std::vector<std::string>& command_line) {
   if (caf::get_if(&cfg.content, "caf.gossip") != nullptr)
     return "the group gossip is nested in the group caf; move it to the top level";
-  if (cfg.program_name().empty())
-    return std::nullopt;
-  if (const auto last = option_without_value(cfg, process_arguments(cfg)))
+  if (command_line.empty() || command_line.front() != cfg.program_name())
+    return std::nullopt; // The configuration was not parsed from this command line.
+  if (const auto last = option_without_value(cfg, {command_line.begin() + 1, command_line.end()}))
     return *last + " needs a value: " + *last + "=...";
-  if (path.empty()
-      && net::read_text_file(default_ini_file).value_or("").find("[gossip]") != std::string::npos)
-    return std::string{"CAF 1.x does not read "} + default_ini_file
-           + "; move its settings to caf-application.conf, or call caf_gossip::parse";
   return std::nullopt;
 }
 

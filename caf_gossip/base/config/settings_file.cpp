@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <utility>
 
 #include "caf_gossip/base/text/lines.hpp"
@@ -14,11 +15,52 @@ namespace {
 constexpr std::string_view global_group = "global";
 constexpr std::size_t depth_max = 16;
 
+bool is_setting_character(char c) {
+  return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '-'
+         || c == '_' || c == '.';
+}
+
 bool is_setting_name(std::string_view text) {
-  return !text.empty() && std::all_of(text.begin(), text.end(), [](char c) {
-    return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '-'
-           || c == '_' || c == '.';
-  });
+  return !text.empty() && std::all_of(text.begin(), text.end(), is_setting_character);
+}
+
+struct setting_key {
+  std::string name;
+  /// With quotes, where they change the meaning for CAF.
+  std::string source;
+};
+
+struct key_match {
+  setting_key key;
+  /// The position of the `=`, `:` or `{`.
+  std::size_t end = 0;
+};
+
+/// Matches a name, parts of which may be quoted, up to its assignment operator.
+std::optional<key_match> match_key(std::string_view text, std::size_t begin) {
+  std::string name;
+  char quote = 0;
+  auto end = begin;
+  for (; end < text.size() && text[end] != '\n'; ++end) {
+    const char next = text[end];
+    if (quote == 0 ? next == '"' || next == '\'' : next == quote)
+      quote = quote == 0 ? next : '\0';
+    else if (quote != 0 && next == '\\' && end + 1 < text.size() && text[end + 1] != '\n')
+      name += text.substr(end++, 2);
+    else if (quote != 0 || is_setting_character(next))
+      name += next;
+    else if (const auto dot = text.find_first_not_of(blanks, end);
+             dot < text.size() && text[dot] == '.')
+      end = dot - 1; // CAF allows blanks before a dot.
+    else
+      break;
+  }
+  const auto sign = text.find_first_not_of(blanks, end);
+  if (end == begin || sign == std::string_view::npos
+      || (text[sign] != '=' && text[sign] != ':' && text[sign] != '{'))
+    return std::nullopt;
+  const bool is_plain = is_setting_name(name) && name.find('.') == std::string::npos;
+  return key_match{{name, is_plain ? name : std::string{text.substr(begin, end - begin)}}, sign};
 }
 
 class reader {
@@ -67,6 +109,35 @@ private:
     return trimmed(text_.substr(begin, at_ - begin));
   }
 
+  /// Tells whether a setting ends here. A comma in `1,5` or in `"a", "b"` separates nothing.
+  [[nodiscard]] bool is_at_separator() const {
+    if (peek() != ',')
+      return false;
+    const auto next = text_.find_first_not_of(blanks, at_ + 1);
+    return next == std::string_view::npos
+           || std::string_view{"\n#;}"}.find(text_[next]) != std::string_view::npos
+           || match_key(text_, next);
+  }
+
+  /// Outside of all groups, CAF 1.x needs no separator between settings.
+  [[nodiscard]] bool is_at_next_setting(std::size_t depth) const {
+    return depth == 0 && group_.empty() && match_key(text_, at_);
+  }
+
+  /// Takes the unquoted value of a setting.
+  std::string_view take_word(std::size_t depth) {
+    const auto begin = at_;
+    for (;;) {
+      (void)take_until(depth == 0 ? " \t,#;" : ",#;}");
+      if ((peek() != ' ' && peek() != '\t' && peek() != ',') || is_at_separator())
+        break;
+      ++at_;
+      if (is_at_next_setting(depth))
+        break;
+    }
+    return trimmed(text_.substr(begin, at_ - begin));
+  }
+
   [[nodiscard]] auto refuse(const std::string& reason) const {
     const auto end = std::min(text_.find('\n', at_), text_.size());
     const auto before = text_.substr(0, end);
@@ -97,81 +168,94 @@ private:
     return end_line("the group " + in_quotes(group_));
   }
 
+  /// Reads a setting, or the braces around a JSON file.
   expected<void> read_line() {
-    return read_setting(group_, 0).and_then([this] { return end_line("the value of " + name_); });
+    const bool is_json = peek() == '{' && group_.empty();
+    return (is_json ? read_block({}, 1) : read_setting({group_, group_}, 0)).and_then([this] {
+      return end_setting(0);
+    });
   }
 
-  /// Reads `name =`, or `name` before a `{`, and stops at the value.
-  expected<std::string> read_name(std::string_view ends) {
-    std::string name{take_until(std::string{ends} + "={")};
-    if (peek() != '=' && peek() != '{')
-      return refuse(in_quotes(name) + " has no value; expected name=value");
-    if (peek() == '=')
-      ++at_;
+  /// Commas or line breaks separate the settings.
+  expected<void> end_setting(std::size_t depth) {
     skip_blanks();
-    return name;
-  }
-
-  /// `depth` is the number of enclosing blocks.
-  expected<void> read_setting(const std::string& group, std::size_t depth) {
-    const std::string_view ends = depth == 0 ? "" : ",}";
-    const auto first_line = line_;
-    const auto name = read_name(ends);
-    if (!name)
-      return tl::unexpected{name.error()};
-    name_ = *name;
-    if (!is_setting_name(name_))
-      return refuse(in_quotes(name_) + " is not a valid setting name");
-    auto full = group.empty() || group == global_group ? name_ : group + "." + name_;
-    if (peek() == '{' && depth < depth_max && is_group_ && is_group_(full))
-      return read_block(full, depth + 1);
-    file_value value;
-    if (auto done = read_value(value, ends, depth); !done)
-      return done;
-    if (const auto [known, is_new] = lines_.emplace(full, first_line); !is_new)
-      return fail(errc::invalid_config, "line " + std::to_string(first_line) + ": " + full
-                                            + " is already set in line "
-                                            + std::to_string(known->second));
-    result_.all.push_back({std::move(full), std::move(value), first_line});
+    if (!is_at_separator() && !is_at_next_setting(depth) && (depth == 0 || peek() != '}'))
+      if (auto done = end_line(name_.empty() ? "the closing '}'" : "the value of " + name_); !done)
+        return done;
+    if (skip_lines() && peek() == ',')
+      ++at_;
     return {};
   }
 
-  /// Reads `{ ... }`. Commas or line breaks separate the settings.
-  expected<void> read_block(const std::string& group, std::size_t depth) {
+  /// Reads `name =`, `name:`, or `name` before a `{`, and stops at the value.
+  expected<setting_key> read_key(std::string_view ends) {
+    auto match = match_key(text_, at_);
+    if (!match) {
+      if (peek() == '/')
+        return refuse("unexpected '/'; a comment starts with '#'");
+      const auto text = in_quotes(take_until(std::string{ends} + "={"));
+      return refuse(text
+                    + (peek() == '=' || peek() == '{' ? " is not a valid setting name"
+                                                      : " has no value; expected name=value"));
+    }
+    at_ = match->end;
+    if (peek() != '{')
+      ++at_;
+    skip_blanks();
+    return std::move(match->key);
+  }
+
+  /// `depth` is the number of enclosing blocks.
+  expected<void> read_setting(const setting_key& group, std::size_t depth) {
+    const auto first_line = line_;
+    auto key = read_key(depth == 0 ? "" : ",}");
+    if (!key)
+      return tl::unexpected{key.error()};
+    name_ = printable(key->name);
+    if (!group.name.empty() && group.name != global_group)
+      *key = {group.name + "." + key->name, group.source + "." + key->source};
+    if (peek() == '{' && depth < depth_max && is_group_ && is_group_(key->name))
+      return read_block(*key, depth + 1);
+    file_value value;
+    if (auto done = read_value(value, {}, depth); !done)
+      return done;
+    result_.all.push_back({key->name, std::move(value), first_line,
+                           group_.empty() ? key->source : "",
+                           std::exchange(lines_[key->name], first_line)});
+    return {};
+  }
+
+  /// Reads `{ ... }`.
+  expected<void> read_block(const setting_key& group, std::size_t depth) {
     const auto first_line = line_;
     ++at_;
-    while (skip_lines() && peek() != '}') {
-      if (auto done = read_setting(group, depth); !done)
+    while (skip_lines() && peek() != '}')
+      if (auto done = read_setting(group, depth).and_then([&] { return end_setting(depth); });
+          !done)
         return done;
-      skip_blanks();
-      if (peek() != ',' && peek() != '}')
-        if (auto done = end_line("the value of " + name_); !done)
-          return done;
-      if (skip_lines() && peek() == ',')
-        ++at_;
-    }
+    name_ = printable(group.name);
     if (at_ >= text_.size())
-      return fail(errc::invalid_config, "line " + std::to_string(first_line) + ": the group "
-                                            + group + " has no closing '}'");
+      return fail(errc::invalid_config, "line " + std::to_string(first_line) + ": the "
+                                            + (name_.empty() ? "file" : "group " + name_)
+                                            + " has no closing '}'");
     ++at_;
-    name_ = group;
     return {};
   }
 
   // -- values -----------------------------------------------------------------------------------
 
-  /// `ends` are characters that end a word besides the end of the line.
+  /// `ends` are the characters that end an element of a list or a map, and empty for a setting.
   expected<void> read_value(file_value& to, std::string_view ends, std::size_t depth) {
     if (depth > depth_max)
       return refuse("the value of " + name_ + " has too many brackets");
     const auto begin = peek();
-    if (begin == '"')
+    if (begin == '"' || begin == '\'')
       return read_text(to);
     if (begin == '[' || begin == '{')
       return read_items(to, depth);
-    if (begin == '\'' || begin == '<')
-      return read_enclosed(to, begin == '<' ? '>' : begin);
-    to.text = take_until(std::string{ends} + "#;");
+    if (begin == '<')
+      return read_uri(to);
+    to.text = ends.empty() ? take_word(depth) : take_until(std::string{ends} + "#;");
     to.source = to.text;
     if (!lookalike_hint(to.text).empty())
       return refuse("invalid value of " + name_);
@@ -179,11 +263,11 @@ private:
   }
 
   expected<void> read_text(file_value& to) {
-    constexpr std::string_view escaped = "nrt\\\"";
-    constexpr std::string_view meant = "\n\r\t\\\"";
+    constexpr std::string_view escaped = "fnrtv\\\"'/";
+    constexpr std::string_view meant = "\f\n\r\t\v\\\"'/";
     to.is = file_value::kind::text;
     const auto begin = at_++;
-    while (peek() != '"') {
+    while (peek() != text_[begin]) {
       if (peek() == '\n')
         return refuse("the value of " + name_ + " has no closing quote");
       auto next = take();
@@ -202,12 +286,12 @@ private:
     return {};
   }
 
-  expected<void> read_enclosed(file_value& to, char end) {
+  expected<void> read_uri(file_value& to) {
     to.is = file_value::kind::other;
     const auto begin = at_++;
-    (void)take_until({&end, 1});
-    if (peek() != end)
-      return refuse("the value of " + name_ + " has no closing " + std::string{end});
+    (void)take_until(">");
+    if (peek() != '>')
+      return refuse("the value of " + name_ + " has no closing >");
     ++at_;
     to.source = text_.substr(begin, at_ - begin);
     return {};
@@ -222,10 +306,10 @@ private:
     to.source = is_map ? "{" : "[";
     while (skip_lines() && peek() != end) {
       if (is_map) {
-        const auto key = read_name("}");
+        const auto key = read_key("}");
         if (!key)
           return tl::unexpected{key.error()};
-        to.source += *key + "=";
+        to.source += key->source + "=";
       }
       file_value item;
       if (auto read = read_value(item, is_map ? ",}" : ",]", depth + 1); !read)
@@ -267,7 +351,24 @@ private:
 
 file_settings read_settings(std::string_view text,
                             const std::function<bool(const std::string&)>& is_group) {
+  auto result = detail::read_repeatable_settings(text, is_group);
+  const auto repeated = std::ranges::find_if(
+      result.all, [](const file_setting& entry) { return entry.previous_line != 0; });
+  if (repeated != result.all.end())
+    result.failure = error{errc::invalid_config, "line " + std::to_string(repeated->line) + ": "
+                                                     + detail::repetition_text(*repeated)};
+  result.all.erase(repeated, result.all.end());
+  return result;
+}
+
+file_settings
+detail::read_repeatable_settings(std::string_view text,
+                                 const std::function<bool(const std::string&)>& is_group) {
   return reader{text, is_group}.read();
+}
+
+std::string detail::repetition_text(const file_setting& entry) {
+  return printable(entry.name) + " is already set in line " + std::to_string(entry.previous_line);
 }
 
 std::string lookalike_hint(std::string_view text) {
@@ -276,6 +377,7 @@ std::string lookalike_hint(std::string_view text) {
       {"\xe2\x80\xaf", "a narrow no-break space (U+202F); replace it with a normal space"},
       {"\xe2\x80\x8b", "a zero-width space (U+200B); remove it"},
       {"\xef\xbb\xbf", "a byte-order mark (U+FEFF); remove it"},
+      {"\xe2\x80\x98", "a curly quote (U+2018); use straight double quotes"},
       {"\xe2\x80\x9c", "a curly quote (U+201C); use straight double quotes"},
       {"\xe2\x80\x9d", "a curly quote (U+201D); use straight double quotes"}};
   for (const auto& [bytes, description] : lookalikes)

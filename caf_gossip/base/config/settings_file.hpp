@@ -1,4 +1,5 @@
-/// Parses CAF's INI syntax: `[group]` sections and `group { name = value, ... }` blocks.
+/// Parses the configuration files of both CAF versions: `[group]` sections,
+/// `group { name = value, ... }` blocks, and JSON.
 ///
 /// CAF's own parser silently drops a whole group if its last value is truncated, and reads 010 as
 /// 8. This parser reports every syntax error with its line.
@@ -20,9 +21,9 @@ namespace caf_gossip {
 struct file_value {
   enum class kind : std::uint8_t {
     word,  ///< without quotes: numbers, times, true
-    text,  ///< in double quotes
+    text,  ///< in double or single quotes
     texts, ///< a list of those
-    other  ///< what only CAF has: atoms, maps, other lists, addresses
+    other  ///< what only CAF has: maps, other lists, addresses
   };
 
   kind is = kind::word;
@@ -38,6 +39,10 @@ struct file_setting {
   std::string name;
   file_value value;
   std::size_t line = 0;
+  /// `name` with the quotes that it needs in the syntax of CAF 1.x. Empty below a `[group]`.
+  std::string key = {};
+  /// The line of the value that this one overrides, or 0.
+  std::size_t previous_line = 0;
 };
 
 struct file_settings {
@@ -50,6 +55,18 @@ struct file_settings {
 /// entry of the block becomes a setting of its own. Other blocks are map values.
 [[nodiscard]] file_settings
 read_settings(std::string_view text, const std::function<bool(const std::string&)>& is_group = {});
+
+namespace detail {
+
+/// Like `read_settings`, but a setting may be repeated.
+[[nodiscard]] file_settings
+read_repeatable_settings(std::string_view text,
+                         const std::function<bool(const std::string&)>& is_group);
+
+/// Returns "NAME is already set in line N".
+[[nodiscard]] std::string repetition_text(const file_setting& entry);
+
+} // namespace detail
 
 /// Returns a clause such as "; found a no-break space (U+00A0)..." if `text` contains a character
 /// that looks like a space, a quote or nothing. Returns "" otherwise.

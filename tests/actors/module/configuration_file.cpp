@@ -9,7 +9,9 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 
+#include "actors/module/config_file.hpp"
 #include "actors/module/options.hpp"
+#include "actors/module/settings_audit.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/module/options.hpp"
 #include "seam/runtime.hpp"
@@ -149,7 +151,7 @@ BOOST_AUTO_TEST_CASE(is_refused_with_line_and_cause) {
       {"[gossip]\nport=99999", "line 2: gossip.port = 99999; expected 0 to 65535"},
       {"[gossip]\ninterval=500", "expected 1ms to 1h; a duration needs a unit: ms, s, min or h"},
       {"[gossip]\nnode-id=tom", "gossip.node-id = tom; expected empty, or 1 to 128 bytes"},
-      {"[gossip]\nnode-id='tom'", "strings need double quotes"},
+      {"[gossip]\nnode-id=tom", "strings need double quotes"},
       {"[gossip]\nseeds=[a:1]", "strings need double quotes"},
       {"[gossip]\nprot=1", "did you mean gossip.port?"},
       {"port=1", "line 1: unknown setting port; move it to the group [gossip]"},
@@ -201,7 +203,7 @@ BOOST_AUTO_TEST_CASE(does_not_matter_to_a_program_that_never_reads_it) {
   std::ofstream{path} << "# made by hand\n[gossip]\nport=1 # free\n";
   program old;
   compat::set_config_file(old, path);
-  BOOST_TEST(check_nothing_lost(old).has_value());
+  BOOST_TEST(audit_settings(old, {}).settings.has_value());
 }
 
 BOOST_AUTO_TEST_CASE(may_use_braces_and_keeps_the_defaults_of_the_program) {

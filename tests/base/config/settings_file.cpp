@@ -49,12 +49,13 @@ BOOST_AUTO_TEST_CASE(has_values_of_all_kinds) {
   BOOST_TEST((value_of("500 ms ; x").is == kind::word));
   BOOST_TEST(value_of("500 ms ; x").text == "500 ms");
   BOOST_TEST(value_of(R"("a;#\"\\\t b" # c)").text == "a;#\"\\\t b");
+  BOOST_TEST(value_of(R"('a"\'')").text == "a\"'");
   const auto list = value_of("[ \"a\" , # one\n  \"b\",\n]");
   BOOST_TEST((list.is == kind::texts));
   BOOST_TEST((list.items == std::vector<std::string>{"a", "b"}));
   BOOST_TEST(list.source == "[\"a\",\"b\"]");
   BOOST_TEST((value_of("[]").is == kind::texts));
-  for (const auto* other : {"'atom'", "<tcp://a>", "[1,2]", "[[\"a\"]]", "{a=1,b=\"x\"}", "{}"}) {
+  for (const auto* other : {"<tcp://a>", "[1,2]", "[[\"a\"]]", "{a=1,b=\"x\"}", "{}"}) {
     BOOST_TEST((value_of(other).is == kind::other), other);
     BOOST_TEST(value_of(other).source == other);
   }
@@ -71,8 +72,8 @@ BOOST_AUTO_TEST_CASE(says_what_is_wrong_in_which_line) {
       {"autostart", "line 2: 'autostart' has no value"},
       {"port=", "line 2: port has no value"},
       {"port= ; none\nx=1", "line 2: port has no value"},
-      {"port: 25001", "line 2: 'port: 25001' has no value; expected name=value"},
-      {"// port", "line 2: '// port' has no value"},
+      {"port 25001", "line 2: 'port 25001' has no value; expected name=value"},
+      {"// port", "line 2: unexpected '/'; a comment starts with '#'"},
       {"a b=1", "line 2: 'a b' is not a valid setting name"},
       {"block {\nport=1\n", "line 2: the group gossip.block has no closing '}'"},
       {"block { a=\"1\" b=2 }", "line 2: unexpected 'b=2 }' after the value of a"},
@@ -89,7 +90,7 @@ BOOST_AUTO_TEST_CASE(says_what_is_wrong_in_which_line) {
       {"[b] x=1", "line 2: unexpected 'x=1' after the group 'b'"},
       {"seeds=\"a\", \"b\"", "after the value of seeds; a list needs brackets"},
       {"dir=\"C:\\data\"", R"(invalid escape sequence '\d' in dir)"},
-      {"x='a", "line 2: the value of x has no closing '"},
+      {"x='a", "line 2: the value of x has no closing quote"},
       {"x={a}", "line 2: 'a' has no value"},
       {"x=" + std::string(100, '['), "too many brackets"}};
   for (const auto& [text, why] : wrong) {

@@ -1,7 +1,5 @@
 // Settings from files in the syntax of CAF 1.x, and from the environment.
 #include <chrono>
-#include <cstdlib>
-#include <filesystem>
 #include <fstream>
 #include <string>
 #include <utility>
@@ -13,7 +11,7 @@
 #include "actors/module/options.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "tests/support/actors/command_line.hpp"
-#include "tests/support/temporary_folder.hpp"
+#include "tests/support/actors/program_start.hpp"
 
 /// CAF 1.1 leaks its copy of the arguments when a test parses into the same configuration again.
 extern "C" [[gnu::visibility("default")]] const char* __lsan_default_suppressions() {
@@ -24,43 +22,8 @@ namespace caf_gossip::test {
 
 namespace {
 
-/// Runs a test in an empty directory, and removes the variables that it has set.
-class program_start {
-public:
-  program_start() { std::filesystem::current_path(directory_.file(".")); }
-  ~program_start() {
-    for (const auto& name : variables_)
-      ::unsetenv(name.c_str());
-    std::filesystem::current_path(previous_);
-  }
-
-  program_start(const program_start&) = delete;
-  program_start& operator=(const program_start&) = delete;
-
-  void set_variable(const std::string& name, const std::string& value) {
-    ::setenv(variables_.emplace_back(name).c_str(), value.c_str(), 1);
-  }
-
-private:
-  const std::filesystem::path previous_ = std::filesystem::current_path();
-  const temporary_folder directory_;
-  std::vector<std::string> variables_;
-};
-
-enum class parser { library, caf };
-
-/// Returns the settings that the module would start with.
-expected<config> settings_by(parser chosen, std::vector<std::string> arguments = {}) {
-  caf::actor_system_config cfg;
-  cfg.load<caf_gossip::node_module>();
-  command_line line{std::move(arguments)};
-  if (chosen == parser::library) {
-    if (const auto parsed = parse(cfg, line.argc(), line.argv()); !parsed)
-      return tl::unexpected{parsed.error()};
-  } else if (const auto failure = cfg.parse(line.argc(), line.argv())) {
-    return fail(errc::invalid_config, explain(failure));
-  }
-  return check_nothing_lost(cfg).and_then([&] { return read_config(cfg); });
+expected<config> settings_by(config_parser chosen, std::vector<std::string> arguments = {}) {
+  return audit_with(chosen, std::move(arguments)).settings;
 }
 
 void write_conf(const std::string& text) {
@@ -75,7 +38,7 @@ void check_refusal(const expected<config>& result, const std::string& part) {
 void check_both_refuse(const std::string& text, const std::string& part) {
   BOOST_TEST_INFO_SCOPE(text);
   write_conf(text);
-  for (const auto chosen : {parser::library, parser::caf})
+  for (const auto chosen : {config_parser::library, config_parser::caf})
     check_refusal(settings_by(chosen), part);
 }
 
@@ -90,7 +53,7 @@ BOOST_AUTO_TEST_CASE(is_read_in_each_form_that_caf_accepts) {
         "gossip { port = 7, interval = \"2s\", seeds = [\n\"a:1\",\n] }",
         "# JSON\n{\"gossip\": {\"port\": 7, \"interval\": \"2s\", \"seeds\": [\"a:1\"]}}\n"}) {
     write_conf(text);
-    for (const auto chosen : {parser::library, parser::caf}) {
+    for (const auto chosen : {config_parser::library, config_parser::caf}) {
       const auto read = settings_by(chosen);
       BOOST_REQUIRE_MESSAGE(read, text << ": " << (read ? "" : read.error().text));
       BOOST_TEST(read->port == 7);
@@ -106,14 +69,57 @@ BOOST_AUTO_TEST_CASE(is_refused_with_the_wrong_name_or_value) {
   check_both_refuse("gosip { port = 1 }", "did you mean [gossip]?");
   check_both_refuse("gossip { port = 99999 }", "gossip.port = 99999; expected 0 to 65535");
   check_both_refuse("gossip { interval = 500 }", "a duration needs a unit: ms, s, min or h");
-  check_both_refuse("gossip {\n  node-id = a\n}\n", "cannot be read at line 2");
+  check_both_refuse("gossip {\n  node-id = a\n}\n", "line 2");
 }
 
 BOOST_AUTO_TEST_CASE(is_refused_if_it_ends_too_early) {
   for (const std::string start : {"gossip {\n", "{ gossip {\n"})
-    for (const auto* end : {"", "port = 1\n", "port = ", "node-id = \"a", "seeds = [\"a:1\","})
-      check_both_refuse(start + "security-keyring-file = \"keys\"\n" + end,
-                        "'caf-application.conf' ends inside a value or a group");
+    for (const auto* end : {"", "port = 1\n", "port = ", "node-id = \"a", "seeds = [\"a:1\","}) {
+      write_conf(start + "security-keyring-file = \"keys\"\n" + end);
+      check_refusal(settings_by(config_parser::library), "'caf-application.conf', line ");
+      check_refusal(settings_by(config_parser::caf),
+                    "'caf-application.conf' ends inside a value or a group");
+    }
+}
+
+BOOST_AUTO_TEST_CASE(is_refused_if_caf_has_read_a_part_of_its_last_value) {
+  write_conf("gossip.port = 09");
+  check_refusal(settings_by(config_parser::caf), "cannot read the value of gossip.port");
+}
+
+BOOST_AUTO_TEST_CASE(means_the_same_to_both_parsers) {
+  for (const auto* text :
+       {"port = 1 mode = 0644, mine { a = 1 } mine { b = [1..3] }\n, mine.a = 2",
+        R"(hosts { "a.b:1" : 'it\'s', "x y" { url = <http://a/b#c> } }, "c.d" = [{a: 1}, {}])",
+        "caf { scheduler.max-threads = \"2\", logger.file { excluded-components = ['a'] } }",
+        "cluster { port = 1 }\nscheduler { interval = 5us }",
+        "gossip { roles = \"a, b\", seeds = \"\", port = 1, port = 2, interval = 2000000ns }"}) {
+    BOOST_TEST_INFO_SCOPE(text);
+    write_conf(text);
+    caf::actor_system_config by_library;
+    caf::actor_system_config by_caf;
+    add_options(by_library);
+    add_options(by_caf);
+    const std::vector<std::string> arguments{"serve", "--config-file", "caf-application.conf"};
+    BOOST_REQUIRE(parse_command_line(by_library, arguments));
+    BOOST_REQUIRE(!by_caf.parse(arguments));
+    BOOST_TEST(caf::to_string(by_library.content) == caf::to_string(by_caf.content));
+    BOOST_TEST(by_library.remainder().size() == by_caf.remainder().size());
+  }
+}
+
+BOOST_AUTO_TEST_CASE(does_not_start_a_node_whose_keyring_is_lost) {
+  write_conf(R"({"gossip.security-keyring-file": "keys"})");
+  check_refusal(settings_by(config_parser::caf), "nest it in the group gossip");
+  std::ofstream{"caf-application.ini"} << "gossip { security-keyring-file = \"keys\" }";
+  check_both_refuse("gossip.port = 1", "move gossip.security-keyring-file to caf-application.conf");
+}
+
+BOOST_AUTO_TEST_CASE(warns_of_a_keyring_that_an_empty_variable_overrides) {
+  write_conf("gossip.security-keyring-file = \"keys\"");
+  set_variable("GOSSIP_SECURITY_KEYRING_FILE", "");
+  BOOST_TEST(
+      audit_with(config_parser::caf).warnings.at(0).ends_with("an empty environment variable"));
 }
 
 BOOST_AUTO_TEST_CASE(may_be_named_on_the_command_line_or_in_the_environment) {
@@ -121,21 +127,21 @@ BOOST_AUTO_TEST_CASE(may_be_named_on_the_command_line_or_in_the_environment) {
   std::ofstream{"second.conf"} << "gossip { port = 2 }";
   std::ofstream{"third.conf"} << "gossip { port = 3 }";
   set_variable("CONFIG_FILE", "second.conf");
-  for (const auto chosen : {parser::library, parser::caf}) {
+  for (const auto chosen : {config_parser::library, config_parser::caf}) {
     BOOST_TEST(settings_by(chosen).value().port == 2);
     BOOST_TEST(settings_by(chosen, {"--config-file=third.conf"}).value().port == 3);
     BOOST_TEST(settings_by(chosen, {"--config-file", "third.conf"}).value().port == 3);
   }
   std::ofstream{"fourth.ini"} << "[gossip]\nport = 4\n";
-  BOOST_TEST(settings_by(parser::library, {"--config-file=fourth.ini"}).value().port == 4);
+  BOOST_TEST(settings_by(config_parser::library, {"--config-file=fourth.ini"}).value().port == 4);
 }
 
 BOOST_AUTO_TEST_CASE(takes_the_place_of_an_ini_file_which_is_otherwise_read_or_refused) {
   std::ofstream{"caf-application.ini"} << "[gossip]\nport = 1\n";
-  BOOST_TEST(settings_by(parser::library).value().port == 1);
-  check_refusal(settings_by(parser::caf), "CAF 1.x does not read caf-application.ini");
+  BOOST_TEST(settings_by(config_parser::library).value().port == 1);
+  check_refusal(settings_by(config_parser::caf), "CAF 1.x does not read caf-application.ini");
   write_conf("gossip { port = 2 }");
-  for (const auto chosen : {parser::library, parser::caf})
+  for (const auto chosen : {config_parser::library, config_parser::caf})
     BOOST_TEST(settings_by(chosen).value().port == 2);
 }
 
@@ -153,7 +159,7 @@ BOOST_AUTO_TEST_CASE(is_overridden_by_the_environment_and_that_by_the_command_li
   set_variable("GOSSIP_NODE_ID", "007");
   set_variable("GOSSIP_SEEDS", "a:1, [::1]:2");
   set_variable("GOSSIP_PORT", "7000");
-  const auto check = [](parser chosen) {
+  const auto check = [](config_parser chosen) {
     const auto read = settings_by(chosen).value();
     BOOST_TEST(read.node_id == "007");
     BOOST_TEST((read.seeds == std::vector<std::string>{"a:1", "[::1]:2"}));
@@ -162,17 +168,17 @@ BOOST_AUTO_TEST_CASE(is_overridden_by_the_environment_and_that_by_the_command_li
     BOOST_TEST(settings_by(chosen, {"--gossip.port=2"}).value().port == 2);
   };
   std::ofstream{"caf-application.ini"} << "[gossip]\nport = 1\nfan-out = 7\n";
-  check(parser::library);
+  check(config_parser::library);
   write_conf("gossip { port = 1, fan-out = 7 }");
-  check(parser::library);
-  check(parser::caf);
+  check(config_parser::library);
+  check(config_parser::caf);
 }
 
 BOOST_AUTO_TEST_CASE(is_not_overridden_by_the_service_links_of_kubernetes) {
   write_conf("gossip { port = 1 }");
   set_variable("GOSSIP_PORT", "tcp://10.0.0.1:7946");
   set_variable("GOSSIP_ACTORS_PORT", "tcp://10.0.0.2:7946");
-  for (const auto chosen : {parser::library, parser::caf}) {
+  for (const auto chosen : {config_parser::library, config_parser::caf}) {
     BOOST_TEST(settings_by(chosen).value().port == 1);
     BOOST_TEST(settings_by(chosen, {"--gossip.port=2"}).value().port == 2);
   }

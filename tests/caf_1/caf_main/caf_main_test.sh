@@ -24,6 +24,7 @@ expect 2 'gossip.port = 99999; expected 0 to 65535' --gossip.port=99999
 expect 2 '--gossip.security-keyring-file needs a value' --gossip.security-keyring-file
 expect 2 '--gossip.node-id needs a value' --gossip.node-id --gossip.port=0
 GOSSIP_NODE_ID=c GOSSIP_PORT=tcp://10.0.0.1:7946 expect 0 'c has'
+GOSSIP_NODEID=c expect 0 'GOSSIP_NODEID is ignored; did you mean GOSSIP_NODE_ID?'
 
 printf '[gossip]\nnode-id = "d"\n' >caf-application.ini
 expect 2 'CAF 1.x does not read caf-application.ini'
@@ -31,3 +32,4 @@ printf 'gossip {\n  node-id = "e"\n}\n' >caf-application.conf
 expect 0 'e has'
 printf 'gossip {\n  node-id = "f' >cut.conf
 expect 2 "'cut.conf' ends inside a value or a group" --config-file cut.conf
+CONFIG_FILE=caf-application.conf expect 2 "'cut.conf' ends inside" --config-file cut.conf

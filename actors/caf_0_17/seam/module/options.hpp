@@ -19,6 +19,9 @@ namespace caf_gossip::compat {
 inline constexpr bool reads_ini_files = true;
 inline constexpr bool has_short_help = true;
 
+inline constexpr const char* series_name = "CAF 0.17";
+inline constexpr const char* default_file = "caf-application.ini";
+
 [[nodiscard]] inline caf::string_view view(std::string_view text) {
   return {text.data(), text.size()};
 }
@@ -56,6 +59,15 @@ template <class T, auto Parse>
   return {view(group), view(name), description, &state};
 }
 
+/// Returns the environment variable that sets the option, or "".
+[[nodiscard]] inline std::string variable_of(const caf::config_option&) {
+  return {};
+}
+/// Returns the name under which to declare an option that no environment variable sets.
+[[nodiscard]] inline std::string without_variable(std::string_view name) {
+  return std::string{name};
+}
+
 /// Is it an option for a `T`, which is `bool` or `caf::timespan`?
 template <class T>
 [[nodiscard]] bool takes(const caf::config_option& option) {
@@ -78,10 +90,23 @@ inline void set_config_file(caf::actor_system_config& cfg, const std::string& pa
   cfg.config_file_path = path;
 }
 
-/// Returns the INI file that the library has to read, or nothing if there is none or it is CAF's.
-/// `named` is the file on the command line.
-[[nodiscard]] std::optional<std::string> ini_file(caf::actor_system_config& cfg,
-                                                  const std::optional<std::string>& named);
+/// Returns the file that `parse` has to read, if any. `named` is the file on the command line.
+[[nodiscard]] std::optional<std::string> select_file(caf::actor_system_config& cfg,
+                                                     const std::optional<std::string>& named);
+
+/// Tells whether this is CAF 1.x, and the file is in its syntax rather than INI.
+[[nodiscard]] inline bool is_native_file(const std::string&) {
+  return false;
+}
+
+/// Tells whether this is CAF 1.x, and its parser silently drops the end of this regular file.
+[[nodiscard]] inline bool is_truncated(const std::string&) {
+  return false;
+}
+
+/// Returns the default files that were not read, although a user may expect it. They need not
+/// exist.
+[[nodiscard]] std::vector<std::string> skipped_files(caf::actor_system_config& cfg);
 
 /// Returns the name that a setting in an INI file has for CAF.
 [[nodiscard]] inline std::string name_of_ini_setting(const std::string& name) {
@@ -106,8 +131,9 @@ struct parse_position {
 };
 [[nodiscard]] parse_position position_of(const caf::error& failure);
 
-/// Says what CAF has ignored without an error, apart from the end of an INI file.
-[[nodiscard]] inline std::optional<std::string> ignored_input(const caf::actor_system_config&) {
+/// Says what CAF has ignored without an error, apart from the end of a file.
+[[nodiscard]] inline std::optional<std::string>
+ignored_input(const caf::actor_system_config&, const std::vector<std::string>& /*command_line*/) {
   return std::nullopt;
 }
 

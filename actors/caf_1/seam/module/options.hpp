@@ -19,6 +19,9 @@ namespace caf_gossip::compat {
 inline constexpr bool reads_ini_files = false;
 inline constexpr bool has_short_help = false;
 
+inline constexpr const char* series_name = "CAF 1.x";
+inline constexpr const char* default_file = "caf-application.conf";
+
 [[nodiscard]] inline std::string_view view(std::string_view text) {
   return text;
 }
@@ -75,6 +78,13 @@ template <class T, auto Parse>
   return {group, declared_name(group, name), description, &state};
 }
 
+[[nodiscard]] inline std::string variable_of(const caf::config_option& option) {
+  return option.env_var_name_cstr();
+}
+[[nodiscard]] inline std::string without_variable(std::string_view name) {
+  return std::string{name} + ",,";
+}
+
 template <class T>
 [[nodiscard]] bool takes(const caf::config_option& option) {
   return option.type_name() == caf::config_value::mapped_type_name<T>();
@@ -95,8 +105,11 @@ inline void set_config_file(caf::actor_system_config& cfg, const std::string& pa
   caf::put(cfg.content, "config-file", path);
 }
 
-[[nodiscard]] std::optional<std::string> ini_file(caf::actor_system_config& cfg,
-                                                  const std::optional<std::string>& named);
+[[nodiscard]] std::optional<std::string> select_file(caf::actor_system_config& cfg,
+                                                     const std::optional<std::string>& named);
+[[nodiscard]] bool is_native_file(const std::string& path);
+[[nodiscard]] bool is_truncated(const std::string& path);
+[[nodiscard]] std::vector<std::string> skipped_files(caf::actor_system_config& cfg);
 [[nodiscard]] std::string name_of_ini_setting(const std::string& name);
 [[nodiscard]] caf::error parse_arguments(caf::actor_system_config& cfg, int argc, char** argv,
                                          bool has_read_file);
@@ -114,6 +127,7 @@ struct parse_position {
 };
 [[nodiscard]] parse_position position_of(const caf::error& failure);
 
-[[nodiscard]] std::optional<std::string> ignored_input(const caf::actor_system_config& cfg);
+[[nodiscard]] std::optional<std::string>
+ignored_input(const caf::actor_system_config& cfg, const std::vector<std::string>& command_line);
 
 } // namespace caf_gossip::compat
