@@ -68,7 +68,7 @@ if(TARGET caf_gossip_postgres)
   caf_gossip_benchmark(transactions SOURCES entities/transactions.cpp LIBRARIES caf_gossip_postgres)
   caf_gossip_benchmark(overload_node SOURCES overload/node.cpp LIBRARIES caf_gossip_postgres)
   target_include_directories(bench_overload_node
-                             PRIVATE "${PROJECT_SOURCE_DIR}/examples/${CAF_GOSSIP_SEAM}")
+                             PRIVATE "${PROJECT_SOURCE_DIR}/benchmarks/${CAF_GOSSIP_SEAM}")
 endif()
 if(CAF_GOSSIP_EXAMPLES)
   caf_gossip_benchmark(entities SOURCES entities/entities.cpp

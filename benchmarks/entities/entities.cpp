@@ -35,11 +35,11 @@
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
-#include "examples/node_process.hpp"
 #include "seam/errors.hpp"
 #include "seam/runtime.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/types.hpp"
+#include "tests/demo/node_process.hpp"
 
 using namespace caf_gossip;
 using namespace std::chrono_literals;

@@ -1,16 +1,34 @@
 # Tests of the installed package. They install what is built, so build everything first.
 
-# The examples and the integration tests show the same calls under the sanitizers.
-if(CAF_GOSSIP_SANITIZE)
-  return()
-endif()
-
 set(flags "${CMAKE_CXX_FLAGS}")
 
 # The projects of these tests find the CAF of this build. Debian's has no package configuration.
 set(caf_dir "")
 if(CAF_DIR)
   set(caf_dir "${CAF_DIR}")
+endif()
+
+# Each example builds when it is copied.
+if(CAF_GOSSIP_INSTALL AND NOT CAF_GOSSIP_CORE_ONLY)
+  find_package(Python3 REQUIRED COMPONENTS Interpreter)
+  file(GLOB examples CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/examples/*/main.cpp"
+       "${PROJECT_SOURCE_DIR}/examples/${CAF_GOSSIP_SEAM}/*/main.cpp")
+  list(TRANSFORM examples REPLACE "/main.cpp$" "")
+  list(FILTER examples EXCLUDE REGEX "/without_caf$") # for the core-only package, below
+  if(NOT TARGET caf_gossip_postgres)
+    list(FILTER examples EXCLUDE REGEX "/counter_service$")
+  endif()
+  add_test(NAME install.examples
+           COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_examples.py" "${PROJECT_BINARY_DIR}"
+                   ${examples} "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_DIR=${caf_dir}"
+                   "-DCMAKE_CXX_FLAGS=${flags} -Werror=deprecated-declarations"
+                   "-DCMAKE_EXE_LINKER_FLAGS=${CMAKE_EXE_LINKER_FLAGS}")
+  set_tests_properties(install.examples PROPERTIES LABELS integration TIMEOUT 1200 COST 1000)
+endif()
+
+# The examples and the integration tests show the same calls under the sanitizers.
+if(CAF_GOSSIP_SANITIZE)
+  return()
 endif()
 
 find_program(PKG_CONFIG_PROGRAM NAMES pkg-config)
@@ -48,6 +66,7 @@ if(CAF_GOSSIP_CORE_ONLY)
   set(forbidden "/include/(boost|asio|flatbuffers|caf)/")
   caf_gossip_install_test(core_consumer CHECK_HEADERS
                           CONFIGURE_ARGS -DCMAKE_DISABLE_FIND_PACKAGE_CAF=ON)
+  caf_gossip_install_test(../../examples/without_caf)
 else()
   set(forbidden "/include/(boost|asio|flatbuffers|postgresql)/")
   caf_gossip_install_test(core_consumer CONFIGURE_ARGS -DCMAKE_DISABLE_FIND_PACKAGE_CAF=ON)

@@ -43,6 +43,11 @@ def blocks(page, language, seam=""):
     return [text for name, version, text in found if name == language and version in ("", seam)]
 
 
+def manual_pages(source, seam):
+    pages = sorted(set((source / "docs").rglob("*.md")) - {source / "docs/tutorial.md"})  # see check_tutorial.py
+    return [source / "README.md", *pages, *sorted(source.glob(f"examples/{seam}/manual/*.cpp"))]
+
+
 def programs(page, seam):
     if page.suffix == ".cpp":
         return [page.read_text("utf-8")]
@@ -132,9 +137,10 @@ def main(source, build_dir, work, cxx, flags, seam, caf_dir):
     listing = listing.replace(STORES["sqlite_store.hpp"], "")  # Only the snippets that use it get it.
     count = 0
     has_checked_readme = False
-    pages = sorted(set((source / "docs").rglob("*.md")) - {source / "docs/tutorial.md"})  # see check_tutorial.py
-    for page in [readme, *pages, *sorted(source.glob(f"examples/{seam}/manual/*.cpp"))]:
+    for page in manual_pages(source, seam):
         for text in programs(page, seam):
+            if "<caf/net/" in text:
+                continue  # A server does not end by itself. The target manual_programs compiles it.
             if "postgres_store.hpp" in text and not any(prefix.rglob("postgres_store.hpp")):
                 print(f"{page.name}: a snippet needs caf_gossip::postgres, which was not built")
                 continue

@@ -14,10 +14,10 @@
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/sqlite_store.hpp"
-#include "examples/node_process.hpp"
 #include "seam/errors.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/types.hpp"
+#include "tests/demo/node_process.hpp"
 #include "tests/integration/host.hpp"
 
 namespace caf_gossip::test {

@@ -13,7 +13,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "examples/node_process.hpp"
+#include "tests/demo/node_process.hpp"
 
 namespace caf_gossip::test {
 

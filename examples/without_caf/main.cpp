@@ -3,6 +3,8 @@
 /// Both run in this process, and a queue stands for the network. docs/architecture.md says what
 /// a program of your own does in its place.
 ///
+/// It needs the installation of the preset core-only, which has the headers of the cores.
+///
 /// Usage: without_caf
 /// Returns 0 when the value has arrived within 10 s.
 #include <algorithm>
@@ -17,7 +19,7 @@
 #include <variant>
 #include <vector>
 
-#include "caf_gossip/planes/node_core.hpp"
+#include <caf_gossip/planes/node_core.hpp>
 
 using namespace caf_gossip;
 

@@ -1,7 +1,8 @@
 /// A program for CAF 1.x only: typed shopping carts as entities, and members, shared state and a
 /// topic as observables. Run it in this directory, where it finds caf-application.conf.
 ///
-/// Without seeds it starts a second node, and returns 0 when it has observed all that it expects.
+///     observables --gossip.port=4711              returns 0 when it has observed a second node
+///     observables --gossip.seeds=127.0.0.1:4711   the second node; start it within 30 s
 #include <chrono>
 #include <cstdint>
 #include <iostream>
@@ -17,12 +18,10 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/scoped_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
-
-#include "caf_gossip/cluster.hpp"
-#include "caf_gossip/entities.hpp"
-#include "caf_gossip/flows.hpp"
-#include "caf_gossip/leaving.hpp"
-#include "examples/node_process.hpp"
+#include <caf_gossip/cluster.hpp>
+#include <caf_gossip/entities.hpp>
+#include <caf_gossip/flows.hpp>
+#include <caf_gossip/leaving.hpp>
 
 using namespace std::literals;
 
@@ -109,27 +108,23 @@ bool display(caf::scoped_actor& self, std::set<std::string> missing) {
   while (!missing.empty() && !is_late)
     self->receive(
         [&](const std::string& line) {
-          std::cout << line << '\n';
+          std::cout << line << std::endl;
           missing.erase(line);
         },
         caf::after(30s) >> [&] { is_late = true; });
   for (const auto& line : missing)
-    std::cerr << "shop: expected the line '" << line << "'\n";
+    std::cerr << "observables: expected the line '" << line << "'\n";
   return missing.empty();
 }
 
 bool go_shopping(caf::actor_system& sys,
                  const caf_gossip::entities_handle<std::string, cart_actor>& carts) {
-  const auto cluster = caf_gossip::cluster::of(sys);
   caf::scoped_actor self{sys};
   sys.spawn(observe_shop, caf::actor{self});
   if (!display(self, {"observing"}))
     return false;
-  const caf_gossip::examples::node_process second{
-      caf_gossip::examples::sibling_program("shop"),
-      {"--gossip.seeds=" + to_string(cluster.self().address)}};
   if (!display(self, {"members: 2", "another node is in eu"}))
-    return std::cerr << second.errors(), false;
+    return false;
   // The id comes first in each message. The cart runs on either node.
   return self->mail("anna"s, add_item{250}).request(carts, 30s).receive() == 250
          && self->mail("anna"s, add_item{100}).request(carts, 30s).receive() == 350
@@ -146,12 +141,13 @@ int caf_main(caf::actor_system& sys) {
                           .and_then([&] { return cluster.await_joined(30s); })
                           .and_then([&] { return cluster.set("region", "eu"s); });
   if (!joined)
-    return std::cerr << "shop: " << to_string(joined.error()) << '\n', 1;
+    return std::cerr << "observables: " << to_string(joined.error()) << '\n', 1;
   if (cluster.members("checkout").empty())
-    return std::cerr << "shop: run it in the directory of its caf-application.conf\n", 1;
+    return std::cerr << "observables: run it in the directory of its caf-application.conf\n", 1;
+  std::cout << "ready at " << to_string(cluster.self().address) << std::endl;
   if (get_or(sys.config(), "gossip.seeds", std::vector<std::string>{}).empty())
     return go_shopping(sys, *carts) ? 0 : 1;
-  std::cin.get(); // until the first node exits
+  caf_gossip::wait_for_signal();
   return 0;
 }
 

@@ -1,4 +1,4 @@
-#include "examples/node_process.hpp"
+#include "tests/demo/node_process.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,5 +1,5 @@
-/// The few calls of the examples that differ between the versions of CAF, here for CAF 0.17. A
-/// program for one version writes the body of each function instead.
+/// The calls that differ between the versions of CAF, for benchmarks that also compile against
+/// release 0.4.0, which has no caf_gossip/portable.hpp.
 #pragma once
 
 #include <chrono>
@@ -10,13 +10,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/atom.hpp>
 
-namespace caf_gossip::examples {
-
-/// Registers the message types of a type id block. Call it before the actor system starts.
-template <class IdBlock>
-void add_message_types(caf::actor_system_config& cfg) {
-  cfg.add_message_types<IdBlock>();
-}
+namespace caf_gossip::portable {
 
 /// Work sharing has a much lower latency than work stealing on few cores.
 inline void use_work_sharing(caf::actor_system_config& cfg) {
@@ -29,12 +23,6 @@ inline void set_worker_count(caf::actor_system_config& cfg, int count) {
 
 inline bool helptext_printed(const caf::actor_system_config& cfg) {
   return cfg.cli_helptext_printed;
-}
-
-/// The body of an `inspect`. Only the order and the types of the fields are serialized.
-template <class Inspector, class... Fields>
-typename Inspector::result_type fields(Inspector& f, Fields&... values) {
-  return f(values...);
 }
 
 template <class Actor, class... Values>
@@ -56,4 +44,4 @@ template <class Self, class... Values>
                                                                           {std::move(values)...}};
 }
 
-} // namespace caf_gossip::examples
+} // namespace caf_gossip::portable

@@ -17,7 +17,7 @@
 #include <string_view>
 #include <vector>
 
-#include "examples/node_process.hpp"
+#include "tests/demo/node_process.hpp"
 
 using namespace caf_gossip::examples;
 using line = node_process::line;

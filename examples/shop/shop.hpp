@@ -1,0 +1,175 @@
+/// The shop's entities and its checkout. Prices are in cents.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include <caf_gossip/entities.hpp>
+#include <caf_gossip/portable.hpp>
+#include <caf_gossip/reminders.hpp>
+#include <caf_gossip/transaction.hpp>
+
+namespace shop {
+
+using caf_gossip::errc, caf_gossip::fail, caf_gossip::to_caf;
+using caf_gossip::compat::fields, caf_gossip::compat::signature, caf_gossip::compat::state_of;
+using quantities = std::map<std::string, std::int64_t>; // by product id
+
+// clang-format off
+// States
+struct cart { quantities items; };
+struct stock { std::int64_t available = 0, price = 0; };
+struct order { std::string status, user; quantities items; std::int64_t total = 0; };
+auto inspect(auto& f, cart& x) { return fields(f, x, "items", x.items); }
+auto inspect(auto& f, stock& x) { return fields(f, x, "available", x.available, "price", x.price); }
+auto inspect(auto& f, order& x) {
+  return fields(f, x, "status", x.status, "user", x.user, "items", x.items, "total", x.total);
+}
+
+// Messages
+struct add_item { std::string product; std::int64_t count = 0; };
+struct restock { std::int64_t count = 0, price = 0; };
+struct release { std::int64_t count = 0; };
+struct show {};
+struct placed {};
+struct pay {};
+struct expire {};
+auto inspect(auto& f, add_item& x) { return fields(f, x, "product", x.product, "count", x.count); }
+auto inspect(auto& f, restock& x) { return fields(f, x, "count", x.count, "price", x.price); }
+auto inspect(auto& f, release& x) { return fields(f, x, "count", x.count); }
+// clang-format on
+
+} // namespace shop
+
+CAF_BEGIN_TYPE_ID_BLOCK(shop, first_custom_type_id)
+CAF_ADD_TYPE_ID(shop, (shop::cart))
+CAF_ADD_TYPE_ID(shop, (shop::stock))
+CAF_ADD_TYPE_ID(shop, (shop::order))
+CAF_ADD_TYPE_ID(shop, (shop::add_item))
+CAF_ADD_TYPE_ID(shop, (shop::restock))
+CAF_ADD_TYPE_ID(shop, (shop::release))
+CAF_ADD_TYPE_ID(shop, (shop::show))
+CAF_ADD_TYPE_ID(shop, (shop::placed))
+CAF_ADD_TYPE_ID(shop, (shop::pay))
+CAF_ADD_TYPE_ID(shop, (shop::expire))
+CAF_ADD_TYPE_ID(shop, (std::vector<std::string>))
+CAF_END_TYPE_ID_BLOCK(shop)
+
+namespace shop {
+
+using cart_actor = caf::typed_actor<signature<add_item, cart>, signature<show, cart>>;
+using stock_actor =
+    caf::typed_actor<signature<restock, stock>, signature<release>, signature<show, stock>>;
+using order_actor = caf::typed_actor<signature<placed>, signature<pay, order>, signature<expire>,
+                                     signature<show, order>>;
+using stock_handle = caf_gossip::entities_handle<std::string, stock_actor>;
+using order_handle = caf_gossip::entities_handle<std::string, order_actor>;
+/// Takes the ids of an order, a user, and the products to buy from that user's cart.
+using checkout_handle =
+    caf_gossip::transaction_handle<order, std::string, std::string, std::vector<std::string>>;
+template <class State>
+using participant = caf_gossip::participant<State, std::string>;
+
+inline cart_actor::behavior_type make_cart(cart_actor::stateful_pointer<cart> self,
+                                           const std::string& /*user*/) {
+  auto& state = state_of(self);
+  return {[&state](const add_item& item) -> caf::result<cart> {
+            if (item.product.empty() || item.product.size() > 64)
+              return to_caf({errc::invalid_argument, "a product id has 1 to 64 characters"});
+            auto count = item.count;
+            for (const auto& line : state.items)
+              count += line.second;
+            if (count > 1000)
+              return to_caf({errc::application_error, "a cart holds at most 1000 items"});
+            state.items[item.product] += item.count;
+            return state;
+          },
+          [&state](show) { return state; }};
+}
+
+inline stock_actor::behavior_type make_stock(stock_actor::stateful_pointer<stock> self,
+                                             const std::string& /*product*/) {
+  auto& state = state_of(self);
+  return {[&state](restock added) {
+            return state = {state.available + added.count, added.price};
+          },
+          [&state](release unsold) { state.available += unsold.count; },
+          [&state](show) { return state; }};
+}
+
+/// An order is "reserved", and then "paid" or "expired". Its status is empty before the checkout.
+inline auto order_factory(const stock_handle& stocks, std::chrono::seconds reservation) {
+  return [=](order_actor::stateful_pointer<order> self, const std::string& id) {
+    auto& state = state_of(self);
+    const auto current = [&state, id](show) -> caf::result<order> {
+      if (state.status.empty())
+        return to_caf({errc::state_not_found, "there is no order " + id});
+      return state;
+    };
+    return order_actor::behavior_type{
+        [=](placed) { caf_gossip::set_reminder(self, "reservation", reservation, expire{}); },
+        [=, &state](pay) -> caf::result<order> {
+          if (state.status == "expired")
+            return to_caf({errc::application_error, "the reservation has expired"});
+          if (state.status == "reserved")
+            state.status = "paid";
+          return current(show{});
+        },
+        [=, &state](expire) {
+          if (state.status != "reserved")
+            return;
+          state.status = "expired"; // One commit holds this change and the messages.
+          for (const auto& [product, count] : state.items)
+            caf_gossip::send_durable(self, stocks, product, release{count});
+        },
+        current};
+  };
+}
+
+/// Moves products from a cart and the stock into a new order. An error discards all changes.
+inline auto checkout_function(const order_handle& orders) {
+  return [=](const participant<order>& created, const participant<cart>& buyer,
+             const std::vector<participant<stock>>& products) -> caf_gossip::expected<order> {
+    if (!created->status.empty())
+      return fail(errc::application_error, "order " + created.id() + " already exists");
+    if (products.empty())
+      return fail(errc::invalid_argument, "an order needs at least one product");
+    *created = {.status = "reserved", .user = buyer.id(), .items = {}, .total = 0};
+    for (const auto& product : products) {
+      const auto line = buyer->items.extract(product.id());
+      if (line.empty())
+        return fail(errc::application_error, product.id() + " is not in the cart");
+      if (product->available < line.mapped())
+        return fail(errc::application_error, product.id() + " is out of stock");
+      product->available -= line.mapped();
+      created->items[product.id()] = line.mapped();
+      created->total += line.mapped() * product->price;
+    }
+    caf_gossip::send_durable(created, orders, created.id(), placed{});
+    return *created;
+  };
+}
+
+struct service {
+  caf_gossip::entities_handle<std::string, cart_actor> carts;
+  stock_handle stocks;
+  order_handle orders;
+  checkout_handle checkout;
+};
+
+/// Makes this node a host of the shop.
+inline service host(caf_gossip::cluster node, const caf_gossip::entity_options& options,
+                    std::chrono::seconds reservation) {
+  const auto carts = node.entities<std::string>("cart", make_cart, options).value();
+  const auto stocks = node.entities<std::string>("stock", make_stock, options).value();
+  const auto orders =
+      node.entities<std::string>("order", order_factory(stocks, reservation), options).value();
+  const auto checkout = caf_gossip::transaction<checkout_handle>(
+      node, "checkout", checkout_function(orders), orders, carts, stocks);
+  return {carts, stocks, orders, checkout.value()};
+}
+
+} // namespace shop

@@ -1,0 +1,61 @@
+# The demo's driver, which starts and kills the processes of the examples.
+find_package(nlohmann_json 3 REQUIRED)
+find_package(Threads REQUIRED)
+
+# The integration tests and benchmarks use it too.
+add_library(caf_gossip_example_support STATIC node_process.cpp)
+target_link_libraries(caf_gossip_example_support
+                      PUBLIC caf_gossip_core nlohmann_json::nlohmann_json Threads::Threads)
+caf_gossip_options(caf_gossip_example_support)
+if(CAF_GOSSIP_SANITIZE)
+  caf_gossip_compile_fast(caf_gossip_example_support)
+endif()
+
+if(CAF_GOSSIP_TOOLS)
+  add_executable(two_nodes two_nodes.cpp)
+  target_link_libraries(two_nodes PRIVATE caf_gossip_example_support)
+  target_compile_definitions(two_nodes PRIVATE GOSSIPD="$<TARGET_FILE:gossipd>")
+  add_dependencies(two_nodes gossipd)
+  caf_gossip_options(two_nodes)
+  caf_gossip_sanitize_fast(two_nodes)
+endif()
+
+if(CAF_GOSSIP_TESTS AND CAF_GOSSIP_TOOLS)
+  # S1.4.1, S1.4.2, S1.4.3, S4.4, S4.19: it ends with 0 and has seen topology updates.
+  add_test(NAME examples.two_nodes
+           COMMAND sh -c [[said=$("$0") && printf %s "$said" | grep -E "$1"]]
+                   $<TARGET_FILE:two_nodes> "ok: [1-9][0-9]* topology updates")
+  # S1.4.2: when the second node cannot run, the exit code and a clear message say so.
+  set(without_second
+      [[! said=$("$0" "--second-program=$1" 2>&1 >/dev/null) && printf %s "$said" | grep -F "$2"]])
+  add_test(NAME examples.two_nodes_when_the_second_ends_early
+           COMMAND sh -c "${without_second}" $<TARGET_FILE:two_nodes> /bin/false
+                   "the second node was expected to start, but exited with code 1")
+  add_test(NAME examples.two_nodes_when_the_second_is_missing
+           COMMAND sh -c "${without_second}" $<TARGET_FILE:two_nodes> /no/such/program
+                   "cannot start /no/such/program: No such file or directory")
+  set_tests_properties(examples.two_nodes examples.two_nodes_when_the_second_ends_early
+                       examples.two_nodes_when_the_second_is_missing PROPERTIES LABELS integration TIMEOUT 120)
+endif()
+
+if(CAF_GOSSIP_TESTS)
+  function(caf_gossip_example_test name)
+    add_test(NAME examples.${name} COMMAND ${ARGN})
+    set_tests_properties(examples.${name} PROPERTIES LABELS integration TIMEOUT 300)
+  endfunction()
+
+  set(driver "${CMAKE_CURRENT_SOURCE_DIR}/driver.py")
+  caf_gossip_example_test(without_caf without_caf)
+  caf_gossip_example_test(shop_input "${CMAKE_CURRENT_SOURCE_DIR}/shop_input_test.py" $<TARGET_FILE:shop>)
+  foreach(example IN ITEMS bank device_twins least_loaded observables sessions shop worker_pool)
+    if(TARGET ${example})
+      caf_gossip_example_test(${example} "${driver}" $<TARGET_FILE:${example}>)
+    endif()
+  endforeach()
+  if(TARGET caf_gossip_postgres)
+    foreach(example IN ITEMS bank shop)
+      caf_gossip_example_test(${example}_on_postgres "${PROJECT_SOURCE_DIR}/tests/support/postgres_server.py"
+                              "${driver}" $<TARGET_FILE:${example}> --postgres={})
+    endforeach()
+  endif()
+endif()
