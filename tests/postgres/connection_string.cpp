@@ -1,6 +1,7 @@
 #include "actors/stores/postgres/connection_string.hpp"
 
 #include <initializer_list>
+#include <map>
 #include <string>
 
 #include <boost/test/unit_test.hpp>
@@ -40,7 +41,10 @@ BOOST_AUTO_TEST_CASE(rejects_malformed_strings_without_quoting_them) {
                                           "dbname=postgres://app:hunter2@a/shop",
                                           "host=a,b port=1,2,3 password=hunter2",
                                           "mysql://app:hunter2@a/shop",
-                                          " postgres://app:hunter2@a/shop",
+                                          "host=a password=my hunter=x",
+                                          "postgres://a/shop?password=my&hunter=x",
+                                          "hunterAB==",
+                                          "hunter://app@a/shop",
                                           "postgres://app:hunter2%zz@a/shop",
                                           "postgres://app:hunter2@[::1/shop",
                                           "postgres://app:my@hunter2@a/shop",
@@ -55,6 +59,32 @@ BOOST_AUTO_TEST_CASE(rejects_malformed_strings_without_quoting_them) {
     BOOST_TEST_REQUIRE(!parsed, "accepted " << text);
     BOOST_CHECK(parsed.error().code == errc::invalid_argument);
     BOOST_TEST(!mentions(parsed.error().text, "hunter"), parsed.error().text);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(ignores_whitespace_and_a_byte_order_mark_around_the_string) {
+  for (const std::string text :
+       {"postgres://a/shop", "postgres://a/shop?password=x", "host=a dbname=shop"})
+    for (const auto& padded : {text + "\n", text + "\r\n", " " + text, "\ufeff" + text})
+      BOOST_CHECK(value_or_throw(parse(padded)).parameters
+                  == value_or_throw(parse(text)).parameters);
+}
+
+BOOST_AUTO_TEST_CASE(names_the_cause_of_a_refusal) {
+  const std::string uri = "postgresql://app:hunter2@a/shop";
+  const std::map<std::string, std::string> causes{{"'" + uri + "'", "quotes"},
+                                                  {"jdbc:" + uri, "jdbc:"},
+                                                  {"postgresql+asyncpg://a/shop", "scheme"},
+                                                  {"${DATABASE_URL}", "not expanded"},
+                                                  {"DATABASE_URL=" + uri, "'DATABASE_URL'"},
+                                                  {uri + "?sslmod=require", "'sslmod'"},
+                                                  {uri + "?schema=shop", "search_path"},
+                                                  {uri + "%", "%25"},
+                                                  {"password=hunter2 database=shop", "use dbname"},
+                                                  {"password='hunter2", "closing quote"}};
+  for (const auto& [text, cause] : causes) {
+    const auto reason = error_text(parse(text));
+    BOOST_TEST((mentions(reason, cause) && !mentions(reason, "hunter")), reason);
   }
 }
 

@@ -37,6 +37,7 @@
 #include "caf_gossip/sqlite/entity_rows.hpp"
 #include "caf_gossip/sqlite/fenced_writer.hpp"
 #include "caf_gossip/sqlite/leases.hpp"
+#include "caf_gossip/sqlite/path_check.hpp"
 #include "caf_gossip/sqlite/schema.hpp"
 #include "caf_gossip/sqlite/tombstones.hpp"
 #include "caf_gossip/transactional_store.hpp"
@@ -54,9 +55,8 @@ class sqlite_store final : public transactional_store, public detail::batching_s
 public:
   /// Opens, creates or migrates the file. It may also contain the application's tables.
   [[nodiscard]] static expected<std::shared_ptr<entity_store>> open(const std::string& path) {
-    // SQLite would use a temporary file.
-    if (path.empty())
-      return fail(errc::invalid_state, "the store needs the path of a file");
+    if (const auto* defect = sqlite_impl::find_path_defect(path))
+      return fail(errc::invalid_state, defect);
     const std::shared_ptr<sqlite_store> store{new sqlite_store(path)};
     return store->connect().map([&] { return std::shared_ptr<entity_store>{store}; });
   }
@@ -335,7 +335,9 @@ private:
           return database_.query("PRAGMA encoding");
         })
         .map([&](const sqlite_impl::row& encoding) { is_utf16_ = encoding.at(0).bytes != "UTF-8"; })
-        .map_error([&](const sqlite_impl::failure& cause) { return to_error(cause); });
+        .map_error([&](const sqlite_impl::failure& cause) {
+          return to_error(sqlite_impl::explain_open_failure(path_, cause));
+        });
   }
 
   template <class Body>

@@ -9,6 +9,9 @@
 
 #include <libpq-fe.h>
 
+#include "actors/stores/postgres/syntax_errors.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+
 namespace caf_gossip::postgres {
 
 namespace {
@@ -33,9 +36,25 @@ keyword_map to_keyword_map(PQconninfoOption* options) {
   return values;
 }
 
+bool is_uri(std::string_view text) {
+  return text.starts_with("postgres://") || text.starts_with("postgresql://");
+}
+
+/// Removes what a file or a paste adds. libpq does that only between keywords.
+std::string without_padding(std::string text) {
+  if (constexpr std::string_view byte_order_mark = "\ufeff"; text.starts_with(byte_order_mark))
+    text.erase(0, byte_order_mark.size());
+  text.erase(0, text.find_first_not_of(" \t\r\n"));
+  if (is_uri(text)) {
+    const bool may_end_in_password = text.find("password=") != std::string::npos;
+    text.erase(text.find_last_not_of(may_end_in_password ? "\r\n" : " \t\r\n") + 1);
+  }
+  return text;
+}
+
 /// libpq takes the pieces of a password with a raw '@' or '/' for the host, port or database.
 bool has_ambiguous_user_info(std::string_view text) {
-  if (!text.starts_with("postgres://") && !text.starts_with("postgresql://"))
+  if (!is_uri(text))
     return false;
   text.remove_prefix(text.find("//") + 2);
   const auto last = text.rfind('@');
@@ -96,14 +115,16 @@ expected<std::vector<server>> extract_servers(keyword_map& values) {
 } // namespace
 
 expected<connection_string> connection_string::parse(const std::string& text) {
-  if (has_ambiguous_user_info(text))
+  const auto trimmed = without_padding(text);
+  if (const auto* reason = find_foreign_notation(trimmed))
+    return malformed(reason);
+  if (has_ambiguous_user_info(trimmed))
     return malformed("in a URI, write '@', '/' and '?' within a value as %40, %2F and %3F");
-  auto* options =
-      text.find('\0') == std::string::npos ? PQconninfoParse(text.c_str(), nullptr) : nullptr;
+  char* message = nullptr;
+  auto* options = PQconninfoParse(trimmed.c_str(), &message);
+  const std::unique_ptr<char, decltype(&PQfreemem)> message_owner{message, PQfreemem};
   if (options == nullptr)
-    return malformed("expected libpq keywords such as \"host=db dbname=shop user=app\", with "
-                     "values that contain spaces in single quotes, or a percent-encoded URI such "
-                     "as \"postgresql://app@db/shop\"");
+    return malformed(explain_syntax_error(trimmed, message != nullptr ? message : ""));
   auto values = to_keyword_map(options);
   if (has_misplaced_password(values))
     return malformed("a value contains a password or a URI; separate keywords by spaces");
@@ -131,7 +152,7 @@ std::string connection_string::description() const {
     if (!entry.port.empty())
       text += ":" + entry.port;
   }
-  return redact(std::move(text));
+  return without_controls(redact(std::move(text)));
 }
 
 std::string connection_string::redact(std::string message) const {

@@ -22,7 +22,7 @@ struct connection_string {
   /// All keywords except `host`, `hostaddr` and `port`.
   std::map<std::string, std::string> parameters;
 
-  /// Errors never quote `text`, because a malformed string can have its password anywhere.
+  /// Errors quote at most a keyword, because a malformed string can have its password anywhere.
   [[nodiscard]] static expected<connection_string> parse(const std::string& text);
 
   /// For example "PostgreSQL database shop at db1:5432,db2".
