@@ -85,6 +85,14 @@ bool host_admission::compare_profiles(entity_view& view) {
     for (const auto& [member, required] : published_profiles(node_, required_profile_key, type_))
       hosts.push_back({{member, 0, {}}, required, true});
   hosts.push_back(self);
+  // Hosts compare profiles exactly, as older releases do, so all adopt the reference's spelling.
+  if (const auto* reference = reference_host(hosts);
+      reference != nullptr && key_types_match(reference->profile.key_type, profile_.key_type))
+    hosts.back().profile.key_type = profile_.key_type = reference->profile.key_type;
+  const auto will_adopt_spelling = [&](const host_profile& other) {
+    return other.key_type != profile_.key_type
+           && key_types_match(other.key_type, profile_.key_type);
+  };
   if (const auto* reference = view.is_joined ? reference_host(hosts) : nullptr;
       reference != nullptr && reference != &hosts.back())
     follow_reference(*reference);
@@ -92,7 +100,7 @@ bool host_admission::compare_profiles(entity_view& view) {
   for (auto& entry : view.reachable)
     if (!is_excluded_ && is_comparable(entry)) {
       const auto known = profiles.find(entry.member.id);
-      is_complete = is_complete && known != profiles.end();
+      is_complete = is_complete && known != profiles.end() && !will_adopt_spelling(known->second);
       entry.is_host = known != profiles.end() && hosts_agree(profile_, known->second);
     }
   return is_complete;
@@ -145,7 +153,7 @@ expected<void> check_key_type(const cluster& node, actor_directory& directory,
   const auto regions = directory.index().find(region_name(type));
   for (const auto& region : *regions)
     if (const auto known = profiles.find(region->member.id);
-        known != profiles.end() && known->second.key_type != key_type)
+        known != profiles.end() && !key_types_match(known->second.key_type, key_type))
       return fail(errc::wrong_interface, "the entities " + in_quotes(type) + " have the key type "
                                              + printable(known->second.key_type) + " on host "
                                              + in_quotes(region->member.id) + ", not " + key_type);

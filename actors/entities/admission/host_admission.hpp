@@ -65,7 +65,7 @@ private:
   cluster node_;
   actor_directory& directory_;
   const std::string type_;
-  const host_profile profile_;
+  host_profile profile_;
   const actor_interface interface_;
   const std::shared_ptr<key_type_check> store_check_;
   bool is_published_ = false;

@@ -14,6 +14,7 @@
 #include "actors/stores/store_adapter.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/entities/placement/host_profile.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
@@ -53,7 +54,7 @@ expected<void> verify_key_type(conditional_store& store, const host_key_type& ho
         return recorded ? expected<std::string>{*recorded} : record_if_keys_parse(store, host);
       })
       .and_then([&](const std::string& recorded) -> expected<void> {
-        if (recorded != host.key_type)
+        if (!key_types_match(recorded, host.key_type))
           return other_key_type(store, host, "the key type " + printable(recorded));
         return {};
       });

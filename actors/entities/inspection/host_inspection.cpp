@@ -16,6 +16,7 @@
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/placement/host_profile.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip {
@@ -45,7 +46,7 @@ host_inspection::host_inspection(caf::event_based_actor& manager,
     : manager_(manager), region_(std::move(region)), proxy_(std::move(proxy)) {}
 
 expected<void> host_inspection::check_key_type(const std::string& key_type) const {
-  if (key_type.empty() || key_type == region_->type().key_type)
+  if (key_type.empty() || key_types_match(key_type, region_->type().key_type))
     return {};
   return fail(errc::wrong_interface,
               "the key type is " + region_->type().key_type + ", not " + printable(key_type));

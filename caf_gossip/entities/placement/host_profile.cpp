@@ -25,7 +25,17 @@ std::string store_text(const host_profile& profile) {
   return profile.store == store_kind::none ? "no store" : printable(profile.store_name);
 }
 
+std::string with_signed_bytes(std::string key_type) {
+  for (auto at = key_type.find("uint8"); at != std::string::npos; at = key_type.find("uint8", at))
+    key_type.erase(at, 1);
+  return key_type;
+}
+
 } // namespace
+
+bool key_types_match(const std::string& left, const std::string& right) {
+  return left == right || with_signed_bytes(left) == with_signed_bytes(right);
+}
 
 bool hosts_agree(const host_profile& left, const host_profile& right) {
   return left.key_type == right.key_type && left.store == right.store

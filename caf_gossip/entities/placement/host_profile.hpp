@@ -29,6 +29,10 @@ struct profiled_host {
   bool is_hosting = false;
 };
 
+/// Treats "int8" and "uint8" alike: `char` is signed on x86-64 and unsigned on ARM, with the same
+/// bytes.
+[[nodiscard]] bool key_types_match(const std::string& left, const std::string& right);
+
 /// May these two hosts exchange shards in both directions?
 [[nodiscard]] bool hosts_agree(const host_profile& left, const host_profile& right);
 

@@ -89,6 +89,26 @@ BOOST_AUTO_TEST_CASE(parses_the_stored_keys_if_no_key_type_is_recorded) {
   BOOST_CHECK(store->key_type == "int32");
 }
 
+// A `char` in a key is the first on x86-64, and the second on ARM.
+BOOST_AUTO_TEST_CASE(treats_signed_and_unsigned_bytes_alike) {
+  store->key_type = "uint8";
+  const auto first = host<std::int8_t>(0);
+  BOOST_TEST(nodes[0]->ask<int>(first, std::int8_t{7}, 5).value() == 5);
+  const auto second = host<std::uint8_t>(1);
+  world.advance(5s);
+  BOOST_TEST((stats_of(0).slots > 0 && stats_of(1).slots > 0));
+  BOOST_TEST(nodes[1]->ask<int>(second, std::uint8_t{7}, 1).value() == 6);
+  BOOST_TEST(facade(2).entities<std::uint8_t>("tally").has_value());
+}
+
+BOOST_AUTO_TEST_CASE(settles_on_one_sign_when_hosts_start_together) {
+  BOOST_REQUIRE(facade(0).entities<std::int8_t>("tally", make_tally<std::int8_t>));
+  (void)host<std::uint8_t>(1, false);
+  world.advance(10s);
+  BOOST_TEST((stats_of(0).slots > 0 && stats_of(1).slots > 0));
+  BOOST_TEST(stats_of(0).slots + stats_of(1).slots == 4096U);
+}
+
 BOOST_AUTO_TEST_CASE(tells_containers_apart_by_their_elements) {
   BOOST_TEST(key_type_of<std::vector<std::int32_t>>() == "list (list+int32)");
   BOOST_TEST(key_type_of<std::vector<std::int64_t>>() == "list (list+int64)");
