@@ -312,6 +312,9 @@ http_response doctor(admin_context& at, const admin_request& request) {
   const bool is_poll = query_value(request.request.target, "poll") == "true";
   auto counters = is_poll ? at.polled_counters.baseline() : at.last_counted;
   auto findings = diagnose(at.node, at.cfg, *at.events, counters);
+  const auto keys = at.state->read([](const gossiper& core) { return core.own_keys(); });
+  if (auto shortage = state_keys_finding(keys, at.cfg.state_keys_max))
+    findings.push_back(std::move(*shortage));
   if (at.canary->are_workers_stuck())
     findings.insert(findings.begin(), stuck_workers_finding());
   json result = json::array();

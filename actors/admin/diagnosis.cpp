@@ -263,6 +263,15 @@ std::vector<finding> bootstrap_findings(const membership_snapshot& now, const co
            "set gossip.state-dir, or gossip.bootstrap-expect to more than half of the members"}};
 }
 
+std::optional<finding> state_keys_finding(std::size_t used, std::size_t limit) {
+  if (used <= limit * 9 / 10)
+    return std::nullopt;
+  return finding{"this node uses " + std::to_string(used) + " of " + std::to_string(limit)
+                     + " state keys",
+                 "raise gossip.state-keys-max on all nodes; at the limit, new actor names, topics, "
+                 "singletons and entity types cannot be published"};
+}
+
 finding stuck_workers_finding() {
   return {"all CAF workers of this node have been stuck for 10 s or more",
           "find the handlers with `gossipctl top` or a debugger, and restart the process"};

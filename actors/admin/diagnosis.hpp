@@ -1,6 +1,8 @@
 /// What looks wrong with a node and its cluster, and what an operator can do about it.
 #pragma once
 
+#include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -38,6 +40,9 @@ struct doctor_baseline {
 /// majority.
 [[nodiscard]] std::vector<finding> bootstrap_findings(const membership_snapshot& now,
                                                       const config& cfg);
+
+/// Reports a node that uses more than 90 % of its state keys.
+[[nodiscard]] std::optional<finding> state_keys_finding(std::size_t used, std::size_t limit);
 
 /// For a node whose `worker_canary` has stopped.
 [[nodiscard]] finding stuck_workers_finding();

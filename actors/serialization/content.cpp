@@ -6,6 +6,7 @@
 
 #include <caf/sec.hpp>
 
+#include "actors/serialization/content_bytes.hpp"
 #include "caf_gossip/caf_error.hpp"
 
 namespace caf_gossip {
@@ -42,6 +43,13 @@ caf::error content_errors::too_long(std::size_t bytes_max) {
 
 caf::error content_errors::too_deep() {
   return caf::make_error(caf::sec::invalid_argument, "it is nested too deeply");
+}
+
+caf::error content_errors::too_many_levels() {
+  return caf::make_error(caf::sec::invalid_argument,
+                         "it is nested too deeply; a message can have "
+                             + std::to_string(content_input::depth_max)
+                             + " levels of lists and messages, and any value must fit the stack");
 }
 
 caf::error content_errors::too_many_elements() {

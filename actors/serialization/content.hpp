@@ -106,6 +106,8 @@ namespace content_errors {
 [[nodiscard]] caf::error thrown(const std::string& text);
 [[nodiscard]] caf::error too_long(std::size_t bytes_max);
 [[nodiscard]] caf::error too_deep();
+/// For a reader, which also counts the levels of a message.
+[[nodiscard]] caf::error too_many_levels();
 [[nodiscard]] caf::error too_many_elements();
 [[nodiscard]] caf::error guessed_handle();
 

@@ -9,6 +9,7 @@
 #include "actors/directory/published_actor.hpp"
 #include "actors/messages.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/sending.hpp"
 
@@ -24,6 +25,16 @@ std::string manager_name(const std::string& name) {
 }
 
 } // namespace
+
+expected<void> check_singleton_name(const std::string& name) {
+  static_assert(singleton_prefix.size() + 241 == 255);
+  if (!name.empty() && check_actor_name(manager_name(name)))
+    return {};
+  return fail(
+      errc::invalid_argument,
+      in_quotes(name)
+          + " is not a valid singleton name; expected 1 to 241 bytes without control characters");
+}
 
 expected<void> check_lease_options(const singleton_options& options, bool needs_token) {
   if (!options.store && needs_token)

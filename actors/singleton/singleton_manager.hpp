@@ -24,6 +24,9 @@
 
 namespace caf_gossip {
 
+/// Errors: invalid_argument.
+[[nodiscard]] expected<void> check_singleton_name(const std::string& name);
+
 /// `needs_token`: the factory takes a fencing token. Errors: invalid_argument.
 [[nodiscard]] expected<void> check_lease_options(const singleton_options& options,
                                                  bool needs_token);

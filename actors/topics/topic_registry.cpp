@@ -1,9 +1,10 @@
 #include "actors/topics/topic_registry.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include <caf/abstract_actor.hpp>
+#include <caf/actor_clock.hpp>
+#include <caf/actor_system.hpp>
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
@@ -83,14 +84,15 @@ tl::unexpected<error> topic_registry::refuse(error reason) {
 }
 
 /// Each relay takes a key of this node's state. Half of the keys stay free for other uses.
-expected<void> topic_registry::check_relay_count(std::size_t count) const {
+expected<void> topic_registry::take_quota(decltype(&relay_quota::open) take,
+                                          const relay_quota::relay_key& relay) {
   const std::lock_guard guard{mutex_};
   if (directory_.expired())
-    return fail(errc::already_stopped, "this program is terminating");
-  if (const auto limit = state_keys_max_ / 2; count > limit)
-    return fail(errc::limit_reached, "this member receives " + std::to_string(limit)
-                                         + " topics for entities and clients, which is half of "
-                                           "gossip.state-keys-max");
+    return refuse({errc::already_stopped, "this program is terminating"});
+  if (const auto limit = state_keys_max_ / 2; !(relays_.*take)(relay, limit, system_.clock().now()))
+    return refuse({errc::limit_reached, "this member receives " + std::to_string(limit)
+                                            + " topics for entities and clients, which is half of "
+                                              "gossip.state-keys-max"});
   return {};
 }
 
@@ -100,11 +102,15 @@ expected<caf::strong_actor_ptr> topic_registry::open_sequenced_relay(const std::
   const auto actors = directory();
   if (!actors)
     return fail(errc::already_stopped, "this program is terminating");
+  relay_quota::relay_key key{topic, role};
+  if (const auto taken = take_quota(&relay_quota::open, key); !taken)
+    return tl::unexpected<error>{taken.error()};
   auto relay = make_topic_relay(system_, std::move(handler));
-  const auto count = ++sequenced_relays_;
-  relay->get()->attach_functor([self = shared_from_this()] { --self->sequenced_relays_; });
-  const auto listed = check_relay_count(count).and_then(
-      [&] { return actors->publish(relay_name(topic), relay, {role}); });
+  relay->get()->attach_functor([self = shared_from_this(), key] {
+    const std::lock_guard guard{self->mutex_};
+    self->relays_.close(key);
+  });
+  const auto listed = actors->publish(relay_name(topic), relay, {role});
   if (listed)
     return relay;
   close_topic_relay(relay);
@@ -130,18 +136,7 @@ expected<void> topic_registry::admit_entity_subscription(const std::string& topi
     return refuse({errc::limit_reached, "the host has reached its limit of "
                                             + std::to_string(limits_.entity_subscriptions)
                                             + " subscriptions of entities"});
-  const auto has_room = check_relay_count(sequenced_relays_ + 1);
-  if (has_room || has_sequenced_relay(topic, role))
-    return {};
-  return refuse(has_room.error());
-}
-
-bool topic_registry::has_sequenced_relay(const std::string& topic, const std::string& role) const {
-  const auto actors = directory();
-  return actors
-         && std::ranges::any_of(*actors->index().find(relay_name(topic)), [&](const auto& relay) {
-              return relay->local && relay->interface.contains(role);
-            });
+  return take_quota(&relay_quota::reserve, {topic, role});
 }
 
 } // namespace caf_gossip

@@ -14,6 +14,7 @@
 #include <caf/actor_control_block.hpp>
 #include <caf/fwd.hpp>
 
+#include "actors/topics/relay_quota.hpp"
 #include "actors/topics/topic_relay.hpp"
 #include "caf_gossip/base/errc.hpp"
 
@@ -83,15 +84,15 @@ public:
 
 private:
   [[nodiscard]] tl::unexpected<error> refuse(error reason);
-  [[nodiscard]] expected<void> check_relay_count(std::size_t count) const;
-  [[nodiscard]] bool has_sequenced_relay(const std::string& topic, const std::string& role) const;
+  /// `take` is `relay_quota::reserve` or `relay_quota::open`. Counts a refusal.
+  [[nodiscard]] expected<void> take_quota(decltype(&relay_quota::open) take,
+                                          const relay_quota::relay_key& relay);
 
   caf::actor_system& system_;
   const std::uint64_t origin_;
   topic_limits limits_;
   topic_counters counters_;
   std::atomic<std::uint64_t> last_sequence_{0};
-  std::atomic<std::size_t> sequenced_relays_{0};
 
   mutable std::mutex mutex_;
   std::map<std::string, std::weak_ptr<topic_channel>> channels_;
@@ -100,6 +101,7 @@ private:
   std::function<void()> observer_;
   std::weak_ptr<actor_directory> directory_;
   std::size_t state_keys_max_ = 0;
+  relay_quota relays_;
 };
 
 } // namespace caf_gossip

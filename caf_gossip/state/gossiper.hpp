@@ -233,6 +233,8 @@ public:
   /// Has this node had the state of all members since this incarnation of it came?
   [[nodiscard]] bool is_whole() const { return transfer_.is_whole() || mirror_.is_whole(); }
   [[nodiscard]] std::uint64_t entries() const { return node_.store.entries(); }
+  /// The keys that count against `state_keys_max`.
+  [[nodiscard]] std::size_t own_keys() const { return node_.store.own_keys(); }
   /// Returns how many a member has whose state this node receives; 0 = unknown.
   [[nodiscard]] std::uint64_t entries_expected() const { return transfer_.expected(); }
   [[nodiscard]] state_metrics metrics() const;

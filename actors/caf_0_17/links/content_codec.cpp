@@ -223,6 +223,7 @@ public:
   /// Also if CAF has forgotten the error.
   [[nodiscard]] bool has_failed() const { return failure_ != caf::sec::none; }
   [[nodiscard]] bool has_stopped_at_candidate() const { return has_stopped_; }
+  [[nodiscard]] bool is_too_deep() const { return is_too_deep_; }
   [[nodiscard]] bool has_run_out() const { return failure_ == caf::sec::end_of_stream; }
 
   /// Does what `caf::message::load` does, with fewer copies and allocations.
@@ -334,7 +335,12 @@ private:
     return {};
   }
 
-  caf::error enter() { return input_.enter() ? caf::error{} : fail(caf::sec::invalid_argument); }
+  caf::error enter() {
+    if (input_.enter())
+      return {};
+    is_too_deep_ = true;
+    return fail(caf::sec::invalid_argument);
+  }
   caf::error require(bool has_bytes) {
     return has_bytes ? caf::error{} : fail(caf::sec::end_of_stream);
   }
@@ -351,6 +357,7 @@ private:
   /// The place of the process id behind the last candidate, and its replacement.
   std::pair<const char*, std::uint32_t> probed_process_{};
   bool has_stopped_ = false;
+  bool is_too_deep_ = false;
   list_counts lists_;
   caf::sec failure_ = caf::sec::none;
 };
@@ -360,6 +367,8 @@ caf::expected<caf::message> read_whole(content_reader& source, message_types::tr
   // Some types of CAF throw when they are not what they say.
   if (thrown_by([&] { result = source.message(types); }) || source.has_stopped_at_candidate())
     return caf::sec::invalid_argument;
+  if (source.is_too_deep())
+    return content_errors::too_many_levels();
   if (types != nullptr && (result || source.has_run_out()))
     types->set_fingerprint(source.fingerprint().value());
   if (result && (source.has_failed() || source.remaining() > 0))

@@ -69,7 +69,8 @@ bool content_reader::begin_nested_message() {
 bool content_reader::begin_object(caf::type_id_t type, std::string_view) {
   switch (type) {
     case caf::type_id_v<caf::message>: // The stack shows when this level has ended.
-      return (input_.enter() || refuse(caf::sec::invalid_argument)) && begin_nested_message();
+      return (input_.enter() || refuse(content_errors::too_many_levels()))
+             && begin_nested_message();
     case caf::type_id_v<caf::error>:
       next_ = next_part::error_presence;
       break;
@@ -152,7 +153,7 @@ bool content_reader::begin_sequence(std::size_t& size) {
     return true;
   }
   return (input_.read_length(size) || refuse(caf::sec::end_of_stream))
-         && (input_.enter() || refuse(caf::sec::invalid_argument));
+         && (input_.enter() || refuse(content_errors::too_many_levels()));
 }
 
 bool content_reader::end_sequence() {

@@ -280,6 +280,7 @@ public:
   [[nodiscard]] std::uint64_t hash() const { return all_.hash; }
   /// Returns the hash that messages carry. It is never 0, which would mean "not said".
   [[nodiscard]] std::uint64_t wire_hash() const { return std::max<std::uint64_t>(all_.hash, 1); }
+  [[nodiscard]] std::size_t own_keys() const { return self_ != nullptr ? self_->keys : 0; }
   [[nodiscard]] std::size_t entries() const { return all_.entries; }
   [[nodiscard]] std::size_t bytes() const { return all_.bytes; }
   [[nodiscard]] std::size_t tombstones() const { return tombstones_.size(); }

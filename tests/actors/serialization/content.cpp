@@ -208,6 +208,7 @@ BOOST_AUTO_TEST_CASE(that_nests_deep_is_refused) {
     return load(bytes);
   };
   BOOST_TEST(!load_lists(63));
+  BOOST_TEST(to_string(load_lists(64)).find("64 levels") != std::string::npos);
   for (const int levels : {64, 100, 100'000})
     BOOST_TEST((load_lists(levels) == caf::sec::invalid_argument), levels);
   BOOST_TEST(from_bytes<caf::config_value>(nested_lists(100)).has_value());

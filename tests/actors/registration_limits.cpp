@@ -1,0 +1,67 @@
+// Registrations that could never take effect are refused at once.
+#include <stdexcept>
+#include <string>
+
+#include <boost/test/unit_test.hpp>
+
+#include "actors/admin/diagnosis.hpp"
+#include "actors/topics/relay_quota.hpp"
+#include "caf_gossip/entities.hpp"
+#include "caf_gossip/topic.hpp"
+#include "tests/actors/started_nodes.hpp"
+#include "tests/support/conditional_stores.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+/// Subscribes until it is refused, and returns the number of topics. A negative request fails.
+caf::behavior make_subscriber(caf::stateful_actor<int>* self, const std::string& id) {
+  return {[self, id](int request) {
+    int count = 0;
+    while (cluster::of(self->system()).topic(id + std::to_string(count))->subscribe(self))
+      ++count;
+    if (request < 0)
+      throw std::runtime_error{"rolled back"};
+    return count;
+  }};
+}
+
+struct small_node : reaching_nodes {
+  small_node() : reaching_nodes(1) {
+    add({{"actors-enabled", caf::config_value{true}}, {"state-keys-max", caf::config_value{20}}});
+  }
+
+  expected<caf::actor> host() { return facade(1).entities<std::string>("user", make_subscriber); }
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(registration_limits, small_node)
+
+BOOST_AUTO_TEST_CASE(cover_the_name_of_a_singleton) {
+  const auto make = [](caf::actor_system&) { return caf::actor{}; };
+  BOOST_TEST(error_text(facade(0).singleton(std::string(241, 's'), make)) == "");
+  BOOST_TEST(mentions(error_text(facade(0).singleton(std::string(242, 's'), make)), "241 bytes"));
+}
+
+BOOST_AUTO_TEST_CASE(cover_uncommitted_subscriptions) {
+  const auto users = host().value();
+  world.advance(1s);
+  BOOST_TEST(nodes[1]->ask<int>(users, "anna", -1).code() != errc::none);
+  world.advance(relay_quota::reservation_time);
+  BOOST_TEST(nodes[1]->ask<int>(users, "bert", 1).value() == 10);
+  world.advance(relay_quota::reservation_time);
+  BOOST_TEST(nodes[1]->ask<int>(users, "carl", 1).value() == 0);
+}
+
+BOOST_AUTO_TEST_CASE(cover_the_state_keys_of_a_host) {
+  for (int key = 0; facade(1).set_state(std::to_string(key), {1});)
+    ++key;
+  BOOST_TEST(mentions(error_text(host()), "20 of 20 state keys"));
+  BOOST_TEST((state_keys_finding(19, 20) && !state_keys_finding(18, 20)));
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
