@@ -89,7 +89,7 @@ std::string with_texts(const byte_buffer& value) {
 } // namespace
 
 std::string to_text(const json& what) {
-  return what.dump(-1, ' ', false, json::error_handler_t::replace);
+  return escape_unicode_controls(what.dump(-1, ' ', false, json::error_handler_t::replace));
 }
 
 bool is_text(const byte_buffer& value) {

@@ -40,8 +40,8 @@ std::string time_text(std::int64_t milliseconds) {
 std::string to_sentence(const nlohmann::json& what) {
   auto result = time_text(what["at"]) + " event=" + what["event"].get<std::string>();
   if (const auto member = what.value("member", ""); !member.empty())
-    result += " member=" + member;
-  return result + ": " + what["text"].get<std::string>();
+    result += " member=" + without_controls(member);
+  return result + ": " + escape_unicode_controls(what["text"].get<std::string>());
 }
 
 /// Returns a line of JSON. The longest texts are cut and the longest lists left out until it is

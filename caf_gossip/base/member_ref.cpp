@@ -1,6 +1,7 @@
 #include "caf_gossip/base/member_ref.hpp"
 
 #include <algorithm>
+#include <string_view>
 
 #include "caf_gossip/base/text/printable.hpp"
 
@@ -12,8 +13,11 @@ bool is_valid_node_id(const node_id& id) {
 }
 
 bool is_usable_node_id(const node_id& id) {
-  return is_valid_node_id(id) && id != "." && id != ".." && is_utf8(id)
-         && without_controls(id) == id;
+  std::string_view rest = id;
+  while (const auto letter = take_character(rest))
+    if (is_control_character(*letter))
+      return false;
+  return rest.empty() && is_valid_node_id(id) && id != "." && id != "..";
 }
 
 std::string to_string(const member_ref& who) {

@@ -240,7 +240,7 @@ class PageTest(unittest.TestCase):
         self.browser.execute_script("""
             const host = {kind: "user", running: 0, states: 0, slots: 512, coming: 0, going: 0, waiting: 0, refused: 0, problem: "", dropped: 0,
                           unsaved: 0, unreadable: 0, overdue_reminders: 0, stalled_shards: 0, store_conflicts: 0, store_failures: 0, store_delay_ms: 0};
-            responses["/v1/entities"] = () => [{...host, member: "a", coming: 9},
+            responses["/v1/entities"] = () => [{...host, member: "a", coming: 9, unsaved: 1},
               {...host, member: "b", going: 9, stalled_shards: 9, running: 1, waiting: 2, refused: 3, dropped: 4, overdue_reminders: 5,
                store_conflicts: 1, unsaved: 6, problem: "<b>disk full</b>"}];
             responses["/v1/actors"] = () => [["caf.entities/user", "a"], ["caf.singleton/clock", "a"], ["caf.topic/news", "b"],
@@ -305,7 +305,10 @@ class PageTest(unittest.TestCase):
         for i in range(8):  # more than a browser has connections
             node.ask(f"/v1/quarantine/10.0.0.1:{i + 1}", "PUT", f"first\u2028second {i}".encode())
             self.wait("the event is shown", f"document.getElementById('events').textContent.includes('second {i}')")
-        self.wait("the name stands apart", "document.querySelector('#events bdi')?.textContent === 'a\\u202e\\u05d0'")
+        self.wait("the name stands apart", "document.querySelector('#events bdi')?.textContent === 'a\\\\u202e\\u05d0'")
+        node.ask("/v1/state/key%C2%9B%E2%80%AE", "PUT", "value\x85\u202d".encode())
+        self.wait("the key is shown", r"document.body.textContent.includes('key\\u009b\\u202e')")
+        self.assertNotRegex(self.browser.execute_script("return document.documentElement.textContent"), "[\x80-\x9f\u202a-\u202e]")
         self.check_console()
 
     def test_many_tabs_show_one_node(self):

@@ -48,6 +48,8 @@ class Answer(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(text)
 
+    do_DELETE = do_GET
+
     def log_message(self, *_):
         pass
 
@@ -125,6 +127,28 @@ class TerminalTest(unittest.TestCase):
         self.assertRegex(show("anna"), r"\nparked +crashed\n")
         self.assertEqual("crashed", json.loads(show("anna", "--json"))["parked"])
         self.assertNotIn("parked", show("bert"))
+
+    def test_delete_reports_an_unknown_id(self):
+        node = self.node()
+
+        def delete(exists, *arguments):
+            node.answers["/v1/entity/user"] = json.dumps({"exists": exists})
+            done = subprocess.run([PROGRAM, "-a", node.address, "entities", "delete", "user", *arguments],
+                                  capture_output=True, text=True, timeout=PATIENCE)
+            return done.returncode, done.stderr.split(";")[0]
+
+        self.assertEqual((0, ""), delete(True, "anna", "--must-exist"))
+        self.assertEqual((0, r'gossipctl: user "\ufeffanna\r" does not exist'), delete(False, "\ufeffanna\r"))
+        self.assertEqual((1, 'gossipctl: user "Anna" does not exist'), delete(False, "Anna", "--must-exist"))
+
+    def test_prints_no_control_characters(self):
+        name = "a\u202e\u2067\x9b"
+        node = self.node((name, "up"))
+        node.answers["/v1/events"] = f"data: {json.dumps({'at': 0, 'text': name})}\n\n"
+        for command in ("members", "events", "events --json", name, "members --json"):
+            done = subprocess.run([PROGRAM, "-a", node.address, *command.split()], capture_output=True, timeout=PATIENCE)
+            self.assertRegex(done.stdout + done.stderr, rb"a(\?\?\?|\\u202e\\u2067\\u009b)")
+        self.assertEqual(name, json.loads(done.stdout)[0]["id"])
 
     def test_bash_offers_what_there_is(self):
         at = self.node(("first", "up"), ("two words", "up"), ("$(exit)", "up"), ("host:1", "up")).address

@@ -52,6 +52,21 @@ std::optional<std::string> parked_reason(const node& at, const entity_arguments&
   return std::nullopt;
 }
 
+/// Returns why the entity may not exist, or nothing if it does.
+std::optional<std::string> find_absence(const node& at, const entity_arguments& arguments) {
+  // In ASCII, because the mistake is often an invisible character.
+  const auto name = text_of(arguments.type) + " "
+                    + json(arguments.id).dump(-1, ' ', true, json::error_handler_t::replace);
+  try {
+    const auto entity = json::parse(ask_about_entity(at, "GET", arguments));
+    if (entity.value("exists", false) || !entity.value("problem", "").empty())
+      return std::nullopt;
+    return name + " does not exist; `gossipctl entities list` prints the ids";
+  } catch (const std::runtime_error& failure) {
+    return "could not check whether " + name + " exists: " + failure.what();
+  }
+}
+
 void print_id(const json& entity) {
   std::cout << text_of(entity.at("id"));
   if (entity.contains("label"))
@@ -114,7 +129,12 @@ void show_entity(const node& at, const entity_arguments& arguments) {
 }
 
 void delete_entity(const node& at, const entity_arguments& arguments) {
+  const auto absence = find_absence(at, arguments);
+  if (absence && arguments.must_exist)
+    throw std::runtime_error{*absence};
   ask_about_entity(at, "DELETE", arguments);
+  if (absence)
+    std::cerr << "gossipctl: " << *absence << '\n';
 }
 
 void purge_entities(const node& at, const entity_arguments& arguments) {

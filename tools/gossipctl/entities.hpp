@@ -20,6 +20,7 @@ struct entity_arguments {
   /// Nothing = the node's default.
   std::optional<unsigned> grace_seconds;
   bool is_confirmed = false;
+  bool must_exist = false;
 };
 
 /// These throw what `node::ask` throws.

@@ -4,10 +4,18 @@ export const at = (id) => document.getElementById(id);
 
 const of_svg = ["g", "circle", "line", "text", "title"];
 
+// Control characters other than tabs and line feeds, and the bidirectional controls that reorder later text.
+export const controls = /[^\P{Cc}\t\n]|[\u202a-\u202e\u2066-\u2069]/gu;
+
+const escaped = (text) => String(text).replace(controls, (control) => `\\u${control.charCodeAt(0).toString(16).padStart(4, "0")}`);
+
+// Keeps the pairs that `isolated` adds, which cannot affect the text around them.
+const displayed = (text) => String(text).split(/\u2068([^\u2068\u2069]*)\u2069/).map((part, i) => (i % 2 ? `\u2068${escaped(part)}\u2069` : escaped(part))).join("");
+
 export function make(name, attributes = {}, ...children) {
   const result = of_svg.includes(name) ? document.createElementNS("http://www.w3.org/2000/svg", name) : document.createElement(name);
   for (const [key, value] of Object.entries(attributes)) result.setAttribute(key, value);
-  result.append(...children);
+  result.append(...children.map((child) => (typeof child === "string" ? displayed(child) : child)));
   return result;
 }
 
@@ -32,7 +40,8 @@ export function draw_list(parent, name, items, key_of, fill) {
 }
 
 export function set_text(element, text) {
-  if (element.textContent !== text) element.textContent = text; // screen readers read it again
+  const content = displayed(text ?? "");
+  if (element.textContent !== content) element.textContent = content; // screen readers read it again
 }
 
 // Returns the beginning of a text, without half a letter at its end.
@@ -41,10 +50,10 @@ export function beginning(text, length) {
 }
 
 // A name or value that is written from right to left must not turn round what stands beside it.
-export const name_of = (text) => make("bdi", {}, text);
+export const name_of = (text) => make("bdi", {}, escaped(text));
 
 // The same for texts that cannot have elements.
-export const isolated = (text) => (/^[ -~]*$/.test(text) ? text : `\u2068${text.replace(/[\u2066-\u2069]/g, "")}\u2069`);
+export const isolated = (text) => (/^[ -~]*$/.test(text) ? text : `\u2068${escaped(text)}\u2069`);
 
 // A long text is folded, so that it does not push everything else away.
 export function folded(text) {

@@ -23,14 +23,14 @@ function migration_cell({ coming, going, stalled_shards }) {
 
 // Failures and conflicts count since the host has started, so they are highlighted only while they rise.
 function store_cell(host) {
+  const is_bad = host.store_failing || host.store_delay_ms || host.unreadable || host.has_new_store_errors || (host.problem && host.store_failures);
   const text = listed(
     host.store_failing && "failing",
     host.store_delay_ms && `slow (${host.store_delay_ms / 1000} s or more)`,
     host.store_failures && count_of(host.store_failures, "failure"),
     host.store_conflicts && count_of(host.store_conflicts, "conflict"),
     host.unreadable && `${host.unreadable} unreadable`,
-    host.unsaved && `${host.unsaved} unsaved`);
-  const is_bad = host.store_failing || host.store_delay_ms || host.unreadable || host.has_new_store_errors || (host.problem && host.store_failures);
+    (is_bad || host.problem) && host.unsaved && `${host.unsaved} unsaved`); // A healthy store has writes in flight too.
   return make("td", { class: is_bad ? "bad" : text ? "" : "muted" }, text || "none");
 }
 
@@ -77,7 +77,7 @@ export async function refresh_entities() {
   at("lookup").hidden = types.length === 0;
   draw_list(at("entity-types"), "article", types, ({ type }) => type, fill_type);
   draw_list(at("lookup-type"), "option", types.map(({ type }) => type), (type) => type,
-    (option, type) => Object.assign(option, { value: type, textContent: type }));
+    (option, type) => set_text(Object.assign(option, { value: type }), type));
 }
 
 // -- load -------------------------------------------------------------------------------------------

@@ -1,6 +1,6 @@
 // What has happened in the cluster.
 
-import { at, beginning, draw_list, make, name_of } from "./elements.js";
+import { at, beginning, controls, draw_list, make, name_of } from "./elements.js";
 import { authorization, get } from "./requests.js";
 
 const shown = 200;
@@ -16,12 +16,12 @@ function time_of(event) {
   return make("time", { datetime: when.toISOString() }, is_today ? when.toLocaleTimeString() : when.toLocaleString());
 }
 
-// Returns the sentence of an event, with its foreign names apart from the rest.
+// Returns the sentence of an event, with its foreign names apart from the rest. In the sentence, controls are "?".
 function sentence_of(event) {
   const names = [event.member, event.by, ...(event.members ?? [])].filter((name) => name && /[^ -~]/.test(name));
   return names.reduce(
     (parts, name) => parts.flatMap((part) => (typeof part !== "string" ? [part]
-      : part.split(name).flatMap((piece, i) => (i === 0 ? [piece] : [name_of(name), piece])))),
+      : part.split(name.replace(controls, "?")).flatMap((piece, i) => (i === 0 ? [piece] : [name_of(name), piece])))),
     [beginning(event.text ?? event.event, text_length)]);
 }
 

@@ -11,6 +11,27 @@ bool is_inner(char c) {
   return (static_cast<unsigned char>(c) & 0xc0U) == 0x80U;
 }
 
+/// The embeddings, overrides and isolates of Unicode Standard Annex 9, which reorder later text.
+bool is_bidi_control(char32_t letter) {
+  return (letter >= 0x202a && letter <= 0x202e) || (letter >= 0x2066 && letter <= 0x2069);
+}
+
+template <class Replacement>
+std::string replace_controls(std::string_view text, const Replacement& replacement_for) {
+  std::string result;
+  while (!text.empty()) {
+    const auto rest = text;
+    const auto letter = take_character(text);
+    if (!letter)
+      text.remove_prefix(1);
+    if (letter && (is_control_character(*letter) || is_bidi_control(*letter)))
+      result += replacement_for(*letter);
+    else
+      result += rest.substr(0, rest.size() - text.size());
+  }
+  return result;
+}
+
 } // namespace
 
 std::optional<char32_t> take_character(std::string_view& text) {
@@ -52,18 +73,18 @@ std::string_view beginning_of(std::string_view text, std::size_t bytes_max) {
 }
 
 std::string without_controls(std::string_view text) {
-  std::string result;
-  while (!text.empty()) {
-    const auto rest = text;
-    const auto letter = take_character(text);
-    if (!letter)
-      text.remove_prefix(1);
-    if (letter && (*letter < 0x20 || (*letter >= 0x7f && *letter < 0xa0)))
-      result += '?';
-    else
-      result += rest.substr(0, rest.size() - text.size());
-  }
-  return result;
+  return replace_controls(text, [](char32_t) { return '?'; });
+}
+
+std::string escape_unicode_controls(std::string_view text) {
+  return replace_controls(text, [](char32_t letter) {
+    if (letter < 0x80)
+      return std::string(1, static_cast<char>(letter));
+    std::string escape = "\\u";
+    for (const unsigned shift : {12U, 8U, 4U, 0U})
+      escape += "0123456789abcdef"[(letter >> shift) & 15U];
+    return escape;
+  });
 }
 
 std::string printable(std::string_view text) {

@@ -30,8 +30,15 @@ inline constexpr std::size_t repeated_bytes_max = 200;
   return static_cast<unsigned char>(c) < 0x20 || c == 0x7f;
 }
 
-/// Returns the text with '?' for each control character of Unicode. Terminals obey those above
-/// ASCII, too: U+009B begins a command.
+/// C0, DEL and C1. Terminals obey C1 too: U+009B begins a command.
+[[nodiscard]] constexpr bool is_control_character(char32_t letter) {
+  return letter < 0x20 || (letter >= 0x7f && letter < 0xa0);
+}
+
+/// Writes C1 and bidirectional controls as JSON escapes, so a JSON text keeps its value.
+[[nodiscard]] std::string escape_unicode_controls(std::string_view text);
+
+/// Returns the text with '?' for each control character and bidirectional control.
 [[nodiscard]] std::string without_controls(std::string_view text);
 
 /// The same, cut behind at most `repeated_bytes_max` bytes.

@@ -22,6 +22,12 @@ BOOST_AUTO_TEST_CASE(has_no_control_characters) {
   BOOST_TEST(caf_gossip::printable("\x9b\xff") == "\x9b\xff", "they are no characters");
 }
 
+BOOST_AUTO_TEST_CASE(has_no_bidirectional_controls) {
+  const std::string text = "\u202e\u05d0\u202c\u2067\u2069\xc2\x9b\n";
+  BOOST_TEST(caf_gossip::printable(text) == "?\u05d0" + std::string(5, '?'));
+  BOOST_TEST(escape_unicode_controls(text) == "\\u202e\u05d0\\u202c\\u2067\\u2069\\u009b\n");
+}
+
 BOOST_AUTO_TEST_CASE(is_cut_behind_its_bound) {
   const std::string longest(repeated_bytes_max, 'x');
   BOOST_TEST(caf_gossip::printable(longest) == longest);
