@@ -34,6 +34,7 @@ g++ unit_test.cpp -o unit_test $(pkg-config --cflags --libs caf_gossip-test-kit)
 install_packages ./libcaf-gossip-postgres*.deb
 g++ postgres_program.cpp -o postgres_program $(pkg-config --cflags --libs caf_gossip-postgres)
 ./postgres_program
+gossip_store --version
 systemd-analyze --version >/dev/null 2>&1 && systemd-analyze verify gossipd.service
 
 apt-get purge -qq 'libcaf-gossip*' caf-gossip-tools >remove.log 2>&1 || { cat remove.log; exit 1; }

@@ -10,6 +10,7 @@
 #include "actors/stores/postgres/connection.hpp"
 #include "actors/stores/postgres/erasure_sql.hpp"
 #include "actors/stores/postgres/pool.hpp"
+#include "actors/stores/postgres/schema.hpp"
 #include "actors/stores/postgres/write_settings.hpp"
 #include "caf_gossip/group_support.hpp"
 #include "caf_gossip/postgres_store.hpp"
@@ -20,19 +21,6 @@ namespace {
 
 /// Lets a waiting call take the connection, because the pool is not fair.
 constexpr std::chrono::milliseconds purge_page_pause{2};
-
-// Its table lock waits for all running writes. NOT VALID reads no row, and makes a restore add the
-// constraint after the data. The commit of the epoch row makes it durable.
-constexpr const char* add_guard_sql = R"(DO $$
-BEGIN
-PERFORM set_config('synchronous_commit', 'off', true);
-IF NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = 'caf_gossip_states'::regclass
-               AND conname = ')" CAF_GOSSIP_ERASURE_GUARD R"(') THEN
-  ALTER TABLE caf_gossip_states ADD CONSTRAINT ")" CAF_GOSSIP_ERASURE_GUARD R"("
-    CHECK ((current_setting('caf_gossip.knows_erasure', true) = 'on') IS TRUE) NOT VALID;
-END IF;
-EXCEPTION WHEN duplicate_object THEN
-END $$)";
 
 constexpr const char* add_epoch_sql = R"(
 INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state)
@@ -95,7 +83,7 @@ expected<postgres::row_set> run_for_type(postgres::pool& connections, const char
 } // namespace
 
 expected<void> postgres_store::enable_erasure(const std::string& type) {
-  return run_statement(*pool_, {add_guard_sql}, postgres::access::write)
+  return run_statement(*pool_, postgres::erasure_guard_statement(), postgres::access::write)
       .and_then([&](const auto&) { return run_for_type(*pool_, add_epoch_sql, type, ""); })
       .map([](const postgres::row_set&) {});
 }

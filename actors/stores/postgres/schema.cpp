@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "actors/stores/postgres/erasure_sql.hpp"
+
 namespace caf_gossip::postgres {
 
 namespace {
@@ -69,6 +71,19 @@ ELSIF NOT EXISTS (SELECT FROM pg_attribute
 END IF;
 END $$)";
 
+// Its table lock waits for all running writes. NOT VALID reads no row, and makes a restore add the
+// constraint after the data. The commit of the epoch row makes it durable.
+constexpr const char* add_guard_sql = R"(DO $$
+BEGIN
+PERFORM set_config('synchronous_commit', 'off', true);
+IF NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = 'caf_gossip_states'::regclass
+               AND conname = ')" CAF_GOSSIP_ERASURE_GUARD R"(') THEN
+  ALTER TABLE caf_gossip_states ADD CONSTRAINT ")" CAF_GOSSIP_ERASURE_GUARD R"("
+    CHECK ((current_setting('caf_gossip.knows_erasure', true) = 'on') IS TRUE) NOT VALID;
+END IF;
+EXCEPTION WHEN duplicate_object THEN
+END $$)";
+
 } // namespace
 
 result<std::string> read_identity(connection& database, const std::string& preamble,
@@ -82,6 +97,9 @@ result<std::string> read_identity(connection& database, const std::string& pream
         if (meta.bytes(0, 0) == "1")
           return tl::unexpected<failure>{
               failure{failure_kind::outdated_schema, "the tables have format 1, expected 2"}};
+        if (meta.bytes(0, 0).starts_with('-'))
+          return connection_failure("a copy into this database is unfinished; wait for "
+                                    "`gossip_store copy`, or run it again");
         if (meta.bytes(0, 0) != "2")
           return connection_failure("the tables have format " + std::string{meta.bytes(0, 0)}
                                     + ", expected 2; upgrade caf_gossip on this node");
@@ -97,6 +115,10 @@ result<void> upgrade_tables(connection& database, deadline_clock::time_point& de
             "cannot create or migrate the tables, which needs their owner's role: " + cause.message;
         return std::move(cause);
       });
+}
+
+statement erasure_guard_statement() {
+  return {add_guard_sql};
 }
 
 statement group_access_statement() {

@@ -15,6 +15,9 @@ result<std::string> read_identity(connection& database, const std::string& pream
 /// Creates or migrates the tables. Safe when several nodes call it at once.
 result<void> upgrade_tables(connection& database, deadline_clock::time_point& deadline);
 
+/// Adds the constraint that rejects writes of releases without erasure, unless it exists.
+[[nodiscard]] statement erasure_guard_statement();
+
 /// Returns `pg_is_in_recovery()`, and whether the role may read the format of the tables for
 /// groups: NULL if they do not exist. Neither case is an error in the server's log.
 [[nodiscard]] statement group_access_statement();

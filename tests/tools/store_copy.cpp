@@ -1,0 +1,209 @@
+// `gossip_store copy`, between a real file and a real server.
+#include <chrono>
+#include <cstdio>
+#include <filesystem>
+#include <memory>
+#include <stdexcept>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/entities/entity_record.hpp"
+#include "caf_gossip/postgres_store.hpp"
+#include "caf_gossip/sqlite_store.hpp"
+#include "tests/support/conditional_stores.hpp"
+#include "tests/support/postgres/servers.hpp"
+#include "tests/support/sqlite_client.hpp"
+#include "tests/support/temporary_folder.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+const row_id anna{"user", std::string{"a\0\xff", 3}};
+const row_id receiver{"order", "never written"};
+constexpr write_tag high_tag = write_tag{0x9} << 60U;
+
+void require_commit(transactional_store& store, const entity_change& change) {
+  BOOST_TEST_REQUIRE(initials({commit_once(store, {change})}) == "d");
+}
+
+/// Writes rows of every kind, and tombstones in each stage of a purge.
+void populate(transactional_store& store) {
+  value_or_throw(store.record_key_type("user", "string"));
+  require_commit(store, {.type = "user",
+                         .row = {anna.key, "state", no_row, high_tag, 7, 1234},
+                         .added_receipts = {{"request", {"response", no_wake}}},
+                         .sent = {{receiver, 7, "parked"}, {receiver, 7, "2"}, {receiver, 7, ""}},
+                         .items = {{"", "key type"}, {std::string(9000, 'n'), ""}}});
+  require_commit(store, {"user", {"deleted", "", no_row, high_tag + 1}});
+  require_commit(
+      store,
+      {"user", {"", encode_record({.type = {.fingerprint = 5}}, "plain"), no_row, high_tag + 2}});
+  const mark_change park{receiver, inbox_id{1, high_tag}, message_mark::parked};
+  BOOST_REQUIRE(store.mark_messages({&park, 1}) && store.enable_erasure("session"));
+  for (const auto* key : {"oldest", "older"})
+    BOOST_REQUIRE(store.remove("session", key) && store.purge_tombstones("session", 0ms));
+  BOOST_REQUIRE(store.remove("session", "newest"));
+}
+
+std::vector<inbox_message> inbox_in(transactional_store& store) {
+  return value_or_throw(store.load_inboxes(std::vector<inbox_query>{{receiver}}, {})).at(0);
+}
+
+/// What a host can read of the rows of `populate`.
+auto contents_of(transactional_store& store) {
+  const std::vector<row_id> ids{anna,
+                                {"user", "deleted"},
+                                {"user", ""},
+                                {"user", "absent"},
+                                {"session", "oldest"},
+                                {"session", "older"},
+                                {"session", "newest"},
+                                {"session", "absent"}};
+  return std::tuple{
+      value_or_throw(store.load_entities(ids)),
+      value_or_throw(store.load_key_type("user")),
+      value_or_throw(store.load_wakeups("user", {.shards = 1U << 7U, .until = 2000, .limit = 9})),
+      value_or_throw(store.load_receipts(std::vector<receipt_key>{{anna, "request"}})),
+      value_or_throw(store.list_receivers(std::vector<receiver_query>{{"order", 1U << 7U}})),
+      value_or_throw(store.count_messages({&receiver, 1})),
+      inbox_in(store)};
+}
+
+struct two_stores {
+  [[nodiscard]] auto source() const {
+    return std::static_pointer_cast<transactional_store>(as_conditional(sqlite_store::open(path)));
+  }
+
+  [[nodiscard]] auto open_target() const {
+    return postgres_store::open(server.connection_string(), {60s});
+  }
+
+  [[nodiscard]] auto target() const {
+    return std::static_pointer_cast<transactional_store>(as_conditional(open_target()));
+  }
+
+  /// Returns nothing after a success, and otherwise the output.
+  [[nodiscard]] std::string copy(const std::string& flags = "") {
+    const auto command = "'" CAF_GOSSIP_STORE "' copy '" + path + "' '" + server.connection_string()
+                         + "' " + flags + " 2>&1";
+    auto* pipe = ::popen(command.c_str(), "r");
+    BOOST_REQUIRE(pipe != nullptr);
+    output = "output: ";
+    for (int byte = std::fgetc(pipe); byte != EOF; byte = std::fgetc(pipe))
+      output += static_cast<char>(byte);
+    return ::pclose(pipe) == 0 ? "" : output;
+  }
+
+  /// Runs a copy that a constraint on `table` interrupts.
+  void copy_while(const std::string& table, const std::string& condition,
+                  const std::string& flags = "--batch-rows 1") {
+    server.sql("ALTER TABLE " + table + " ADD CONSTRAINT interruption CHECK (" + condition + ")");
+    BOOST_TEST(mentions(copy(flags), "interruption"), output);
+    server.sql("ALTER TABLE " + table + " DROP CONSTRAINT interruption");
+  }
+
+  std::string output;
+  temporary_folder folder;
+  std::string path = folder.file("shop.db");
+  postgres_server server;
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(store_copy, two_stores)
+
+BOOST_AUTO_TEST_CASE(keeps_everything_that_hosts_read) {
+  populate(*source());
+  BOOST_REQUIRE(source()->acquire_lease("clock", "old host", 1h));
+  sqlite_client{path}.run("UPDATE caf_gossip_leases SET token = 1 << 60 WHERE length(name) = 5");
+  BOOST_TEST_REQUIRE(copy() == "");
+  const auto store = target();
+  BOOST_CHECK(contents_of(*store) == contents_of(*source()));
+  BOOST_CHECK(value_or_throw(store->acquire_lease("clock", "new host", 1s)) > 1ULL << 60U);
+  require_commit(*store, {.type = "user",
+                          .row = {anna.key, "next", high_tag, high_tag + 3},
+                          .sent = {{receiver, 7, "last"}},
+                          .items = {{"", {}}}});
+  BOOST_TEST(value_or_throw(store->load_entities({&anna, 1})).at(0).items.size() == 1U);
+  BOOST_REQUIRE(store->mark_messages(std::vector<mark_change>{{receiver}}));
+  BOOST_TEST(inbox_in(*store).at(0).payload == "parked");
+  BOOST_TEST(inbox_in(*store).at(3).payload == "last");
+  BOOST_TEST(!value_or_throw(store->purge_tombstones("session", 1h)).has_run);
+  BOOST_CHECK_THROW(server.sql("UPDATE caf_gossip_states SET tag = tag"), std::runtime_error);
+  BOOST_TEST(copy() == "");
+  BOOST_TEST(mentions(copy("--restart"), "never overwritten"));
+  BOOST_TEST(load_row(*store, anna.key).state == "next");
+}
+
+BOOST_AUTO_TEST_CASE(resumes_and_keeps_hosts_out_meanwhile) {
+  populate(*source());
+  BOOST_REQUIRE(open_target());
+  copy_while("caf_gossip_states", "false");
+  for (const std::string rows : {"2", "6", "9", "13"}) {
+    copy_while("caf_gossip_copy", "copied <= " + rows);
+    BOOST_TEST(server.sql("SELECT copied FROM caf_gossip_copy") == rows);
+  }
+  BOOST_TEST(mentions(output, "copying 5 rows; an earlier run has copied 9"), output);
+  BOOST_TEST(mentions(error_text(open_target()), "a copy into this database is unfinished"));
+  require_commit(*source(), {"user", {anna.key, "changed", high_tag, high_tag + 3}});
+  BOOST_TEST(mentions(copy(), "the file has changed"));
+  server.sql("CREATE SEQUENCE attempts; ALTER TABLE caf_gossip_items ADD CHECK (CASE WHEN "
+             "nextval('attempts') <= 2 THEN pg_terminate_backend(pg_backend_pid()) AND "
+             "pg_sleep(60) IS NULL END) NOT VALID");
+  BOOST_TEST(mentions(copy("--restart --retries 0"), "cannot write map entries"), output);
+  BOOST_TEST(copy("--retries 1") == "");
+  BOOST_TEST((mentions(output, "retrying") && mentions(output, "14 of 14 rows (100 %)")), output);
+  BOOST_CHECK(contents_of(*target()) == contents_of(*source()));
+}
+
+BOOST_AUTO_TEST_CASE(ends_a_batch_at_its_byte_limit) {
+  BOOST_REQUIRE(source()->save_all("user", {{"a", std::string(8U << 20U, 'x')}, {"b", "small"}}));
+  BOOST_REQUIRE(open_target());
+  copy_while("caf_gossip_states", "key = 'a'", "");
+  BOOST_TEST(server.sql("SELECT copied FROM caf_gossip_copy") == "1");
+}
+
+BOOST_AUTO_TEST_CASE(refuses_what_would_lose_rows) {
+  BOOST_TEST(mentions(copy(), "does not exist"));
+  BOOST_TEST(!std::filesystem::exists(path));
+  populate(*source());
+  if (const auto idle_host = source())
+    BOOST_TEST(mentions(copy(), "it is in use"));
+  BOOST_REQUIRE(target()->save("user", "bert", "state") && target()->acquire_lease("a", "b", 1h));
+  BOOST_TEST(mentions(copy("--restart"), "already contains entities"));
+  server.sql("DELETE FROM caf_gossip_states");
+  BOOST_TEST(mentions(copy(), "hosts are using it"));
+  server.sql("DELETE FROM caf_gossip_leases");
+  copy_while("caf_gossip_states", "key <> 'deleted'");
+  server.sql("DELETE FROM caf_gossip_states");
+  BOOST_TEST(mentions(copy(), "caf_gossip_states has 5 rows, expected 7"));
+  BOOST_TEST(!open_target().has_value());
+}
+
+BOOST_AUTO_TEST_CASE(reads_files_of_the_first_format_in_each_encoding) {
+  for (const std::string encoding : {"UTF-8", "UTF-16le", "UTF-16be"}) {
+    server.sql("SET client_min_messages = error; DROP SCHEMA public CASCADE; CREATE SCHEMA public");
+    path = folder.file(encoding);
+    sqlite_client{path, encoding}.save("cart1", "old", "unfenced");
+    if (encoding != "UTF-8")
+      BOOST_TEST(mentions(copy(), "lacks the exact name"));
+    for (const auto* type : {"cart1", "cart2"})
+      BOOST_REQUIRE(source()->save(type, "new", type));
+    BOOST_TEST_REQUIRE(copy() == "");
+    const auto store = target();
+    BOOST_TEST(load_row(*store, "old", "cart1").state == "unfenced");
+    BOOST_TEST(load_row(*store, "old", "cart1").tag >= first_write_tag);
+    for (const auto* type : {"cart1", "cart2"})
+      BOOST_TEST(load_row(*store, "new", type).state == type);
+  }
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
