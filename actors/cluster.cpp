@@ -336,6 +336,10 @@ event_stream_handle cluster::event_stream() const {
   return owner() == nullptr ? event_stream_handle{} : event_stream_handle{owner()->event_stream()};
 }
 
+node_transport_handle cluster::transport() const {
+  return owner() == nullptr ? node_transport_handle{} : node_transport_handle{owner()->transport()};
+}
+
 entity_inspector_handle cluster::entity_inspector() const {
   if (!require_module())
     return {};

@@ -95,16 +95,6 @@ struct name_answered {};
 
 // -- to the transport ---------------------------------------------------------------------------
 
-/// Binds and starts to accept. Answered with the bound authority.
-struct bind_transport {
-  authority where;
-};
-
-/// Writes what is queued, for `flush_for` at the most, then closes everything.
-struct stop_transport {
-  std::chrono::milliseconds flush_for{0};
-};
-
 /// The I/O thread tells the reader of an inbox that it is not empty any more.
 struct frames_arrived {};
 
@@ -114,6 +104,12 @@ struct transport_started {
 };
 
 struct transport_stopped {};
+
+/// The outcome of a `transmit_frame`.
+struct frame_sent {
+  std::uint64_t number = 0;
+  expected<void> outcome;
+};
 
 // -- to the event stream ------------------------------------------------------------------------
 
@@ -221,8 +217,6 @@ CAF_GOSSIP_FIELDS(leave_cluster)
 CAF_GOSSIP_FIELDS(leave_finished, acknowledged, asked)
 CAF_GOSSIP_FIELDS(run_round)
 CAF_GOSSIP_FIELDS(core_tick)
-CAF_GOSSIP_FIELDS(bind_transport, where)
-CAF_GOSSIP_FIELDS(stop_transport, flush_for)
 CAF_GOSSIP_FIELDS(frames_arrived)
 CAF_GOSSIP_FIELDS(dismiss_subscribers, except)
 CAF_GOSSIP_FIELDS(directory_tick)

@@ -14,6 +14,7 @@
 #include "caf_gossip/entity_info.hpp"
 #include "caf_gossip/entity_inspection.hpp"
 #include "caf_gossip/entity_options.hpp"
+#include "caf_gossip/transport_actor.hpp"
 #include "caf_gossip/type_ids.hpp"
 
 CAF_BEGIN_TYPE_ID_BLOCK(caf_gossip_internal, caf_gossip::end)
@@ -25,8 +26,6 @@ CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::shut_down_membership))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::leave_cluster))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::run_round))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::core_tick))
-CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::bind_transport))
-CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::stop_transport))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::frames_arrived))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::outcome_ready))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::autostart_gossip))
@@ -90,10 +89,11 @@ CAF_ADD_TYPE_ID(caf_gossip_local, (caf_gossip::passivation_signal))
 CAF_ADD_TYPE_ID(caf_gossip_local, (caf_gossip::durable_signal))
 CAF_ADD_TYPE_ID(caf_gossip_local, (caf_gossip::suspend_signal))
 CAF_ADD_TYPE_ID(caf_gossip_local, (caf_gossip::resume_signal))
+CAF_ADD_TYPE_ID(caf_gossip_local, (caf_gossip::frame_sent))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip_local)
 
-static_assert(caf::id_block::caf_gossip_local::end < caf_gossip::end_type_id);
+static_assert(caf::id_block::caf_gossip_local::end <= caf::id_block::caf_gossip_transport::begin);
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::seeds_looked_up)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::follow_guide)
@@ -101,6 +101,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::client_refused)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::name_answered)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::transport_started)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::transport_stopped)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::frame_sent)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::publish_events)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::directory_call)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caf_gossip::subscribe_decoded_state)

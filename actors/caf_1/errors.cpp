@@ -20,6 +20,7 @@ void caf_gossip::node_module::init_global_meta_objects() {
   caf::init_global_meta_objects<caf::id_block::caf_gossip>();
   caf::init_global_meta_objects<caf::id_block::caf_gossip_internal>();
   caf::init_global_meta_objects<caf::id_block::caf_gossip_local>();
+  caf::init_global_meta_objects<caf::id_block::caf_gossip_transport>();
   caf::init_global_meta_objects<caf::id_block::caf_gossip_seam>();
 }
 

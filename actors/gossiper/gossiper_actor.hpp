@@ -5,7 +5,7 @@
 ///
 /// The core is shared. This actor lets time pass in it, hands it what the
 /// network brings, and carries out what comes out of it, whoever called it. It sends and receives
-/// through the shared transport; the transport actor only opens and closes it.
+/// through the shared transport; the transport actor opens and closes it.
 #pragma once
 
 #include <chrono>

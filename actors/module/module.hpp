@@ -108,6 +108,7 @@ public:
   [[nodiscard]] const compat::event_group& events() const { return events_; }
   [[nodiscard]] const gossiper_actor_handle& gossiper() const { return gossiper_; }
   [[nodiscard]] const membership_actor_handle& membership() const { return membership_; }
+  [[nodiscard]] const transport_handle& transport() const { return transport_; }
   [[nodiscard]] const event_stream_actor_handle& event_stream() const override { return stream_; }
   /// Nothing when the configuration could not be read.
   [[nodiscard]] const std::shared_ptr<net::transport>& network() const { return network_; }

@@ -31,7 +31,7 @@ public:
   explicit implementation(transport_config settings)
       : lasting_parts(with_room_for_seals(std::move(settings))) {}
 
-  expected<void> send(const outbound& what);
+  expected<void> send(const outbound& what, std::shared_ptr<send_receipt> receipt = nullptr);
 
   /// Carries out a call that blocks, away from the caller and after all earlier ones. When the
   /// system has no thread left, the caller carries it out itself.
@@ -45,7 +45,8 @@ public:
   std::shared_future<void> background;
 };
 
-expected<void> asio_transport::implementation::send(const outbound& what) {
+expected<void> asio_transport::implementation::send(const outbound& what,
+                                                    std::shared_ptr<send_receipt> receipt) {
   auto frame = to_frame(what, cfg, incoming.failures());
   if (!frame)
     return tl::unexpected{frame.error()};
@@ -60,6 +61,7 @@ expected<void> asio_transport::implementation::send(const outbound& what) {
   if (!sealed)
     return tl::unexpected{sealed.error()};
   frame->data = std::move(*sealed);
+  frame->receipt = std::move(receipt);
   name.learn(what.message.head.sender);
   return outgoing.push(std::move(*frame));
 }
@@ -105,6 +107,14 @@ expected<authority> asio_transport::start(const authority& where) {
   if (bound)
     self.run = std::move(run);
   return bound;
+}
+
+void asio_transport::send_confirmed(outbound frame, const send_callback& done) {
+  const auto receipt = std::make_shared<send_receipt>(done);
+  if (const auto queued = implementation_->send(frame, receipt); !queued) {
+    ++implementation_->numbers[&transport_stats::sends_refused];
+    receipt->complete(queued);
+  }
 }
 
 expected<void> asio_transport::send(outbound what) {

@@ -50,6 +50,7 @@ public:
                            std::function<void(expected<authority>)> done) override;
   void stop_in_background(std::chrono::milliseconds flush_for, std::function<void()> done) override;
   expected<void> send(outbound what) override;
+  void send_confirmed(outbound frame, const send_callback& done) override;
   using transport::poll;
   void watch(std::set<authority> peers) override;
   void use_node_keys(std::shared_ptr<node_keys> keys) override;

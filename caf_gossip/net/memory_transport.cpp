@@ -30,7 +30,7 @@ public:
         outgoing(cfg, numbers),
         rejects(cfg.rejects_per_second_max, std::chrono::seconds{1}) {}
 
-  expected<void> send(const outbound& what);
+  expected<void> send(const outbound& what, std::shared_ptr<send_receipt> receipt = nullptr);
   void receive(const wire::frame& what, std::size_t bytes, const authority& from, channel via);
   void receive(const wire::bytes& data, const authority& from, channel via);
   void expire();
@@ -164,10 +164,12 @@ memory_transport* memory_network::at(const authority& where) const {
 
 // -- memory_transport ---------------------------------------------------------------------------
 
-expected<void> memory_transport::implementation::send(const outbound& what) {
+expected<void> memory_transport::implementation::send(const outbound& what,
+                                                      std::shared_ptr<send_receipt> receipt) {
   auto frame = to_frame(what, cfg, incoming.failures());
   if (!frame)
     return tl::unexpected{frame.error()};
+  frame->receipt = std::move(receipt);
   name.learn(what.message.head.sender);
   if (auto pushed = outgoing.push(std::move(*frame)); !pushed)
     return pushed;
@@ -256,6 +258,14 @@ expected<authority> memory_transport::start(const authority& where) {
   self.accounting.emplace(self.outgoing, self.incoming, self.numbers, self.cfg.request_timeout);
   self.outgoing.open([] {});
   return bound;
+}
+
+void memory_transport::send_confirmed(outbound frame, const send_callback& done) {
+  const auto receipt = std::make_shared<send_receipt>(done);
+  if (const auto queued = implementation_->send(frame, receipt); !queued) {
+    ++implementation_->numbers[&transport_stats::sends_refused];
+    receipt->complete(queued);
+  }
 }
 
 expected<void> memory_transport::send(outbound what) {

@@ -92,6 +92,7 @@ public:
 
   expected<authority> start(const authority& where) override;
   expected<void> send(outbound what) override;
+  void send_confirmed(outbound frame, const send_callback& done) override;
   using transport::poll;
   void watch(std::set<authority> peers) override;
   std::vector<inbound> poll(inbox whose) override;

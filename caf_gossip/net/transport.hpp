@@ -287,6 +287,9 @@ public:
   virtual void await_end() = 0;
 };
 
+/// Gets the outcome of `transport::send_confirmed`. It must not block, throw or call the transport.
+using send_callback = std::function<void(const expected<void>&)>;
+
 class node_keys;
 
 class transport {
@@ -386,6 +389,13 @@ public:
   std::vector<std::pair<authority, delta>> poll_deltas();
 
   [[nodiscard]] virtual transport_stats stats() const = 0;
+
+  /// Like `send`, and calls `done` once, on any thread: when the frame is written, or with the
+  /// reason why it is not. A one-way frame then causes no `delivery_failed`. Unless a transport
+  /// overrides this, `done` gets the result of `send`.
+  virtual void send_confirmed(outbound frame, const send_callback& done) {
+    done(send(std::move(frame)));
+  }
 
 protected:
   /// Returns what an inbox has, with what `poll_deltas` has left of it in front.

@@ -68,6 +68,15 @@ struct unsubscribe_state;
 struct get_event_stats;
 struct event_stats;
 
+struct authority;
+struct bind_transport;
+struct stop_transport;
+struct transmit_frame;
+struct subscribe_frames;
+struct unsubscribe_frames;
+struct get_transport_counters;
+struct transport_counters;
+
 /// Registered under `gossip.actor-name`, and spawnable by the name "gossip".
 using gossiper_handle = caf::typed_actor<
     compat::signature<start_gossip>, compat::signature<stop_gossip>,
@@ -102,5 +111,17 @@ using actor_directory_handle =
                      compat::signature<watch_name>,
                      compat::signature<spawn_on_member, caf::strong_actor_ptr>,
                      compat::signature<unwatch_names>, compat::signature<monitor_member>>;
+
+/// Include transport_actor.hpp to use it.
+using transport_handle =
+    caf::typed_actor<compat::signature<bind_transport, authority>,
+                     compat::signature<stop_transport>, compat::signature<transmit_frame>,
+                     compat::signature<subscribe_frames>, compat::signature<unsubscribe_frames>,
+                     compat::signature<get_transport_counters, transport_counters>>;
+
+/// The transport actor of a node. The node binds and stops it, and receives its frames.
+using node_transport_handle =
+    caf::typed_actor<compat::signature<transmit_frame>,
+                     compat::signature<get_transport_counters, transport_counters>>;
 
 } // namespace caf_gossip

@@ -274,6 +274,8 @@ public:
   [[nodiscard]] gossiper_handle gossiper() const;
   [[nodiscard]] membership_coordinator_handle membership() const;
   [[nodiscard]] event_stream_handle event_stream() const;
+  /// Include <caf_gossip/transport_actor.hpp> to use it.
+  [[nodiscard]] node_transport_handle transport() const;
   [[nodiscard]] entity_inspector_handle entity_inspector() const;
 
 private:

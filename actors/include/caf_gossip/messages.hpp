@@ -260,8 +260,22 @@ struct spawn_on_member {
   std::chrono::milliseconds limit{5000};
 };
 
+// -- to a transport actor (transport_actor.hpp) ---------------------------------------------------
+
+/// Binds and starts to accept. Answered with the bound authority.
+struct bind_transport {
+  authority where;
+};
+
+/// Writes what is queued, for `flush_for` at the most, then closes everything.
+struct stop_transport {
+  std::chrono::milliseconds flush_for{0};
+};
+
 // -- their fields, for CAF ------------------------------------------------------------------------
 
+CAF_GOSSIP_FIELDS(bind_transport, where)
+CAF_GOSSIP_FIELDS(stop_transport, flush_for)
 CAF_GOSSIP_FIELDS(start_gossip)
 CAF_GOSSIP_FIELDS(stop_gossip)
 CAF_GOSSIP_FIELDS(get_gossiper_status)

@@ -28,6 +28,7 @@ struct actor_up;
 struct apply_topology;
 struct authority;
 struct await_actor;
+struct bind_transport;
 struct block_member;
 struct blocked_view;
 struct change_setting;
@@ -105,6 +106,7 @@ struct startup_failed;
 struct state_metrics;
 struct state_received;
 struct stop_gossip;
+struct stop_transport;
 struct subscribe_events;
 struct subscribe_state;
 struct tombstones_forgotten;
@@ -222,5 +224,7 @@ CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::entity_key_page))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::describe_entity))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::delete_entity))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::returned_message))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::bind_transport))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::stop_transport))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip)

@@ -12,6 +12,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <set>
@@ -19,6 +20,7 @@
 
 #include "caf_gossip/net/queues/counters.hpp"
 #include "caf_gossip/net/queues/plane_queue.hpp"
+#include "caf_gossip/net/queues/send_receipt.hpp"
 #include "caf_gossip/net/transport.hpp"
 
 namespace caf_gossip::net {
@@ -37,6 +39,8 @@ struct queued_frame {
   inbox reply_to = inbox::membership;
   /// The stream belongs to the actors when this frame was written.
   bool opens_link = false;
+  /// Null unless the sender waits for the outcome.
+  std::shared_ptr<send_receipt> receipt{};
 };
 
 /// Checks what every transport checks before it sends a frame, and returns it as bytes. Errors:

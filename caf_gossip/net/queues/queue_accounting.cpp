@@ -4,6 +4,19 @@
 
 namespace caf_gossip::net {
 
+namespace {
+
+error delivery_error(const authority& target, errc code, const std::string& reason) {
+  return {code, "delivery to " + to_string(target) + ": " + reason};
+}
+
+void fail_receipt(const queued_frame& frame, errc code, const std::string& reason) {
+  if (frame.receipt)
+    frame.receipt->complete(tl::unexpected<error>{delivery_error(frame.target, code, reason)});
+}
+
+} // namespace
+
 void queue_accounting::accept(queued_frame& what, time_point now) {
   if (what.expects_reply)
     what.request = requests_.add(what.target, what.correlation, now + request_timeout_,
@@ -17,20 +30,27 @@ void queue_accounting::written(const queued_frame& what, std::uint64_t connectio
   if (what.request != 0)
     requests_.written_to(what.request, connection);
   outbox_.release(what);
+  if (what.receipt)
+    what.receipt->complete({});
 }
 
 void queue_accounting::failed(const queued_frame& what, const std::string& reason, errc code) {
   const bool expired = what.request != 0 && !requests_.remove(what.request);
   if (what.request != 0 && !expired)
     outbox_.release_request();
-  if (!expired)
+  if (what.receipt && !what.expects_reply)
+    ++counters_[discarding_ ? &transport_stats::discarded_at_stop
+                            : &transport_stats::deliveries_failed];
+  else if (!expired)
     report(what.target, what.correlation, what.reply_to, code, reason);
   outbox_.release(what);
+  fail_receipt(what, code, reason);
 }
 
 void queue_accounting::dropped(const queued_frame& what) {
   ++counters_[&transport_stats::deliveries_failed];
   outbox_.release(what);
+  fail_receipt(what, errc::send_failed, "no connection is open that has brought its request");
 }
 
 void queue_accounting::lost(std::uint64_t connection, const std::string& reason) {
@@ -104,7 +124,7 @@ void queue_accounting::report(const authority& target, std::uint64_t correlation
     return;
   }
   ++counters_[&transport_stats::deliveries_failed];
-  auto why = error{code, "delivery to " + to_string(target) + ": " + reason};
+  auto why = delivery_error(target, code, reason);
   batch_.push_back({delivery_failed{target, correlation, std::move(why)}, 0, whose});
 }
 

@@ -65,6 +65,31 @@ BOOST_FIXTURE_TEST_CASE(closes_when_it_is_ended, host) {
   BOOST_TEST(!here.network->running);
 }
 
+BOOST_FIXTURE_TEST_CASE(fails_a_queued_frame_when_it_stops, host) {
+  const auto target = here.bind().value();
+  const auto sender = spawn_transport_on(
+      node.sys(), std::make_shared<net::memory_transport>(world.network, net::transport_config{}));
+  const auto address = node.ask<authority>(sender, bind_transport{any_port}).value();
+  world.network.stall(target);
+  const auto sent = node.ask<void>(sender, transmit_frame{target, frame_from(address)});
+  BOOST_TEST(!sent.arrived());
+  (void)node.ask<void>(sender, stop_transport{});
+  BOOST_TEST(sent.code() == errc::send_failed);
+}
+
+BOOST_FIXTURE_TEST_CASE(of_a_node_sends_and_counts_but_keeps_its_frames, host) {
+  auto& member = world.add("member");
+  BOOST_REQUIRE(member.start().code() == errc::none);
+  const auto transport = member.facade().transport();
+  const transmit_frame request{here.bind().value(), frame_from(member.where())};
+  BOOST_TEST(member.ask<void>(transport, request).code() == errc::none);
+  BOOST_TEST(here.network->poll().size() == 1U);
+  const auto counters = member.ask<transport_counters>(transport, get_transport_counters{});
+  BOOST_TEST(counters.value().network.frames_sent == 1U);
+  BOOST_TEST(member.ask<void>(transport, subscribe_frames{transport}).code()
+             == errc::invalid_state);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
