@@ -10,10 +10,14 @@
 #include <caf/init_global_meta_objects.hpp>
 #include <caf/pec.hpp>
 
+#include "actors/caf_1/stream_messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/cluster.hpp"
+
+static_assert(caf::id_block::caf_gossip_transport::end <= caf::id_block::caf_gossip_streams::begin);
+static_assert(caf::id_block::caf_gossip_streams::end <= caf::id_block::caf_gossip_seam::begin);
 
 void caf_gossip::node_module::init_global_meta_objects() {
   caf::core::init_global_meta_objects();
@@ -21,6 +25,7 @@ void caf_gossip::node_module::init_global_meta_objects() {
   caf::init_global_meta_objects<caf::id_block::caf_gossip_internal>();
   caf::init_global_meta_objects<caf::id_block::caf_gossip_local>();
   caf::init_global_meta_objects<caf::id_block::caf_gossip_transport>();
+  caf::init_global_meta_objects<caf::id_block::caf_gossip_streams>();
   caf::init_global_meta_objects<caf::id_block::caf_gossip_seam>();
 }
 

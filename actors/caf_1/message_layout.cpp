@@ -51,9 +51,9 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 31> built_in
      {"std::vector<char>", "@charbuf"},
      {"std::vector<std::string>", "@strvec"}}};
 
-/// These hold type ids or code, or are timers and streams of one actor.
+/// These hold type ids or code, or are timers and stream messages within one node.
 bool steers_caf(std::string_view name) {
-  return name.starts_with("caf::stream") || name == "caf::timeout_msg" || name == "caf::action"
+  return name.starts_with("caf::stream_") || name == "caf::timeout_msg" || name == "caf::action"
          || name == "caf::async::batch" || name == "caf::shared_action_ptr";
 }
 

@@ -28,6 +28,8 @@ public:
   message_codec(caf::actor_system& sys, exposed_actors& exposed, proxy_table& proxies, node_id self,
                 std::size_t bytes_max);
 
+  [[nodiscard]] std::size_t bytes_max() const { return bytes_max_; }
+
   /// Replaces `bytes`. Errors: unknown_type.
   caf::error encode(const compat::message_content& content, std::vector<char>& bytes) const;
   /// The same for a remote message. Errors: also limit_reached, as soon as `bytes_max` is exceeded.

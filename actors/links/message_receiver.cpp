@@ -70,6 +70,9 @@ caf::error message_receiver::deliver(const wire::letter& envelope, peer_connecti
   if (request && caf::message_id{envelope.message_id}.is_response() && !request->stages.empty()) {
     answer_request(request->asker, request->id, std::move(request->stages), nullptr,
                    std::move(content), &unit);
+  } else if (!id.is_response() && compat::remote_streams::is_subscription(content)) {
+    node_.streams.accept(target.who,
+                         *compat::make_element(std::move(sender), id, std::move(content)));
   } else if (target.waiting) {
     auto counted = target.waiting->add(std::move(sender), id, std::move(content), was_delegated,
                                        envelope.bytes);

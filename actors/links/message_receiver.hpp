@@ -17,6 +17,7 @@
 #include "actors/links/inflight_requests.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/wire/letter.hpp"
+#include "seam/links/remote_streams.hpp"
 
 namespace caf_gossip {
 
@@ -41,6 +42,7 @@ public:
     const message_codec& codec;
     link_counters& counters;
     lost_messages& losses;
+    compat::remote_streams& streams;
   };
 
   /// The sender and the receiver of the previous message on a connection. It keeps them alive, so

@@ -88,6 +88,8 @@ void peer_connection::peer_id(const node_id& id) {
 
 void peer_connection::send(const remote_proxy& target, caf::mailbox_element_ptr message,
                            compat::execution_unit* ctx, caf::actor_control_block* router) {
+  if (compat::is_stream_message(*message) && wire_->streams().intercept(target.ctrl(), message))
+    return;
   const auto outgoing = describe(target, *message, router);
   std::unique_lock guard{mutex_};
   has_sent_ = true;

@@ -121,7 +121,7 @@ remoting::remoting(caf::actor_system& sys, std::shared_ptr<net::letter_network> 
       proxies_(sys, [this](const caf::node_id& node,
                            std::uint64_t number) { return make_proxy(node, number); }),
       codec_(sys, *exposed_, proxies_, std::move(self), message_bytes_max),
-      receiver_({*exposed_, requests_, proxies_, peers_, codec_, counters_, lost_},
+      receiver_({*exposed_, requests_, proxies_, peers_, codec_, counters_, lost_, streams_},
                 waiting_bytes_max) {}
 
 remoting::~remoting() = default;
@@ -182,6 +182,7 @@ void remoting::connect_again() {
 }
 
 void remoting::stop() {
+  streams_.stop();
   for (const auto& link : peers())
     link->close();
   network_->stop();

@@ -26,6 +26,7 @@
 #include "actors/links/remoting_counters.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
+#include "seam/links/remote_streams.hpp"
 
 namespace caf_gossip {
 
@@ -107,6 +108,7 @@ public:
   [[nodiscard]] inflight_requests& requests() { return requests_; }
   [[nodiscard]] proxy_table& proxies() { return proxies_; }
   [[nodiscard]] relay_router& relays() { return *relays_; }
+  [[nodiscard]] compat::remote_streams& streams() { return streams_; }
   [[nodiscard]] link_counters& counters() { return counters_; }
   [[nodiscard]] lost_messages& losses() { return lost_; }
   /// A message goes no further: counts it, and tells whoever has to know.
@@ -149,6 +151,7 @@ private:
   proxy_table proxies_;
   link_counters counters_;
   lost_messages lost_;
+  compat::remote_streams streams_{*this};
   const message_codec codec_;
   const message_receiver receiver_;
   time_point next_poll_{};

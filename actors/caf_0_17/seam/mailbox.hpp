@@ -161,6 +161,11 @@ caf::strong_actor_ptr push_stage(caf::actor_system& sys, caf::mailbox_element& r
   return element.content().match_elements<caf::open_stream_msg>();
 }
 
+/// Does a stream pass this message through `consume`? Those of CAF 0.17 have their own queues.
+[[nodiscard]] inline bool is_stream_message(const caf::mailbox_element&) {
+  return false;
+}
+
 /// Sends the error for an exception to the sender of a one-way message, if CAF would.
 inline void report_exception(const caf::strong_actor_ptr& /*stage*/, const caf::error&,
                              execution_unit*) {}

@@ -7,6 +7,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/node_id.hpp>
 
+#include "actors/caf_1/stream_messages.hpp"
 #include "actors/links/exposed_actors.hpp"
 #include "actors/serialization/content.hpp"
 
@@ -66,7 +67,7 @@ bool content_reader::begin_nested_message() {
   return layout != nullptr;
 }
 
-bool content_reader::begin_object(caf::type_id_t type, std::string_view) {
+bool content_reader::begin_object(caf::type_id_t type, std::string_view name) {
   switch (type) {
     case caf::type_id_v<caf::message>: // The stack shows when this level has ended.
       return (input_.enter() || refuse(content_errors::too_many_levels()))
@@ -86,13 +87,24 @@ bool content_reader::begin_object(caf::type_id_t type, std::string_view) {
     case caf::type_id_v<caf::strong_actor_ptr>:
       next_ = next_part::actor_id;
       return context() != nullptr || refuse(caf::sec::no_context);
+    case caf::type_id_v<caf::stream>:
+    case caf::type_id_v<stream_items>:
+      stream_ = stream_part::item_type;
+      break;
     default:
+      if (is_typed_stream(name))
+        stream_ = stream_part::typed_mark;
       break;
   }
   return input_.has_stack() || refuse(caf::sec::invalid_argument);
 }
 
 bool content_reader::begin_field(std::string_view name) {
+  if (stream_ == stream_part::typed_mark && name == "name") {
+    stream_ = stream_part::none;
+    std::uint16_t mark = 0;
+    return read(mark) && check_stream_mark(mark);
+  }
   if (next_ == next_part::type_list && name == "values")
     next_ = next_part::plain;
   return true;
@@ -200,7 +212,31 @@ bool content_reader::read_code(const caf::error& example, std::uint8_t& code) {
   return true;
 }
 
+bool content_reader::check_stream_mark(std::uint16_t mark) {
+  return mark == stream_mark
+         || refuse(caf::make_error(
+             caf::sec::invalid_stream,
+             "it holds a stream of an older release; upgrade caf_gossip on the sending node"));
+}
+
+bool content_reader::read_item_type(caf::type_id_t& type) {
+  stream_ = stream_part::none;
+  if (!read(type))
+    return false;
+  if (type == caf::invalid_type_id)
+    return true;
+  const auto* layout = check_stream_mark(type) ? read_type_names(false) : nullptr;
+  if (layout == nullptr)
+    return false;
+  if (layout->ids().size() != 1)
+    return refuse(caf::sec::invalid_argument);
+  type = layout->ids().front();
+  return true;
+}
+
 bool content_reader::value(std::uint16_t& number) {
+  if (stream_ == stream_part::item_type)
+    return read_item_type(number);
   if (next_ == next_part::error_category) {
     number = error_.category;
     next_ = next_part::error_context;
@@ -225,6 +261,8 @@ bool content_reader::value(std::uint32_t& number) {
 bool content_reader::value(std::uint64_t& number) {
   if (!read(number))
     return false;
+  if (stream_ == stream_part::typed_mark && number == 0) // It has no source.
+    stream_ = stream_part::none;
   if (std::exchange(next_, next_part::plain) != next_part::actor_id
       || !begins_with_node(input_.rest(), exposed_->node()))
     return true;

@@ -35,7 +35,7 @@ public:
   bool fetch_next_object_type(caf::type_id_t&) override {
     return refuse(caf::sec::unsupported_operation);
   }
-  bool begin_object(caf::type_id_t type, std::string_view) override;
+  bool begin_object(caf::type_id_t type, std::string_view name) override;
   bool end_object() override { return true; }
   bool begin_field(std::string_view name) override;
   bool begin_field(std::string_view, bool& is_present) override;
@@ -84,6 +84,8 @@ private:
   /// Returns nullptr after an error.
   const compat::message_layout* read_type_names(bool is_error_context);
   bool begin_nested_message();
+  bool read_item_type(caf::type_id_t& type);
+  bool check_stream_mark(std::uint16_t mark);
   bool begin_error(bool& is_present);
   /// Reads a value of the enum that the code of `example` belongs to.
   bool read_code(const caf::error& example, std::uint8_t& code);
@@ -92,6 +94,7 @@ private:
   exposed_actors* const exposed_;
   message_types::trace* types_ = nullptr;
   next_part next_ = next_part::plain;
+  stream_part stream_ = stream_part::none;
   compat::error_kind error_;
   /// The types of a nested message that CAF has not asked for yet.
   std::span<const caf::type_id_t> nested_types_;

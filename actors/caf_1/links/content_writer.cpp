@@ -4,6 +4,7 @@
 
 #include <caf/node_id.hpp>
 
+#include "actors/caf_1/stream_messages.hpp"
 #include "actors/links/exposed_actors.hpp"
 #include "actors/serialization/content.hpp"
 #include "caf_gossip/caf_fallbacks.hpp"
@@ -73,7 +74,7 @@ bool content_writer::begin_nested_message() {
   return write_type_names(compat::message_layout::of(nested_types_));
 }
 
-bool content_writer::begin_object(caf::type_id_t type, std::string_view) {
+bool content_writer::begin_object(caf::type_id_t type, std::string_view name) {
   ++depth_;
   switch (type) {
     case caf::type_id_v<caf::message>:
@@ -96,7 +97,13 @@ bool content_writer::begin_object(caf::type_id_t type, std::string_view) {
       handle_depth_ = depth_;
       handle_offset_ = output_.bytes().size();
       return context() != nullptr || refuse(caf::sec::no_context);
+    case caf::type_id_v<caf::stream>:
+    case caf::type_id_v<stream_items>:
+      stream_ = stream_part::item_type;
+      break;
     default:
+      if (is_typed_stream(name))
+        stream_ = stream_part::typed_mark;
       break;
   }
   return !output_.is_too_deep() || refuse(content_errors::too_deep());
@@ -120,6 +127,10 @@ void content_writer::export_handle() {
 }
 
 bool content_writer::begin_field(std::string_view name) {
+  if (stream_ == stream_part::typed_mark && name == "name") {
+    stream_ = stream_part::none;
+    return number_at(output_.bytes(), handle_offset_) == 0 || write(stream_mark);
+  }
   return next_ != next_part::type_list || name != "values" || begin_nested_message();
 }
 
@@ -171,7 +182,20 @@ bool content_writer::value(std::uint8_t number) {
   }
 }
 
+bool content_writer::write_item_type(caf::type_id_t type) {
+  stream_ = stream_part::none;
+  if (type == caf::invalid_type_id)
+    return write(type);
+  if (caf::detail::global_meta_object_or_null(type) == nullptr)
+    return refuse(caf::make_error(
+        caf::sec::invalid_argument,
+        "the item type of a stream is not registered; pass its id block to CAF_MAIN"));
+  return write(stream_mark) && write_type_names(compat::message_layout::of({&type, 1}));
+}
+
 bool content_writer::value(std::uint16_t number) {
+  if (stream_ == stream_part::item_type)
+    return write_item_type(number);
   if (next_ == next_part::type_list)
     return nested_types_.push_back(number), true;
   if (std::exchange(next_, next_part::plain) != next_part::error_category)

@@ -61,6 +61,22 @@ enum class next_part : std::uint8_t {
   system_code,
 };
 
+/// What a stream or batch adds to CAF's bytes, some events after its beginning.
+enum class stream_part : std::uint8_t {
+  none,
+  /// `stream_mark` and the name of the type replace the next type id.
+  item_type,
+  /// `stream_mark` follows the source of a typed stream. So a node of 0.4.0 refuses the stream,
+  /// which it would otherwise observe for ever.
+  typed_mark,
+};
+
+inline constexpr std::uint16_t stream_mark = caf::invalid_type_id - 1;
+
+inline bool is_typed_stream(std::string_view type_name) {
+  return type_name.starts_with("caf::typed_stream<");
+}
+
 /// Are `types` the alternatives of a `caf::config_value`?
 inline bool is_config_value(caf::span<const caf::type_id_t> types) {
   return types.size() == 9
@@ -88,7 +104,7 @@ public:
   /// Writes a whole message. `types` may be null.
   [[nodiscard]] bool message(const caf::message& values, message_types::trace* types);
 
-  bool begin_object(caf::type_id_t type, std::string_view) override;
+  bool begin_object(caf::type_id_t type, std::string_view name) override;
   bool end_object() override;
   bool begin_field(std::string_view name) override;
   bool begin_field(std::string_view, bool is_present) override;
@@ -136,6 +152,7 @@ private:
   bool refuse_unsafe_type(const caf::message& values, std::size_t index);
   bool write_type_names(const compat::message_layout& layout);
   bool begin_nested_message();
+  bool write_item_type(caf::type_id_t type);
   void export_handle();
 
   content_output output_;
@@ -143,6 +160,7 @@ private:
   const content_use use_;
   message_types::trace* types_ = nullptr;
   next_part next_ = next_part::plain;
+  stream_part stream_ = stream_part::none;
   std::size_t depth_ = 0;
   /// Of the handle that is being written; depth 0 if there is none.
   std::size_t handle_depth_ = 0;

@@ -203,6 +203,23 @@ inline bool pop_stage(caf::mailbox_element& request, const caf::strong_actor_ptr
   return false;
 }
 
+[[nodiscard]] inline bool is_stream_message(const caf::mailbox_element& element) {
+  if (element.payload.size() != 1)
+    return false;
+  switch (element.payload.type_at(0)) {
+    case caf::type_id_v<caf::stream_open_msg>:
+    case caf::type_id_v<caf::stream_ack_msg>:
+    case caf::type_id_v<caf::stream_demand_msg>:
+    case caf::type_id_v<caf::stream_batch_msg>:
+    case caf::type_id_v<caf::stream_cancel_msg>:
+    case caf::type_id_v<caf::stream_close_msg>:
+    case caf::type_id_v<caf::stream_abort_msg>:
+      return true;
+    default:
+      return false;
+  }
+}
+
 void report_exception(const caf::strong_actor_ptr& stage, const caf::error& reason,
                       execution_unit* ctx);
 

@@ -39,7 +39,7 @@ bool is_missed_silently(const caf::mailbox_element& element) {
          && !content.match_elements<caf::error>() && !content.match_elements<wakeup_signal>()
          && !content.match_elements<passivation_signal>()
          && !content.match_elements<durable_signal>() && !content.match_elements<suspend_signal>()
-         && !content.match_elements<resume_signal>();
+         && !content.match_elements<resume_signal>() && !compat::is_stream_message(element);
 }
 
 } // namespace

@@ -274,7 +274,9 @@ void entity_activation::handle_message(entity_body& body, caf::mailbox_element& 
 
 void entity_activation::call_handler(entity_body& body, caf::mailbox_element& element,
                                      invocation& call) {
-  const bool is_timeout = element.content().match_elements<caf::timeout_msg>();
+  // After an exception, CAF 1.x has dropped the idle handler, or a stream has lost an item.
+  const bool cannot_recover =
+      element.content().match_elements<caf::timeout_msg>() || compat::is_stream_message(element);
   auto* const outer = std::exchange(running_activation, this);
   try {
     call.result = body.handle(element);
@@ -283,7 +285,7 @@ void entity_activation::call_handler(entity_body& body, caf::mailbox_element& el
                         "its handler has thrown: " + thrown_by([] { throw; }).value_or("")};
     turn_.fail(failure);
     call.thrown = actor_control::handle_exception(body.as_actor());
-    if (is_timeout) // CAF 1.x has dropped the idle handler.
+    if (cannot_recover)
       body.as_actor().quit(caf::sec::runtime_error);
     if (!call.thrown)
       call.thrown = to_response(failure);

@@ -312,7 +312,7 @@ BOOST_AUTO_TEST_CASE(with_an_empty_bit_vector_arrives_unchanged_or_is_refused) {
 BOOST_AUTO_TEST_CASE(that_steers_caf_itself_is_refused) {
   for (const auto* type : {"@group", "@open_stream_msg", "@upstream_msg", "@downstream_msg", // 0.17
                            "caf::action", "caf::async::batch", "caf::shared_action_ptr",     // 1.x
-                           "caf::stream", "caf::stream_batch_msg", "caf::timeout_msg"})
+                           "caf::stream_open_msg", "caf::stream_batch_msg", "caf::timeout_msg"})
     BOOST_TEST((load(endless(type)) == caf::sec::unknown_type), type);
 }
 
