@@ -56,7 +56,7 @@ struct transport_counters {
   std::uint64_t frames_handled = 0;
   /// The subscriber has responded with an error or a value, or has terminated.
   std::uint64_t frames_rejected = 0;
-  /// Sent to the present subscriber, and not yet handled (a gauge).
+  /// Sent to the present subscriber, and not yet handled.
   std::uint64_t frames_in_flight = 0;
 };
 
