@@ -60,9 +60,9 @@ caf_gossip_benchmark_program(vs_erlang_node vs_erlang/node.cpp caf_gossip_actors
 caf_gossip_benchmark_program(vs_erlang_tcp_node vs_erlang/tcp_node.cpp "")
 if(TARGET caf_gossip_postgres)
   find_package(PostgreSQL REQUIRED)
-  caf_gossip_benchmark(durable_writes SOURCES entities/durable_writes.cpp
-                       LIBRARIES caf_gossip_postgres PostgreSQL::PostgreSQL)
   find_package(SQLite3 REQUIRED)
+  caf_gossip_benchmark(durable_writes SOURCES entities/durable_writes.cpp
+                       LIBRARIES caf_gossip_postgres PostgreSQL::PostgreSQL SQLite::SQLite3)
   caf_gossip_benchmark(reminders SOURCES entities/reminders.cpp
                        LIBRARIES caf_gossip_postgres SQLite::SQLite3)
   caf_gossip_benchmark(transactions SOURCES entities/transactions.cpp LIBRARIES caf_gossip_postgres)

@@ -402,8 +402,17 @@ http_response entity_ids(admin_context& at, const admin_request& request) {
 
 http_response show_entity(admin_context& at, const admin_request& request) {
   const auto entity = selected_entity(request);
+  const auto deadline = std::chrono::steady_clock::now() + default_inspection_timeout;
   const auto info = at.node.describe_entity({entity});
-  return info ? json_answer(entity_info_json(entity, *info)) : refusal(info.error());
+  if (!info)
+    return refusal(info.error());
+  const auto time_left =
+      std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
+  const auto state =
+      info->exists ? request_json(at.sys, info->owner, {entity.type, *entity.id},
+                                  std::max<std::chrono::milliseconds>(time_left, survey_timeout))
+                   : json_response{};
+  return json_answer(entity_info_json(entity, *info, state));
 }
 
 http_response remove_entity(admin_context& at, const admin_request& request) {

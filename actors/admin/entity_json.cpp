@@ -41,7 +41,8 @@ json entity_page_json(const entity_key_page& page) {
           {"next", page.next.empty() ? json{} : json(page.next)}};
 }
 
-json entity_info_json(const entity_selector& entity, const entity_info& info) {
+json entity_info_json(const entity_selector& entity, const entity_info& info,
+                      const json_response& state) {
   json reminders = json::array();
   for (const auto& reminder : info.reminders)
     reminders.push_back(
@@ -49,6 +50,7 @@ json entity_info_json(const entity_selector& entity, const entity_info& info) {
   std::ostringstream fingerprint; // Many readers of JSON keep only 53 bits of a number.
   fingerprint.imbue(std::locale::classic());
   fingerprint << std::hex << std::setfill('0') << std::setw(16) << info.fingerprint;
+  auto parsed = json::parse(state.state, nullptr, false);
   return {{"type", entity.type},
           {"id", entity.id.value_or("")},
           {"label", info.id},
@@ -61,6 +63,8 @@ json entity_info_json(const entity_selector& entity, const entity_info& info) {
           {"fingerprint", fingerprint.str()},
           {"reminders", std::move(reminders)},
           {"topics", info.topics},
+          {"state", parsed.is_discarded() ? json{} : std::move(parsed)},
+          {"state_problem", state.problem},
           {"problem", info.problem}};
 }
 

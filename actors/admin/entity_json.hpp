@@ -5,6 +5,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "actors/messages/entity_messages.hpp"
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entity_inspection.hpp"
 
@@ -14,6 +15,7 @@ namespace caf_gossip {
 /// These two take ids as text.
 [[nodiscard]] nlohmann::json entity_page_json(const entity_key_page& page);
 [[nodiscard]] nlohmann::json entity_info_json(const entity_selector& entity,
-                                              const entity_info& info);
+                                              const entity_info& info,
+                                              const json_response& state = {});
 
 } // namespace caf_gossip

@@ -16,6 +16,7 @@
 #include "actors/entities/admission/key_type_check.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/entity_inspector.hpp"
+#include "actors/entities/json/json_projection.hpp"
 #include "actors/entities/region/entity_peers.hpp"
 #include "actors/entities/region/region_manager.hpp"
 #include "actors/entities/region/shard_region.hpp"
@@ -133,6 +134,10 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
       });
       !valid)
     return tl::unexpected<error>{valid.error()};
+  const bool keeps_json = options.store_json && type.make;
+  if (keeps_json)
+    if (const auto ready = detail::json_projection::prepare(name, options.store.get()); !ready)
+      return tl::unexpected<error>{ready.error()};
   const std::lock_guard guard{mutex_};
   if (const auto known = types_.find(name); known != types_.end()) {
     if (type.make)
@@ -144,6 +149,8 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
   }
   const auto region =
       std::make_shared<shard_region>(sys, name, std::move(type), options, wakeup_lock_);
+  if (keeps_json)
+    region->storage().keep_json(options.store);
   caf::actor_config cfg;
   auto proxy = caf::make_actor<region_proxy, caf::strong_actor_ptr>(sys.next_actor_id(), sys.node(),
                                                                     &sys, cfg, region);

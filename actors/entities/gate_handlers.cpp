@@ -124,6 +124,7 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
       [=](const report_request& x) { return execute_at_gate<host_report>(gate, x); },
       [=](const resume_request& x) { return execute_at_gate<change_count>(gate, x); },
       [=](const pause_request& x) { return execute_at_gate<change_count>(gate, x); },
+      [=](const json_request& x) { return delegate_inspection(gate, x.type, x); },
       [=](const key_batch_request& x) { return delegate_inspection(gate, x.type, x); },
       [=](const describe_entity& x) { return delegate_inspection(gate, x.entity.type, x); },
       [=](const delete_entity& x) { return delegate_inspection(gate, x.entity.type, x); }};

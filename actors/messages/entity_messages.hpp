@@ -51,6 +51,20 @@ struct entity_command {
   bool erase = false;
 };
 
+/// Goes to the gate of a host, and then to the entity like an `entity_command`. Needs
+/// `effects_revision`.
+struct json_request {
+  std::string type;
+  /// As text.
+  std::string id;
+};
+
+/// Both are empty if the entity does not exist.
+struct json_response {
+  std::string state;
+  std::string problem;
+};
+
 /// Hosts publish an `entity_stats` and a `host_profile` for each type, as maps under these keys.
 inline constexpr std::string_view entity_stats_key = "caf.census";
 inline constexpr std::string_view host_profile_key = "caf.hosts";
@@ -93,6 +107,8 @@ CAF_GOSSIP_FIELDS(message_recall, origin, number, shards)
 CAF_GOSSIP_FIELDS(recall_ack, number)
 CAF_GOSSIP_FIELDS(host_profile, key_type, store, store_identity, store_name)
 CAF_GOSSIP_FIELDS(entity_command, erase)
+CAF_GOSSIP_FIELDS(json_request, type, id)
+CAF_GOSSIP_FIELDS(json_response, state, problem)
 
 // These leave out the extensions.
 

@@ -9,6 +9,7 @@
 
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/batching_support.hpp"
+#include "caf_gossip/json_store.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "caf_gossip/transactional_store.hpp"
 
@@ -16,7 +17,9 @@ namespace caf_gossip::detail {
 
 namespace {
 
-class faulty_connection final : public transactional_store, public batching_store {
+class faulty_connection final : public transactional_store,
+                                public batching_store,
+                                public json_store {
 public:
   faulty_connection(std::shared_ptr<sqlite_store> store, connection_hooks hooks)
       : store_(std::move(store)), hooks_(std::move(hooks)) {}
@@ -115,6 +118,18 @@ public:
                                                 std::span<const std::string> types,
                                                 std::chrono::milliseconds term) override {
     return is_down() ? outage() : store_->claim_types(cluster_name, types, term);
+  }
+  /// Succeeds during an outage too, so that a test can start a host then.
+  expected<void> prepare_json() override { return store_->prepare_json(); }
+  [[nodiscard]] json_renderers& renderers() override { return store_->renderers(); }
+  expected<std::vector<json_status>> list_json(const std::string& type,
+                                               const std::optional<std::string>& after,
+                                               std::size_t limit) override {
+    return is_down() ? outage() : store_->list_json(type, after, limit);
+  }
+  expected<void> update_json(const std::string& type,
+                             std::span<const json_update> updates) override {
+    return is_down() ? outage() : store_->update_json(type, updates);
   }
 
 private:

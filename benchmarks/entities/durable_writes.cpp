@@ -1,7 +1,9 @@
 /// Durable entities on PostgreSQL, beside plain statements to the same server. Run it through
 /// benchmarks/entities/durable_writes, which starts and stops the server.
 ///
-/// usage: bench_durable_writes ROUNDS CONNECTION_STRING
+/// usage: bench_durable_writes ROUNDS CONNECTION_STRING [SQLITE_FILE]
+///
+/// With a file, it measures only the cost of `store_json`, in both databases.
 ///
 /// Returns 1 if a request fails while the database is up, or succeeds while it is down.
 #include <unistd.h>
@@ -31,6 +33,7 @@
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/postgres_store.hpp"
+#include "caf_gossip/sqlite_store.hpp"
 #include "seam/errors.hpp"
 #include "seam/sending.hpp"
 #include "test_seam/types.hpp"
@@ -207,7 +210,13 @@ struct member {
   caf::actor durable;
 };
 
-// -- the two parts --------------------------------------------------------------------------------
+// -- the parts ------------------------------------------------------------------------------------
+
+void print_rows(const std::map<std::string, std::vector<double>>& rows) {
+  for (const auto& [label, values] : rows)
+    std::printf("  %-48s %10.2f (%.2f to %.2f)\n", label.substr(2).c_str(), quantile(values, 0.5),
+                quantile(values, 0), quantile(values, 1));
+}
 
 /// All variants take turns, and each ratio is computed within one round.
 void compare(member& sender, plain_statements& baseline, int rounds) {
@@ -228,9 +237,31 @@ void compare(member& sender, plain_statements& baseline, int rounds) {
     rows["6 durable write, one in flight, us"].push_back(1e6 * single);
     rows["7 latency ratio (goal: at most 1.5)"].push_back(single / (plain + statements.latency()));
   }
-  for (const auto& [label, values] : rows)
-    std::printf("  %-48s %10.2f (%.2f to %.2f)\n", label.substr(2).c_str(), quantile(values, 0.5),
-                quantile(values, 0), quantile(values, 1));
+  print_rows(rows);
+}
+
+void compare_json(const std::shared_ptr<caf_gossip::entity_store>& store, const char* database,
+                  int rounds) {
+  member sender{store, {}};
+  const auto with_json = checked(sender.node.entities<std::int32_t>(
+      "with_json", make_counter, {.store = store, .store_json = true}));
+  std::printf("The cost of store_json with %s:\n", database);
+  sender.measure({sender.durable, entity_count});
+  sender.measure({with_json, entity_count});
+  std::map<std::string, std::vector<double>> rows;
+  for (int round = 0; round < rounds; ++round) {
+    const auto rate = sender.measure({sender.durable, 256}).rate();
+    const auto json_rate = sender.measure({with_json, 256}).rate();
+    const auto latency = sender.measure({sender.durable}).latency();
+    const auto json_latency = sender.measure({with_json}).latency();
+    rows["1 writes per second, 256 in flight"].push_back(rate);
+    rows["2 the same with JSON"].push_back(json_rate);
+    rows["3 throughput ratio"].push_back(json_rate / rate);
+    rows["4 one write in flight, us"].push_back(1e6 * latency);
+    rows["5 the same with JSON, us"].push_back(1e6 * json_latency);
+    rows["6 latency ratio"].push_back(json_latency / latency);
+  }
+  print_rows(rows);
 }
 
 double resident_mib() {
@@ -278,10 +309,15 @@ void outage(member& sender) {
 } // namespace
 
 int main(int argc, char** argv) try {
-  if (argc != 3 || std::atoi(argv[1]) < 1)
-    throw std::runtime_error{"usage: bench_durable_writes ROUNDS CONNECTION_STRING"};
+  if (argc < 3 || argc > 4 || std::atoi(argv[1]) < 1)
+    throw std::runtime_error{"usage: bench_durable_writes ROUNDS CONNECTION_STRING [SQLITE_FILE]"};
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
   const int rounds = std::atoi(argv[1]);
+  if (argc == 4) {
+    compare_json(checked(caf_gossip::postgres_store::open(argv[2])), "PostgreSQL", rounds);
+    compare_json(checked(caf_gossip::sqlite_store::open(argv[3])), "SQLite", rounds);
+    return 0;
+  }
   plain_statements baseline{argv[2]};
   member host{checked(caf_gossip::postgres_store::open(argv[2])), {}};
   member peer{nullptr, {to_string(host.node.self().address)}};

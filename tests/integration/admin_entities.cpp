@@ -177,7 +177,10 @@ BOOST_AUTO_TEST_CASE(follow_the_rules_of_the_endpoint) {
   BOOST_TEST(json::parse(http("GET /v1/entities/a%2Fb").body)
              == json::parse(R"({"entities": [{"id": "x y&z"}], "next": null})"));
   BOOST_TEST(json::parse(http("GET" + target).body)["exists"] == true);
+  BOOST_TEST(json::parse(http("GET" + target).body)["state"].front() == 1);
+  BOOST_TEST(http("GET" + target, "Origin: http://elsewhere\r\n").status == 403);
   BOOST_TEST(http("DELETE" + target).status == 204);
+  BOOST_TEST(json::parse(http("GET" + target).body).at("state").is_null());
   BOOST_TEST(json::parse(http("GET" + target).body)["exists"] == false);
   BOOST_TEST(mentions(http("GET /metrics").body,
                       "\ncaf_gossip_store_writes_total{type=\"a/b\",outcome=\"done\"} 2\n"));
@@ -288,6 +291,7 @@ BOOST_AUTO_TEST_CASE(are_reached_through_a_gossipd_that_knows_no_key_type) {
   BOOST_TEST((mentions(shown, " host\n") && mentions(shown, "\nexpiry  2")), shown);
   const auto order = json::parse(console.run("entities show order -7 --json"));
   BOOST_TEST((order["bytes"] == 4 && order["version"] == 0 && order["active"] == true), order);
+  BOOST_TEST(order["state"].front() == 1, order);
   BOOST_TEST(mentions(console.run("entities delete order seven", 1), "expected an integer"));
   console.run("entities delete user", 2);
   for (const auto& entity : words{"user -- -b", "user " + long_id, "seat hex:01610002"})

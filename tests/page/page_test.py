@@ -233,6 +233,17 @@ class PageTest(unittest.TestCase):
             self.wait("the store is highlighted", f"document.querySelector('{hosts} td:last-child').matches('.bad')")
             self.wait_for_text("#findings", "entity type sqlite-alarms on a")
 
+    def test_shows_a_state_with_exact_numbers(self):
+        self.browser.get(self.start("a").url)
+        self.wait("no entities are shown", "!document.getElementById('no-entities').hidden")
+        state = {"id": 2**64 - 1, "note": "<b>", "state": [1]}
+        entity = {"bytes": 9, "exists": True, "reminders": [], "state": state, "state_problem": "", "topics": []}
+        self.browser.execute_script("""
+            const real = window.fetch;
+            window.fetch = async (path, how) => (path.startsWith("/v1/entity/") ? new Response(arguments[0]) : real(path, how));
+            document.getElementById("lookup").dispatchEvent(new Event("submit"));""", json.dumps(entity, indent=2))
+        self.wait_for_text("#entity-state", json.dumps(state, indent=2))
+
     def test_shows_migrations_and_errors(self):
         self.browser.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": CANNED_RESPONSES})
         self.browser.get(self.start("a").url)

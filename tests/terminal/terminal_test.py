@@ -113,6 +113,13 @@ class TerminalTest(unittest.TestCase):
         self.assertEqual("", done.stderr)
         return done.stdout.split()
 
+    def test_show_prints_the_state(self):
+        node = self.node()
+        node.answers["/v1/entity/user"] = json.dumps({"reminders": [], "state": {"id": 2**64 - 1, "name": "\x1b"}, "state_problem": ""})
+        shown = subprocess.check_output([PROGRAM, "-a", node.address, "entities", "show", "user", "anna"], text=True, timeout=PATIENCE)
+        self.assertIn('\nstate\n{\n  "id": 18446744073709551615,\n  "name": "\\u001b"\n}\n', shown)
+        self.assertNotIn("state_problem", shown)
+
     def test_show_says_why_an_entity_is_parked(self):
         node = self.node()
         node.answers["/v1/entity/user"] = json.dumps({"exists": True, "reminders": []})

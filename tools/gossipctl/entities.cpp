@@ -123,9 +123,15 @@ void show_entity(const node& at, const entity_arguments& arguments) {
   }
   const auto reminders = std::move(entity["reminders"]);
   entity["reminders"] = reminders.size();
+  const auto state = std::move(entity["state"]);
+  entity.erase("state");
+  if (entity.value("state_problem", "").empty())
+    entity.erase("state_problem");
   std::cout << fields(entity);
   if (!reminders.empty())
     std::cout << '\n' << table(for_people(reminders), {"name", "due", "period_ms"});
+  if (!state.is_null())
+    std::cout << "\nstate\n" << state.dump(2) << '\n';
 }
 
 void delete_entity(const node& at, const entity_arguments& arguments) {

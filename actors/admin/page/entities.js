@@ -2,7 +2,7 @@
 
 import { at, cell, compare_names, count_of, draw_fields, draw_list, draw_rows, folded, group_by, isolated, make, name_of, number_cell, set_text } from "./elements.js";
 import { zone_of } from "./members.js";
-import { get_json } from "./requests.js";
+import { get, get_json } from "./requests.js";
 import { host_profiles } from "./state.js";
 
 let previous = new Map(); // the hosts of the last refresh, by `key_of`
@@ -137,16 +137,27 @@ const fields_of = (entity) => (!entity.exists && !entity.active ? { status: "doe
   reminders: entity.reminders.map(reminder_text).join("; ") || "none",
   topics: entity.topics.join(", "),
   problem: entity.problem,
+  "no JSON": entity.state_problem,
 });
+
+// Cuts the state out of the indented response, because parsing would round 64-bit integers.
+const state_text = (response) => (/\n {2}"state": ([^]*?),\n {2}"/.exec(response)?.[1] ?? "").replaceAll("\n  ", "\n");
 
 at("lookup").addEventListener("submit", async (event) => {
   event.preventDefault();
   const [type, id] = [at("lookup-type").value, at("lookup-id").value];
   const lookup = ++lookups;
-  const show = (fields) => lookup === lookups && draw_fields(at("entity"), { entity: `${type} ${id}`, ...fields });
+  const show = (fields, state = "") => {
+    if (lookup !== lookups) return;
+    draw_fields(at("entity"), { entity: `${type} ${id}`, ...fields });
+    set_text(at("entity-state"), state);
+    at("entity-state").hidden = !state;
+  };
   show({});
   try {
-    show(fields_of(await get_json(`/v1/entity/${encodeURIComponent(type)}?id=${encodeURIComponent(id)}`)));
+    const response = await (await get(`/v1/entity/${encodeURIComponent(type)}?id=${encodeURIComponent(id)}`)).text();
+    const entity = JSON.parse(response);
+    show(fields_of(entity), entity.state === null ? "" : state_text(response));
   } catch (failure) {
     show({ error: failure.message });
   }

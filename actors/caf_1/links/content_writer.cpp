@@ -4,6 +4,7 @@
 
 #include <caf/node_id.hpp>
 
+#include "actors/caf_1/serialization/named_writer.hpp"
 #include "actors/caf_1/stream_messages.hpp"
 #include "actors/links/exposed_actors.hpp"
 #include "actors/serialization/content.hpp"
@@ -13,7 +14,8 @@ namespace caf_gossip {
 
 bool detail::writes_stored_value(const caf::serializer& sink) {
   const auto* writer = dynamic_cast<const content_writer*>(&sink);
-  return writer != nullptr && writer->use() == content_use::entity_state;
+  return writer != nullptr ? writer->use() == content_use::entity_state
+                           : dynamic_cast<const named_writer*>(&sink) != nullptr;
 }
 
 bool content_writer::message(const caf::message& values, message_types::trace* types) {

@@ -166,8 +166,7 @@ bool entity_activation::must_wait(const caf::scheduled_actor& self, caf::mailbox
                || actor_control::has_called_quit(self) || actor_control::is_awaiting(self));
   const bool is_command = envelope->is_command();
   has_waiting_message_ = actor_control::is_awaiting(self) && (has_waiting_message_ || !is_command);
-  if (is_command && has_waiting_message_
-      && envelope->element().content().get_as<entity_command>(0).erase)
+  if (is_command && has_waiting_message_ && is_deletion(envelope->element()))
     return true;
   return leaves_messages_unread_ || actor_control::has_called_quit(self)
          || (first_message_ != nullptr && element.mid.is_urgent_message());
@@ -222,7 +221,7 @@ entity_activation::take_turn(entity_body& body, caf::mailbox_element& element, d
       handle_keyed(body, *envelope, call);
     else
       handle_message(body, envelope->element(), false, call);
-  } else if (execute(envelope->element(), true, self.context())) {
+  } else if (execute(envelope->element(), &body, self.context())) {
     self.quit();
   }
   if (&element == first_message_ && call.result != caf::invoke_message_result::skipped) {

@@ -28,6 +28,7 @@
 #include "actors/entities/activation/mailbox_meter.hpp"
 #include "actors/entities/region/entity_monitor.hpp"
 #include "actors/messages/activation_signals.hpp"
+#include "actors/messages/entity_messages.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/durable_messages.hpp"
 #include "caf_gossip/entities.hpp"
@@ -259,8 +260,10 @@ private:
 
   // activation_commands.cpp
   /// Returns whether the command deletes the entity.
-  bool execute(caf::mailbox_element& command, bool is_active, compat::execution_unit* ctx);
+  bool execute(caf::mailbox_element& command, entity_body* active, compat::execution_unit* ctx);
   [[nodiscard]] entity_info describe(bool is_active) const;
+  [[nodiscard]] json_response print_state(entity_body* active) const;
+  [[nodiscard]] static bool is_deletion(const caf::mailbox_element& command);
 
   // activation_termination.cpp
   [[nodiscard]] static error abandonment_error();

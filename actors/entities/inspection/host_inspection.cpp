@@ -99,6 +99,18 @@ caf::response_promise host_inspection::handle(const delete_entity& request) {
   return send_command(request.entity, {.erase = true}, request.timeout);
 }
 
+caf::response_promise host_inspection::handle(const json_request& request) {
+  auto promise = manager_.make_response_promise();
+  if (auto key = key_of({request.type, "", request.id}))
+    compat::request(&manager_, proxy_, default_inspection_timeout, entity_header{std::move(*key)},
+                    request)
+        .then([promise](json_response& printed) mutable { promise.deliver(std::move(printed)); },
+              [promise](const caf::error& failure) mutable { promise.deliver(failure); });
+  else
+    promise.deliver(to_caf(key.error()));
+  return promise;
+}
+
 // -- listings -------------------------------------------------------------------------------------
 
 caf::response_promise host_inspection::handle(const key_batch_request& request) {

@@ -32,6 +32,7 @@ public:
   host_inspection(caf::event_based_actor& manager, std::shared_ptr<shard_region> region,
                   caf::actor proxy);
 
+  caf::response_promise handle(const json_request& request);
   caf::response_promise handle(const key_batch_request& request);
   caf::response_promise handle(const describe_entity& request);
   caf::response_promise handle(const delete_entity& request);

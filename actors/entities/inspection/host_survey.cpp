@@ -42,11 +42,11 @@ expected<std::set<node_id>> surveyed_hosts(caf::actor_system& sys, const std::st
 /// All requests leave before the first response is awaited, so their timeouts run side by side.
 template <class Response, class Request>
 void collect_responses(caf::actor_system& sys, const actor_listing& gates, const Request& request,
-                       survey<Response>& result) {
+                       survey<Response>& result,
+                       std::chrono::milliseconds timeout = survey_timeout) {
   caf::scoped_actor self{sys, true};
   const auto send = [&](const listed_actor& gate) {
-    return compat::request(self, caf::actor_cast<caf::actor>(gate.handle()), survey_timeout,
-                           request);
+    return compat::request(self, caf::actor_cast<caf::actor>(gate.handle()), timeout, request);
   };
   std::list<std::pair<node_id, decltype(send(*gates.front()))>> pending;
   for (const auto& gate : gates)
@@ -121,6 +121,24 @@ expected<void> request_on_host(caf::actor_system& sys, const node_id& host,
     return fail(errc::actor_not_found,
                 in_quotes(host) + " hosts no entity type; see `gossipctl entities`");
   return {};
+}
+
+json_response request_json(caf::actor_system& sys, const node_id& owner,
+                           const json_request& request, std::chrono::milliseconds timeout) {
+  const auto* services = entity_services::of(sys);
+  auto gates =
+      services != nullptr ? *services->directory()->index().find(gate_name) : actor_listing{};
+  std::erase_if(gates, [&](const auto& gate) { return gate->member.id != owner; });
+  const auto subject = "its owner " + in_quotes(owner);
+  if (gates.empty())
+    return {{}, subject + " is leaving; try again"};
+  if (!gates.front()->local && gates.front()->revision < effects_revision)
+    return {{}, subject + " runs a release that cannot print states; upgrade it"};
+  survey<json_response> result;
+  collect_responses(sys, gates, request, result, timeout);
+  if (result.responses.empty())
+    return {{}, subject + " has not sent it: " + result.missing[owner].text};
+  return std::move(result.responses[owner]);
 }
 
 } // namespace caf_gossip

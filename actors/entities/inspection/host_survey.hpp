@@ -9,6 +9,7 @@
 
 #include <caf/fwd.hpp>
 
+#include "actors/messages/entity_messages.hpp"
 #include "actors/messages/inspection_messages.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
@@ -33,5 +34,10 @@ struct survey {
 /// Also returns the error of that host.
 [[nodiscard]] expected<void> request_on_host(caf::actor_system& sys, const node_id& host,
                                              const pause_request& request);
+
+/// Asks an entity's owner for the state. Each failure becomes the response's `problem`.
+[[nodiscard]] json_response request_json(caf::actor_system& sys, const node_id& owner,
+                                         const json_request& request,
+                                         std::chrono::milliseconds timeout);
 
 } // namespace caf_gossip

@@ -54,6 +54,8 @@ caf::behavior region_manager::make_behavior() {
   node_.subscribe<member_status_changed, startup, shutdown, state_received>(this);
   (void)node_.watch(gate_name, this);
   (void)node_.watch(region_name(region_->name()), this);
+  if (auto& projection = region_->storage().json())
+    projection->schedule_backfill(this);
   return {
       [this](const member_status_changed& change) {
         region_->decide([&](entity_core& core, time_point) { core.observe(change); });
@@ -87,6 +89,7 @@ caf::behavior region_manager::make_behavior() {
         publish_stats_soon();
         return inspection_->handle(request);
       },
+      [this](const json_request& request) { return inspection_->handle(request); },
       [this](const describe_entity& request) { return inspection_->handle(request); },
       [this](const delete_entity& request) { return inspection_->handle(request); },
   };

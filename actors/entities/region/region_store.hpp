@@ -6,9 +6,12 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "actors/entities/json/json_projection.hpp"
 #include "actors/stores/store_client.hpp"
 #include "actors/stores/store_executor.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
@@ -34,6 +37,9 @@ public:
                std::string cluster);
 
   void attach(std::shared_ptr<store_executor> executor);
+  /// Must precede the start of the manager.
+  void keep_json(std::shared_ptr<entity_store> store) { json_.emplace(region_, std::move(store)); }
+  [[nodiscard]] std::optional<detail::json_projection>& json() { return json_; }
   /// `has_hosts`: this side of the cluster runs the type's entities.
   void set_members(const membership_snapshot& membership, bool has_hosts);
 
@@ -74,6 +80,7 @@ private:
   store_adapter adapter_;
   std::shared_ptr<store_executor> executor_;
   detail::store_client_id id_ = 0;
+  std::optional<detail::json_projection> json_;
 
   mutable std::mutex mutex_;
   std::shared_ptr<const wakeup_query> query_;

@@ -91,6 +91,9 @@ struct entity_options {
   std::size_t running_bytes_max = std::size_t{128} << 20U;
   /// `send_durable` from this type fails while about this many messages wait for the receiver.
   std::size_t inbox_max = 100'000;
+  /// The store also keeps each id as text and each state as JSON, for SQL queries on the view
+  /// `caf_gossip_json`. Needs a `sqlite_store` or a `postgres_store`. Docs: readable-state.md.
+  bool store_json = false;
 };
 
 /// The last message of an entity that moves or is idle, if it has a handler for it. Where the state

@@ -17,6 +17,7 @@
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entity_store.hpp"
+#include "caf_gossip/json_store.hpp"
 #include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip {
@@ -42,7 +43,9 @@ struct postgres_options {
 
 /// Thread-safe; all mutable state is in the connection pool. Each call is one statement in its own
 /// transaction. It keeps nothing in the session of a pooler. No error contains the password.
-class postgres_store final : public transactional_store, public detail::batching_store {
+class postgres_store final : public transactional_store,
+                             public detail::batching_store,
+                             public detail::json_store {
 public:
   /// Connects, and creates or migrates the tables. `connection_string` is in either of
   /// libpq's formats: "host=db1,db2 dbname=shop user=app" or "postgresql://app@db1,db2/shop".
@@ -107,6 +110,16 @@ public:
   expected<purge_result> purge_until_cancelled(const std::string& type,
                                                std::chrono::milliseconds grace,
                                                const std::atomic<bool>& is_cancelled) override;
+
+  // For `entity_options::store_json`; see `detail::json_store`.
+
+  expected<void> prepare_json() override;
+  [[nodiscard]] detail::json_renderers& renderers() override;
+  expected<std::vector<detail::json_status>> list_json(const std::string& type,
+                                                       const std::optional<std::string>& after,
+                                                       std::size_t limit) override;
+  expected<void> update_json(const std::string& type,
+                             std::span<const detail::json_update> updates) override;
 
 private:
   explicit postgres_store(std::unique_ptr<postgres::pool> pool);

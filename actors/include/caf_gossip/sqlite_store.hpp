@@ -32,10 +32,12 @@
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/group_support.hpp"
+#include "caf_gossip/json_store.hpp"
 #include "caf_gossip/sqlite/connection.hpp"
 #include "caf_gossip/sqlite/effect_tables.hpp"
 #include "caf_gossip/sqlite/entity_rows.hpp"
 #include "caf_gossip/sqlite/fenced_writer.hpp"
+#include "caf_gossip/sqlite/json_rows.hpp"
 #include "caf_gossip/sqlite/leases.hpp"
 #include "caf_gossip/sqlite/path_check.hpp"
 #include "caf_gossip/sqlite/schema.hpp"
@@ -51,7 +53,9 @@ class test_database;
 /// Thread-safe. Each call is one transaction, which takes `mutex_` and then the file's lock. Both
 /// are free between calls. Errors of SQLite are `invalid_state`, with the file and SQLite's
 /// message.
-class sqlite_store final : public transactional_store, public detail::batching_store {
+class sqlite_store final : public transactional_store,
+                           public detail::batching_store,
+                           public detail::json_store {
 public:
   /// Opens, creates or migrates the file. It may also contain the application's tables.
   [[nodiscard]] static expected<std::shared_ptr<entity_store>> open(const std::string& path) {
@@ -306,6 +310,42 @@ public:
     return transact_each(begin_write, types, claim).map([&] { return std::move(claims); });
   }
 
+  // For `entity_options::store_json`; see `detail::json_store`.
+
+  expected<void> prepare_json() override {
+    if (is_utf16_)
+      return fail(errc::invalid_argument, description() + ": JSON needs a file in UTF-8");
+    sqlite_impl::json_rows json_table{database_};
+    return read_flag([&] { return json_table.exist(); }).and_then([&](bool exists) {
+      return exists ? expected<void>{} : transact(begin_write, [&] { return json_table.create(); });
+    });
+  }
+
+  [[nodiscard]] detail::json_renderers& renderers() override { return renderers_; }
+
+  expected<std::vector<detail::json_status>> list_json(const std::string& type,
+                                                       const std::optional<std::string>& after,
+                                                       std::size_t limit) override {
+    std::vector<detail::json_status> page;
+    sqlite_impl::json_rows json_table{database_};
+    return transact(begin_read, [&] { return json_table.list(type, after, limit, page); }).map([&] {
+      return std::move(page);
+    });
+  }
+
+  expected<void> update_json(const std::string& type,
+                             std::span<const detail::json_update> updates) override {
+    bool is_rejected = false;
+    auto done = transact_each(begin_write, updates, [&](const detail::json_update& update) {
+      auto written = sqlite_impl::json_rows{database_}.update(type, update);
+      is_rejected = !written && sqlite_impl::fenced_writer::is_caused_by_data(written.error());
+      return written;
+    });
+    if (is_rejected)
+      done.error().code = errc::invalid_argument;
+    return done;
+  }
+
 private:
   friend class detail::test_database;
 
@@ -399,16 +439,20 @@ private:
   template <class Units, class Prepare>
   std::vector<write_result> write_each(const Units& units, std::vector<write_result> results,
                                        const Prepare& prepare) {
+    sqlite_impl::json_rows json_table{database_};
+    for (const auto& unit : units)
+      json_table.render(renderers_, unit);
     expected<void> committed;
     // A trigger can roll back the whole transaction. Each repetition has one unit less.
     for (bool repeat = !units.empty(); repeat;) {
       repeat = false;
       committed = transact(begin_write, [&] {
-        auto done = prepare();
+        auto done = prepare().and_then([&] { return json_table.prepare_rendered(); });
         for (std::size_t i = 0; done && i < units.size(); ++i) {
           if (results[i].status == write_status::refused)
             continue;
-          done = sqlite_impl::fenced_writer{database_, is_utf16_}.write(units[i], results[i]);
+          done = sqlite_impl::fenced_writer{database_, is_utf16_, json_table}.write(units[i],
+                                                                                    results[i]);
           repeat = !done && results[i].status == write_status::refused;
         }
         return done;
@@ -455,6 +499,8 @@ private:
   const std::string path_;
   std::string identity_;
   bool is_utf16_ = false;
+
+  detail::json_renderers renderers_;
 
   std::mutex mutex_;
   sqlite_impl::connection database_;

@@ -36,7 +36,9 @@ struct inspector_access<std::optional<std::optional<T>>>
 #else
 
 #  include <concepts>
+#  include <cstdint>
 #  include <optional>
+#  include <string>
 
 #  include <caf/error.hpp>
 #  include <caf/serializer.hpp>
@@ -47,6 +49,24 @@ namespace caf_gossip {
 
 /// Only a program's own `inspect` for `std::optional` takes this inspector.
 struct own_inspect_probe : caf::serializer {};
+
+namespace detail {
+
+[[nodiscard]] bool writes_json(const caf::serializer& sink);
+
+/// In positional JSON an optional takes one position, so that later fields do not move.
+template <class Optional>
+caf::error write_json_optional(caf::serializer& sink, Optional& value) {
+  std::uint16_t number = 0;
+  std::string name;
+  if (auto failure = sink.begin_object(number, name))
+    return failure;
+  if (auto failure = value.has_value() ? sink(*value) : caf::error{})
+    return failure;
+  return sink.end_object();
+}
+
+} // namespace detail
 
 } // namespace caf_gossip
 
@@ -59,6 +79,9 @@ requires std::same_as<typename Inspector::result_type,
     serializable_element<typename Optional::value_type> &&(
         !std::same_as<Inspector, caf_gossip::own_inspect_probe>)error
     inspect(Inspector& f, Optional& value) {
+  if constexpr (std::same_as<Inspector, serializer>)
+    if (caf_gossip::detail::writes_json(f))
+      return caf_gossip::detail::write_json_optional(f, value);
   bool is_set = value.has_value();
   if (auto failure = f(is_set))
     return failure;

@@ -10,6 +10,8 @@
 
 #include "actors/stores/postgres/commit_statement.hpp"
 #include "actors/stores/postgres/connection.hpp"
+#include "actors/stores/postgres/json_sql.hpp"
+#include "caf_gossip/json_store.hpp"
 
 namespace caf_gossip::postgres {
 
@@ -51,24 +53,26 @@ void append_rows(const commit_group* group, std::vector<typed_write>& rows) {
 }
 
 result<row_set> execute_units(pool& connections, std::span<const typed_write> writes,
+                              std::span<const detail::json_row> json,
                               deadline_clock::time_point& deadline) {
   if (!connections.has_erasure()) {
-    auto rows =
-        connections.execute(write_statement(writes, connections.limits()), access::write, deadline);
+    auto rows = connections.execute(with_json(write_statement(writes, connections.limits()), json),
+                                    access::write, deadline);
     if (rows || !needs_erasure(rows.error()))
       return rows;
     connections.note_erasure();
   }
-  return connections.execute(write_statement(writes, connections.limits(), true), access::write,
-                             deadline);
+  return connections.execute(with_json(write_statement(writes, connections.limits(), true), json),
+                             access::write, deadline);
 }
 
 /// The next attempt sees the winner of a race, so a group loses at most one to a writer, and rarely
 /// one to a purge. Three lost races halve a batch. For a single group they mean that the server
 /// does not write its rows. Races with `mark_messages` do not count, because a mark changes no tag.
 result<row_set> execute_units(pool& connections, std::span<const commit_group* const> groups,
+                              std::span<const detail::json_row> json,
                               deadline_clock::time_point& deadline) {
-  const auto request = commit_statement(groups, connections.limits());
+  const auto request = with_json(commit_statement(groups, connections.limits()), json);
   for (int races = 0; races < 3;) {
     auto rows = connections.execute(request, access::write, deadline);
     if (rows || !is_lost_race(rows.error()))
@@ -139,8 +143,40 @@ private:
     return std::vector<write_result>{{write_status::unknown, pool_.to_error(results.error()).text}};
   }
 
+  /// Returns the argument of `with_json`. The backfill completes a group with too much JSON.
+  result<std::vector<detail::json_row>> render(std::span<const Unit> part) {
+    std::vector<typed_write> rows;
+    for (const auto& unit : part)
+      append_rows(unit, rows);
+    if constexpr (!std::is_same_v<Unit, typed_write>)
+      std::ranges::sort(rows, {}, lock_order);
+    std::vector<detail::json_row> json;
+    for (std::size_t i = 0, bytes = 0; i < rows.size() && bytes < unit_bytes_max; ++i)
+      if (auto row = pool_.renderers().render(rows[i].type, *rows[i].row)) {
+        if (bytes += row->id.size() + row->state.size();
+            part.size() > 1 && bytes > statement_bytes_max)
+          return data_failure("the batch is too large");
+        json.resize(rows.size());
+        json[i] = std::move(*row);
+      }
+    return json;
+  }
+
+  result<row_set> execute(std::span<const Unit> part) {
+    const auto begun = deadline_clock::now();
+    const auto json = render(part);
+    deadline_ += deadline_clock::now() - begun; // The deadline is for the database.
+    if (!json)
+      return tl::unexpected<failure>{json.error()};
+    auto rows = execute_units(pool_, part, *json, deadline_);
+    // A restore can remove the columns, until the backfill adds them again.
+    if (!rows && !json->empty() && rows.error().kind == failure_kind::outdated_schema)
+      return execute_units(pool_, part, {}, deadline_);
+    return rows;
+  }
+
   outcome send_whole(std::span<const Unit> part) {
-    return execute_units(pool_, part, deadline_).map([&](const row_set& done) {
+    return execute(part).map([&](const row_set& done) {
       std::vector<write_result> results(part.size());
       for (std::size_t i = 0; i < part.size(); ++i)
         results[i].status = is_flagged(done, i) ? write_status::done : write_status::conflict;

@@ -9,6 +9,7 @@
 
 #include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/erasure_sql.hpp"
+#include "actors/stores/postgres/json_sql.hpp"
 #include "actors/stores/postgres/write_settings.hpp"
 #include "caf_gossip/group_support.hpp"
 
@@ -41,8 +42,9 @@ WITH changes AS MATERIALIZED (
   SELECT *, coalesce((SELECT s.tag FROM caf_gossip_states s
                       WHERE s.type = c.type AND s.key_hash = c.key_hash), 0) AS stored_tag
   FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[], $7::bigint[],
-              $8::bytea[], $11::bigint[], $12::bytea[])
-    AS c(type, key, shard, tag, expected, wake_at, state, group_number, key_hash)),
+              $8::bytea[], $11::bigint[], $12::bytea[] )" CAF_GOSSIP_AND_JSON_GROUP_ARRAYS R"()
+    AS c(type, key, shard, tag, expected, wake_at, state, group_number, key_hash
+         )" CAF_GOSSIP_AND_JSON_INPUTS R"()),
 effects AS MATERIALIZED (
   SELECT *, CASE kind WHEN 'consume' THEN (
     SELECT i.ctid FROM caf_gossip_inbox i
@@ -74,13 +76,15 @@ repeated AS MATERIALIZED (
     FOR KEY SHARE) locked
   WHERE (TABLE settings) AND stored_tag = tag),
 written AS (
-  INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at)
+  INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at
+    )" CAF_GOSSIP_AND_JSON_COLUMNS R"()
   SELECT type, key_hash, )" CAF_GOSSIP_STORED_KEY R"(, shard, tag, stored_tag, state,
-         nullif(wake_at, 9223372036854775807)
+         nullif(wake_at, 9223372036854775807) )" CAF_GOSSIP_AND_JSON_VALUES R"(
   FROM changes w
   WHERE (TABLE settings) AND (SELECT by_group FROM verdicts)[group_number] = 0
   ON CONFLICT (type, key_hash) DO UPDATE
-  SET shard = excluded.shard, tag = excluded.tag, previous_tag = excluded.previous_tag,
+  SET shard = excluded.shard, tag = excluded.tag, previous_tag = excluded.previous_tag
+      )" CAF_GOSSIP_AND_SET_JSON R"(,
       state = excluded.state, wake_at = excluded.wake_at, )" CAF_GOSSIP_SET_KEY R"(
   WHERE s.tag = excluded.previous_tag
   RETURNING s.xmax <> 0 OR s.previous_tag = 0 AS is_applied),

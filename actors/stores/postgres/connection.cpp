@@ -66,7 +66,7 @@ failure_kind classify(const PGresult* response) {
     return failure_kind::connection;
   if (code == "55P03")
     return failure_kind::locked;
-  if (code == "42P01")
+  if (code == "42P01" || code == "42703")
     return failure_kind::outdated_schema;
   // A row security policy rejects a row with the code of a missing privilege.
   if (error_field(response, PG_DIAG_SOURCE_FUNCTION) == "ExecWithCheckOptions")

@@ -38,7 +38,7 @@ enum class failure_kind : std::uint8_t {
   read_only,
   /// The server rolled the statement back because of the values in it.
   data,
-  /// A table does not exist, or has an earlier format.
+  /// A table or column does not exist, or the tables have an earlier format.
   outdated_schema,
   /// The server rolled the statement back, because another transaction holds a lock.
   locked,

@@ -20,6 +20,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/entities/storage/outage_backoff.hpp"
+#include "caf_gossip/json_store.hpp"
 #include "caf_gossip/postgres_store.hpp"
 
 namespace caf_gossip::postgres {
@@ -77,6 +78,7 @@ public:
   [[nodiscard]] const std::string& identity() const { return identity_; }
   [[nodiscard]] std::string description() const { return connector_.target().description(); }
   [[nodiscard]] replication_horizon& horizon() { return horizon_; }
+  [[nodiscard]] detail::json_renderers& renderers() { return renderers_; }
 
   /// Names the database and removes passwords.
   [[nodiscard]] error to_error(const failure& cause) const;
@@ -113,6 +115,7 @@ private:
   connector connector_;
   std::string identity_;
   replication_horizon horizon_;
+  detail::json_renderers renderers_;
   std::atomic<deadline_clock::time_point> locks_expected_until_{};
   std::atomic<bool> has_group_tables_ = false;
   std::atomic<bool> has_erasure_ = false;

@@ -10,6 +10,7 @@
 
 #include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/erasure_sql.hpp"
+#include "actors/stores/postgres/json_sql.hpp"
 #include "actors/stores/postgres/write_settings.hpp"
 #include "caf_gossip/group_support.hpp"
 
@@ -125,19 +126,22 @@ LIMIT 1 FOR KEY SHARE)";
 // be sent before the commit, so a frozen or partitioned client would keep the rows locked.
 constexpr const char* write_batch_sql = R"(
 WITH done AS (
-  INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at)
+  INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at
+    )" CAF_GOSSIP_AND_JSON_COLUMNS R"()
   SELECT w.type, w.key_hash, w.key, w.shard, w.tag, w.expected, w.state,
-         nullif(w.wake_at, 9223372036854775807)
+         nullif(w.wake_at, 9223372036854775807) )" CAF_GOSSIP_AND_JSON_VALUES R"(
   FROM (SELECT *, sha256(key) AS key_hash
         FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[],
-                    $7::bigint[], $8::bytea[]) WITH ORDINALITY
-          AS w(type, key, shard, tag, expected, wake_at, state, position)
+                    $7::bigint[], $8::bytea[] )" CAF_GOSSIP_AND_JSON_ARRAYS R"() WITH ORDINALITY
+          AS w(type, key, shard, tag, expected, wake_at, state
+               )" CAF_GOSSIP_AND_JSON_INPUTS R"(, position)
         ORDER BY position OFFSET 0) w
   WHERE (SELECT )" CAF_GOSSIP_ROW_SETTINGS R"() AND (w.expected = 0 OR
     (SELECT true FROM caf_gossip_states WHERE type = w.type AND key_hash = w.key_hash))
   ORDER BY w.position
   ON CONFLICT (type, key_hash) DO UPDATE
-  SET shard = excluded.shard, tag = excluded.tag, previous_tag = excluded.previous_tag,
+  SET shard = excluded.shard, tag = excluded.tag, previous_tag = excluded.previous_tag
+      )" CAF_GOSSIP_AND_SET_JSON R"(,
       state = excluded.state, wake_at = excluded.wake_at
   WHERE s.tag = excluded.previous_tag OR s.tag = excluded.tag
   RETURNING s.type, s.key)
@@ -151,15 +155,17 @@ FROM done)";
 // a single write.
 constexpr const char* update_row_sql = R"(
 UPDATE caf_gossip_states
-SET shard = $4::bigint, tag = $5::bigint, previous_tag = $6::bigint, state = $8::bytea,
+SET shard = $4::bigint, tag = $5::bigint, previous_tag = $6::bigint, state = $8::bytea
+    )" CAF_GOSSIP_AND_SET_JSON_ROW R"(,
     wake_at = nullif($7::bigint, 9223372036854775807)
 WHERE type = $2::bytea AND key_hash = sha256($3::bytea) AND (tag = $6 OR tag = $5)
   AND )" CAF_GOSSIP_ROW_SETTINGS " RETURNING '1'";
 
 constexpr const char* insert_row_sql = R"(
-INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at)
+INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at
+    )" CAF_GOSSIP_AND_JSON_COLUMNS R"()
 SELECT $2::bytea, sha256($3::bytea), $3, $4::bigint, $5::bigint, $6::bigint, $8::bytea,
-       nullif($7::bigint, 9223372036854775807)
+       nullif($7::bigint, 9223372036854775807) )" CAF_GOSSIP_AND_JSON_ROW R"(
 WHERE )" CAF_GOSSIP_ROW_SETTINGS R"(
 ON CONFLICT (type, key_hash) DO UPDATE SET tag = s.tag WHERE s.tag = $5 RETURNING '1')";
 
@@ -167,13 +173,15 @@ ON CONFLICT (type, key_hash) DO UPDATE SET tag = s.tag WHERE s.tag = $5 RETURNIN
 // during the statement, so such a row is checked in the snapshot too.
 constexpr const char* erasing_batch_sql = R"(
 WITH done AS (
-  INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at)
+  INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at
+    )" CAF_GOSSIP_AND_JSON_COLUMNS R"()
   SELECT w.type, w.key_hash, )" CAF_GOSSIP_STORED_KEY R"(, w.shard, w.tag, w.expected, w.state,
-         nullif(w.wake_at, 9223372036854775807)
+         nullif(w.wake_at, 9223372036854775807) )" CAF_GOSSIP_AND_JSON_VALUES R"(
   FROM (SELECT *, sha256(key) AS key_hash
         FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[],
-                    $7::bigint[], $8::bytea[]) WITH ORDINALITY
-          AS w(type, key, shard, tag, expected, wake_at, state, position)
+                    $7::bigint[], $8::bytea[] )" CAF_GOSSIP_AND_JSON_ARRAYS R"() WITH ORDINALITY
+          AS w(type, key, shard, tag, expected, wake_at, state
+               )" CAF_GOSSIP_AND_JSON_INPUTS R"(, position)
         ORDER BY position OFFSET 0) w
   WHERE (SELECT )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_ROW_SETTINGS R"() AND coalesce(
     (SELECT NOT )" CAF_GOSSIP_IS_STAMPED R"( OR s.tag = w.tag
@@ -182,7 +190,8 @@ WITH done AS (
     )" CAF_GOSSIP_MAY_INSERT R"()
   ORDER BY w.position
   ON CONFLICT (type, key_hash) DO UPDATE
-  SET shard = excluded.shard, tag = excluded.tag, previous_tag = excluded.previous_tag,
+  SET shard = excluded.shard, tag = excluded.tag, previous_tag = excluded.previous_tag
+      )" CAF_GOSSIP_AND_SET_JSON R"(,
       state = excluded.state, wake_at = excluded.wake_at, )" CAF_GOSSIP_SET_KEY R"(
   WHERE )" CAF_GOSSIP_ROW_ACCEPTS("excluded.previous_tag") R"( OR s.tag = excluded.tag
   RETURNING s.type, s.key_hash)
@@ -194,7 +203,8 @@ FROM done)";
 
 constexpr const char* erasing_update_sql = R"(
 UPDATE caf_gossip_states
-SET shard = $4::bigint, tag = $5::bigint, previous_tag = $6::bigint, state = $8::bytea,
+SET shard = $4::bigint, tag = $5::bigint, previous_tag = $6::bigint, state = $8::bytea
+    )" CAF_GOSSIP_AND_SET_JSON_ROW R"(,
     wake_at = nullif($7::bigint, 9223372036854775807), key = CASE key WHEN '' THEN $3 ELSE key END
 WHERE type = $2::bytea AND key_hash = sha256($3::bytea) AND (tag = $6 OR tag = $5)
   AND )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_ROW_SETTINGS " RETURNING '1'";

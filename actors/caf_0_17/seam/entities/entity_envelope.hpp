@@ -74,7 +74,8 @@ public:
   [[nodiscard]] caf::mailbox_element& element() { return *this; }
 
   [[nodiscard]] bool is_command() const override {
-    return values_.size() == 2 && values_.match_element<entity_command>(1);
+    return values_.size() == 2
+           && (values_.match_element<entity_command>(1) || values_.match_element<json_request>(1));
   }
   /// Returns nullptr unless it has come through a subscription on this host.
   [[nodiscard]] const std::string* topic() const {

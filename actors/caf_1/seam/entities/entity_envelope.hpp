@@ -35,7 +35,9 @@ public:
         bytes_(compat::element_mark::of(*element_).bytes),
         may_be_seen_(may_be_seen) {
     const auto& values = element_->payload;
-    is_command_ = values.size() == 2 && values.match_element<entity_command>(1);
+    is_command_ =
+        values.size() == 2
+        && (values.match_element<entity_command>(1) || values.match_element<json_request>(1));
     if (!values.empty() && values.match_element<publication_mark>(0))
       topic_ = values.get_as<publication_mark>(0).topic;
     compat::element_mark{compat::element_mark::passed(may_be_seen)}.put_on(*element_);

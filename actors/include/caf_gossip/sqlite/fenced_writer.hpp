@@ -13,6 +13,7 @@
 #include "caf_gossip/sqlite/connection.hpp"
 #include "caf_gossip/sqlite/effect_tables.hpp"
 #include "caf_gossip/sqlite/entity_rows.hpp"
+#include "caf_gossip/sqlite/json_rows.hpp"
 
 namespace caf_gossip::sqlite_impl {
 
@@ -20,7 +21,8 @@ namespace caf_gossip::sqlite_impl {
 /// transaction cannot continue.
 class fenced_writer {
 public:
-  fenced_writer(connection& database, bool is_utf16) : database_(database), is_utf16_(is_utf16) {}
+  fenced_writer(connection& database, bool is_utf16, json_rows& json)
+      : database_(database), is_utf16_(is_utf16), json_(json) {}
 
   result<void> write(const detail::typed_row<store_write>& write, write_result& outcome) {
     auto rows = rows_of(write.type);
@@ -31,7 +33,11 @@ public:
       outcome = {tag == write.row->tag ? write_status::done : write_status::conflict};
       return {};
     }
-    return apply(outcome, [&] { return rows.write(*write.row, *current); });
+    return apply(outcome, [&] {
+      return rows.write(*write.row, *current).and_then([&] {
+        return json_.write_rendered(write.type, *write.row);
+      });
+    });
   }
 
   result<void> write(const commit_group& group, write_result& outcome) {
@@ -60,6 +66,7 @@ public:
         auto done =
             rows.read(change.row.key, false)
                 .and_then([&](const auto& current) { return rows.write(change.row, current); })
+                .and_then([&] { return json_.write_rendered(change.type, change.row); })
                 .and_then([&] { return effects.apply(change); });
         if (!done)
           return done;
@@ -68,18 +75,18 @@ public:
     });
   }
 
+  /// The tables were just read, so `SQLITE_ERROR` comes from an application's trigger or index.
+  static bool is_caused_by_data(const failure& cause) {
+    return cause.code == SQLITE_TOOBIG || cause.code == SQLITE_CONSTRAINT
+           || cause.code == SQLITE_MISMATCH || cause.code == SQLITE_ERROR;
+  }
+
 private:
   static result<void> refuse_if_too_big(const failure& cause, write_result& outcome) {
     if (cause.code != SQLITE_TOOBIG)
       return tl::unexpected<failure>{cause};
     outcome = {write_status::refused, cause.message};
     return {};
-  }
-
-  /// The tables were just read, so `SQLITE_ERROR` comes from an application's trigger or index.
-  static bool is_caused_by_data(const failure& cause) {
-    return cause.code == SQLITE_TOOBIG || cause.code == SQLITE_CONSTRAINT
-           || cause.code == SQLITE_MISMATCH || cause.code == SQLITE_ERROR;
   }
 
   template <class Body>
@@ -98,6 +105,7 @@ private:
 
   connection& database_;
   bool is_utf16_;
+  json_rows& json_;
 };
 
 } // namespace caf_gossip::sqlite_impl

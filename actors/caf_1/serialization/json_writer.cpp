@@ -1,0 +1,21 @@
+#include "actors/serialization/json_writer.hpp"
+
+#include "actors/caf_1/serialization/named_writer.hpp"
+#include "actors/serialization/json_builder.hpp"
+#include "seam/errors.hpp"
+
+namespace caf_gossip::detail {
+
+bool json_has_names() {
+  return true;
+}
+
+expected<std::string> write_json(const value_writer& write) {
+  json_builder json;
+  named_writer sink{json};
+  if (const auto failure = write(sink); failure && !json.has_failed())
+    return fail(errc::invalid_argument, "its `inspect` has failed: " + compat::render(failure));
+  return json.finish();
+}
+
+} // namespace caf_gossip::detail

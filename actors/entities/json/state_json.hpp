@@ -1,0 +1,22 @@
+/// The state of an entity as JSON. Any thread may call these functions, and they do not throw. All
+/// errors are invalid_argument. Docs: readable-state.md.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include <caf/fwd.hpp>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entity_options.hpp"
+
+namespace caf_gossip::detail {
+
+[[nodiscard]] expected<std::string> state_to_json(const entity_kind_type& type, void* state);
+
+/// Loads the record into a temporary state, with any upgrades. The entity's factory does not run.
+[[nodiscard]] expected<std::string> record_to_json(caf::actor_system& sys,
+                                                   const entity_kind_type& type,
+                                                   const std::string& key, std::string_view record);
+
+} // namespace caf_gossip::detail

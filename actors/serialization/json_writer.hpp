@@ -1,0 +1,17 @@
+/// Writes a value as JSON through its `inspect`. Each version of CAF has its own definitions.
+#pragma once
+
+#include <string>
+
+#include "actors/value_search.hpp"
+#include "caf_gossip/base/errc.hpp"
+
+namespace caf_gossip::detail {
+
+/// False if an `inspect` passes no field names, so that the JSON is positional.
+[[nodiscard]] bool json_has_names();
+
+/// Throws what `write` throws. Errors: invalid_argument.
+[[nodiscard]] expected<std::string> write_json(const value_writer& write);
+
+} // namespace caf_gossip::detail

@@ -1,0 +1,91 @@
+#include "actors/serialization/json_writer.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <limits>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+#include <caf/serializer.hpp>
+
+#include "actors/serialization/json_builder.hpp"
+#include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/std_optional.hpp"
+#include "test_seam/types.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+using detail::json_builder;
+
+/// Writes several values, which gives an array with both versions of CAF.
+template <class... Values>
+std::string json_of(Values... values) {
+  const auto json = detail::write_json([&](caf::serializer& sink) {
+    caf::error failure;
+    (void)((failure = compat::apply(sink, values), !failure) && ...);
+    return failure;
+  });
+  return json ? *json : json.error().text;
+}
+
+std::string by_version(const char* positional, const char* named) {
+  return detail::json_has_names() ? named : positional;
+}
+
+struct order_line {
+  std::optional<std::string> note;
+  int count = 0;
+};
+
+CAF_GOSSIP_TEST_FIELDS(order_line, x.note, x.count)
+
+} // namespace
+
+BOOST_AUTO_TEST_SUITE(json_writer)
+
+BOOST_AUTO_TEST_CASE(keeps_numbers_exact) {
+  using limits = std::numeric_limits<double>;
+  BOOST_TEST(json_of(UINT64_MAX, std::int8_t{-1}, 0.1F, 1e300)
+             == "[18446744073709551615,-1,0.1,1e+300]");
+  BOOST_TEST(json_of(limits::quiet_NaN(), -limits::infinity()) == R"(["NaN","-Infinity"])");
+}
+
+BOOST_AUTO_TEST_CASE(escapes_what_a_database_rejects) {
+  BOOST_TEST(json_of(std::string{"\0\xc3\xa4\xc3\"\n", 6}, std::u16string{0xD83D, 0xDE00, 0xD800})
+             == R"(["\\x00ä\\xc3\"\u000a","😀\\xed\\xa0\\x80"])");
+}
+
+BOOST_AUTO_TEST_CASE(keeps_the_structure) {
+  BOOST_TEST(json_of(std::vector<order_line>{{"a", 1}, {std::nullopt, 2}}, 3)
+             == by_version(R"([[["a",1],[null,2]],3])",
+                           R"([[{"value":"a","value#1":1},{"value":null,"value#1":2}],3])"));
+  BOOST_TEST(json_of(std::map<std::pair<int, int>, int>{{{1, 2}, 3}}, std::map<int, int>{})
+             == by_version("[[[1,2,3]],[]]", R"([{"[1,2]":3},{}])"));
+  BOOST_TEST(json_of(std::vector<std::vector<std::uint8_t>>{{200}}, 1) == "[[[200]],1]");
+  BOOST_TEST(json_of(std::vector<bool>{}, std::vector<bool>{true, false}, 7, std::vector<bool>{})
+             == by_version("[[],[1,0],7,[]]", "[[],[true,false],7,[]]"));
+}
+
+BOOST_AUTO_TEST_CASE(limits_size_and_depth) {
+  for (const std::size_t excess : {0U, 1U}) {
+    json_builder large;
+    large.add(std::string(json_builder::bytes_max - 2 + excess, 'x'));
+    BOOST_TEST(large.finish().has_value() == (excess == 0));
+    json_builder deep;
+    for (std::size_t level = 0; level < json_builder::depth_max + excess; ++level)
+      deep.begin();
+    for (std::size_t level = 0; level < json_builder::depth_max + excess; ++level)
+      deep.end_array();
+    BOOST_TEST(deep.finish().has_value() == (excess == 0));
+  }
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
