@@ -9,18 +9,6 @@
 
 namespace caf_gossip::test {
 
-void end_module(caf::actor_system& sys) {
-  const auto* owner = cluster_module::of(sys);
-  auto& scheduler = dynamic_cast<virtual_scheduler&>(sys.scheduler());
-  scheduler.run();
-  if (owner == nullptr)
-    return;
-  for (const auto& who : owner->actors()) {
-    compat::send_exit(who, caf::exit_reason::user_shutdown);
-    scheduler.run();
-  }
-}
-
 // -- recording_transport --------------------------------------------------------------------------
 
 expected<authority> recording_transport::start(const authority& where) {
@@ -100,29 +88,19 @@ virtual_node::virtual_node(deterministic_actors& world, std::string id, const se
   if (world.configure)
     world.configure(cfg_);
   if (with_module) {
-    const auto make_transport = [this](const config& cfg) {
-      net::transport_config limits;
-      limits.cluster_name = cfg.cluster_name;
-      limits.request_timeout = cfg.gossip_request_timeout;
-      network_ = std::make_shared<recording_transport>(world_.network, limits);
-      return network_;
-    };
-    load(cfg_, make_transport, [this](const letters_context& with) {
-      return std::make_shared<virtual_letters>(world_.wires, with);
+    world.load_module(cfg_, id_, where_, [this](const net::transport_config& limits) {
+      return network_ = std::make_shared<recording_transport>(world_.network, limits);
     });
-    caf::put(cfg_.content, "gossip.node-id", id_);
     caf::put(cfg_.content, "gossip.actors-enabled", false); // unless a test wants it
-    caf::put(cfg_.content, "gossip.bind-address", where_.host);
-    caf::put(cfg_.content, "gossip.port", static_cast<std::int64_t>(where_.port));
     for (const auto& [name, value] : options)
       caf::put(cfg_.content, "gossip." + name, value);
   }
   sys_.emplace(cfg_);
-  scheduler_ = &dynamic_cast<virtual_scheduler&>(sys_->scheduler());
-  scheduler_->clock().current_time = world.now();
+  world.attach(*sys_);
 }
 
 virtual_node::~virtual_node() {
+  world_.detach(*sys_);
   for (auto& who : recorders_)
     who.end();
   world_.settle();
@@ -190,61 +168,8 @@ void deterministic_actors::remove(virtual_node& node) {
   nodes_.erase(found);
 }
 
-authority deterministic_actors::at(std::size_t index) {
-  return {"127.0.0.1", static_cast<std::uint16_t>(5000 + index)};
-}
-
 std::pair<std::string, caf::config_value> deterministic_actors::through_first() {
   return {"seeds", caf::config_value{std::vector<std::string>{to_string(at(0))}}};
-}
-
-void deterministic_actors::settle() {
-  for (bool active = true; active;) {
-    active = false;
-    for (const auto& node : nodes_)
-      active = node->scheduler().run() > 0 || active;
-  }
-}
-
-time_point deterministic_actors::next_timer() const {
-  auto result = never;
-  for (const auto& node : nodes_) {
-    const auto& timers = node->scheduler().clock().schedule();
-    if (!timers.empty())
-      result = std::min(result, timers.begin()->first);
-  }
-  return result;
-}
-
-void deterministic_actors::jump_to(time_point moment) {
-  now_ = std::max(now_, moment);
-  network.advance(now_);
-  for (const auto& node : nodes_) {
-    auto& clock = node->scheduler().clock();
-    clock.current_time = now_;
-    while (!clock.schedule().empty() && clock.schedule().begin()->first <= now_)
-      clock.trigger_timeout();
-  }
-  settle();
-}
-
-void deterministic_actors::advance(duration span) {
-  const auto end = now_ + span;
-  settle();
-  for (auto next = next_timer(); next <= end; next = next_timer())
-    jump_to(next);
-  jump_to(end);
-}
-
-bool deterministic_actors::advance_until(const std::function<bool()>& holds, duration limit) {
-  const auto end = now_ + limit;
-  settle();
-  while (!holds()) {
-    if (now_ >= end)
-      return false;
-    jump_to(std::min(end, next_timer()));
-  }
-  return true;
 }
 
 } // namespace caf_gossip::test

@@ -22,6 +22,7 @@
 
 #include "actors/error.hpp"
 #include "actors/module/module.hpp"
+#include "actors/test_kit/virtual_world.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/messages.hpp"
 #include "caf_gossip/net/memory_transport.hpp"
@@ -29,7 +30,6 @@
 #include "simulator/printing.hpp"
 #include "test_seam/types.hpp"
 #include "test_seam/virtual_system.hpp"
-#include "tests/support/actors/virtual_letters.hpp"
 
 namespace caf_gossip::test {
 
@@ -44,9 +44,7 @@ caf::actor spawn_role(caf::actor_system& sys, Role role) {
   return sys.spawn<caf::hidden>(play, std::move(role));
 }
 
-/// Ends the actors of the module in a system under the testing scheduler. There nobody else would
-/// run them, and the module would wait for them in vain.
-void end_module(caf::actor_system& sys);
+using caf_gossip::detail::end_module;
 
 /// A memory transport that remembers what went through it and can be told to fail.
 class recording_transport final : public net::transport {
@@ -159,7 +157,7 @@ public:
   virtual_node& operator=(const virtual_node&) = delete;
 
   caf::actor_system& sys() { return *sys_; }
-  virtual_scheduler& scheduler() { return *scheduler_; }
+  virtual_scheduler& scheduler() { return caf_gossip::detail::scheduler_of(*sys_); }
   cluster facade() { return cluster::of(*sys_); }
   cluster_module& owner() { return *cluster_module::of(*sys_); }
   recording_transport& network() { return *network_; }
@@ -194,21 +192,16 @@ private:
   std::shared_ptr<recording_transport> network_;
   caf::actor_system_config cfg_;
   std::optional<virtual_system> sys_;
-  virtual_scheduler* scheduler_ = nullptr;
   std::vector<recorder> recorders_;
 };
 
-class deterministic_actors {
+class deterministic_actors : public caf_gossip::detail::virtual_world {
 public:
-  deterministic_actors() { network.advance(now_); }
-  ~deterministic_actors();
+  deterministic_actors() : virtual_world(time_point{1h}) {}
+  ~deterministic_actors() override;
 
   deterministic_actors(const deterministic_actors&) = delete;
   deterministic_actors& operator=(const deterministic_actors&) = delete;
-
-  net::memory_network network;
-  /// Connections between the actors of the nodes.
-  std::shared_ptr<virtual_wires> wires = std::make_shared<virtual_wires>();
 
   /// Is called with the configuration of each new node.
   std::function<void(caf::actor_system_config&)> configure;
@@ -219,28 +212,12 @@ public:
   /// Ends the node's actor system as `~actor_system` does.
   void remove(virtual_node& node);
 
-  /// The authority of the node that was added as number `index`, from 0 on.
-  static authority at(std::size_t index);
   /// The setting that lets a node join through the first one.
   static std::pair<std::string, caf::config_value> through_first();
 
-  [[nodiscard]] time_point now() const { return now_; }
   [[nodiscard]] std::size_t count() const { return added_; }
 
-  /// Runs all actors of all nodes until none has anything to do now.
-  void settle();
-  /// Lets time pass, from timer to timer.
-  void advance(duration span);
-  /// Lets time pass while nobody is awake: every timer is late.
-  void sleep(duration span) { jump_to(now_ + span); }
-  /// Lets time pass until `holds`, for `limit` at the most.
-  bool advance_until(const std::function<bool()>& holds, duration limit = 60s);
-
 private:
-  void jump_to(time_point moment);
-  [[nodiscard]] time_point next_timer() const;
-
-  time_point now_{1h};
   std::size_t added_ = 0;
   std::vector<std::unique_ptr<virtual_node>> nodes_;
 };
