@@ -11,6 +11,7 @@
 #include "caf_gossip/batching_support.hpp"
 #include "caf_gossip/json_store.hpp"
 #include "caf_gossip/sqlite_store.hpp"
+#include "caf_gossip/test_kit.hpp"
 #include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip::detail {

@@ -2,15 +2,16 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
 
 #include "caf_gossip/entity_store.hpp"
-#include "caf_gossip/test_kit.hpp"
 
 namespace caf_gossip {
 class sqlite_store;
+enum class store_fault : std::uint8_t;
 } // namespace caf_gossip
 
 namespace caf_gossip::detail {

@@ -33,6 +33,7 @@ test_deployment::test_deployment(host_setup setup, test_options options)
   machines_.push_back({"caller", at(0)});
 }
 
+// NOLINTNEXTLINE(bugprone-exception-escape): a test cannot continue after a failed teardown
 test_deployment::~test_deployment() {
   for (auto& process : processes_)
     process.kill();

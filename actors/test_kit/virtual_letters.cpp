@@ -137,6 +137,7 @@ virtual_letters::virtual_letters(std::shared_ptr<virtual_wires> wires, const let
   wires_->systems.insert_or_assign(node_, this);
 }
 
+// NOLINTNEXTLINE(bugprone-exception-escape): a test cannot continue after a failed teardown
 virtual_letters::~virtual_letters() {
   stop();
 }

@@ -85,6 +85,11 @@ struct bank {
   std::chrono::system_clock::time_point start = nodes.now();
 };
 
+/// Starts faster, because no shard migrates.
+struct small_bank : bank {
+  small_bank() : bank({}, true, {.hosts = 1}) {}
+};
+
 void check_throws(const std::string& part, const std::function<void()>& call) {
   std::string text = "nothing";
   try {
@@ -112,7 +117,7 @@ BOOST_FIXTURE_TEST_CASE(a_reminder_survives_a_crash, bank) {
 
 BOOST_AUTO_TEST_CASE(idle_time_is_skipped_and_everything_fires_at_its_time) {
   for (const bool has_store : {true, false}) {
-    bank site{{}, has_store};
+    bank site{{}, has_store, {.hosts = 1}};
     site.run_in(1, [](auto* self) { set_periodic_reminder(self, "daily", 24h, "fire"); });
     site.run_in(2, [&](auto* self) { set_reminder(self, "dated", site.start + 30h, "fire"); });
     site.run_in(3, [](auto* self) { compat::send_after(self, self, 77s, std::string{"fire"}); });
@@ -153,7 +158,7 @@ BOOST_AUTO_TEST_CASE(gossip_spreads_before_time_is_skipped) {
   }
 }
 
-BOOST_FIXTURE_TEST_CASE(passivation_keeps_the_state, bank) {
+BOOST_FIXTURE_TEST_CASE(passivation_keeps_the_state, small_bank) {
   nodes.passivate(accounts, 1);
   nodes.send(accounts, 1, 5);
   BOOST_TEST(nodes.is_active(accounts, 1));
@@ -174,7 +179,7 @@ BOOST_AUTO_TEST_CASE(a_crash_saves_nothing_and_a_stop_everything) {
   BOOST_TEST(site.add(1) == 7);
 }
 
-BOOST_FIXTURE_TEST_CASE(effects_happen_once_whenever_the_host_crashes, bank) {
+BOOST_FIXTURE_TEST_CASE(effects_happen_once_whenever_the_host_crashes, small_bank) {
   int payments = 0;
   for (bool is_interrupted = true; is_interrupted; ++payments) {
     const auto response = nodes.request<int>(once(accounts), 1, 2, 1);
@@ -188,7 +193,7 @@ BOOST_FIXTURE_TEST_CASE(effects_happen_once_whenever_the_host_crashes, bank) {
   BOOST_TEST(add(2) == payments);
 }
 
-BOOST_FIXTURE_TEST_CASE(transactions_and_their_keys_follow_the_clock, bank) {
+BOOST_FIXTURE_TEST_CASE(transactions_and_their_keys_follow_the_clock, small_bank) {
   const auto transfer = nodes.transaction<transfer_handle>("transfer");
   BOOST_TEST(nodes.request(transfer, 1, 2, 3).error_text() == "insufficient funds");
   add(1, 10);
@@ -228,7 +233,7 @@ BOOST_FIXTURE_TEST_CASE(a_partition_moves_entities_until_it_heals, bank) {
   BOOST_TEST(add(1) == 6);
 }
 
-BOOST_FIXTURE_TEST_CASE(a_host_restarts_with_other_code, bank) {
+BOOST_FIXTURE_TEST_CASE(a_host_restarts_with_other_code, small_bank) {
   nodes.restart("host-1", [](caf::actor_system& sys, const store_ptr&) {
     const auto make = [](counter_handle::stateful_pointer<int>, const std::string&) {
       return counter_handle::behavior_type{[](int value) { return value + 1; },
@@ -245,7 +250,7 @@ BOOST_FIXTURE_TEST_CASE(a_host_restarts_with_other_code, bank) {
   BOOST_TEST(nodes.owner(counters, "anna") == "host-1");
 }
 
-BOOST_FIXTURE_TEST_CASE(blocking_calls_of_the_facade_run_the_cluster, bank) {
+BOOST_FIXTURE_TEST_CASE(blocking_calls_of_the_facade_run_the_cluster, small_bank) {
   add(1, 5);
   BOOST_TEST(nodes.node().describe_entity<int>("account", 1).value().is_active);
   BOOST_CHECK(nodes.node().delete_entity<int>("account", 1));
