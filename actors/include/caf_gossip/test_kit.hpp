@@ -54,7 +54,7 @@ void register_types([[maybe_unused]] caf::actor_system_config& cfg) {
 enum class store_fault : std::uint8_t {
   /// Every call fails, and changes nothing.
   unavailable,
-  /// Writes commit, but their host does not learn that. Reads work.
+  /// Writes commit, but report an unknown outcome. Reads work.
   lost_acknowledgments,
 };
 
