@@ -1,5 +1,6 @@
 #include "actors/entities/json/json_projection.hpp"
 
+#include <atomic>
 #include <cstdint>
 #include <string_view>
 #include <utility>
@@ -24,19 +25,28 @@ namespace {
 /// A host with a wrong key type would write wrong ids, so the backfill waits for the admission.
 constexpr std::chrono::milliseconds backfill_admission_poll{250};
 
-/// Rises with the state version, and with the move to a CAF that has names.
-std::int64_t json_format_of(const entity_kind_type& type) {
-  return 2 * std::int64_t{type.state_version} + (json_has_names() ? 2 : 1);
-}
-
-json_row render_json_row(shard_region& region, const std::string& key, std::string_view record) {
+/// `version` is the highest of `state_version` and of the added fields in any rendered state.
+json_row render_json_row(shard_region& region, std::atomic<std::uint32_t>& version,
+                         const std::string& key, std::string_view record) {
   const auto& type = region.type();
-  json_row row{format_entity_id(type.key_type, key), {}, {}, json_format_of(type)};
-  if (auto json = record_to_json(region.system(), type, key, record))
+  json_row row{format_entity_id(type.key_type, key), {}, {}};
+  field_pass all_fields{.version = UINT32_MAX};
+  if (auto json = record_to_json(region.system(), type, key, record, &all_fields))
     row.state = std::move(*json);
   else
     row.problem = to_database_text(json.error().text);
+  for (auto known = version.load(); known < all_fields.highest_present;)
+    version.compare_exchange_weak(known, all_fields.highest_present);
+  // It also rises with the move to a CAF that has names.
+  row.format = 2 * std::int64_t{version.load()} + (json_has_names() ? 2 : 1);
   return row;
+}
+
+json_renderer make_json_renderer(shard_region& region) {
+  const auto version = std::make_shared<std::atomic<std::uint32_t>>(region.type().state_version);
+  return [&region, version](const std::string& key, std::string_view record) {
+    return render_json_row(region, *version, key, record);
+  };
 }
 
 } // namespace
@@ -55,9 +65,7 @@ json_projection::json_projection(shard_region& region, std::shared_ptr<entity_st
     : region_(region),
       store_(std::move(store)),
       renderers_(dynamic_cast<json_store&>(*store_).renderers()),
-      renderer_([&region](const std::string& key, std::string_view record) {
-        return render_json_row(region, key, record);
-      }),
+      renderer_(make_json_renderer(region)),
       backfill_(dynamic_cast<conditional_store&>(*store_), region.name(), renderer_) {
   renderers_.add(region.name(), renderer_);
 }

@@ -3,6 +3,7 @@
 #include <memory>
 #include <mutex>
 
+#include "actors/serialization/added_fields.hpp"
 #include "actors/serialization/json_writer.hpp"
 #include "actors/serialization/state_schema.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
@@ -37,14 +38,15 @@ private:
 };
 
 expected<std::string> load_as_json(const entity_kind_type& type, void* state,
-                                   const entity_record& record) {
+                                   const entity_record& record, field_pass* pass) {
   return type.schema->load(state, record.type, record.state).and_then([&] {
-    return state_to_json(type, state);
+    return state_to_json(type, state, pass);
   });
 }
 
 expected<std::string> load_in_temporary_actor(caf::actor_system& sys, const entity_kind_type& type,
-                                              const std::string& key, const entity_record& record) {
+                                              const std::string& key, const entity_record& record,
+                                              field_pass* pass) {
   const auto home = std::make_shared<temporary_home>(key);
   caf::strong_actor_ptr actor;
   std::unique_lock guard{home->in_use};
@@ -53,7 +55,8 @@ expected<std::string> load_in_temporary_actor(caf::actor_system& sys, const enti
     return fail(errc::invalid_argument, "the constructor of the state has thrown: " + *thrown);
   if (!actor)
     return fail(errc::invalid_argument, "its id has another key type");
-  auto json = load_as_json(type, dynamic_cast<entity_body&>(*actor->get()).state_address(), record);
+  auto json =
+      load_as_json(type, dynamic_cast<entity_body&>(*actor->get()).state_address(), record, pass);
   guard.unlock();
   if (actor->strong_refs > 1) // The constructor has kept or passed on a handle.
     compat::send_exit(actor);
@@ -62,24 +65,28 @@ expected<std::string> load_in_temporary_actor(caf::actor_system& sys, const enti
 
 } // namespace
 
-expected<std::string> state_to_json(const entity_kind_type& type, void* state) {
+expected<std::string> state_to_json(const entity_kind_type& type, void* state, field_pass* pass) {
   if (!type.schema)
     return fail(errc::invalid_argument, "the state is transient, or has no `inspect`");
   expected<std::string> json;
-  const auto write = [&](caf::serializer& sink) { return type.schema->write(sink, state); };
+  const auto write = [&](caf::serializer& sink) {
+    const field_pass_scope scope{&sink, pass};
+    return type.schema->write(sink, state);
+  };
   if (const auto thrown = thrown_by([&] { json = write_json(write); }))
     return fail(errc::invalid_argument, "its `inspect` has thrown: " + *thrown);
   return json;
 }
 
 expected<std::string> record_to_json(caf::actor_system& sys, const entity_kind_type& type,
-                                     const std::string& key, std::string_view record) {
+                                     const std::string& key, std::string_view record,
+                                     field_pass* pass) {
   if (!type.schema)
     return state_to_json(type, nullptr);
   return decode_record(record).and_then([&](const entity_record& decoded) {
     return type.schema->format().construct().and_then([&](const std::shared_ptr<void>& state) {
-      return state ? load_as_json(type, state.get(), decoded)
-                   : load_in_temporary_actor(sys, type, key, decoded);
+      return state ? load_as_json(type, state.get(), decoded, pass)
+                   : load_in_temporary_actor(sys, type, key, decoded, pass);
     });
   });
 }

@@ -7,16 +7,20 @@
 
 #include <caf/fwd.hpp>
 
+#include "caf_gossip/added_field.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entity_options.hpp"
 
 namespace caf_gossip::detail {
 
-[[nodiscard]] expected<std::string> state_to_json(const entity_kind_type& type, void* state);
+/// `pass` learns the versions of the fields that `added_in` declares.
+[[nodiscard]] expected<std::string> state_to_json(const entity_kind_type& type, void* state,
+                                                  field_pass* pass = nullptr);
 
 /// Loads the record into a temporary state, with any upgrades. The entity's factory does not run.
 [[nodiscard]] expected<std::string> record_to_json(caf::actor_system& sys,
                                                    const entity_kind_type& type,
-                                                   const std::string& key, std::string_view record);
+                                                   const std::string& key, std::string_view record,
+                                                   field_pass* pass = nullptr);
 
 } // namespace caf_gossip::detail

@@ -109,6 +109,15 @@ BOOST_AUTO_TEST_CASE(extend_the_values_of_a_map) {
   CAF_GOSSIP_FAILS_WITH(call(accounts, 1, "map", 5), "a newer program wrote it");
 }
 
+BOOST_AUTO_TEST_CASE(reach_the_json_of_entities_that_stay_passivated) {
+  options.store_json = true;
+  add_host();
+  call(accounts, 1, 5);
+  BOOST_TEST(!mentions(sql("SELECT state FROM caf_gossip_json"), "100"));
+  add_new_host();
+  BOOST_TEST(mentions(sql("SELECT state FROM caf_gossip_json"), "100"));
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
