@@ -72,7 +72,7 @@ struct in_place_upgrade {
   expected<std::shared_ptr<void>> operator()(void* earlier) const {
     if (construct == nullptr)
       return fail(errc::invalid_argument, "the state has no default constructor");
-    const auto state = construct();
+    auto state = construct();
     return fill(earlier, state.get()).map([&] { return state; });
   }
 };
