@@ -111,8 +111,9 @@ struct config : caf::actor_system_config {
 
 int caf_main(caf::actor_system& sys, const config& cfg) {
   auto node = caf_gossip::cluster::of(sys);
-  const auto app = shop::host(node, {.store = or_throw(cfg.open_store()), .request_age_max = 30s},
-                              cfg.reservation_seconds * 1s);
+  const auto app = shop::host(
+      node, {.store = or_throw(cfg.open_store()), .request_age_max = 30s, .store_json = true},
+      cfg.reservation_seconds * 1s);
   or_throw(node.start());
   or_throw(node.await_joined(60s));
   web::serve({web::asio::ip::make_address(cfg.http_host), cfg.http_port},
