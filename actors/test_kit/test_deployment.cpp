@@ -135,7 +135,8 @@ void test_deployment::await_stable() {
   expect_changes();
   do
     advance(check_interval);
-  while (now() < end && !is_stable());
+  while (now() + check_interval < end && !is_stable());
+  advance(check_interval); // Gossip has yet to announce a host that has just taken its shards.
 }
 
 void test_deployment::set_store_fault(machine* target, std::optional<store_fault> fault) {
