@@ -2,7 +2,6 @@
 /// entities.hpp.
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -178,26 +177,15 @@ struct entity_kind_type {
 describe_key_type(const std::function<caf::error(caf::serializer&)>& write,
                   const std::function<caf::error(caf::deserializer&)>& read);
 
-namespace detail {
-
-/// Gives `char` the same name on all platforms. In other keys, hosts accept both signs.
-template <class Key>
-struct traced_key : std::conditional<std::is_same_v<Key, char>, std::int8_t, Key> {};
-
-template <std::size_t Size>
-struct traced_key<std::array<char, Size>> : std::type_identity<std::array<std::int8_t, Size>> {};
-
-} // namespace detail
-
 template <class Key>
 [[nodiscard]] std::string key_type_of() {
   return describe_key_type(
       [](caf::serializer& sink) {
-        typename detail::traced_key<Key>::type key{};
+        Key key{};
         return compat::apply(sink, key);
       },
       [](caf::deserializer& source) {
-        typename detail::traced_key<Key>::type key{};
+        Key key{};
         return compat::apply(source, key);
       });
 }
