@@ -88,7 +88,7 @@ expected<void> entity_activation::restore(entity_body& body) {
   std::optional<typed_bytes> reproducible;
   if ((stored || region_->config().has_store()) && type.is_portable && first_message_ == nullptr)
     if (auto state = save_entity_state(body, type);
-        state
+        state && !(stored && type.state_needs_actor && record->type.version != state->type.version)
         && (stored ? initial_states::is_reproducible(*type.schema, *record, *state)
                    : region_->defaults().is_reproducible(*type.schema, *state)))
       reproducible = std::move(*state);

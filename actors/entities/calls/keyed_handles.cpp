@@ -167,6 +167,9 @@ expected<void> check_participant(shard_region* region, const detail::participant
     return supported;
   if (region->config().stale_reads)
     return invalid(" must not have stale_reads");
+  if (region->type().has_constructor_arguments)
+    return invalid(" must not have constructor arguments, because a transaction default-constructs "
+                   "its states");
   if (!region->type().schema->format().has_type_of(state_format{*type.state})
       || region->type().key_type != type.key_type)
     return invalid(" has another state type or id type than its participant");

@@ -84,6 +84,8 @@ expected<std::string> record_to_json(caf::actor_system& sys, const entity_kind_t
   if (!type.schema)
     return state_to_json(type, nullptr);
   return decode_record(record).and_then([&](const entity_record& decoded) {
+    if (type.state_needs_actor)
+      return load_in_temporary_actor(sys, type, key, decoded, pass);
     return type.schema->format().construct().and_then([&](const std::shared_ptr<void>& state) {
       return state ? load_as_json(type, state.get(), decoded, pass)
                    : load_in_temporary_actor(sys, type, key, decoded, pass);

@@ -417,13 +417,25 @@ struct checked_factory<Key, Make, factory_fault::none> {
       else
         return spawn_with();
     };
-    return declare_state<state_of_actor<actor>>({.key_of = identity_in<Key>,
-                                                 .interface = interface_of<handle>(in),
-                                                 .make = spawn,
-                                                 .key_type = key_type_of<Key>(),
-                                                 .print_key = print_key<Key>,
-                                                 .is_key = is_key_of<Key>},
-                                                name, options);
+    using state = state_of_actor<actor>;
+    constexpr bool has_arguments = requires(const Make& bound) {
+      bound.constructor_arguments;
+    };
+    constexpr bool gets_key = requires {
+      requires Make::passes_key;
+    };
+    constexpr bool gets_self =
+        !std::is_aggregate_v<
+            state> && std::is_constructible_v<state, actor*> && !std::is_constructible_v<state, detail::with_self*>;
+    return declare_state<state>({.key_of = identity_in<Key>,
+                                 .interface = interface_of<handle>(in),
+                                 .make = spawn,
+                                 .key_type = key_type_of<Key>(),
+                                 .print_key = print_key<Key>,
+                                 .is_key = is_key_of<Key>,
+                                 .has_constructor_arguments = has_arguments,
+                                 .state_needs_actor = has_arguments || gets_key || gets_self},
+                                name, options);
   }
 
 private:

@@ -171,6 +171,10 @@ struct entity_kind_type {
   std::shared_ptr<const state_schema> schema{};
   /// Are these bytes the serialized form of an identity?
   bool (*is_key)(const std::string&) = nullptr;
+  /// The state's constructor gets further arguments of `entities`.
+  bool has_constructor_arguments = false;
+  /// It gets those, `self` or the id, so a default-constructed state is no substitute.
+  bool state_needs_actor = false;
 };
 
 [[nodiscard]] std::string

@@ -16,9 +16,12 @@
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/flows.hpp"
 #include "caf_gossip/read_only.hpp"
+#include "caf_gossip/sqlite_store.hpp"
+#include "caf_gossip/transaction.hpp"
 #include "test_seam/types.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/table_store.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace caf_gossip::test {
 
@@ -68,6 +71,11 @@ struct typed_tally : tally {
 struct with_optional_self : tally {
   with_optional_self() = default;
   explicit with_optional_self(caf::event_based_actor* self) : tally{self != nullptr ? 9 : 0} {}
+};
+
+struct with_optional_argument : tally {
+  with_optional_argument() = default;
+  explicit with_optional_argument(const std::string& bonus) { total = bonus.empty() ? 0 : 100; }
 };
 
 struct with_arguments : tally {
@@ -151,6 +159,21 @@ BOOST_AUTO_TEST_CASE(get_further_arguments_at_each_activation) {
   facade(0).topic("amounts")->publish(5);
   world.settle();
   BOOST_TEST(nodes[0]->ask<int>(typed, 7, 0).value() == 905);
+}
+
+BOOST_AUTO_TEST_CASE(take_no_part_in_a_transaction_with_further_arguments) {
+  const temporary_folder folder;
+  const auto handle =
+      facade(0)
+          .entities<int>("opened", caf::actor_from_state<with_optional_argument>,
+                         {.store = sqlite_store::open(folder.file("tally.db")).value()},
+                         std::string{"bonus"})
+          .value();
+  const auto added = transaction(
+      facade(0), "read",
+      [](const participant<with_optional_argument, int>& entity) { return entity->total; }, handle);
+  BOOST_REQUIRE(!added);
+  BOOST_TEST(mentions(added.error().text, "must not have constructor arguments"));
 }
 
 BOOST_AUTO_TEST_CASE(respond_to_a_fan_out_request) {
