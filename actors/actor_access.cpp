@@ -290,6 +290,8 @@ actor_access::spawn_remotely(const node_id& member, const std::string& type, caf
     return tl::unexpected<error>{enabled.error()};
   caf::scoped_actor self{system(), true};
   expected<caf::strong_actor_ptr> result;
+  limit =
+      std::min<std::chrono::milliseconds>(limit, std::chrono::years{100}); // CAF uses nanoseconds.
   auto response = compat::request(self, directory(), limit,
                                   spawn_on_member{member, type, std::move(arguments), name, limit});
   detail::run_until_response(self, limit);

@@ -29,6 +29,8 @@ constexpr std::chrono::seconds command_limit{10};
 template <class Handle, class Message, class Take>
 expected<void> ask(caf::actor_system& sys, const Handle& whom, std::chrono::milliseconds limit,
                    Message what, Take take) {
+  limit =
+      std::min<std::chrono::milliseconds>(limit, std::chrono::years{100}); // CAF uses nanoseconds.
   caf::scoped_actor self{sys, true};
   expected<void> result;
   auto response = compat::request(self, whom, limit, std::move(what));
