@@ -28,14 +28,6 @@ namespace {
 
 constexpr std::string_view file_option = "--config-file=";
 
-/// Would anybody call our group so? Other groups may belong to the program, which may read them
-/// without declaring them.
-bool is_meant_for_us(const caf::actor_system_config& cfg, std::string_view group) {
-  constexpr std::string_view others[] = {"global", "cluster", "caf_gossip", "caf-gossip", "GOSSIP"};
-  return std::find(std::begin(others), std::end(others), group) != std::end(others)
-         || typing_errors(group, settings_group) <= 1 || is_declared_group(cfg, group);
-}
-
 /// CAF would take 010 for 8.
 std::string as_decimal(std::string word) {
   const auto first = word.starts_with('-') ? 1U : 0U;
@@ -138,6 +130,12 @@ expected<void> apply_file_setting(caf::actor_system_config& cfg, const file_sett
 }
 
 } // namespace
+
+bool is_meant_for_us(const caf::actor_system_config& cfg, std::string_view group) {
+  constexpr std::string_view others[] = {"global", "cluster", "caf_gossip", "caf-gossip", "GOSSIP"};
+  return std::find(std::begin(others), std::end(others), group) != std::end(others)
+         || typing_errors(group, settings_group) <= 1 || is_declared_group(cfg, group);
+}
 
 std::vector<std::string> config_files_in(const std::vector<std::string>& arguments) {
   std::vector<std::string> paths;

@@ -12,6 +12,10 @@
 
 namespace caf_gossip {
 
+/// Could the group be a misnamed `gossip`? The program may read other groups without declaring
+/// them.
+[[nodiscard]] bool is_meant_for_us(const caf::actor_system_config& cfg, std::string_view group);
+
 /// Returns the values of all `--config-file` options.
 [[nodiscard]] std::vector<std::string> config_files_in(const std::vector<std::string>& arguments);
 

@@ -254,9 +254,6 @@ void cluster_module::init(caf::actor_system_config& cfg) {
   settings_ = std::move(audited.settings);
   for (const auto& warning : audited.warnings)
     std::cerr << "caf_gossip: " << warning << '\n';
-  if (settings_ && !settings_->admin_address.empty() && !settings_->admin_token_file.empty())
-    if (const auto token = read_token(settings_->admin_token_file); !token)
-      settings_ = tl::unexpected{with_line(cfg, token.error())};
   if (settings_ && !settings_->state_dir.empty())
     recall_last_run();
   if (settings_ && settings_->node_id.empty())

@@ -233,7 +233,10 @@ private:
                                            + " is ignored, because CAF does not split it at the "
                                              "dot; nest it in the group gossip");
       else if (is_misplaced_setting(name))
-        report(lacks_protection(name),
+        report(lacks_protection(name)
+                   && (name.find("gossip.") != std::string::npos
+                       || is_meant_for_us(cfg_, option_group(name))
+                       || name.ends_with("keyring-file")),
                printable(name) + " is ignored; move it to the group [gossip]");
     }
   }

@@ -39,13 +39,13 @@ struct program_fixture {
 
 BOOST_FIXTURE_TEST_SUITE(unusable_paths, program_fixture)
 
-BOOST_AUTO_TEST_CASE(a_token_file_fails_the_start) {
+BOOST_AUTO_TEST_CASE(a_token_file_is_reported) {
   cfg.set("gossip.admin-address", "127.0.0.1:0");
   cfg.set("gossip.admin-token-file", missing);
-  const auto started = run_node();
-  BOOST_REQUIRE(!started);
-  BOOST_TEST(started.error().text.starts_with("gossip.admin-token-file: '" + missing + "' cannot"),
-             started.error().text);
+  BOOST_TEST(run_node().has_value());
+  BOOST_TEST(errors.str().find("gossip.admin-token-file: '" + missing + "' cannot")
+                 != std::string::npos,
+             errors.str());
 }
 
 BOOST_AUTO_TEST_CASE(an_admin_socket_is_reported) {
