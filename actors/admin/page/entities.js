@@ -141,7 +141,7 @@ const fields_of = (entity) => (!entity.exists && !entity.active ? { status: "doe
 });
 
 // Cuts the state out of the indented response, because parsing would round 64-bit integers.
-const state_text = (response) => (/\n {2}"state": ([^]*?),\n {2}"/.exec(response)?.[1] ?? "").replaceAll("\n  ", "\n");
+const state_text = (response) => (/\n {2}"state": ([^]*?),\n {2}(?=")/.exec(response)?.[1] ?? "").replaceAll("\n  ", "\n");
 
 at("lookup").addEventListener("submit", async (event) => {
   event.preventDefault();
