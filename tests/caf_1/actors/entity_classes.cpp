@@ -11,6 +11,7 @@
 #include <caf/actor_from_state.hpp>
 #include <caf/policy/select_all.hpp>
 #include <caf/scheduled_actor/flow.hpp>
+#include <caf/typed_actor_pointer.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
 #include "caf_gossip/entities.hpp"
@@ -173,7 +174,7 @@ BOOST_AUTO_TEST_CASE(take_no_part_in_a_transaction_with_further_arguments) {
       facade(0), "read",
       [](const participant<with_optional_argument, int>& entity) { return entity->total; }, handle);
   BOOST_REQUIRE(!added);
-  BOOST_TEST(mentions(added.error().text, "must not have constructor arguments"));
+  BOOST_TEST(added.error().text.find("must not have constructor arguments") != std::string::npos);
 }
 
 BOOST_AUTO_TEST_CASE(respond_to_a_fan_out_request) {
