@@ -192,6 +192,8 @@ struct spawned_at_gate {
   /// As in `published_actor`.
   std::uint64_t id = 0;
   actor_interface interface;
+  /// Is not serialized. A local requester cannot look up an actor that has already terminated.
+  caf::strong_actor_ptr local{};
 };
 
 /// The handle of users, and what the actors of this library send.
@@ -224,6 +226,10 @@ CAF_GOSSIP_FIELDS(farewell)
 CAF_GOSSIP_FIELDS(prepare_leave, limit)
 CAF_GOSSIP_FIELDS(hand_over)
 CAF_GOSSIP_FIELDS(spawn_at_gate, type, arguments, name)
-CAF_GOSSIP_FIELDS(spawned_at_gate, id, interface)
+
+template <class Inspector>
+compat::inspect_result<Inspector> inspect(Inspector& f, spawned_at_gate& x) {
+  return inspect_fields(f, "spawned_at_gate", "id, interface", x.id, x.interface);
+}
 
 } // namespace caf_gossip

@@ -375,9 +375,8 @@ caf::result<caf::strong_actor_ptr> directory_actor::spawn(const spawn_on_member&
   compat::request(this, caf::actor_cast<caf::actor>(gate), what.limit,
                   spawn_at_gate{what.type, what.arguments, what.name})
       .then(
-          [=, this](const spawned_at_gate& made) mutable {
-            answer.deliver(is_here ? context_.directory->wire()->exposed().find(made.id).who
-                                   : link->proxy_of(made.id, made.interface));
+          [=](const spawned_at_gate& made) mutable {
+            answer.deliver(is_here ? made.local : link->proxy_of(made.id, made.interface));
           },
           [=](const caf::error& why) mutable { answer.deliver(why); });
   return answer;

@@ -50,7 +50,7 @@ expected<spawned_at_gate> remote_spawner::spawn(spawn_at_gate& request,
       compat::send_exit(actor, caf::exit_reason::kill);
       return tl::unexpected<error>{published.error()};
     }
-  return spawned_at_gate{number, std::move(interface)};
+  return spawned_at_gate{number, std::move(interface), actor};
 }
 
 void remote_spawner::track(const caf::strong_actor_ptr& actor) {

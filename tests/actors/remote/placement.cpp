@@ -18,6 +18,10 @@ caf::behavior adder(caf::event_based_actor*, int more) {
   return {[more](int number) { return number + more; }};
 }
 
+caf::behavior brief_actor(caf::event_based_actor*, int) {
+  return {};
+}
+
 struct failing_actor : caf::event_based_actor {
   explicit failing_actor(caf::actor_config& cfg) : caf::event_based_actor(cfg) {
     throw std::runtime_error{"no database"};
@@ -28,6 +32,7 @@ struct placement_fixture : reaching_nodes {
   placement_fixture() : reaching_nodes(0) {
     world.configure = [](caf::actor_system_config& cfg) {
       cfg.add_actor_type("adder", adder);
+      cfg.add_actor_type("brief", brief_actor);
       cfg.add_actor_type<failing_actor>("failing");
     };
     for (int i = 0; i < 2; ++i)
@@ -52,6 +57,14 @@ BOOST_AUTO_TEST_CASE(spawns_a_registered_type_on_any_member) {
     auto made = caf::actor_cast<caf::actor>(spawn(where, "adder", caf::make_message(5)).value());
     BOOST_TEST(nodes[0]->ask<int>(made, 1).value() == 6);
     kill(world, made);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(returns_the_handle_of_an_actor_that_terminates_at_once) {
+  for (const auto* member : {"a", "b"}) {
+    const auto actor = spawn(member, "brief", caf::make_message(0)).value();
+    BOOST_REQUIRE(actor != nullptr);
+    BOOST_TEST(nodes[0]->ask<int>(caf::actor_cast<caf::actor>(actor), 1).code() != errc::none);
   }
 }
 
