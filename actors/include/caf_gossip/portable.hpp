@@ -2,7 +2,8 @@
 /// caf-versions.md.
 #pragma once
 
-#include <cstddef>
+#include <cstdint>
+#include <string_view>
 #include <tuple>
 #include <type_traits>
 #include <utility>
@@ -13,6 +14,7 @@
 #include <caf/scoped_actor.hpp>
 #include <caf/timespan.hpp>
 
+#include "caf_gossip/added_field.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/caf_version.hpp"
@@ -43,27 +45,41 @@ struct unsent_mail {
   }
 };
 
-template <class Inspector, class Object, class Pairs, std::size_t... Index>
-compat::inspect_result<Inspector> inspect_pairs(Inspector& f, [[maybe_unused]] Object& object,
-                                                const Pairs& pairs, std::index_sequence<Index...>) {
+/// Turns the arguments of `compat::fields` into a tuple of CAF's fields.
+template <class Inspector>
+struct field_collector {
+  Inspector& f;
+
+  auto operator()() const { return std::tuple{}; }
+  template <std::uint32_t Version, class T, class... Rest>
+  auto operator()(added_field<Version, T>& field, Rest&... rest) const {
+    return std::tuple_cat(std::tie(field), (*this)(rest...));
+  }
+  template <class T, class... Rest>
+  auto operator()([[maybe_unused]] std::string_view name, T& value, Rest&... rest) const {
 #if CAF_GOSSIP_CAF_1
-  return f.object(object).fields(
-      f.field(std::get<2 * Index>(pairs), std::get<2 * Index + 1>(pairs))...);
+    return std::tuple_cat(std::make_tuple(f.field(name, value)), (*this)(rest...));
 #else
-  return f(std::get<2 * Index + 1>(pairs)...);
+    return std::tuple_cat(std::tie(value), (*this)(rest...));
 #endif
-}
+  }
+};
 
 } // namespace caf_gossip::detail
 
 namespace caf_gossip::compat {
 
-/// The body of an `inspect`: `fields(f, x, "item", x.item, "count", x.count)`.
+/// The body of an `inspect`: `fields(f, x, "item", x.item, added_in<1>("count", x.count, 1))`.
+/// Each field follows its name, except one of `added_in`.
 template <class Inspector, class Object, class... NamesAndFields>
-inspect_result<Inspector> fields(Inspector& f, Object& object, NamesAndFields&... pairs) {
-  static_assert(sizeof...(pairs) % 2 == 0, "fields takes a name before each field");
-  return caf_gossip::detail::inspect_pairs(f, object, std::tie(pairs...),
-                                           std::make_index_sequence<sizeof...(pairs) / 2>{});
+inspect_result<Inspector> fields(Inspector& f, [[maybe_unused]] Object& object,
+                                 NamesAndFields&&... list) {
+  auto collected = caf_gossip::detail::field_collector<Inspector>{f}(list...);
+#if CAF_GOSSIP_CAF_1
+  return std::apply([&](auto&... field) { return f.object(object).fields(field...); }, collected);
+#else
+  return std::apply([&](auto&... field) { return f(field...); }, collected);
+#endif
 }
 
 /// Begins a request: `mail(self, values...).request(receiver, timeout)`.

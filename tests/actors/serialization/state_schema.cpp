@@ -19,6 +19,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/entity_options.hpp"
+#include "caf_gossip/portable.hpp"
 #include "caf_gossip/state_versions.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "test_seam/inspection.hpp"
@@ -138,8 +139,8 @@ struct extended_twice {
 
 template <class Inspector>
 compat::inspect_result<Inspector> inspect(Inspector& f, extended_twice& x) {
-  return inspect_with_added(f, x.amount, added_in<2>("currency", x.currency, "EUR"),
-                            added_in<1>("added", x.added, 0));
+  return compat::fields(f, x, "amount", x.amount, added_in<2>("currency", x.currency, "EUR"),
+                        added_in<1>("added", x.added, 0));
 }
 
 struct pinned {
