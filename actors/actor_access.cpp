@@ -118,7 +118,7 @@ actor_access::wait_for_actor(std::string_view name, const actor_interface& inter
 }
 
 expected<void> actor_access::await_actors(std::string_view name, std::size_t count,
-                                          std::chrono::milliseconds limit) const {
+                                          detail::any_duration limit) const {
   return directory_of(require_module(), owner()).and_then([&](auto* all) -> expected<void> {
     const auto& index = all->index();
     if (index.wait_until([&] { return index.find(name)->size() >= count; }, deadline_after(limit)))
@@ -290,8 +290,7 @@ actor_access::spawn_remotely(const node_id& member, const std::string& type, caf
     return tl::unexpected<error>{enabled.error()};
   caf::scoped_actor self{system(), true};
   expected<caf::strong_actor_ptr> result;
-  limit =
-      std::min<std::chrono::milliseconds>(limit, std::chrono::years{100}); // CAF uses nanoseconds.
+  limit = clamp_limit(limit);
   auto response = compat::request(self, directory(), limit,
                                   spawn_on_member{member, type, std::move(arguments), name, limit});
   detail::run_until_response(self, limit);

@@ -29,8 +29,7 @@ constexpr std::chrono::seconds command_limit{10};
 template <class Handle, class Message, class Take>
 expected<void> ask(caf::actor_system& sys, const Handle& whom, std::chrono::milliseconds limit,
                    Message what, Take take) {
-  limit =
-      std::min<std::chrono::milliseconds>(limit, std::chrono::years{100}); // CAF uses nanoseconds.
+  limit = clamp_limit(limit);
   caf::scoped_actor self{sys, true};
   expected<void> result;
   auto response = compat::request(self, whom, limit, std::move(what));
@@ -126,7 +125,7 @@ expected<void> cluster::join(const authority& who) {
 }
 
 expected<void> cluster::quarantine(const authority& who, std::string reason,
-                                   std::chrono::milliseconds ttl) {
+                                   detail::any_duration ttl) {
   return command(require_module(), system(), owner(),
                  quarantine_member{who, std::move(reason), ttl});
 }
@@ -146,7 +145,7 @@ expected<void> cluster::change_setting(std::string name, std::string value) {
 
 // -- waiting --------------------------------------------------------------------------------------
 
-expected<void> cluster::await_joined(std::chrono::milliseconds limit) const {
+expected<void> cluster::await_joined(detail::any_duration limit) const {
   if (auto loaded = require_module(); !loaded)
     return loaded;
   const auto deadline = deadline_after(limit);
@@ -165,7 +164,7 @@ expected<void> cluster::await_joined(std::chrono::milliseconds limit) const {
                                  + why_not_joined(view.summary(), view.last_refusal()));
 }
 
-expected<void> cluster::await_converged(std::chrono::milliseconds limit) const {
+expected<void> cluster::await_converged(detail::any_duration limit) const {
   if (auto loaded = require_module(); !loaded)
     return loaded;
   const auto deadline = deadline_after(limit);
@@ -192,7 +191,7 @@ error cluster::why_not_converged(std::chrono::milliseconds limit) const {
 }
 
 expected<void> cluster::await_state(const std::function<bool(const cluster&)>& holds,
-                                    std::chrono::milliseconds limit) const {
+                                    detail::any_duration limit) const {
   if (auto loaded = require_module(); !loaded)
     return loaded;
   if (shared()->wait_until([&] { return holds(*this); }, limit))

@@ -92,7 +92,7 @@ public:
 
   /// Waits until so many actors have this name. Errors: timeout, saying how many there are.
   [[nodiscard]] expected<void> await_actors(std::string_view name, std::size_t count,
-                                            std::chrono::milliseconds limit) const;
+                                            detail::any_duration limit) const;
 
   /// Sends an actor an `actor_up` for each actor of that name, those that are there first, and an
   /// `actor_down` when one is gone. It ends with the subscriber or by `unwatch`. Errors:

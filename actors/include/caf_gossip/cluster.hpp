@@ -120,7 +120,7 @@ public:
   [[nodiscard]] expected<void> remove_voter(const authority& address);
   /// Keeps an authority out for `ttl`, 0 = for `quarantine-ttl-max`, whoever else lets it in.
   [[nodiscard]] expected<void> quarantine(const authority& who, std::string reason,
-                                          std::chrono::milliseconds ttl = {});
+                                          detail::any_duration ttl = {});
   [[nodiscard]] expected<void> clear_quarantine(const authority& who);
   /// Reads the file with the keys of the cluster now; without this call, it is read every minute.
   /// Errors: invalid_config. The keys of before stay in use.
@@ -136,16 +136,16 @@ public:
   /// Waits until this node is up, and has the roster, the state of all members of the moment in
   /// which it came, and their actors for `find`. `members` lists them then. Errors: timeout, saying
   /// what is missing, and why a seed has refused this node.
-  [[nodiscard]] expected<void> await_joined(std::chrono::milliseconds limit) const;
+  [[nodiscard]] expected<void> await_joined(detail::any_duration limit) const;
 
   /// Waits until every peer has this node's view of who is in, and everything that this node has
   /// published. Errors: timeout, saying how many of how many have it.
-  [[nodiscard]] expected<void> await_converged(std::chrono::milliseconds limit) const;
+  [[nodiscard]] expected<void> await_converged(detail::any_duration limit) const;
 
   /// Waits until `holds`, which is called at once, and again after changes of the state. It is not
   /// called under a lock. Errors: timeout.
   [[nodiscard]] expected<void> await_state(const std::function<bool(const cluster&)>& holds,
-                                           std::chrono::milliseconds limit) const;
+                                           detail::any_duration limit) const;
 
   // -- consensus ----------------------------------------------------------------------------------
 

@@ -22,20 +22,17 @@ template <class T>
 concept fine_duration = std::convertible_to<T, std::chrono::nanoseconds> && !std::convertible_to<
     T, std::chrono::milliseconds>;
 
-/// Milliseconds that also convert from `caf::timespan`.
+/// Milliseconds that also convert from `caf::timespan`. As a parameter it needs no overload, which
+/// would break `std::async(&cluster::await_joined, ...)`.
 struct any_duration : std::chrono::milliseconds {
   constexpr any_duration() : std::chrono::milliseconds(0) {}
-  template <class Rep, class Period>
-  constexpr any_duration(std::chrono::duration<Rep, Period> span)
-      : std::chrono::milliseconds(rounded(span)) {}
+  constexpr any_duration(const std::convertible_to<std::chrono::milliseconds> auto& span)
+      : std::chrono::milliseconds(exact(span)) {}
+  constexpr any_duration(fine_duration auto span)
+      : std::chrono::milliseconds(to_milliseconds(span)) {}
 
 private:
-  static constexpr std::chrono::milliseconds rounded(std::chrono::milliseconds span) {
-    return span;
-  }
-  static constexpr std::chrono::milliseconds rounded(fine_duration auto span) {
-    return to_milliseconds(span);
-  }
+  static constexpr std::chrono::milliseconds exact(std::chrono::milliseconds span) { return span; }
 };
 
 } // namespace detail

@@ -146,6 +146,25 @@ BOOST_AUTO_TEST_CASE(get_self_despite_a_default_constructor) {
   BOOST_TEST(after_passivation<with_optional_self>("optional") == 923);
 }
 
+BOOST_AUTO_TEST_CASE(have_self_in_each_run_of_an_in_place_upgrade) {
+  const temporary_folder folder;
+  entity_options options{.store = sqlite_store::open(folder.file("tally.db")).value()};
+  const auto earlier = host<tally>(0, "upgraded", options);
+  BOOST_TEST(nodes[0]->ask<int>(earlier, 7, 2).value() == 2);
+  (void)nodes[0]->stop();
+  world.advance(5s);
+  const auto runs_without_self = std::make_shared<int>(0);
+  options.store_json = true; // The backfill upgrades a copy.
+  options.state_version = 1;
+  options.upgrades = {upgrade(0, 1, [=](const tally& old, with_optional_self& state) {
+    *runs_without_self += state.key == 0 ? 1 : 0;
+    state.total = old.total + 1;
+  })};
+  const auto later = host<with_optional_self>(1, "upgraded", options);
+  BOOST_TEST(nodes[1]->ask<int>(later, 7, 1).value() == 934);
+  BOOST_TEST(*runs_without_self == 0);
+}
+
 BOOST_AUTO_TEST_CASE(get_further_arguments_at_each_activation) {
   const auto typed = facade(0)
                          .entities<int>("typed", caf::actor_from_state<with_arguments>,

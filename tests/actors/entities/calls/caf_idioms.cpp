@@ -1,4 +1,5 @@
 // Handles for one entity, `pointer_view` as `self`, and `caf::timespan` as a duration.
+#include <atomic>
 #include <chrono>
 #include <functional>
 #include <string>
@@ -107,6 +108,9 @@ BOOST_AUTO_TEST_CASE(a_timespan_is_a_duration) {
   BOOST_TEST(call(purses, "anna", 0).value() == 2121);
   BOOST_TEST(seen(0, "a", "key") == "-");
   BOOST_TEST(facade(0).await("nobody", caf::timespan{1}).error().code == errc::timeout);
+  BOOST_TEST(facade(0).await_actors("nobody", 1, caf::timespan{1}).error().code == errc::timeout);
+  const std::atomic<std::chrono::milliseconds> shared_limit{1s};
+  BOOST_TEST(std::invoke(&cluster::await_converged, facade(0), shared_limit).has_value());
 }
 
 BOOST_AUTO_TEST_SUITE_END()
