@@ -15,6 +15,7 @@
 #include "actors/links/relay/relay_router.hpp"
 #include "actors/membership/membership_coordinator_actor.hpp"
 #include "actors/module/module.hpp"
+#include "actors/module/state_key_check.hpp"
 #include "actors/routing/job_queue.hpp"
 #include "actors/routing/router.hpp"
 #include "actors/singleton/singleton_manager.hpp"
@@ -57,18 +58,6 @@ actor_metrics metrics_of(actor_directory& directory) {
           circuits.circuits,
           circuits.forwarded_bytes,
           circuits.unacknowledged_bytes};
-}
-
-expected<void> check_keys_for_host(cluster_module& owner, const std::string& type) {
-  constexpr std::size_t needed = 2; // The host's profile and its region.
-  const auto limit = owner.status()->state_keys_max;
-  const auto used = owner.state()->read([](const gossiper& core) { return core.own_keys(); });
-  if (used + needed <= limit)
-    return {};
-  return fail(errc::limit_reached, "cannot host the entity type " + in_quotes(type)
-                                       + ": this node uses " + std::to_string(used) + " of "
-                                       + std::to_string(limit)
-                                       + " state keys; raise gossip.state-keys-max on all nodes");
 }
 
 } // namespace
@@ -201,6 +190,7 @@ expected<caf::actor> actor_access::add_singleton(const std::string& name,
       .and_then([](auto* all) { return all->require_member("run a singleton"); })
       .and_then([&] { return check_singleton_name(name); })
       .and_then([&] { return check_lease_options(options, needs_token); })
+      .and_then([&] { return check_keys_for_singleton(*owner(), cluster::of(system()), name); })
       .and_then(
           [&] { return make_router(name, route::round_robin{}, options.waiting, false, required); })
       .map([&](caf::actor proxy) {
@@ -227,8 +217,10 @@ expected<caf::strong_actor_ptr> actor_access::add_entities(const std::string& ki
     return all->require_enabled()
         .and_then(
             [&] { return type.make ? all->require_member("run entities") : expected<void>{}; })
-        .and_then(
-            [&] { return type.make ? check_keys_for_host(*owner(), kind) : expected<void>{}; })
+        .and_then([&] {
+          return type.make ? check_keys_for_host(*owner(), cluster::of(system()), kind, how)
+                           : expected<void>{};
+        })
         .and_then([&] { return owner()->entities().add(system(), kind, std::move(type), how); });
   });
 }

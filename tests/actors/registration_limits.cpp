@@ -1,6 +1,8 @@
 // Registrations that could never take effect are refused at once.
+#include <memory>
 #include <stdexcept>
 #include <string>
+#include <vector>
 
 #include <boost/test/unit_test.hpp>
 
@@ -10,6 +12,7 @@
 #include "caf_gossip/topic.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/support/conditional_stores.hpp"
+#include "tests/support/table_store.hpp"
 
 namespace caf_gossip::test {
 
@@ -25,6 +28,10 @@ caf::behavior make_subscriber(caf::stateful_actor<int>* self, const std::string&
       throw std::runtime_error{"rolled back"};
     return count;
   }};
+}
+
+caf::behavior make_echo(caf::stateful_actor<int>*, const std::string&) {
+  return {[](int request) { return request; }};
 }
 
 struct small_node : reaching_nodes {
@@ -59,7 +66,37 @@ BOOST_AUTO_TEST_CASE(cover_the_state_keys_of_a_host) {
   for (int key = 0; facade(1).set_state(std::to_string(key), {1});)
     ++key;
   BOOST_TEST(mentions(error_text(host()), "20 of 20 state keys"));
+  const auto make = [](caf::actor_system&) { return caf::actor{}; };
+  BOOST_TEST(mentions(error_text(facade(1).singleton("leader", make)), "20 of 20 state keys"));
   BOOST_TEST((state_keys_finding(19, 20) && !state_keys_finding(18, 20)));
+}
+
+// The node takes 2 keys and an actor name 1. A type takes 3, or 4 with a store.
+BOOST_AUTO_TEST_CASE(cover_the_state_keys_that_are_published_after_the_start) {
+  counting_actor counter;
+  for (const int limit : {13, 14}) {
+    auto& node =
+        world.add("n" + std::to_string(limit), {{"actors-enabled", caf::config_value{true}},
+                                                {"state-keys-max", caf::config_value{limit}}});
+    world.settle();
+    auto named = counter.in(node);
+    BOOST_REQUIRE(node.facade().publish("counter", named));
+    std::vector<caf::actor> types;
+    for (const std::string name : {"plain", "first", "second", "third"})
+      if (const auto type = node.facade().entities<std::string>(
+              name, make_echo,
+              {.store = name == "plain" ? nullptr : std::make_shared<table_store>()}))
+        types.push_back(*type);
+    BOOST_TEST(types.size() == (limit == 14 ? 3U : 2U));
+    BOOST_REQUIRE(node.start().code() == errc::none);
+    world.advance(5s);
+    for (const auto& type : types)
+      BOOST_TEST(node.ask<int>(type, "anna", 7).code() == errc::none);
+    world.advance(5s);
+    BOOST_TEST(node.facade().entities_of().value().size() == types.size());
+    BOOST_TEST(node.facade().set_state("spare", {1}).has_value() == (limit == 13));
+    kill(world, named);
+  }
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -16,9 +16,6 @@ namespace {
 using health_values = std::map<std::string, std::uint64_t>;
 using finding_texts = std::vector<std::map<std::string, std::string>>;
 
-/// The map key under `entity_reports_key`.
-constexpr const char* report_format = "v1";
-
 /// Returns false if the node refuses the value.
 bool publish_if_changed(state_access& node, std::string_view key, const std::string& type,
                         std::optional<byte_buffer> value) {
@@ -43,7 +40,7 @@ void publish_entity_stats(state_access& node, const entity_stats& stats) {
   for (const auto& field : health_fields)
     if (stats.*field.value > 0)
       values.emplace(field.name, stats.*field.value);
-  publish_if_changed(node, entity_reports_key, report_format, byte_buffer{1});
+  publish_if_changed(node, entity_reports_key, entity_report_format, byte_buffer{1});
   publish_if_changed(node, entity_stats_key, stats.kind, to_bytes(stats).value_or(byte_buffer{}));
   publish_if_changed(node, entity_health_key, stats.kind,
                      values.empty() ? std::nullopt
@@ -72,7 +69,7 @@ expected<std::vector<entity_stats>> published_entity_stats(const state_access& n
 std::set<node_id> reporting_hosts(const state_access& node) {
   auto formats = node.get_merged_map_state(entity_reports_key).value_or(merged_map{});
   std::set<node_id> hosts;
-  for (const auto& [host, value] : formats[report_format])
+  for (const auto& [host, value] : formats[entity_report_format])
     hosts.insert(host);
   return hosts;
 }

@@ -27,6 +27,8 @@ inline constexpr std::string_view entity_health_key = "caf.health";
 inline constexpr std::string_view entity_faults_key = "caf.faults";
 /// Published once by each host whose gate knows `report_request` and the messages beside it.
 inline constexpr std::string_view entity_reports_key = "caf.reports";
+/// The map key under `entity_reports_key`.
+inline constexpr const char* entity_report_format = "v1";
 
 /// What `doctor` reports.
 struct finding {

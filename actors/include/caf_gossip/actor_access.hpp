@@ -140,7 +140,8 @@ public:
 
   /// Offers to run the one actor of this name, and returns an actor that forwards to it, wherever
   /// it runs. All nodes that may run it make this call, once. The one that was admitted first
-  /// runs it; the next one when that is gone (singleton.hpp). Errors: invalid_argument.
+  /// runs it; the next one when that is gone (singleton.hpp). Errors: invalid_argument,
+  /// limit_reached.
   [[nodiscard]] expected<caf::actor> singleton(const std::string& name, singleton_factory make,
                                                const singleton_options& how = {});
 

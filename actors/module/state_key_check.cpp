@@ -1,0 +1,82 @@
+#include "actors/module/state_key_check.hpp"
+
+#include <cstddef>
+#include <optional>
+#include <string_view>
+
+#include "actors/directory/actor_directory.hpp"
+#include "actors/entities/admission/host_admission.hpp"
+#include "actors/entities/entity_types.hpp"
+#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/region/shard_region.hpp"
+#include "actors/messages/entity_messages.hpp"
+#include "actors/module/module.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/entity_options.hpp"
+#include "caf_gossip/transactional_store.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+std::size_t count_if_missing(const cluster& node, std::string_view key, std::string_view entry) {
+  return node.get_map_state(key, entry).value_or(std::nullopt) ? 0 : 1;
+}
+
+std::size_t unpublished_host_keys(const cluster& node, const std::string& type,
+                                  bool has_conditional_store, bool marks_write_behind) {
+  constexpr std::size_t profile_and_region = 2;
+  const auto stats = count_if_missing(node, entity_stats_key, type);
+  if (!awaits_admission(node, type))
+    return stats;
+  return stats + profile_and_region
+         + (has_conditional_store ? count_if_missing(node, candidate_profile_key, type) : 0)
+         + (marks_write_behind ? count_if_missing(node, write_behind_key, type) : 0);
+}
+
+std::size_t claimed_state_keys(cluster_module& owner, const cluster& node) {
+  const auto actor_names = owner.directory()->index().size(); // All are local before the start.
+  auto count = owner.state()->read(
+      [&](const gossiper& core) { return core.require_running() ? core.own_keys() : actor_names; });
+  for (const auto& known : owner.entities().all())
+    if (const auto& type = known.region->config(); known.region->type().make)
+      count += unpublished_host_keys(node, type.type, type.store == store_kind::conditional,
+                                     type.has_groups && !type.has_effects());
+  return count;
+}
+
+expected<void> check_free_keys(cluster_module& owner, const cluster& node,
+                               const std::string& subject, std::size_t needed) {
+  const auto limit = owner.status()->state_keys_max;
+  const auto used = claimed_state_keys(owner, node);
+  if (used + needed <= limit)
+    return {};
+  return fail(errc::limit_reached, "cannot host " + subject + ": this node uses "
+                                       + std::to_string(used) + " of " + std::to_string(limit)
+                                       + " state keys and needs " + std::to_string(needed)
+                                       + " more; raise gossip.state-keys-max on all nodes");
+}
+
+} // namespace
+
+expected<void> check_keys_for_host(cluster_module& owner, const cluster& node,
+                                   const std::string& type, const entity_options& options) {
+  if (owner.entities().find(type))
+    return {}; // A repeated registration has its own error.
+  const auto* store = dynamic_cast<const conditional_store*>(options.store.get());
+  const bool marks_write_behind = dynamic_cast<const transactional_store*>(store) != nullptr
+                                  && options.save_after != entity_options::write_through;
+  return check_free_keys(owner, node, "the entity type " + in_quotes(type),
+                         unpublished_host_keys(node, type, store != nullptr, marks_write_behind)
+                             + count_if_missing(node, entity_reports_key, entity_report_format));
+}
+
+expected<void> check_keys_for_singleton(cluster_module& owner, const cluster& node,
+                                        const std::string& name) {
+  constexpr std::size_t manager_and_instance = 2;
+  return check_free_keys(owner, node, "the singleton " + in_quotes(name), manager_and_instance);
+}
+
+} // namespace caf_gossip

@@ -1,0 +1,24 @@
+/// Refuses a registration whose state keys would not fit into `gossip.state-keys-max`.
+///
+/// Keys are published after the call has returned, or when the node has joined, so the checks also
+/// count those that entity types and actor names have yet to publish. They reserve nothing.
+#pragma once
+
+#include <string>
+
+#include "caf_gossip/base/errc.hpp"
+
+namespace caf_gossip {
+
+class cluster;
+class cluster_module;
+struct entity_options;
+
+/// Errors of both: limit_reached.
+[[nodiscard]] expected<void> check_keys_for_host(cluster_module& owner, const cluster& node,
+                                                 const std::string& type,
+                                                 const entity_options& options);
+[[nodiscard]] expected<void> check_keys_for_singleton(cluster_module& owner, const cluster& node,
+                                                      const std::string& name);
+
+} // namespace caf_gossip
