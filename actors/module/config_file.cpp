@@ -15,6 +15,7 @@
 #include <caf/config_value.hpp>
 #include <caf/settings.hpp>
 
+#include "actors/module/environment.hpp"
 #include "actors/module/option_names.hpp"
 #include "actors/module/options.hpp"
 #include "caf_gossip/base/config/settings.hpp"
@@ -67,7 +68,6 @@ expected<caf::config_value> value_of_line(const caf::actor_system_config& cfg,
                 "unknown setting " + entry.name + "; move it to the group [gossip]");
   auto value = value_for(option, entry.value);
   const bool has_no_quotes = value && entry.value.is == file_value::kind::word
-
                              && caf::holds_alternative<std::string>(*value);
   if (!value || has_no_quotes || (option != nullptr && !compat::accepts(*option, *value)))
     return fail(errc::invalid_config,
@@ -148,7 +148,15 @@ std::vector<std::string> config_files_in(const std::vector<std::string>& argumen
   return paths;
 }
 
-expected<void> read_config_file(caf::actor_system_config& cfg, const std::string& path) {
+bool is_overridden(const caf::actor_system_config& cfg, const std::string& name,
+                   const std::vector<std::string>& arguments) {
+  return environment_value(cfg, name) || std::ranges::any_of(arguments, [&](const auto& argument) {
+           return argument.substr(0, argument.find('=')) == "--" + name;
+         });
+}
+
+expected<void> read_config_file(caf::actor_system_config& cfg, const std::string& path,
+                                const std::vector<std::string>& arguments) {
   const auto text = net::read_text_file(path);
   if (!text)
     return fail(errc::invalid_config, describe_config_file(path) + " " + text.error().text);
@@ -156,8 +164,18 @@ expected<void> read_config_file(caf::actor_system_config& cfg, const std::string
   if (read.failure)
     return fail(errc::invalid_config, describe_config_file(path) + ", " + read.failure->text);
   const bool is_native = compat::is_native_file(path);
+  // As with CAF 1.x, a value that never takes effect may be a placeholder.
+  const auto is_unused = [&](const file_setting& entry) {
+    const auto replaces = [&](const file_setting& other) {
+      return &other > &entry && other.name == entry.name;
+    };
+    return is_native && is_gossip_setting(entry.name)
+           && (is_overridden(cfg, entry.name, arguments)
+               || std::ranges::any_of(read.all, replaces));
+  };
   for (const auto& entry : read.all)
-    if (const auto applied = apply_file_setting(cfg, entry, is_native); !applied)
+    if (const auto applied = apply_file_setting(cfg, entry, is_native);
+        !applied && !is_unused(entry))
       return fail(errc::invalid_config, at_config_line(path, entry, applied.error().text));
   return {};
 }

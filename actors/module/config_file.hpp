@@ -19,9 +19,14 @@ namespace caf_gossip {
 /// Returns the values of all `--config-file` options.
 [[nodiscard]] std::vector<std::string> config_files_in(const std::vector<std::string>& arguments);
 
+/// Tells whether the environment or an argument sets the option with this full name.
+[[nodiscard]] bool is_overridden(const caf::actor_system_config& cfg, const std::string& name,
+                                 const std::vector<std::string>& arguments);
+
 /// Errors: invalid_config with the file, the line and the cause.
 [[nodiscard]] expected<void> read_config_file(caf::actor_system_config& cfg,
-                                              const std::string& path);
+                                              const std::string& path,
+                                              const std::vector<std::string>& arguments);
 
 /// Returns "" unless the file is readable and regular, because a pipe cannot be read twice.
 [[nodiscard]] std::string reread_config_file(const std::string& path);

@@ -26,6 +26,7 @@
 
 #include "actors/module/config_file.hpp"
 #include "actors/module/option_names.hpp"
+#include "actors/module/syntax_hint.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/config/settings_file.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -496,6 +497,7 @@ std::vector<ignored_option> ignored_options(const caf::actor_system_config& cfg)
 }
 
 expected<void> parse(caf::actor_system_config& cfg, int argc, char** argv) {
+  cancel_syntax_hint();
   const std::vector<std::string> arguments(argv + std::min(argc, 1), argv + argc);
   if (auto help = help_option(arguments)) {
     print_help(cfg, argv[0], std::move(*help));
@@ -507,7 +509,7 @@ expected<void> parse(caf::actor_system_config& cfg, int argc, char** argv) {
   const auto file =
       compat::select_file(cfg, named.empty() ? std::nullopt : std::optional{named[0]});
   if (file) {
-    if (auto read = read_config_file(cfg, *file); !read)
+    if (auto read = read_config_file(cfg, *file, arguments); !read)
       return read;
   }
   if (const auto failure = compat::parse_arguments(cfg, argc, argv, file.has_value()))

@@ -16,6 +16,8 @@
 #include "actors/module/environment.hpp"
 #include "actors/module/option_names.hpp"
 #include "actors/module/options.hpp"
+#include "actors/module/syntax_hint.hpp"
+#include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/net/text_file.hpp"
@@ -97,17 +99,22 @@ private:
     return is_protective_setting(option_leaf(name)) && in_effect(name) == nullptr;
   }
 
-  [[nodiscard]] bool is_overridden(const std::string& name) const {
-    return environment_value(cfg_, name)
-           || std::ranges::any_of(command_line_, [&](const auto& argument) {
-                return argument.substr(0, argument.find('=')) == "--" + name;
-              });
+  /// A lost setting weakens nothing if it only repeats the default.
+  [[nodiscard]] bool lacks_protection(const file_setting& entry) const {
+    return lacks_protection(entry.name)
+           && with_setting({}, option_leaf(entry.name), entry.value.source) != config{};
+  }
+
+  [[nodiscard]] bool listens_beyond_loopback() const {
+    const auto current = read_config(cfg_);
+    return current && !is_loopback(current->bind_address);
   }
 
   /// A last value such as `2d` is incomplete for CAF's parser, but not for ours.
   [[nodiscard]] bool was_applied(const file_setting& entry) const {
     const auto* current = caf::get_if(&cfg_.content, entry.name);
-    if (current == nullptr || !is_gossip_setting(entry.name) || is_overridden(entry.name))
+    if (current == nullptr || !is_gossip_setting(entry.name)
+        || is_overridden(cfg_, entry.name, command_line_))
       return current != nullptr;
     const auto written = gossip_value(option_leaf(entry.name), entry.value, true);
     return written && *written == *current;
@@ -178,7 +185,7 @@ private:
         && !entry.value.text.empty())
       warnings_.push_back(at_config_line(
           path, entry, entry.name + " is overridden by an empty environment variable"));
-    if (entry.value.is != file_value::kind::word || is_overridden(entry.name))
+    if (entry.value.is != file_value::kind::word || is_overridden(cfg_, entry.name, command_line_))
       return;
     // CAF reads 010 as 8, and 1e1 as a floating-point number.
     const auto by_caf = caf::config_value::parse(entry.value.source);
@@ -206,13 +213,14 @@ private:
     for (const auto& entry : read.all)
       if (is_gossip_setting(entry.name) && (used.empty() || in_effect(entry.name) == nullptr)) {
         lost.append(lost.empty() ? "" : ", ").append(entry.name);
-        is_fatal = is_fatal || lacks_protection(entry.name);
+        is_fatal = is_fatal || lacks_protection(entry);
       }
     if (lost.empty() && read.failure && text->find(settings_group) != std::string::npos)
       lost = "its settings";
-    // With CAF 0.17, nothing tells whether the program reads a file at all.
+    // With CAF 0.17, nothing tells whether the program reads a file at all, so only a node that
+    // other hosts can reach is refused.
     if (!lost.empty())
-      report(is_fatal && !compat::reads_ini_files,
+      report(is_fatal && (!compat::reads_ini_files || listens_beyond_loopback()),
              std::string{compat::series_name} + " does not read " + path + "; move "
                  + printable(lost) + " to " + compat::default_file);
   }
@@ -251,6 +259,7 @@ private:
 
 audited_settings audit_settings(caf::actor_system_config& cfg,
                                 const std::vector<std::string>& command_line) {
+  cancel_syntax_hint();
   return settings_auditor{cfg, command_line}.run();
 }
 

@@ -13,6 +13,7 @@
 #include "actors/error.hpp"
 #include "actors/module/module.hpp"
 #include "actors/module/options.hpp"
+#include "actors/module/syntax_hint.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/cluster.hpp"
 
@@ -37,6 +38,7 @@ std::string render_own_error(std::uint8_t code, caf::atom_value, const caf::mess
 void load(caf::actor_system_config& cfg, transport_factory make_transport,
           letters_factory make_letters) {
   add_options(cfg);
+  print_syntax_hint_at_exit();
   // CAF would replace the first module by a second one without a word.
   for (auto& known : cfg.module_factories)
     if (auto* ours = known.target<module_factory>())

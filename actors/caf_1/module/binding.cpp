@@ -13,6 +13,7 @@
 #include "actors/caf_1/module/metrics_export.hpp"
 #include "actors/module/module.hpp"
 #include "actors/module/options.hpp"
+#include "actors/module/syntax_hint.hpp"
 #include "actors/spawn_blocking.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/cluster.hpp"
@@ -72,6 +73,7 @@ void node_module::check_abi_compatibility(caf::version::abi_token token) {
 
 void node_module::add_module_options(caf::actor_system_config& cfg) {
   add_options(cfg);
+  print_syntax_hint_at_exit();
 }
 
 caf::actor_system_module* node_module::make(caf::actor_system& sys) {

@@ -128,11 +128,16 @@ std::string declared_name(std::string_view group, std::string_view name) {
   return is_url ? without_variable(name) : std::string{name};
 }
 
+std::optional<std::string> file_of_environment() {
+  const char* const path = std::getenv("CONFIG_FILE");
+  return path == nullptr || *path == '\0' ? std::nullopt : std::optional<std::string>{path};
+}
+
 std::optional<std::string> select_file(caf::actor_system_config& cfg,
                                        const std::optional<std::string>& named) {
   if (named)
     return named;
-  if (const char* const path = std::getenv("CONFIG_FILE"))
+  if (auto path = file_of_environment())
     return path;
   for (const auto& path : candidate_files(cfg))
     if (std::error_code ignored; std::filesystem::exists(path, ignored))

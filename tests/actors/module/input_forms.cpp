@@ -8,6 +8,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/module/syntax_hint.hpp"
 #include "caf_gossip/base/config/settings.hpp"
 #include "seam/module/options.hpp"
 #include "test_seam/caf_syntax.hpp"
@@ -18,6 +19,8 @@ namespace caf_gossip::test {
 namespace {
 
 constexpr config_parser both_parsers[] = {config_parser::library, config_parser::caf};
+constexpr const char* other_default_file =
+    compat::reads_ini_files ? "caf-application.conf" : "caf-application.ini";
 constexpr const char* keyring_line = "security-keyring-file = \"keys\"";
 
 /// Returns the warnings, and then the error or the settings that differ from their defaults.
@@ -49,7 +52,7 @@ void check_result(const std::string& result, const std::string& wanted) {
 struct line_form {
   std::string text;
   std::string wanted;
-  /// Otherwise CAF's parser may reject the line, with a message of its own.
+  /// Otherwise CAF's parser may reject the line.
   bool is_caf_syntax = false;
 };
 
@@ -114,6 +117,8 @@ BOOST_AUTO_TEST_CASE(of_a_line) {
     if (const auto result = result_of(config_parser::caf);
         form.is_caf_syntax || !result.starts_with("error: "))
       check_result(result, form.wanted);
+    else if (result.find("cannot be read at line") != std::string::npos)
+      BOOST_TEST(caf_syntax_hint(compat::default_file).has_value());
   }
 }
 
@@ -121,6 +126,25 @@ BOOST_AUTO_TEST_CASE(of_a_file) {
   for (const auto& form : file_forms) {
     write_default_file(form.first);
     check_result(result_of(config_parser::library), form.second);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(that_caf_rejects_get_a_hint) {
+  const auto ours = [](const char* line) { return group_in_caf_syntax("gossip", line); };
+  const std::pair<std::string, std::string> forms[] = {
+      {ours("interval = 0.5s"),
+       "line 2: CAF's parser cannot read the value of gossip.interval; write 500ms"},
+      {ours("tombstone-ttl = 2d"), "write 48h"},
+      {ours("fan-out = 09"), "write 9"},
+      {ours("zone = \"a\"\xc2\xa0"), "no-break space"},
+      {group_in_caf_syntax("shop", "timeout = 1.5s"), "shop.timeout; write 1500ms"},
+      {"\xef\xbb\xbf" + ours("port = 1"), "starts with a byte order mark"},
+      {"\xff\xfeg", "is UTF-16"},
+      {"# one\n; two\n", "is not in the syntax of CAF"},
+      {ours("interval = 500ms"), "no hint"}};
+  for (const auto& form : forms) {
+    write_default_file(form.first);
+    check_result(caf_syntax_hint(compat::default_file).value_or("no hint"), form.second);
   }
 }
 
@@ -137,6 +161,17 @@ BOOST_AUTO_TEST_CASE(a_keyring_in_another_group_is_refused) {
       const auto result = result_of(chosen);
       check_result(result, "error: ");
       check_result(result, "move it to the group [gossip]");
+    }
+}
+
+BOOST_AUTO_TEST_CASE(a_security_setting_of_the_program_does_not_stop_the_node) {
+  for (const auto* line : {"security-certificate-file = \"a.pem\"", "security-trust = \"pinned\""})
+    for (const auto chosen : both_parsers) {
+      write_default_file(group_in_caf_syntax("database", line));
+      BOOST_TEST(audit_with(chosen).settings.has_value(), line);
+      check_result(result_of(chosen), "warning: database.security-");
+      write_default_file(group_in_caf_syntax("cluster", line));
+      check_result(result_of(chosen), "error: ");
     }
 }
 
@@ -172,16 +207,31 @@ BOOST_AUTO_TEST_CASE(an_option_before_a_double_dash_is_used) {
 }
 
 BOOST_AUTO_TEST_CASE(the_default_file_of_the_other_caf_version_is_reported) {
-  const std::string other =
-      compat::reads_ini_files ? "caf-application.conf" : "caf-application.ini";
-  std::ofstream{other} << "gossip { " << keyring_line << " }";
-  check_result(result_of(config_parser::caf), "does not read " + other);
+  std::ofstream{other_default_file} << "gossip { " << keyring_line << " }";
+  check_result(result_of(config_parser::caf), std::string{"does not read "} + other_default_file);
   write_default_file(group_in_caf_syntax("shop", "open = true"));
   for (const auto chosen : both_parsers)
     check_result(result_of(chosen), "move gossip.security-keyring-file to");
   write_default_file(group_in_caf_syntax("gossip", keyring_line));
   for (const auto chosen : both_parsers)
     check_result(result_of(chosen), "security-keyring-file=\"keys\";");
+}
+
+BOOST_AUTO_TEST_CASE(unread_security_settings_stop_a_node_that_other_hosts_can_reach) {
+  write_default_file(
+      group_in_caf_syntax("gossip", "bind-address = \"192.0.2.1\"\nsecurity-insecure = true"));
+  for (const auto chosen : both_parsers) {
+    for (const auto* line : {keyring_line, "security-trust = \"pinned\""}) {
+      std::ofstream{other_default_file} << "gossip { " << line << " }";
+      check_result(result_of(chosen),
+                   std::string{"error: "} + compat::series_name + " does not read");
+      BOOST_TEST(audit_with(chosen, {"--gossip.bind-address=127.0.0.1"}).settings.has_value()
+                 == compat::reads_ini_files);
+    }
+    std::ofstream{other_default_file}
+        << R"(gossip { security-keyring-file = "", security-trust = "keys" })";
+    BOOST_TEST(audit_with(chosen).settings.has_value());
+  }
 }
 
 BOOST_AUTO_TEST_CASE(an_unreadable_default_file_is_reported) {

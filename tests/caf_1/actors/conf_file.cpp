@@ -174,6 +174,22 @@ BOOST_AUTO_TEST_CASE(is_overridden_by_the_environment_and_that_by_the_command_li
   check(config_parser::caf);
 }
 
+BOOST_AUTO_TEST_CASE(may_have_placeholders_that_are_overridden) {
+  write_conf(R"(gossip { port = "${PORT}", fan-out = -1, interval = 0s, interval = 1s })");
+  set_variable("GOSSIP_PORT", "7");
+  for (const auto chosen : {config_parser::library, config_parser::caf}) {
+    BOOST_TEST(settings_by(chosen, {"--gossip.fan-out=2"}).value_or(config{}).port == 7);
+    check_refusal(settings_by(chosen), "gossip.fan-out = -1");
+  }
+}
+
+BOOST_AUTO_TEST_CASE(is_the_default_one_if_the_variable_is_empty) {
+  write_conf("gossip { port = 7 }");
+  set_variable("CONFIG_FILE", "");
+  for (const auto chosen : {config_parser::library, config_parser::caf})
+    BOOST_TEST(settings_by(chosen).value_or(config{}).port == 7);
+}
+
 BOOST_AUTO_TEST_CASE(is_not_overridden_by_the_service_links_of_kubernetes) {
   write_conf("gossip { port = 1 }");
   set_variable("GOSSIP_PORT", "tcp://10.0.0.1:7946");

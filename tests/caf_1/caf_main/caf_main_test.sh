@@ -33,3 +33,9 @@ expect 0 'e has'
 printf 'gossip {\n  node-id = "f' >cut.conf
 expect 2 "'cut.conf' ends inside a value or a group" --config-file cut.conf
 CONFIG_FILE=caf-application.conf expect 2 "'cut.conf' ends inside" --config-file cut.conf
+
+printf 'gossip {\n  interval = 0.5s\n}\n' >fraction.conf
+expect 1 'gossip.interval; write 500ms' --config-file=fraction.conf
+CONFIG_FILE=fraction.conf expect 1 'gossip.interval; write 500ms'
+printf '\xef\xbb\xbfgossip {\n}\n' >caf-application.conf
+expect 1 'starts with a byte order mark'

@@ -21,6 +21,7 @@ inline constexpr bool has_short_help = true;
 
 inline constexpr const char* series_name = "CAF 0.17";
 inline constexpr const char* default_file = "caf-application.ini";
+inline constexpr const char* file_syntax = "[group] lines, name=value lines and ; comments";
 
 [[nodiscard]] inline caf::string_view view(std::string_view text) {
   return {text.data(), text.size()};
@@ -88,6 +89,11 @@ inline void store(const caf::config_option& option, caf::config_value& value) {
 }
 inline void set_config_file(caf::actor_system_config& cfg, const std::string& path) {
   cfg.config_file_path = path;
+}
+
+/// Returns the file that an environment variable selects.
+[[nodiscard]] inline std::optional<std::string> file_of_environment() {
+  return std::nullopt;
 }
 
 /// Returns the file that `parse` has to read, if any. `named` is the file on the command line.

@@ -21,6 +21,7 @@ inline constexpr bool has_short_help = false;
 
 inline constexpr const char* series_name = "CAF 1.x";
 inline constexpr const char* default_file = "caf-application.conf";
+inline constexpr const char* file_syntax = "group { name = value } blocks and # comments";
 
 [[nodiscard]] inline std::string_view view(std::string_view text) {
   return text;
@@ -105,6 +106,7 @@ inline void set_config_file(caf::actor_system_config& cfg, const std::string& pa
   caf::put(cfg.content, "config-file", path);
 }
 
+[[nodiscard]] std::optional<std::string> file_of_environment();
 [[nodiscard]] std::optional<std::string> select_file(caf::actor_system_config& cfg,
                                                      const std::optional<std::string>& named);
 [[nodiscard]] bool is_native_file(const std::string& path);
