@@ -455,6 +455,7 @@ void peer_connection::on_connection_lost(const net::letter_stream* broken) {
     return;
   const auto streams = std::exchange(streams_, {});
   auto loss = lifecycle_.on_connection_lost();
+  backoff_.on_connection_lost(wire_->system().clock().now());
   guard.unlock();
   for (const auto& stream : streams)
     stream->close("the connection to this member has closed");
@@ -595,6 +596,11 @@ bool peer_connection::is_in_use() const {
 bool peer_connection::has_sent() const {
   const std::lock_guard guard{mutex_};
   return has_sent_;
+}
+
+time_point peer_connection::paused_until() const {
+  const std::lock_guard guard{mutex_};
+  return backoff_.paused_until();
 }
 
 bool peer_connection::is_connecting() const {

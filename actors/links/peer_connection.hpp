@@ -22,6 +22,7 @@
 #include "actors/links/byte_count.hpp"
 #include "actors/links/inflight_requests.hpp"
 #include "actors/links/link_updates.hpp"
+#include "actors/links/reconnect_backoff.hpp"
 #include "actors/links/remoting_counters.hpp"
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/base/member_ref.hpp"
@@ -127,6 +128,8 @@ public:
   [[nodiscard]] bool is_monitored() const;
   /// Has an actor ever sent a message to the peer?
   [[nodiscard]] bool has_sent() const;
+  /// The earliest time for the next connection attempt.
+  [[nodiscard]] time_point paused_until() const;
   [[nodiscard]] bool is_connecting() const;
   [[nodiscard]] bool is_connected() const;
   [[nodiscard]] bool is_blocked() const;
@@ -209,6 +212,7 @@ private:
   std::optional<member_ref> relay_identity_;
   /// Both nodes may leave at once.
   std::vector<std::shared_ptr<void>> drain_tokens_;
+  detail::reconnect_backoff backoff_;
 };
 
 } // namespace caf_gossip

@@ -291,6 +291,11 @@ void directory_actor::start_relaying(const actor_directory::executor& post) {
 }
 
 void directory_actor::connect(const std::shared_ptr<peer_connection>& link, time_point give_up_at) {
+  if (const auto pause = link->paused_until() - clock().now(); pause > duration::zero())
+    return compat::send_after(this, this, pause, directory_call{[=, this] {
+                                if (link->is_connecting())
+                                  connect(link, give_up_at);
+                              }});
   const auto whom = member_at(link->node());
   if (!whom)
     return retry(link, give_up_at, {errc::unknown_authority, "no member hosts this actor"});
