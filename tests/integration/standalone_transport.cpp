@@ -149,6 +149,17 @@ BOOST_AUTO_TEST_CASE(frames_wait_for_the_successor_of_a_terminated_subscriber) {
   BOOST_TEST(number_in(next_frame().frame) == 2U);
 }
 
+BOOST_AUTO_TEST_CASE(a_state_frame_waits_while_nobody_subscribes) {
+  BOOST_REQUIRE(ask(second, subscribe_frames{subscriber}).has_value());
+  BOOST_REQUIRE(ask(second, unsubscribe_frames{}).has_value());
+  const auto frame = large_frame_from(first_address, 10'000);
+  BOOST_REQUIRE(ask(first, transmit_frame{second_address, frame}).has_value());
+  BOOST_REQUIRE(eventually([&] { return counters(second).network.frames_received == 1; }));
+  BOOST_TEST(counters(second).frames_in_flight == 0U);
+  BOOST_REQUIRE(ask(second, subscribe_frames{subscriber}).has_value());
+  BOOST_TEST((next_frame().frame == frame));
+}
+
 BOOST_AUTO_TEST_CASE(the_last_handle_closes_the_port) {
   second = spawn_transport(sys);
   BOOST_TEST(eventually(
