@@ -18,6 +18,8 @@ namespace caf_gossip {
 /// A request to the source. Its node takes the request, and responds with `stream_accepted`.
 struct stream_subscribe {
   std::uint64_t stream_id = 0;
+  /// The limit of the sink's node, which may be lower than that of the source's.
+  std::uint64_t message_bytes_max = 0;
 };
 
 struct stream_accepted {
@@ -53,7 +55,7 @@ CAF_END_TYPE_ID_BLOCK(caf_gossip_streams)
 namespace caf_gossip {
 
 CAF_GOSSIP_FIELDS(encoded_batch, bytes, fingerprint)
-CAF_GOSSIP_FIELDS(stream_subscribe, stream_id)
+CAF_GOSSIP_FIELDS(stream_subscribe, stream_id, message_bytes_max)
 CAF_GOSSIP_FIELDS(stream_accepted, sender, batch_items_max)
 CAF_GOSSIP_FIELDS(stream_pull, next, credit)
 CAF_GOSSIP_FIELDS(stream_chunk, batches, is_last, failure)

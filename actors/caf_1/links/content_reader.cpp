@@ -1,6 +1,8 @@
 #include "actors/caf_1/links/content_reader.hpp"
 
 #include <algorithm>
+#include <array>
+#include <atomic>
 #include <cstring>
 
 #include <caf/actor_registry.hpp>
@@ -10,8 +12,22 @@
 #include "actors/caf_1/stream_messages.hpp"
 #include "actors/links/exposed_actors.hpp"
 #include "actors/serialization/content.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/caf_typed_streams.hpp"
 
 namespace caf_gossip {
+
+namespace {
+
+/// By type id. Like CAF's table of types, it belongs to the process.
+std::array<std::atomic<bool>, std::size_t{caf::invalid_type_id} + 1> streamed_item_types{};
+
+} // namespace
+
+bool detail::inspect_item_type(caf::deserializer& source, caf::type_id_t type) {
+  auto* reader = dynamic_cast<content_reader*>(&source);
+  return reader == nullptr || reader->end_typed_stream(type);
+}
 
 bool content_reader::message(caf::message& values, message_types::trace* types) {
   types_ = types;
@@ -67,7 +83,7 @@ bool content_reader::begin_nested_message() {
   return layout != nullptr;
 }
 
-bool content_reader::begin_object(caf::type_id_t type, std::string_view name) {
+bool content_reader::begin_object(caf::type_id_t type, std::string_view) {
   switch (type) {
     case caf::type_id_v<caf::message>: // The stack shows when this level has ended.
       return (input_.enter() || refuse(content_errors::too_many_levels()))
@@ -88,23 +104,18 @@ bool content_reader::begin_object(caf::type_id_t type, std::string_view name) {
       next_ = next_part::actor_id;
       return context() != nullptr || refuse(caf::sec::no_context);
     case caf::type_id_v<caf::stream>:
+      item_owner_ = item_owner::stream;
+      break;
     case caf::type_id_v<stream_items>:
-      stream_ = stream_part::item_type;
+      item_owner_ = item_owner::batch;
       break;
     default:
-      if (is_typed_stream(name))
-        stream_ = stream_part::typed_mark;
       break;
   }
   return input_.has_stack() || refuse(caf::sec::invalid_argument);
 }
 
 bool content_reader::begin_field(std::string_view name) {
-  if (stream_ == stream_part::typed_mark && name == "name") {
-    stream_ = stream_part::none;
-    std::uint16_t mark = 0;
-    return read(mark) && check_stream_mark(mark);
-  }
   if (next_ == next_part::type_list && name == "values")
     next_ = next_part::plain;
   return true;
@@ -212,31 +223,43 @@ bool content_reader::read_code(const caf::error& example, std::uint8_t& code) {
   return true;
 }
 
-bool content_reader::check_stream_mark(std::uint16_t mark) {
-  return mark == stream_mark
-         || refuse(caf::make_error(
-             caf::sec::invalid_stream,
-             "it holds a stream of an older release; upgrade caf_gossip on the sending node"));
-}
-
-bool content_reader::read_item_type(caf::type_id_t& type) {
-  stream_ = stream_part::none;
-  if (!read(type))
-    return false;
+bool content_reader::read_item_type(item_owner owner, caf::type_id_t& type) {
+  if (!read(type) || (type != stream_mark && type != caf::invalid_type_id))
+    return refuse(caf::make_error(
+        caf::sec::invalid_stream,
+        "it holds a stream without an item type; upgrade caf_gossip on the sending node, and "
+        "include <caf_gossip/cluster.hpp> where that program registers its types"));
   if (type == caf::invalid_type_id)
     return true;
-  const auto* layout = check_stream_mark(type) ? read_type_names(false) : nullptr;
+  const auto* layout = read_type_names(false);
   if (layout == nullptr)
     return false;
   if (layout->ids().size() != 1)
     return refuse(caf::sec::invalid_argument);
   type = layout->ids().front();
+  if (owner == item_owner::stream)
+    streamed_item_types.at(type) = true;
   return true;
 }
 
+bool content_reader::end_typed_stream(caf::type_id_t item_type) {
+  auto sent = item_type;
+  if (!was_last_handle_null_ && !read_item_type(item_owner::stream, sent))
+    return false;
+  return sent == item_type
+         || refuse(caf::make_error(caf::sec::type_clash,
+                                   "it holds a stream of " + in_quotes(caf::query_type_name(sent))
+                                       + ", but this node expects a stream of "
+                                       + in_quotes(caf::query_type_name(item_type))));
+}
+
+bool content_reader::has_read_stream_of(caf::type_id_t item_type) {
+  return streamed_item_types.at(item_type);
+}
+
 bool content_reader::value(std::uint16_t& number) {
-  if (stream_ == stream_part::item_type)
-    return read_item_type(number);
+  if (item_owner_ != item_owner::none)
+    return read_item_type(std::exchange(item_owner_, item_owner::none), number);
   if (next_ == next_part::error_category) {
     number = error_.category;
     next_ = next_part::error_context;
@@ -261,8 +284,8 @@ bool content_reader::value(std::uint32_t& number) {
 bool content_reader::value(std::uint64_t& number) {
   if (!read(number))
     return false;
-  if (stream_ == stream_part::typed_mark && number == 0) // It has no source.
-    stream_ = stream_part::none;
+  if (next_ == next_part::actor_id)
+    was_last_handle_null_ = number == 0;
   if (std::exchange(next_, next_part::plain) != next_part::actor_id
       || !begins_with_node(input_.rest(), exposed_->node()))
     return true;

@@ -31,11 +31,15 @@ public:
 
   /// Reads a whole message. `types` may be null.
   [[nodiscard]] bool message(caf::message& values, message_types::trace* types);
+  /// Follows the fields of a typed stream, and compares the sender's item type.
+  [[nodiscard]] bool end_typed_stream(caf::type_id_t item_type);
+  /// Has this process ever read a stream together with this item type? Thread-safe.
+  [[nodiscard]] static bool has_read_stream_of(caf::type_id_t item_type);
 
   bool fetch_next_object_type(caf::type_id_t&) override {
     return refuse(caf::sec::unsupported_operation);
   }
-  bool begin_object(caf::type_id_t type, std::string_view name) override;
+  bool begin_object(caf::type_id_t type, std::string_view) override;
   bool end_object() override { return true; }
   bool begin_field(std::string_view name) override;
   bool begin_field(std::string_view, bool& is_present) override;
@@ -71,6 +75,9 @@ public:
   bool list(std::vector<bool>& bits) override;
 
 private:
+  /// What an item type belongs to.
+  enum class item_owner : std::uint8_t { none, stream, batch };
+
   template <class T>
   bool read(T& value) {
     return input_.read(value) || refuse(caf::sec::end_of_stream);
@@ -84,8 +91,7 @@ private:
   /// Returns nullptr after an error.
   const compat::message_layout* read_type_names(bool is_error_context);
   bool begin_nested_message();
-  bool read_item_type(caf::type_id_t& type);
-  bool check_stream_mark(std::uint16_t mark);
+  bool read_item_type(item_owner owner, caf::type_id_t& type);
   bool begin_error(bool& is_present);
   /// Reads a value of the enum that the code of `example` belongs to.
   bool read_code(const caf::error& example, std::uint8_t& code);
@@ -94,12 +100,15 @@ private:
   exposed_actors* const exposed_;
   message_types::trace* types_ = nullptr;
   next_part next_ = next_part::plain;
-  stream_part stream_ = stream_part::none;
+  /// Of the next type id.
+  item_owner item_owner_ = item_owner::none;
   compat::error_kind error_;
   /// The types of a nested message that CAF has not asked for yet.
   std::span<const caf::type_id_t> nested_types_;
   /// The node id that follows belongs to the handle of a local actor.
   bool is_local_handle_ = false;
+  /// As it was sent. The handle of a terminated actor may become null only here.
+  bool was_last_handle_null_ = true;
 };
 
 } // namespace caf_gossip

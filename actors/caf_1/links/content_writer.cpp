@@ -9,6 +9,7 @@
 #include "actors/links/exposed_actors.hpp"
 #include "actors/serialization/content.hpp"
 #include "caf_gossip/caf_fallbacks.hpp"
+#include "caf_gossip/caf_typed_streams.hpp"
 
 namespace caf_gossip {
 
@@ -16,6 +17,11 @@ bool detail::writes_stored_value(const caf::serializer& sink) {
   const auto* writer = dynamic_cast<const content_writer*>(&sink);
   return writer != nullptr ? writer->use() == content_use::entity_state
                            : dynamic_cast<const named_writer*>(&sink) != nullptr;
+}
+
+bool detail::inspect_item_type(caf::serializer& sink, caf::type_id_t type) {
+  auto* writer = dynamic_cast<content_writer*>(&sink);
+  return writer == nullptr || writer->end_typed_stream(type);
 }
 
 bool content_writer::message(const caf::message& values, message_types::trace* types) {
@@ -76,7 +82,7 @@ bool content_writer::begin_nested_message() {
   return write_type_names(compat::message_layout::of(nested_types_));
 }
 
-bool content_writer::begin_object(caf::type_id_t type, std::string_view name) {
+bool content_writer::begin_object(caf::type_id_t type, std::string_view) {
   ++depth_;
   switch (type) {
     case caf::type_id_v<caf::message>:
@@ -101,11 +107,9 @@ bool content_writer::begin_object(caf::type_id_t type, std::string_view name) {
       return context() != nullptr || refuse(caf::sec::no_context);
     case caf::type_id_v<caf::stream>:
     case caf::type_id_v<stream_items>:
-      stream_ = stream_part::item_type;
+      expects_item_type_ = true;
       break;
     default:
-      if (is_typed_stream(name))
-        stream_ = stream_part::typed_mark;
       break;
   }
   return !output_.is_too_deep() || refuse(content_errors::too_deep());
@@ -129,10 +133,6 @@ void content_writer::export_handle() {
 }
 
 bool content_writer::begin_field(std::string_view name) {
-  if (stream_ == stream_part::typed_mark && name == "name") {
-    stream_ = stream_part::none;
-    return number_at(output_.bytes(), handle_offset_) == 0 || write(stream_mark);
-  }
   return next_ != next_part::type_list || name != "values" || begin_nested_message();
 }
 
@@ -185,7 +185,6 @@ bool content_writer::value(std::uint8_t number) {
 }
 
 bool content_writer::write_item_type(caf::type_id_t type) {
-  stream_ = stream_part::none;
   if (type == caf::invalid_type_id)
     return write(type);
   if (caf::detail::global_meta_object_or_null(type) == nullptr)
@@ -195,8 +194,12 @@ bool content_writer::write_item_type(caf::type_id_t type) {
   return write(stream_mark) && write_type_names(compat::message_layout::of({&type, 1}));
 }
 
+bool content_writer::end_typed_stream(caf::type_id_t item_type) {
+  return number_at(output_.bytes(), handle_offset_) == 0 || write_item_type(item_type);
+}
+
 bool content_writer::value(std::uint16_t number) {
-  if (stream_ == stream_part::item_type)
+  if (std::exchange(expects_item_type_, false))
     return write_item_type(number);
   if (next_ == next_part::type_list)
     return nested_types_.push_back(number), true;

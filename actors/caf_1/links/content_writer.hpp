@@ -61,21 +61,9 @@ enum class next_part : std::uint8_t {
   system_code,
 };
 
-/// What a stream or batch adds to CAF's bytes, some events after its beginning.
-enum class stream_part : std::uint8_t {
-  none,
-  /// `stream_mark` and the name of the type replace the next type id.
-  item_type,
-  /// `stream_mark` follows the source of a typed stream. So a node of 0.4.0 refuses the stream,
-  /// which it would otherwise observe for ever.
-  typed_mark,
-};
-
+/// Precedes the name of an item type. A node of 0.4.0 refuses a stream with it, which that node
+/// would otherwise observe forever.
 inline constexpr std::uint16_t stream_mark = caf::invalid_type_id - 1;
-
-inline bool is_typed_stream(std::string_view type_name) {
-  return type_name.starts_with("caf::typed_stream<");
-}
 
 /// Are `types` the alternatives of a `caf::config_value`?
 inline bool is_config_value(caf::span<const caf::type_id_t> types) {
@@ -103,8 +91,10 @@ public:
 
   /// Writes a whole message. `types` may be null.
   [[nodiscard]] bool message(const caf::message& values, message_types::trace* types);
+  /// Follows the fields of a typed stream. One without a source gets no item type.
+  [[nodiscard]] bool end_typed_stream(caf::type_id_t item_type);
 
-  bool begin_object(caf::type_id_t type, std::string_view name) override;
+  bool begin_object(caf::type_id_t type, std::string_view) override;
   bool end_object() override;
   bool begin_field(std::string_view name) override;
   bool begin_field(std::string_view, bool is_present) override;
@@ -160,7 +150,8 @@ private:
   const content_use use_;
   message_types::trace* types_ = nullptr;
   next_part next_ = next_part::plain;
-  stream_part stream_ = stream_part::none;
+  /// The next type id is that of the items of a stream or batch, which travels by name.
+  bool expects_item_type_ = false;
   std::size_t depth_ = 0;
   /// Of the handle that is being written; depth 0 if there is none.
   std::size_t handle_depth_ = 0;

@@ -6,6 +6,8 @@
 #include <caf/action.hpp>
 #include <caf/system_messages.hpp>
 
+#include "actors/caf_1/links/content_reader.hpp"
+#include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "seam/errors.hpp"
 
@@ -20,6 +22,20 @@ constexpr int batches_per_demand = 3;
 
 caf::error aborted_stream(const std::string& reason) {
   return caf::make_error(caf::sec::stream_aborted, reason);
+}
+
+/// A sink skips items of an unexpected type, so the type must have arrived with a stream. It does
+/// not if a program serializes a typed stream without caf_typed_streams.hpp.
+caf::error check_stream_items(const caf::message& content) {
+  if (!content.match_elements<stream_items>())
+    return caf::sec::protocol_error;
+  const auto& batch = content.get_as<stream_items>(0).batch;
+  if (batch.empty() || content_reader::has_read_stream_of(batch.item_type()))
+    return {};
+  return caf::make_error(caf::sec::type_clash,
+                         "the source emits " + in_quotes(caf::query_type_name(batch.item_type()))
+                             + ", but its stream did not name that type; include "
+                               "<caf_gossip/cluster.hpp> where the programs register their types");
 }
 
 } // namespace
@@ -57,7 +73,8 @@ void stream_receiver::on_open(const caf::stream_open_msg& open) {
   sink_ = open.sink;
   sink_flow_id_ = open.sink_flow_id;
   monitor_until_exit(sink_);
-  compat::request(this, source_, caf::infinite, stream_subscribe{open.id})
+  compat::request(this, source_, caf::infinite,
+                  stream_subscribe{open.id, remote().codec().bytes_max()})
       .then([this](const stream_accepted& accepted) { on_accepted(accepted); },
             [this](const caf::error& failure) {
               finish(failure ? failure : caf::error{caf::sec::invalid_stream});
@@ -155,9 +172,9 @@ void stream_receiver::feed_sink() {
     const auto peer = remote().find_peer(source_->node());
     return peer ? peer->peer_id() : node_id{};
   });
-  if (!content || !content->match_elements<stream_items>()) {
+  if (const auto failure = content ? check_stream_items(*content) : content.error()) {
     ++remote().counters().messages_refused;
-    return finish(content ? caf::error{caf::sec::protocol_error} : content.error());
+    return finish(failure);
   }
   is_sink_ready_ = false;
   compat::tell(sink_, caf::stream_batch_msg{sink_flow_id_, content->get_as<stream_items>(0).batch});

@@ -41,6 +41,10 @@ void stream_sender::on_exit() {
 }
 
 void stream_sender::on_subscribe(const stream_subscribe& request) {
+  // A larger chunk would delay the sink's first item, and be more to repeat.
+  constexpr std::size_t preferred_bytes = std::size_t{1} << 20U;
+  chunk_bytes_max_ = static_cast<std::size_t>(std::min<std::uint64_t>(
+      {preferred_bytes, remote().codec().bytes_max() / 2, request.message_bytes_max / 2}));
   monitor_until_exit(current_sender());
   monitor_until_exit(source_);
   subscription_ = make_response_promise();
@@ -123,11 +127,9 @@ void stream_sender::cancel_source() {
 }
 
 void stream_sender::send_chunk() {
-  // A larger chunk would delay the sink's first item, and be more to repeat.
-  constexpr std::size_t chunk_bytes_max = std::size_t{1} << 20U;
   if (!pull_.pending())
     return;
-  auto batches = window_.response(std::min(chunk_bytes_max, remote().codec().bytes_max() / 2));
+  auto batches = window_.response(chunk_bytes_max_);
   const bool is_last = end_ && batches.size() == window_.size();
   pull_.deliver(stream_chunk{std::move(batches), is_last, is_last ? *end_ : caf::error{}});
 }

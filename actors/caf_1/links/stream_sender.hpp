@@ -1,6 +1,7 @@
 /// Subscribes to a local stream for a remote sink, and responds to its pulls.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -40,6 +41,7 @@ private:
   std::optional<std::uint64_t> flow_id_;
   /// Set when no further batch comes. An empty error is a normal end.
   std::optional<caf::error> end_;
+  std::size_t chunk_bytes_max_ = 0;
   bool has_receiver_ = true;
   caf::response_promise subscription_;
   caf::response_promise pull_;

@@ -22,6 +22,7 @@
 #include "caf_gossip/actor_handles.hpp"
 #include "caf_gossip/any_actor.hpp"
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/caf_typed_streams.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/consensus_handle.hpp"
 #include "caf_gossip/durations.hpp"

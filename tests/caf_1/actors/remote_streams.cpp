@@ -1,5 +1,6 @@
 // Streams from node "b" to node "a".
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -10,6 +11,7 @@
 #include <caf/scheduled_actor/flow.hpp>
 #include <caf/stateful_actor.hpp>
 
+#include "actors/caf_1/stream_messages.hpp"
 #include "actors/directory/actor_directory.hpp"
 #include "actors/links/remoting.hpp"
 #include "caf_gossip/entities.hpp"
@@ -34,7 +36,37 @@ bool inspect(Inspector& f, item& x) {
 }
 
 CAF_GOSSIP_TEST_TYPE("stream_item", item)
-CAF_GOSSIP_TEST_TYPE("caf::typed_stream<stream_item>", caf::typed_stream<item>)
+CAF_GOSSIP_TEST_TYPE("item_feed", caf::typed_stream<item>)
+
+/// A message that the programs of the sender and the receiver define differently.
+template <class Sent, class Received>
+struct changed_offer {
+  Sent sent;
+  Received received{};
+};
+
+template <class Inspector, class Sent, class Received>
+bool inspect(Inspector& f, changed_offer<Sent, Received>& x) {
+  return Inspector::is_loading ? f.apply(x.received) : f.apply(x.sent);
+}
+
+/// A typed stream as 0.4.0 writes and reads it.
+struct older_feed {
+  caf::typed_stream<item> stream;
+};
+
+template <class Inspector>
+bool inspect(Inspector& f, older_feed& x) {
+  return inspect(f, x.stream);
+}
+
+using to_other_items = changed_offer<caf::typed_stream<item>, caf::typed_stream<std::string>>;
+using to_older_node = changed_offer<caf::typed_stream<item>, older_feed>;
+using from_older_node = changed_offer<older_feed, caf::typed_stream<item>>;
+
+CAF_GOSSIP_TEST_TYPE("to_other_items", to_other_items)
+CAF_GOSSIP_TEST_TYPE("to_older_node", to_older_node)
+CAF_GOSSIP_TEST_TYPE("from_older_node", from_older_node)
 
 /// What the two ends have seen. It outlives the nodes.
 struct stream_progress {
@@ -103,11 +135,29 @@ struct stream_nodes : stream_progress, reaching_nodes {
           .to_typed_stream("items", 500ms, 2);
     };
     return {[offer](caf::get_atom) { return offer().dynamically_typed(); },
-            [offer](caf::open_atom) { return offer(); }};
+            [offer](caf::open_atom) { return offer(); },
+            [](const caf::message&, bool) { return 1; }};
   }
 
   caf::actor remote() { return facade(0).find("source").value(); }
   caf::stream fetch() { return nodes[0]->ask<caf::stream>(remote(), caf::get_atom_v).value(); }
+
+  caf::typed_stream<item> fetch_typed() {
+    return nodes[0]->ask<caf::typed_stream<item>>(remote(), caf::open_atom_v).value();
+  }
+
+  /// Sends a value to the source, and returns the error as text.
+  std::string refusal_of(const caf::message& value) {
+    std::string result = "no response";
+    spawn_role(nodes[0]->sys(), [&](caf::event_based_actor* self) {
+      compat::request(self, remote(), caf::infinite, value, true)
+          .then([&](int) { result.clear(); },
+                [&](const caf::error& failure) { result = to_string(failure); });
+      return caf::behavior{};
+    });
+    world.settle();
+    return result;
+  }
 
   /// The sink takes so many items for each number that it gets, and cancels for 0.
   void observe(const caf::stream& stream, std::size_t demand, std::size_t buffer = 20) {
@@ -154,11 +204,54 @@ BOOST_FIXTURE_TEST_SUITE(remote_streams, stream_nodes)
 
 BOOST_AUTO_TEST_CASE(a_typed_stream_arrives_in_order_with_any_buffer_size) {
   length = 301;
-  const auto offered = nodes[0]->ask<caf::typed_stream<item>>(remote(), caf::open_atom_v);
-  observe(offered.value().dynamically_typed(), 1, SIZE_MAX);
+  observe(fetch_typed().dynamically_typed(), 1, SIZE_MAX);
   BOOST_TEST(!outcome());
   BOOST_TEST(received == 301);
   BOOST_TEST(is_cleaned_up());
+}
+
+BOOST_AUTO_TEST_CASE(a_typed_stream_of_other_items_is_refused) {
+  const auto text = refusal_of(caf::make_message(to_other_items{fetch_typed()}));
+  for (const auto* part : {"type_clash", "stream_item", "std::string"})
+    BOOST_TEST(text.find(part) != std::string::npos, text);
+}
+
+BOOST_AUTO_TEST_CASE(only_a_null_stream_passes_to_or_from_an_older_node) {
+  const auto sent = refusal_of(caf::make_message(to_older_node{fetch_typed()}));
+  BOOST_TEST(sent.find("cannot deserialize") != std::string::npos, sent);
+  const auto read = refusal_of(caf::make_message(from_older_node{{fetch_typed()}}));
+  BOOST_TEST(read.find("upgrade caf_gossip") != std::string::npos, read);
+  BOOST_TEST(refusal_of(caf::make_message(to_older_node{}, from_older_node{})) == "");
+}
+
+BOOST_AUTO_TEST_CASE(items_of_a_type_that_no_stream_has_named_fail_the_stream) {
+  std::uint64_t stream_id = 0;
+  auto other = spawn_role(nodes[1]->sys(), [&](caf::event_based_actor* self) {
+    stream_id = self->make_observable().just(std::int16_t{1}).to_stream("other", 1ms, 1).id();
+    return caf::behavior{[](int) {}};
+  });
+  BOOST_REQUIRE(facade(1).publish("other", other).has_value());
+  world.advance(1s);
+  observe({caf::actor_cast<caf::strong_actor_ptr>(facade(0).find("other").value()),
+           caf::type_id_v<item>, std::string{"other"}, stream_id},
+          1);
+  BOOST_TEST((outcome() == caf::sec::type_clash));
+  kill(world, other);
+}
+
+BOOST_AUTO_TEST_CASE(a_chunk_fits_the_message_limit_of_the_sinks_node) {
+  const stream_subscribe subscription{fetch().id(), 1000};
+  caf::actor sender;
+  sink = spawn_role(nodes[0]->sys(), [&](caf::event_based_actor* self) {
+    compat::request(self, remote(), caf::infinite, subscription)
+        .then([&](const stream_accepted& accepted) { sender = accepted.sender; });
+    return caf::behavior{[](int) {}};
+  });
+  world.settle();
+  (void)nodes[0]->ask<stream_chunk>(sender, stream_pull{0, 100});
+  const auto batches = nodes[0]->ask<stream_chunk>(sender, stream_pull{0, 100}).value().batches;
+  BOOST_REQUIRE(batches.size() > 1U);
+  BOOST_TEST(batches.size() * batches.front().bytes.size() < subscription.message_bytes_max);
 }
 
 BOOST_AUTO_TEST_CASE(a_slow_sink_holds_the_source_back_and_gets_the_last_item) {
@@ -188,8 +281,7 @@ BOOST_AUTO_TEST_CASE(a_lost_connection_loses_and_repeats_no_item) {
     world.wires->silent = {nodes[silent]->sys().node()};
     take(200);
     world.wires->silent.clear();
-    cut();
-    world.wires->unreachable.clear();
+    world.wires->cut(nodes[0]->sys().node(), nodes[1]->sys().node());
     world.advance(2s);
   }
   BOOST_TEST(!outcome());
