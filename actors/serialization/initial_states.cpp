@@ -1,6 +1,7 @@
 #include "actors/serialization/initial_states.hpp"
 
 #include <cstddef>
+#include <utility>
 
 namespace caf_gossip {
 
@@ -21,21 +22,29 @@ void initial_states::sample(const state_schema& schema) {
     const auto state = schema.format().construct().value_or(nullptr);
     if (!state)
       return;
-    default_bytes_ = schema.save(state.get()).value_or(typed_bytes{}).bytes;
+    auto saved = schema.save(state.get()).value_or(typed_bytes{});
+    default_version_ = saved.type.version;
+    default_bytes_ = std::move(saved.bytes);
     if (!schema.format().is_constant() && !has_only_zeros(*default_bytes_))
       does_vary_ = true;
   }
 }
 
-bool initial_states::is_default(const state_schema& schema, const typed_bytes& state) {
+bool initial_states::fits_samples(const state_schema& schema, const typed_bytes& state) {
   if (does_vary_ || (!schema.format().is_constant() && !has_only_zeros(state.bytes)))
     return false;
   std::call_once(is_sampled_, [&] { sample(schema); });
-  return !does_vary_ && (!default_bytes_ || default_bytes_ == state.bytes);
+  return !does_vary_
+         && (!default_bytes_
+             || (default_bytes_ == state.bytes && default_version_ == state.type.version));
+}
+
+bool initial_states::is_default(const state_schema& schema, const typed_bytes& state) {
+  return fits_samples(schema, state) && default_bytes_.has_value();
 }
 
 bool initial_states::is_reproducible(const state_schema& schema, const typed_bytes& constructed) {
-  if (!is_default(schema, constructed))
+  if (!fits_samples(schema, constructed))
     does_vary_ = true;
   return !does_vary_;
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -19,7 +20,7 @@ public:
   /// show that, because a date or a host name repeats. So the state must be a constant expression,
   /// or have only zeros and empty containers in all samples.
   [[nodiscard]] bool is_reproducible(const state_schema& schema, const typed_bytes& constructed);
-  /// The same without counting `state` as a sample.
+  /// Does the default constructor always give this state? False if there is none.
   [[nodiscard]] bool is_default(const state_schema& schema, const typed_bytes& state);
   /// Does loading `record` give the same state each time?
   [[nodiscard]] static bool is_reproducible(const state_schema& schema, const entity_record& record,
@@ -27,11 +28,14 @@ public:
 
 private:
   void sample(const state_schema& schema);
+  [[nodiscard]] bool fits_samples(const state_schema& schema, const typed_bytes& state);
 
   std::once_flag is_sampled_;
   /// Nothing for a state without a default constructor.
   std::optional<std::string> default_bytes_;
   std::atomic<bool> does_vary_ = false;
+  /// With `added_in`, equal bytes of two versions are different states.
+  std::uint32_t default_version_ = 0;
 };
 
 } // namespace caf_gossip

@@ -125,9 +125,9 @@ void entity_activation::stop(entity_body& body, bool is_idle) {
     turn_.edit_header().is_remembered = false;
   if (is_unremembered && !is_idle)
     reports.report_missed(key_, 0, "it is no longer remembered, because running_max is reached");
-  // An entity that was only read leaves no state.
+  // An entity that was only read leaves no state, if the default constructor will restore it.
   const bool is_default = is_unremembered && region_->config().has_store() && type.is_portable
-                          && last.state && *last.state
+                          && !type.state_needs_actor && last.state && *last.state
                           && region_->defaults().is_default(*type.schema, **last.state);
   turn_.prepare(last.end, [&] { return std::move(last.state); });
   if (is_default)
