@@ -1,5 +1,6 @@
 #include "actors/serialization/json_writer.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -10,7 +11,9 @@
 #include <caf/sec.hpp>
 #include <caf/serializer.hpp>
 
+#include "actors/caf_0_17/serialization/bit_vector_finder.hpp"
 #include "actors/serialization/json_builder.hpp"
+#include "actors/serialization/state_codec.hpp"
 #include "caf_gossip/for_each_value.hpp"
 #include "caf_gossip/std_optional.hpp"
 #include "seam/errors.hpp"
@@ -22,103 +25,113 @@ namespace {
 /// Cheaper than a `dynamic_cast` for each optional of each message.
 thread_local const caf::serializer* active_json_sink = nullptr;
 
-/// CAF passes a `std::vector<bool>` as a list that never ends. Unless that is empty, it holds one
-/// list of bytes. Other values can begin alike, so only a second attempt assumes bit vectors.
-class positional_writer final : public for_each_value<caf::serializer, positional_writer> {
+/// `writes_json` holds for it.
+class json_sink : public caf::serializer {
 public:
-  explicit positional_writer(bool assumes_bit_vectors)
-      : assumes_bit_vectors_(assumes_bit_vectors), outer_(std::exchange(active_json_sink, this)) {}
-  ~positional_writer() override { active_json_sink = outer_; }
+  json_sink() : outer_(std::exchange(active_json_sink, this)) {}
+  ~json_sink() override { active_json_sink = outer_; }
+
+private:
+  const caf::serializer* const outer_;
+};
+
+class structure_recorder final : public for_each_value<json_sink, structure_recorder> {
+public:
+  caf::error begin_object(std::uint16_t&, std::string&) override {
+    finder.begin_object();
+    return {};
+  }
+  caf::error end_object() override {
+    finder.end_object();
+    return {};
+  }
+  caf::error begin_sequence(std::size_t& size) override {
+    finder.begin_list(size);
+    return {};
+  }
+  caf::error end_sequence() override {
+    finder.end_list();
+    return {};
+  }
+  caf::error apply_raw(std::size_t size, void* data) override {
+    finder.add_bytes({static_cast<const char*>(data), size});
+    return {};
+  }
+  template <class T>
+  caf::error pass_on(T&) {
+    finder.add_value();
+    return {};
+  }
+
+  bit_vector_finder finder;
+};
+
+/// Fails for a value with a bit vector that it was not given.
+class positional_writer final : public for_each_value<json_sink, positional_writer> {
+public:
+  explicit positional_writer(bit_vector_finder::list_numbers bit_vectors = {})
+      : bit_vectors_(std::move(bit_vectors)) {}
 
   expected<std::string> run(const value_writer& write) {
     json_.begin();
     if (const auto failure = write(*this); failure && !json_.has_failed())
       return fail(errc::invalid_argument, "its `inspect` has failed: " + compat::render(failure));
-    before_value();
     json_.end_array();
     return json_.finish();
   }
 
-  caf::error begin_object(std::uint16_t&, std::string&) override {
-    before_value();
-    return checked(json_.begin());
-  }
-
-  caf::error end_object() override {
-    before_value();
-    return checked(json_.end_value());
-  }
+  caf::error begin_object(std::uint16_t&, std::string&) override { return end_call(json_.begin()); }
+  caf::error end_object() override { return end_call(json_.end_value()); }
 
   caf::error begin_sequence(std::size_t& size) override {
-    end_empty_bit_vector();
-    sizes_.push_back(size);
-    ++fresh_lists_;
-    return checked(json_.begin());
+    if (std::ranges::binary_search(bit_vectors_, lists_++)) {
+      bits_ = size; // The list of bytes that follows becomes the array.
+      return end_call(size > 0 || (json_.begin() && json_.end_array()));
+    }
+    sizes_.push_back(bits_ > 0 ? bits_ : size);
+    auto outcome = end_call(json_.begin());
+    is_at_list_start_ = true;
+    return outcome;
   }
 
   caf::error end_sequence() override {
-    end_list();
-    if (std::exchange(is_in_bit_vector_, false)) {
+    json_.end_array(sizes_.empty() ? 0 : sizes_.back());
+    if (!sizes_.empty())
       sizes_.pop_back();
-      json_.end_value();
-    }
-    return checked(!json_.has_failed());
+    return end_call(!json_.has_failed());
   }
 
   caf::error apply_raw(std::size_t size, void* data) override {
     const std::string_view bytes{static_cast<const char*>(data), size};
-    const bool is_list = fresh_lists_ > 0 && size > 0 && sizes_.back() == size;
-    is_in_bit_vector_ = assumes_bit_vectors_ && is_list && fresh_lists_ > 1
-                        && (sizes_[sizes_.size() - 2] + 7) / 8 == size;
-    before_value();
-    if (!is_list)
-      return checked(json_.add_bytes(bytes));
-    if (is_in_bit_vector_)
-      sizes_.back() = sizes_[sizes_.size() - 2];
+    const bool has_bits = std::exchange(bits_, 0) > 0;
+    if (!is_at_list_start_ || size != (has_bits ? (sizes_.back() + 7) / 8 : sizes_.back()))
+      return end_call(json_.add_bytes(bytes));
     for (std::size_t index = 0; index < sizes_.back() && !json_.has_failed(); ++index) {
-      const unsigned byte =
-          static_cast<unsigned char>(bytes[is_in_bit_vector_ ? index / 8 : index]);
-      json_.add(is_in_bit_vector_ ? (byte >> (index % 8)) & 1U : byte);
+      const unsigned byte = static_cast<unsigned char>(bytes[has_bits ? index / 8 : index]);
+      json_.add(has_bits ? (byte >> (index % 8)) & 1U : byte);
     }
-    return checked(!json_.has_failed());
+    return end_call(!json_.has_failed());
   }
 
   template <class T>
   caf::error pass_on(T& value) {
-    before_value();
-    return checked(json_.add(value));
+    return end_call(json_.add(value));
   }
 
 private:
-  static caf::error checked(bool is_done) {
+  caf::error end_call(bool is_done) {
+    is_at_list_start_ = false;
     return is_done ? caf::error{} : caf::error{caf::sec::end_of_stream};
   }
 
-  void end_list() {
-    json_.end_array(sizes_.empty() ? 0 : sizes_.back());
-    if (!sizes_.empty())
-      sizes_.pop_back();
-    fresh_lists_ = 0;
-  }
-
-  void end_empty_bit_vector() {
-    if (fresh_lists_ > 0 && sizes_.back() == 0)
-      end_list();
-  }
-
-  void before_value() {
-    end_empty_bit_vector();
-    fresh_lists_ = 0;
-  }
-
-  const bool assumes_bit_vectors_;
-  const caf::serializer* const outer_;
+  const bit_vector_finder::list_numbers bit_vectors_;
   json_builder json_;
   /// Of the open lists.
   std::vector<std::size_t> sizes_;
-  /// The innermost lists that have no value yet.
-  std::size_t fresh_lists_ = 0;
-  bool is_in_bit_vector_ = false;
+  std::size_t lists_ = 0;
+  /// The size of the bit vector whose bytes come next, or 0.
+  std::size_t bits_ = 0;
+  bool is_at_list_start_ = false;
 };
 
 } // namespace
@@ -132,9 +145,20 @@ bool json_has_names() {
 }
 
 expected<std::string> write_json(const value_writer& write) {
-  if (auto json = positional_writer{false}.run(write))
+  auto json = positional_writer{}.run(write);
+  if (json)
     return json;
-  return positional_writer{true}.run(write);
+  // The recorder has no limits of its own for the size and the depth.
+  if (const auto saved = save_state(write); !saved || saved->bytes.size() > json_builder::bytes_max)
+    return json;
+  structure_recorder recorder;
+  if (write(recorder))
+    return json;
+  if (auto bit_vectors = recorder.finder.find())
+    return bit_vectors->empty() ? json : positional_writer{std::move(*bit_vectors)}.run(write);
+  return fail(errc::invalid_argument,
+              "CAF 0.17 does not mark the end of a std::vector<bool>, which makes this state "
+              "ambiguous; within a container, use std::vector<std::uint8_t>");
 }
 
 } // namespace caf_gossip::detail

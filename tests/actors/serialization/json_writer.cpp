@@ -72,6 +72,30 @@ BOOST_AUTO_TEST_CASE(keeps_the_structure) {
              == by_version("[[],[1,0],7,[]]", "[[],[true,false],7,[]]"));
 }
 
+BOOST_AUTO_TEST_CASE(finds_bit_vectors_within_containers) {
+  using bits = std::vector<bool>;
+  using rows = std::vector<bits>;
+  const std::vector<int> empty;
+  BOOST_TEST(json_of(rows(1), 7) == "[[[]],7]");
+  BOOST_TEST(json_of(empty, rows{{true}, {}}, empty)
+             == by_version("[[],[[1],[]],[]]", "[[],[[true],[]],[]]"));
+  BOOST_TEST(json_of(std::map<int, bits>{{1, {}}, {2, {}}}, 7)
+             == by_version("[[[1,[]],[2,[]]],7]", R"([{"1":[],"2":[]},7])"));
+  BOOST_TEST(json_of(std::vector<std::vector<std::uint8_t>>{{1}}, bits{false}, rows(1))
+             == by_version("[[[1]],[0],[[]]]", "[[[1]],[false],[[]]]"));
+  BOOST_TEST(json_of(std::vector<std::vector<int>>(1), rows(1)) == "[[[]],[[]]]");
+  BOOST_TEST(json_of(bits{true}, empty) == by_version("[[1],[]]", "[[true],[]]"));
+  BOOST_TEST(json_of(std::vector<rows>(1000, rows(2)), 7).ends_with("[[],[]],[[],[]]],7]"));
+  BOOST_TEST(json_of(rows(1000, bits(9)), empty).ends_with(by_version("0]],[]]", "false]],[]]")));
+}
+
+BOOST_AUTO_TEST_CASE(refuses_ambiguous_bit_vectors) {
+  using element = std::pair<std::vector<int>, std::vector<bool>>;
+  const auto start = by_version("CAF 0.17 does not mark", "[[[[");
+  for (const std::size_t size : {1U, 1000U})
+    BOOST_TEST(json_of(std::vector(size, std::vector<element>(1)), 7).starts_with(start));
+}
+
 BOOST_AUTO_TEST_CASE(limits_size_and_depth) {
   for (const std::size_t excess : {0U, 1U}) {
     json_builder large;
