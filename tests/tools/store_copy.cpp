@@ -14,6 +14,7 @@
 #include "caf_gossip/postgres_store.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "tests/support/conditional_stores.hpp"
+#include "tests/support/json_checks.hpp"
 #include "tests/support/postgres/servers.hpp"
 #include "tests/support/sqlite_client.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -160,6 +161,40 @@ BOOST_AUTO_TEST_CASE(resumes_and_keeps_hosts_out_meanwhile) {
   BOOST_TEST(copy("--retries 1") == "");
   BOOST_TEST((mentions(output, "retrying") && mentions(output, "14 of 14 rows (100 %)")), output);
   BOOST_CHECK(contents_of(*target()) == contents_of(*source()));
+}
+
+BOOST_AUTO_TEST_CASE(leaves_the_json_to_the_backfill) {
+  {
+    json_checks file{[&] { return sqlite_store::open(path); }, nullptr};
+    BOOST_REQUIRE(source()->enable_erasure("user"));
+    for (const auto* key : {"kept", "changed", "deleted"})
+      file.put(*file.store, key, "1");
+    file.put(*file.older, "changed", "2");
+    file.put(*file.store, "deleted", "");
+  }
+  for (const bool has_view : {false, true}) {
+    server.sql("SET client_min_messages = error; DROP SCHEMA public CASCADE; CREATE SCHEMA public");
+    if (has_view)
+      BOOST_REQUIRE(dynamic_cast<postgres_store&>(*target()).prepare_json());
+    BOOST_TEST_REQUIRE(copy() == "");
+    json_checks database{[&] { return open_target(); },
+                         [&](const std::string& sql) { return server.sql(sql); }};
+    BOOST_TEST(database.count("state IS NULL") == "2");
+    database.run_pass();
+    BOOST_TEST(database.text_of("kept") + database.text_of("changed") == "12");
+    BOOST_TEST(database.count("true") == "2");
+  }
+  BOOST_TEST(sqlite_client{path}.run("SELECT id FROM caf_gossip_json WHERE state NOT NULL")
+             == "kept");
+}
+
+BOOST_AUTO_TEST_CASE(does_not_report_a_copy_whose_rows_are_gone) {
+  populate(*source());
+  BOOST_TEST_REQUIRE(copy() == "");
+  for (const auto* removal : {"TRUNCATE caf_gossip_states", "DROP TABLE caf_gossip_states"}) {
+    server.sql(removal);
+    BOOST_TEST(mentions(copy(), "its entities have been removed"), output);
+  }
 }
 
 BOOST_AUTO_TEST_CASE(ends_a_batch_at_its_byte_limit) {

@@ -167,8 +167,12 @@ std::optional<copy_checkpoint> postgres_target::connect() {
   return copy_checkpoint{found.number(0, 0), found.number(0, 1), found.number(0, 2) != 0};
 }
 
+bool postgres_target::has_entities() {
+  return has_rows("SELECT FROM caf_gossip_states LIMIT 1");
+}
+
 void postgres_target::begin(const source_summary& source) {
-  if (has_rows("SELECT FROM caf_gossip_states LIMIT 1"))
+  if (has_entities())
     refuse("it already contains entities; copy into an empty database or schema");
   if (has_rows("SELECT FROM caf_gossip_leases WHERE expires > clock_timestamp() LIMIT 1"))
     refuse("hosts are using it; stop them, and wait until their leases expire (usually 30 s)");

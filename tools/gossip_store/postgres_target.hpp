@@ -34,6 +34,9 @@ public:
   /// Must precede the other calls, also after a failure. Returns nothing if no copy has begun.
   std::optional<copy_checkpoint> connect();
 
+  /// Tombstones count too.
+  [[nodiscard]] bool has_entities();
+
   /// Creates the tables. Fails if the database has entities or hosts.
   void begin(const source_summary& source);
   /// Deletes the rows of an unfinished copy.

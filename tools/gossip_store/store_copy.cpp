@@ -70,6 +70,9 @@ private:
   copy_checkpoint starting_point(const std::optional<copy_checkpoint>& found) {
     if (!found)
       target_.begin(summary_);
+    else if (found->is_complete && summary_.count(row_kind::state) > 0 && !target_.has_entities())
+      target_.refuse("an earlier copy was complete, but its entities have been removed; drop all "
+                     "caf_gossip tables, including caf_gossip_copy, and copy again");
     else if (found->digest == summary_.digest && !must_restart_)
       return *found;
     else if (found->is_complete)
