@@ -63,4 +63,10 @@ bool is_field_version(std::uint32_t version) {
   return set.versions.contains(version);
 }
 
+std::uint32_t highest_field_version() {
+  auto& set = field_version_set::instance();
+  const std::lock_guard guard{set.mutex};
+  return set.versions.empty() ? 0 : *set.versions.rbegin();
+}
+
 } // namespace caf_gossip

@@ -28,5 +28,7 @@ private:
 
 /// Does any type of this program have a field that was added in this version?
 [[nodiscard]] bool is_field_version(std::uint32_t version);
+/// The highest such version, or 0.
+[[nodiscard]] std::uint32_t highest_field_version();
 
 } // namespace caf_gossip

@@ -1,6 +1,7 @@
 #include "actors/stores/json_backfill.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "actors/serialization/json_builder.hpp"
@@ -8,29 +9,39 @@
 namespace caf_gossip::detail {
 
 json_backfill::json_backfill(conditional_store& store, std::string type,
-                             const json_renderer& renderer)
+                             const json_renderer& renderer, std::int64_t format_max)
     : store_(store),
       json_(dynamic_cast<json_store&>(store)),
       type_(std::move(type)),
-      renderer_(renderer) {}
+      renderer_(renderer),
+      sought_format_(format_max) {}
 
 expected<std::chrono::milliseconds> json_backfill::step() {
-  const auto page = (is_prepared_ ? expected<void>{} : json_.prepare_json()).and_then([&] {
+  const auto page = (pass_.is_prepared ? expected<void>{} : json_.prepare_json()).and_then([&] {
     return json_.list_json(type_, pass_.after, page_rows);
   });
-  is_prepared_ = false;
+  pass_.is_prepared = false;
   if (!page)
     return tl::unexpected<error>{page.error()};
   if (!pass_.after && !page->empty())
     update_format(*page);
-  if (const auto filled = fill(select(*page)); !filled)
+  const auto selected = select(*page);
+  if (const auto filled = fill(selected); !filled) {
+    pass_.has_failed = true;
     return tl::unexpected<error>{filled.error()};
+  }
+  const bool has_work =
+      std::ranges::any_of(selected, [&](const auto& row) { return row.format < format_; });
+  pass_.has_found_work |= has_work;
   if (page->size() == page_rows || (!page->empty() && pass_.after != page->back().key)) {
-    is_prepared_ = true;
-    return page_pause;
+    pass_.is_prepared = true;
+    return page_pause + idle_pause_per_row * (has_work ? 0 : std::ssize(selected));
   }
   const auto ended = std::exchange(pass_, {});
-  return pass_pause + idle_pause_per_row * (ended.has_found_work ? 0 : ended.rows);
+  if (!ended.has_failed)
+    sought_format_ = 0;
+  return pass_pause
+         + idle_pause_per_row * (ended.has_found_work || ended.has_failed ? 0 : ended.rows);
 }
 
 void json_backfill::update_format(std::span<const json_status> page) {
@@ -39,31 +50,37 @@ void json_backfill::update_format(std::span<const json_status> page) {
     format_ = renderer_(key, rows->front().state).format;
 }
 
-std::vector<std::string> json_backfill::select(std::span<const json_status> page) {
-  std::vector<std::string> keys;
+std::vector<json_status> json_backfill::select(std::span<const json_status> page) {
+  std::vector<json_status> selected;
   std::size_t bytes = 0;
   for (const auto& row : page) {
-    if (row.format < format_) {
-      if (bytes += row.state_bytes; bytes > page_bytes && !keys.empty())
+    if (row.format < format_ || format_ < sought_format_) {
+      if (bytes += row.state_bytes; bytes > page_bytes && !selected.empty())
         break;
-      keys.push_back(row.key);
-      pass_.has_found_work = true;
+      selected.push_back(row);
     }
     pass_.after = row.key;
     ++pass_.rows;
   }
-  return keys;
+  return selected;
 }
 
-expected<void> json_backfill::fill(const std::vector<std::string>& keys) {
-  if (keys.empty())
+expected<void> json_backfill::fill(std::span<const json_status> selected) {
+  if (selected.empty())
     return {};
+  std::vector<std::string> keys(selected.size());
+  std::ranges::transform(selected, keys.begin(), &json_status::key);
   return store_.load_rows(type_, keys).and_then([&](const std::vector<stored_state>& rows) {
     std::vector<json_update> updates;
-    for (std::size_t index = 0; index < keys.size(); ++index)
-      if (const auto& row = rows[index]; !row.state.empty())
-        updates.push_back({keys[index], row.tag, renderer_(keys[index], row.state)});
-    const auto done = json_.update_json(type_, updates);
+    for (std::size_t index = 0; index < keys.size(); ++index) {
+      if (rows[index].state.empty())
+        continue;
+      auto rendered = renderer_(keys[index], rows[index].state);
+      format_ = std::max(format_, rendered.format);
+      if (selected[index].format < rendered.format)
+        updates.push_back({keys[index], rows[index].tag, std::move(rendered)});
+    }
+    const auto done = updates.empty() ? expected<void>{} : json_.update_json(type_, updates);
     return !done && done.error().code == errc::invalid_argument ? write_singly(updates) : done;
   });
 }

@@ -1,5 +1,6 @@
 // Ids as text and states as JSON in an SQLite file.
 #include <string>
+#include <string_view>
 
 #include <boost/test/unit_test.hpp>
 
@@ -30,6 +31,24 @@ BOOST_AUTO_TEST_CASE(follows_each_write_and_deletion) {
 
 BOOST_AUTO_TEST_CASE(is_backfilled) {
   checks.check_backfill();
+}
+
+BOOST_AUTO_TEST_CASE(is_searched_once_for_a_higher_format) {
+  for (const auto* key : {"a", "b", "c"})
+    checks.put(*checks.store, key, "x");
+  std::string rendered;
+  const detail::json_renderer renderer = [&](const std::string& key, std::string_view record) {
+    rendered += key;
+    return checks.renderer(key, record);
+  };
+  for (const int format_max : {1, 3}) {
+    detail::json_backfill backfill{*checks.store, "user", renderer, format_max};
+    for (int pass = 0; pass < 2; ++pass) {
+      BOOST_REQUIRE(backfill.step());
+      rendered += ' ';
+    }
+  }
+  BOOST_TEST(rendered == "a a aabc a ");
 }
 
 BOOST_AUTO_TEST_CASE(can_have_an_index) {

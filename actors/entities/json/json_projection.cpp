@@ -12,6 +12,7 @@
 #include "actors/entities/json/state_json.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/messages.hpp"
+#include "actors/serialization/added_fields.hpp"
 #include "actors/serialization/json_builder.hpp"
 #include "actors/serialization/json_writer.hpp"
 #include "actors/type_ids.hpp"
@@ -25,6 +26,11 @@ namespace {
 /// A host with a wrong key type would write wrong ids, so the backfill waits for the admission.
 constexpr std::chrono::milliseconds backfill_admission_poll{250};
 
+/// It also rises with the move to a CAF that has names.
+std::int64_t json_format_of(std::uint32_t version) {
+  return 2 * std::int64_t{version} + (json_has_names() ? 2 : 1);
+}
+
 /// `version` is the highest of `state_version` and of the added fields in any rendered state.
 json_row render_json_row(shard_region& region, std::atomic<std::uint32_t>& version,
                          const std::string& key, std::string_view record) {
@@ -37,8 +43,7 @@ json_row render_json_row(shard_region& region, std::atomic<std::uint32_t>& versi
     row.problem = to_database_text(json.error().text);
   for (auto known = version.load(); known < all_fields.highest_present;)
     version.compare_exchange_weak(known, all_fields.highest_present);
-  // It also rises with the move to a CAF that has names.
-  row.format = 2 * std::int64_t{version.load()} + (json_has_names() ? 2 : 1);
+  row.format = json_format_of(version.load());
   return row;
 }
 
@@ -66,7 +71,8 @@ json_projection::json_projection(shard_region& region, std::shared_ptr<entity_st
       store_(std::move(store)),
       renderers_(dynamic_cast<json_store&>(*store_).renderers()),
       renderer_(make_json_renderer(region)),
-      backfill_(dynamic_cast<conditional_store&>(*store_), region.name(), renderer_) {
+      backfill_(dynamic_cast<conditional_store&>(*store_), region.name(), renderer_,
+                json_format_of(highest_field_version())) {
   renderers_.add(region.name(), renderer_);
 }
 

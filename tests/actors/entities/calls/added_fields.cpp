@@ -1,5 +1,6 @@
 // A field of `added_in` in a rolling upgrade, in transactions and in the values of a map.
 #include <string>
+#include <vector>
 
 #include <boost/test/unit_test.hpp>
 
@@ -35,6 +36,11 @@ caf::behavior make_credit_account(caf::stateful_actor<credit_ledger>* self, int)
             map.set(1, {before.balance, credit});
             return before.balance + before.credit;
           }};
+}
+
+template <class Entry>
+caf::behavior make_journal(caf::stateful_actor<std::vector<Entry>>*, int) {
+  return {[](int amount) { return amount; }};
 }
 
 struct upgraded_bank : bank_nodes {
@@ -116,6 +122,19 @@ BOOST_AUTO_TEST_CASE(reach_the_json_of_entities_that_stay_passivated) {
   BOOST_TEST(!mentions(sql("SELECT state FROM caf_gossip_json"), "100"));
   add_new_host();
   BOOST_TEST(mentions(sql("SELECT state FROM caf_gossip_json"), "100"));
+}
+
+BOOST_AUTO_TEST_CASE(reach_the_json_from_within_a_container) {
+  options.store_json = true;
+  BOOST_REQUIRE(options.store->save_all(
+      "journal", {{{0, 0, 0, 1}, std::string(1, '\0')}, {{0, 0, 0, 2}, {1, 0, 0, 0, 5}}}));
+  const auto json_with = [&](auto make) {
+    BOOST_REQUIRE(add_node().facade().template entities<int>("journal", make, options));
+    world.advance(1s);
+    return sql("SELECT state FROM caf_gossip_json WHERE id = '2'");
+  };
+  BOOST_TEST(mentions(json_with(make_journal<ledger>), "5"));
+  BOOST_TEST(mentions(json_with(make_journal<credit_ledger>), "100"));
 }
 
 BOOST_AUTO_TEST_SUITE_END()
