@@ -39,6 +39,8 @@ def check(command, macro):
 
 def main(cxx, *directories):
     command = [cxx, "-std=c++20", *(f"-isystem{directory}" for directory in directories)]
+    if "clang" in subprocess.check_output([cxx, "--version"], text=True):
+        command.append("-ferror-limit=0")  # It would stop after 20 errors.
     return any([check(command, macro) for macro in ("RIGHT_USES", "WRONG_USES", "MISSING_INCLUDE")])
 
 
