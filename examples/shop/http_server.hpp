@@ -3,13 +3,10 @@
 
 #include <chrono>
 #include <functional>
+#include <iostream>
 #include <list>
-#include <optional>
 #include <utility>
 
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/post.hpp>
 #include <boost/asio/signal_set.hpp>
 #include <boost/beast/core.hpp>
 #include <boost/beast/http.hpp>
@@ -41,11 +38,12 @@ public:
 private:
   void read() {
     buffer_.clear();
+    request_ = {};
     stream_.expires_after(client_timeout);
-    http::async_read(stream_, buffer_, parser_.emplace(), [this](auto failed, auto) {
+    http::async_read(stream_, buffer_, request_, [this](auto failed, auto) {
       if (failed) // Beast limits the header to 8 KiB and the body to 1 MiB.
         return write(http::status::bad_request, {{"error", failed.message()}});
-      handle_(parser_->get(), [this](http::status status, const json& body) {
+      handle_(request_, [this](http::status status, const json& body) {
         asio::post(work_.get_executor(), [this, status, body] { write(status, body); });
       });
     });
@@ -66,12 +64,12 @@ private:
   handler handle_;
   boost::beast::tcp_stream stream_;
   boost::beast::flat_buffer buffer_;
-  std::optional<http::request_parser<http::string_body>> parser_;
+  request request_;
   http::response<http::string_body> response_;
 };
 
 /// Serves until SIGTERM or SIGINT, and then completes the requests in flight.
-void serve(const asio::ip::tcp::endpoint& address, const handler& handle, auto on_listening) {
+inline void serve(const asio::ip::tcp::endpoint& address, const handler& handle) {
   asio::io_context io;
   asio::ip::tcp::acceptor acceptor{io, address};
   asio::signal_set signals{io, SIGTERM, SIGINT};
@@ -79,7 +77,7 @@ void serve(const asio::ip::tcp::endpoint& address, const handler& handle, auto o
   std::list<connection> connections;
   while (connections.size() < 256) // Further clients wait in the kernel's backlog.
     connections.emplace_back(io, acceptor, handle).accept();
-  on_listening(acceptor.local_endpoint());
+  std::cout << "serving http://" << acceptor.local_endpoint() << std::endl;
   io.run();
 }
 

@@ -116,11 +116,9 @@ int caf_main(caf::actor_system& sys, const config& cfg) {
       cfg.reservation_seconds * 1s);
   or_throw(node.start());
   or_throw(node.await_joined(60s));
+  std::cout << "ready at " << to_string(node.self().address) << '\n';
   web::serve({web::asio::ip::make_address(cfg.http_host), cfg.http_port},
-             std::bind_front(shop::route, app), [&](const auto& address) {
-               std::cout << "ready at " << to_string(node.self().address) << "\nserving http://"
-                         << address << std::endl;
-             });
+             std::bind_front(shop::route, app));
   return 0;
 }
 
