@@ -84,13 +84,13 @@ std::shared_ptr<detail::pending_response> test_cluster::send_request(const any_a
   const auto request_id = caf::make_message_id(1);
   const auto requester = function_actor::make(
       target->get()->home_system(), [weak = std::weak_ptr{pending}](caf::mailbox_element& element) {
-        if (const auto open = weak.lock(); open && !open->response && element.mid.is_response())
-          open->response = compat::take_content(element);
+        if (const auto call = weak.lock(); call && !call->response && element.mid.is_response())
+          call->response = compat::take_content(element);
       });
-  pending->await = [this, requester](detail::pending_response& open) {
+  pending->await = [this, requester](detail::pending_response& call) {
     const auto limit = impl_->options().request_timeout;
-    if (!advance_until([&] { return open.response.has_value(); }, limit))
-      open.response =
+    if (!advance_until([&] { return call.response.has_value(); }, limit))
+      call.response =
           caf::make_message(to_caf({errc::timeout, "no response within the request_timeout of "
                                                        + caf::deep_to_string(limit)}));
   };
@@ -143,7 +143,7 @@ bool test_cluster::has_activation(const any_actor& type, const caf::message& id)
   return is_found;
 }
 
-void test_cluster::end_activation(const any_actor& type, const caf::message& id) {
+void test_cluster::passivate_entity(const any_actor& type, const caf::message& id) {
   const selected_entity target{type, id};
   run();
   target.visit(
@@ -213,7 +213,7 @@ node_id test_cluster::add_host() {
   return host.name;
 }
 
-// -- faults that last -----------------------------------------------------------------------------
+// -- store and network ----------------------------------------------------------------------------
 
 void test_cluster::fail_store(store_fault fault) {
   impl_->set_store_fault(nullptr, fault);
@@ -229,6 +229,10 @@ void test_cluster::heal_store() {
 
 std::shared_ptr<entity_store> test_cluster::store() const {
   return impl_->database().store();
+}
+
+std::vector<std::vector<std::string>> test_cluster::query(const std::string& sql) {
+  return impl_->database().query(sql);
 }
 
 void test_cluster::partition(const std::vector<node_id>& side) {

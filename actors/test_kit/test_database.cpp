@@ -122,7 +122,7 @@ public:
   }
   /// Succeeds during an outage too, so that a test can start a host then.
   expected<void> prepare_json() override { return store_->prepare_json(); }
-  [[nodiscard]] json_renderers& renderers() override { return store_->renderers(); }
+  [[nodiscard]] json_renderers& renderers() override { return renderers_; }
   expected<std::vector<json_status>> list_json(const std::string& type,
                                                const std::optional<std::string>& after,
                                                std::size_t limit) override {
@@ -141,7 +141,10 @@ private:
 
   template <class Write>
   std::vector<write_result> write(std::size_t count, const Write& apply) {
+    // All hosts share the store, but each renders the JSON of its writes with its own code.
+    renderers_.swap(store_->renderers());
     auto results = is_down() ? std::vector<write_result>{} : apply();
+    renderers_.swap(store_->renderers());
     if (hooks_.fault())
       results.assign(count, {write_status::unknown, outage_text});
     return results;
@@ -149,6 +152,7 @@ private:
 
   const std::shared_ptr<sqlite_store> store_;
   const connection_hooks hooks_;
+  json_renderers renderers_;
 };
 
 } // namespace
@@ -165,6 +169,22 @@ std::shared_ptr<entity_store> test_database::store() const {
 
 std::shared_ptr<entity_store> test_database::connect(connection_hooks hooks) const {
   return std::make_shared<faulty_connection>(store_, std::move(hooks));
+}
+
+std::vector<std::vector<std::string>> test_database::query(const std::string& sql) {
+  // As a subquery, a write or a second statement is a syntax error.
+  const auto select = sql.substr(0, sql.find_last_not_of("; \t\r\n") + 1);
+  const auto& statement = *queries_.insert("SELECT * FROM (" + select + "\n)").first;
+  std::vector<std::vector<std::string>> rows;
+  const auto scanned = store_->database_.scan(statement.c_str(), {}, [&](sqlite_impl::row&& row) {
+    auto& values = rows.emplace_back();
+    for (auto& column : row)
+      values.push_back(std::move(column.bytes));
+    return true;
+  });
+  if (!scanned)
+    throw test_failure{scanned.error().message + "; expected one valid SELECT, got: " + sql};
+  return rows;
 }
 
 } // namespace caf_gossip::detail

@@ -6,6 +6,9 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
+#include <string>
+#include <vector>
 
 #include "caf_gossip/entity_store.hpp"
 
@@ -17,9 +20,9 @@ enum class store_fault : std::uint8_t;
 namespace caf_gossip::detail {
 
 struct connection_hooks {
-  /// Is asked before each call.
+  /// Is checked before each call.
   std::function<std::optional<store_fault>()> fault;
-  /// A singleton asks for a lease of this duration.
+  /// A singleton requests a lease of this duration.
   std::function<void(std::chrono::milliseconds)> on_lease;
 };
 
@@ -29,8 +32,11 @@ public:
 
   [[nodiscard]] std::shared_ptr<entity_store> store() const;
   [[nodiscard]] std::shared_ptr<entity_store> connect(connection_hooks hooks) const;
+  [[nodiscard]] std::vector<std::vector<std::string>> query(const std::string& sql);
 
 private:
+  /// The store caches prepared statements by the address of their text.
+  std::set<std::string> queries_;
   std::shared_ptr<sqlite_store> store_;
 };
 

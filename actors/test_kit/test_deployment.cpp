@@ -89,6 +89,9 @@ void test_deployment::launch(machine& target) {
     if (const auto started = process.facade().start();
         !started && started.error().code != errc::already_started)
       throw test_failure{target.name + " cannot start: " + started.error().text};
+  } catch (const tl::bad_expected_access<error>& failure) { // Its own text names no cause.
+    process.kill();
+    throw test_failure{target.name + " cannot start: " + failure.error().text};
   } catch (...) {
     process.kill();
     throw;

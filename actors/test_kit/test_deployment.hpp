@@ -36,7 +36,7 @@ public:
   ~test_deployment() override;
 
   [[nodiscard]] const test_options& options() const { return options_; }
-  [[nodiscard]] const test_database& database() const { return database_; }
+  [[nodiscard]] test_database& database() { return database_; }
   [[nodiscard]] std::chrono::system_clock::time_point time_of_day() const;
 
   [[nodiscard]] machine& caller() { return machines_.front(); }

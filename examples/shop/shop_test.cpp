@@ -15,8 +15,8 @@ void start_host(caf_gossip::cluster& node, const std::shared_ptr<caf_gossip::ent
 
 /// Five books are in stock, and two are in Anna's cart.
 struct fixture {
-  caf_gossip::test_cluster kit{start_host,
-                               {.configure = caf_gossip::register_types<caf::id_block::shop>}};
+  caf_gossip::test_cluster kit{
+      start_host, {.configure = caf_gossip::compat::add_id_block<caf::id_block::shop>}};
   service app{kit.entities<std::string, cart_actor>("cart"),
               kit.entities<std::string, stock_actor>("stock"),
               kit.entities<std::string, order_actor>("order"),

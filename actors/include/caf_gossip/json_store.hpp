@@ -46,6 +46,11 @@ public:
     std::erase_if(renderers_, [&](const auto& entry) { return entry.second == &renderer; });
   }
 
+  void swap(json_renderers& other) noexcept {
+    const std::scoped_lock guard{mutex_, other.mutex_};
+    renderers_.swap(other.renderers_);
+  }
+
   /// Returns nothing for a deletion, and for a type without a renderer. It runs code of the
   /// program, so the caller must hold no lock.
   [[nodiscard]] std::optional<json_row> render(std::string_view type,

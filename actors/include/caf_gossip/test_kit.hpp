@@ -19,37 +19,24 @@
 
 #include "caf_gossip/any_actor.hpp"
 #include "caf_gossip/base/errc.hpp"
-#include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/entity_store.hpp"
+#include "caf_gossip/portable.hpp"
 #include "caf_gossip/test_response.hpp"
 #include "caf_gossip/transaction.hpp"
-
-#if CAF_GOSSIP_CAF_1
-#  include <caf/init_global_meta_objects.hpp>
-#endif
 
 namespace caf_gossip {
 
 struct test_options {
   /// The hosts are named "host-1", "host-2" and so on.
   std::size_t hosts = 2;
-  /// Registers types and changes settings, before each start of a node.
+  /// Registers types and changes settings, before each start of a node. For types alone, pass
+  /// `compat::add_id_block<caf::id_block::my_block>`.
   std::function<void(caf::actor_system_config&)> configure{};
   /// How far waiting for a response may advance the clock. The default exceeds `retry_for`.
   caf::timespan request_timeout = std::chrono::minutes{1};
 };
-
-/// For `test_options::configure`: `register_types<caf::id_block::my_block>`.
-template <class... IdBlocks>
-void register_types([[maybe_unused]] caf::actor_system_config& cfg) {
-#if CAF_GOSSIP_CAF_1
-  (caf::init_global_meta_objects<IdBlocks>(), ...);
-#else
-  (cfg.add_message_types<IdBlocks>(), ...);
-#endif
-}
 
 enum class store_fault : std::uint8_t {
   /// Every call fails, and changes nothing.
@@ -169,10 +156,10 @@ public:
   [[nodiscard]] bool is_active(const any_actor& type, const Key& id) {
     return has_activation(type, caf::make_message(id, entity_ends{}));
   }
-  /// Ends the activation, if any, as `idle` would. Throws if the entity awaits a response.
+  /// Terminates the activation, if any, as `idle` would. Throws if the entity awaits a response.
   template <class Key>
   void passivate(const any_actor& type, const Key& id) {
-    end_activation(type, caf::make_message(id, entity_ends{}));
+    passivate_entity(type, caf::make_message(id, entity_ends{}));
   }
 
   // -- hosts --------------------------------------------------------------------------------------
@@ -195,7 +182,7 @@ public:
   void restart_all();
   node_id add_host();
 
-  // -- faults that last ---------------------------------------------------------------------------
+  // -- store and network --------------------------------------------------------------------------
 
   /// For all hosts, including later ones, or for one host.
   void fail_store(store_fault fault = store_fault::unavailable);
@@ -203,6 +190,8 @@ public:
   void heal_store();
   /// The database itself, which never fails.
   [[nodiscard]] std::shared_ptr<entity_store> store() const;
+  /// Runs one SELECT on the database, and returns its rows as text. NULL is an empty string.
+  [[nodiscard]] std::vector<std::vector<std::string>> query(const std::string& sql);
 
   /// Cuts the network between these hosts and all other nodes. They still reach the store.
   void partition(const std::vector<node_id>& side);
@@ -216,7 +205,7 @@ private:
   void send_message(const any_actor& receiver, const caf::message& content);
   node_id owner_of(const any_actor& type, const caf::message& id);
   bool has_activation(const any_actor& type, const caf::message& id);
-  void end_activation(const any_actor& type, const caf::message& id);
+  void passivate_entity(const any_actor& type, const caf::message& id);
 
   std::unique_ptr<impl> impl_;
 };

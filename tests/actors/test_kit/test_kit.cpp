@@ -250,6 +250,21 @@ BOOST_FIXTURE_TEST_CASE(a_host_restarts_with_other_code, small_bank) {
   BOOST_TEST(nodes.owner(counters, "anna") == "host-1");
 }
 
+BOOST_AUTO_TEST_CASE(each_host_stores_json_with_its_own_code) {
+  using rows = std::vector<std::vector<std::string>>;
+  // CAF 0.17 writes an array.
+  const std::string select = "SELECT id, trim(state, '[]') FROM caf_gossip_json;";
+  bank site{{.store_json = true}, true, {.hosts = 1}};
+  site.add(1, 5);
+  BOOST_CHECK((site.nodes.query(select) == rows{{"1", "5"}}));
+  for (const bool keeps_json : {false, true}) {
+    site.options.store_json = keeps_json;
+    site.nodes.restart_all();
+    site.add(1, 1);
+    BOOST_TEST(site.nodes.query(select).at(0).at(1) == (keeps_json ? "7" : ""));
+  }
+}
+
 BOOST_FIXTURE_TEST_CASE(blocking_calls_of_the_facade_run_the_cluster, small_bank) {
   add(1, 5);
   BOOST_TEST(nodes.node().describe_entity<int>("account", 1).value().is_active);
@@ -270,7 +285,7 @@ BOOST_AUTO_TEST_CASE(a_lease_follows_the_clock_and_periodic_timers_end_with_the_
     };
     return node.singleton("leader", make, {.store = store});
   }};
-  nodes.advance(1min);
+  nodes.advance(90s);
   BOOST_REQUIRE(starts.size() == 1U);
   nodes.crash(node_id{starts[0]});
   BOOST_TEST(nodes.advance_until([&] { return starts.size() == 2; }));
@@ -290,6 +305,8 @@ BOOST_AUTO_TEST_CASE(mistakes_are_named) {
   check_throws("expected one of: host-1", [&] { nodes.crash("caller"); });
   check_throws("0 to 100 years", [&] { nodes.advance(-1s); });
   check_throws("at least one host", [&] { nodes.partition({}); });
+  for (const auto* sql : {"", "SELECT absent", "SELECT 1; SELECT 2", "DROP TABLE caf_gossip_tags"})
+    check_throws("one valid SELECT", [&] { (void)nodes.query(sql); });
   nodes.fail_store();
   check_throws("request_timeout of 2s", [&] { site.add(2); });
   check_throws("cannot passivate", [&] { nodes.passivate(accounts, 2); });
@@ -298,6 +315,8 @@ BOOST_AUTO_TEST_CASE(mistakes_are_named) {
   check_throws("no member hosts", [&] { (void)nodes.owner(accounts, 1); });
   const auto broken = [](auto&, auto&) -> expected<void> { return fail(errc::disabled, "broken"); };
   check_throws("broken", [&] { const test_cluster failing{broken}; });
+  const auto throwing = [](auto&, auto&) { expected<int>{fail(errc::disabled, "thrown")}.value(); };
+  check_throws("host-1 cannot start: thrown", [&] { nodes.restart("host-1", throwing); });
   const auto invalid = [](auto& cfg) { cfg.set("gossip.in-partition", "some"); };
   check_throws("in-partition", [&] { const test_cluster failing{broken, {.configure = invalid}}; });
 }
