@@ -2,7 +2,7 @@
 #define BOOST_TEST_MODULE shop
 #include "shop.hpp"
 
-#include <boost/test/unit_test.hpp>
+#include <boost/test/included/unit_test.hpp>
 #include <caf_gossip/test_kit.hpp>
 
 using namespace std::chrono_literals;
