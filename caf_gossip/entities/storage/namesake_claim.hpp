@@ -29,6 +29,8 @@ public:
   static constexpr std::size_t former_members_max = 4096;
   /// Hosts claim at equal intervals, so one interval can pass without a renewal.
   static constexpr int missed_renewals_max = 2;
+  /// A refusal that is not renewed expires within so many claims of this host.
+  static constexpr int claims_per_term = 7;
 
   void set_members(std::span<const member_ref> members) {
     if (known_.size() > members.size() + former_members_max)
@@ -50,6 +52,9 @@ public:
     else
       missed_renewals_ =
           expiry != expiry_ ? 0 : std::min(missed_renewals_ + 1, missed_renewals_max);
+    if (claims_ == 0)
+      first_rival_ = rival;
+    claims_ = std::min(claims_ + (holder.empty() ? 0 : 1), claims_per_term + 1);
     holder_ = std::move(holder);
     expiry_ = std::move(expiry);
     rival_ = std::move(rival);
@@ -62,7 +67,8 @@ public:
   [[nodiscard]] std::string rival() const {
     if (!may_wake())
       return holder_;
-    return is_foreign(rival_) ? rival_ : "";
+    const bool may_precede_restart = rival_ == first_rival_ && claims_ <= claims_per_term;
+    return is_foreign(rival_) && !may_precede_restart ? rival_ : "";
   }
 
 private:
@@ -81,6 +87,8 @@ private:
   std::string holder_;
   std::string expiry_;
   std::string rival_;
+  std::string first_rival_;
+  int claims_ = 0;
   int missed_renewals_ = missed_renewals_max;
 };
 

@@ -53,6 +53,15 @@ BOOST_AUTO_TEST_CASE(the_holder_names_a_foreign_rival_only) {
   BOOST_TEST(claim.may_wake());
 }
 
+BOOST_AUTO_TEST_CASE(a_rival_from_before_a_restart_is_named_only_if_it_outlasts_a_term) {
+  claim.update("", "", "");
+  for (int probe = 0; probe <= detail::namesake_claim::claims_per_term; ++probe) {
+    BOOST_TEST(claim.rival() == "");
+    claim.update("b#5", std::to_string(probe), "a#1");
+  }
+  BOOST_TEST(claim.rival() == "a#1");
+}
+
 BOOST_AUTO_TEST_CASE(the_other_side_of_a_partition_is_no_namesake_until_it_is_forgotten) {
   auto churn = [this, incarnation = std::uint64_t{10}]() mutable {
     set_members({{"a", 7, {}}, {"c", ++incarnation, {}}});
