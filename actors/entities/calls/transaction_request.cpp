@@ -109,10 +109,33 @@ expected<void> transaction_request::decode(const keyed_request& request) {
   for (const auto& region : transaction_->regions)
     if (const auto limit = region->config().request_age_max)
       age_max = std::min(*limit, age_max.value_or(*limit));
+  arrival_ = transaction_->regions.front()->now();
   key = request.call();
   key.id = 't' + transaction_->name + '\0' + key.id;
   return detail::check_expiry(key, transaction_->regions.front()->time_of_day()
                                        / std::chrono::milliseconds{1});
+}
+
+expected<caf::message>
+transaction_request::call_function(std::vector<detail::participant_copy*>& bound,
+                                   std::size_t state_bytes) {
+  auto& monitor = regions_.front()->monitor();
+  entity_monitor::probe probe{participants.front().key};
+  const auto start = monitor.now();
+  entity_monitor::turn_sample sample{.mailbox_time = {}, .state_bytes = state_bytes};
+  if (const auto arrival = std::exchange(arrival_, std::nullopt))
+    sample.mailbox_time = start - *arrival;
+  monitor.begin_turn(probe, compat::signature_of(arguments_), start);
+  caf::message result;
+  const auto thrown =
+      thrown_by([&] { result = transaction_->definition.run(arguments_, bound.begin()); });
+  monitor.end_turn(probe, sample, monitor.now());
+  refusal_.reset();
+  if (thrown)
+    return fail(errc::entity_failed, "its function has thrown: " + *thrown);
+  if (result.match_elements<caf::error>())
+    refusal_ = from_caf(result.get_as<caf::error>(0)).text;
+  return result;
 }
 
 expected<detail::transaction_output>
@@ -128,18 +151,17 @@ transaction_request::run(std::span<const std::optional<entity_record>> records) 
   bound.reserve(positions_.size());
   for (const auto position : positions_)
     bound.push_back(&copies[position]);
-  caf::message result;
-  if (const auto thrown =
-          thrown_by([&] { result = transaction_->definition.run(arguments_, bound.begin()); }))
-    return fail(errc::entity_failed, "its function has thrown: " + *thrown);
-  auto response = encode_response(system(), result);
+  const auto result = call_function(bound, records.front() ? records.front()->state.size() : 0);
+  if (!result)
+    return tl::unexpected<error>{result.error()};
+  auto response = encode_response(system(), *result);
   if (!response)
     return fail(errc::entity_failed, response.error().text);
   detail::transaction_output output{std::move(*response)};
   for (auto& copy : copies) {
     if (!copy.all_sent())
       return copy.blame(copy.all_sent().error());
-    if (result.match_elements<caf::error>())
+    if (refusal_)
       continue;
     auto change = copy.save();
     if (!change)
@@ -150,6 +172,9 @@ transaction_request::run(std::span<const std::optional<entity_record>> records) 
 }
 
 void transaction_request::respond(expected<std::string> response, compat::execution_unit* ctx) {
+  if (refusal_)
+    regions_.front()->monitor().count_failure(request_failure::application_error,
+                                              participants.front().key, *refusal_, nullptr);
   caller_->respond(
       caf::make_message(keyed_response{response_or_error(system(), std::move(response))}), ctx);
 }
@@ -157,7 +182,7 @@ void transaction_request::respond(expected<std::string> response, compat::execut
 void transaction_request::reject(const error& failure, bool is_in_doubt,
                                  compat::execution_unit* ctx) {
   const auto text = "transaction " + in_quotes(transaction_->name) + ": " + failure.text;
-  if (!participants.empty())
+  if (!participants.empty() && failure.code != errc::invalid_argument)
     regions_.front()->monitor().count_failure(failure_kind_of(failure), participants.front().key,
                                               text, nullptr);
   // Only an error that is retried leaves the caller in doubt.

@@ -44,10 +44,17 @@ public:
 
 private:
   [[nodiscard]] caf::actor_system& system() const;
+  /// The monitor sees the call as a turn of the first participant. Errors: entity_failed.
+  [[nodiscard]] expected<caf::message> call_function(std::vector<detail::participant_copy*>& bound,
+                                                     std::size_t state_bytes);
 
   const std::shared_ptr<const hosted_transaction> transaction_;
   const std::shared_ptr<open_request> caller_;
   caf::message arguments_;
+  /// Until the first run, which counts as the request.
+  std::optional<time_point> arrival_;
+  /// The error that the last run has returned.
+  std::optional<std::string> refusal_;
   /// Of each participant.
   std::vector<shard_region*> regions_;
   /// The participant for each id of the call.

@@ -1,11 +1,13 @@
 // A transaction changes all its participants or none, beside their ordinary requests.
 #include "caf_gossip/reminders.hpp"
+#include <cstddef>
 #include <stdexcept>
 #include <string>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/entities/region/shard_region.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"
 
 namespace caf_gossip::test {
@@ -55,6 +57,17 @@ BOOST_AUTO_TEST_CASE(commit_wholly_or_not_at_all) {
   BOOST_TEST(balance(1) == -31);
   BOOST_TEST(balance(2) == 31);
   BOOST_TEST(as_conditional(options.store)->list_keys("account", {}, 9).value().size() == 2U);
+}
+
+BOOST_AUTO_TEST_CASE(count_as_requests_of_their_first_participant) {
+  for (const int amount : {1, 2, 2000, -1})
+    call(transfer, 1, 2, amount);
+  auto& monitor = entity_services::of(nodes[1]->sys())->entities().find("account")->monitor();
+  const auto counters = monitor.measure(world.now()).total;
+  BOOST_TEST(counters.requests == 4U);
+  for (const auto kind : {request_failure::application_error, request_failure::handler_failed})
+    BOOST_TEST(counters.failures.at(static_cast<std::size_t>(kind)) == 1U);
+  BOOST_TEST(monitor.rank(9, world.now()).busiest.at(0).value == 4U);
 }
 
 BOOST_AUTO_TEST_CASE(active_participants_keep_their_messages_and_reminders) {
