@@ -138,7 +138,11 @@ void call_retrier::on_failure(call_map::iterator entry, const caf::error& failur
   if (!call.schedule.is_in_doubt())
     return give_up(entry, failure);
   // The period hides a cause that would promise a rollback.
-  const auto text = from_caf(failure).text;
+  const auto text =
+      (call.schedule.may_crash_hosts()
+           ? "it is not retried after three lost connections, because it may crash its hosts; "
+           : "")
+      + from_caf(failure).text;
   give_up(entry, to_caf({errc::timeout, "the outcome is unknown: " + text
                                             + (cause_in(text) == errc::entity_failed ? "." : "")}));
 }

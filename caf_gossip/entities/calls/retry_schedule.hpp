@@ -58,6 +58,9 @@ public:
     if ((kind == attempt_failure::overload && !is_in_doubt_)
         || (kind == attempt_failure::disconnect && ++disconnects_ >= disconnects_max))
       return never;
+    // Hosts that are killed together must not use up the last attempt.
+    if (kind == attempt_failure::disconnect && disconnects_ + 1 == disconnects_max)
+      pause_ = 2 * pause_max;
     const auto next = now + std::chrono::duration_cast<duration>(pause_ * (1 - jitter / 2));
     pause_ = std::min<duration>(2 * pause_, pause_max);
     return next + pause_min < deadline_ ? next : never;
@@ -65,6 +68,7 @@ public:
 
   /// An attempt may have taken effect, or may still do so.
   [[nodiscard]] bool is_in_doubt() const { return is_in_doubt_; }
+  [[nodiscard]] bool may_crash_hosts() const { return disconnects_ >= disconnects_max; }
 
 private:
   time_point deadline_;

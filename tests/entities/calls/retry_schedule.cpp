@@ -33,8 +33,10 @@ BOOST_AUTO_TEST_CASE(overload_is_retried_only_in_doubt_and_disconnects_only_twic
   BOOST_TEST((retries.failed(overload, false, {}, 0) == never));
   BOOST_TEST((retries.failed(disconnect, true, {}, 0) != never));
   BOOST_TEST((retries.failed(overload, false, {}, 0) != never));
-  BOOST_TEST((retries.failed(disconnect, true, {}, 0) != never));
+  BOOST_TEST((retries.failed(disconnect, true, {}, 0) == time_point{1280ms}));
+  BOOST_TEST(!retries.may_crash_hosts());
   BOOST_TEST((retries.failed(disconnect, true, {}, 0) == never));
+  BOOST_TEST(retries.may_crash_hosts());
   BOOST_TEST(retries.is_in_doubt());
 }
 
