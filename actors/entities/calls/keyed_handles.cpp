@@ -89,7 +89,8 @@ private:
       return turn_back(*element, to_caf({errc::not_started, "this node has no entities"}));
     if (!target_.region && element->sender)
       if (auto* const caller = dynamic_cast<entity_body*>(element->sender->get()))
-        static_cast<entity_activation*>(caller->home())->note_transaction(*caller, element->mid);
+        if (auto* const activation = dynamic_cast<entity_activation*>(caller->home()))
+          activation->note_transaction(*caller, element->mid);
     const auto call = target_.check().and_then([&] { return make_call(*element); });
     if (!call)
       return module->directory()->wire()->give_up(*element, to_caf(call.error()));
