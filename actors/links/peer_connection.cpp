@@ -664,9 +664,7 @@ void peer_connection::on_exit(std::uint64_t number, const caf::error& reason) {
       reason == caf::exit_reason::unknown && proxy && !remote_proxy::of(proxy).was_used();
   if (reason && !is_echo && in_flight_ > 0)
     fail(wire_->requests().take_all(this, number),
-         caf::make_error(
-             caf::sec::request_receiver_down,
-             "the actor terminated before it responded; it may have received the request"));
+         caf::make_error(caf::sec::request_receiver_down, std::string{receiver_exit_text}));
   if (!proxy)
     return;
   remote_proxy::of(proxy).kill_proxy(nullptr, reason);

@@ -7,6 +7,7 @@
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/links/peer_connection.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/serialization/stored_messages.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -24,9 +25,11 @@ detail::attempt_failure classify_attempt(const caf::error& failure) {
     return permanent;
   if (failure != caf::sec::request_receiver_down)
     return detail::classify_failure(from_caf(failure));
-  // After a dropped promise, the receipt tells whether its turn has committed.
-  return not_delivered(failure) || cause_of(failure) == errc::entity_failed ? transient
-                                                                            : disconnect;
+  // After a dropped promise, the receipt tells whether its turn has committed. A host that reports
+  // an exit has not crashed; a restarted host does so for each actor in an outdated registry.
+  const bool has_host_survived = not_delivered(failure) || cause_of(failure) == errc::entity_failed
+                                 || from_caf(failure).text.ends_with(receiver_exit_text);
+  return has_host_survived ? transient : disconnect;
 }
 
 } // namespace

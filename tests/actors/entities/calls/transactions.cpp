@@ -7,6 +7,8 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/directory/actor_directory.hpp"
+#include "actors/directory/published_actor.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"
 
@@ -222,6 +224,22 @@ BOOST_AUTO_TEST_CASE(continue_when_their_coordinator_leaves) {
     world.advance(20ms);
   }
   BOOST_TEST(await(stopped).code() == errc::none);
+}
+
+BOOST_AUTO_TEST_CASE(outlast_a_registry_that_lists_a_terminated_coordinator) {
+  counting_actor former;
+  auto entry = former.in(*nodes[1]);
+  BOOST_REQUIRE(nodes[1]->owner().directory()->publish(
+      transaction_name("late"), caf::actor_cast<caf::strong_actor_ptr>(entry), {}));
+  world.advance(1s);
+  cut_off(0); // Only gossip is cut.
+  kill(world, entry);
+  const auto response = nodes[0]->ask<int>(transaction(facade(0), "late").value(), 1, 2, 30);
+  world.advance(1500ms);
+  reconnect(0);
+  BOOST_REQUIRE(transaction(facade(2), "late", move_money, hosts[1], hosts[1]));
+  BOOST_TEST(await(response).text() == "");
+  BOOST_TEST(balance(2) == 30);
 }
 
 BOOST_AUTO_TEST_CASE(a_wrong_use_gets_a_sentence) {
