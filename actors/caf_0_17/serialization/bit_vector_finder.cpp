@@ -10,6 +10,8 @@ void bit_vector_finder::begin_list(std::size_t size) {
 }
 
 void bit_vector_finder::end_list() {
+  if (!calls_.empty() && calls_.back().kind == call_kind::list)
+    ++other_byte_lists_;
   calls_.push_back({call_kind::list_end});
   --unended_lists_;
 }
@@ -28,6 +30,8 @@ void bit_vector_finder::add_bytes(std::string_view bytes) {
     const auto padding = last_byte >> ((outer.count + 7) % 8 + 1);
     if (outer.kind == call_kind::list && (outer.count + 7) / 8 == bytes.size() && padding == 0)
       outer.kind = call_kind::packed_list;
+    else
+      ++other_byte_lists_;
   }
   add_value();
 }
@@ -35,19 +39,16 @@ void bit_vector_finder::add_bytes(std::string_view bytes) {
 std::optional<bit_vector_finder::list_numbers> bit_vector_finder::find() const {
   if (unended_lists_ == 0)
     return list_numbers{};
-  auto choices = search(true);
-  if (choices.empty())
-    choices = search(false);
+  auto choices = search();
   return choices.size() == 1 ? std::optional{std::move(choices.front())} : std::nullopt;
 }
 
-std::vector<bit_vector_finder::list_numbers>
-bit_vector_finder::search(bool trusts_packed_lists) const {
+std::vector<bit_vector_finder::list_numbers> bit_vector_finder::search() const {
   // Backtracking can take exponential time.
   auto steps_left = 16 * calls_.size() + 4096;
   std::vector<list_numbers> choices;
   list_numbers choice;
-  std::vector<parse> pending{first_parse(trusts_packed_lists)};
+  std::vector<parse> pending{first_parse()};
   while (!pending.empty() && choices.size() < 2) {
     auto state = std::move(pending.back());
     pending.pop_back();
@@ -56,7 +57,7 @@ bit_vector_finder::search(bool trusts_packed_lists) const {
     while (fits && state.position < calls_.size()) {
       if (steps_left-- == 0)
         return std::vector<list_numbers>(2);
-      auto found = classify(state.position, trusts_packed_lists);
+      auto found = classify(state.position);
       if (found == verdict::uncertain && state.guesses_left > 0 && may_be_bit_vector(state)) {
         if (auto other = state; other.others_left-- > 0 && take_call(other))
           pending.push_back(std::move(other));
@@ -74,23 +75,22 @@ bit_vector_finder::search(bool trusts_packed_lists) const {
   return choices;
 }
 
-bit_vector_finder::verdict bit_vector_finder::classify(std::size_t position,
-                                                       bool trusts_packed_lists) const {
+bit_vector_finder::verdict bit_vector_finder::classify(std::size_t position) const {
   const auto ends_after = [&](std::size_t calls) {
     return position + calls < calls_.size() && calls_[position + calls].kind == call_kind::list_end;
   };
   const auto& next = calls_[position];
   if (next.kind == call_kind::packed_list && ends_after(3))
-    return trusts_packed_lists ? verdict::yes : verdict::uncertain;
+    return next.count > other_byte_lists_ + 1 ? verdict::yes : verdict::uncertain;
   if (next.kind == call_kind::list && next.count == 0)
     return ends_after(1) ? verdict::uncertain : verdict::yes;
   return verdict::no;
 }
 
-bit_vector_finder::parse bit_vector_finder::first_parse(bool trusts_packed_lists) const {
+bit_vector_finder::parse bit_vector_finder::first_parse() const {
   parse state{.guesses_left = unended_lists_, .scopes = {scope{}}};
   for (std::size_t position = 0; position < calls_.size(); ++position) {
-    const auto found = classify(position, trusts_packed_lists);
+    const auto found = classify(position);
     state.guesses_left -= found == verdict::yes ? 1 : 0;
     state.others_left += found == verdict::uncertain ? 1 : 0;
   }
@@ -132,6 +132,9 @@ bool bit_vector_finder::take_call(parse& state) const {
     case call_kind::object_end:
       if (state.scopes.size() == 1
           || state.scopes.back().elements.has_value() != (next.kind == call_kind::list_end))
+        return false;
+      if (const auto& ended = state.scopes.back();
+          ended.values > 0 && ended.values < ended.elements.value_or(0))
         return false;
       state.scopes.pop_back();
       ++state.scopes.back().values;

@@ -25,7 +25,6 @@ public:
   void add_bytes(std::string_view bytes);
 
   /// Returns nothing unless exactly one choice fits, and the search ends within its limit.
-  /// A choice in which each `packed_list` is a bit vector takes precedence.
   [[nodiscard]] std::optional<list_numbers> find() const;
 
 private:
@@ -57,10 +56,10 @@ private:
   };
 
   /// Returns up to two choices, and two if it reaches its limit.
-  [[nodiscard]] std::vector<list_numbers> search(bool trusts_packed_lists) const;
+  [[nodiscard]] std::vector<list_numbers> search() const;
   /// Does a bit vector begin at this call, judged without the enclosing list?
-  [[nodiscard]] verdict classify(std::size_t position, bool trusts_packed_lists) const;
-  [[nodiscard]] parse first_parse(bool trusts_packed_lists) const;
+  [[nodiscard]] verdict classify(std::size_t position) const;
+  [[nodiscard]] parse first_parse() const;
   [[nodiscard]] bool may_be_bit_vector(const parse& state) const;
   void take_bit_vector(parse& state, list_numbers& choice) const;
   /// Takes the next call as no bit vector. Returns false if it does not fit.
@@ -68,6 +67,9 @@ private:
 
   std::vector<call> calls_;
   std::ptrdiff_t unended_lists_ = 0;
+  /// Lists of bytes that begin no `packed_list`, and empty lists. A `packed_list` that is no bit
+  /// vector has one at the start of each further element.
+  std::size_t other_byte_lists_ = 0;
 };
 
 } // namespace caf_gossip::detail

@@ -158,7 +158,7 @@ expected<std::string> write_json(const value_writer& write) {
     return bit_vectors->empty() ? json : positional_writer{std::move(*bit_vectors)}.run(write);
   return fail(errc::invalid_argument,
               "CAF 0.17 does not mark the end of a std::vector<bool>, which makes this state "
-              "ambiguous; within a container, use std::vector<std::uint8_t>");
+              "ambiguous; use std::vector<std::uint8_t>");
 }
 
 } // namespace caf_gossip::detail

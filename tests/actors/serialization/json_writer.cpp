@@ -77,14 +77,14 @@ BOOST_AUTO_TEST_CASE(finds_bit_vectors_within_containers) {
   using rows = std::vector<bits>;
   const std::vector<int> empty;
   BOOST_TEST(json_of(rows(1), 7) == "[[[]],7]");
-  BOOST_TEST(json_of(empty, rows{{true}, {}}, empty)
-             == by_version("[[],[[1],[]],[]]", "[[],[[true],[]],[]]"));
+  BOOST_TEST(json_of(empty, rows{{true, false, true}, {}}, empty)
+             == by_version("[[],[[1,0,1],[]],[]]", "[[],[[true,false,true],[]],[]]"));
   BOOST_TEST(json_of(std::map<int, bits>{{1, {}}, {2, {}}}, 7)
              == by_version("[[[1,[]],[2,[]]],7]", R"([{"1":[],"2":[]},7])"));
   BOOST_TEST(json_of(std::vector<std::vector<std::uint8_t>>{{1}}, bits{false}, rows(1))
              == by_version("[[[1]],[0],[[]]]", "[[[1]],[false],[[]]]"));
   BOOST_TEST(json_of(std::vector<std::vector<int>>(1), rows(1)) == "[[[]],[[]]]");
-  BOOST_TEST(json_of(bits{true}, empty) == by_version("[[1],[]]", "[[true],[]]"));
+  BOOST_TEST(json_of(bits(3), empty) == by_version("[[0,0,0],[]]", "[[false,false,false],[]]"));
   BOOST_TEST(json_of(std::vector<rows>(1000, rows(2)), 7).ends_with("[[],[]],[[],[]]],7]"));
   BOOST_TEST(json_of(rows(1000, bits(9)), empty).ends_with(by_version("0]],[]]", "false]],[]]")));
 }
@@ -94,6 +94,10 @@ BOOST_AUTO_TEST_CASE(refuses_ambiguous_bit_vectors) {
   const auto start = by_version("CAF 0.17 does not mark", "[[[[");
   for (const std::size_t size : {1U, 1000U})
     BOOST_TEST(json_of(std::vector(size, std::vector<element>(1)), 7).starts_with(start));
+  // This list begins like a vector of two bits.
+  using mixed = std::pair<std::vector<std::uint8_t>, std::vector<bool>>;
+  const auto json = json_of(std::vector<mixed>{{{1}, {}}, {{2}, {}}}, 7);
+  BOOST_TEST((json == "[[[[1],[]],[[2],[]]],7]" || json.starts_with("CAF 0.17 does not")), json);
 }
 
 BOOST_AUTO_TEST_CASE(limits_size_and_depth) {
