@@ -6,6 +6,7 @@
 #include <caf/message_priority.hpp>
 #include <caf/system_messages.hpp>
 
+#include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/messages.hpp"
 #include "actors/type_ids.hpp"
