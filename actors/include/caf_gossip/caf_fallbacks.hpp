@@ -21,6 +21,8 @@
 #  include <caf/sec.hpp>
 #  include <caf/serializer.hpp>
 
+#  include "caf_gossip/caf_distant_times.hpp"
+
 namespace caf_gossip::detail {
 
 /// Does it write the state of an entity, or the message of a reminder?

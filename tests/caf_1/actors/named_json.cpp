@@ -8,8 +8,8 @@
 #include <caf/exit_reason.hpp>
 
 #include "actors/serialization/json_writer.hpp"
-#include "caf_gossip/caf_fallbacks.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/typed_state.hpp"
 
 namespace caf_gossip::test {
 
@@ -45,7 +45,18 @@ BOOST_AUTO_TEST_CASE(has_fallbacks_enums_variants_and_times) {
                  R"({"priority":3,"status":"kill","@owner-type":"std::string","owner":"anna",)"
                  R"("limit":"2s","due":"1970-02-)"),
              json);
-  BOOST_TEST(ticket_json({.due = decltype(ticket::due)::max()}).ends_with("\"}"));
+}
+
+BOOST_AUTO_TEST_CASE(has_times_beyond_the_range_of_nanoseconds) {
+  using namespace std::chrono;
+  const auto ends_with = [](const ticket& value, const std::string& text) {
+    return ticket_json(value).ends_with('"' + text + "\"}");
+  };
+  BOOST_TEST(ends_with({.due = sys_days{year{9999} / 12 / 31} + 3723004ms},
+                       "9999-12-31T01:02:03.004000Z"));
+  BOOST_TEST(ends_with({.due = sys_days{year{1492} / 10 / 12}}, "1492-10-12T00:00:00.000000Z"));
+  BOOST_TEST(ends_with({.due = sys_time<milliseconds>::max()}, "Infinity"));
+  BOOST_TEST(ends_with({.due = sys_time<milliseconds>::min()}, "-Infinity"));
 }
 
 BOOST_AUTO_TEST_SUITE_END()
