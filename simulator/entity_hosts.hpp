@@ -15,6 +15,7 @@
 
 #include "caf_gossip/entities/entity_core.hpp"
 #include "simulator/connections.hpp"
+#include "simulator/control_traffic.hpp"
 #include "simulator/simulator.hpp"
 
 namespace caf_gossip::test {
@@ -55,6 +56,7 @@ public:
   /// If set, it collects the deleted entities, which then get only reads. A new state would hide a
   /// deleted one that returns.
   std::optional<std::set<std::string>> kept_deleted;
+  control_traffic traffic;
 
 protected:
   struct process {

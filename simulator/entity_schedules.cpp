@@ -108,7 +108,7 @@ void change_without_one(simulator& nodes, entity_hosts& all) {
   all.run(20s, 50ms);
 }
 
-/// No member dies, so all five count all the time.
+/// No member dies, so all count all the time.
 void shift_partitions(simulator& nodes, entity_hosts& all) {
   all.run(1s, 20ms); // until all have a seat
   nodes.network.set_group(all.any(), 1);
@@ -179,18 +179,19 @@ void restart_minorities(simulator& nodes, entity_hosts& all) {
 
 } // namespace
 
-bool start_cluster(simulator& nodes, entity_schedule which, partition_policy policy) {
+bool start_cluster(simulator& nodes, entity_schedule which, partition_policy policy,
+                   std::uint32_t hosts) {
   using enum entity_schedule;
   nodes.cfg.in_partition = partition_names.at(static_cast<std::size_t>(policy));
   if (which == restarts) {
     const auto protection = nodes.random().below(3);
     nodes.with_state_dir = protection == 0;
-    nodes.cfg.bootstrap_expect = protection == 1 ? 3 : 0;
-    while (nodes.size() < 5)
+    nodes.cfg.bootstrap_expect = protection == 1 ? hosts / 2 + 1 : 0;
+    while (nodes.size() < hosts)
       nodes.add();
     for (host number = 0; number < nodes.size(); ++number)
       nodes.start(number, {0, 1});
-  } else if (!nodes.start_converged(which <= deaths ? 4 : 5)) {
+  } else if (!nodes.start_converged(which <= deaths ? hosts - 1 : hosts)) {
     return false;
   }
   const auto has_started = [&] {

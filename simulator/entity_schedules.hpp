@@ -32,12 +32,16 @@ enum class entity_schedule : std::uint8_t {
 };
 
 inline constexpr std::uint8_t entity_schedule_count = 8;
+/// A minority of two hosts must leave a majority.
+inline constexpr std::uint32_t schedule_hosts_min = 5;
 
 [[nodiscard]] partition_policy policy_for(entity_schedule which, const entity_config& cfg,
                                           random_source& random);
 
-/// Returns whether the cluster has converged.
-[[nodiscard]] bool start_cluster(simulator& nodes, entity_schedule which, partition_policy policy);
+/// Returns whether the cluster has converged. The schedules up to `deaths` add hosts at once, and
+/// start with one host fewer.
+[[nodiscard]] bool start_cluster(simulator& nodes, entity_schedule which, partition_policy policy,
+                                 std::uint32_t hosts);
 
 void run_schedule(simulator& nodes, entity_hosts& all, entity_schedule which);
 

@@ -34,18 +34,17 @@ using namespace std::chrono_literals;
 
 /// Requests have numbers from 1 on. The state of an entity is the last write that it has got. A
 /// reminder that fires counts as a write, and has the number of the request that has set it as its
-/// message.
+/// message. The id of an entity is a number, which also determines its type.
 class entity_world final : public entity_hosts, public fault_target {
 public:
-  static constexpr std::size_t entity_count = 24;
-  /// The entities from this id on are deleted now and then.
-  static constexpr std::size_t first_deletable = 18;
-
-  entity_world(simulator& nodes, const entity_config& cfg, partition_policy policy)
-      : entity_hosts(nodes, cfg.shards),
-        store(nodes, cfg.store == store_kind::conditional),
+  entity_world(simulator& nodes, const entity_config& cfg, partition_policy policy,
+               const entity_scale& scale)
+      : entity_hosts(nodes, scale.types * cfg.shards),
+        entity_count(24 * std::max<std::size_t>(scale.hosts / 5, (scale.types + 2) / 3)),
         cfg_(cfg),
         policy_(policy) {
+    while (stores.size() < scale.types)
+      stores.emplace_back(nodes, cfg.store == store_kind::conditional);
     wires_.on_end = [this](host one, host other) {
       for (const auto& way : {std::pair{one, other}, std::pair{other, one}})
         while (!open_[way].empty())
@@ -65,7 +64,7 @@ public:
     // them, the last host may crash too, and its successor cannot know that all changes were saved.
     may_lose_memory_ = fault == local_fault::poison_reminder && cfg_.save_after;
     is_linearizable = !may_lose_memory_ || cfg_.replicas > 0;
-    told_lost.reset();
+    lost_shards_.clear();
     const auto since = requests_.size();
     const auto keys = run_local_fault(world_, *this, fault, entity_count);
     settle_down();
@@ -83,7 +82,7 @@ public:
     return requests_[id].latency;
   }
   [[nodiscard]] host owner(const std::string& key) const override {
-    const auto* member = parts_.at(staying_.front()).core->owner(key);
+    const auto* member = parts_.at(staying_.front()).core_of(key).owner(key);
     return member == nullptr ? staying_.front() : world_.number_of(member->id);
   }
   [[nodiscard]] const entity_config& settings() const override { return cfg_; }
@@ -91,7 +90,8 @@ public:
   [[nodiscard]] std::string disorder() const override { return entity_hosts::disorder(); }
 
   void leave_within(host number, duration limit) override {
-    parts_.at(number).core->begin_leave(limit, world_.now());
+    for (auto* core : parts_.at(number).cores)
+      core->begin_leave(limit, world_.now());
     leave(number);
   }
 
@@ -103,14 +103,15 @@ public:
   [[nodiscard]] std::set<std::string> parked() const override {
     std::set<std::string> keys;
     for (const auto& [number, node] : parts_)
-      for (const auto& [key, reason] : node.core->parked())
-        keys.insert(key);
+      for (const auto* core : node.cores)
+        for (const auto& [key, reason] : core->parked())
+          keys.insert(key);
     return keys;
   }
 
   void resume(const std::string& key) override {
     for (auto& [number, node] : parts_) {
-      node.core->resume_parked(key, world_.now());
+      node.core_of(key).resume_parked(key, world_.now());
       settle(node);
     }
   }
@@ -119,7 +120,8 @@ public:
 
   /// Asks each entity once more, and compares what it has with what was answered.
   entity_totals check() {
-    store.has_faults = false;
+    for (auto& store : stores)
+      store.has_faults = false;
     settle_down();
     resume_parked();
     const bool needs_rescan = cfg_.remember && cfg_.has_store();
@@ -128,6 +130,7 @@ public:
     for (std::size_t id = 0; id < entity_count; ++id)
       keys[id] = std::to_string(id);
     check_states(keys, 1);
+    totals_.traffic = traffic;
     return totals_;
   }
 
@@ -152,7 +155,7 @@ public:
         report("entity " + requests_[last].key + " does not answer at the end");
       if (deleted_lives_.contains(requests_[last].life)) {
         ++totals_.resurrected;
-        if (!told_lost[shard_of(requests_[last].key, cfg_.shards)])
+        if (!is_reported_lost(requests_[last].key))
           report("entity " + requests_[last].key + " is back after its deletion, without an event");
       }
       std::vector<reminder_step> steps;
@@ -175,11 +178,11 @@ public:
         poorer.insert(requests_[id].key);
     }
     for (const auto& key : poorer)
-      if (!told_lost[shard_of(key, cfg_.shards)])
+      if (!is_reported_lost(key))
         report("entity " + key + " has lost an answered change, and nobody was told");
-    if (is_linearizable && (!poorer.empty() || (told_lost.any() && !may_lose_memory_)))
+    if (is_linearizable && (!poorer.empty() || (!lost_shards_.empty() && !may_lose_memory_)))
       report(std::to_string(poorer.size()) + " entities have lost changes, and "
-             + std::to_string(told_lost.count()) + " shards were reported as lost");
+             + std::to_string(lost_shards_.size()) + " shards were reported as lost");
     totals_.losses = poorer.size();
   }
 
@@ -187,19 +190,23 @@ public:
   void resume_parked() {
     world_.run_for(2s);
     for (auto& [number, node] : parts_) {
-      totals_.parked += node.core->resume_parked(std::nullopt, world_.now());
+      for (auto* core : node.cores)
+        totals_.parked += core->resume_parked(std::nullopt, world_.now());
       settle(node);
     }
     if (totals_.parked > 0 && crashes_ < detail::crash_guard::attempts_max)
       report("an entity was parked without repeated crashes");
   }
 
-  shard_set told_lost;
-  store_model store;
+  /// The last quarter of the entities is deleted now and then.
+  const std::size_t entity_count;
+  /// By type.
+  std::deque<store_model> stores;
   /// No acknowledged write may be lost, and no read may miss one.
   bool is_linearizable = false;
   /// Now and then an entity handles no message while it awaits a response.
   bool has_slow_entities = false;
+  bool has_reminders = true;
 
 private:
   enum class result : std::uint8_t { open, answered, not_delivered, unknown };
@@ -251,16 +258,30 @@ private:
 
   /// What one node has of the entities.
   struct part : process {
-    std::unique_ptr<entity_core> core;
+    [[nodiscard]] entity_core& core_of(const std::string& key) const {
+      return *cores[type_of(key, cores.size())];
+    }
+
+    std::deque<entity_core> owned_cores;
     std::unique_ptr<scheduled_store> calls;
     std::unique_ptr<worker_pool> workers;
     std::map<std::string, actor> actors;
   };
   using action = std::function<void(part&)>;
+  /// Each type is one client of the store scheduler.
+  using type_index = detail::store_client_id;
 
-  static bool is_of_local_fault(const std::string& key) { return std::stoul(key) >= entity_count; }
-  static bool is_deletable(const std::string& key) {
-    return std::stoul(key) >= first_deletable && !is_of_local_fault(key);
+  static std::size_t type_of(const std::string& key, std::size_t types) {
+    return std::stoul(key) % types;
+  }
+  [[nodiscard]] bool is_reported_lost(const std::string& key) const {
+    return lost_shards_.contains({type_of(key, stores.size()), shard_of(key, cfg_.shards)});
+  }
+  [[nodiscard]] bool is_of_local_fault(const std::string& key) const {
+    return std::stoul(key) >= entity_count;
+  }
+  [[nodiscard]] bool is_deletable(const std::string& key) const {
+    return std::stoul(key) >= entity_count / 4 * 3 && !is_of_local_fault(key);
   }
   static std::size_t id_in(const entity_payload& what) {
     return static_cast<const numbered&>(what).id;
@@ -270,16 +291,20 @@ private:
 
   process& launch(host number, std::uint64_t seed) override {
     auto& self = parts_[number];
-    self.core = std::make_unique<entity_core>(cfg_, policy_, seed);
     const bool is_conditional = cfg_.store == store_kind::conditional;
     self.calls = std::make_unique<scheduled_store>(
         detail::store_scheduler::options{is_conditional && number % 2 == 0 ? 3U : 1U,
                                          is_conditional},
         seed);
-    self.calls->add(*self.core, store);
+    const auto lock = std::make_shared<detail::wakeup_lock>();
+    for (auto& store : stores) {
+      auto& core = self.owned_cores.emplace_back(cfg_, policy_,
+                                                 seed * stores.size() + self.cores.size(), lock);
+      self.calls->add(core, store);
+      self.cores.push_back(&core);
+    }
     self.workers = std::make_unique<worker_pool>(
         [=, this](duration after, auto call) { wires_.later(number, after, std::move(call)); });
-    self.cores = {self.core.get()};
     return self;
   }
 
@@ -312,12 +337,25 @@ private:
 
   time_point run_actions(host number) override {
     auto& self = parts_.at(number);
-    for (bool has_started = true; has_started || self.core->pending_actions() > 0;) {
-      for (auto& step : self.core->take_actions())
-        std::visit([&](auto& alternative) { carry_out(self, alternative); }, step);
+    const auto has_actions = [](const entity_core* core) { return core->pending_actions() > 0; };
+    for (bool has_started = true; has_started || std::ranges::any_of(self.cores, has_actions);) {
+      for (type_index type = 0; type < self.cores.size(); ++type)
+        for (auto& step : self.cores[type]->take_actions())
+          std::visit([&](auto& alternative) { dispatch(self, type, alternative); }, step);
       has_started = start_store_call(self);
     }
-    return std::min(self.core->next_deadline(), self.calls->next_deadline());
+    auto deadline = self.calls->next_deadline();
+    for (const auto* core : self.cores)
+      deadline = std::min(deadline, core->next_deadline());
+    return deadline;
+  }
+
+  /// Only the actions that name no entity need the type.
+  void dispatch(part& self, type_index type, auto& step) {
+    if constexpr (requires { carry_out(self, type, step); })
+      carry_out(self, type, step);
+    else
+      carry_out(self, step);
   }
 
   // -- requests -----------------------------------------------------------------------------------
@@ -326,7 +364,7 @@ private:
     is_read |= kept_deleted && kept_deleted->contains(key);
     requests_.push_back({from.number, key, result::open, false, 0, is_read, 0, acknowledged_[key]});
     requests_.back().sent = world_.now();
-    from.core->send(key, std::make_unique<numbered>(requests_.size() - 1), world_.now());
+    from.core_of(key).send(key, std::make_unique<numbered>(requests_.size() - 1), world_.now());
     settle(from);
   }
 
@@ -445,7 +483,7 @@ private:
         return stop(self, key, entity);
       if (step == passivation_state::step::stay_active) {
         entity.signal.reset();
-        (void)self.core->cancel_passivation(key, world_.now());
+        (void)self.core_of(key).cancel_passivation(key, world_.now());
       }
     }
     if (is_awaiting || entity.mailbox.empty())
@@ -483,12 +521,12 @@ private:
       return;
     auto last = entity.turn.close({}, nullptr);
     submit(self, key, last);
-    self.core->terminated(key);
+    self.core_of(key).terminated(key);
   }
 
   void submit(part& self, const std::string& key, turn_result& finished) {
     if (finished.needs_core)
-      self.core->commit(key, finished, world_.now());
+      self.core_of(key).commit(key, finished, world_.now());
     for (auto& output : finished.outputs)
       carry_out(self, entity_action::respond{std::move(output.payload), output.failure});
   }
@@ -533,7 +571,7 @@ private:
     if (is_of_local_fault(requests_[id].key))
       return;
     const auto choice = world_.random().below(64);
-    if (choice > 4 || is_checking_ || cfg_.store == store_kind::unconditional)
+    if (choice > 4 || is_checking_ || !has_reminders || cfg_.store == store_kind::unconditional)
       return;
     const auto delay = static_cast<wake_time>(world_.random().below(choice == 1 ? 6000 : 200));
     if (choice > 0)
@@ -554,7 +592,7 @@ private:
     const auto found = self.actors.find(step.key);
     if (found == self.actors.end() || found->second.turn.is_closed())
       return {};
-    self.core->wakeup_started(step.key, world_.now());
+    self.core_of(step.key).wakeup_started(step.key, world_.now());
     auto& entity = found->second;
     // An activation with a wakeup in its mailbox is not idle.
     if (entity.signal && entity.signal->mode != passivation_mode::if_idle)
@@ -624,10 +662,11 @@ private:
 
   // -- the actions of the core --------------------------------------------------------------------
 
-  void carry_out(part& self, entity_action::send_control& step) {
+  void carry_out(part& self, type_index type, entity_action::send_control& step) {
+    traffic.count(step.message);
     const auto to = world_.number_of(step.to.id);
-    transmit(self.number, to, [this, step = std::move(step)](part& other) {
-      other.core->receive(step.from, step.message, world_.now());
+    transmit(self.number, to, [this, type, step = std::move(step)](part& other) {
+      other.cores[type]->receive(step.from, step.message, world_.now());
     });
   }
 
@@ -645,24 +684,25 @@ private:
         target != nullptr && target->status() == member_status::dead)
       return break_connection(self.number, to);
     transmit(self.number, to, [=, this, header = step.message.header](part& other) {
-      other.core->receive({header, std::make_unique<numbered>(id)}, world_.now());
+      other.core_of(header.key).receive({header, std::make_unique<numbered>(id)}, world_.now());
     });
   }
 
-  void carry_out(part& self, const entity_action::recall& step) {
+  void carry_out(part& self, type_index type, const entity_action::recall& step) {
     const std::pair way{self.number, world_.number_of(step.from.id)};
     transmit(way.first, way.second, [=, this, recall = step.request](part& other) {
-      const auto messages = other.core->recall(recall);
+      const auto messages = other.cores[type]->recall(recall);
       if (!messages)
         return;
       for (const auto& message : *messages)
-        transmit(way.second, way.first,
-                 [=, this, header = message.header, id = id_in(*message.payload)](part& origin) {
-                   if (open_[way].erase(id) > 0)
-                     origin.core->receive({header, std::make_unique<numbered>(id)}, world_.now());
-                 });
-      transmit(way.second, way.first, [this, number = recall.number](part& origin) {
-        origin.core->recall_acknowledged(number, world_.now());
+        transmit(
+            way.second, way.first,
+            [=, this, header = message.header, id = id_in(*message.payload)](part& origin) {
+              if (open_[way].erase(id) > 0)
+                origin.cores[type]->receive({header, std::make_unique<numbered>(id)}, world_.now());
+            });
+      transmit(way.second, way.first, [this, type, number = recall.number](part& origin) {
+        origin.cores[type]->recall_acknowledged(number, world_.now());
       });
     });
   }
@@ -721,7 +761,7 @@ private:
     for (const auto& [header, id] : self.actors.at(step.key).mailbox)
       unread.push_back({header, std::make_unique<numbered>(id)});
     self.actors.erase(step.key);
-    self.core->reaped(step.key, std::move(unread), world_.now());
+    self.core_of(step.key).reaped(step.key, std::move(unread), world_.now());
   }
 
   /// The store acts after one delay, and its result arrives after another. A node may freeze or die
@@ -735,7 +775,7 @@ private:
     const auto verdict = server.admit(*call, world_.random().below(2) == 0, world_.now());
     if (verdict.commits_at != never && cfg_.store == store_kind::conditional)
       for (const auto& batch : call->parts)
-        store.commit_at(verdict.commits_at, batch.rows.writes);
+        stores[batch.client].commit_at(verdict.commits_at, batch.rows.writes);
     later(self.number, up_to(limit) + verdict.takes, [=, this](const part& caller) {
       if (verdict.fails)
         scheduled_store::time_out(*call);
@@ -747,16 +787,16 @@ private:
     return true;
   }
 
-  void carry_out(part& self, const entity_action::offer& step) {
-    self.calls->offer(0, step, world_.now());
+  void carry_out(part& self, type_index type, const entity_action::offer& step) {
+    self.calls->offer(type, step, world_.now());
   }
 
-  void carry_out(part& self, const entity_action::poll& step) {
-    self.calls->offer(0, step, world_.now());
+  void carry_out(part& self, type_index type, const entity_action::poll& step) {
+    self.calls->offer(type, step, world_.now());
   }
 
-  void carry_out(part&, const entity_action::write_finally& step) {
-    (void)store.write(step.writes);
+  void carry_out(part&, type_index type, const entity_action::write_finally& step) {
+    (void)stores[type].write(step.writes);
   }
 
   void carry_out(part& self, const entity_action::abandon& step) {
@@ -769,15 +809,15 @@ private:
       reply(self, entity.mailbox.front().second, result::unknown);
       entity.mailbox.pop_front();
     }
-    self.core->commit(step.key, last, world_.now());
-    self.core->terminated(step.key);
+    self.core_of(step.key).commit(step.key, last, world_.now());
+    self.core_of(step.key).terminated(step.key);
   }
 
   void carry_out(part&, const entity_action::unfence&) { report("no member needs unfenced rows"); }
 
-  void carry_out(part&, const entity_action::report_loss& step) {
+  void carry_out(part&, type_index type, const entity_action::report_loss& step) {
     for (const auto shard : step.shards)
-      told_lost.set(shard);
+      lost_shards_.emplace(type, shard);
   }
 
   static void carry_out(part&, const entity_action::warn&) {}
@@ -794,6 +834,8 @@ private:
   const entity_config cfg_;
   const partition_policy policy_;
   std::map<host, part> parts_;
+  /// The types and shards of all loss events.
+  std::set<std::pair<std::size_t, shard_id>> lost_shards_;
   /// The requests that one node has sent to another.
   std::map<std::pair<host, host>, std::set<std::size_t>> open_;
   std::vector<request> requests_{1};
@@ -813,10 +855,10 @@ private:
   entity_totals totals_;
 };
 
-entity_config config_for(entity_schedule which, random_source& random) {
+entity_config config_for(entity_schedule which, std::size_t shards, random_source& random) {
   using enum entity_schedule;
   entity_config cfg;
-  cfg.shards = 16;
+  cfg.shards = shards;
   cfg.idle = random.below(2) == 0 ? 30ms : 2min;
   cfg.running_max = random.below(3) == 0 ? 4 : cfg.running_max;
   cfg.mailbox_max = 256;
@@ -841,16 +883,17 @@ entity_config config_for(entity_schedule which, random_source& random) {
 
 } // namespace
 
-entity_totals run_entities(simulator& nodes, entity_schedule which) {
+entity_totals run_entities(simulator& nodes, entity_schedule which, const entity_scale& scale) {
   using enum entity_schedule;
-  const auto cfg = config_for(which, nodes.random());
+  const auto cfg = config_for(which, scale.shards, nodes.random());
   const auto policy = policy_for(which, cfg, nodes.random());
-  const bool has_started = start_cluster(nodes, which, policy);
-  entity_world all{nodes, cfg, policy};
+  const bool has_started = start_cluster(nodes, which, policy, scale.hosts);
+  entity_world all{nodes, cfg, policy, scale};
   all.is_linearizable = cfg.is_write_through() || which == orderly || which == single_deaths
                         || which == shifting || which == restarts;
-  all.store.has_hard_faults = which != orderly;
-  all.has_slow_entities = cfg.running_max >= entity_world::entity_count;
+  for (auto& store : all.stores)
+    store.has_hard_faults = which != orderly;
+  all.has_slow_entities = cfg.running_max >= all.entity_count;
   if (!has_started)
     all.report("the cluster does not start");
   run_schedule(nodes, all, which);
@@ -861,11 +904,28 @@ entity_totals run_entities(simulator& nodes, entity_schedule which) {
   return result;
 }
 
+std::vector<placement_cost> run_placement(simulator& nodes, const entity_scale& scale,
+                                          bool is_write_through) {
+  entity_config cfg;
+  cfg.shards = scale.shards;
+  cfg.store = is_write_through ? store_kind::conditional : store_kind::none;
+  cfg.replicas = is_write_through ? 0 : 1;
+  entity_world all{nodes, cfg, partition_policy::everybody, scale};
+  all.is_linearizable = true;
+  all.has_reminders = false;
+  for (auto& store : all.stores)
+    store.has_faults = false;
+  auto costs = measure_placement(nodes, all, 2 * all.entity_count);
+  if (const auto failed = all.check().failed; failed > 0)
+    all.report(std::to_string(failed) + " requests have failed");
+  return costs;
+}
+
 entity_totals run_entities_and_lose(simulator& nodes, const std::vector<std::uint32_t>& victims) {
   entity_config cfg;
   cfg.shards = 16;
   cfg.replicas = 1;
-  entity_world all{nodes, cfg, partition_policy::everybody};
+  entity_world all{nodes, cfg, partition_policy::everybody, {}};
   all.is_linearizable = true;
   all.settle_down();
   all.run(3s, 5ms);

@@ -10,13 +10,25 @@
 /// no deleted state returns.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <vector>
 
+#include "simulator/control_traffic.hpp"
 #include "simulator/entity_schedules.hpp"
+#include "simulator/placement_costs.hpp"
 #include "simulator/simulator.hpp"
 
 namespace caf_gossip::test {
+
+/// The number of entities grows with the hosts and the types.
+struct entity_scale {
+  std::uint32_t hosts = schedule_hosts_min;
+  /// All types have the same settings and hosts, and share the workers and the store connections.
+  std::size_t types = 1;
+  /// For each type.
+  std::size_t shards = 16;
+};
 
 struct entity_totals {
   std::uint64_t answered = 0;
@@ -39,11 +51,17 @@ struct entity_totals {
   std::uint64_t resurrected = 0;
   /// Entities that the check has had to resume.
   std::uint64_t parked = 0;
+  control_traffic traffic;
 };
 
 /// Starts a cluster in an empty simulator, and lets requests go on during the schedule. One of
 /// simulator/local_faults.hpp follows, which the totals do not include.
-entity_totals run_entities(simulator& nodes, entity_schedule which);
+entity_totals run_entities(simulator& nodes, entity_schedule which, const entity_scale& scale = {});
+
+/// Hosts entities on the nodes of a converged cluster, with a write-through store or else with one
+/// replica. No request may fail, and no acknowledged change may be lost.
+std::vector<placement_cost> run_placement(simulator& nodes, const entity_scale& scale,
+                                          bool is_write_through);
 
 /// Runs entities with one replica and no store on the nodes of a converged cluster, and loses these
 /// hosts at once under requests. No acknowledged change may be lost.

@@ -159,7 +159,7 @@ void suffer_effect_fault(simulator& nodes, effect_world& all, partition_policy p
 
 } // namespace
 
-effect_totals run_effects(simulator& nodes, entity_schedule which) {
+effect_totals run_effects(simulator& nodes, entity_schedule which, std::uint32_t hosts) {
   auto& random = nodes.random();
   entity_config config{
       .store = store_kind::conditional, .shards = ledger::shards, .has_groups = true};
@@ -168,7 +168,7 @@ effect_totals run_effects(simulator& nodes, entity_schedule which) {
   config.inbox_max = random.below(4) == 0 ? 16 : config.inbox_max;
   config.restart_on_exception = random.below(2) == 0;
   const auto policy = policy_for(which, config, random);
-  const bool has_started = start_cluster(nodes, which, policy);
+  const bool has_started = start_cluster(nodes, which, policy, hosts);
   effect_world all{nodes, config, policy};
   if (!has_started)
     all.report("the cluster does not start");

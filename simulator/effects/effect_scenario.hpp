@@ -25,6 +25,7 @@ struct effect_totals {
 };
 
 /// Starts a cluster in an empty simulator, which gets the violations and must not run afterwards.
-effect_totals run_effects(simulator& nodes, entity_schedule which);
+effect_totals run_effects(simulator& nodes, entity_schedule which,
+                          std::uint32_t hosts = schedule_hosts_min);
 
 } // namespace caf_gossip::test

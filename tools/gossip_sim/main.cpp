@@ -34,6 +34,8 @@ int refuse(const error& why) {
 }
 
 int run(const options& how) {
+  for (const auto& warning : ignored_options(how))
+    std::cerr << "gossip_sim: warning: " << warning << "\n";
   std::vector<trial_set> all;
   for (const auto nodes : how.sizes) {
     const auto one = with_size(how, nodes);

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "caf_gossip/entities/shard.hpp"
 #include "tools/gossip_sim/scenarios/scenarios.hpp"
 #include "tools/gossip_sim/settings.hpp"
 
@@ -117,6 +118,10 @@ expected<void> apply(const std::string& name, const std::string& value, options&
     return read(name, value, 0.0, 0.99, to.loss);
   if (name == "--zones")
     return read(name, value, 2U, 64U, to.zones);
+  if (name == "--types")
+    return read(name, value, 1U, 64U, to.types);
+  if (name == "--shards")
+    return read<std::uint32_t>(name, value, 1, shard_count, to.shards);
   if (name == "--seed")
     return read<std::uint64_t>(name, value, 0, ~std::uint64_t{0}, to.seed);
   if (name == "--seeds")
@@ -139,6 +144,8 @@ bool apply_flag(const std::string& name, options& to) {
     to.format = report_format::csv;
   else if (name == "--without-state")
     to.without_state = true;
+  else if (name == "--write-through")
+    to.write_through = true;
   else if (name == "--help" || name == "-h")
     to.wants_help = true;
   else
@@ -147,8 +154,9 @@ bool apply_flag(const std::string& name, options& to) {
 }
 
 bool takes_value(const std::string& name) {
-  for (const auto* known : {"--scenario", "--nodes", "--minutes", "--loss", "--zones", "--seed",
-                            "--seeds", "--set", "--profile", "--expect", "--plot"})
+  for (const auto* known :
+       {"--scenario", "--nodes", "--minutes", "--loss", "--zones", "--types", "--shards", "--seed",
+        "--seeds", "--set", "--profile", "--expect", "--plot"})
     if (name == known)
       return true;
   return false;
@@ -202,6 +210,24 @@ expected<options> with_size(options what, std::uint32_t nodes) {
   return what;
 }
 
+std::vector<std::string> ignored_options(const options& chosen) {
+  const auto& selected = *find_scenario(chosen.scenario);
+  const auto subject = "the scenario '" + chosen.scenario + "' ";
+  std::vector<std::string> warnings;
+  const auto check = [&](const char* name, bool is_given, bool is_honored) {
+    if (is_given && !is_honored)
+      warnings.push_back(subject + "ignores " + name);
+  };
+  check("--minutes", chosen.minutes > 0, selected.minutes > 0);
+  check("--loss", chosen.loss > 0, selected.honors.loss);
+  check("--types", chosen.types > 0, selected.honors.entity_scale);
+  check("--shards", chosen.shards > 0, selected.honors.entity_scale);
+  check("--write-through", chosen.write_through, selected.honors.write_through);
+  if (chosen.sizes.front() < selected.honors.nodes_min)
+    warnings.push_back(subject + "raises --nodes to " + std::to_string(selected.honors.nodes_min));
+  return warnings;
+}
+
 std::string command_line(const options& what, std::uint64_t seed) {
   std::ostringstream out;
   out << shell_word(what.program) << " --scenario " << what.scenario << " --nodes " << what.nodes;
@@ -210,6 +236,12 @@ std::string command_line(const options& what, std::uint64_t seed) {
   out << " --loss " << exact_text(what.loss) << " --seed " << seed;
   if (what.zones > 0)
     out << " --zones " << what.zones;
+  if (what.types > 0)
+    out << " --types " << what.types;
+  if (what.shards > 0)
+    out << " --shards " << what.shards;
+  if (what.write_through)
+    out << " --write-through";
   for (const auto& [name, value] : what.said)
     out << " " << name << " " << shell_word(value);
   if (what.without_state)
@@ -227,6 +259,9 @@ std::string help_text() {
       "  --minutes M        simulated time, for scenarios without a natural end\n"
       "  --loss P           packet loss rate, 0 to 0.99\n"
       "  --zones Z          distributes the nodes over Z zones, 2 to 64\n"
+      "  --types T          entity types, 1 to 64 (entities, placement)\n"
+      "  --shards S         shards of each type, 1 to 4096 (entities, placement)\n"
+      "  --write-through    a store instead of one replica (placement)\n"
       "  --seed S           random seed; the same seed reproduces a run\n"
       "  --seeds K          runs the seeds S to S+K-1 and prints median and worst\n"
       "  --set NAME=VALUE   a node setting, see below; may be repeated\n"

@@ -25,6 +25,10 @@ struct options {
   double loss = 0;
   /// 0 = the nodes have no zones, unless the scenario gives them some.
   std::uint32_t zones = 0;
+  /// Entity types, and the shards of each; 0 = the scenario chooses.
+  std::uint32_t types = 0;
+  std::uint32_t shards = 0;
+  bool write_through = false;
   std::uint64_t seed = 1;
   std::uint32_t seeds = 1;
   config cfg;
@@ -44,6 +48,9 @@ expected<options> read_options(const std::vector<std::string>& arguments);
 /// Returns the same for clusters of one size. Settings of a profile may follow the size. Errors:
 /// invalid_argument or invalid_config with a text for people.
 expected<options> with_size(options what, std::uint32_t nodes);
+
+/// Returns a warning for each option that the chosen scenario cannot honor.
+std::vector<std::string> ignored_options(const options& chosen);
 
 /// Returns the command that repeats the run with one seed, for a shell.
 std::string command_line(const options& what, std::uint64_t seed);

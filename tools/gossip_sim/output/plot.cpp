@@ -107,6 +107,12 @@ drawing over_sizes(const std::vector<trial_set>& all) {
   result.panels.push_back({"B/s", {over_sizes("bytes per node", all)}});
   result.panels.push_back({"1/s", {over_sizes("messages per node", all)}});
   result.panels.push_back(std::move(times));
+  for (const auto* unit : {"messages", "bytes"}) {
+    auto& totals = result.panels.emplace_back(panel{unit, {}});
+    for (const auto& number : all.front().outcomes.front().numbers)
+      if (number.unit == unit)
+        totals.curves.push_back(over_sizes(number.name, all));
+  }
   return result;
 }
 

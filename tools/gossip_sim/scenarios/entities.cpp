@@ -1,13 +1,41 @@
-/// Entities under the schedule that the seed chooses.
+/// The scenarios with entities. The seed chooses the schedule of faults.
+#include <algorithm>
+#include <cstddef>
+#include <string>
+
 #include "simulator/effects/effect_scenario.hpp"
 #include "simulator/entity_world.hpp"
 #include "tools/gossip_sim/scenarios/scenarios.hpp"
 
 namespace caf_gossip::tools {
 
-void run_entity_schedule(test::simulator& world, const options&, outcome& result) {
+namespace {
+
+test::entity_scale scale_of(const options& how, std::uint32_t hosts, std::size_t default_shards) {
+  return {hosts, std::max(how.types, 1U), how.shards > 0 ? how.shards : default_shards};
+}
+
+void add_control_traffic(const std::string& name, test::control_traffic traffic, outcome& result) {
+  result.add(name + " messages", static_cast<double>(traffic.messages), "messages");
+  result.add(name + " bytes", static_cast<double>(traffic.bytes), "bytes");
+}
+
+} // namespace
+
+void run_placement(test::simulator& world, const options& how, outcome& result) {
+  if (!start_cluster(world, how, result))
+    return;
+  world.network.loss = 0;
+  for (const auto& [event, traffic] :
+       test::run_placement(world, scale_of(how, how.nodes, shard_count), how.write_through))
+    add_control_traffic(event, traffic, result);
+}
+
+void run_entity_schedule(test::simulator& world, const options& how, outcome& result) {
   const auto which = static_cast<test::entity_schedule>(result.seed % test::entity_schedule_count);
-  const auto totals = test::run_entities(world, which);
+  const auto hosts = std::max(how.nodes, test::schedule_hosts_min);
+  const auto shards = std::min(std::size_t{16} * (hosts / 5), shard_count);
+  const auto totals = test::run_entities(world, which, scale_of(how, hosts, shards));
   result.add("answered requests", static_cast<double>(totals.answered), "", true);
   result.add("failed requests", static_cast<double>(totals.failed), "");
   result.add("fenced responses", static_cast<double>(totals.fenced), "");
@@ -19,11 +47,13 @@ void run_entity_schedule(test::simulator& world, const options&, outcome& result
   result.add("deletions", static_cast<double>(totals.deleted), "");
   result.add("resurrected entities", static_cast<double>(totals.resurrected), "");
   result.add("entities that lost changes", static_cast<double>(totals.losses), "");
+  add_control_traffic("control", totals.traffic, result);
 }
 
-void run_effect_schedule(test::simulator& world, const options&, outcome& result) {
+void run_effect_schedule(test::simulator& world, const options& how, outcome& result) {
   const auto which = static_cast<test::entity_schedule>(result.seed % test::entity_schedule_count);
-  const auto totals = test::run_effects(world, which);
+  const auto totals =
+      test::run_effects(world, which, std::max(how.nodes, test::schedule_hosts_min));
   result.add("answered requests", static_cast<double>(totals.requests), "", true);
   result.add("transactions", static_cast<double>(totals.transactions), "", true);
   result.add("durable messages", static_cast<double>(totals.messages), "", true);

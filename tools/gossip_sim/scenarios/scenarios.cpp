@@ -14,12 +14,19 @@
 #include <sys/resource.h>
 
 #include "caf_gossip/wire/codec.hpp"
+#include "simulator/entity_schedules.hpp"
 
 namespace caf_gossip::tools {
 
 namespace {
 
-constexpr std::array<scenario, 22> scenarios{{
+constexpr honored_options without_loss{.loss = false};
+constexpr honored_options of_entities{
+    .loss = false, .entity_scale = true, .nodes_min = test::schedule_hosts_min};
+constexpr honored_options of_effects{.loss = false, .nodes_min = test::schedule_hosts_min};
+constexpr honored_options of_placement{.loss = false, .entity_scale = true, .write_through = true};
+
+constexpr std::array<scenario, 23> scenarios{{
     {"update", "one node sets a key ten times: dissemination latency", 100, 0, true, run_update},
     {"kill", "a process is killed: failure detection time", 100, 0, true, run_kill},
     {"host-loss", "a host disappears: failure detection time", 100, 0, true, run_host_loss},
@@ -43,15 +50,17 @@ constexpr std::array<scenario, 22> scenarios{{
     {"reused-address", "a node of another cluster reuses a dead member's address: no merge", 16, 0,
      false, run_reused_address},
     {"form", "nodes with random seeds start in random order: time to form a cluster", 5, 0, false,
-     run_form},
+     run_form, without_loss},
     {"survivors", "nearly all processes crash and restart: time to form one cluster again", 5, 0,
      false, run_survivors},
     {"clocks", "nodes with skewed clocks join and leave: agreement on the oldest member", 5, 5,
-     true, run_clocks},
+     true, run_clocks, without_loss},
     {"entities", "entities under load during joins, leaves, crashes and partitions", 5, 0, false,
-     run_entity_schedule},
+     run_entity_schedule, of_entities},
     {"effects", "keyed requests, durable messages and transactions under the same faults", 5, 0,
-     false, run_effect_schedule},
+     false, run_effect_schedule, of_effects},
+    {"placement", "entity hosts start, join, crash and leave: messages and bytes", 10, 0, true,
+     run_placement, of_placement},
     {"zones", "three zones, 2 ms apart: cross-zone traffic, suspicions, loss of a zone", 9, 10,
      true, run_zones},
     {"regions", "the same with two zones, 150 ms apart", 6, 10, true, run_regions},

@@ -15,6 +15,15 @@
 
 namespace caf_gossip::tools {
 
+/// The options that not every scenario honors. A scenario honors --minutes if it has a default.
+struct honored_options {
+  bool loss = true;
+  /// --types and --shards.
+  bool entity_scale = false;
+  bool write_through = false;
+  std::uint32_t nodes_min = 0;
+};
+
 struct scenario {
   std::string_view name;
   std::string_view meaning;
@@ -24,6 +33,7 @@ struct scenario {
   /// Nobody may be declared dead while its process runs and is not paused.
   bool spares_the_living = false;
   void (*run)(test::simulator& world, const options& how, outcome& result) = nullptr;
+  honored_options honors{};
 };
 
 [[nodiscard]] std::span<const scenario> all_scenarios();
@@ -53,6 +63,7 @@ void run_survivors(test::simulator& world, const options& how, outcome& result);
 void run_clocks(test::simulator& world, const options& how, outcome& result);
 void run_entity_schedule(test::simulator& world, const options& how, outcome& result);
 void run_effect_schedule(test::simulator& world, const options& how, outcome& result);
+void run_placement(test::simulator& world, const options& how, outcome& result);
 void run_zones(test::simulator& world, const options& how, outcome& result);
 void run_regions(test::simulator& world, const options& how, outcome& result);
 void run_chaos(test::simulator& world, const options& how, outcome& result);
