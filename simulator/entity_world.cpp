@@ -296,10 +296,10 @@ private:
         detail::store_scheduler::options{is_conditional && number % 2 == 0 ? 3U : 1U,
                                          is_conditional},
         seed);
-    const auto lock = std::make_shared<detail::wakeup_lock>();
+    const auto wakeups = std::make_shared<detail::host_wakeups>();
     for (auto& store : stores) {
       auto& core = self.owned_cores.emplace_back(cfg_, policy_,
-                                                 seed * stores.size() + self.cores.size(), lock);
+                                                 seed * stores.size() + self.cores.size(), wakeups);
       self.calls->add(core, store);
       self.cores.push_back(&core);
     }

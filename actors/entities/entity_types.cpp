@@ -148,7 +148,7 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
     });
   }
   const auto region =
-      std::make_shared<shard_region>(sys, name, std::move(type), options, wakeup_lock_);
+      std::make_shared<shard_region>(sys, name, std::move(type), options, host_wakeups_);
   if (keeps_json)
     region->storage().keep_json(options.store);
   caf::actor_config cfg;

@@ -14,7 +14,7 @@
 #include "actors/entities/calls/call_services.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
-#include "caf_gossip/entities/wakeup_lock.hpp"
+#include "caf_gossip/entities/host_wakeups.hpp"
 #include "caf_gossip/entity_options.hpp"
 #include "caf_gossip/membership/readiness.hpp"
 
@@ -61,7 +61,8 @@ private:
   [[nodiscard]] std::shared_ptr<store_executor>
   executor_for(caf::actor_system& sys, const std::shared_ptr<entity_store>& store);
 
-  const std::shared_ptr<detail::wakeup_lock> wakeup_lock_ = std::make_shared<detail::wakeup_lock>();
+  const std::shared_ptr<detail::host_wakeups> host_wakeups_ =
+      std::make_shared<detail::host_wakeups>();
   call_services calls_;
   mutable std::mutex mutex_;
   std::map<std::string, entry> types_;

@@ -31,12 +31,13 @@ std::vector<placement_member> entity_view::living() const {
 }
 
 entity_core::entity_core(entity_config config, partition_policy in_partition, std::uint64_t seed,
-                         std::shared_ptr<detail::wakeup_lock> wakeup_lock)
+                         std::shared_ptr<detail::host_wakeups> host_wakeups)
     : config_(std::move(config)),
       placement_(config_, actions_, in_partition == partition_policy::majority),
       gate_(config_, actions_),
       storage_(config_, placement_, gate_, actions_),
-      table_(config_, placement_, storage_, gate_, actions_, seed, std::move(wakeup_lock)),
+      table_(config_, placement_, storage_, gate_, actions_, seed,
+             host_wakeups ? std::move(host_wakeups) : std::make_shared<detail::host_wakeups>()),
       router_(seed, config_, placement_, table_, actions_),
       partition_rule_(in_partition) {
   assert(seed != 0);

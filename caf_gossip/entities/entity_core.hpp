@@ -56,9 +56,9 @@ struct entity_view {
 class entity_core {
 public:
   /// No other process has the same `seed`, which is not 0. The cores of one process share
-  /// `wakeup_lock`.
+  /// `host_wakeups`.
   entity_core(entity_config config, partition_policy in_partition, std::uint64_t seed,
-              std::shared_ptr<detail::wakeup_lock> wakeup_lock = nullptr);
+              std::shared_ptr<detail::host_wakeups> host_wakeups = nullptr);
   entity_core(const entity_core&) = delete;
   entity_core& operator=(const entity_core&) = delete;
 

@@ -22,11 +22,11 @@ effect_world::effect_world(simulator& nodes, const entity_config& config, partit
 
 entity_hosts::process& effect_world::launch(host number, std::uint64_t) {
   auto& self = hosts_.try_emplace(number, world_.random().bits()).first->second;
-  const auto lock = std::make_shared<detail::wakeup_lock>();
+  const auto wakeups = std::make_shared<detail::host_wakeups>();
   for (auto config = config_; const auto* type : types) {
     config.type = type;
     auto& added =
-        self.regions.try_emplace(type, number, config, policy_, world_.random().bits(), lock)
+        self.regions.try_emplace(type, number, config, policy_, world_.random().bits(), wakeups)
             .first->second;
     added.client = self.calls.add(added.core, store.table_of(type));
     self.cores.push_back(&added.core);

@@ -53,8 +53,8 @@ private:
   /// One type on one host.
   struct region {
     region(host at, entity_config settings, partition_policy policy, std::uint64_t seed,
-           std::shared_ptr<detail::wakeup_lock> lock)
-        : number(at), config(std::move(settings)), core(config, policy, seed, std::move(lock)) {}
+           std::shared_ptr<detail::host_wakeups> wakeups)
+        : number(at), config(std::move(settings)), core(config, policy, seed, std::move(wakeups)) {}
 
     host number;
     entity_config config;

@@ -130,7 +130,7 @@ void keep_response_route(remoting& wire, entity_envelope& message) {
 
 shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind_type type,
                            const entity_options& options,
-                           std::shared_ptr<detail::wakeup_lock> wakeup_lock)
+                           std::shared_ptr<detail::host_wakeups> host_wakeups)
     : system_(sys),
       module_(*entity_services::of(sys)),
       name_(std::move(name)),
@@ -144,7 +144,7 @@ shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind
       are_wakeups_paused_(module_.status()->wakeups_paused),
       core_(std::make_unique<entity_core>(config_,
                                           policy_of(*module_.status(), options.needs_majority),
-                                          random_origin(), std::move(wakeup_lock))) {
+                                          random_origin(), std::move(host_wakeups))) {
   core_->set_wakeups_paused(are_wakeups_paused_ || !storage_.may_wake());
 }
 

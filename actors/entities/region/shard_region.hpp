@@ -59,7 +59,7 @@ public:
   };
 
   shard_region(caf::actor_system& sys, std::string name, entity_kind_type type,
-               const entity_options& options, std::shared_ptr<detail::wakeup_lock> wakeup_lock);
+               const entity_options& options, std::shared_ptr<detail::host_wakeups> host_wakeups);
 
   /// Before all other calls. `executor` is null without a store.
   void open(support_actors actors, std::shared_ptr<store_executor> executor);

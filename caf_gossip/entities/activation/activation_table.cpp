@@ -28,7 +28,7 @@ error missed_migration() {
 activation_table::activation_table(const entity_config& config, shard_placement& placement,
                                    storage_queue& storage, output_gate& gate,
                                    entity_actions& actions, std::uint64_t seed,
-                                   std::shared_ptr<detail::wakeup_lock> wakeup_lock)
+                                   const std::shared_ptr<detail::host_wakeups>& host_wakeups)
     : config_(config),
       placement_(placement),
       storage_(storage),
@@ -36,8 +36,9 @@ activation_table::activation_table(const entity_config& config, shard_placement&
       actions_(actions),
       replica_lanes_(config.replicas > 0 ? config.shards : 0),
       poller_(config, actions),
-      inboxes_(config, actions, wakeup_lock),
-      guard_(config, placement, storage, actions, std::move(wakeup_lock),
+      window_(host_wakeups),
+      inboxes_(config, actions, {host_wakeups, &host_wakeups->lock}),
+      guard_(config, placement, storage, actions, {host_wakeups, &host_wakeups->lock},
              [this](const std::string& key, std::string record, time_point now) {
                rewrite_record(key, std::move(record), now);
              }),

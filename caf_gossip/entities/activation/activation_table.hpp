@@ -75,7 +75,7 @@ public:
   /// All references must outlive this object. `seed` is the source of the tags.
   activation_table(const entity_config& config, shard_placement& placement, storage_queue& storage,
                    output_gate& gate, entity_actions& actions, std::uint64_t seed,
-                   std::shared_ptr<detail::wakeup_lock> wakeup_lock);
+                   const std::shared_ptr<detail::host_wakeups>& host_wakeups);
 
   /// Buffers a message until its entity is active here, or its origin recalls it.
   void receive(entity_message message, time_point now);

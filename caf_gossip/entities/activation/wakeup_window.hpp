@@ -4,17 +4,23 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <memory>
 #include <utility>
 #include <vector>
 
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
+#include "caf_gossip/entities/host_wakeups.hpp"
 
 namespace caf_gossip::detail {
 
 /// The limit follows the time that wakeups wait: additive increase, multiplicative decrease.
 /// Only a limit in use grows, and a limit out of use starts again (RFC 2861), because quick
 /// handlers at other times say nothing about the next storm.
+///
+/// The windows of a host share its workers. The load of a window is the filled part of its limit.
+/// All loads together fill one window, in equal shares. An empty window always has room, and
+/// `has_room` changes only with this window's own inputs, so no type has to notify another.
 class wakeup_window {
 public:
   static constexpr std::size_t limit_min = 4;
@@ -25,12 +31,23 @@ public:
   /// The limit starts again after so long without a wakeup that has needed it.
   static constexpr std::chrono::seconds validity{1};
 
-  [[nodiscard]] bool has_room() const { return waiting_.size() < limit_; }
+  explicit wakeup_window(std::shared_ptr<host_wakeups> host) : host_(std::move(host)) {}
+  wakeup_window(const wakeup_window&) = delete;
+  wakeup_window& operator=(const wakeup_window&) = delete;
+  ~wakeup_window() {
+    waiting_.clear();
+    share_load();
+  }
+
+  [[nodiscard]] bool has_room() const {
+    return waiting_.empty() || (waiting_.size() * busy_windows_ < limit_ && host_load_ < full_load);
+  }
 
   void sent(activation_index index, time_point now) {
     if (now > last_used_ + validity)
       limit_ = std::min(limit_, limit_initial);
     waiting_.emplace_back(index, now);
+    share_load();
     if (is_used())
       last_used_ = now;
   }
@@ -47,12 +64,14 @@ public:
   }
 
   void forget(activation_index index) {
-    std::erase_if(waiting_, [index](const entry& sent) { return sent.first == index; });
+    if (std::erase_if(waiting_, [index](const entry& sent) { return sent.first == index; }) > 0)
+      share_load();
   }
 
   void expire(time_point now) {
     while (now >= next_deadline())
       waiting_.erase(waiting_.begin());
+    share_load();
   }
 
   [[nodiscard]] time_point next_deadline() const {
@@ -63,9 +82,22 @@ private:
   using entry = std::pair<activation_index, time_point>;
 
   static constexpr std::size_t limit_initial = 2 * limit_min;
+  static constexpr std::size_t full_load = limit_max * limit_max;
 
-  [[nodiscard]] bool is_used() const { return 2 * waiting_.size() >= limit_; }
+  [[nodiscard]] bool is_used() const { return 2 * waiting_.size() * busy_windows_ >= limit_; }
 
+  /// The differences may wrap around; the sums do not.
+  void share_load() {
+    const auto previous = std::exchange(load_, waiting_.size() * full_load / limit_);
+    host_load_ = host_->window_load += load_ - previous;
+    busy_windows_ = host_->busy_windows += std::size_t{load_ > 0} - std::size_t{previous > 0};
+  }
+
+  const std::shared_ptr<host_wakeups> host_;
+  /// As of the last `share_load`.
+  std::size_t load_ = 0;
+  std::size_t host_load_ = 0;
+  std::size_t busy_windows_ = 0;
   /// The oldest first.
   std::vector<entry> waiting_;
   std::size_t limit_ = limit_initial;

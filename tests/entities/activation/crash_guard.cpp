@@ -226,13 +226,13 @@ BOOST_AUTO_TEST_CASE(keeps_all_states_with_replicas_alone) {
 
 BOOST_AUTO_TEST_CASE(lets_no_other_type_of_the_host_run_beside_a_suspect) {
   write_reminders(20, wall());
-  host_lock = std::make_shared<detail::wakeup_lock>();
-  BOOST_REQUIRE(host_lock->try_lock(detail::wakeup_lock::mode::exclusive));
+  shared_wakeups = std::make_shared<detail::host_wakeups>();
+  BOOST_REQUIRE(shared_wakeups->lock.try_lock(detail::wakeup_lock::mode::exclusive));
   poison.clear();
   show(members);
   pass(1s);
   BOOST_TEST(wakeups.empty());
-  host_lock->unlock(detail::wakeup_lock::mode::exclusive);
+  shared_wakeups->lock.unlock(detail::wakeup_lock::mode::exclusive);
   pass(100ms);
   BOOST_TEST(fired.size() == 20U);
 }

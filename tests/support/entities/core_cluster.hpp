@@ -44,7 +44,8 @@ struct core_cluster : row_database {
   /// The only entity type of its host.
   struct hosted_core : caf_gossip::entity_core {
     hosted_core(core_cluster& cluster, char name)
-        : entity_core(cluster.cfg, cluster.policy, static_cast<unsigned>(name), cluster.host_lock),
+        : entity_core(cluster.cfg, cluster.policy, static_cast<unsigned>(name),
+                      cluster.shared_wakeups),
           calls({cluster.store_calls_max, cluster.cfg.store == store_kind::conditional}, 1) {
       calls.add(*this, cluster);
     }
@@ -169,7 +170,7 @@ struct core_cluster : row_database {
   duration wall_offset = std::chrono::years{50};
   std::map<char, hosted_core> cores;
   /// If set, the cores are entity types of one process.
-  std::shared_ptr<detail::wakeup_lock> host_lock;
+  std::shared_ptr<detail::host_wakeups> shared_wakeups;
   /// Their control messages have no extensions.
   std::set<char> legacy;
   std::function<bool(const shard_message&)> is_lost;
