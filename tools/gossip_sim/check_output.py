@@ -27,6 +27,8 @@ def wrong_options_are_refused():
         (["--scenario", "kill", "--nodes", "5,5"], "5 is repeated"),
         (["--scenario", "kill", "--nodes", ",".join(str(n) for n in range(2, 19))], "too many"),
         (["--scenario", "kill", "--loss", "2"], "--loss"),
+        (["--scenario", "entities", "--types", "65"], "1 to 64"),
+        (["--scenario", "entities", "--shards", "4097"], "1 to 4096"),
         (["--scenario", "kill", "--expect", "violations"], "NAME<=NUMBER"),
         (["--scenario", "kill", "--expect", "violations<=none"], "NAME<=NUMBER"),
         (["--scenario", "kill", "--set", "none=1"], "none"),
@@ -34,6 +36,30 @@ def wrong_options_are_refused():
         result = run(*arguments)
         assert result.returncode == 2, (arguments, result)
         assert told in result.stderr, (arguments, result.stderr)
+
+
+def ignored_options_get_a_warning():
+    assert run(*SMALL, "--loss", "0.01").stderr == ""
+    for arguments, warning in [
+        ([*SMALL, "--minutes", "1"], "'kill' ignores --minutes"),
+        ([*SMALL, "--types", "2"], "ignores --types"),
+        ([*SMALL, "--shards", "2"], "ignores --shards"),
+        ([*SMALL, "--write-through"], "ignores --write-through"),
+        (["--scenario", "form", "--loss", "0.1"], "ignores --loss"),
+        (["--scenario", "entities", "--nodes", "3"], "raises --nodes to 5"),
+    ]:
+        result = run(*arguments)
+        assert result.returncode == 0 and warning in result.stderr, result
+
+
+def the_scale_of_entities_changes_their_traffic():
+    def control_bytes(*arguments):
+        result = run("--scenario", "entities", "--seed", "8", "--json", *arguments)
+        return json.loads(result.stdout)["runs"][0]["numbers"]["control bytes"]
+
+    default = control_bytes()
+    for arguments in [("--nodes", "9"), ("--types", "3"), ("--shards", "64")]:
+        assert control_bytes(*arguments) != default, arguments
 
 
 def json_has_the_numbers_of_each_seed():
@@ -105,6 +131,8 @@ def curves_are_drawn():
 FOLDER.mkdir(parents=True, exist_ok=True)
 for check in [
     wrong_options_are_refused,
+    ignored_options_get_a_warning,
+    the_scale_of_entities_changes_their_traffic,
     json_has_the_numbers_of_each_seed,
     csv_has_one_line_per_number,
     equal_seeds_give_equal_runs,

@@ -14,7 +14,7 @@ crash_guard::crash_guard(const entity_config& config, shard_placement& placement
       placement_(placement),
       storage_(storage),
       actions_(actions),
-      lock_(lock ? std::move(lock) : std::make_shared<wakeup_lock>()),
+      lock_(std::move(lock)),
       write_(std::move(write)) {}
 
 crash_guard::~crash_guard() {

@@ -18,7 +18,7 @@ void shard_placement::on(peer& from, shard_claim& claim) {
       revoke(entry.shard);
   }
   from.known_members = std::move(claim.members);
-  is_dirty_ = true;
+  has_claim_input_ = true;
 }
 
 /// A member that the claimant does not know may run the shards, so the claimant must know all.

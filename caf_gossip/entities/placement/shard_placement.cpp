@@ -172,7 +172,9 @@ void shard_placement::send(const peer& to, shard_message message) {
 // -- own claims -----------------------------------------------------------------------------------
 
 std::vector<shard_id> shard_placement::proceed(time_point now) {
-  while (std::exchange(is_dirty_, false)) {
+  while (std::exchange(has_claim_input_, false) || is_dirty_) {
+    const bool was_dirty = std::exchange(is_dirty_, false);
+    const auto last_claim = last_number_;
     for (auto& [id, other] : peers_)
       send_grants(other);
     claim_more();
@@ -181,10 +183,8 @@ std::vector<shard_id> shard_placement::proceed(time_point now) {
                    [this](shard_id shard) { start_running(shard); });
     for_each_shard(granted_by_all(phases_.announcing),
                    [this](shard_id shard) { finish_announcement(shard); });
-    for (auto& [id, other] : peers_) {
-      send_snapshots(other);
-      send_claims(other);
-    }
+    if (was_dirty || last_number_ != last_claim)
+      send_to_peers(now);
     assert(holds_invariants());
   }
   while (!announcements_.empty() && !phases_.announcing[announcements_.front().second])
@@ -225,6 +225,7 @@ void shard_placement::withdraw_claim(shard_id shard) {
 
 void shard_placement::renew_claim(shard_id shard) {
   shards_[shard].claim = ++last_number_;
+  phases_.unsent.set(shard);
   for (auto& [id, other] : peers_) {
     other.asked.reset(shard);
     other.granted.reset(shard);
@@ -233,12 +234,37 @@ void shard_placement::renew_claim(shard_id shard) {
 }
 
 /// A member that hears of an owner drops its copy, so the new replicas must be complete first.
-shard_set shard_placement::ungranted_by(const peer& other) const {
-  return (phases_.claimed | (phases_.owned & ~phases_.unreplicated)) & ~other.granted;
+shard_set shard_placement::awaiting_grants() const {
+  return phases_.claimed | (phases_.owned & ~phases_.unreplicated);
 }
 
-void shard_placement::send_claims(peer& to) {
-  const auto unsent = ungranted_by(to) & ~to.asked;
+shard_set shard_placement::ungranted_by(const peer& other) const {
+  return awaiting_grants() & ~(other.granted | phases_.unsent);
+}
+
+/// Otherwise the acknowledgment of each replica would cause a message to every member.
+shard_set shard_placement::hold_announcements(time_point now) {
+  shard_set held;
+  if (now < batch_due_ && (phases_.claimed | phases_.unreplicated).any())
+    held = phases_.unconfirmed & ~phases_.unreplicated & phases_.unsent;
+  // A grant may wait for a busy entity, which must not delay the requests of other shards.
+  if (phases_.unreplicated.none() && (held & phases_.prioritized).any())
+    held.reset();
+  batch_due_ = held.none() ? never : std::min(batch_due_, now + batch_delay_max);
+  return held;
+}
+
+void shard_placement::send_to_peers(time_point now) {
+  const auto due = awaiting_grants() & ~hold_announcements(now);
+  phases_.unsent &= ~due;
+  for (auto& [id, other] : peers_) {
+    send_snapshots(other);
+    send_claims(other, due);
+  }
+}
+
+void shard_placement::send_claims(peer& to, const shard_set& shards) {
+  const auto unsent = shards & ~(to.granted | to.asked);
   if (unsent.none())
     return;
   shard_claim claim{{}, view_.hashes};
@@ -280,7 +306,7 @@ void shard_placement::on(peer& from, shard_grant& grant) {
     else if (phases_.owned[shard] && has_orphans)
       drain(shard); // The next claim fetches them.
   }
-  is_dirty_ = true;
+  has_claim_input_ = true;
 }
 
 void shard_placement::note_version(shard_id shard, shard_version version, bool is_unused) {
@@ -293,8 +319,8 @@ void shard_placement::note_version(shard_id shard, shard_version version, bool i
 }
 
 shard_set shard_placement::granted_by_all(shard_set shards) const {
-  for (const auto& [id, other] : peers_)
-    shards &= other.granted;
+  for (auto other = peers_.begin(); other != peers_.end() && shards.any(); ++other)
+    shards &= other->second.granted;
   return shards;
 }
 
@@ -430,6 +456,7 @@ void shard_placement::receive(const member_ref& from, shard_message message) {
 void shard_placement::tick(time_point now) {
   for (; !announcements_.empty() && announcements_.front().first <= now; announcements_.pop_front())
     finish_announcement(announcements_.front().second);
+  is_dirty_ |= now >= batch_due_;
   if (now < next_echo_)
     return;
   next_echo_ = never;
@@ -449,7 +476,8 @@ void shard_placement::tick(time_point now) {
 }
 
 time_point shard_placement::next_deadline() const {
-  return std::min(next_echo_, announcements_.empty() ? never : announcements_.front().first);
+  return std::min(
+      {next_echo_, batch_due_, announcements_.empty() ? never : announcements_.front().first});
 }
 
 void shard_placement::send_echo(peer& to) {

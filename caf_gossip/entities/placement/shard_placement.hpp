@@ -70,6 +70,9 @@ public:
   static constexpr std::size_t history_max = 4;
   /// The first activation in a shard waits at most this long until all members know of the use.
   static constexpr std::chrono::milliseconds announce_limit{250};
+  /// An owner announces its shards together. A shard waits at most this long for the others' grants
+  /// and replicas.
+  static constexpr std::chrono::milliseconds batch_delay_max{10};
 
   /// `config` and `actions` must outlive this object. `runs_one_side`: at most one side of a
   /// partition runs, so the owners of a shard form one chain.
@@ -245,6 +248,8 @@ private:
     shard_set unconfirmed;
     shard_set running;
     shard_set draining;
+    /// Shards whose current claim or announcement has gone to no member yet.
+    shard_set unsent;
     /// Owned shards that were announced as used, and those whose announcement is not confirmed.
     shard_set used;
     shard_set announcing;
@@ -263,8 +268,12 @@ private:
   void claim_more();
   void withdraw_claim(shard_id shard);
   void renew_claim(shard_id shard);
+  [[nodiscard]] shard_set awaiting_grants() const;
   [[nodiscard]] shard_set ungranted_by(const peer& other) const;
-  void send_claims(peer& to);
+  /// Returns the shards whose announcement waits for the rest of its batch.
+  [[nodiscard]] shard_set hold_announcements(time_point now);
+  void send_to_peers(time_point now);
+  void send_claims(peer& to, const shard_set& shards);
   [[nodiscard]] shard_set granted_by_all(shard_set shards) const;
   void note_version(shard_id shard, shard_version version, bool is_unused);
   [[nodiscard]] std::uint64_t next_epoch(const shard_entry& entry) const;
@@ -339,13 +348,17 @@ private:
   std::vector<shard_id> unfence_requests_;
   /// What `proceed` returns next.
   std::vector<shard_id> advanced_;
-  /// An input other than a change or its acknowledgment needs the slow path of `proceed`.
+  /// Any peer may need claims or snapshots. That is the slowest path of `proceed`.
   bool is_dirty_ = false;
+  /// A claim or grant has arrived.
+  bool has_claim_input_ = false;
   /// A message was sent that needs a response.
   bool expects_response_ = false;
   /// Of claims, snapshots and echoes.
   std::uint32_t last_number_ = 0;
   time_point next_echo_ = never;
+  /// When the held announcements leave.
+  time_point batch_due_ = never;
 };
 
 } // namespace caf_gossip

@@ -81,6 +81,9 @@ void shard_placement::update_replication(shard_id shard) {
 }
 
 void shard_placement::send_snapshots(peer& to) {
+  expects_response_ |= to.lagging.any();
+  if (to.needs_snapshot.none())
+    return;
   shard_snapshots batch;
   std::size_t bytes = 0;
   const auto flush = [&] {
@@ -106,7 +109,6 @@ void shard_placement::send_snapshots(peer& to) {
                  [&](shard_id shard) { add(shard, 2 * window_batches); });
   for_each_shard(to.needs_snapshot, [&](shard_id shard) { add(shard, window_batches); });
   flush();
-  expects_response_ |= to.lagging.any();
 }
 
 void shard_placement::set_state(shard_id shard, const std::string& key, std::string bytes,
@@ -157,6 +159,7 @@ void shard_placement::on(peer& from, const replica_ack& ack) {
     if (version.epoch > own.epoch) {
       revoke(shard);
     } else if (version >= shards_[shard].replicated_since && version.changes >= copy->next) {
+      is_dirty_ |= copy->next == 0; // The announcement may be due now.
       copy->next = version.changes + 1;
       from.lagging[shard] = version < own;
       from.stalled.reset(shard);

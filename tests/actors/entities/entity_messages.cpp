@@ -9,6 +9,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/typed_state.hpp"
+#include "simulator/control_traffic.hpp"
 
 namespace caf_gossip::test {
 
@@ -35,11 +36,13 @@ BOOST_AUTO_TEST_CASE(extensions_travel_only_in_the_extended_message) {
       shard_grant{{{7, 1, {1, 2}, true, true}}, {content}, {{7, states}}},
       shard_snapshots{1, {content}},
       shard_change{7, {1, 2}, "anna", "state", lineage},
+      shard_change{7, {1, 2}, std::string(200, 'k'), {}},
       replica_ack{1, {{7, {1, 2}}}},
       shard_echo{1, true}};
   for (const auto& message : messages) {
     auto bytes = to_bytes(extended_shard_message{message}).value();
     BOOST_TEST((from_bytes<extended_shard_message>(bytes).value().message == message));
+    BOOST_TEST(serialized_size(message) == bytes.size());
     bytes.front() = 6;
     BOOST_TEST(!from_bytes<extended_shard_message>(bytes).has_value());
   }
