@@ -45,6 +45,7 @@ def ignored_options_get_a_warning():
         ([*SMALL, "--types", "2"], "ignores --types"),
         ([*SMALL, "--shards", "2"], "ignores --shards"),
         ([*SMALL, "--write-through"], "ignores --write-through"),
+        (["--scenario", "entities", "--set", "in-partition=oldest"], "ignores --set in-partition"),
         (["--scenario", "form", "--loss", "0.1"], "ignores --loss"),
         (["--scenario", "entities", "--nodes", "3"], "raises --nodes to 5"),
     ]:

@@ -197,7 +197,7 @@ expected<options> read_options(const std::vector<std::string>& arguments) {
 }
 
 expected<options> with_size(options what, std::uint32_t nodes) {
-  what.nodes = nodes;
+  what.nodes = std::max(nodes, find_scenario(what.scenario)->honors.nodes_min);
   what.cfg = config{};
   // All other settings override the timing profile, in whatever order they were given.
   std::stable_partition(what.said.begin(), what.said.end(),
@@ -223,6 +223,13 @@ std::vector<std::string> ignored_options(const options& chosen) {
   check("--types", chosen.types > 0, selected.honors.entity_scale);
   check("--shards", chosen.shards > 0, selected.honors.entity_scale);
   check("--write-through", chosen.write_through, selected.honors.write_through);
+  const auto sets = [&](const char* prefix) {
+    return std::ranges::any_of(
+        chosen.said, [&](const auto& option) { return option.second.starts_with(prefix); });
+  };
+  check("--set in-partition", sets("in-partition="), selected.honors.partition_settings);
+  if (sets("bootstrap-expect=") && !selected.honors.partition_settings)
+    warnings.push_back(subject + "may override --set bootstrap-expect");
   if (chosen.sizes.front() < selected.honors.nodes_min)
     warnings.push_back(subject + "raises --nodes to " + std::to_string(selected.honors.nodes_min));
   return warnings;

@@ -39,6 +39,18 @@ BOOST_AUTO_TEST_CASE(takes_unread_messages_along_ahead_of_later_ones) {
   BOOST_TEST(rejected.empty());
 }
 
+BOOST_AUTO_TEST_CASE(passes_unread_messages_on_if_another_member_becomes_the_owner) {
+  slowest_passivation = passivation_mode::finish;
+  send('c', "anna", "1");
+  show("abc", "abc", "b");
+  show("b", "abc", "a"); // Member b withdraws its claim, and still gets the message.
+  pass(cfg.wait / 10);
+  BOOST_TEST(core('b').stats().waiting == 1U);
+  show("abc", "abc", "c");
+  BOOST_TEST(response == "01");
+  BOOST_TEST(rejected.empty());
+}
+
 BOOST_AUTO_TEST_CASE(waits_for_a_busy_entity_and_keeps_one_way_messages_meanwhile) {
   slowest_passivation = passivation_mode::at_once;
   send('c', "anna", "1");

@@ -11,8 +11,8 @@ namespace caf_gossip::tools {
 
 namespace {
 
-test::entity_scale scale_of(const options& how, std::uint32_t hosts, std::size_t default_shards) {
-  return {hosts, std::max(how.types, 1U), how.shards > 0 ? how.shards : default_shards};
+test::entity_scale scale_of(const options& how, std::size_t default_shards) {
+  return {how.nodes, std::max(how.types, 1U), how.shards > 0 ? how.shards : default_shards};
 }
 
 void add_control_traffic(const std::string& name, test::control_traffic traffic, outcome& result) {
@@ -27,15 +27,14 @@ void run_placement(test::simulator& world, const options& how, outcome& result) 
     return;
   world.network.loss = 0;
   for (const auto& [event, traffic] :
-       test::run_placement(world, scale_of(how, how.nodes, shard_count), how.write_through))
+       test::run_placement(world, scale_of(how, shard_count), how.write_through))
     add_control_traffic(event, traffic, result);
 }
 
 void run_entity_schedule(test::simulator& world, const options& how, outcome& result) {
   const auto which = static_cast<test::entity_schedule>(result.seed % test::entity_schedule_count);
-  const auto hosts = std::max(how.nodes, test::schedule_hosts_min);
-  const auto shards = std::min(std::size_t{16} * (hosts / 5), shard_count);
-  const auto totals = test::run_entities(world, which, scale_of(how, hosts, shards));
+  const auto shards = std::min(std::size_t{16} * (how.nodes / 5), shard_count);
+  const auto totals = test::run_entities(world, which, scale_of(how, shards));
   result.add("answered requests", static_cast<double>(totals.answered), "", true);
   result.add("failed requests", static_cast<double>(totals.failed), "");
   result.add("fenced responses", static_cast<double>(totals.fenced), "");
@@ -52,8 +51,7 @@ void run_entity_schedule(test::simulator& world, const options& how, outcome& re
 
 void run_effect_schedule(test::simulator& world, const options& how, outcome& result) {
   const auto which = static_cast<test::entity_schedule>(result.seed % test::entity_schedule_count);
-  const auto totals =
-      test::run_effects(world, which, std::max(how.nodes, test::schedule_hosts_min));
+  const auto totals = test::run_effects(world, which, how.nodes);
   result.add("answered requests", static_cast<double>(totals.requests), "", true);
   result.add("transactions", static_cast<double>(totals.transactions), "", true);
   result.add("durable messages", static_cast<double>(totals.messages), "", true);

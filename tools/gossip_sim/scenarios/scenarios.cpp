@@ -21,10 +21,14 @@ namespace caf_gossip::tools {
 namespace {
 
 constexpr honored_options without_loss{.loss = false};
-constexpr honored_options of_entities{
-    .loss = false, .entity_scale = true, .nodes_min = test::schedule_hosts_min};
-constexpr honored_options of_effects{.loss = false, .nodes_min = test::schedule_hosts_min};
-constexpr honored_options of_placement{.loss = false, .entity_scale = true, .write_through = true};
+constexpr honored_options of_entities{.loss = false,
+                                      .entity_scale = true,
+                                      .nodes_min = test::schedule_hosts_min,
+                                      .partition_settings = false};
+constexpr honored_options of_effects{
+    .loss = false, .nodes_min = test::schedule_hosts_min, .partition_settings = false};
+constexpr honored_options of_placement{
+    .loss = false, .entity_scale = true, .write_through = true, .partition_settings = false};
 
 constexpr std::array<scenario, 23> scenarios{{
     {"update", "one node sets a key ten times: dissemination latency", 100, 0, true, run_update},

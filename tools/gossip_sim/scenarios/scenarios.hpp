@@ -22,6 +22,8 @@ struct honored_options {
   bool entity_scale = false;
   bool write_through = false;
   std::uint32_t nodes_min = 0;
+  /// The settings `in-partition` and `bootstrap-expect`.
+  bool partition_settings = true;
 };
 
 struct scenario {
