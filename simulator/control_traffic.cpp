@@ -53,7 +53,7 @@ struct wire_size {
   static std::size_t of(const shard_snapshots& x) { return sum(x.number, x.shards); }
   static std::size_t of(const shard_change& x) {
     return sum(x.shard, x.version, x.key, x.state.has_value())
-           + (x.state ? sum(*x.state, x.lineage) : 0);
+           + (x.state ? sum(*x.state, x.lineage) : 1); // An absent value takes one byte.
   }
   static std::size_t of(const replica_ack& x) { return sum(x.number, x.shards); }
   static std::size_t of(const shard_echo& x) { return sum(x.number, x.is_response); }

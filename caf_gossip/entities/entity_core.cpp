@@ -15,6 +15,10 @@ constexpr std::chrono::milliseconds join_poll{10};
 constexpr std::chrono::milliseconds isolation_poll{250};
 constexpr std::chrono::seconds resume_limit{2};
 
+std::shared_ptr<detail::host_wakeups> given_or_new(std::shared_ptr<detail::host_wakeups> given) {
+  return given ? std::move(given) : std::make_shared<detail::host_wakeups>();
+}
+
 } // namespace
 
 std::vector<placement_member> entity_view::living() const {
@@ -37,7 +41,7 @@ entity_core::entity_core(entity_config config, partition_policy in_partition, st
       gate_(config_, actions_),
       storage_(config_, placement_, gate_, actions_),
       table_(config_, placement_, storage_, gate_, actions_, seed,
-             host_wakeups ? std::move(host_wakeups) : std::make_shared<detail::host_wakeups>()),
+             given_or_new(std::move(host_wakeups))),
       router_(seed, config_, placement_, table_, actions_),
       partition_rule_(in_partition) {
   assert(seed != 0);
