@@ -1,5 +1,6 @@
 // Activations without a message: for reminders, and for remembered and subscribed entities.
 #include <algorithm>
+#include <memory>
 #include <string>
 
 #include <boost/test/unit_test.hpp>
@@ -116,6 +117,20 @@ BOOST_AUTO_TEST_CASE(leave_the_workers_to_requests_during_a_storm) {
       most_queued = std::max(most_queued, queued_wakeups.size());
   BOOST_TEST(most_queued > 100U, "quick handlers get a wider window");
   BOOST_TEST(fired.size() == 2000U);
+}
+
+BOOST_AUTO_TEST_CASE(leave_the_workers_to_the_storm_of_another_type) {
+  shared_wakeups = std::make_shared<detail::host_wakeups>();
+  detail::wakeup_window other_type{shared_wakeups};
+  for (activation_index index = 0; other_type.has_room(); ++index)
+    other_type.sent(index, now);
+  for (int id = 0; id < 20; ++id)
+    write_row(std::to_string(id), {{}, false, {{"r", wall() + 3000}}});
+  cfg.idle = 1h;
+  queues_wakeups = true;
+  show("a");
+  pass(4s);
+  BOOST_TEST(queued_wakeups.size() == 1U);
 }
 
 BOOST_AUTO_TEST_CASE(begin_a_storm_with_a_narrow_window_after_quick_wakeups) {
