@@ -159,8 +159,11 @@ void entity_hosts::follow(process& self) {
   for (const auto& one : view.membership->members) {
     const auto said = self.hosts.find(one.rec.id);
     if (knows_actors_of(self, one.rec.id))
-      view.reachable.push_back(
-          {{one.rec.id, one.rec.incarnation, {}}, said != self.hosts.end() && said->second});
+      view.reachable.push_back({{one.rec.id, one.rec.incarnation, {}},
+                                said != self.hosts.end() && said->second,
+                                false,
+                                {},
+                                true});
     const auto other = processes_.find(world_.number_of(one.rec.id));
     if (self.cores.front()->is_stopped() && other != processes_.end()
         && wires_.reaches(self.number, other->first))

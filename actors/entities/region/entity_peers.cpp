@@ -30,7 +30,9 @@ entity_view current_entity_view(const cluster& node, actor_directory& directory,
     if (gate->local ? !directory.is_leaving() : !gate->link->is_blocked())
       view.reachable.push_back({{member.id, member.incarnation, {}},
                                 hosts.contains(member.id),
-                                !gate->local && gate->revision == 0});
+                                !gate->local && gate->revision == 0,
+                                {},
+                                gate->local || gate->revision >= compact_revision});
   }
   return view;
 }

@@ -221,6 +221,10 @@ struct config {
   std::uint32_t bootstrap_expect = 0;
   /// This host starts without firing reminders or reactivating remembered entities.
   bool wakeups_paused = false;
+  /// This host's share of the shards of each entity type, relative to the other hosts' weights.
+  std::uint32_t host_weight = 100;
+  /// This host owns at most an eighth more shards than its share. Rebalancing then moves more.
+  bool host_share_capped = false;
 
   friend bool operator==(const config&, const config&) = default;
 };

@@ -25,7 +25,11 @@ constexpr std::uint64_t first_round_max = std::uint64_t{1} << 39U;
 
 shard_placement::shard_placement(const entity_config& config, entity_actions& actions,
                                  bool runs_one_side)
-    : config_(config), actions_(actions), runs_one_side_(runs_one_side), shards_(config.shards) {
+    : config_(config),
+      actions_(actions),
+      runs_one_side_(runs_one_side),
+      owners_(config.shards),
+      shards_(config.shards) {
   assert(config.shards <= shard_count);
   assert(!config.is_write_through()
          || (config.replicas == 0 && config.store == store_kind::conditional));
@@ -66,26 +70,24 @@ bool shard_placement::holds_invariants() const {
 void shard_placement::set_members(const std::vector<placement_member>& members,
                                   const std::optional<member_ref>& self, bool may_run) {
   const bool was_dead = view_.self && view_.self != self;
-  const auto previous =
-      std::exchange(view_, {self, self && may_run, sorted_hashes(members), {}, {}});
+  view_ = {self, self && may_run, sorted_hashes(members)};
   auto previous_peers = std::exchange(peers_, {});
-  for (const auto& [member, is_host, is_legacy, zone] : members) {
-    if (is_host) {
-      view_.hosts.emplace_back(member, hash_bytes(member.id.data(), member.id.size()));
-      view_.host_zones.push_back(zone);
-    }
+  for (const auto& entry : members) {
+    const auto& member = entry.member;
     if (member == self) {
-      view_.own_zone = zone;
+      view_.own_zone = entry.zone;
       continue;
     }
     if (auto known = previous_peers.extract(member.id); known && known.mapped().member == member)
       peers_.insert(std::move(known));
     auto& other = peers_[member.id];
     other.member = member;
-    other.is_legacy = is_legacy;
+    other.is_legacy = entry.is_legacy;
     other.asked = other.granted;
   }
-  choose_owners(previous);
+  phases_.abandoned |= owners_.set_members(members);
+  phases_.wanted = self && may_run ? owners_.owned_by(*self) : shard_set{};
+  phases_.abandoned &= phases_.wanted;
   if (!peers_.empty() && !std::exchange(has_had_peers_, true) && !config_.has_store())
     forget_unused_shards();
   if (was_dead || !view_.may_run)
@@ -94,7 +96,7 @@ void shard_placement::set_members(const std::vector<placement_member>& members,
   if (was_dead && config_.store == store_kind::unconditional)
     for (const auto& entry : shards_)
       drop_content(entry.content.shard);
-  if (view_.hosts.empty())
+  if (!has_hosts())
     for_each_shard(phases_.owned, [this](shard_id shard) { drain(shard); });
   // An owner that is gone may have replicated more to members that have already granted.
   for_each_shard(phases_.claimed, [this](shard_id shard) { withdraw_claim(shard); });
@@ -116,31 +118,8 @@ void shard_placement::forget_unused_shards() {
   });
 }
 
-/// Rendezvous hashing (Thaler, Ravishankar 1998): a joining or leaving host moves only its own
-/// shards.
-void shard_placement::choose_owners(const view& previous) {
-  phases_.wanted.reset();
-  view_.owners.resize(view_.hosts.empty() ? 0 : shards_.size());
-  std::vector<bool> is_gone;
-  is_gone.reserve(previous.hosts.size());
-  for (const auto& host : previous.hosts)
-    is_gone.push_back(std::ranges::find(view_.hosts, host) == view_.hosts.end());
-  for (std::size_t shard = 0; shard < view_.owners.size(); ++shard) {
-    std::uint64_t best = 0;
-    for (std::uint32_t host = 0; host < view_.hosts.size(); ++host)
-      if (const auto weight = mix(view_.hosts[host].second, shard); weight > best) {
-        best = weight;
-        view_.owners[shard] = host;
-      }
-    phases_.wanted[shard] = view_.may_run && view_.hosts[view_.owners[shard]].first == view_.self;
-    if (!previous.hosts.empty() && is_gone[previous.owners[shard]])
-      phases_.abandoned.set(shard);
-  }
-  phases_.abandoned &= phases_.wanted;
-}
-
 const member_ref* shard_placement::owner(shard_id shard) const {
-  return view_.hosts.empty() ? nullptr : &view_.hosts[view_.owners[shard]].first;
+  return owners_.owner(shard);
 }
 
 const member_ref* shard_placement::heir(shard_id shard) const {
@@ -516,7 +495,7 @@ entity_state* shard_placement::find_state(shard_id shard, const std::string& key
 bool shard_placement::is_redundant() const {
   const auto unsettled = (phases_.wanted ^ phases_.running) | phases_.unreplicated
                          | phases_.unconfirmed | phases_.draining;
-  return view_.hosts.size() > 1 && unsettled.none() && orphans_.empty()
+  return host_count() > 1 && unsettled.none() && orphans_.empty()
          && std::ranges::all_of(shards_, [this](const shard_entry& entry) {
               const auto shard = entry.content.shard;
               return entry.held_as == role::none || phases_.owned[shard]
@@ -528,7 +507,7 @@ bool shard_placement::is_empty() const {
   if ((phases_.claimed | phases_.owned | phases_.draining).any())
     return false;
   const auto is_needed = [](const shard_entry& entry) { return entry.held_as != role::none; };
-  return !view_.may_run || view_.hosts.empty()
+  return !view_.may_run || !has_hosts()
          || (orphans_.empty() && std::ranges::none_of(shards_, is_needed));
 }
 

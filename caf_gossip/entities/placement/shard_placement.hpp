@@ -33,25 +33,14 @@
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
+#include "caf_gossip/entities/placement/placement_member.hpp"
 #include "caf_gossip/entities/placement/shard_ancestry.hpp"
+#include "caf_gossip/entities/placement/shard_owners.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entities/shard_message.hpp"
 #include "caf_gossip/entities/state_lineage.hpp"
 
 namespace caf_gossip {
-
-/// A living member as this node sees it, without its address. Suspects count as living.
-struct placement_member {
-  member_ref member;
-  /// It may own shards. A leaving member may not.
-  bool is_host = false;
-  /// It runs 7245f65, and so writes to the store without conditions.
-  bool is_legacy = false;
-  /// Empty = the unnamed zone.
-  std::string zone{};
-
-  friend bool operator==(const placement_member&, const placement_member&) = default;
-};
 
 class shard_placement {
 public:
@@ -127,7 +116,7 @@ public:
   /// Should this member own the shard?
   [[nodiscard]] bool is_wanted(shard_id shard) const { return phases_.wanted[shard]; }
   [[nodiscard]] bool runs_any() const { return phases_.running.any(); }
-  [[nodiscard]] bool has_hosts() const { return !view_.hosts.empty(); }
+  [[nodiscard]] bool has_hosts() const { return host_count() > 0; }
   [[nodiscard]] bool has_peers() const { return !peers_.empty(); }
   [[nodiscard]] bool is_running(shard_id shard) const { return phases_.running[shard]; }
   [[nodiscard]] bool is_draining(shard_id shard) const { return phases_.draining[shard]; }
@@ -143,7 +132,7 @@ public:
   [[nodiscard]] bool is_replicated(shard_id shard, std::uint64_t changes) const;
   /// Would all states survive a crash of this member now, without a store?
   [[nodiscard]] bool is_redundant() const;
-  [[nodiscard]] std::size_t host_count() const { return view_.hosts.size(); }
+  [[nodiscard]] std::size_t host_count() const { return owners_.host_count(); }
   [[nodiscard]] bool runs_one_side() const { return runs_one_side_; }
   /// This member owns no shards, and keeps no states that another host can still take over.
   [[nodiscard]] bool is_empty() const;
@@ -228,12 +217,6 @@ private:
     bool may_run = false;
     /// Of all members, sorted.
     std::vector<std::uint64_t> hashes;
-    /// With the hashes of their ids.
-    std::vector<std::pair<member_ref, std::uint64_t>> hosts;
-    /// The wanted owner of each shard, as an index into `hosts`.
-    std::vector<std::uint32_t> owners;
-    /// The zones of `hosts`, in their order, and the zone of `self`.
-    std::vector<std::string> host_zones{};
     std::string own_zone{};
   };
 
@@ -260,7 +243,6 @@ private:
 
   [[nodiscard]] bool holds_invariants() const;
   void forget_unused_shards();
-  void choose_owners(const view& previous);
   [[nodiscard]] peer* find_peer(const member_ref& member);
   void send(const peer& to, shard_message message);
 
@@ -309,8 +291,6 @@ private:
   std::size_t add_content(const peer& claimant, const claimed_shard& claim, shard_grant& grant);
 
   // shard_replication.cpp
-  /// Returns the hosts that should keep the replicas of an owned shard.
-  [[nodiscard]] std::vector<member_ref> wanted_replicas(shard_id shard) const;
   [[nodiscard]] replica* replica_at(const peer& holder, shard_id shard);
   void renew_replicas(shard_id shard);
   void update_replication(shard_id shard);
@@ -334,6 +314,7 @@ private:
   entity_actions& actions_;
   const bool runs_one_side_;
   view view_;
+  detail::shard_owners owners_;
   bool has_had_peers_ = false;
   std::uint64_t tombstones_dropped_ = 0;
   phases phases_;

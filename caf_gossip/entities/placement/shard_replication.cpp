@@ -4,8 +4,6 @@
 #include <utility>
 #include <variant>
 
-#include "caf_gossip/base/gossip/hashing.hpp"
-#include "caf_gossip/entities/placement/replica_choice.hpp"
 #include "caf_gossip/entities/placement/shard_placement.hpp"
 #include "caf_gossip/entities/placement/tombstones.hpp"
 
@@ -26,20 +24,6 @@ void shard_placement::apply_change(shard_change change) {
 
 // -- as the owner ---------------------------------------------------------------------------------
 
-std::vector<member_ref> shard_placement::wanted_replicas(shard_id shard) const {
-  if (config_.replicas == 0 || !phases_.owned[shard])
-    return {};
-  std::vector<replica_candidate> candidates;
-  candidates.reserve(view_.hosts.size());
-  for (std::size_t host = 0; host < view_.hosts.size(); ++host)
-    if (const auto& [member, hash] = view_.hosts[host]; member != view_.self)
-      candidates.push_back({mix(hash, shard), view_.host_zones[host], host});
-  std::vector<member_ref> result;
-  for (const auto host : choose_replicas(std::move(candidates), view_.own_zone, config_.replicas))
-    result.push_back(view_.hosts[host].first);
-  return result;
-}
-
 shard_placement::replica* shard_placement::replica_at(const peer& holder, shard_id shard) {
   auto& replicas = shards_[shard].replicas;
   const auto found = std::ranges::find(replicas, holder.member, &replica::member);
@@ -48,7 +32,9 @@ shard_placement::replica* shard_placement::replica_at(const peer& holder, shard_
 
 /// A partitioned owner could choose replicas that no other member reaches. So all have to confirm.
 void shard_placement::renew_replicas(shard_id shard) {
-  const auto wanted = wanted_replicas(shard);
+  const auto wanted = phases_.owned[shard] && view_.self
+                          ? owners_.replicas(shard, *view_.self, view_.own_zone, config_.replicas)
+                          : std::vector<member_ref>{};
   auto& entry = shards_[shard];
   if (std::ranges::equal(wanted, entry.replicas, {}, {}, &replica::member))
     return;

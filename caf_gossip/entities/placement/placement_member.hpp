@@ -1,0 +1,41 @@
+/// What placement knows of a member.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "caf_gossip/base/member_ref.hpp"
+
+namespace caf_gossip {
+
+namespace detail {
+
+/// How many shards a host asks for. It can change while the members stay the same.
+struct host_share {
+  /// Relative to the other hosts. 0 = the host is drained.
+  std::uint32_t weight = 100;
+  /// The host owns at most an eighth more than its weight's part of the shards, rounded up.
+  bool is_capped = false;
+
+  friend bool operator==(const host_share&, const host_share&) = default;
+};
+
+} // namespace detail
+
+/// A living member as this node sees it, without its address. Suspects count as living.
+struct placement_member {
+  member_ref member;
+  /// It may own shards. A leaving member may not.
+  bool is_host = false;
+  /// It runs 7245f65, and so writes to the store without conditions.
+  bool is_legacy = false;
+  /// Empty = the unnamed zone.
+  std::string zone{};
+  /// It runs 0.5.0 or later, and so understands compact messages and host shares.
+  bool is_compact = false;
+  detail::host_share share{};
+
+  friend bool operator==(const placement_member&, const placement_member&) = default;
+};
+
+} // namespace caf_gossip
