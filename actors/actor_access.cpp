@@ -9,7 +9,7 @@
 #include <caf/scoped_actor.hpp>
 
 #include "actors/clocks.hpp"
-#include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
 #include "actors/links/relay/relay_router.hpp"
@@ -242,7 +242,8 @@ expected<node_id> actor_access::owner_of(const std::string& kind,
 }
 
 expected<std::vector<entity_census>> actor_access::entities_of(std::string_view kind) const {
-  return published_entity_stats(*this, kind);
+  return require_module().and_then(
+      [&] { return owner()->entities().stats().read(system(), kind, true); });
 }
 
 expected<node_id> actor_access::choose_member(routing_policy how) const {

@@ -386,7 +386,7 @@ http_response remove_state(admin_context& at, const admin_request& what) {
 // -- entities -------------------------------------------------------------------------------------
 
 http_response entities(admin_context& at, const admin_request&) {
-  const auto hosts = published_entity_stats(at.node, {});
+  const auto hosts = at.node.entities_of();
   return hosts ? json_answer(entity_hosts_json(*hosts)) : refusal(hosts.error());
 }
 

@@ -328,7 +328,7 @@ std::vector<finding> diagnose(const cluster& node, const config& cfg, const even
   if (const auto counted = node.network())
     check_network(*counted, std::exchange(before.network, *counted), result);
   check_limits(node, cfg, result);
-  const auto hosts = published_entity_stats(node, {}).value_or(std::vector<entity_stats>{});
+  const auto hosts = node.entities_of().value_or(std::vector<entity_stats>{});
   const auto published = published_entity_findings(node);
   for (const auto& some :
        {entity_findings(hosts, std::exchange(before.entities, hosts), published), published})

@@ -10,8 +10,8 @@
 #include "caf_gossip/base/text/decimal_text.hpp"
 
 #include "actors/entities/entity_types.hpp"
+#include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/region/entity_monitor.hpp"
-#include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
@@ -160,8 +160,8 @@ std::string entity_metrics_text(const std::vector<entity_stats>& types,
 }
 
 std::string entity_metrics_text(const cluster& node, const entity_types& types) {
-  auto hosted = published_entity_stats(node, {}).value_or(std::vector<entity_stats>{});
-  std::erase_if(hosted, [self = node.self().id](const auto& host) { return host.member != self; });
+  const bool is_stopped = node.snapshot()->mode == node_mode::stopped;
+  const auto hosted = is_stopped ? std::vector<entity_stats>{} : types.stats().local();
   std::vector<typed_store_metrics> stores;
   std::vector<typed_request_metrics> requests;
   for (const auto& known : types.all()) {

@@ -41,7 +41,7 @@ expected<void> require_hosts_with_erasure(const cluster& node) {
 }
 
 expected<void> refuse_unhosted_purge(const cluster& node, const std::string& type) {
-  const auto hosts = published_entity_stats(node, type);
+  const auto hosts = published_entity_hosts(node, type);
   if (!hosts || hosts->empty())
     return fail(errc::actor_not_found,
                 "no member hosts the type " + in_quotes(type) + "; see `gossipctl entities`");

@@ -16,6 +16,7 @@
 #include "actors/entities/admission/key_type_check.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/entity_inspector.hpp"
+#include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/json/json_projection.hpp"
 #include "actors/entities/region/entity_peers.hpp"
 #include "actors/entities/region/region_manager.hpp"
@@ -124,6 +125,8 @@ std::shared_ptr<key_type_check> store_check_of(const std::shared_ptr<shard_regio
 }
 
 } // namespace
+
+entity_types::entity_types() : stats_(std::make_shared<detail::stats_collector>()) {}
 
 expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const std::string& name,
                                                   entity_kind_type type,
@@ -253,6 +256,7 @@ expected<void> entity_types::finish_leave(compat::execution_unit* ctx) const {
 
 void entity_types::clear() {
   calls_.clear();
+  stats_->stop();
   std::map<std::string, entry> released;
   std::unique_lock guard{mutex_};
   released.swap(types_);

@@ -24,6 +24,10 @@ class cluster;
 class shard_region;
 class store_executor;
 
+namespace detail {
+class stats_collector;
+} // namespace detail
+
 /// Thread-safe.
 class entity_types {
 public:
@@ -35,6 +39,8 @@ public:
     caf::actor manager;
   };
 
+  entity_types();
+
   /// Returns the proxy. Errors: those of `actor_access::entities`.
   expected<caf::strong_actor_ptr> add(caf::actor_system& sys, const std::string& name,
                                       entity_kind_type type, const entity_options& options);
@@ -43,6 +49,7 @@ public:
   /// Returns nullptr unless `add` has returned the handle.
   [[nodiscard]] static std::shared_ptr<shard_region> region_of(const caf::strong_actor_ptr& handle);
   [[nodiscard]] call_services& calls() { return calls_; }
+  [[nodiscard]] detail::stats_collector& stats() const { return *stats_; }
   /// Returns the manager of a type that this node hosts; otherwise nullptr.
   [[nodiscard]] caf::actor hosting_manager(const std::string& name) const;
   /// Spawns the inspector at the first call. Returns nullptr after `clear`.
@@ -64,6 +71,7 @@ private:
   const std::shared_ptr<detail::host_wakeups> host_wakeups_ =
       std::make_shared<detail::host_wakeups>();
   call_services calls_;
+  const std::shared_ptr<detail::stats_collector> stats_;
   mutable std::mutex mutex_;
   std::map<std::string, entry> types_;
   std::map<const entity_store*, std::weak_ptr<store_executor>> shared_executors_;

@@ -122,6 +122,7 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
       [=](header_ref header, shard_snapshots& x) { receive_bare(header, std::move(x)); },
       [=](header_ref header, const shard_echo& x) { receive_bare(header, x); },
       [=](const report_request& x) { return execute_at_gate<host_report>(gate, x); },
+      [=](const stats_request& x) { return execute_at_gate<stats_response>(gate, x); },
       [=](const resume_request& x) { return execute_at_gate<change_count>(gate, x); },
       [=](const pause_request& x) { return execute_at_gate<change_count>(gate, x); },
       [=](const json_request& x) { return delegate_inspection(gate, x.type, x); },

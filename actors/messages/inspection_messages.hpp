@@ -113,6 +113,24 @@ struct change_count {
   std::uint64_t count = 0;
 };
 
+// -- only for gates of `compact_revision` ---------------------------------------------------------
+
+/// Asks for a `stats_response`.
+struct stats_request {};
+
+/// The values that a host would gossip under `caf.census` and `caf.health`.
+struct encoded_stats {
+  std::vector<std::uint8_t> census;
+  std::vector<std::uint8_t> health;
+};
+
+struct stats_response {
+  std::vector<encoded_stats> types;
+};
+
+CAF_GOSSIP_FIELDS(stats_request)
+CAF_GOSSIP_FIELDS(encoded_stats, census, health)
+CAF_GOSSIP_FIELDS(stats_response, types)
 CAF_GOSSIP_FIELDS(report_request, type, ranked, parked)
 CAF_GOSSIP_FIELDS(reported_entity, id, label, value, detail)
 CAF_GOSSIP_FIELDS(type_report, type, counter_ms, requests, failures, mailbox_buckets,

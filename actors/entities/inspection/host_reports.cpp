@@ -6,6 +6,7 @@
 
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/inspection/id_text.hpp"
+#include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/region/entity_monitor.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -74,6 +75,11 @@ expected<host_report> execute_on_host(const entity_types& types, const report_re
     if (request.type.empty() || request.type == known.region->name())
       report.types.push_back(report_of(*known.region, request));
   return report;
+}
+
+expected<stats_response> execute_on_host(const entity_types& types, const stats_request&,
+                                         compat::execution_unit*) {
+  return types.stats().respond();
 }
 
 expected<change_count> execute_on_host(const entity_types& types, const resume_request& request,

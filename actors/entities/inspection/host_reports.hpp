@@ -13,6 +13,9 @@ class entity_types;
 [[nodiscard]] expected<host_report> execute_on_host(const entity_types& types,
                                                     const report_request& request,
                                                     compat::execution_unit* ctx);
+[[nodiscard]] expected<stats_response> execute_on_host(const entity_types& types,
+                                                       const stats_request& request,
+                                                       compat::execution_unit* ctx);
 /// Errors: invalid_argument, for an id that does not fit the key type.
 [[nodiscard]] expected<change_count> execute_on_host(const entity_types& types,
                                                      const resume_request& request,

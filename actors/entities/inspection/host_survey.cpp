@@ -25,9 +25,9 @@ namespace caf_gossip {
 
 namespace {
 
-/// The members that publish statistics of `type`, or of any type if it is empty.
+/// The hosts of `type`, or of any type if it is empty.
 expected<std::set<node_id>> surveyed_hosts(caf::actor_system& sys, const std::string& type) {
-  const auto published = published_entity_stats(cluster::of(sys), type);
+  const auto published = published_entity_hosts(cluster::of(sys), type);
   if (!published)
     return tl::unexpected<error>{published.error()};
   if (published->empty() && !type.empty())

@@ -1,10 +1,13 @@
 #include "actors/entities/region/published_stats.hpp"
 
+#include <algorithm>
 #include <map>
 #include <optional>
+#include <tuple>
 #include <utility>
 
 #include "actors/messages/entity_messages.hpp"
+#include "actors/messages/inspection_messages.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/state_access.hpp"
 #include "caf_gossip/typed_state.hpp"
@@ -26,42 +29,81 @@ bool publish_if_changed(state_access& node, std::string_view key, const std::str
       .has_value();
 }
 
-void add_health(entity_stats& stats, const byte_buffer& bytes) {
-  const auto values = from_bytes<health_values>(bytes).value_or(health_values{});
-  for (const auto& field : health_fields)
-    if (const auto found = values.find(std::string{field.name}); found != values.end())
-      stats.*field.value = found->second;
+expected<merged_map> entries_of_type(const state_access& node, std::string_view key,
+                                     std::string_view type) {
+  return type.empty() ? node.get_merged_map_state(key) : node.get_merged_map_state(key, type);
 }
 
 } // namespace
 
-void publish_entity_stats(state_access& node, const entity_stats& stats) {
+encoded_stats encode_stats(const entity_stats& stats) {
   health_values values;
   for (const auto& field : health_fields)
     if (stats.*field.value > 0)
       values.emplace(field.name, stats.*field.value);
+  return {to_bytes(stats).value_or(byte_buffer{}),
+          values.empty() ? byte_buffer{} : to_bytes(values).value_or(byte_buffer{})};
+}
+
+expected<entity_stats> decode_stats(const encoded_stats& encoded) {
+  auto stats = from_bytes<entity_stats>(encoded.census);
+  if (!stats || encoded.health.empty())
+    return stats;
+  const auto values = from_bytes<health_values>(encoded.health).value_or(health_values{});
+  for (const auto& field : health_fields)
+    if (const auto found = values.find(std::string{field.name}); found != values.end())
+      (*stats).*field.value = found->second;
+  return stats;
+}
+
+void publish_report_format(state_access& node) {
   publish_if_changed(node, entity_reports_key, entity_report_format, byte_buffer{1});
-  publish_if_changed(node, entity_stats_key, stats.kind, to_bytes(stats).value_or(byte_buffer{}));
+}
+
+expected<entity_stats> own_published_stats(const state_access& node, const std::string& type) {
+  const auto read = [&](std::string_view key) {
+    return node.get_map_state(key, type).value_or(std::nullopt).value_or(byte_buffer{});
+  };
+  const encoded_stats encoded{read(entity_stats_key), read(entity_health_key)};
+  if (encoded.census.empty())
+    return fail(errc::invalid_argument, "this node has gossiped no statistics");
+  return decode_stats(encoded);
+}
+
+void publish_entity_stats(state_access& node, const entity_stats& stats) {
+  const auto [census, health] = encode_stats(stats);
+  publish_report_format(node);
+  publish_if_changed(node, entity_stats_key, stats.kind, census);
   publish_if_changed(node, entity_health_key, stats.kind,
-                     values.empty() ? std::nullopt
-                                    : std::optional{to_bytes(values).value_or(byte_buffer{})});
+                     health.empty() ? std::nullopt : std::optional{health});
 }
 
 expected<std::vector<entity_stats>> published_entity_stats(const state_access& node,
                                                            std::string_view type) {
-  const auto read = [&](std::string_view key) {
-    return type.empty() ? node.get_merged_map_state(key) : node.get_merged_map_state(key, type);
-  };
-  auto health = read(entity_health_key).value_or(merged_map{});
-  return read(entity_stats_key).map([&](const merged_map& types) {
+  auto health = entries_of_type(node, entity_health_key, type).value_or(merged_map{});
+  return entries_of_type(node, entity_stats_key, type).map([&](const merged_map& types) {
     std::vector<entity_stats> result;
     for (const auto& [name, hosts] : types)
       for (const auto& [host, bytes] : hosts)
-        if (auto stats = from_bytes<entity_stats>(bytes)) {
-          if (const auto found = health[name].find(host); found != health[name].end())
-            add_health(*stats, found->second);
+        if (auto stats = decode_stats({bytes, health[name][host]}))
           result.push_back(std::move(*stats));
-        }
+    return result;
+  });
+}
+
+expected<std::vector<entity_stats>> published_entity_hosts(const state_access& node,
+                                                           std::string_view type) {
+  auto profiles = entries_of_type(node, host_profile_key, type).value_or(merged_map{});
+  return published_entity_stats(node, type).map([&](std::vector<entity_stats> result) {
+    for (const auto& stats : result)
+      profiles[stats.kind].erase(stats.member);
+    for (const auto& [name, hosts] : profiles)
+      for (const auto& [host, profile] : hosts) {
+        result.emplace_back().kind = name;
+        result.back().member = host;
+      }
+    std::ranges::sort(result, {},
+                      [](const entity_stats& stats) { return std::tie(stats.kind, stats.member); });
     return result;
   });
 }

@@ -22,6 +22,7 @@
 namespace caf_gossip {
 
 class state_access;
+struct encoded_stats;
 
 inline constexpr std::string_view entity_health_key = "caf.health";
 inline constexpr std::string_view entity_faults_key = "caf.faults";
@@ -65,12 +66,28 @@ inline constexpr std::array<health_field, 11> health_fields{{
     {"parked_messages", &entity_stats::parked_messages},
 }};
 
+[[nodiscard]] encoded_stats encode_stats(const entity_stats& stats);
+/// Errors: invalid_argument.
+[[nodiscard]] expected<entity_stats> decode_stats(const encoded_stats& encoded);
+
+/// Writes `entity_reports_key` unless this node has it.
+void publish_report_format(state_access& node);
+
+/// Returns what this node has gossiped for a type. Errors: invalid_argument if there is nothing.
+[[nodiscard]] expected<entity_stats> own_published_stats(const state_access& node,
+                                                         const std::string& type);
+
 /// Writes only the values that have changed.
 void publish_entity_stats(state_access& node, const entity_stats& stats);
 
-/// Returns the statistics of all hosts of `type`, or of all types if it is empty. Sorted by type
-/// and member. Errors: not_started.
+/// Returns the gossiped statistics of `type`, or of all types if it is empty. In a large cluster
+/// they are old or missing; `actor_access::entities_of` has the current ones. Sorted by type and
+/// member. Errors: not_started.
 [[nodiscard]] expected<std::vector<entity_stats>> published_entity_stats(const state_access& node,
+                                                                         std::string_view type);
+
+/// The same, with zeros for each host that has gossiped only its profile.
+[[nodiscard]] expected<std::vector<entity_stats>> published_entity_hosts(const state_access& node,
                                                                          std::string_view type);
 
 /// Returns the hosts that publish `entity_reports_key`. Hosts of 0.4.0 do not, and would log each

@@ -9,12 +9,15 @@
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/entity_types.hpp"
+#include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/region/entity_peers.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/config/shutdown_budget.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/membership/partition_rule.hpp"
 #include "caf_gossip/state/event.hpp"
 #include "seam/sending.hpp"
 
@@ -36,7 +39,8 @@ region_manager::region_manager(caf::actor_config& cfg, std::shared_ptr<shard_reg
       module_(*entity_services::of(system())),
       node_(cluster::of(system())),
       region_(std::move(region)),
-      proxy_(std::move(proxy)) {
+      proxy_(std::move(proxy)),
+      stats_schedule_(policy_of(*module_.status(), false) == partition_policy::oldest) {
   inspection_.emplace(*this, region_, caf::actor_cast<caf::actor>(proxy_));
   if (profile)
     admission_.emplace(node_, *module_.directory(), region_->name(), std::move(*profile),
@@ -112,6 +116,7 @@ void region_manager::refresh() {
       && !node_.get_map_state(write_behind_key, config.type).value_or(std::nullopt))
     (void)node_.set_map_state(write_behind_key, config.type, byte_buffer(1));
   if (admission_) {
+    publish_report_format(node_);
     const auto previous_problem = admission_->problem();
     if (!admission_->update(view, proxy_, is_leaving(), *this)
         && !std::exchange(is_polling_admission_, true))
@@ -171,18 +176,42 @@ void region_manager::publish_stats() {
   if (is_store_slow || has_findings || stats.running > 0 || stats.store_failing > 0
       || !fitness_.is_fit())
     publish_stats_soon();
-  publish_entity_stats(node_, stats);
+  module_.entities().stats().set_local(stats);
+  gossip_stats_if_due(stats);
+}
+
+void region_manager::gossip_stats_if_due(const entity_stats& stats) {
+  const auto now = clock().now();
+  const auto due =
+      stats_schedule_.due(stats, own_published_stats(node_, stats.kind).value_or(entity_stats{}),
+                          detail::stats_readers_of(node_, *module_.directory()), now);
+  if (gossip_timer_ <= now)
+    gossip_timer_ = never;
+  if (due <= now) {
+    publish_entity_stats(node_, stats);
+  } else if (due < gossip_timer_) {
+    gossip_timer_ = due;
+    compat::send_at(this, this, due, caf::update_atom{});
+  }
+}
+
+/// Failures are gossiped, so the hosts do not all ask each other while the store is down.
+bool region_manager::does_other_host_use_store() {
+  const auto is_healthy = [self = node_.self().id](const entity_stats& host) {
+    return host.member != self && host.store_failing == 0 && host.problem.empty();
+  };
+  const auto gossiped = published_entity_hosts(node_, region_->name());
+  if (!gossiped || std::ranges::none_of(*gossiped, is_healthy))
+    return false;
+  const auto hosts = module_.entities().stats().read(system(), region_->name(), false);
+  return hosts && std::ranges::any_of(*hosts, [&](const entity_stats& host) {
+           return is_healthy(host) && host.slots > 0 && host.store_delay_ms == 0;
+         });
 }
 
 void region_manager::update_fitness(const std::string& store_failure) {
-  const auto uses_store = [this](const entity_stats& host) {
-    return host.member != node_.self().id && host.slots > 0 && host.store_failing == 0
-           && host.store_delay_ms == 0 && host.problem.empty();
-  };
   const bool is_failing = !store_failure.empty();
-  const auto hosts = is_failing ? published_entity_stats(node_, region_->name())
-                                : expected<std::vector<entity_stats>>{};
-  fitness_.update(is_failing, hosts && std::ranges::any_of(*hosts, uses_store), clock().now());
+  fitness_.update(is_failing, is_failing && does_other_host_use_store(), clock().now());
   if (!admission_ || region_->is_unfit().exchange(!fitness_.is_fit()) != fitness_.is_fit())
     return;
   admission_->set_unfit(fitness_.is_fit() ? ""

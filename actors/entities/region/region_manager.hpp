@@ -17,6 +17,7 @@
 #include "actors/error.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities/placement/host_profile.hpp"
+#include "caf_gossip/entities/stats_schedule.hpp"
 #include "caf_gossip/entities/storage/store_fitness.hpp"
 
 namespace caf_gossip {
@@ -47,6 +48,8 @@ private:
   [[nodiscard]] bool awaits_successor();
   void poll_handoff();
   void publish_stats();
+  void gossip_stats_if_due(const entity_stats& stats);
+  [[nodiscard]] bool does_other_host_use_store();
   void update_fitness(const std::string& store_failure);
   /// For changes of the statistics that are no input of the region.
   void publish_stats_soon();
@@ -62,6 +65,9 @@ private:
   /// Empty only after `on_exit`.
   std::optional<host_inspection> inspection_;
   bool is_polling_stats_ = false;
+  detail::stats_schedule stats_schedule_;
+  /// The earliest timer that `gossip_stats_if_due` has set.
+  time_point gossip_timer_ = never;
   /// The incarnation of this node that leaves. The node may start again.
   std::optional<std::uint64_t> leaving_;
   std::vector<void_promise> handoff_promises_;

@@ -20,6 +20,7 @@
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/region/entity_peers.hpp"
+#include "actors/entities/region/published_stats.hpp"
 #include "actors/error.hpp"
 #include "actors/links/remote_proxy.hpp"
 #include "actors/passed_message.hpp"
@@ -44,7 +45,7 @@ namespace caf_gossip {
 
 namespace {
 
-/// Each change of the statistics is gossiped to all members.
+/// The statistics are computed at most this often.
 constexpr std::chrono::milliseconds stats_delay{500};
 
 /// The regions whose executor this thread is. Such a thread must never wait for another executor.
@@ -265,7 +266,7 @@ void shard_region::refresh(entity_view view, compat::execution_unit* ctx) {
   if (!previous)
     return;
   if (is_stopped)
-    view.hosts = cluster::of(system_).entities_of(name_).value_or(view.hosts);
+    view.hosts = published_entity_stats(cluster::of(system_), name_).value_or(view.hosts);
   // The last host coordinates while it leaves, because its entities may wait for transactions.
   const bool is_last =
       is_admitted_ && std::ranges::none_of(view.reachable, &placement_member::is_host);

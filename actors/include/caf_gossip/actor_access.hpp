@@ -230,8 +230,10 @@ public:
   [[nodiscard]] expected<node_id> owner(const std::string& kind, const Key& identity) const {
     return owner_of(kind, caf::make_message(identity, entity_ends{}));
   }
-  /// Returns what each host of this kind has, or of all kinds, as it was up to half a second ago.
-  /// Sorted by kind and member. Works without `gossip.actors-enabled`. Errors: not_started.
+  /// Returns what each host of this kind has, or of all kinds, as it was up to a second ago.
+  /// Sorted by kind and member. With more than six members it asks the hosts, and waits up to a
+  /// second for them; without `gossip.actors-enabled` it then returns older values.
+  /// Errors: not_started.
   [[nodiscard]] expected<std::vector<entity_census>> entities_of(std::string_view kind = {}) const;
 
   /// Chooses a member that reaches the actors of others, as a router would choose an actor.

@@ -1,0 +1,209 @@
+#include "actors/entities/inspection/stats_collector.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include <caf/actor_cast.hpp>
+#include <caf/actor_system.hpp>
+#include <caf/event_based_actor.hpp>
+
+#include "actors/actor_thread.hpp"
+#include "actors/directory/actor_directory.hpp"
+#include "actors/directory/published_actor.hpp"
+#include "actors/entities/entity_services.hpp"
+#include "actors/entities/region/published_stats.hpp"
+#include "actors/error.hpp"
+#include "actors/spawn_blocking.hpp"
+#include "actors/type_ids.hpp"
+#include "actors/virtual_time.hpp"
+#include "caf_gossip/cluster.hpp"
+#include "seam/runtime.hpp"
+#include "seam/sending.hpp"
+
+namespace caf_gossip::detail {
+
+namespace {
+
+/// Runs the calls that send the requests. It needs no worker of CAF.
+class stats_requester final : public apart<caf::event_based_actor> {
+public:
+  using apart::apart;
+
+  [[nodiscard]] const char* name() const override { return "caf_gossip.stats_requester"; }
+
+protected:
+  caf::behavior make_behavior() override {
+    return {[](const directory_call& call) { call.what(); }};
+  }
+};
+
+void request_stats(caf::event_based_actor* self, const listed_actor& gate,
+                   const std::weak_ptr<stats_collector>& collector) {
+  const auto finish = [self, collector,
+                       host = gate.member](const expected<stats_response>& result) {
+    if (const auto alive = collector.lock())
+      alive->on_response(host, result, self->clock().now());
+  };
+  compat::request(self, caf::actor_cast<caf::actor>(gate.handle()),
+                  stats_collector::request_timeout, stats_request{})
+      .then([finish](stats_response& response) { finish(std::move(response)); },
+            [finish](const caf::error& reason) { finish(tl::unexpected{from_caf(reason)}); });
+}
+
+} // namespace
+
+stats_readers stats_readers_of(const cluster& node, actor_directory& directory) {
+  const auto gates = directory.index().find(gate_name);
+  const auto members = node.snapshot()->members.size();
+  const auto is_older = [](const auto& gate) {
+    return !gate->local && gate->revision < compact_revision;
+  };
+  return {members, std::ranges::any_of(*gates, is_older), gates->size() < members};
+}
+
+void stats_collector::set_local(const entity_stats& stats) {
+  const std::lock_guard guard{mutex_};
+  local_.insert_or_assign(stats.kind, stats);
+}
+
+std::vector<entity_stats> stats_collector::local() const {
+  std::vector<entity_stats> result;
+  const std::lock_guard guard{mutex_};
+  result.reserve(local_.size());
+  for (const auto& [type, stats] : local_)
+    result.push_back(stats);
+  return result;
+}
+
+stats_response stats_collector::respond() const {
+  stats_response response;
+  for (const auto& stats : local())
+    response.types.push_back(encode_stats(stats));
+  return response;
+}
+
+expected<std::vector<entity_stats>> stats_collector::read(caf::actor_system& sys,
+                                                          std::string_view type, bool may_wait) {
+  const auto node = cluster::of(sys);
+  const auto* services = entity_services::of(sys);
+  if (services == nullptr || stats_readers_of(node, *services->directory()).get_every_change())
+    return published_entity_stats(node, type);
+  auto result = published_entity_hosts(node, type);
+  if (!result)
+    return result;
+  std::set<node_id> hosts;
+  for (const auto& stats : *result)
+    hosts.insert(stats.member);
+  auto gates = *services->directory()->index().find(gate_name);
+  std::map<node_id, member_ref> members;
+  for (const auto& gate : gates)
+    members.emplace(gate->member.id, gate->member);
+  std::erase_if(gates,
+                [&](const auto& gate) { return gate->local || !hosts.contains(gate->member.id); });
+  request(sys, gates);
+  if (may_wait)
+    await_responses(sys);
+  const auto self = node.self().id;
+  const std::lock_guard guard{mutex_};
+  std::erase_if(hosts_, [&](const auto& item) {
+    const auto member = members.find(item.first.id);
+    return member == members.end() || member->second != item.first;
+  });
+  for (auto& stats : *result) {
+    const auto take_from = [&stats](const stats_by_type& types) {
+      if (const auto found = types.find(stats.kind); found != types.end())
+        stats = found->second;
+    };
+    if (stats.member == self) {
+      take_from(local_);
+    } else if (const auto host = hosts_.find(members[stats.member]); host != hosts_.end()) {
+      const auto& known = host->second;
+      take_from(known.types);
+      if (const bool is_late = may_wait && known.is_overdue(sys.clock().now());
+          stats.problem.empty() && (is_late || !known.failure.empty()))
+        stats.problem = "its statistics are outdated: "
+                        + (known.failure.empty() ? "it has not responded yet" : known.failure);
+    }
+  }
+  return result;
+}
+
+void stats_collector::request(caf::actor_system& sys, const actor_listing& gates) {
+  const auto sender = gates.empty() ? caf::actor{} : requester(sys);
+  if (!sender)
+    return;
+  const auto now = sys.clock().now();
+  actor_listing expired;
+  std::unique_lock guard{mutex_};
+  for (const auto& gate : gates)
+    if (auto& host = hosts_[gate->member]; host.requested_at == never && now >= host.expires_at) {
+      host.requested_at = now;
+      expired.push_back(gate);
+    }
+  guard.unlock();
+  if (expired.empty())
+    return;
+  auto* self = static_cast<stats_requester*>(caf::actor_cast<caf::abstract_actor*>(sender));
+  compat::tell(sender, directory_call{[self, expired, collector = weak_from_this()] {
+                 for (const auto& gate : expired)
+                   request_stats(self, *gate, collector);
+               }});
+}
+
+void stats_collector::await_responses(caf::actor_system& sys) {
+  const auto started = sys.clock().now();
+  const auto is_done = [&] {
+    return is_stopped_ || std::ranges::all_of(hosts_, [&](const auto& item) {
+             return item.second.requested_at > started || item.second.is_overdue(started);
+           });
+  };
+  if (const auto* test_kit = dynamic_cast<const driven_config*>(&sys.config()))
+    return test_kit->run_until([&] { return is_done() || sys.clock().now() >= started + wait_max; },
+                               request_timeout);
+  std::unique_lock guard{mutex_};
+  if (!is_deterministic(sys))
+    responded_.wait_for(guard, wait_max, is_done);
+}
+
+void stats_collector::on_response(const member_ref& host, const expected<stats_response>& response,
+                                  time_point now) {
+  const std::lock_guard guard{mutex_};
+  responded_.notify_all();
+  const auto found = hosts_.find(host);
+  if (found == hosts_.end())
+    return;
+  auto& known = found->second;
+  known.requested_at = never;
+  known.expires_at = now + cache_time;
+  known.failure = response ? "" : response.error().text;
+  if (!response)
+    return;
+  known.types.clear();
+  for (const auto& encoded : response->types)
+    if (const auto stats = decode_stats(encoded))
+      known.types.emplace(stats->kind, *stats);
+}
+
+caf::actor stats_collector::requester(caf::actor_system& sys) {
+  const std::lock_guard guard{mutex_};
+  if (auto* services = entity_services::of(sys);
+      services != nullptr && !requester_ && !is_stopped_) {
+    requester_ =
+        sys.spawn<stats_requester, caf::hidden + caf::lazy_init>(services->service_thread());
+    services->add(requester_);
+  }
+  return requester_;
+}
+
+void stats_collector::stop() {
+  std::unique_lock guard{mutex_};
+  is_stopped_ = true;
+  responded_.notify_all();
+  const auto sender = std::exchange(requester_, nullptr);
+  guard.unlock();
+  if (sender)
+    compat::send_exit(sender);
+}
+
+} // namespace caf_gossip::detail

@@ -1,0 +1,119 @@
+// The statistics of a cluster that is too large to gossip each change.
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "actors/admin/entity_metrics.hpp"
+#include "actors/directory/actor_directory.hpp"
+#include "actors/directory/published_actor.hpp"
+#include "actors/entities/region/published_stats.hpp"
+#include "tests/actors/entities/entity_fixture.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+/// Nodes 0 to 2 host 20 entities, and four more host nothing.
+struct seven_members : entity_fixture {
+  seven_members() {
+    while (nodes.size() < 7)
+      started_nodes::add({{"actors-enabled", caf::config_value{true}}});
+    world.advance(2s);
+    run_on_all();
+    world.advance(1s);
+    activate(20);
+  }
+
+  void activate(int count) {
+    for (int i = 0; i < count; ++i)
+      add(0, name(i));
+    world.advance(600ms);
+  }
+
+  /// A call cannot wait under this scheduler, so the second one has the responses.
+  std::vector<entity_stats> read(std::size_t node) {
+    BOOST_REQUIRE(facade(node).entities_of("user").has_value());
+    world.settle();
+    return facade(node).entities_of("user").value();
+  }
+
+  static std::uint64_t running_in(const std::vector<entity_stats>& hosts) {
+    std::uint64_t sum = 0;
+    for (const auto& host : hosts)
+      sum += host.running;
+    return sum;
+  }
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(stats_collector, seven_members)
+
+BOOST_AUTO_TEST_CASE(asks_the_hosts_instead_of_gossiping) {
+  BOOST_TEST(read(6).size() == 3U);
+  BOOST_TEST(running_in(read(6)) == 20U);
+  activate(30);
+  BOOST_TEST(running_in(read(6)) == 30U);
+  BOOST_TEST(running_in(read(0)) == 30U);
+  BOOST_TEST(facade(6).entities_of("unknown").value().empty());
+  BOOST_TEST(published_entity_stats(facade(6), "user").value().empty());
+  const auto metrics = entity_metrics_text(facade(0), nodes[0]->owner().entities());
+  BOOST_TEST(metrics.find("} " + std::to_string(read(0).at(0).slots) + "\n") != std::string::npos);
+  world.advance(70s);
+  BOOST_TEST(!published_entity_stats(facade(6), "user").value().empty());
+}
+
+BOOST_AUTO_TEST_CASE(serves_repeated_reads_from_its_cache) {
+  read(6);
+  const auto sent = world.wires->letters;
+  read(6);
+  BOOST_TEST(world.wires->letters == sent);
+}
+
+BOOST_AUTO_TEST_CASE(marks_a_host_that_does_not_respond) {
+  read(6);
+  world.advance(1s);
+  world.wires->stalled = {nodes[1]->sys().node()};
+  read(6);
+  const auto held = world.wires->held.size();
+  read(6);
+  BOOST_TEST(world.wires->held.size() == held);
+  world.advance(1s);
+  const auto hosts = read(6);
+  BOOST_TEST(running_in(hosts) == 20U);
+  BOOST_TEST(hosts.at(0).problem == "");
+  BOOST_TEST(hosts.at(1).problem.starts_with("its statistics are outdated"));
+  world.wires->go_on();
+  BOOST_TEST(read(6).at(1).problem == "");
+}
+
+BOOST_AUTO_TEST_CASE(forgets_a_host_that_has_left) {
+  read(6);
+  nodes[2]->stop();
+  started_nodes::add({{"actors-enabled", caf::config_value{true}}});
+  world.advance(3s);
+  BOOST_TEST(read(6).size() == 2U);
+  BOOST_TEST(read(6).at(0).slots + read(6).at(1).slots == shard_count);
+}
+
+BOOST_AUTO_TEST_CASE(gossips_for_a_member_without_actors) {
+  started_nodes::add({{"actors-enabled", caf::config_value{false}}});
+  world.advance(6s);
+  BOOST_TEST(running_in(read(7)) == 20U);
+}
+
+BOOST_AUTO_TEST_CASE(gossips_each_change_for_an_older_member) {
+  const auto gate = nodes[6]->owner().directory()->index().find(gate_name)->back();
+  nodes[0]->owner().directory()->index().add(
+      make_listed(gate_name, {"old", 1, {}}, gate->id, {}, nullptr,
+                  nodes[0]->owner().directory()->wire()->peer_of(nodes[6]->sys().node()), 1));
+  world.advance(1s);
+  BOOST_TEST(published_entity_stats(facade(6), "user").value().at(0).running > 0U);
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
