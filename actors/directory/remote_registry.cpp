@@ -62,7 +62,8 @@ void remote_registry::set_actor(const gossip_update& update, peer& owner,
       && (known->second->id != entry.id || known->second->name != entry.name))
     remove_actor(owner, key, actor_down_cause::withdrawn); // The key has been reused.
   if (entry.name == gate_name && entry.revision() >= 1)
-    owner.link->enable_relaying({update.member_id, update.incarnation, {}});
+    owner.link->enable_relaying({update.member_id, update.incarnation, {}},
+                                entry.revision() >= compact_revision);
   // A drain request may overtake the names of its sender.
   if (owner.listed.contains(key)
       || (owner.link->is_draining() && !is_kept_while_leaving(entry.name)))

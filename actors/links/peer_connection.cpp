@@ -132,8 +132,12 @@ void peer_connection::carry_out(std::unique_lock<std::mutex>& guard, send_decisi
   assert(guard.owns_lock() && decision != send_decision::buffer);
   if (decision == send_decision::transmit) {
     const auto stream = streams_.empty() ? nullptr : streams_.front();
+    ++transmissions_begun_;
     guard.unlock();
-    return transmit(target, *message, ctx, stream);
+    transmit(target, *message, ctx, stream);
+    on_use();
+    ++transmissions_ended_;
+    return;
   }
   if (decision == send_decision::requeue) {
     guard.unlock();
@@ -245,6 +249,7 @@ void peer_connection::flush_buffer(const std::shared_ptr<net::letter_stream>& st
       transmit(entry.target, *entry.message, &unit, stream);
     else
       entry.deferred();
+    on_use();
   }
   guard.lock();
   const bool continues = is_current() && lifecycle_.finish_batch();
@@ -266,6 +271,7 @@ void peer_connection::write(wire::letter signal, std::vector<char> content) {
   const auto stream = first_stream();
   if (!stream)
     return;
+  on_use();
   if (signal.kind == wire::letter_kind::ended) {
     send_link_updates(*stream);
     const std::lock_guard guard{mutex_};
@@ -417,6 +423,7 @@ void peer_connection::release_if_drained() {
 // -- the lifecycle --------------------------------------------------------------------------------
 
 void peer_connection::demand_connection() {
+  on_use();
   std::unique_lock guard{mutex_};
   const bool must_connect = lifecycle_.demand_connection();
   guard.unlock();
@@ -426,6 +433,11 @@ void peer_connection::demand_connection() {
 
 void peer_connection::on_connected(const std::shared_ptr<net::letter_stream>& stream) {
   std::unique_lock guard{mutex_};
+  if (usage_.current_stage() == idle_stage::close_accepted) { // It has overtaken the old one's end.
+    close_idle(guard);
+    guard.lock();
+  }
+  on_use();
   assert(streams_.empty() != lifecycle_.has_connection());
   const auto role = lifecycle_.on_connected();
   if (role != connection_role::refused)
@@ -453,6 +465,9 @@ void peer_connection::on_connection_lost(const net::letter_stream* broken) {
         return broken == nullptr || stream.get() == broken;
       }))
     return;
+  if (usage_.current_stage() == idle_stage::close_accepted)
+    return close_idle(guard);
+  usage_ = {};
   const auto streams = std::exchange(streams_, {});
   auto loss = lifecycle_.on_connection_lost();
   backoff_.on_connection_lost(wire_->system().clock().now());
@@ -511,6 +526,7 @@ void peer_connection::close() {
   if (lifecycle_.phase() == peer_phase::closed)
     return;
   auto messages = lifecycle_.close();
+  usage_ = {};
   const auto streams = std::exchange(streams_, {});
   guard.unlock();
   wire_->exposed().unwatch(node_);
@@ -574,9 +590,10 @@ void peer_connection::drop_untrusted() {
       on_connection_lost(stream.get());
 }
 
-void peer_connection::enable_relaying(const member_ref& member) {
+void peer_connection::enable_relaying(const member_ref& member, bool may_idle) {
   std::unique_lock guard{mutex_};
   relay_identity_ = member;
+  may_idle_ = may_idle;
   const bool is_used = lifecycle_.phase() != peer_phase::idle;
   guard.unlock();
   if (is_used)
@@ -645,8 +662,7 @@ caf::strong_actor_ptr peer_connection::proxy_of(std::uint64_t number,
 
 /// Proxies that a third node has brought go only when a connection reports their exits.
 void peer_connection::add_proxy() {
-  constexpr std::size_t without_connection = 1024;
-  if (++proxies_ % without_connection == 0)
+  if (++proxies_ % unconnected_proxies_max == 0)
     demand_connection();
 }
 

@@ -28,12 +28,14 @@
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
+#include "caf_gossip/planes/connection_usage.hpp"
 #include "caf_gossip/planes/peer_lifecycle.hpp"
 
 namespace caf_gossip {
 
 class remoting;
 class remote_proxy;
+struct relay_frame;
 
 /// The error text for a request that was in flight when the peer reported its receiver's exit.
 inline constexpr const char* receiver_exit_text =
@@ -47,6 +49,8 @@ class peer_connection : public std::enable_shared_from_this<peer_connection> {
 public:
   /// Proxies of the peer's actors that messages may bring to this node.
   static constexpr std::size_t proxies_max = std::size_t{1} << 18U;
+  /// So many proxies need a connection, which reports the exits of their actors.
+  static constexpr std::size_t unconnected_proxies_max = 1024;
   /// Drain tokens that are held. Each of the two nodes needs one; more are released at once.
   static constexpr std::size_t drain_tokens_max = 16;
   /// So many buffered messages are flushed before the connections are read again.
@@ -148,12 +152,21 @@ public:
   // -- for relaying (relay/) ----------------------------------------------------------------------
 
   /// Records that the member understands relay frames. That stays true while the member leaves.
-  void enable_relaying(const member_ref& member);
+  /// `may_idle`: it also understands pings, and the handshake that closes an idle connection.
+  void enable_relaying(const member_ref& member, bool may_idle);
   /// Returns the member if it understands relay frames. No other node may be sent any.
   [[nodiscard]] std::optional<member_ref> relay_identity() const;
-  /// `silent_ticks` counts the calls of `tick` since bytes last arrived on a direct stream.
+  /// `silent_ticks` counts the calls of `tick` since bytes last arrived on a direct stream, as long
+  /// as the peer owes a heartbeat or a pong.
   void on_bytes_received() { silent_ticks_.store(0, std::memory_order_relaxed); }
-  void tick() { ++silent_ticks_; }
+  /// Something other than heartbeats travels on the connection, or is about to.
+  void on_use() { is_used_.store(true, std::memory_order_relaxed); }
+  /// Also starts to close an idle connection. `is_host`: this node hosts entities.
+  void tick(bool is_host);
+  /// Sends a heartbeat or a ping on each stream that needs one.
+  void send_heartbeats();
+  /// Handles a frame without a circuit.
+  void on_connection_frame(const relay_frame& frame, net::letter_stream& from);
   [[nodiscard]] unsigned silent_ticks() const { return silent_ticks_; }
 
 private:
@@ -165,6 +178,7 @@ private:
     /// Stands in place of a message, for an action that must not overtake the buffer.
     std::function<void()> deferred = nullptr;
   };
+  using idle_stage = detail::connection_usage::stage;
   using lifecycle = peer_lifecycle<buffered_message>;
 
   void buffer_or_send(const remote_proxy& target, caf::mailbox_element_ptr message,
@@ -198,17 +212,29 @@ private:
   /// After a connection loss. Returns whether any proxy remains.
   bool release_unused_proxies();
 
+  // The caller of these three holds the lock, which `close_idle` releases.
+  /// Returns `usage_`, after it has learned of all calls of `on_use`.
+  detail::connection_usage& usage();
+  [[nodiscard]] bool pause_if_unused();
+  void close_idle(std::unique_lock<std::mutex>& guard);
+
   const std::shared_ptr<remoting> wire_;
   const caf::node_id node_;
   const std::shared_ptr<byte_count> buffered_bytes_;
   link_updates link_updates_{proxies_max};
   std::atomic<unsigned> silent_ticks_{0};
+  std::atomic<bool> is_used_{false};
+  std::atomic<std::uint64_t> transmissions_ended_{0};
   std::atomic<std::size_t> in_flight_{0};
   std::atomic<std::size_t> proxies_{0};
   peer_counters counters_;
 
   mutable std::mutex mutex_;
   lifecycle lifecycle_;
+  detail::connection_usage usage_;
+  bool may_idle_ = false;
+  /// A sender transmits without the lock, and may be preempted for any time.
+  std::uint64_t transmissions_begun_ = 0;
   node_id peer_id_;
   bool has_sent_ = false;
   caf::error block_reason_;

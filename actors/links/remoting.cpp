@@ -33,7 +33,9 @@ public:
       : wire_(std::move(wire)), link_(std::move(link)), unit_(&wire_->system()) {}
 
   void on_letter(const wire::letter& what) override {
-    if (what.target == relay_target && what.kind == wire::letter_kind::message) {
+    const bool is_frame = what.target == relay_target && what.kind == wire::letter_kind::message;
+    (is_frame && relay_frame_of(what).circuit == 0 ? has_heartbeat_ : has_traffic_) = true;
+    if (is_frame) {
       on_relay_frame(what);
     } else if (auto why = wire_->receive(what, link_, unit_, routes_)) {
       ++lost_;
@@ -43,6 +45,9 @@ public:
   std::unique_ptr<net::letter_work> on_turn_done() override {
     routes_ = {};
     link_->on_bytes_received();
+    if (has_traffic_ || !has_heartbeat_) // A piece of a long message is neither.
+      link_->on_use();
+    has_traffic_ = has_heartbeat_ = false;
     if (lost_ > 0)
       link_->write_losses(std::exchange(lost_, 0), why_lost_);
     return unit_.take();
@@ -79,6 +84,8 @@ private:
   inline_dispatcher unit_;
   message_receiver::route_cache routes_;
   /// Messages of this turn.
+  bool has_heartbeat_ = false;
+  bool has_traffic_ = false;
   std::uint64_t lost_ = 0;
   caf::error why_lost_;
 };

@@ -8,6 +8,7 @@
 #include <caf/actor_cast.hpp>
 #include <caf/actor_config.hpp>
 
+#include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/error.hpp"
 #include "actors/links/relay/relay_router.hpp"
 #include "actors/links/relay/route_planner.hpp"
@@ -285,9 +286,11 @@ void directory_actor::start_relaying(const actor_directory::executor& post) {
     if (const auto member = member_at(link->node()); member && !context_.directory->is_leaving())
       context_.directory->wire()->call(*member, link, [](const error&) {});
   };
-  routes_.emplace(wire, call, [this](const std::shared_ptr<peer_connection>& link) {
+  const auto on_leaving = [this](const std::shared_ptr<peer_connection>& link) {
     context_.directory->remote().drain(link->node(), actor_down_cause::withdrawn, {});
-  });
+  };
+  routes_.emplace(wire, call, on_leaving,
+                  [this] { return !context_.entities->stats().local().empty(); });
 }
 
 void directory_actor::connect(const std::shared_ptr<peer_connection>& link, time_point give_up_at) {

@@ -117,6 +117,12 @@ public:
     return connection_role::first;
   }
 
+  /// Buffers all later messages, as a flush does that has not begun. The driver ends the pause by
+  /// flushing, or with `on_connection_lost`. Returns false if the connection is busy.
+  [[nodiscard]] bool pause() {
+    return phase_ == peer_phase::connected && !std::exchange(is_flushing_, true);
+  }
+
   [[nodiscard]] entries take_batch(std::size_t size_max) {
     assert(is_flushing_);
     const auto end =

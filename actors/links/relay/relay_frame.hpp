@@ -46,6 +46,13 @@ enum class relay_frame_type : std::uint8_t {
   close = 10,
   /// The next bytes of the end-to-end handshake, at most `relay_payload_bytes_min`.
   handshake = 11,
+  /// These belong to a direct connection between nodes of `compact_revision`, and have circuit 0
+  /// (`connection_usage`). Value of the first two: the number of the ping.
+  ping = 12,
+  pong = 13,
+  close_request = 14,
+  close_accept = 15,
+  close_refuse = 16,
 };
 
 /// The header of a frame. It travels in fields of `wire::letter`, so a payload needs no extra room.
@@ -69,8 +76,9 @@ inline expected<bool> queue_frame(net::letter_stream& hop, const relay_frame& fr
   msg.reason = static_cast<std::uint8_t>(frame.type);
   msg.message_id = frame.circuit;
   msg.category = frame.value;
+  msg.is_last = frame.circuit == 0 && frame.type >= relay_frame_type::close_request;
   msg.is_notice =
-      is_urgent
+      is_urgent || msg.is_last
       || (frame.circuit != 0 && frame.type != relay_frame_type::data
           && frame.type != relay_frame_type::open && frame.type != relay_frame_type::offer);
   return hop.send(msg, payload);

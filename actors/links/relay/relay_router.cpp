@@ -119,7 +119,9 @@ bool relay_router::relay(const wire::letter& msg, const link_ptr& from, const ho
     return false;
   const auto target = link_to(wanted->target);
   const auto next_hop = target ? target->direct_stream() : nullptr;
-  if (target && !next_hop)
+  if (next_hop)
+    target->on_use();
+  else if (target)
     cfg_.dial(target); // The origin asks again.
   const auto frame = relay_frame_of(msg);
   return next_hop
@@ -141,11 +143,11 @@ bool relay_router::handle_offer(const wire::letter& msg, const link_ptr& from, c
   return true;
 }
 
-void relay_router::admit(relayed_stream& stream, const peer_connection& origin) {
+void relay_router::admit(relayed_stream& stream, peer_connection& origin) {
   if (const auto admitted = cfg_.admit({origin.relay_identity().value_or(member_ref{})}); !admitted)
     return stream.refuse(admitted.error().code);
   // If this node was only frozen, the origin now hears it on the old connection and keeps that.
-  send_heartbeats(origin);
+  origin.send_heartbeats();
   stream.accept();
 }
 
@@ -179,15 +181,6 @@ void relay_router::attach(const stream_ptr& stream, const relay_frame* commit) {
 
 // -- frames ---------------------------------------------------------------------------------------
 
-void relay_router::send_heartbeats(const peer_connection& link) {
-  for (const auto& stream : link.streams()) {
-    if (auto* relayed = dynamic_cast<relayed_stream*>(stream.get()))
-      relayed->send_heartbeat();
-    else
-      send_frame(*stream, {relay_frame_type::heartbeat});
-  }
-}
-
 void relay_router::receive(const wire::letter& msg, const link_ptr& from,
                            const net::letter_stream* hop, const receiver& deliver) {
   const auto frame = relay_frame_of(msg);
@@ -202,7 +195,9 @@ void relay_router::receive(const wire::letter& msg, const link_ptr& from,
     if (!direct)
       return;
     if (frame.circuit == 0) {
-      if (!cfg_.is_enabled && frame.value == 0)
+      if (frame.type != relay_frame_type::heartbeat)
+        from->on_connection_frame(frame, *direct);
+      else if (!cfg_.is_enabled && frame.value == 0)
         send_frame(*direct, {relay_frame_type::heartbeat, 0, 1});
     } else if (!(frame.type == relay_frame_type::open ? relay(msg, from, direct)
                                                       : handle_offer(msg, from, direct))) {

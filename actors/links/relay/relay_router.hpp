@@ -83,8 +83,6 @@ public:
   void attach(const stream_ptr& stream, const relay_frame* commit = nullptr);
   /// Removes a retired or closed stream from its link and from the table.
   void reap(const stream_ptr& stream);
-  /// Sends a heartbeat on each connection of a link.
-  static void send_heartbeats(const peer_connection& link);
 
   /// Handles a frame that has arrived on the direct connection `hop` of the link `from`.
   void receive(const wire::letter& msg, const link_ptr& from, const net::letter_stream* hop,
@@ -112,7 +110,7 @@ private:
                                   const hop_ptr& hop);
   /// Handles a frame of a circuit that ends at this node.
   void receive_at_end(const wire::letter& msg, const stream_ptr& stream, const receiver& deliver);
-  void admit(relayed_stream& stream, const peer_connection& origin);
+  void admit(relayed_stream& stream, peer_connection& origin);
   void commit(const stream_ptr& stream, const relay_frame& frame);
   [[nodiscard]] std::optional<route> route_in(const wire::letter& msg, const peer_connection& from);
   /// Returns the link to exactly this incarnation, if it understands relay frames.

@@ -267,6 +267,11 @@ bool relayed_stream::apply(const relay_frame& frame) {
     case relay_frame_type::fail_over:
     case relay_frame_type::data:
     case relay_frame_type::handshake:
+    case relay_frame_type::ping:
+    case relay_frame_type::pong:
+    case relay_frame_type::close_request:
+    case relay_frame_type::close_accept:
+    case relay_frame_type::close_refuse:
       break;
   }
   return false;

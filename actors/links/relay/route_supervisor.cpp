@@ -34,9 +34,10 @@ time_point route_supervisor::poll(time_point now) {
     std::erase_if(peers_, [this](const auto& item) {
       return wire_->find_peer(item.first->node()) != item.first;
     });
+    const bool is_host = is_host_();
     for (const auto& link : links)
       if (link->relay_identity())
-        tick(link, streams[link]);
+        tick(link, streams[link], is_host);
   }
   // A node without connections needs no timer.
   const bool is_busy =
@@ -110,12 +111,14 @@ void route_supervisor::advance(const link_ptr& link, const stream_list& streams)
     commit(link, current, relay_frame_type::commit);
 }
 
-void route_supervisor::tick(const link_ptr& link, const stream_list& streams) {
+void route_supervisor::tick(const link_ptr& link, const stream_list& streams, bool is_host) {
   auto& state = peer_of(link);
   state.dial_pause -= state.dial_pause > 0 ? 1 : 0;
-  link->tick();
+  link->tick(is_host);
   for (const auto& stream : streams) {
     stream->tick();
+    if (const auto relay = stream->cfg().relay.lock())
+      relay->on_use();
     if (stream->current_state() < relayed_stream::state::active
         && stream->silent_ticks() >= route_planner::attempt_ticks)
       stream->close("the handshake has timed out");
@@ -123,7 +126,7 @@ void route_supervisor::tick(const link_ptr& link, const stream_list& streams) {
   const auto current = routes_of(*link, streams);
   const auto actions = state.planner.tick(current.status);
   if (actions.send_heartbeat)
-    relay_router::send_heartbeats(*link);
+    link->send_heartbeats();
   if (actions.dial_direct)
     dial(link);
   if (actions.search)

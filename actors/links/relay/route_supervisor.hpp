@@ -25,9 +25,13 @@ public:
   using link_handler = std::function<void(const link_ptr&)>;
 
   /// `call` makes one attempt at a direct connection. `on_leaving` gets a member that has refused a
-  /// relayed connection because it leaves.
-  route_supervisor(std::shared_ptr<remoting> wire, link_handler call, link_handler on_leaving)
-      : wire_(std::move(wire)), call_(std::move(call)), on_leaving_(std::move(on_leaving)) {}
+  /// relayed connection because it leaves. `is_host` says whether this node hosts entities.
+  route_supervisor(std::shared_ptr<remoting> wire, link_handler call, link_handler on_leaving,
+                   std::function<bool()> is_host)
+      : wire_(std::move(wire)),
+        call_(std::move(call)),
+        on_leaving_(std::move(on_leaving)),
+        is_host_(std::move(is_host)) {}
 
   /// Call it whenever a connection has changed, and at the time that it returns.
   [[nodiscard]] time_point poll(time_point now);
@@ -61,7 +65,7 @@ private:
   [[nodiscard]] static routes routes_of(const peer_connection& link, const stream_list& streams);
   /// Does what needs no tick: commits and hands over.
   void advance(const link_ptr& link, const stream_list& streams);
-  void tick(const link_ptr& link, const stream_list& streams);
+  void tick(const link_ptr& link, const stream_list& streams, bool is_host);
   void search(const link_ptr& link, const routes& current);
   void commit(const link_ptr& link, const routes& current, relay_frame_type type);
   peer& peer_of(const link_ptr& link);
@@ -69,6 +73,7 @@ private:
   const std::shared_ptr<remoting> wire_;
   const link_handler call_;
   const link_handler on_leaving_;
+  const std::function<bool()> is_host_;
   /// At most one entry for each member. A tick removes those that are gone.
   std::map<link_ptr, peer> peers_;
   time_point next_tick_ = never;

@@ -201,6 +201,27 @@ BOOST_AUTO_TEST_CASE(replaces_an_idle_connection_that_is_broken_in_one_direction
   }
 }
 
+BOOST_AUTO_TEST_CASE(replaces_a_connection_that_broke_after_its_heartbeats_had_ended) {
+  for (const auto& direction : {std::pair{id(0), id(1)}, std::pair{id(1), id(0)}}) {
+    BOOST_REQUIRE(nodes[0]->ask<int>(proxy, 1).value() == 2);
+    world.advance(5s);
+    world.wires->black_holes = {direction};
+    BOOST_TEST(time_to_success() <= 6s);
+    world.wires->black_holes.clear();
+    world.advance(5s);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(reports_an_exit_although_the_unused_connection_has_broken) {
+  const auto reason = std::make_shared<caf::error>();
+  proxy->attach_functor([reason](const caf::error& exit) { *reason = exit; });
+  world.advance(30s);
+  break_link(0, 1);
+  compat::send_exit(server, caf::exit_reason::user_shutdown);
+  world.advance(7s);
+  BOOST_TEST((*reason == caf::exit_reason::user_shutdown));
+}
+
 BOOST_AUTO_TEST_CASE(finds_the_only_bridge) {
   relay_cluster bridged{7};
   for (const std::size_t left : {0U, 2U, 3U})

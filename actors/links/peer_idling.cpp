@@ -1,0 +1,109 @@
+// The part of `peer_connection` that carries out the decisions of `connection_usage`.
+#include <algorithm>
+#include <cassert>
+#include <utility>
+
+#include "actors/links/peer_connection.hpp"
+#include "actors/links/relay/relay_frame.hpp"
+#include "actors/links/relay/relayed_stream.hpp"
+#include "actors/links/remote_proxy.hpp"
+#include "actors/links/remoting.hpp"
+
+namespace caf_gossip {
+
+detail::connection_usage& peer_connection::usage() {
+  if (is_used_.exchange(false, std::memory_order_relaxed) || in_flight_ > 0)
+    usage_.on_use();
+  return usage_;
+}
+
+bool peer_connection::pause_if_unused() {
+  const auto is_relayed = [](const auto& stream) {
+    return dynamic_cast<const relayed_stream*>(stream.get()) != nullptr;
+  };
+  // A transmission registers its request before it ends.
+  return transmissions_ended_ == transmissions_begun_ && in_flight_ == 0
+         && proxies_ < unconnected_proxies_max && std::ranges::none_of(streams_, is_relayed)
+         && lifecycle_.pause();
+}
+
+void peer_connection::tick(bool is_host) {
+  std::unique_lock guard{mutex_};
+  if (may_idle_ && !usage().awaits_peer())
+    silent_ticks_ = 0;
+  else
+    ++silent_ticks_;
+  if (!may_idle_ || streams_.empty() || !usage().tick(is_host))
+    return;
+  guard.unlock();
+  if (is_monitored())
+    return;
+  guard.lock();
+  if (!usage().request_close([this] { return pause_if_unused(); }))
+    return;
+  const auto stream = streams_.front();
+  guard.unlock();
+  send_frame(*stream, {relay_frame_type::close_request});
+}
+
+void peer_connection::send_heartbeats() {
+  std::optional<relay_frame> frame;
+  std::unique_lock guard{mutex_};
+  if (!may_idle_)
+    frame = {relay_frame_type::heartbeat};
+  else if (usage().awaits_peer())
+    frame = {relay_frame_type::ping, 0, usage_.next_ping()};
+  guard.unlock();
+  for (const auto& stream : streams()) {
+    if (auto* relayed = dynamic_cast<relayed_stream*>(stream.get()))
+      relayed->send_heartbeat();
+    else if (frame)
+      send_frame(*stream, *frame);
+  }
+}
+
+void peer_connection::on_connection_frame(const relay_frame& frame, net::letter_stream& from) {
+  using enum relay_frame_type;
+  const bool is_needed = frame.type == close_request && (is_monitored() || wire_->is_client(*this));
+  std::unique_lock guard{mutex_};
+  if (std::ranges::none_of(streams_, [&](const auto& stream) { return stream.get() == &from; }))
+    return;
+  const auto first = streams_.front();
+  if (frame.type == ping) {
+    guard.unlock();
+    send_frame(from, {pong, 0, frame.value});
+  } else if (frame.type == pong) {
+    usage().on_pong(frame.value);
+  } else if (frame.type == close_request) {
+    const bool accepts = usage().on_close_request([&] { return !is_needed && pause_if_unused(); });
+    guard.unlock();
+    send_frame(*first, {accepts ? close_accept : close_refuse});
+  } else if (frame.type == close_accept && usage_.current_stage() != idle_stage::open) {
+    close_idle(guard);
+  } else if (frame.type == close_refuse && usage().on_close_refused()) {
+    guard.unlock();
+    flush_buffer(first);
+  }
+}
+
+void peer_connection::close_idle(std::unique_lock<std::mutex>& guard) {
+  assert(guard.owns_lock() && lifecycle_.is_flushing());
+  const auto streams = std::exchange(streams_, {});
+  const bool must_reopen = std::exchange(usage(), {}).must_reopen();
+  auto closed = lifecycle_.on_connection_lost();
+  guard.unlock();
+  for (const auto& stream : streams)
+    stream->close("the connection is idle");
+  requeue(std::move(closed.to_requeue));
+  wire_->changed();
+  // Unused proxies stay: erasing one terminates it, and another thread may just have found it.
+  for (const auto& proxy : wire_->proxies().all_of(node_))
+    if (const auto reason = remote_proxy::of(proxy).gossiped_exit())
+      on_exit(proxy->id(), *reason);
+  if (closed.must_connect)
+    wire_->connect(shared_from_this());
+  else if (must_reopen || is_monitored())
+    demand_connection();
+}
+
+} // namespace caf_gossip
