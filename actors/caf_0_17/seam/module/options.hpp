@@ -30,7 +30,7 @@ inline constexpr const char* file_syntax = "[group] lines, name=value lines and 
 /// Parses like CAF on the command line.
 template <class T>
 [[nodiscard]] std::optional<caf::config_value> parse_as(std::string_view text) {
-  auto value = caf::detail::option_meta_state_instance<T>()->parse(nullptr, view(text));
+  auto value = caf::detail::parse_impl_delegate<T>(nullptr, view(text));
   return value ? std::optional{std::move(*value)} : std::nullopt;
 }
 
@@ -46,7 +46,11 @@ template <class T, auto Parse>
 [[nodiscard]] caf::config_option lenient_option(std::string_view group, std::string_view name,
                                                 const std::string& description) {
   static const auto state = [] {
-    auto result = *caf::detail::option_meta_state_instance<T>();
+    // CAF's own instance is a static that g++ and clang++ initialize differently. It has null
+    // pointers if a program of clang++ exports it to a libcaf_core of g++.
+    caf::config_option::meta_state result{};
+    result.get = caf::detail::get_impl<T>;
+    result.type_name = caf::select_config_value_access_t<T>::type_name();
     result.check = [](const caf::config_value&) { return caf::error{}; };
     result.store = [](void*, const caf::config_value&) {};
     result.parse = [](void*, caf::string_view text) -> caf::expected<caf::config_value> {
