@@ -66,9 +66,11 @@ if(TARGET caf_gossip_postgres)
   caf_gossip_benchmark(reminders SOURCES entities/reminders.cpp
                        LIBRARIES caf_gossip_postgres SQLite::SQLite3)
   caf_gossip_benchmark(transactions SOURCES entities/transactions.cpp LIBRARIES caf_gossip_postgres)
-  caf_gossip_benchmark(overload_node SOURCES overload/node.cpp LIBRARIES caf_gossip_postgres)
-  target_include_directories(bench_overload_node
-                             PRIVATE "${PROJECT_SOURCE_DIR}/benchmarks/${CAF_GOSSIP_SEAM}")
+  foreach(name overload growth)
+    caf_gossip_benchmark(${name}_node SOURCES ${name}/node.cpp LIBRARIES caf_gossip_postgres)
+    target_include_directories(bench_${name}_node
+                               PRIVATE "${PROJECT_SOURCE_DIR}/benchmarks/${CAF_GOSSIP_SEAM}")
+  endforeach()
 endif()
 if(CAF_GOSSIP_EXAMPLES)
   caf_gossip_benchmark(entities SOURCES entities/entities.cpp

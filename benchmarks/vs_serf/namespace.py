@@ -13,18 +13,18 @@ SIOCSIFFLAGS = 0x8914
 IFF_UP_AND_RUNNING = 0x41
 
 
-def enter():
+def enter(unshare=UNSHARE):
     """Starts this program again in a namespace if that is permitted; returns whether it is in
     one. Both sides use the same one, but never at the same time."""
     if os.environ.get(MARK):
         lo_up()
         return True
     try:
-        subprocess.run([*UNSHARE, "true"], check=True, capture_output=True)
+        subprocess.run([*unshare, "true"], check=True, capture_output=True)
     except (OSError, subprocess.CalledProcessError):
         return False
     sys.stdout.flush()
-    os.execvpe(UNSHARE[0], [*UNSHARE, sys.executable, *sys.argv], os.environ | {MARK: "1"})
+    os.execvpe(unshare[0], [*unshare, sys.executable, *sys.argv], os.environ | {MARK: "1"})
 
 
 def lo_up():

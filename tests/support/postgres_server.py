@@ -4,6 +4,7 @@
 usage: postgres_server.py COMMAND...    runs the command; {} in an argument becomes the connection string
 """
 
+import contextlib
 import glob
 import os
 import pathlib
@@ -14,6 +15,7 @@ import subprocess
 import sys
 import tempfile
 import time
+import types
 
 PATIENCE = 90  # seconds
 BINARIES = max(glob.glob("/usr/lib/postgresql/*/bin"), key=lambda path: float(path.split("/")[-2]), default=None)
@@ -111,6 +113,22 @@ class PostgresServer:
     def promote(self):
         self.query("SELECT pg_promote()")
         self._await("SELECT NOT pg_is_in_recovery()")
+
+
+@contextlib.contextmanager
+def pgbouncer(server):
+    """Runs a transaction pooler with 20 sessions on loopback. Yields an argument for `connection_string`."""
+    pooler = types.SimpleNamespace(address="127.0.0.1", port=free_port())
+    settings = server.directory / "pgbouncer.ini"
+    settings.write_text(f"[databases]\npostgres = host={server.address} port={server.port} user=postgres\n"
+                        f"[pgbouncer]\nlisten_addr = {pooler.address}\nlisten_port = {pooler.port}\nunix_socket_dir =\n"
+                        "auth_type = any\npool_mode = transaction\ndefault_pool_size = 20\nmax_client_conn = 2000\n")
+    settings.chmod(0o644)
+    with subprocess.Popen([*AS_OWNER, "/usr/sbin/pgbouncer", "--quiet", settings], stdin=subprocess.DEVNULL) as process:
+        try:
+            yield pooler  # A store retries while the pooler starts.
+        finally:
+            process.kill()
 
 
 def connection_string(*servers):
