@@ -433,6 +433,8 @@ void gossiper::go_on(const delta_exchange::ended_request& after, const gossip_re
     repair_.answered(after.to, what);
   else if (after.asked == question::page)
     transfer_.answered(after.to, what);
+  else if (!after.digest.empty())
+    exchange_.send_unconfirmed(after, what.findings);
   else if (after.asked == question::offer)
     zones_.answered(after.to.peer.id, what);
   if (after.has_rest && what.wants_more)

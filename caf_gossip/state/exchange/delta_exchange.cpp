@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "caf_gossip/base/back_off.hpp"
+#include "caf_gossip/state/exchange/owner_digest.hpp"
 
 namespace caf_gossip {
 
@@ -93,15 +94,43 @@ state_delta delta_exchange::delta_for(const peer& target) {
 }
 
 /// Returns false when the peer lacks nothing.
-bool delta_exchange::send_delta(peer& target) {
+bool delta_exchange::send_delta(peer& target, bool may_ask_first) {
   auto delta = delta_for(target);
   if (delta.entries == 0) {
     // All that is new is its own, or came from it.
     (target.gets_own_only() ? target.own_watermark : target.watermark) = delta.up_to;
     return false;
   }
-  send(target, {{}, std::move(delta.state)}, delta.up_to, question::nothing);
+  if (!may_ask_first || !detail::is_worth_a_digest(delta.state)) {
+    send(target, {{}, std::move(delta.state)}, delta.up_to, question::nothing);
+    return true;
+  }
+  auto digest = detail::owner_digest(node_.store, delta.state);
+  std::erase_if(delta.state.members, [&](const auto& item) { return item.first != node_.self.id; });
+  send(target, {{}, std::move(delta.state), state_question{digest, {detail::round_scope}, {}}}, 0,
+       question::offer);
+  pending_.at(target.token).digest = std::move(digest);
   return true;
+}
+
+void delta_exchange::send_unconfirmed(const ended_request& ended,
+                                      const std::optional<state_findings>& findings) {
+  auto* to = find(ended.to.peer.id);
+  if (to == nullptr || to->token != 0)
+    return;
+  if (!findings) { // Its release compares no ranges.
+    (void)send_delta(*to, false);
+    return;
+  }
+  auto delta = delta_for(*to);
+  detail::remove_confirmed(delta.state, node_.store, ended.digest, *findings);
+  if (!delta.state.members.empty())
+    return send(*to, {{}, std::move(delta.state), state_question{{}, {detail::round_scope}, {}}},
+                delta.up_to, question::nothing);
+  if (delta.up_to > to->watermark) {
+    to->watermark = delta.up_to;
+    send_more(to->ref.id);
+  }
 }
 
 void delta_exchange::send(peer& target, gossip_request what, std::uint64_t up_to, question asked) {
@@ -137,7 +166,7 @@ void delta_exchange::send_round(std::uint32_t count) {
       candidates.push_back(&one);
   while (count > 0 && !candidates.empty()) {
     std::swap(candidates[random_.below(candidates.size())], candidates.back());
-    if (send_delta(*candidates.back()))
+    if (send_delta(*candidates.back(), true))
       --count;
     candidates.pop_back();
   }
@@ -148,13 +177,13 @@ bool delta_exchange::send_rest(const node_id& id) {
   if (to == nullptr)
     return false;
   return to->token != 0
-         || (to->has_own_up_to() < node_.store.last_own_arrival() && send_delta(*to));
+         || (to->has_own_up_to() < node_.store.last_own_arrival() && send_delta(*to, false));
 }
 
 void delta_exchange::send_more(const node_id& id) {
   if (auto* to = find(id);
       to != nullptr && to->token == 0 && (has_heartbeat() || to->gets_own_only()))
-    (void)send_delta(*to);
+    (void)send_delta(*to, !to->remote_zone);
 }
 
 void delta_exchange::send_comparison(const node_id& id, gossip_request what) {
@@ -223,7 +252,7 @@ std::optional<delta_exchange::ended_request> delta_exchange::answered(std::uint6
     from.others_turn = !from.others_turn;
   auto& watermark = sent->is_own_only ? from.own_watermark : from.watermark;
   watermark = std::max(watermark, sent->up_to);
-  return ended_request{{from.ref, from.source}, sent->asked, false, sent->has_rest};
+  return ended_request{{from.ref, from.source}, sent->asked, false, sent->has_rest, sent->digest};
 }
 
 std::optional<delta_exchange::ended_request> delta_exchange::failed(std::uint64_t token,

@@ -49,6 +49,8 @@ public:
     bool has_failed = false;
     /// The peer lacks more than had room in it.
     bool has_rest = false;
+    /// The sums that it had in place of a large delta (owner_digest.hpp).
+    std::vector<hash_range> digest{};
   };
 
   delta_exchange(state_context& node, std::uint64_t seed) : node_(node), random_(seed) {}
@@ -76,6 +78,8 @@ public:
   bool send_rest(const node_id& id);
   /// Sends a peer the next delta at once, if it lacks something and no request is pending.
   void send_more(const node_id& id);
+  /// After the response to a digest: sends the part of the delta that the peer has not confirmed.
+  void send_unconfirmed(const ended_request& ended, const std::optional<state_findings>& findings);
   /// Sends a request that does not move the watermark. Only for a peer of `find_ready`.
   void send_comparison(const node_id& id, gossip_request what);
   /// The same for the request of a `state_offer`.
@@ -171,13 +175,14 @@ private:
     bool has_rest = false;
     /// `up_to` is about the entries of this node only.
     bool is_own_only = false;
+    std::vector<hash_range> digest{};
   };
 
   [[nodiscard]] peer* find(const node_id& id);
   [[nodiscard]] static delta_target target_of(const peer& target);
   [[nodiscard]] state_delta delta_for(const peer& target);
   [[nodiscard]] envelope head_for(const member_ref& target, std::uint64_t correlation) const;
-  bool send_delta(peer& target);
+  bool send_delta(peer& target, bool may_ask_first);
   [[nodiscard]] bool has_heartbeat() const;
   void send(peer& target, gossip_request what, std::uint64_t up_to, question asked);
   void postpone(peer& from) const;

@@ -3,13 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "caf_gossip/state/exchange/owner_digest.hpp"
+
 namespace caf_gossip {
 
 namespace {
 
-constexpr unsigned owner_bits = 16;
-/// The bits of a place that depend on the key.
-constexpr auto key_mask = ~std::uint64_t{0} >> owner_bits;
+using detail::key_mask;
+using detail::owner_bits;
 
 /// Returns the first element at this place or behind it. `all` is sorted by place.
 template <class Range>
@@ -193,6 +194,8 @@ std::vector<std::uint64_t> state_ranges::add(const std::vector<std::uint64_t>& p
 // -- offers ---------------------------------------------------------------------------------------
 
 bool is_offer(const state_question& question) {
+  if (question.scope == std::vector{detail::round_scope})
+    return true;
   return question.ranges.empty() && !question.scope.empty()
          && std::ranges::all_of(question.scope,
                                 [](const hash_range& range) { return range.first == range.last; });

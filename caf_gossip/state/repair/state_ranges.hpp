@@ -37,7 +37,7 @@ struct state_offer {
   [[nodiscard]] bool empty() const { return listed.empty() && request.state.members.empty(); }
 };
 
-/// Is this the question of a `state_offer`, and not a step of a comparison?
+/// Is this the question of a `state_offer` or of a round, and not a step of a comparison?
 [[nodiscard]] bool is_offer(const state_question& question);
 
 /// A view of one store. It must not be used after the store has changed. For members that lie in a

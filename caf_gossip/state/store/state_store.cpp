@@ -629,6 +629,15 @@ state_delta state_store::delta_for(const delta_target& target, const delta_limit
   return std::move(builder.delta());
 }
 
+hash_range state_store::range_of(const node_id& owner) const {
+  const auto hash = members_.at(owner).hash;
+  hash_range range{hash & ~detail::key_mask, hash | detail::key_mask};
+  for (auto i = by_hash_.lower_bound(range.first); i != by_hash_.end() && i->first <= range.last;
+       ++i)
+    range.sum += i->second->sum;
+  return range;
+}
+
 bool state_store::has_delta_for(const delta_target& target) const {
   const delta_builder builder{target, {}, revision_};
   return builder.has_any(own_log_) || (!target.is_own_only && builder.has_any(log_));

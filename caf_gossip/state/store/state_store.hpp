@@ -152,6 +152,14 @@ struct state_delta {
   std::size_t entries = 0;
 };
 
+namespace detail {
+
+/// The place of an entry starts with so many bits of its owner's hash. The rest depends on its key.
+inline constexpr unsigned owner_bits = 16;
+inline constexpr auto key_mask = ~std::uint64_t{0} >> owner_bits;
+
+} // namespace detail
+
 /// The peer that a delta is for.
 struct delta_target {
   node_id id;
@@ -232,6 +240,8 @@ public:
 
   /// May the peer lack any entry?
   [[nodiscard]] bool has_delta_for(const delta_target& target) const;
+  /// Returns the places of a known member, with the sum of all live entries there.
+  [[nodiscard]] hash_range range_of(const node_id& owner) const;
 
   // -- tombstones -------------------------------------------------------------------------------
 
