@@ -8,6 +8,7 @@
 #include <caf/actor_cast.hpp>
 #include <caf/actor_config.hpp>
 
+#include "actors/ending.hpp"
 #include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/error.hpp"
 #include "actors/links/relay/relay_router.hpp"
@@ -418,7 +419,9 @@ caf::result<void> directory_actor::begin_shutdown(const prepare_leave& request) 
 }
 
 caf::result<void> directory_actor::on_drain_request() {
-  if (!shutdown_ || !current_sender())
+  // A busy node may read the request after its sender has restarted under the same id. The proxies
+  // of the previous incarnation have terminated then.
+  if (!shutdown_ || !current_sender() || has_ended(*current_sender()->get()))
     return {};
   const auto peer = current_sender()->node(); // The promise takes the sender.
   auto promise = make_response_promise<void>();

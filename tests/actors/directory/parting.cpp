@@ -8,7 +8,10 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/response_promise.hpp>
 
+#include "actors/directory/actor_directory.hpp"
+#include "actors/type_ids.hpp"
 #include "caf_gossip/topic.hpp"
+#include "seam/mailbox.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 
@@ -197,6 +200,21 @@ BOOST_AUTO_TEST_CASE(publishes_everything_again_when_the_node_starts_again) {
   BOOST_TEST(nodes[1]->start().code() == errc::none);
   world.advance(3s);
   BOOST_TEST(nodes[2]->ask<int>(facade(2).find("quick").value(), 3).value() == 4);
+}
+
+BOOST_AUTO_TEST_CASE(ignores_a_late_drain_request_of_a_previous_incarnation) {
+  const auto server = quick.in(*nodes[1]);
+  BOOST_REQUIRE(facade(1).publish("quick", server).has_value());
+  auto& wire = *nodes[2]->owner().directory()->wire();
+  const auto previous = wire.peer_of(nodes[1]->sys().node())->proxy_of(remoting::gate_number, {});
+  BOOST_TEST(nodes[1]->stop().code() == errc::none);
+  BOOST_TEST(nodes[1]->start().code() == errc::none);
+  world.advance(3s);
+  BOOST_REQUIRE(facade(2).find("quick").has_value());
+  compat::enqueue(wire.exposed().find(remoting::gate_number).who, previous, caf::make_message_id(),
+                  caf::make_message(farewell{}), nullptr);
+  world.settle();
+  BOOST_TEST(facade(2).find("quick").has_value());
 }
 
 BOOST_AUTO_TEST_CASE(delivers_what_waits_for_a_connection) {
