@@ -97,6 +97,15 @@ BOOST_AUTO_TEST_CASE(deliver_in_order_what_is_sent_during_the_handshake) {
   BOOST_TEST(facade(0).actor_metrics().connections_opened > 8U);
 }
 
+BOOST_AUTO_TEST_CASE(carry_no_message_behind_the_handshake) {
+  stall_handshake_at(1);
+  const auto frames = world.wires->letters;
+  send_from(0);
+  BOOST_TEST(world.wires->letters == frames);
+  world.wires->go_on();
+  expect_no_harm();
+}
+
 BOOST_AUTO_TEST_CASE(stay_open_for_a_monitor_even_if_it_comes_during_the_handshake) {
   stall_handshake_at(0);
   const auto reason = std::make_shared<caf::error>();
