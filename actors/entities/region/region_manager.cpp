@@ -181,10 +181,12 @@ void region_manager::publish_stats() {
 }
 
 void region_manager::gossip_stats_if_due(const entity_stats& stats) {
+  const auto gossiped = own_published_stats(node_, stats.kind);
+  if (!gossiped && stats.problem.empty() && !node_.is_joined())
+    return; // The size of the cluster is not known yet.
   const auto now = clock().now();
-  const auto due =
-      stats_schedule_.due(stats, own_published_stats(node_, stats.kind).value_or(entity_stats{}),
-                          detail::stats_readers_of(node_, *module_.directory()), now);
+  const auto due = stats_schedule_.due(stats, gossiped.value_or(entity_stats{}),
+                                       detail::stats_readers_of(node_, *module_.directory()), now);
   if (gossip_timer_ <= now)
     gossip_timer_ = never;
   if (due <= now) {

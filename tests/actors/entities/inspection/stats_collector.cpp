@@ -66,6 +66,19 @@ BOOST_AUTO_TEST_CASE(asks_the_hosts_instead_of_gossiping) {
   BOOST_TEST(!published_entity_stats(facade(6), "user").value().empty());
 }
 
+BOOST_AUTO_TEST_CASE(gossips_nothing_for_a_host_that_joins_slowly) {
+  auto& late = world.add(
+      "late", {{"actors-enabled", caf::config_value{true}}, deterministic_actors::through_first()});
+  world.network.cut(late.where(), nodes[0]->where());
+  BOOST_REQUIRE(late.facade().entities<std::string>("user", count_for).has_value());
+  late.start();
+  world.advance(1s);
+  world.network.mend(late.where(), nodes[0]->where());
+  world.advance(6s);
+  BOOST_TEST(read(6).size() == 4U);
+  BOOST_TEST(published_entity_stats(facade(6), "user").value().empty());
+}
+
 BOOST_AUTO_TEST_CASE(serves_repeated_reads_from_its_cache) {
   read(6);
   const auto sent = world.wires->letters;
