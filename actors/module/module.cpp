@@ -38,6 +38,7 @@
 #include "caf_gossip/net/asio_transport.hpp"
 #include "caf_gossip/net/end_to_end_session.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
+#include "caf_gossip/wire/compact_envelope.hpp"
 #include "seam/event_group.hpp"
 #include "seam/module/binding.hpp"
 #include "seam/runtime.hpp"
@@ -207,6 +208,7 @@ std::shared_ptr<net::letter_network> make_letters(const letters_context& with) {
   how.waiting_bytes_max = cfg.network_bytes_max / 4;
   if (cfg.security_keyring_file.empty() && !with.keys)
     how.features |= wire::link_hello::tls_only;
+  how.features |= wire::detail::compact_feature;
   configure_threads(with.system, cfg, how);
   return net::make_letter_network(with.network, std::move(how));
 }

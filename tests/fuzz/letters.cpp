@@ -12,6 +12,7 @@
 #include "actors/links/exposed_actors.hpp"
 #include "actors/serialization/content.hpp"
 #include "actors/serialization/node_identity.hpp"
+#include "caf_gossip/wire/compact_envelope.hpp"
 #include "caf_gossip/wire/letter.hpp"
 #include "seam/actors.hpp"
 #include "test_seam/virtual_system.hpp"
@@ -52,9 +53,29 @@ struct receiver final : caf::proxy_registry::backend {
   caf::strong_actor_ptr kept;
 };
 
+/// Whatever can be decoded passes a second connection unchanged.
+void compact_envelopes(input data) {
+  wire::detail::compact_decoder first;
+  wire::detail::compact_encoder encoder;
+  wire::detail::compact_decoder second;
+  while (const auto envelope = first.take(data)) {
+    wire::bytes encoded;
+    encoder.append(*envelope, encoded);
+    require(encoded.size() <= wire::detail::compact_encoder::size_max(*envelope),
+            "an envelope fits its place in the queue");
+    input rest{encoded};
+    const auto decoded = second.take(rest);
+    require(decoded && rest.empty(), "an encoded envelope can be decoded");
+    const auto packed = wire::pack(*envelope);
+    const wire::bytes all_fields{packed.begin(), packed.end()};
+    require(std::ranges::equal(all_fields, wire::pack(*decoded)), "an envelope keeps its fields");
+  }
+}
+
 } // namespace
 
 void letters(input data) {
+  compact_envelopes(data);
   std::vector<std::uint64_t> aligned(wire::aligned_size(data.size()) / sizeof(std::uint64_t));
   auto* const begin = reinterpret_cast<std::uint8_t*>(aligned.data());
   std::copy(data.begin(), data.end(), begin);

@@ -15,42 +15,52 @@ constexpr std::size_t spares_max = 8;
 /// What a letter takes besides its content.
 constexpr std::size_t envelope_bytes = 96;
 
+void append_padded(const wire::letter& envelope, wire::bytes& record) {
+  static_assert(wire::aligned_size(link_record::head_bytes) == link_record::head_bytes);
+  const auto packed = wire::pack(envelope);
+  record.insert(record.end(), packed.begin(), packed.end());
+  record.resize(wire::aligned_size(record.size()));
+}
+
 } // namespace
 
 letter_queue::letter_queue(std::shared_ptr<link_budget> budget, std::size_t piece_bytes,
-                           bool greets)
+                           bool greets, bool is_compact)
     : budget_(std::move(budget)), piece_bytes_(piece_bytes) {
   if (greets)
-    batches_.emplace_back(link_record::head_bytes);
+    batches_.push_back({wire::bytes(link_record::head_bytes)});
+  if (is_compact)
+    encoder_.emplace();
 }
 
 // -- what comes in --------------------------------------------------------------------------------
 
-expected<std::span<const std::uint8_t>> letter_queue::pack(wire::letter& what,
-                                                           const std::vector<char>& content) const {
-  what.bytes = content.size();
-  if (content.size() > budget_->message_bytes_max)
-    return fail(errc::limit_reached, "a message has " + std::to_string(content.size())
+expected<void> letter_queue::check_size(std::size_t content_bytes) const {
+  if (content_bytes > budget_->message_bytes_max)
+    return fail(errc::limit_reached, "a message has " + std::to_string(content_bytes)
                                          + " bytes; the limit is "
                                          + std::to_string(budget_->message_bytes_max));
-  if (content.size() > short_bytes_max)
-    return {};
-  what.content = bytes_in(content);
-  return wire::pack(what);
+  return {};
 }
 
-expected<void> letter_queue::add(wire::letter what, std::span<const std::uint8_t> packed,
-                                 std::vector<char>& content) {
-  const bool is_short = !packed.empty();
-  const auto size = is_short ? wire::aligned_size(packed.size()) : content.size() + envelope_bytes;
+std::size_t letter_queue::place_of(const wire::letter& envelope) const {
+  return encoder_ ? wire::detail::compact_encoder::size_max(envelope)
+                  : wire::aligned_size(wire::pack(envelope).size());
+}
+
+expected<void> letter_queue::add(wire::letter& what, std::vector<char>& content) {
+  what.bytes = content.size();
+  what.content = bytes_in(content);
+  const bool is_short = content.size() <= short_bytes_max;
+  const auto size = is_short ? place_of(what) : content.size() + envelope_bytes;
   if (auto place = take_place(size, what.is_notice); !place)
     return place;
   const auto between = lane_for(what);
   const bool waits_for_senders = !between.second && has_sender_lanes(what.target);
   if (is_short && (what.is_last || what.kind == wire::letter_kind::ended)) {
-    append_behind_lanes(what, packed);
+    append_behind_lanes(what, size);
   } else if (is_short && !waits_for_senders && !lanes_.contains(between)) {
-    append(packed);
+    append(what, size);
   } else {
     const auto [at, is_new] = lanes_.try_emplace(between);
     if (is_new) {
@@ -110,11 +120,11 @@ void letter_queue::give_back_place(std::size_t bytes) {
   budget_->waiting -= bytes;
 }
 
-void letter_queue::append(std::span<const std::uint8_t> letter) {
-  if (batches_.empty() || batches_.back().size() + letter.size() > batch_bytes
+void letter_queue::append(const wire::letter& envelope, std::size_t place) {
+  if (batches_.empty() || batches_.back().record.size() + place > batch_bytes
       || messages_in_last_batch_ == link_record::messages_max) {
     messages_in_last_batch_ = 0;
-    auto& added = batches_.emplace_back();
+    auto& added = batches_.emplace_back().record;
     if (!spares_.empty()) {
       added = std::move(spares_.back());
       spares_.pop_back();
@@ -122,21 +132,32 @@ void letter_queue::append(std::span<const std::uint8_t> letter) {
     added.resize(link_record::head_bytes);
   }
   ++messages_in_last_batch_;
-  auto& batch = batches_.back();
-  batch.insert(batch.end(), letter.begin(), letter.end());
-  batch.resize(link_record::head_bytes
-               + wire::aligned_size(batch.size() - link_record::head_bytes));
+  batches_.back().place += place;
+  if (encoder_)
+    encoder_->append(envelope, batches_.back().record);
+  else
+    append_padded(envelope, batches_.back().record);
+}
+
+void letter_queue::append(const waiting_letter& waiting) {
+  auto envelope = waiting.what;
+  envelope.sender_node = waiting.sender_node;
+  envelope.content = bytes_in(waiting.content);
+  append(envelope, waiting.place);
 }
 
 /// The end of an actor follows all that it has sent.
-void letter_queue::append_behind_lanes(const wire::letter& what,
-                                       std::span<const std::uint8_t> packed) {
-  const auto follower = std::make_shared<const wire::bytes>(packed.begin(), packed.end());
+void letter_queue::append_behind_lanes(const wire::letter& what, std::size_t place) {
+  const auto follower = std::make_shared<const waiting_letter>(
+      waiting_letter{what,
+                     {what.sender_node.begin(), what.sender_node.end()},
+                     {what.content.begin(), what.content.end()},
+                     place});
   for (auto& [between, one] : lanes_)
     if (what.is_last || between.second.value_or(what.target) == what.target)
       one.letters.back().followers.push_back(follower);
   if (follower.use_count() == 1)
-    append(packed);
+    append(what, place);
 }
 
 // -- what goes out --------------------------------------------------------------------------------
@@ -152,16 +173,17 @@ bool letter_queue::next(link_record& written, bool is_network_slow) {
     next_piece(written, is_network_slow ? link_record::slow_piece_bytes : piece_bytes_);
     return true;
   }
-  written.front = std::move(batches_.front());
+  written.front = std::move(batches_.front().record);
+  written.is_compact = encoder_.has_value();
+  give_back_place(batches_.front().place);
   batches_.pop_front();
   // Short messages get their share by bytes, however few bytes a full batch has.
   batch_bytes_in_turn_ += written.front.size();
   is_turn_of_lanes_ =
-      batches_.empty() || batch_bytes_in_turn_ + batches_.front().size() > batch_bytes;
+      batches_.empty() || batch_bytes_in_turn_ + batches_.front().record.size() > batch_bytes;
   ++batches_taken_;
   if (batches_.empty())
     reserve_used_ = 0;
-  give_back_place(written.front.size() - link_record::head_bytes);
   return true;
 }
 
@@ -201,10 +223,7 @@ void letter_queue::next_piece(link_record& result, std::size_t bytes_max) {
     result.is_announcement = true;
     first.what.sender_node = first.sender_node;
     first.what.lane = at->second.number;
-    const auto packed = wire::pack(first.what);
-    result.front.insert(result.front.end(), packed.begin(), packed.end());
-    result.front.resize(link_record::head_bytes + wire::aligned_size(packed.size()));
-    return;
+    return append_padded(first.what, result.front);
   }
   const auto all = std::span<const char>{first.content};
   result.lane = at->second.number;
@@ -246,10 +265,7 @@ void letter_queue::pop_letter(lane& from) {
 bool letter_queue::resume_lane(lanes::iterator resumed) {
   auto& letters = resumed->second.letters;
   while (!letters.empty() && letters.front().content.size() <= short_bytes_max) {
-    auto& first = letters.front();
-    first.what.sender_node = first.sender_node;
-    first.what.content = bytes_in(first.content);
-    append(wire::pack(first.what)); // It keeps its place.
+    append(letters.front());
     pop_letter(resumed->second);
     resumed->second.after_batches = batches_taken_ + batches_.size();
   }

@@ -20,6 +20,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
 #include "caf_gossip/net/links/records.hpp"
+#include "caf_gossip/wire/compact_envelope.hpp"
 
 namespace caf_gossip::net {
 
@@ -43,18 +44,16 @@ public:
   static constexpr std::size_t notice_reserve_bytes = std::size_t{1} << 20U;
 
   /// With `greets` the first record is one without letters.
-  letter_queue(std::shared_ptr<link_budget> budget, std::size_t piece_bytes, bool greets);
+  letter_queue(std::shared_ptr<link_budget> budget, std::size_t piece_bytes, bool greets,
+               bool is_compact);
   ~letter_queue() { budget_->waiting -= waiting_; }
   letter_queue(const letter_queue&) = delete;
   letter_queue& operator=(const letter_queue&) = delete;
 
-  /// The first half of `add`, which needs no lock. Returns the bytes of a short letter, until this
-  /// thread packs another one, and none of a long one. Errors: limit_reached.
-  [[nodiscard]] expected<std::span<const std::uint8_t>>
-  pack(wire::letter& what, const std::vector<char>& content) const;
+  /// Call it before `add`. It needs no lock. Errors: limit_reached.
+  [[nodiscard]] expected<void> check_size(std::size_t content_bytes) const;
   /// May take `content`. Errors: limit_reached.
-  expected<void> add(wire::letter what, std::span<const std::uint8_t> packed,
-                     std::vector<char>& content);
+  expected<void> add(wire::letter& what, std::vector<char>& content);
   /// Replaces a record that is written by the next one. Its piece stays valid until the next call.
   /// Returns false, and leaves an empty record, if no letter waits. On a slow network
   /// pieces are short, because a short letter has to wait for the piece before it.
@@ -76,7 +75,13 @@ private:
     std::size_t written = 0;
     bool is_announced = false;
     /// Each is written when no letter refers to it any more.
-    std::vector<std::shared_ptr<const wire::bytes>> followers{};
+    std::vector<std::shared_ptr<const waiting_letter>> followers{};
+  };
+
+  struct batch {
+    wire::bytes record;
+    /// The sum over its letters.
+    std::size_t place = 0;
   };
 
   struct lane {
@@ -89,10 +94,13 @@ private:
 
   expected<void> take_place(std::size_t bytes, bool is_notice);
   void give_back_place(std::size_t bytes);
-  void append(std::span<const std::uint8_t> letter);
+  /// At least the bytes of a short letter in a batch.
+  [[nodiscard]] std::size_t place_of(const wire::letter& envelope) const;
+  void append(const wire::letter& envelope, std::size_t place);
+  void append(const waiting_letter& waiting);
   [[nodiscard]] pair lane_for(const wire::letter& envelope) const;
   [[nodiscard]] bool has_sender_lanes(std::uint64_t target) const;
-  void append_behind_lanes(const wire::letter& what, std::span<const std::uint8_t> packed);
+  void append_behind_lanes(const wire::letter& what, std::size_t place);
   void reuse(link_record& written);
   bool start_lanes();
   void next_piece(link_record& result, std::size_t bytes_max);
@@ -105,7 +113,9 @@ private:
   const std::size_t piece_bytes_;
   std::size_t waiting_ = 0;
   std::size_t reserve_used_ = 0;
-  std::deque<wire::bytes> batches_;
+  /// Only for batches, because an announcement may overtake them.
+  std::optional<wire::detail::compact_encoder> encoder_;
+  std::deque<batch> batches_;
   std::size_t messages_in_last_batch_ = 0;
   std::uint64_t batches_taken_ = 0;
   std::vector<wire::bytes> spares_;

@@ -38,7 +38,7 @@ link::link(std::shared_ptr<asio::io_context> io, int socket, const std::optional
       trust_(std::move(options.trust)),
       tls_(options.tls ? std::make_unique<tls_channel>(std::move(options.tls)) : nullptr),
       queue_(budget, keys || tls_ ? link_record::sealed_piece_bytes : link_record::piece_bytes,
-             has_called),
+             has_called, options.is_compact),
       stall_(socket, link_stall_limit),
       state_(has_called ? write_state::idle : write_state::muted),
       out_(socket, keys, tls_.get()),
@@ -59,13 +59,12 @@ void link::start(std::shared_ptr<letter_reader> reader) {
 // -- sending --------------------------------------------------------------------------------------
 
 expected<bool> link::send(wire::letter what, std::vector<char>& content) {
-  const auto packed = queue_.pack(what, content);
-  if (!packed)
-    return tl::unexpected{packed.error()};
+  if (auto checked = queue_.check_size(content.size()); !checked)
+    return tl::unexpected{checked.error()};
   guard lock{mutex_};
   if (close_reason_)
     return fail(errc::send_failed, "the connection is closed");
-  if (auto added = queue_.add(what, *packed, content); !added) {
+  if (auto added = queue_.add(what, content); !added) {
     lock.unlock();
     // Then requests fail, and the next connection asks again which actors have ended.
     if (what.is_notice)
@@ -77,9 +76,10 @@ expected<bool> link::send(wire::letter what, std::vector<char>& content) {
   const auto next = policy_.on_queued(queue_.bytes(), policy_.needs_time() ? now() : time_point{});
   if (next == write_policy::action::write)
     write(lock);
-  else if (next == write_policy::action::defer)
+  else if (next != write_policy::action::none)
     schedule_flush();
-  return next == write_policy::action::defer;
+  return next == write_policy::action::defer
+         || (next == write_policy::action::defer_to_timer && !timer_);
 }
 
 void link::schedule_flush() {

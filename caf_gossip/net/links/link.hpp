@@ -43,6 +43,8 @@ struct link_options {
   std::function<bool()> trust{};
   /// The established session of the socket.
   std::unique_ptr<tls_session> tls{};
+  /// The peer reads compact envelopes.
+  bool is_compact = false;
 };
 
 class link final : public letter_stream, public std::enable_shared_from_this<link> {

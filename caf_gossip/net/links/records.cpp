@@ -15,15 +15,22 @@ namespace {
 /// In front of each record: how many bytes follow, without the tag, and the lane of a piece; 0 =
 /// letters.
 struct record_head {
-  std::uint32_t bytes = 0;
+  static constexpr std::uint32_t compact_flag = 1U << 31U;
+
+  std::uint32_t length = 0;
   std::uint32_t lane = 0;
+
+  [[nodiscard]] bool is_compact() const { return lane == 0 && (length & compact_flag) != 0; }
+  [[nodiscard]] std::size_t bytes() const { return is_compact() ? length - compact_flag : length; }
 };
 constexpr std::size_t head_bytes = sizeof(record_head);
 static_assert(head_bytes == link_record::head_bytes);
 
 constexpr std::size_t record_bytes_max = link_record::piece_bytes;
 constexpr std::size_t read_bytes = std::size_t{512} << 10U;
-constexpr std::size_t read_bytes_min = std::size_t{16} << 10U;
+constexpr std::size_t read_bytes_min = std::size_t{4} << 10U;
+/// TLS decrypts only whole records.
+constexpr std::size_t tls_record_bytes = std::size_t{16} << 10U;
 constexpr int reads_in_a_row = 4;
 
 constexpr const char* key_exhausted =
@@ -41,7 +48,9 @@ record_writer::record_writer(int socket, const std::optional<link_keys>& keys, t
 
 expected<void> record_writer::begin() {
   const auto bytes = now_.front.size() - head_bytes + now_.piece.size();
-  const record_head head{static_cast<std::uint32_t>(bytes), now_.lane};
+  const record_head head{static_cast<std::uint32_t>(bytes)
+                             | (now_.is_compact ? record_head::compact_flag : 0),
+                         now_.lane};
   std::memcpy(now_.front.data(), &head, head_bytes);
   if (cipher_ && !seal())
     return fail(errc::network_error,
@@ -116,7 +125,8 @@ expected<std::size_t> record_reader::read(letter_reader& to) {
   thread_local std::vector<std::uint64_t> shared(read_bytes / sizeof(std::uint64_t));
   const std::span buffer{reinterpret_cast<std::uint8_t*>(shared.data()), read_bytes};
   if (tls_ != nullptr) {
-    auto size = receive(buffer.first(std::min(record_bytes_max, read_size_)));
+    auto size = receive(buffer.first(
+        std::min(record_bytes_max, std::max({read_size_, record_missing_, tls_record_bytes}))));
     if (!size)
       return size;
     tls_->add_input(buffer.first(*size));
@@ -129,8 +139,10 @@ expected<std::size_t> record_reader::read(letter_reader& to) {
        tls_ != nullptr || (reads < reads_in_a_row && delivered_ < link_record::messages_max / 2);
        ++reads) {
     const bool is_piece = begun_.missing > 0;
-    const auto room = is_piece ? std::span{partial_[begun_.lane].end(), begun_.missing}
-                               : buffer.subspan(have, std::min(read_size_, read_bytes - have));
+    const auto room = is_piece
+                          ? std::span{partial_[begun_.lane].end(), begun_.missing}
+                          : buffer.subspan(have, std::min(std::max(read_size_, record_missing_),
+                                                          read_bytes - have));
     auto size = tls_ != nullptr ? tls_->decrypt(room) : receive(room);
     if (!size)
       return size;
@@ -170,18 +182,21 @@ void record_reader::deliver(const wire::letter& msg) {
 std::optional<std::size_t> record_reader::take_records(std::span<std::uint8_t> from) {
   const auto tag_bytes = cipher_ ? record_cipher::tag_bytes : 0;
   std::size_t used = 0;
+  record_missing_ = 0;
   while (from.size() - used >= head_bytes) {
     const auto rest = from.subspan(used);
     record_head head;
     std::memcpy(&head, rest.data(), head_bytes);
-    if (head.bytes > record_bytes_max)
+    if (head.bytes() > record_bytes_max)
       return std::nullopt;
-    const auto size = head_bytes + head.bytes + tag_bytes;
-    if (rest.size() < size && (head.lane == 0 || cipher_))
+    const auto size = head_bytes + head.bytes() + tag_bytes;
+    if (rest.size() < size && (head.lane == 0 || cipher_)) {
+      record_missing_ = size - rest.size();
       break;
-    const bool is_sound =
-        head.lane == 0 ? take_batch(rest.first(size))
-                       : take_piece(head.lane, head.bytes, rest.first(std::min(size, rest.size())));
+    }
+    const bool is_sound = head.lane == 0 ? take_batch(rest.first(size))
+                                         : take_piece(head.lane, head.bytes(),
+                                                      rest.first(std::min(size, rest.size())));
     if (!is_sound)
       return std::nullopt;
     used += std::min(size, rest.size());
@@ -199,18 +214,20 @@ bool record_reader::open(std::span<const std::uint8_t> record, std::uint8_t* to)
 bool record_reader::take_batch(std::span<std::uint8_t> record) {
   record_head head;
   std::memcpy(&head, record.data(), head_bytes);
-  const auto content = record.subspan(head_bytes, head.bytes);
+  const auto content = record.subspan(head_bytes, head.bytes());
   if (cipher_ && !open(record, content.data()))
     return false;
+  if (head.is_compact())
+    return take_letters(content, true);
   // Letters are aligned. The place of the head is free, so there is room to shift them.
   const auto shift = reinterpret_cast<std::uintptr_t>(content.data()) % sizeof(std::uint64_t);
   std::memmove(content.data() - shift, content.data(), content.size());
-  return take_letters({content.data() - shift, content.size()});
+  return take_letters({content.data() - shift, content.size()}, false);
 }
 
-bool record_reader::take_letters(std::span<const std::uint8_t> from) {
+bool record_reader::take_letters(std::span<const std::uint8_t> from, bool is_compact) {
   while (!from.empty()) {
-    const auto next = wire::take_letter(from);
+    const auto next = is_compact ? decoder_.take(from) : wire::take_letter(from);
     if (!next)
       return false;
     if (next->is_whole())

@@ -16,6 +16,7 @@
 #include "caf_gossip/net/letter_stream.hpp"
 #include "caf_gossip/net/links/record_cipher.hpp"
 #include "caf_gossip/net/links/tls_channel.hpp"
+#include "caf_gossip/wire/compact_envelope.hpp"
 
 namespace caf_gossip::net {
 
@@ -45,6 +46,8 @@ struct link_record {
   std::vector<char> content;
   /// The first piece of a long message follows, so the two can share a packet.
   bool is_announcement = false;
+  /// The format of the envelopes.
+  bool is_compact = false;
 };
 
 [[nodiscard]] inline std::span<const std::uint8_t> bytes_in(std::span<const char> what) {
@@ -144,7 +147,7 @@ private:
   void deliver(const wire::letter& msg);
   /// Returns how many bytes are used up; nothing if the stream cannot be followed.
   std::optional<std::size_t> take_records(std::span<std::uint8_t> from);
-  bool take_letters(std::span<const std::uint8_t> from);
+  bool take_letters(std::span<const std::uint8_t> from, bool is_compact);
   bool open(std::span<const std::uint8_t> record, std::uint8_t* to);
   bool take_batch(std::span<std::uint8_t> record);
   bool take_piece(std::uint32_t lane, std::size_t bytes, std::span<const std::uint8_t> record);
@@ -162,6 +165,9 @@ private:
   std::size_t read_size_;
   bool has_read_ = false;
   wire::bytes rest_;
+  /// What the record in `rest_` lacks; 0 if that is unknown.
+  std::size_t record_missing_ = 0;
+  wire::detail::compact_decoder decoder_;
   std::map<std::uint32_t, partial_letter> partial_;
   std::size_t partial_bytes_ = 0;
   raw_bytes partial_spare_;

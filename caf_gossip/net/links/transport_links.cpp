@@ -20,6 +20,7 @@
 #include "caf_gossip/net/links/reader_pool.hpp"
 #include "caf_gossip/net/secret_numbers.hpp"
 #include "caf_gossip/net/transport.hpp"
+#include "caf_gossip/wire/compact_envelope.hpp"
 
 namespace caf_gossip::net {
 
@@ -238,7 +239,8 @@ void transport_links::begin(const link_opened& what) {
     connection = std::make_shared<link>(
         loop->io, what.socket->take(), is_sealed ? std::optional{with.keys} : std::nullopt,
         !what.is_accepted, budget_,
-        link_options{loop->threads.get(), timer_, std::move(with.trust), std::move(tls)});
+        link_options{loop->threads.get(), timer_, std::move(with.trust), std::move(tls),
+                     uses(wire::detail::compact_feature)});
   });
   if (thrown && with.done)
     with.done(fail(errc::limit_reached, "cannot start the connection: " + *thrown));

@@ -83,6 +83,8 @@ struct pair_of_links {
   std::shared_ptr<net::link> to;
   /// The other end of `from` while there is no `to`.
   int raw = -1;
+  /// Of `from`. The other direction has the older format.
+  bool is_compact = true;
   net::reading_threads threads{*io};
 
   pair_of_links() { threads.start(); }
@@ -101,7 +103,8 @@ struct pair_of_links {
     BOOST_REQUIRE(::socketpair(AF_UNIX, SOCK_STREAM, 0, sockets) == 0);
     const auto first = keys ? std::optional{keys->first} : std::nullopt;
     const auto second = keys ? std::optional{keys->second} : std::nullopt;
-    from = std::make_shared<net::link>(io, sockets[0], first, true, budget);
+    from = std::make_shared<net::link>(io, sockets[0], first, true, budget,
+                                       net::link_options{.is_compact = is_compact});
     if (is_raw)
       raw = sockets[1];
     else
@@ -134,8 +137,10 @@ BOOST_FIXTURE_TEST_SUITE(link, pair_of_links)
 
 BOOST_AUTO_TEST_CASE(keeps_the_order_of_each_pair_and_lets_short_letters_overtake_long_ones) {
   constexpr std::size_t large = std::size_t{8} << 20U;
-  for (const bool is_sealed : {false, true}) {
+  for (const int variant : {0, 1, 2, 3}) {
+    const bool is_sealed = variant % 2 == 1;
     pair_of_links both;
+    both.is_compact = variant >= 2;
     both.connect(is_sealed ? std::optional{agreed_keys()} : std::nullopt);
     // Nobody reads yet, so all of them wait.
     BOOST_TEST(send(*both.from, 1, 2, 1, large).has_value());
@@ -188,11 +193,10 @@ BOOST_AUTO_TEST_CASE(reads_a_burst_of_small_messages_in_small_batches) {
 BOOST_AUTO_TEST_CASE(writes_a_short_rest_with_the_last_piece) {
   constexpr auto piece = net::link_record::sealed_piece_bytes;
   const auto pieces_of = [&](std::size_t bytes) {
-    net::letter_queue queue{budget, piece, false};
+    net::letter_queue queue{budget, piece, false, true};
     wire::letter envelope{wire::letter_kind::message, 1};
     std::vector<char> content(bytes);
-    const auto packed = queue.pack(envelope, content).value();
-    BOOST_REQUIRE(queue.add(envelope, packed, content).has_value());
+    BOOST_REQUIRE(queue.add(envelope, content).has_value());
     std::vector<std::size_t> sizes;
     for (net::link_record record; queue.next(record, false);) {
       BOOST_TEST(record.is_announcement == sizes.empty());
@@ -336,6 +340,7 @@ BOOST_AUTO_TEST_CASE(ends_when_its_bytes_cannot_be_followed) {
       {8, 5, 0, 0},                  // a piece of a letter that was never begun
       {8, 0, 0x7fffffff, 0},         // a letter that is longer than its record
       {16, 0, 12, 0xffffffff, 0, 0}, // no letter at all
+      {0x80000004, 0, 0},            // a truncated compact envelope
   };
   for (const auto& words : lies) {
     pair_of_links both;

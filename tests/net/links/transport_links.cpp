@@ -23,6 +23,7 @@
 
 #include "caf_gossip/net/asio_transport.hpp"
 #include "caf_gossip/net/letter_stream.hpp"
+#include "caf_gossip/wire/compact_envelope.hpp"
 #include "tests/support/net/certificates.hpp"
 #include "tests/support/net/eventually.hpp"
 #include "tests/support/net/raw_socket.hpp"
@@ -34,7 +35,8 @@ namespace {
 using hello = wire::link_hello;
 using connection = std::shared_ptr<net::letter_stream>;
 
-constexpr std::uint8_t all_features = hello::rekeying | hello::tls | hello::tls_only;
+constexpr std::uint8_t all_features =
+    hello::rekeying | hello::tls | hello::tls_only | wire::detail::compact_feature;
 constexpr std::uint64_t throwing_target = 13;
 constexpr std::uint8_t filler = 'x';
 
@@ -245,6 +247,23 @@ BOOST_AUTO_TEST_CASE(rotate_keys_only_if_both_nodes_can) {
   BOOST_TEST(!survives(all_features, all_features));
   BOOST_TEST(survives(all_features, 0));
   BOOST_TEST(survives(0, all_features));
+}
+
+BOOST_AUTO_TEST_CASE(use_compact_envelopes_only_if_both_nodes_can) {
+  const auto bytes_per_message = [](std::uint8_t client_offer, std::uint8_t server_offer) {
+    constexpr std::size_t count = 1000;
+    const endpoint client{"client", offering(client_offer)};
+    const endpoint server{"server", offering(server_offer)};
+    wiretap tap{server.self};
+    const auto stream = client.connect(tap.via());
+    for (std::size_t sent = 0; sent < count; ++sent)
+      post(*stream, 100);
+    BOOST_REQUIRE(eventually([&] { return server.reader->intact_bytes == 100 * count; }));
+    return tap.finish().front().size() / count;
+  };
+  BOOST_TEST(bytes_per_message(all_features, all_features) <= 130U); // even with a record for each
+  BOOST_TEST(bytes_per_message(all_features, hello::rekeying) > 140U);
+  BOOST_TEST(bytes_per_message(hello::rekeying, all_features) > 140U);
 }
 
 BOOST_AUTO_TEST_CASE(flush_a_burst_whose_sender_never_does) {
