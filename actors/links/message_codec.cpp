@@ -33,23 +33,25 @@ caf::error message_codec::encode_checked(const compat::message_content& content,
 
 caf::error message_codec::save(const compat::message_content& content, std::vector<char>& bytes,
                                message_types::trace* types, std::size_t bytes_max) const {
-  const auto failure = save_content(system_, exposed_, content, bytes, types, bytes_max);
-  if (!failure)
-    return {};
-  bytes.clear();
-  return types_.explain_unsent(failure);
+  auto failure = save_content(system_, exposed_, content, bytes, types, bytes_max);
+  if (failure) {
+    bytes.clear();
+    failure = types_.explain_unsent(failure);
+  }
+  return failure;
 }
 
 caf::expected<caf::message> message_codec::decode(std::span<const char> bytes,
                                                   message_types::trace* types) const {
-  caf::expected<caf::message> content{caf::message{}};
-  const bool has_all_proxies = proxies_.resolve_handles([&](caf::proxy_registry& registry) {
-    content = load_content(system_, &registry, exposed_, bytes, types);
-  });
-  if (content && !has_all_proxies)
-    return to_caf(
-        {errc::limit_reached, "the message contains more actor handles than this node can hold"});
-  return content;
+  return proxies_.resolve_handles(
+      [&](caf::proxy_registry& registry) {
+        return load_content(system_, &registry, exposed_, bytes, types);
+      },
+      [](caf::expected<caf::message>& content) {
+        if (content)
+          content = to_caf({errc::limit_reached,
+                            "the message contains more actor handles than this node can hold"});
+      });
 }
 
 bool message_codec::matches(const caf::message& content, std::uint64_t fingerprint,

@@ -47,9 +47,9 @@ public:
                                                            const SenderId& sender_id) const {
     message_types::trace types{types_};
     auto content = decode(bytes, &types);
-    if (content && matches(*content, fingerprint, types))
-      return content;
-    return types.explain(content ? caf::error{} : content.error(), fingerprint, sender_id());
+    if (!content || !matches(*content, fingerprint, types))
+      content = types.explain(content ? caf::error{} : content.error(), fingerprint, sender_id());
+    return content;
   }
 
 private:

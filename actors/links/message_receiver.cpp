@@ -18,6 +18,7 @@
 #include "actors/passed_message.hpp"
 #include "actors/serialization/node_identity.hpp"
 #include "caf_gossip/caf_error.hpp"
+#include "seam/clock.hpp"
 #include "seam/mailbox.hpp"
 
 namespace caf_gossip {
@@ -40,14 +41,14 @@ caf::error message_receiver::deliver(const wire::letter& envelope, peer_connecti
     ++node_.counters.messages_refused;
     ++peer.counters().messages_refused;
   };
-  auto path = route_of(envelope, peer.node(), cache);
-  if (!path) {
+  route path;
+  if (!find_route(envelope, peer.node(), cache, path)) {
     count_refusal();
     return {};
   }
-  auto& [id, sender, target, request, node_without_proxy] = *path;
+  auto& [id, sender, target, request, node_without_proxy] = path;
   const bool was_delegated = !envelope.sender_node.empty();
-  auto message = read(envelope, *path, peer);
+  auto message = read(envelope, path, peer);
   if (!message)
     count_refusal();
   if (!message && !id.is_request() && !id.is_response()) {
@@ -56,13 +57,15 @@ caf::error message_receiver::deliver(const wire::letter& envelope, peer_connecti
   }
   if (!message && id.is_request()) {
     const auto failure = was_delegated ? message.error() : as_not_delivered(message.error());
-    if (const auto origin = node_without_proxy ? node_.peers.find(node_without_proxy) : nullptr)
+    if (const auto origin = node_without_proxy ? node_.peers.find(*node_without_proxy) : nullptr)
       origin->write_failure(envelope.sender, id.response_id(), failure);
     fail_request(sender, id, failure, &unit);
     return {};
   }
   // The requester has to learn that the response is unreadable.
-  auto content = message ? std::move(*message) : caf::make_message(message.error());
+  if (!message)
+    message = caf::make_message(message.error());
+  auto& content = *message;
   // An actor that responds has seen the request, even if it passes on the error of another one.
   if (request && id.is_response() && (envelope.sender != 0 || request->may_be_seen))
     content = as_delivered(std::move(content));
@@ -81,19 +84,20 @@ caf::error message_receiver::deliver(const wire::letter& envelope, peer_connecti
     target.who->enqueue(std::move(counted), &unit);
   } else if (target.who) {
     target.who->enqueue(compat::make_element(std::move(sender), id, std::move(content)), &unit);
+    if (id.is_response())
+      compat::cancel_request_timeout(*target.who, id);
   }
   return {};
 }
 
-std::optional<message_receiver::route> message_receiver::route_of(const wire::letter& envelope,
-                                                                  const caf::node_id& peer,
-                                                                  route_cache& cache) const {
-  route path{caf::message_id{envelope.message_id}};
+bool message_receiver::find_route(const wire::letter& envelope, const caf::node_id& peer,
+                                  route_cache& cache, route& path) const {
+  path.id = caf::message_id{envelope.message_id};
   // The other categories would make CAF take the content for that of a stream.
   path.id = path.id.with_category(path.id.category() & 1U);
   const auto origin =
-      envelope.sender_node.empty() ? caf::node_id{} : node_from(envelope.sender_node);
-  const auto& sender_node = envelope.sender_node.empty() ? peer : origin;
+      envelope.sender_node.empty() ? std::nullopt : std::optional{node_from(envelope.sender_node)};
+  const auto& sender_node = origin ? *origin : peer;
   const bool is_sender_local = sender_node == node_.exposed.wire_node();
   if (is_sender_local) {
     path.sender = node_.exposed.find(envelope.sender).who;
@@ -108,15 +112,15 @@ std::optional<message_receiver::route> message_receiver::route_of(const wire::le
   if (path.id.is_response()) {
     path.request = claim_request(path.id);
     if (!path.request)
-      return std::nullopt;
-    path.target.who = path.request->asker;
+      return false;
+    path.target.who = path.request->asker.get();
     path.id = path.request->id.response_id();
-    return path;
+    return true;
   }
   if (std::exchange(cache.target_number, envelope.target) != envelope.target || !cache.target.who
       || has_ended(*cache.target.who->get()))
     cache.target = node_.exposed.find(envelope.target);
-  path.target = cache.target;
+  path.target = {cache.target.who.get(), cache.target.waiting.get()};
   if (is_sender_local && path.id.is_request()) {
     // A broadcast may bring a request back several times, and after its response.
     path.request = claim_request(path.id);
@@ -124,7 +128,7 @@ std::optional<message_receiver::route> message_receiver::route_of(const wire::le
     if (path.request)
       path.sender = path.request->asker;
   }
-  return path;
+  return true;
 }
 
 std::optional<inflight_requests::request>

@@ -65,16 +65,20 @@ private:
   struct route {
     caf::message_id id;
     caf::strong_actor_ptr sender{};
-    exposed_actors::found target{};
+    /// The cache or `request` keeps both alive.
+    struct {
+      caf::actor_control_block* who = nullptr;
+      compat::unread_messages* waiting = nullptr;
+    } target{};
     /// The request of this node that the message belongs to.
     std::optional<inflight_requests::request> request{};
     /// The sender's node, if the sender got no proxy.
-    caf::node_id node_without_proxy{};
+    std::optional<caf::node_id> node_without_proxy{};
   };
 
-  /// Returns nothing for a response to no request.
-  [[nodiscard]] std::optional<route> route_of(const wire::letter& envelope,
-                                              const caf::node_id& peer, route_cache& cache) const;
+  /// Fills an empty `path`. Returns false for a response to no request.
+  [[nodiscard]] bool find_route(const wire::letter& envelope, const caf::node_id& peer,
+                                route_cache& cache, route& path) const;
   [[nodiscard]] std::optional<inflight_requests::request>
   claim_request(caf::message_id number) const;
   [[nodiscard]] caf::expected<caf::message> read(const wire::letter& envelope, const route& path,

@@ -37,10 +37,12 @@ caf::strong_actor_ptr proxy_table::make_proxy(caf::node_id node, caf::actor_id n
 }
 
 bool proxy_table::erase_refused() {
+  if (refused_proxies.empty())
+    return false;
   const auto refused = std::exchange(refused_proxies, {});
   for (const auto& [node, number] : refused)
     registry_.erase(node, number);
-  return !refused.empty();
+  return true;
 }
 
 } // namespace caf_gossip

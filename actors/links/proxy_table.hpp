@@ -40,12 +40,14 @@ public:
   void erase(const caf::node_id& node) { registry_.erase(node); }
   void clear() { registry_.clear(); }
 
-  /// Runs `load`, in which CAF creates the proxies for the handles in a message. Returns false if a
-  /// proxy was refused, which has left an empty handle in the message.
-  template <class Load>
-  [[nodiscard]] bool resolve_handles(const Load& load) {
-    load(registry_);
-    return !erase_refused();
+  /// Returns the result of `load`, in which CAF creates the proxies for the handles in a message.
+  /// If a proxy was refused, which has left an empty handle, `on_refusal` gets that result first.
+  template <class Load, class OnRefusal>
+  [[nodiscard]] auto resolve_handles(const Load& load, const OnRefusal& on_refusal) {
+    auto result = load(registry_);
+    if (erase_refused())
+      on_refusal(result);
+    return result;
   }
 
 private:

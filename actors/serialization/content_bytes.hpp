@@ -56,18 +56,17 @@ template <std::size_t Size>
 /// do neither.
 class content_output {
 public:
-  /// Clears `bytes`.
+  /// Replaces `bytes`, which may have spare bytes at its end until this object is destroyed.
   content_output(std::vector<char>& bytes, content_use use, std::size_t bytes_max)
-      : bytes_(bytes), use_(use), bytes_max_(bytes_max) {
-    bytes_.clear();
-  }
+      : bytes_(bytes), use_(use), bytes_max_(bytes_max) {}
+  ~content_output() { trim(); }
+  content_output(const content_output&) = delete;
+  content_output& operator=(const content_output&) = delete;
 
-  [[nodiscard]] std::span<char> bytes() { return bytes_; }
+  [[nodiscard]] std::span<char> bytes() { return {bytes_.data(), size_}; }
   [[nodiscard]] fingerprint_builder& fingerprint() { return fingerprint_; }
-  [[nodiscard]] bool is_too_long() const { return is_too_long_ || bytes_.size() > bytes_max_; }
-  [[nodiscard]] bool has_too_many_elements() const {
-    return elements_ > elements_max(bytes_.size());
-  }
+  [[nodiscard]] bool is_too_long() const { return is_too_long_ || size_ > bytes_max_; }
+  [[nodiscard]] bool has_too_many_elements() const { return elements_ > elements_max(size_); }
   /// Only a state has this limit.
   [[nodiscard]] bool is_too_deep() const {
     const auto here = net::stack_position();
@@ -113,8 +112,7 @@ public:
     fingerprint_.add_bytes(size);
     if (!has_room_for(size))
       return false;
-    const auto* first = static_cast<const char*>(data);
-    bytes_.insert(bytes_.end(), first, first + size);
+    put_raw(static_cast<const char*>(data), size);
     return true;
   }
 
@@ -126,9 +124,7 @@ public:
       return write_raw(numbers.data(), numbers.size());
     if (!has_room_for(numbers.size() * sizeof(T)))
       return false;
-    const auto begin = bytes_.size();
-    bytes_.resize(begin + numbers.size() * sizeof(T));
-    auto* next = bytes_.data() + begin;
+    auto* next = extend(numbers.size() * sizeof(T));
     auto fingerprint = fingerprint_; // A member could be changed by each write of bytes.
     for (const T number : numbers) {
       fingerprint.add_value<T>();
@@ -141,12 +137,12 @@ public:
   template <plain_number T>
   void put(T number) {
     const auto bytes = bytes_for(number);
-    bytes_.insert(bytes_.end(), bytes.begin(), bytes.end());
+    std::memcpy(extend(sizeof(T)), bytes.data(), sizeof(T));
   }
 
   void put(std::string_view text) {
     put_length(text.size());
-    bytes_.insert(bytes_.end(), text.data(), text.data() + text.size());
+    put_raw(text.data(), text.size());
   }
 
   /// A message begins with this, followed by its values.
@@ -166,16 +162,39 @@ private:
 
   void put_length(std::size_t size) {
     for (; size > 0x7fU; size >>= 7U)
-      bytes_.push_back(static_cast<char>((size & 0x7fU) | 0x80U));
-    bytes_.push_back(static_cast<char>(size));
+      *extend(1) = static_cast<char>((size & 0x7fU) | 0x80U);
+    *extend(1) = static_cast<char>(size);
   }
 
   bool has_room_for(std::size_t size) {
-    is_too_long_ |= bytes_.size() + size > bytes_max_;
+    is_too_long_ |= size_ + size > bytes_max_;
     return !is_too_long_;
   }
 
+  /// A call of `vector::insert` would cost several times as much as copying a number.
+  char* extend(std::size_t size) {
+    if (size > bytes_.size() - size_) [[unlikely]]
+      bytes_.resize(size_ + std::max(size, growth_bytes));
+    return bytes_.data() + std::exchange(size_, size_ + size);
+  }
+
+  void put_raw(const char* data, std::size_t size) {
+    if (size <= growth_bytes) {
+      std::copy_n(data, size, extend(size));
+      return;
+    }
+    trim(); // `extend` would clear the memory first.
+    bytes_.insert(bytes_.end(), data, data + size);
+    size_ += size;
+  }
+
+  void trim() { bytes_.erase(bytes_.begin() + static_cast<std::ptrdiff_t>(size_), bytes_.end()); }
+
+  static constexpr std::size_t growth_bytes = 256;
+
   std::vector<char>& bytes_;
+  /// What has been written; at most `bytes_.size()`.
+  std::size_t size_ = 0;
   const content_use use_;
   const std::size_t bytes_max_;
   bool is_too_long_ = false;
@@ -350,8 +369,9 @@ private:
   std::size_t elements_left_;
   fingerprint_builder fingerprint_;
   const std::uintptr_t bottom_ = net::stack_position();
-  /// How much stack was used when each open level inside of the message began.
-  std::array<std::uint32_t, depth_max - 1> levels_{};
+  /// How much stack was used when each open level inside of the message began. Only the first
+  /// `depth_` are initialized.
+  std::array<std::uint32_t, depth_max - 1> levels_;
   std::size_t depth_ = 0;
 };
 

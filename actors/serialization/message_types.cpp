@@ -3,6 +3,7 @@
 #include <cxxabi.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cstdlib>
 #include <memory>
 #include <span>
@@ -25,6 +26,17 @@ namespace {
 /// With this limit, an error fits into the notice about lost messages.
 constexpr std::size_t type_name_bytes_max = 100;
 
+std::atomic<std::uint64_t> type_tables = 0;
+
+/// What an empty trace has made of a list of names.
+struct cached_trace {
+  std::uint64_t table_id = 0;
+  std::size_t list_size = 0;
+  std::size_t name_count = 0;
+  std::array<char, 128> list{};
+  std::array<std::string_view, message_types::trace::named_max + 1> names{};
+};
+
 bool is_type_of_library(std::string_view name) {
   return name.starts_with("caf_gossip::");
 }
@@ -46,7 +58,8 @@ std::string text_in(const caf::error& failure) {
 
 } // namespace
 
-message_types::message_types(caf::actor_system& sys, node_id self) : self_(std::move(self)) {
+message_types::message_types(caf::actor_system& sys, node_id self)
+    : id_(++type_tables), self_(std::move(self)) {
   for (const auto name : compat::registered_names(sys))
     registered_.insert(name);
 }
@@ -61,6 +74,23 @@ caf::error message_types::explain_unsent(const caf::error& failure) const {
 }
 
 void message_types::trace::add(std::string_view names) {
+  thread_local std::array<cached_trace, 16> cache;
+  if (name_count_ > 0 || names.empty() || names.size() > cache.front().list.size())
+    return add_uncached(names);
+  auto& slot = cache[(names.size() + static_cast<unsigned char>(names.back())) % cache.size()];
+  if (slot.table_id == types_.id_ && std::string_view{slot.list.data(), slot.list_size} == names) {
+    name_count_ = slot.name_count;
+    std::copy_n(slot.names.begin(), name_count_, names_.begin());
+    return;
+  }
+  add_uncached(names);
+  if (!unregistered_.empty())
+    return;
+  slot = {types_.id_, names.size(), name_count_, {}, names_};
+  std::ranges::copy(names, slot.list.begin());
+}
+
+void message_types::trace::add_uncached(std::string_view names) {
   names.remove_prefix(std::min(names.find('+'), names.size()));
   while (!names.empty())
     if (const auto name = take_type_name(names); !is_type_of_caf(name) && !is_type_of_library(name))

@@ -50,6 +50,9 @@ public:
     /// Takes the list with which a message begins, such as "@<>+@i32+order".
     void add(std::string_view names);
 
+    /// Identifies the table in the caches of threads. Never 0, and never used again.
+    [[nodiscard]] std::uint64_t table_id() const { return types_.id_; }
+
     /// Not after a failure that says nothing about the fields.
     void set_fingerprint(std::uint64_t fingerprint) { fingerprint_ = fingerprint; }
     /// 0 for a message without a registered type.
@@ -65,6 +68,7 @@ public:
                                      const node_id& sender) const;
 
   private:
+    void add_uncached(std::string_view names);
     void add_type(std::string_view name);
     [[nodiscard]] std::string subject() const;
 
@@ -80,6 +84,7 @@ public:
   [[nodiscard]] caf::error explain_unsent(const caf::error& failure) const;
 
 private:
+  const std::uint64_t id_;
   const node_id self_;
   /// They refer to the configuration of the actor system.
   std::unordered_set<std::string_view> registered_;

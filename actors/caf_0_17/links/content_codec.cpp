@@ -3,7 +3,6 @@
 #include <array>
 #include <cstdint>
 #include <cstring>
-#include <memory_resource>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,9 +14,7 @@
 #include <caf/actor_registry.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
-#include <caf/detail/dynamic_message_data.hpp>
 #include <caf/execution_unit.hpp>
-#include <caf/make_counted.hpp>
 #include <caf/scoped_execution_unit.hpp>
 #include <caf/sec.hpp>
 #include <caf/type_nr.hpp>
@@ -25,6 +22,8 @@
 
 #include "actors/caf_0_17/links/handle_probe.hpp"
 #include "actors/caf_0_17/links/handle_spy.hpp"
+#include "actors/caf_0_17/links/received_values.hpp"
+#include "actors/caf_0_17/links/type_summary.hpp"
 #include "actors/links/exposed_actors.hpp"
 #include "actors/serialization/content.hpp"
 #include "actors/serialization/node_identity.hpp"
@@ -50,23 +49,6 @@ bool visit_number_list(const caf::rtti_pair& type, const Visit& visit) {
                           std::int16_t, std::uint16_t>(*type.second, visit);
 }
 
-/// Appends to `names` unless it is null. Also checks nested messages, whose errors CAF forgets.
-caf::error name_types(const caf::uniform_type_info_map& types, const caf::type_erased_tuple& values,
-                      std::pmr::string* names) {
-  for (std::size_t at = 0; at < values.size(); ++at) {
-    const auto type = values.type(at);
-    const auto& name = types.portable_name(type);
-    if (name == types.default_type_name())
-      return caf::make_error(caf::sec::unknown_type, type.second ? type.second->name() : "");
-    if (type.first == caf::type_nr<caf::message>::value)
-      if (auto failed = name_types(types, values.get_as<caf::message>(at), nullptr))
-        return failed;
-    if (names != nullptr)
-      names->append(1, '+').append(name);
-  }
-  return {};
-}
-
 class content_writer final : public for_each_value<caf::serializer, content_writer> {
 public:
   /// A value has no unit.
@@ -86,22 +68,21 @@ public:
   /// Does what `caf::message::save` does.
   caf::error message(const caf::type_erased_tuple& values, message_types::trace* trace) {
     trace_ = trace;
-    std::array<char, 256> storage; // Enough for the names of most messages.
-    std::pmr::monotonic_buffer_resource memory{storage.data(), storage.size(),
-                                               std::pmr::new_delete_resource()};
-    std::pmr::string names{"@<>", &memory};
-    names.reserve(storage.size() - 1);
-    if (auto failed = name_types(context()->system().types(), values, &names))
+    std::string storage;
+    type_summary types;
+    if (auto failed =
+            summarize_types(context()->system(), trace_ != nullptr ? trace_->table_id() : 0, values,
+                            storage, types))
       return failed;
     if (trace_ != nullptr)
-      trace_->add(names);
-    output_.put_type_names(names);
-    for (std::size_t at = 0; at < values.size(); ++at) {
+      trace_->add(types.names);
+    output_.put_type_names(types.names);
+    for (std::size_t at = 0, size = values.size(); at < size; ++at) {
       number_end_ = 0;
       const auto write_list = [&]<class T>(T) {
         (void)output_.write_list(values.get_as<std::vector<T>>(at));
       };
-      if (!visit_number_list(values.type(at), write_list))
+      if (!types.may_have_vector || !visit_number_list(values.type(at), write_list))
         if (auto failed = values.save(at, *this))
           return failed;
     }
@@ -194,12 +175,16 @@ caf::type_erased_value_ptr value_of_type(const caf::actor_system& sys, std::stri
         result.emplace(each, number);
     return result;
   }();
-  if (const auto found = built_in.find(name); found != built_in.end())
+  if (const auto found = is_type_of_caf(name) ? built_in.find(name) : built_in.end();
+      found != built_in.end())
     return sys.types().make_value(found->second);
   const auto& others = sys.config().value_factories_by_name;
   const auto found = others.find(std::string{name});
   return found == others.end() || steers_caf(name) ? nullptr : found->second();
 }
+
+/// Moving a `caf::message` or a `caf::error` is a call into libcaf_core, and moving this is not.
+using values_ptr = caf::detail::message_data::cow_ptr;
 
 class content_reader final : public for_each_value<caf::deserializer, content_reader> {
 public:
@@ -227,29 +212,29 @@ public:
   [[nodiscard]] bool has_run_out() const { return failure_ == caf::sec::end_of_stream; }
 
   /// Does what `caf::message::load` does, with fewer copies and allocations.
-  caf::expected<caf::message> message(message_types::trace* trace) {
+  caf::error message(values_ptr& values, message_types::trace* trace) {
     trace_ = trace;
     std::uint16_t number = 0;
     std::string_view names;
     if (!input_.take_type_names(number, names))
       return caf::sec::end_of_stream;
     if (names == "@<>")
-      return caf::message{};
+      return {};
     if (!names.starts_with("@<>+"))
       return caf::sec::unknown_type;
     if (trace_ != nullptr)
       trace_->add(names);
-    caf::detail::dynamic_message_data::elements values;
-    values.reserve(4);
-    for (auto rest = names.substr(names.find('+')); !rest.empty();) {
-      const auto name = take_type_name(rest);
-      if (!values.emplace_back(value_of_type(context()->system(), name)))
-        return caf::make_error(caf::sec::unknown_type, std::string{name});
-      if (auto failed = load(*values.back(), name))
-        return failed;
+    names.remove_prefix(std::string_view{"@<>"}.size());
+    switch (std::ranges::count(names, '+')) {
+      case 1:
+        return load_all<std::array<received_value, 1>>(names, values);
+      case 2:
+        return load_all<std::array<received_value, 2>>(names, values);
+      case 3:
+        return load_all<std::array<received_value, 3>>(names, values);
+      default:
+        return load_all<std::vector<received_value>>(names, values);
     }
-    return caf::message{caf::detail::message_data::cow_ptr{
-        caf::make_counted<caf::detail::dynamic_message_data>(std::move(values))}};
   }
 
   caf::error begin_object(std::uint16_t& number, std::string& name) override {
@@ -287,7 +272,30 @@ public:
 private:
   friend class for_each_value<caf::deserializer, content_reader>;
 
-  caf::error load(caf::type_erased_value& value, std::string_view type) {
+  template <class Values>
+  caf::error load_all(std::string_view names, values_ptr& owner) {
+    auto* const data = new received_values<Values>;
+    owner.reset(data, false);
+    for (std::size_t at = 0; !names.empty(); ++at) {
+      if constexpr (std::is_same_v<Values, std::vector<received_value>>) {
+        data->values().reserve(8); // The count of names may lie.
+        data->values().emplace_back();
+      }
+      auto& value = data->values()[at];
+      const auto type = take_type_name(names);
+      if (auto failed = value.emplace(type) ? value.load(*this) : load_boxed(value, type))
+        return failed;
+    }
+    data->finish();
+    return {};
+  }
+
+  caf::error load_boxed(received_value& target, std::string_view type) {
+    auto boxed = value_of_type(context()->system(), type);
+    if (!boxed)
+      return caf::make_error(caf::sec::unknown_type, std::string{type});
+    auto& value = *boxed;
+    target.box(std::move(boxed));
     lists_ = {};
     bool is_complete = false;
     const auto read_list = [&]<class T>(T) {
@@ -363,17 +371,24 @@ private:
 };
 
 caf::expected<caf::message> read_whole(content_reader& source, message_types::trace* types) {
-  caf::expected<caf::message> result{caf::message{}};
+  values_ptr values;
+  std::optional<caf::error> failure;
   // Some types of CAF throw when they are not what they say.
-  if (thrown_by([&] { result = source.message(types); }) || source.has_stopped_at_candidate())
+  const auto thrown = thrown_by([&] {
+    if (auto failed = source.message(values, types))
+      failure = std::move(failed);
+  });
+  if (thrown || source.has_stopped_at_candidate())
     return caf::sec::invalid_argument;
   if (source.is_too_deep())
     return content_errors::too_many_levels();
-  if (types != nullptr && (result || source.has_run_out()))
+  if (types != nullptr && (!failure || source.has_run_out()))
     types->set_fingerprint(source.fingerprint().value());
-  if (result && (source.has_failed() || source.remaining() > 0))
+  if (failure)
+    return std::move(*failure);
+  if (source.has_failed() || source.remaining() > 0)
     return caf::sec::invalid_argument;
-  return result;
+  return caf::message{std::move(values)};
 }
 
 /// Tries all candidates, as far as the message can be loaded. A load callback may reject a replaced
@@ -399,12 +414,15 @@ std::optional<std::vector<std::size_t>> spy_on_handles(caf::actor_system& sys,
                                                        std::span<const char> bytes) {
   std::vector<char> rewritten;
   std::vector<std::size_t> offsets;
+  std::optional<content_writer> sink; // The spy may report until it is destroyed.
   handle_spy spy{sys, [&] {
-                   offsets.push_back(rewritten.size() - sizeof(caf::actor_id) - sizeof(node_bytes));
+                   if (sink)
+                     offsets.push_back(sink->output().bytes().size() - sizeof(caf::actor_id)
+                                       - sizeof(node_bytes));
                  }};
-  content_writer sink{&spy.unit(), rewritten, content_use::message};
-  if (thrown_by([&] { (void)sink.message(values, nullptr); })
-      || !std::ranges::equal(rewritten, bytes))
+  sink.emplace(&spy.unit(), rewritten, content_use::message);
+  if (thrown_by([&] { (void)sink->message(values, nullptr); })
+      || !std::ranges::equal(sink->output().bytes(), bytes))
     return std::nullopt;
   return offsets;
 }
@@ -439,6 +457,25 @@ caf::error export_handles(caf::actor_system& sys, exposed_actors& own,
   return {};
 }
 
+caf::expected<caf::message> load_with_local_handles(caf::execution_unit& unit, exposed_actors& own,
+                                                    std::span<const char> from,
+                                                    message_types::trace* types) {
+  auto& sys = unit.system();
+  handle_probe probe{sys};
+  std::vector<char> imported{from.begin(), from.end()};
+  bool has_guessed_id = false;
+  try_candidates(probe, own.node(), imported, [&](std::size_t offset) {
+    const auto number = number_at(from, offset);
+    const auto id = own.id_for(number);
+    has_guessed_id |= !id && sys.registry().get(number);
+    put_handle(imported, offset, id.value_or(0), own.node());
+  });
+  if (has_guessed_id)
+    return content_errors::guessed_handle();
+  content_reader again{&unit, {&own.node(), probe.tried_until()}, imported};
+  return read_whole(again, types);
+}
+
 } // namespace
 
 caf::error save_content(caf::actor_system& sys, exposed_actors& own,
@@ -453,7 +490,7 @@ caf::error save_content(caf::actor_system& sys, exposed_actors& own,
     return content_errors::too_long(bytes_max);
   if (result || sink.numbers_before_nodes().empty())
     return result;
-  return export_handles(sys, own, values, sink.numbers_before_nodes(), to);
+  return export_handles(sys, own, values, sink.numbers_before_nodes(), sink.output().bytes());
 }
 
 caf::expected<caf::message> load_content(caf::actor_system& sys, caf::proxy_registry* proxies,
@@ -462,21 +499,10 @@ caf::expected<caf::message> load_content(caf::actor_system& sys, caf::proxy_regi
   caf::scoped_execution_unit unit{&sys};
   unit.proxy_registry_ptr(proxies);
   content_reader source{&unit, {&own.node()}, from};
-  if (auto result = read_whole(source, types); !source.has_stopped_at_candidate())
-    return result;
-  handle_probe probe{sys};
-  std::vector<char> imported{from.begin(), from.end()};
-  bool has_guessed_id = false;
-  try_candidates(probe, own.node(), imported, [&](std::size_t offset) {
-    const auto number = number_at(from, offset);
-    const auto id = own.id_for(number);
-    has_guessed_id |= !id && sys.registry().get(number);
-    put_handle(imported, offset, id.value_or(0), own.node());
-  });
-  if (has_guessed_id)
-    return content_errors::guessed_handle();
-  content_reader again{&unit, {&own.node(), probe.tried_until()}, imported};
-  return read_whole(again, types);
+  auto result = read_whole(source, types);
+  if (source.has_stopped_at_candidate())
+    result = load_with_local_handles(unit, own, from, types);
+  return result;
 }
 
 std::uint64_t fingerprint_of(caf::actor_system& sys, const caf::type_erased_tuple& values) {

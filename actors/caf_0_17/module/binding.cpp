@@ -8,6 +8,7 @@
 #include <caf/atom.hpp>
 #include <caf/group.hpp>
 
+#include "actors/caf_0_17/module/batching_clock.hpp"
 #include "actors/caf_0_17/module/spawn_counting.hpp"
 #include "actors/caf_0_17/topics/topic_group.hpp"
 #include "actors/error.hpp"
@@ -43,6 +44,7 @@ void load(caf::actor_system_config& cfg, transport_factory make_transport,
   for (auto& known : cfg.module_factories)
     if (auto* ours = known.target<module_factory>())
       return ours->replace(std::move(make_transport), std::move(make_letters));
+  cfg.module_factories.emplace(cfg.module_factories.begin(), make_scheduler_with_batching_clock);
   cfg.module_factories.emplace_back(
       module_factory{std::move(make_transport), std::move(make_letters)});
 }

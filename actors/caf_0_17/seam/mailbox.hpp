@@ -40,7 +40,7 @@ void enqueue(const Handle& receiver, caf::strong_actor_ptr sender, caf::message_
 
 class passed_message : public caf::mailbox_element {
 public:
-  passed_message(caf::strong_actor_ptr from, caf::message_id id, caf::message content,
+  passed_message(caf::strong_actor_ptr from, caf::message_id id, caf::message&& content,
                  bool may_be_seen)
       : caf::mailbox_element(std::move(from), id, {}),
         content_(std::move(content)),
@@ -78,13 +78,24 @@ public:
       new trailing_message(std::move(sender), caf::make_message_id(), std::move(content), false)};
 }
 
+/// A `dynamic_cast` compares the names of all base classes, so each thread remembers the last type
+/// with either result.
+[[nodiscard]] inline const passed_message* as_passed(const caf::mailbox_element& element) {
+  thread_local const std::type_info* last_passed = nullptr;
+  thread_local const std::type_info* last_other = nullptr;
+  const auto* const type = &typeid(element);
+  if (type != last_passed && type != last_other)
+    (dynamic_cast<const passed_message*>(&element) != nullptr ? last_passed : last_other) = type;
+  return type == last_passed ? static_cast<const passed_message*>(&element) : nullptr;
+}
+
 [[nodiscard]] inline bool is_trailing(const caf::mailbox_element& element) {
   return typeid(element) == typeid(trailing_message);
 }
 
 /// Returns the `may_be_seen` of a passed message, and `otherwise` for any other.
 [[nodiscard]] inline bool is_marked_as_seen(const caf::mailbox_element& element, bool otherwise) {
-  const auto* passed = dynamic_cast<const passed_message*>(&element);
+  const auto* passed = as_passed(element);
   return passed == nullptr ? otherwise : passed->may_be_seen();
 }
 

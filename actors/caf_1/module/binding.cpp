@@ -10,6 +10,7 @@
 #include <caf/init_global_meta_objects.hpp>
 #include <caf/thread_hook.hpp>
 
+#include "actors/caf_1/module/batching_clock.hpp"
 #include "actors/caf_1/module/metrics_export.hpp"
 #include "actors/module/module.hpp"
 #include "actors/module/options.hpp"
@@ -94,6 +95,7 @@ void load(caf::actor_system_config& cfg, transport_factory make_transport,
 
 compat::module_base::module_base(caf::actor_system& sys) : system_(sys) {
   system_with_module = &sys;
+  install_batching_clock(sys);
 }
 
 compat::module_base::~module_base() {
@@ -107,6 +109,7 @@ compat::module_base::~module_base() {
 void compat::module_base::bind(caf::actor_system_config& cfg,
                                const std::shared_ptr<topic_registry>&) {
   is_bound_ = true;
+  start_batching_clock(system_);
   system_with_module = nullptr;
   cfg.add_actor_factory(gossiper_factory_name,
                         [](caf::actor_system& sys, caf::actor_config&, caf::message& args) {

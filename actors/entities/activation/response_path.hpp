@@ -13,6 +13,7 @@
 #include <caf/error.hpp>
 #include <caf/mailbox_element.hpp>
 
+#include "actors/recycled.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/turn/turn_result.hpp"
 #include "seam/mailbox.hpp"
@@ -22,7 +23,7 @@ namespace caf_gossip {
 class entity_activation;
 
 /// The payload of every output of an activation.
-class held_response final : public entity_payload {
+class held_response final : public entity_payload, public recycled<held_response> {
 public:
   /// `element` has the sender, id and stages of the request. Without an element this is the marker
   /// of `entity_turn::close`. The requester sees `responder` as the sender.

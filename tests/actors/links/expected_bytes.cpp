@@ -166,11 +166,12 @@ struct expected_lines : started_nodes {
     check_line(name, {hex_of(bytes), hex_of(fingerprint_of(sys(), values)),
                       written.fingerprint() == 0 ? "unchecked" : "checked"});
     BOOST_TEST((has_handles || bytes == plain_content(sys(), values)), name);
-    caf::expected<caf::message> loaded{caf::message{}};
     auto& proxies = nodes[0]->owner().directory()->wire()->proxies();
-    (void)proxies.resolve_handles([&](caf::proxy_registry& registry) {
-      loaded = load_content(sys(), &registry, *exposed, bytes, &read);
-    });
+    const auto loaded = proxies.resolve_handles(
+        [&](caf::proxy_registry& registry) {
+          return load_content(sys(), &registry, *exposed, bytes, &read);
+        },
+        [](const auto&) {});
     BOOST_REQUIRE_MESSAGE(static_cast<bool>(loaded), name);
     BOOST_TEST(read.fingerprint() == written.fingerprint(), name);
     BOOST_TEST(caf::to_string(*loaded) == caf::to_string(values), name);

@@ -57,7 +57,7 @@ std::vector<char> bytes_of_error(error_number number) {
   content_output output{bytes, content_use::value, SIZE_MAX};
   output.put(number.code);
   output.put(number.category);
-  return bytes;
+  return {output.bytes().begin(), output.bytes().end()};
 }
 
 } // namespace

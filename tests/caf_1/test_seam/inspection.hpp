@@ -77,7 +77,7 @@ inline std::vector<char> plain_content(caf::actor_system& sys, const caf::messag
   content_writer sink{&sys, nullptr, bytes, content_use::message};
   if (!sink.message(values, nullptr))
     throw std::runtime_error{"the message cannot be written"};
-  return bytes;
+  return {sink.output().bytes().begin(), sink.output().bytes().end()};
 }
 
 inline std::optional<std::vector<char>>

@@ -17,6 +17,7 @@
 
 #include "actors/messages/activation_signals.hpp"
 #include "actors/messages/entity_messages.hpp"
+#include "actors/recycled.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/turn/unread_list.hpp"
@@ -30,6 +31,7 @@ namespace caf_gossip {
 class entity_envelope final : public compat::passed_message,
                               public entity_payload,
                               public detail::unread_link,
+                              public recycled<entity_envelope>,
                               caf::type_erased_tuple {
 public:
   enum class addressee : std::uint8_t { region, activation };

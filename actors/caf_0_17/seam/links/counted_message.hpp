@@ -6,13 +6,14 @@
 #include <utility>
 
 #include "actors/links/byte_count.hpp"
+#include "actors/recycled.hpp"
 #include "seam/mailbox.hpp"
 
 namespace caf_gossip::compat {
 
-class counted_message final : public passed_message {
+class counted_message final : public passed_message, public recycled<counted_message> {
 public:
-  counted_message(caf::strong_actor_ptr from, caf::message_id id, caf::message content,
+  counted_message(caf::strong_actor_ptr from, caf::message_id id, caf::message&& content,
                   bool may_be_seen, counted_bytes size)
       : passed_message(std::move(from), id, std::move(content), may_be_seen),
         size_(std::move(size)) {}

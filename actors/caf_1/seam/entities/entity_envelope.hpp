@@ -16,6 +16,7 @@
 #include "actors/messages.hpp"
 #include "actors/messages/activation_signals.hpp"
 #include "actors/messages/entity_messages.hpp"
+#include "actors/recycled.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/turn/unread_list.hpp"
@@ -26,7 +27,9 @@ namespace caf_gossip {
 
 /// The values move into a new message, without the entity id or with the header in its place. On
 /// the way to an activation, the envelope itself travels in a `local_box`.
-class entity_envelope final : public entity_payload, public detail::unread_link {
+class entity_envelope final : public entity_payload,
+                              public detail::unread_link,
+                              public recycled<entity_envelope> {
 public:
   enum class addressee : std::uint8_t { region, activation };
 
