@@ -47,6 +47,7 @@ void activation_table::set_clock(duration wall_offset, time_point now) {
 
 void activation_table::wake_due_entities(time_point now) {
   may_wake_more_ = false;
+  window_.poll_turn(now);
   if (guard_.is_paused())
     return;
   wake_queued(marked_for_wakeup_, now);
@@ -54,8 +55,8 @@ void activation_table::wake_due_entities(time_point now) {
   if (now < crowded_until_)
     return;
   std::size_t crowded = 0;
-  for (auto left = wakeups_per_tick; left > 0 && crowded < crowded_wakeups_max && window_.has_room()
-                                     && wakeups_.next_time() <= wall(now);
+  for (auto left = wakeups_per_tick; left > 0 && crowded < crowded_wakeups_max
+                                     && wakeups_.next_time() <= wall(now) && window_.try_admit(now);
        --left) {
     const auto [shard, key] = wakeups_.front();
     crowded += try_wake(shard, std::string{key}, now) ? 0 : 1;
@@ -73,7 +74,7 @@ void activation_table::queue_wakeup(const activation& target) {
 
 void activation_table::wake_queued(std::deque<std::string>& keys, time_point now) {
   const bool need_marks = &keys == &loaded_for_wakeup_;
-  while (!keys.empty() && window_.has_room() && !(need_marks && guard_.is_saturated())) {
+  while (!keys.empty() && !(need_marks && guard_.is_saturated()) && window_.try_admit(now)) {
     const auto key = std::move(keys.front());
     keys.pop_front();
     const auto shard = shard_of(key, config_.shards);
@@ -240,7 +241,7 @@ time_point activation_table::next_work() const {
 }
 
 time_point activation_table::next_wakeup(duration horizon) const {
-  const auto others = guard_.next_deadline();
+  const auto others = std::min(guard_.next_deadline(), window_.next_poll());
   if (wakeups_.next_time() == no_wake || guard_.is_paused())
     return others;
   if (!window_.has_room())

@@ -1,5 +1,6 @@
 // Activations without a message: for reminders, and for remembered and subscribed entities.
 #include <algorithm>
+#include <deque>
 #include <memory>
 #include <string>
 
@@ -131,6 +132,22 @@ BOOST_AUTO_TEST_CASE(leave_the_workers_to_the_storm_of_another_type) {
   show("a");
   pass(4s);
   BOOST_TEST(queued_wakeups.size() == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(wait_for_their_turn_among_many_types) {
+  shared_wakeups = std::make_shared<detail::host_wakeups>();
+  std::deque<detail::wakeup_window> other_types;
+  while (other_types.size() < detail::wakeup_window::busy_windows_min)
+    for (auto& window = other_types.emplace_back(shared_wakeups); window.try_admit(now);)
+      window.sent(0, now);
+  write_row("anna", {{}, false, {{"r", wall() + 3000}}});
+  show("a");
+  pass(4s);
+  BOOST_TEST(fired.empty());
+  BOOST_TEST((core('a').next_deadline() <= now + detail::wakeup_window::turn_poll));
+  other_types.pop_back();
+  pass(50ms);
+  BOOST_TEST(fired.size() == 1U);
 }
 
 BOOST_AUTO_TEST_CASE(begin_a_storm_with_a_narrow_window_after_quick_wakeups) {
