@@ -1,6 +1,7 @@
 #include "simulator/entity_hosts.hpp"
 
 #include <algorithm>
+#include <array>
 #include <memory>
 #include <variant>
 
@@ -33,6 +34,8 @@ void entity_hosts::run(duration span, duration gap) {
   for (const auto end = world_.now() + span; world_.now() < end; world_.run_for(gap)) {
     if (!world_.network.is_whole())
       last_cut_ = world_.now();
+    if (changes_shares && world_.random().below(50) == 0)
+      change_any_share();
     if (const auto from = any(); world_.node(from).process == process_state::running)
       send_any(from);
   }
@@ -56,6 +59,8 @@ void entity_hosts::restart(host number) {
 
 void entity_hosts::start_again(host number, const std::vector<host>& seeds) {
   on_restart(number);
+  if (shares_.contains(simulator::id_of(number)))
+    set_share(number, configured_share());
   for (auto& [other, node] : processes_)
     node->hosts.erase(simulator::id_of(number));
   world_.start(number, seeds);
@@ -85,6 +90,33 @@ void entity_hosts::pause(host number, duration span) {
   processes_.at(number)->calm_since = world_.node(number).paused_until;
 }
 
+void entity_hosts::set_share(host number, detail::host_share share) {
+  const auto id = simulator::id_of(number);
+  shares_[id] = share;
+  for (const auto& [other, node] : processes_)
+    later(other, other == number ? duration{} : up_to(50ms), [id, this](process& self) {
+      self.shares[id] = shares_.at(id);
+      follow(self);
+    });
+}
+
+void entity_hosts::change_any_share() {
+  constexpr std::array<std::uint32_t, 6> weights{0, 0, 10, 100, 100, 400};
+  auto& random = world_.random();
+  const detail::host_share share{weights.at(random.below(weights.size())), random.below(3) == 0};
+  for (const auto number : random.below(8) == 0 ? staying_ : std::vector{any()})
+    set_share(number, share);
+}
+
+detail::host_share entity_hosts::configured_share() const {
+  return {world_.cfg.host_weight, world_.cfg.host_share_capped};
+}
+
+bool entity_hosts::is_drained(host number) const {
+  const auto share = shares_.find(simulator::id_of(number));
+  return share != shares_.end() && share->second.weight == 0;
+}
+
 void entity_hosts::settle_down() {
   const auto is_calm = [this] { return world_.members_converged() && disorder().empty(); };
   if (!world_.run_until(is_calm, 2min))
@@ -94,6 +126,7 @@ void entity_hosts::settle_down() {
 void entity_hosts::start(host number) {
   auto& self = launch(number, ++launches_);
   self.number = number;
+  self.shares = shares_;
   processes_[number] = &self;
   for (const auto other : staying_)
     self.hosts[simulator::id_of(other)] = true;
@@ -169,6 +202,10 @@ void entity_hosts::follow(process& self) {
         && wires_.reaches(self.number, other->first))
       view.hosts.emplace_back(other->second->cores.front()->stats()).member = one.rec.id;
   }
+  for (auto& entry : view.reachable) {
+    const auto share = self.shares.find(entry.member.id);
+    entry.share = share == self.shares.end() ? configured_share() : share->second;
+  }
   const auto was =
       std::exchange(self.name, {view.membership->self.id, view.membership->self.incarnation, {}});
   // A side that begins anew before it has heard of the other one is still a side.
@@ -211,12 +248,18 @@ void entity_hosts::settle(process& self) {
 
 std::string entity_hosts::disorder() const {
   std::uint64_t slots = 0;
+  constexpr std::ptrdiff_t replicas_max = 2;
+  const auto undrained =
+      std::ranges::count_if(staying_, [this](host number) { return !is_drained(number); });
   for (const auto& [number, one] : processes_)
     for (const auto* core : one->cores) {
       const auto has = core->stats();
       slots += has.slots;
       if (!has.coming.empty() || !has.going.empty() || has.waiting > 0 || !has.problem.empty())
         return "node " + std::to_string(number) + " still waits. " + has.problem;
+      if (is_drained(number)
+          && (undrained > replicas_max ? !core->is_empty() : undrained > 0 && has.slots > 0))
+        return "node " + std::to_string(number) + " is drained, but not empty. ";
     }
   if (processes_.size() != staying_.size())
     return "a node cannot leave. ";

@@ -36,6 +36,8 @@ public:
   void kill(host number);
   void lose_host(host number);
   void pause(host number, duration span);
+  /// Each process learns it at another time.
+  void set_share(host number, detail::host_share share);
   void break_connection(host one, host other) { wires_.end(one, other); }
   void settle_down();
   void report(const std::string& what) { world_.report(world_.node(0), what); }
@@ -56,6 +58,8 @@ public:
   /// If set, it collects the deleted entities, which then get only reads. A new state would hide a
   /// deleted one that returns.
   std::optional<std::set<std::string>> kept_deleted;
+  /// While it is set, `run` drains hosts, and changes their weights and caps.
+  bool changes_shares = false;
   control_traffic traffic;
 
 protected:
@@ -66,6 +70,7 @@ protected:
     std::vector<entity_core*> cores;
     /// Whether the others have said that they are hosts.
     std::map<node_id, bool> hosts;
+    std::map<node_id, detail::host_share> shares;
     std::set<member_ref> knows;
     /// The last change of these, or the end of its last pause.
     time_point calm_since{};
@@ -109,6 +114,9 @@ protected:
 
 private:
   void publish(host number, bool is_host);
+  void change_any_share();
+  [[nodiscard]] detail::host_share configured_share() const;
+  [[nodiscard]] bool is_drained(host number) const;
   void hand_over(host number);
   void leave_if_empty(process& self);
   void notice(process& self, const membership_event& what);
@@ -118,6 +126,8 @@ private:
 
   const std::size_t shards_;
   std::map<host, process*> processes_;
+  /// The shares that were set at run time.
+  std::map<node_id, detail::host_share> shares_;
   std::uint64_t launches_ = 0;
 };
 

@@ -896,7 +896,9 @@ entity_totals run_entities(simulator& nodes, entity_schedule which, const entity
   all.has_slow_entities = cfg.running_max >= all.entity_count;
   if (!has_started)
     all.report("the cluster does not start");
+  all.changes_shares = scale.changes_shares;
   run_schedule(nodes, all, which);
+  all.changes_shares = false;
   const auto result = all.check();
   if (which == orderly && result.failed > 0)
     all.report(std::to_string(result.failed) + " requests have failed");

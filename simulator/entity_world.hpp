@@ -28,6 +28,8 @@ struct entity_scale {
   std::size_t types = 1;
   /// For each type.
   std::size_t shards = 16;
+  /// During the schedule, hosts are also drained and change their weights.
+  bool changes_shares = false;
 };
 
 struct entity_totals {

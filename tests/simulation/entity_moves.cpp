@@ -83,6 +83,17 @@ BOOST_AUTO_TEST_CASE(requests_messages_and_transactions_take_effect_once) {
   }
 }
 
+BOOST_AUTO_TEST_CASE(hosts_are_drained_and_change_their_weights_in_every_schedule) {
+  for (std::uint8_t seed = 0; seed < entity_schedule_count; ++seed) {
+    simulator nodes{seed + 1U};
+    const auto totals =
+        run_entities(nodes, static_cast<entity_schedule>(seed), {.changes_shares = true});
+    for (const auto& violation : nodes.violations())
+      BOOST_TEST(false, "schedule " << int{seed} << ": " << violation);
+    BOOST_TEST(totals.moves > 0U);
+  }
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

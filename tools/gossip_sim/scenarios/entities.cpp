@@ -34,7 +34,9 @@ void run_placement(test::simulator& world, const options& how, outcome& result) 
 void run_entity_schedule(test::simulator& world, const options& how, outcome& result) {
   const auto which = static_cast<test::entity_schedule>(result.seed % test::entity_schedule_count);
   const auto shards = std::min(std::size_t{16} * (how.nodes / 5), shard_count);
-  const auto totals = test::run_entities(world, which, scale_of(how, shards));
+  auto scale = scale_of(how, shards);
+  scale.changes_shares = result.seed / 100 % 2 == 1;
+  const auto totals = test::run_entities(world, which, scale);
   result.add("answered requests", static_cast<double>(totals.answered), "", true);
   result.add("failed requests", static_cast<double>(totals.failed), "");
   result.add("fenced responses", static_cast<double>(totals.fenced), "");
