@@ -10,6 +10,7 @@
 #include <caf/scoped_actor.hpp>
 
 #include "actors/clocks.hpp"
+#include "actors/entities/shares/share_commands.hpp"
 #include "actors/error.hpp"
 #include "actors/messages.hpp"
 #include "actors/module/config_file.hpp"
@@ -309,6 +310,26 @@ expected<entity_info> cluster::describe_entity(caf_gossip::describe_entity reque
 
 expected<void> cluster::delete_entity(caf_gossip::delete_entity request) {
   return ask_inspector<void>(require_module(), system(), entity_inspector(), std::move(request));
+}
+
+// -- weight and drain -----------------------------------------------------------------------------
+
+expected<void> cluster::set_host_weight(std::uint32_t weight) {
+  return detail::execute_share_request(system(), {.weight = weight}).map([](const host_status&) {});
+}
+
+expected<void> cluster::drain() {
+  return detail::execute_share_request(system(), {.is_draining = true}).map([](const host_status&) {
+  });
+}
+
+expected<void> cluster::undrain() {
+  return detail::execute_share_request(system(), {.is_draining = false})
+      .map([](const host_status&) {});
+}
+
+expected<host_status> cluster::hosting() const {
+  return detail::execute_share_request(system(), {});
 }
 
 // -- actors ---------------------------------------------------------------------------------------

@@ -70,6 +70,8 @@ CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::keyed_response))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::detail::entity_notice))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::json_request))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::json_response))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::share_request))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::host_status))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip_internal)
 

@@ -33,6 +33,7 @@
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/host_survey.hpp"
 #include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/shares/share_commands.hpp"
 #include "actors/lines/event_lines.hpp"
 #include "actors/lines/readable_value.hpp"
 #include "actors/links/remoting.hpp"
@@ -315,6 +316,8 @@ http_response doctor(admin_context& at, const admin_request& request) {
   const auto keys = at.state->read([](const gossiper& core) { return core.own_keys(); });
   if (auto shortage = state_keys_finding(keys, at.cfg.state_keys_max))
     findings.push_back(std::move(*shortage));
+  for (auto& found : detail::share_findings(at.sys))
+    findings.push_back(std::move(found));
   if (at.canary->are_workers_stuck())
     findings.insert(findings.begin(), stuck_workers_finding());
   json result = json::array();
@@ -485,6 +488,39 @@ http_response pause_wakeups(admin_context& at, const admin_request& request) {
 
 http_response resume_wakeups(admin_context& at, const admin_request& request) {
   return done(request_on_host(at.sys, request.name, pause_request{false}));
+}
+
+// -- weights and drains ---------------------------------------------------------------------------
+
+http_response share_answer(admin_context& at, const node_id& host, const share_request& request) {
+  const auto status = request_on_host(at.sys, host, request);
+  return status ? json_answer(host_status_json(host, *status)) : refusal(status.error());
+}
+
+http_response list_hosts(admin_context& at, const admin_request&) {
+  const auto hosts = survey_host_status(at.sys);
+  return hosts ? json_answer(host_status_json(*hosts)) : refusal(hosts.error());
+}
+
+http_response show_host(admin_context& at, const admin_request& request) {
+  return share_answer(at, request.name, {});
+}
+
+http_response set_weight(admin_context& at, const admin_request& request) {
+  const auto& text = request.request.body;
+  std::uint32_t weight = 0;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), weight);
+  if (parsed.ec != std::errc{} || parsed.ptr != text.data() + text.size())
+    return problem(400, "the weight must be a whole number from 1 to 10000");
+  return share_answer(at, request.name, {.weight = weight});
+}
+
+http_response drain(admin_context& at, const admin_request& request) {
+  return share_answer(at, request.name, {.is_draining = true});
+}
+
+http_response undrain(admin_context& at, const admin_request& request) {
+  return share_answer(at, request.name, {.is_draining = false});
 }
 
 // -- events ---------------------------------------------------------------------------------------
@@ -700,6 +736,11 @@ constexpr admin_route routes[] = {
     {"PUT", "/v1/wakeups-paused/", "id", answers::pause_wakeups, "pause the wakeups of a host"},
     {"DELETE", "/v1/wakeups-paused/", "id", answers::resume_wakeups,
      "resume the wakeups of a host"},
+    {"GET", "/v1/hosts", "", answers::list_hosts, "list the weight and shards of each entity host"},
+    {"GET", "/v1/hosts/", "id", answers::show_host, "show a host and the progress of its drain"},
+    {"PUT", "/v1/weight/", "id", answers::set_weight, "set the weight of a host to the body"},
+    {"PUT", "/v1/drain/", "id", answers::drain, "start to move all shards off a host"},
+    {"DELETE", "/v1/drain/", "id", answers::undrain, "end the drain of a host"},
     {"GET", "/v1/events", "", answers::events, "stream events (server-sent events)"},
     {"GET", "/v1/blocked", "", answers::blocked, "list the blocked members"},
     {"PUT", "/v1/blocked/", "id", answers::block, "stop exchanging state with a member"},

@@ -141,4 +141,24 @@ json resumed_json(const survey<change_count>& counts) {
   return {{"resumed", total}, {"missing", missing_json(counts.missing)}};
 }
 
+json host_status_json(const node_id& host, const host_status& status) {
+  const auto* drain_state = status.is_drained ? "drained" : "draining";
+  return {{"host", host},
+          {"state", status.is_draining ? drain_state : "active"},
+          {"weight", status.weight},
+          {"capped", status.is_capped},
+          {"shards", status.shards},
+          {"incoming", status.incoming},
+          {"outgoing", status.outgoing},
+          {"keeps_replicas", status.keeps_replicas},
+          {"problem", status.problem}};
+}
+
+json host_status_json(const survey<host_status>& hosts) {
+  json rows = json::array();
+  for (const auto& [host, status] : hosts.responses)
+    rows.push_back(host_status_json(host, status));
+  return {{"hosts", std::move(rows)}, {"missing", missing_json(hosts.missing)}};
+}
+
 } // namespace caf_gossip

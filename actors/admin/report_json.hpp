@@ -16,4 +16,7 @@ namespace caf_gossip {
 [[nodiscard]] nlohmann::json parked_json(const survey<host_report>& reports);
 [[nodiscard]] nlohmann::json resumed_json(const survey<change_count>& counts);
 
+[[nodiscard]] nlohmann::json host_status_json(const node_id& host, const host_status& status);
+[[nodiscard]] nlohmann::json host_status_json(const survey<host_status>& hosts);
+
 } // namespace caf_gossip

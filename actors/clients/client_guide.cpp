@@ -30,14 +30,22 @@ client_guide::client_guide(std::shared_ptr<remoting> wire, std::shared_ptr<const
 
 void client_guide::receive(const std::shared_ptr<peer_connection>& from, const byte_buffer& note) {
   const auto question = from_bytes<client_question>(note);
-  if (question && wire_->is_client(*from))
-    waiting_.insert_or_assign(from, *question);
-  else
+  if (!question || !wire_->is_client(*from)) {
     ++wire_->counters().messages_refused;
+    return;
+  }
+  waiting_.insert_or_assign(from, *question);
+  if (question->number < detail::weighted_questions_from) {
+    older_clients_.insert(from);
+    older_clients_until_ = never;
+  }
 }
 
 void client_guide::look() {
   wake_->reset();
+  if (std::erase_if(older_clients_, [](const auto& link) { return !link->is_connected(); }) > 0
+      && older_clients_.empty())
+    older_clients_until_ = state_->now() + older_client_memory;
   std::erase_if(waiting_, [](const auto& one) { return !one.first->is_connected(); });
   *told_ = waiting_.empty() ? 0 : hash_of_store(*state_);
   if (waiting_.empty())

@@ -2,22 +2,28 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 
 #include "actors/clients/notes.hpp"
 #include "actors/links/peer_connection.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/membership/shared_view.hpp"
 #include "actors/state/shared_gossiper.hpp"
+#include "caf_gossip/base/time.hpp"
 
 namespace caf_gossip {
 
 /// For one thread at a time.
 class client_guide {
 public:
+  /// So that short-lived older clients do not move shards back and forth.
+  static constexpr std::chrono::minutes older_client_memory{5};
+
   /// `wake` lets somebody call `look` soon. Any thread may call it.
   client_guide(std::shared_ptr<remoting> wire, std::shared_ptr<const shared_view> view,
                std::shared_ptr<shared_gossiper> state, std::function<void()> wake);
@@ -28,6 +34,8 @@ public:
   void look();
   /// Tells all clients, also those that follow another member.
   void tell_death(const node_id& who) const;
+  /// Until when a client before 0.5.0 counts as present; `never` while it is connected.
+  [[nodiscard]] time_point older_clients_until() const { return older_clients_until_; }
 
 private:
   std::shared_ptr<remoting> wire_;
@@ -38,6 +46,8 @@ private:
   std::shared_ptr<wake_up> wake_;
   /// At most `clients-max`.
   std::map<std::shared_ptr<peer_connection>, client_question> waiting_;
+  std::set<std::shared_ptr<peer_connection>> older_clients_;
+  time_point older_clients_until_{};
 };
 
 } // namespace caf_gossip

@@ -12,6 +12,7 @@
 #include <caf/fwd.hpp>
 
 #include "actors/entities/calls/call_services.hpp"
+#include "actors/entities/shares/own_share.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entities/host_wakeups.hpp"
@@ -50,6 +51,7 @@ public:
   [[nodiscard]] static std::shared_ptr<shard_region> region_of(const caf::strong_actor_ptr& handle);
   [[nodiscard]] call_services& calls() { return calls_; }
   [[nodiscard]] detail::stats_collector& stats() const { return *stats_; }
+  [[nodiscard]] detail::own_share& share() { return share_; }
   /// Returns the manager of a type that this node hosts; otherwise nullptr.
   [[nodiscard]] caf::actor hosting_manager(const std::string& name) const;
   /// Spawns the inspector at the first call. Returns nullptr after `clear`.
@@ -72,6 +74,7 @@ private:
       std::make_shared<detail::host_wakeups>();
   call_services calls_;
   const std::shared_ptr<detail::stats_collector> stats_;
+  detail::own_share share_;
   mutable std::mutex mutex_;
   std::map<std::string, entry> types_;
   std::map<const entity_store*, std::weak_ptr<store_executor>> shared_executors_;

@@ -14,6 +14,7 @@
 #include "actors/entities/inspection/host_reports.hpp"
 #include "actors/entities/region/entity_peers.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/entities/shares/share_commands.hpp"
 #include "actors/error.hpp"
 #include "actors/messages/entity_messages.hpp"
 #include "actors/messages/inspection_messages.hpp"
@@ -125,6 +126,9 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
       [=](const stats_request& x) { return execute_at_gate<stats_response>(gate, x); },
       [=](const resume_request& x) { return execute_at_gate<change_count>(gate, x); },
       [=](const pause_request& x) { return execute_at_gate<change_count>(gate, x); },
+      [=](const share_request& x) {
+        return to_result(detail::execute_share_request(gate->system(), x));
+      },
       [=](const json_request& x) { return delegate_inspection(gate, x.type, x); },
       [=](const key_batch_request& x) { return delegate_inspection(gate, x.type, x); },
       [=](const describe_entity& x) { return delegate_inspection(gate, x.entity.type, x); },

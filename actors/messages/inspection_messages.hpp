@@ -12,6 +12,7 @@
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entity_inspection.hpp"
 #include "caf_gossip/fields.hpp"
+#include "caf_gossip/host_status.hpp"
 
 namespace caf_gossip {
 
@@ -109,6 +110,12 @@ struct pause_request {
   bool is_paused = false;
 };
 
+/// Changes the fields that are set. Its response is a `host_status`. Needs `compact_revision`.
+struct share_request {
+  std::optional<std::uint32_t> weight{};
+  std::optional<bool> is_draining{};
+};
+
 struct change_count {
   std::uint64_t count = 0;
 };
@@ -139,6 +146,7 @@ CAF_GOSSIP_FIELDS(type_report, type, counter_ms, requests, failures, mailbox_buc
 CAF_GOSSIP_FIELDS(host_report, types)
 CAF_GOSSIP_FIELDS(resume_request, type, id)
 CAF_GOSSIP_FIELDS(pause_request, is_paused)
+CAF_GOSSIP_FIELDS(share_request, weight, is_draining)
 CAF_GOSSIP_FIELDS(change_count, count)
 CAF_GOSSIP_FIELDS(listing_position, is_in_store, shard, after)
 CAF_GOSSIP_FIELDS(key_batch_request, type, key_type, position, limit)

@@ -9,6 +9,7 @@
 #include <caf/actor_config.hpp>
 
 #include "actors/ending.hpp"
+#include "actors/entities/entity_types.hpp"
 #include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/error.hpp"
 #include "actors/links/relay/relay_router.hpp"
@@ -391,13 +392,23 @@ caf::result<caf::strong_actor_ptr> directory_actor::spawn(const spawn_on_member&
   return answer;
 }
 
+time_point directory_actor::serve_clients() {
+  if (!guide_)
+    return never;
+  guide_->look();
+  const auto until = guide_->older_clients_until();
+  const bool has_older = clock().now() < until;
+  if (std::exchange(has_older_clients_, has_older) || has_older)
+    (void)context_.entities->share().update(
+        system(), [=](detail::published_share& share) { share.serves_older_client = has_older; });
+  return has_older ? until : never;
+}
+
 void directory_actor::tick() {
   const auto next_step = shutdown_ ? shutdown_->poll() : never;
   auto& names = context_.directory->index();
   names.expire(clock().now());
-  if (guide_)
-    guide_->look();
-  const auto next_look = follower_ ? follower_->look() : never;
+  const auto next_look = follower_ ? follower_->look() : serve_clients();
   const auto next_poll = routes_ ? routes_->poll(clock().now()) : never;
   const auto next_retry = subscriptions_ ? subscriptions_->poll(clock().now()) : never;
   const auto& wire = context_.directory->wire();

@@ -79,6 +79,8 @@ private:
   caf::result<caf::strong_actor_ptr> await(const await_actor& what);
   caf::result<caf::strong_actor_ptr> spawn(const spawn_on_member& what);
   void tick();
+  /// Returns when to call it again.
+  time_point serve_clients();
   void report_losses();
 
   directory_context context_;
@@ -88,6 +90,7 @@ private:
   std::optional<shutdown_driver> shutdown_;
   /// A node that reaches the actors of others has one of the two.
   std::optional<client_guide> guide_;
+  bool has_older_clients_ = false;
   std::optional<client_links> follower_;
   /// Only on a client.
   std::optional<client_subscriptions> subscriptions_;

@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "actors/entities/shares/published_share.hpp"
 #include "actors/serialization/node_identity.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
@@ -119,7 +120,9 @@ bool test_deployment::is_stable() {
         continue;
       entity_stats stats;
       region->decide([&](const entity_core& core, time_point) { stats = core.stats(); });
-      if (stats.slots == 0 || !stats.coming.empty() || !stats.going.empty())
+      const bool may_own_none =
+          region->is_admitted() && !detail::published_shares(node.process->facade()).empty();
+      if ((stats.slots == 0 && !may_own_none) || !stats.coming.empty() || !stats.going.empty())
         return false;
       missing_shards.try_emplace(region->name(), region->config().shards).first->second -=
           stats.slots;

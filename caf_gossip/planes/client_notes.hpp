@@ -14,6 +14,12 @@
 
 namespace caf_gossip {
 
+namespace detail {
+/// Clients from 0.5.0 on number their questions from here, and older ones from 1. So a member knows
+/// which clients route by the weights of the hosts.
+inline constexpr std::uint64_t weighted_questions_from = std::uint64_t{1} << 48U;
+} // namespace detail
+
 /// Is answered once, as soon as the member has something else than the client. It replaces the
 /// question before.
 struct client_question {

@@ -107,7 +107,7 @@ private:
   /// The mirror has not heard yet that the guide has come or gone.
   bool is_guide_new_ = false;
   /// The number of the last question.
-  std::uint64_t asked_ = 0;
+  std::uint64_t asked_ = detail::weighted_questions_from;
   /// The roster whose members the mirror has.
   std::shared_ptr<const membership_snapshot> mirrored_;
   follower_outcome out_;

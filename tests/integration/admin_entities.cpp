@@ -391,6 +391,36 @@ BOOST_AUTO_TEST_CASE(that_hold_all_workers_fail_the_probes_and_are_named) {
   }
   BOOST_TEST(eventually([&] { return http("GET /health/ready").status == 200; }));
 }
+
+BOOST_AUTO_TEST_CASE(move_when_an_operator_drains_or_weights_their_host) {
+  create<int>("order", {1, 2, 3, 4, 5, 6});
+  const auto run = [&](const std::string& arguments, int exit_code = 0) {
+    return operator_console::run_at(node.facade().admin_address().value(), arguments, exit_code);
+  };
+  const auto is_listed = [&](const std::string& id) {
+    return http("GET /v1/hosts/" + id).status == 200;
+  };
+  BOOST_REQUIRE(eventually([&] { return is_listed("host"); }));
+  BOOST_TEST(mentions(run("drain", 1), "no other host can take the entity type 'order'"));
+  host second{{{"node-id", caf::config_value{"second"}}, {"seeds", list({node.address()})}}, true};
+  BOOST_REQUIRE(second.facade().start().has_value());
+  BOOST_REQUIRE(second.facade().entities<int>("order", make_booking<int>, {.store = store}));
+  const auto shards = [&] { return second.facade().hosting().value().shards; };
+  BOOST_REQUIRE(eventually([&] { return is_listed("second") && shards() > 1900; }));
+  const auto progress = run("drain second");
+  BOOST_TEST((mentions(progress, "shards left") && progress.ends_with("second is drained\n")),
+             progress);
+  BOOST_TEST(shards() == 0U);
+  BOOST_TEST(mentions(run("hosts"), "drained"));
+  BOOST_TEST(mentions(run("doctor", 3), "drain --undo"));
+  BOOST_TEST(json::parse(run("--json weight 900 second"))["state"] == "drained");
+  run("drain --undo second");
+  BOOST_TEST(eventually([&] { return shards() > 3500; }));
+  for (const auto* weight : {"0", "10001", "1.5", "99999999999"})
+    BOOST_TEST(mentions(run(std::string{"weight "} + weight, 1), "1 to 10000"));
+  BOOST_TEST(mentions(run("drain nobody", 1), "hosts no entity type"));
+  BOOST_TEST(!mentions(run("drain --seconds 0"), "is drained"));
+}
 #endif
 
 BOOST_AUTO_TEST_CASE(are_surveyed_without_hosts_that_hang_or_run_an_older_release) {

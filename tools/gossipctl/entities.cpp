@@ -194,9 +194,12 @@ void resume_parked(const node& at, const entity_arguments& arguments, bool resum
     throw std::runtime_error{"the entity is not parked; see `gossipctl entities parked`"};
 }
 
+std::string host_in_path(const node& at, const std::string& host) {
+  return encode_url(host.empty() ? at.get("/v1/node").at("id").get<std::string>() : host);
+}
+
 void set_wakeups_paused(const node& at, const std::string& host, bool is_paused) {
-  const auto id = host.empty() ? at.get("/v1/node").at("id").get<std::string>() : host;
-  at.ask(is_paused ? "PUT" : "DELETE", "/v1/wakeups-paused/" + encode_url(id));
+  at.ask(is_paused ? "PUT" : "DELETE", "/v1/wakeups-paused/" + host_in_path(at, host));
 }
 
 std::string id_with_label(const json& entity) {

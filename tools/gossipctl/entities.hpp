@@ -34,6 +34,8 @@ void purge_entities(const node& at, const entity_arguments& arguments);
 void resume_parked(const node& at, const entity_arguments& arguments, bool resumes_all);
 /// An empty `host` is the node itself.
 void set_wakeups_paused(const node& at, const std::string& host, bool is_paused);
+/// Returns the id of the host, or of the node if `host` is empty, as a part of a path.
+[[nodiscard]] std::string host_in_path(const node& at, const std::string& host);
 
 /// Returns the id of an entity in a response, followed by its label if it has one.
 [[nodiscard]] std::string id_with_label(const nlohmann::json& entity);

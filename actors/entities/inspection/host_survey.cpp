@@ -1,6 +1,7 @@
 #include "actors/entities/inspection/host_survey.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <list>
 #include <set>
 #include <string>
@@ -15,6 +16,7 @@
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/host_reports.hpp"
 #include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/shares/share_commands.hpp"
 #include "actors/error.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -58,9 +60,18 @@ void collect_responses(caf::actor_system& sys, const actor_listing& gates, const
             [&](const caf::error& failure) { result.missing[host.first] = from_caf(failure); });
 }
 
+template <class Request>
+auto execute_locally(caf::actor_system&, const entity_types& types, const Request& request) {
+  return execute_on_host(types, request, nullptr);
+}
+
+auto execute_locally(caf::actor_system& sys, const entity_types&, const share_request& request) {
+  return detail::execute_share_request(sys, request);
+}
+
 template <class Response, class Request>
 expected<survey<Response>> ask_hosts(caf::actor_system& sys, const std::set<node_id>& hosts,
-                                     const Request& request) {
+                                     const Request& request, std::uint8_t revision_min = 0) {
   const auto* services = entity_services::of(sys);
   if (services == nullptr)
     return fail(errc::not_started, "this node is not running");
@@ -76,11 +87,12 @@ expected<survey<Response>> ask_hosts(caf::actor_system& sys, const std::set<node
     const auto gate =
         std::ranges::find_if(*gates, [&](const auto& listed) { return listed->member.id == host; });
     if (host == node.self().id) {
-      if (auto response = execute_on_host(services->entities(), request, nullptr))
+      if (auto response = execute_locally(sys, services->entities(), request))
         result.responses[host] = std::move(*response);
       else
         result.missing[host] = response.error();
-    } else if (!reporting.contains(host)) {
+    } else if (!reporting.contains(host)
+               || (gate != gates->end() && (*gate)->revision < revision_min)) {
       result.missing[host] = {errc::wrong_protocol, "it runs an earlier version of caf_gossip"};
     } else if (gate == gates->end()) {
       result.missing[host] = {errc::unreachable, "it is joining or leaving"};
@@ -91,6 +103,27 @@ expected<survey<Response>> ask_hosts(caf::actor_system& sys, const std::set<node
   if (!remote_gates.empty())
     collect_responses(sys, remote_gates, request, result);
   return result;
+}
+
+tl::unexpected<error> hosts_no_type(const node_id& host) {
+  return fail(errc::actor_not_found,
+              in_quotes(host) + " hosts no entity type; see `gossipctl entities`");
+}
+
+template <class Response, class Request>
+expected<Response> ask_one_host(caf::actor_system& sys, const node_id& host, const Request& request,
+                                std::uint8_t revision_min) {
+  const auto result = surveyed_hosts(sys, "").and_then([&](std::set<node_id> hosts) {
+    std::erase_if(hosts, [&](const node_id& other) { return other != host; });
+    return ask_hosts<Response>(sys, hosts, request, revision_min);
+  });
+  if (!result)
+    return tl::unexpected<error>{result.error()};
+  if (const auto failed = result->missing.find(host); failed != result->missing.end())
+    return fail(failed->second.code, "host " + in_quotes(host) + ": " + failed->second.text);
+  if (result->responses.empty())
+    return hosts_no_type(host);
+  return result->responses.at(host);
 }
 
 } // namespace
@@ -107,20 +140,22 @@ expected<survey<change_count>> survey_hosts(caf::actor_system& sys, const resume
   });
 }
 
+expected<survey<host_status>> survey_host_status(caf::actor_system& sys) {
+  return surveyed_hosts(sys, "").and_then([&](const auto& hosts) {
+    return ask_hosts<host_status>(sys, hosts, share_request{}, compact_revision);
+  });
+}
+
 expected<void> request_on_host(caf::actor_system& sys, const node_id& host,
                                const pause_request& request) {
-  const auto result = surveyed_hosts(sys, "").and_then([&](std::set<node_id> hosts) {
-    std::erase_if(hosts, [&](const node_id& other) { return other != host; });
-    return ask_hosts<change_count>(sys, hosts, request);
+  return ask_one_host<change_count>(sys, host, request, 0).and_then([&](change_count changed) {
+    return changed.count > 0 ? expected<void>{} : hosts_no_type(host);
   });
-  if (!result)
-    return tl::unexpected<error>{result.error()};
-  if (const auto failed = result->missing.find(host); failed != result->missing.end())
-    return fail(failed->second.code, "host " + in_quotes(host) + ": " + failed->second.text);
-  if (result->responses.empty() || result->responses.at(host).count == 0)
-    return fail(errc::actor_not_found,
-                in_quotes(host) + " hosts no entity type; see `gossipctl entities`");
-  return {};
+}
+
+expected<host_status> request_on_host(caf::actor_system& sys, const node_id& host,
+                                      const share_request& request) {
+  return ask_one_host<host_status>(sys, host, request, compact_revision);
 }
 
 json_response request_json(caf::actor_system& sys, const node_id& owner,

@@ -31,9 +31,12 @@ struct survey {
                                                          const report_request& request);
 [[nodiscard]] expected<survey<change_count>> survey_hosts(caf::actor_system& sys,
                                                           const resume_request& request);
-/// Also returns the error of that host.
+[[nodiscard]] expected<survey<host_status>> survey_host_status(caf::actor_system& sys);
+/// Both also return the error of that host.
 [[nodiscard]] expected<void> request_on_host(caf::actor_system& sys, const node_id& host,
                                              const pause_request& request);
+[[nodiscard]] expected<host_status> request_on_host(caf::actor_system& sys, const node_id& host,
+                                                    const share_request& request);
 
 /// Asks an entity's owner for the state. Each failure becomes the response's `problem`.
 [[nodiscard]] json_response request_json(caf::actor_system& sys, const node_id& owner,

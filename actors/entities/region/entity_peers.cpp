@@ -8,6 +8,7 @@
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
+#include "actors/entities/shares/published_share.hpp"
 #include "actors/messages/entity_messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/cluster.hpp"
@@ -34,6 +35,7 @@ entity_view current_entity_view(const cluster& node, actor_directory& directory,
                                 {},
                                 gate->local || gate->revision >= compact_revision});
   }
+  detail::apply_shares(detail::published_shares(node), view.reachable);
   return view;
 }
 

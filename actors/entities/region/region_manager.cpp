@@ -13,6 +13,7 @@
 #include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/region/entity_peers.hpp"
 #include "actors/entities/region/published_stats.hpp"
+#include "actors/entities/shares/published_share.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/config/shutdown_budget.hpp"
 #include "caf_gossip/base/time.hpp"
@@ -56,6 +57,7 @@ void region_manager::on_exit() {
 
 caf::behavior region_manager::make_behavior() {
   node_.subscribe<member_status_changed, startup, shutdown, state_received>(this);
+  (void)node_.subscribe_state(this, std::string{detail::share_key}, start_with::snapshot);
   (void)node_.watch(gate_name, this);
   (void)node_.watch(region_name(region_->name()), this);
   if (auto& projection = region_->storage().json())
@@ -68,6 +70,7 @@ caf::behavior region_manager::make_behavior() {
       [this](const startup&) { refresh(); },
       [this](const shutdown&) { refresh(); },
       [this](const state_received&) { refresh(); },
+      [this](const gossip_update&) { refresh(); },
       [this](const actor_up&) { refresh(); },
       [this](const actor_down&) { refresh(); },
       [this](caf::timespan when, caf::tick_atom) {
@@ -106,6 +109,7 @@ bool region_manager::has_module_stopped() const {
 void region_manager::refresh() {
   if (has_module_stopped())
     return;
+  (void)module_.entities().share().update(system()); // A new incarnation has no state.
   auto view = current_entity_view(node_, *module_.directory(), region_->name());
   if (is_leaving()) // Only the result of a leave depends on them.
     for (const auto& member : node_.blocks())

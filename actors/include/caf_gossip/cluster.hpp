@@ -28,6 +28,7 @@
 #include "caf_gossip/durations.hpp"
 #include "caf_gossip/entity_inspection.hpp"
 #include "caf_gossip/event_selection.hpp"
+#include "caf_gossip/host_status.hpp"
 #include "caf_gossip/inspect.hpp"
 #include "caf_gossip/membership/event.hpp"
 #include "caf_gossip/membership/readiness.hpp"
@@ -213,6 +214,20 @@ public:
   [[nodiscard]] expected<setting_values> settings() const;
   /// Errors: disabled.
   [[nodiscard]] expected<membership_metrics> metrics() const;
+
+  // -- weight and drain ---------------------------------------------------------------------------
+  // They cover all entity types of this node, never wait, and also work before `start`. A change
+  // lasts until the process exits. Errors of all: invalid_state on a client; limit_reached if this
+  // node's shared state is full.
+
+  /// Replaces `gossip.host-weight`. Errors: invalid_argument unless it is 1 to 10 000.
+  [[nodiscard]] expected<void> set_host_weight(std::uint32_t weight);
+  /// Starts to move all shards and replicas to other hosts. This node stays a member, and can still
+  /// call entities. Errors: invalid_state if no other host can take one of its types, or if a
+  /// member or client is older than 0.5.0.
+  [[nodiscard]] expected<void> drain();
+  [[nodiscard]] expected<void> undrain();
+  [[nodiscard]] expected<host_status> hosting() const;
 
   // -- looking inside entities --------------------------------------------------------------------
   // They ask the hosts and wait; actors send entity_inspection.hpp to `entity_inspector()`. Any

@@ -7,6 +7,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/clients/client_guide.hpp"
 #include "actors/clients/notes.hpp"
 #include "actors/ending.hpp"
 #include "actors/serialization/node_identity.hpp"
@@ -216,6 +217,35 @@ BOOST_AUTO_TEST_CASE(talk_to_entities_while_these_move) {
   }
   BOOST_TEST(front().owner("user", std::string{"1"}).value()
              == facade(other).owner("user", std::string{"1"}).value());
+}
+
+BOOST_AUTO_TEST_CASE(follow_a_drain_unless_an_older_client_suspends_it) {
+  for (std::size_t i = 0; i < 3; ++i)
+    BOOST_REQUIRE(facade(i).entities<std::string>("user", count_visits));
+  const auto users = front().entities<std::string>("user").value();
+  int round = 0;
+  const auto is_drained_after = [&](duration span) {
+    world.advance(span);
+    ++round;
+    for (int id = 0; id < 20; ++id)
+      BOOST_TEST(client->ask<int>(users, std::to_string(id), 1).value() == round);
+    return facade(1).hosting().value().shards == 0;
+  };
+  BOOST_TEST(!is_drained_after(1s));
+  BOOST_TEST(front().drain().error().code == errc::invalid_state);
+  BOOST_REQUIRE(facade(1).drain());
+  BOOST_TEST(is_drained_after(2s));
+  auto& older = add_client("older");
+  older.owner()
+      .directory()
+      ->wire()
+      ->peer_of(caf_node_of("a"))
+      ->write_note(to_bytes(client_question{1, 0, {}, 0}).value());
+  BOOST_TEST(!is_drained_after(2s));
+  BOOST_TEST(facade(1).hosting().value().problem.ends_with("a client older than 0.5.0"));
+  (void)older.stop();
+  BOOST_TEST(!is_drained_after(10s));
+  BOOST_TEST(is_drained_after(client_guide::older_client_memory));
 }
 
 BOOST_AUTO_TEST_CASE(get_the_answer_of_a_member_that_they_have_not_asked) {

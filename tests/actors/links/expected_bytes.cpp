@@ -367,6 +367,7 @@ BOOST_AUTO_TEST_CASE(library_messages) {
   report.busiest = {{"a", "b", 1, "c"}};
   message("monitoring", report_request{"user", 1, 2}, host_report{{report}},
           resume_request{"user", "anna"}, pause_request{true}, change_count{3});
+  message("shares", share_request{1, true}, host_status{1, true, true, false, true, 2, 3, 4, "a"});
   message("node service", spawn_at_gate{"worker", caf::make_message(1), "name"},
           spawned_at_gate{1, {"a"}}, farewell{});
 }
