@@ -26,7 +26,14 @@ bool founder_gate::may_claim(const membership_snapshot& membership, bool awaits_
   });
   const auto reachable = std::ranges::count_if(
       living, [this](const auto& entry) { return !founders_->contains(entry.member.id); });
-  if (reachable < survivors
+  // Another founder may have met the survivors first, and its vote can arrive before their records.
+  const auto hides_survivors = [&](const member_view& member) {
+    const auto cast = vote_of(member.rec);
+    return cast && cast->seats > members.size() && is_active(member.rec.status)
+           && std::ranges::none_of(
+               living, [&](const auto& entry) { return entry.member.id == member.rec.id; });
+  };
+  if ((reachable < survivors || std::ranges::any_of(members, hides_survivors))
       && now < waited_until_ + (reachable > 0 ? limit_without_all : limit_without_any))
     return false;
   founders_.reset();

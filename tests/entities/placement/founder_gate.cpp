@@ -44,6 +44,16 @@ BOOST_AUTO_TEST_CASE(waits_for_the_actors_of_the_survivors) {
   BOOST_TEST(may_claim("acd", 0s));
 }
 
+BOOST_AUTO_TEST_CASE(waits_for_a_founder_whose_vote_shows_unknown_survivors) {
+  membership = seen_roster("ab");
+  auto& cast = membership.members.back().rec.attrs[vote_attribute];
+  cast = to_string(caf_gossip::vote{.generation = 1, .seats = 3});
+  BOOST_TEST(!may_claim("a", 9s));
+  BOOST_TEST(may_claim("ab", 0s));
+  cast = to_string(caf_gossip::vote{.generation = 1, .seats = 2});
+  BOOST_TEST(may_claim("a", 0s));
+}
+
 BOOST_AUTO_TEST_CASE(gives_up_on_members_without_actors) {
   BOOST_TEST(may_claim("ab", 10s));
   BOOST_TEST(may_claim("abc", 2s));
