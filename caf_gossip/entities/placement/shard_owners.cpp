@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
+#include "caf_gossip/base/gossip/inline_mix.hpp"
 #include "caf_gossip/entities/placement/replica_choice.hpp"
 
 namespace caf_gossip::detail {
@@ -55,8 +56,8 @@ std::uint64_t hash_of_id(const member_ref& member) {
 
 } // namespace
 
-std::uint64_t shard_owners::host::score(std::size_t shard) const {
-  const auto draw = mix(hash, shard);
+inline std::uint64_t shard_owners::host::score(std::size_t shard) const {
+  const auto draw = inline_mix(hash, shard);
   return inverse_weight == 0 ? draw : ~(negative_log2(draw) * inverse_weight);
 }
 
