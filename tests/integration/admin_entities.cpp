@@ -418,6 +418,8 @@ BOOST_AUTO_TEST_CASE(move_when_an_operator_drains_or_weights_their_host) {
   BOOST_TEST(eventually([&] { return shards() > 3500; }));
   for (const auto* weight : {"0", "10001", "1.5", "99999999999"})
     BOOST_TEST(mentions(run(std::string{"weight "} + weight, 1), "1 to 10000"));
+  BOOST_TEST(http("PUT /v1/weight/host").status == 400);
+  BOOST_TEST(http("PUT /v1/drain/nobody").status == 404);
   BOOST_TEST(mentions(run("drain nobody", 1), "hosts no entity type"));
   BOOST_TEST(!mentions(run("drain --seconds 0"), "is drained"));
 }
