@@ -50,7 +50,7 @@ std::uint64_t negative_log2(std::uint64_t hash) {
          - (((log2_table[row + 1] - log2_table[row]) * between) >> 32U);
 }
 
-std::uint64_t hash_of_id(const member_ref& member) {
+std::uint64_t host_id_hash(const member_ref& member) {
   return hash_bytes(member.id.data(), member.id.size());
 }
 
@@ -70,7 +70,7 @@ shard_owners::hosts_among(const std::vector<placement_member>& members) {
   std::vector<std::pair<std::uint64_t, const placement_member*>> order;
   for (const auto& entry : members)
     if (entry.is_host)
-      order.emplace_back(hash_of_id(entry.member), &entry);
+      order.emplace_back(host_id_hash(entry.member), &entry);
   std::ranges::sort(order, [](const auto& left, const auto& right) {
     return left.first != right.first ? left.first < right.first
                                      : left.second->member < right.second->member;
@@ -205,7 +205,7 @@ void shard_owners::apply_caps() {
 }
 
 shard_set shard_owners::owned_by(const member_ref& member) const {
-  const auto index = find(hash_of_id(member), member);
+  const auto index = find(host_id_hash(member), member);
   shard_set result;
   for (std::size_t shard = 0; shard < owners_.size(); ++shard)
     if (owners_[shard] == index)
@@ -216,7 +216,7 @@ shard_set shard_owners::owned_by(const member_ref& member) const {
 std::vector<member_ref> shard_owners::replicas(shard_id shard, const member_ref& primary,
                                                std::string_view primary_zone,
                                                std::size_t count) const {
-  const auto own = find(hash_of_id(primary), primary);
+  const auto own = find(host_id_hash(primary), primary);
   std::vector<member_ref> result;
   for (const bool is_drained : {false, true}) {
     if (result.size() == count)
