@@ -2,8 +2,8 @@
 /// each other stays in order, and a connection that is cut ends.
 #pragma once
 
-#include <deque>
 #include <functional>
+#include <list>
 #include <map>
 #include <utility>
 
@@ -32,7 +32,7 @@ public:
 
 private:
   simulator& world_;
-  std::map<std::pair<host, host>, std::deque<action>> on_the_way_;
+  std::map<std::pair<host, host>, std::list<action>> on_the_way_;
   time_point last_retransmission_{};
 };
 

@@ -139,7 +139,7 @@ void entity_hosts::publish(host number, bool is_host) {
   for (const auto& [other, one] : processes_)
     later(other, up_to(25ms), [=, this](process& self) {
       self.hosts.try_emplace(simulator::id_of(number), true).first->second &= is_host;
-      follow(self);
+      follow_soon(self);
     });
 }
 
@@ -174,7 +174,42 @@ void entity_hosts::notice(process& self, const membership_event& what) {
     disputed_.insert({moved->member.id, moved->member.incarnation, {}});
   if (is_final(moved->to))
     break_connection(self.number, other);
-  later(self.number, {}, [this](process& same) { follow(same); });
+  follow_soon(self);
+}
+
+/// Reading a view takes time, and covers all changes that have arrived meanwhile.
+void entity_hosts::follow_soon(process& self) {
+  if (!std::exchange(self.is_view_due, true))
+    later(self.number, 20us * std::ssize(processes_), [this](process& same) {
+      same.is_view_due = false;
+      follow(same);
+    });
+}
+
+void entity_hosts::send_control(process& self, std::size_t type,
+                                entity_action::send_control action) {
+  const auto delay = action.delay_max;
+  send_bundles(self.number, self.outbox.add(std::to_string(type), std::move(action)));
+  if (!self.outbox.is_empty() && !std::exchange(self.is_flush_due, true))
+    later(self.number, delay, [this](process& same) {
+      same.is_flush_due = false;
+      send_bundles(same.number, same.outbox.flush());
+    });
+}
+
+void entity_hosts::send_bundles(host from,
+                                const std::vector<detail::control_outbox::outgoing>& bundles) {
+  for (const auto& due : bundles) {
+    auto encoded = detail::encode_bundle(due.bundle);
+    traffic.count(encoded.size());
+    const auto to = world_.number_of(due.to.id);
+    wires_.transmit(from, to, [this, to, bytes = std::move(encoded)] {
+      auto bundle = detail::decode_bundle(bytes).value();
+      for (auto& [type, message] : bundle.entries)
+        processes_.at(to)->cores[std::stoul(type)]->receive(bundle.from, std::move(message),
+                                                            world_.now());
+    });
+  }
 }
 
 /// A node that has founded a cluster sees the members that find it before it sees their actors.

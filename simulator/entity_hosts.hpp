@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "caf_gossip/entities/control/control_outbox.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "simulator/connections.hpp"
 #include "simulator/control_traffic.hpp"
@@ -75,6 +76,9 @@ protected:
     /// The last change of these, or the end of its last pause.
     time_point calm_since{};
     time_point armed = never;
+    detail::control_outbox outbox;
+    bool is_flush_due = false;
+    bool is_view_due = false;
     bool has_founded = false;
     std::map<node_id, time_point> met_at;
   };
@@ -97,6 +101,8 @@ protected:
   void start(host number);
   /// After each input that does not come through `wires_`.
   void settle(process& self);
+  /// Bundles and encodes the message as a node does. `type` is an index into `cores`.
+  void send_control(process& self, std::size_t type, entity_action::send_control action);
   [[nodiscard]] const membership_coordinator& membership(const process& of) const {
     return *world_.node(of.number).membership;
   }
@@ -122,6 +128,8 @@ private:
   void notice(process& self, const membership_event& what);
   bool knows_actors_of(process& self, const node_id& member);
   void follow(process& self);
+  void follow_soon(process& self);
+  void send_bundles(host from, const std::vector<detail::control_outbox::outgoing>& bundles);
   void later(host number, duration after, std::function<void(process&)> call);
 
   const std::size_t shards_;

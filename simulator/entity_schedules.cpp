@@ -232,4 +232,11 @@ void run_schedule(simulator& nodes, entity_hosts& all, entity_schedule which) {
   all.run(300ms);
 }
 
+void vary_placement(entity_config& config, random_source& random) {
+  if (random.below(2) == 0)
+    config.witnesses = config.is_write_through() ? 0 : 2;
+  if (random.below(2) == 0)
+    config.small_cluster = 2;
+}
+
 } // namespace caf_gossip::test

@@ -45,4 +45,7 @@ inline constexpr std::uint32_t schedule_hosts_min = 5;
 
 void run_schedule(simulator& nodes, entity_hosts& all, entity_schedule which);
 
+/// Lets few hosts use the rules for large clusters in some seeds.
+void vary_placement(entity_config& config, random_source& random);
+
 } // namespace caf_gossip::test

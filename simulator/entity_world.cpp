@@ -663,11 +663,7 @@ private:
   // -- the actions of the core --------------------------------------------------------------------
 
   void carry_out(part& self, type_index type, entity_action::send_control& step) {
-    traffic.count(step.message);
-    const auto to = world_.number_of(step.to.id);
-    transmit(self.number, to, [this, type, step = std::move(step)](part& other) {
-      other.cores[type]->receive(step.from, step.message, world_.now());
-    });
+    send_control(self, type, std::move(step));
   }
 
   void carry_out(part& self, const entity_action::forward& step) {
@@ -878,6 +874,7 @@ entity_config config_for(entity_schedule which, std::size_t shards, random_sourc
   }
   cfg.remember = cfg.store != store_kind::unconditional && random.below(4) == 0;
   cfg.restart_on_exception = random.below(2) == 0;
+  vary_placement(cfg, random);
   return cfg;
 }
 

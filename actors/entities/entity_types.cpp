@@ -257,6 +257,7 @@ expected<void> entity_types::finish_leave(compat::execution_unit* ctx) const {
 void entity_types::clear() {
   calls_.clear();
   stats_->stop();
+  control_.close();
   std::map<std::string, entry> released;
   std::unique_lock guard{mutex_};
   released.swap(types_);

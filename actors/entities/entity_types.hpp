@@ -12,6 +12,7 @@
 #include <caf/fwd.hpp>
 
 #include "actors/entities/calls/call_services.hpp"
+#include "actors/entities/region/control_channel.hpp"
 #include "actors/entities/shares/own_share.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
@@ -52,6 +53,7 @@ public:
   [[nodiscard]] call_services& calls() { return calls_; }
   [[nodiscard]] detail::stats_collector& stats() const { return *stats_; }
   [[nodiscard]] detail::own_share& share() { return share_; }
+  [[nodiscard]] detail::control_channel& control() { return control_; }
   /// Returns the manager of a type that this node hosts; otherwise nullptr.
   [[nodiscard]] caf::actor hosting_manager(const std::string& name) const;
   /// Spawns the inspector at the first call. Returns nullptr after `clear`.
@@ -75,6 +77,7 @@ private:
   call_services calls_;
   const std::shared_ptr<detail::stats_collector> stats_;
   detail::own_share share_;
+  detail::control_channel control_;
   mutable std::mutex mutex_;
   std::map<std::string, entry> types_;
   std::map<const entity_store*, std::weak_ptr<store_executor>> shared_executors_;

@@ -1,61 +1,26 @@
 #include "actors/entities/gate_handlers.hpp"
 
-#include <algorithm>
+#include <cstdint>
+#include <memory>
 #include <string>
 #include <utility>
-#include <variant>
 
 #include <caf/event_based_actor.hpp>
 
-#include "actors/directory/actor_directory.hpp"
-#include "actors/directory/published_actor.hpp"
+#include "actors/entities/control_receiver.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/inspection/host_reports.hpp"
-#include "actors/entities/region/entity_peers.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/entities/shares/share_commands.hpp"
 #include "actors/error.hpp"
 #include "actors/messages/entity_messages.hpp"
 #include "actors/messages/inspection_messages.hpp"
 #include "actors/type_ids.hpp"
-#include "caf_gossip/cluster.hpp"
-#include "seam/sending.hpp"
 
 namespace caf_gossip {
 
 namespace {
-
-void receive_control(caf::event_based_actor* gate, const cluster& node,
-                     const entity_services& services, const control_header& header,
-                     shard_message message) {
-  if (const auto region = services.entities().find(header.type)) {
-    // The changes that have already arrived get one acknowledgment.
-    const bool defers = std::holds_alternative<shard_change>(message) && !gate->mailbox().empty();
-    bool is_first = false;
-    region->decide([&](entity_core& core, time_point now) {
-      is_first = core.pending_actions() == 0;
-      core.receive(header.from, std::move(message), now);
-    });
-    if (!defers)
-      region->execute(gate->context());
-    else if (is_first)
-      compat::tell(caf::strong_actor_ptr{gate->ctrl()},
-                   caf::make_message(header, caf::flush_atom{}));
-    return;
-  }
-  auto& directory = *services.directory();
-  const auto view = current_entity_view(node, directory, header.type);
-  const auto gates = directory.index().find(gate_name);
-  const auto sender = std::ranges::find_if(
-      *gates, [&](const auto& listed) { return listed->member.id == header.from.id; });
-  const auto& self = view.membership->self;
-  if (auto response = shard_placement::respond_without_shards(header.from, message, view.living());
-      response && sender != gates->end())
-    send_control(**sender, header.type,
-                 {{self.id, self.incarnation, {}}, header.from, std::move(*response)},
-                 gate->context());
-}
 
 /// Lets the region manager respond to the current request of the gate.
 template <class Request>
@@ -81,11 +46,11 @@ caf::result<Response> execute_at_gate(caf::event_based_actor* gate, const Reques
 } // namespace
 
 caf::message_handler entity_handlers(caf::event_based_actor* gate) {
-  const auto receive = [=](const control_header& header, shard_message message) {
-    const auto node = cluster::of(gate->system());
-    // If the module runs now, `node` has found it too.
-    if (const auto* found = entity_services::of(gate->system()))
-      receive_control(gate, node, *found, header, std::move(message));
+  const auto receiver = std::make_shared<detail::control_receiver>(*gate);
+  const auto receive = [receiver](const control_header& header, shard_message message) {
+    detail::control_bundle bundle{header.from, {}};
+    bundle.entries.push_back({header.type, std::move(message)});
+    receiver->receive(std::move(bundle));
   };
   const auto receive_bare = [receive](const control_header& header, shard_message message) {
     add_legacy_lineages(message);
@@ -97,6 +62,8 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
   };
   using header_ref = const control_header&;
   return {
+      [=](std::uint8_t format, const std::string& bytes) { receiver->receive(format, bytes); },
+      [=](caf::tick_atom, bool is_retry) { receiver->respond_as_bystander(is_retry); },
       [=](header_ref header, extended_shard_message& x) { receive(header, std::move(x.message)); },
       [=](header_ref header, const message_recall& request) {
         if (const auto region = region_of(header))

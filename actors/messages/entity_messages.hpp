@@ -39,7 +39,7 @@ struct recall_ack {
   std::uint64_t number = 0;
 };
 
-/// A control message with its extensions. Nodes of revision 0 get the bare alternatives instead.
+/// A control message for nodes of 0.4.0. Older ones get the bare alternatives, newer ones bundles.
 struct extended_shard_message {
   shard_message message;
 };
@@ -96,7 +96,6 @@ CAF_GOSSIP_FIELDS(shard_version, epoch, changes)
 CAF_GOSSIP_FIELDS(tag_range, first, last)
 CAF_GOSSIP_FIELDS(state_lineage, own, earlier, stored, gap_epoch, is_acknowledged,
                   has_write_in_doubt)
-CAF_GOSSIP_FIELDS(shard_claim, shards, members)
 CAF_GOSSIP_FIELDS(shard_grant, shards, contents, orphans)
 CAF_GOSSIP_FIELDS(shard_snapshots, number, shards)
 CAF_GOSSIP_FIELDS(replicated_shard, shard, version)
@@ -110,7 +109,12 @@ CAF_GOSSIP_FIELDS(entity_command, erase)
 CAF_GOSSIP_FIELDS(json_request, type, id)
 CAF_GOSSIP_FIELDS(json_response, state, problem)
 
-// These leave out the extensions.
+// These leave out the extensions and the compact fields.
+
+template <class Inspector>
+compat::inspect_result<Inspector> inspect(Inspector& f, shard_claim& x) {
+  return inspect_fields(f, "shard_claim", "shards, members", x.shards, x.members);
+}
 
 template <class Inspector>
 compat::inspect_result<Inspector> inspect(Inspector& f, entity_census& x) {
@@ -156,13 +160,6 @@ template <class Inspector>
 concept binary_inspector =
     std::derived_from<Inspector, caf::serializer> || loading_inspector<Inspector>;
 
-/// Returns false if the variant has no such alternative.
-template <std::size_t... Indexes>
-bool select_alternative(shard_message& message, std::size_t index,
-                        std::index_sequence<Indexes...>) {
-  return ((index == Indexes && (message.emplace<Indexes>(), true)) || ...);
-}
-
 /// The index of the alternative, the alternative, and then its extensions.
 template <binary_inspector Inspector>
 caf::error inspect_extended(Inspector& f, shard_message& message) {
@@ -170,8 +167,7 @@ caf::error inspect_extended(Inspector& f, shard_message& message) {
   if (auto failed = compat::apply(f, index))
     return failed;
   if constexpr (loading_inspector<Inspector>)
-    if (!select_alternative(message, index,
-                            std::make_index_sequence<std::variant_size_v<shard_message>>{}))
+    if (!select_alternative(message, index))
       return caf::sec::unknown_type;
   auto failed =
       std::visit([&](auto& alternative) { return compat::apply(f, alternative); }, message);

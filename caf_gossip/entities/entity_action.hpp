@@ -53,6 +53,8 @@ struct send_control {
   member_ref from;
   member_ref to;
   shard_message message;
+  /// How long it may wait for other messages to the same member.
+  duration delay_max{};
 };
 
 struct forward {

@@ -51,6 +51,10 @@ struct entity_config {
   /// The store is a `transactional_store`.
   bool has_groups = false;
   std::size_t inbox_max = 100'000;
+  /// Simulations lower these two, so that five hosts act like many. The first is the number of
+  /// members that a host always informs; beyond the second, members batch (`placement_pace`).
+  std::size_t witnesses = 3;
+  std::size_t small_cluster = 6;
 
   [[nodiscard]] bool has_store() const { return store != store_kind::none; }
   [[nodiscard]] bool is_write_through() const { return has_store() && !save_after; }

@@ -88,7 +88,7 @@ void entity_core::set_view(const entity_view& view, time_point now) {
   if (previous.may_run != standing_.may_run)
     actions_.emplace_back(entity_action::report_side{standing_.may_run});
   if (previous.may_run != standing_.may_run || previous.living != standing_.living)
-    placement_.set_members(standing_.living, standing_.self, standing_.may_run);
+    placement_.set_members(standing_.living, standing_.self, standing_.may_run, now);
   table_.rescan(now);
   last_progress_ = now;
   router_.set_members(standing_.self, standing_.present, now);
@@ -210,6 +210,7 @@ void entity_core::notify_owners(detail::entity_notice notice, time_point now) {
 
 void entity_core::receive(const member_ref& from, const detail::entity_notice& notice,
                           time_point now) {
+  placement_.note_demand();
   table_.receive(from, notice, now);
   settle(now);
 }

@@ -1,5 +1,8 @@
 #include "caf_gossip/entities/shard_message.hpp"
 
+#include <cstddef>
+#include <utility>
+
 #include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/store_records.hpp"
@@ -39,6 +42,13 @@ void for_each_state(shard_message& message, const F& visit) {
 }
 
 } // namespace
+
+bool select_alternative(shard_message& message, std::uint64_t index) {
+  const auto select = [&]<std::size_t... Indexes>(std::index_sequence<Indexes...>) {
+    return ((index == Indexes && (message.emplace<Indexes>(), true)) || ...);
+  };
+  return select(std::make_index_sequence<std::variant_size_v<shard_message>>{});
+}
 
 void strip_plain_headers(shard_message& message) {
   for_each_state(message, [](shard_version, std::string& bytes, const state_lineage&) {

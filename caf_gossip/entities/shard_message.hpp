@@ -1,7 +1,7 @@
 /// The control messages by which members place and replicate shards.
 ///
 /// The fields that `for_each_extension` visits are unknown to nodes of 7245f65. Their defaults are
-/// the safe assumption.
+/// the safe assumption. Fields that are marked as compact travel only in a `control_bundle`.
 #pragma once
 
 #include <cstdint>
@@ -33,15 +33,21 @@ struct claimed_shard {
   bool is_unused = false;
   /// From an owner: `shard_content::history`, and then the `gap_epoch` as the changes of epoch 0.
   std::vector<shard_version> history{};
+  /// Compact, from an owner: the shard is unused, but the receiver will not learn of its first use.
+  bool is_use_unknown = false;
+  /// Compact, from an owner: the receiver may claim the shard without asking all members.
+  bool is_deputy = false;
 
   friend bool operator==(const claimed_shard&, const claimed_shard&) = default;
 };
 
-/// The sender wants to own these shards, or announces that it does. Goes to every living member.
+/// The sender wants to own these shards, or announces that it does.
 struct shard_claim {
   std::vector<claimed_shard> shards;
   /// Sorted hashes of the members that the sender knows, including itself.
   std::vector<std::uint64_t> members;
+  /// Compact: stands for `members` if that is empty.
+  std::uint64_t view_digest = 0;
 
   friend bool operator==(const shard_claim&, const shard_claim&) = default;
 };
@@ -55,6 +61,8 @@ struct granted_shard {
   bool has_orphans = false;
   /// The owner of `newest` has only announced the shard as unused.
   bool is_unused = false;
+  /// Compact: the sender is no witness of that owner.
+  bool is_use_unknown = false;
 
   friend bool operator==(const granted_shard&, const granted_shard&) = default;
 };
@@ -86,6 +94,8 @@ struct shard_change {
   /// Nothing removes the state.
   std::optional<std::string> state;
   state_lineage lineage{};
+  /// Compact: `state` is the difference from the previous state (control/state_delta.hpp).
+  bool is_delta = false;
 
   friend bool operator==(const shard_change&, const shard_change&) = default;
 };
@@ -117,6 +127,9 @@ struct shard_echo {
 
 using shard_message =
     std::variant<shard_claim, shard_grant, shard_snapshots, shard_change, replica_ack, shard_echo>;
+
+/// Makes `message` an empty message of that kind. Returns false if there is no such kind.
+[[nodiscard]] bool select_alternative(shard_message& message, std::uint64_t index);
 
 /// Calls `visit` for each extension field of a message, in a fixed order. The other fields
 /// determine how many there are.

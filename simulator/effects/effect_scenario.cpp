@@ -167,6 +167,7 @@ effect_totals run_effects(simulator& nodes, entity_schedule which, std::uint32_t
   config.running_max = random.below(4) == 0 ? 3 : config.running_max;
   config.inbox_max = random.below(4) == 0 ? 16 : config.inbox_max;
   config.restart_on_exception = random.below(2) == 0;
+  vary_placement(config, random);
   const auto policy = policy_for(which, config, random);
   const bool has_started = start_cluster(nodes, which, policy, hosts);
   effect_world all{nodes, config, policy};

@@ -186,9 +186,7 @@ void effect_world::work(region& self, const std::string& key) {
 // -- the actions of the cores ---------------------------------------------------------------------
 
 void effect_world::execute(region& self, entity_action::send_control& action) {
-  transmit(self, world_.number_of(action.to.id), [this, action](region& peer) {
-    peer.core.receive(action.from, action.message, world_.now());
-  });
+  send_control(hosts_.at(self.number), self.client, std::move(action));
 }
 
 void effect_world::execute(region& self, entity_action::forward& action) {

@@ -1,18 +1,11 @@
 #include "actors/entities/region/entity_peers.hpp"
 
 #include <set>
-#include <utility>
-#include <variant>
-
-#include <caf/message.hpp>
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/shares/published_share.hpp"
-#include "actors/messages/entity_messages.hpp"
-#include "actors/type_ids.hpp"
 #include "caf_gossip/cluster.hpp"
-#include "seam/mailbox.hpp"
 
 namespace caf_gossip {
 
@@ -37,21 +30,6 @@ entity_view current_entity_view(const cluster& node, actor_directory& directory,
   }
   detail::apply_shares(detail::published_shares(node), view.reachable);
   return view;
-}
-
-void send_control(const listed_actor& gate, const std::string& type,
-                  entity_action::send_control action, compat::execution_unit* ctx) {
-  const control_header header{type, std::move(action.from)};
-  const auto bare = [&](auto& alternative) {
-    return caf::make_message(header, std::move(alternative));
-  };
-  if (gate.revision == 0)
-    strip_plain_headers(action.message);
-  compat::enqueue(gate.handle(), nullptr, caf::make_message_id(),
-                  gate.revision == 0 ? std::visit(bare, action.message)
-                                     : caf::make_message(
-                                         header, extended_shard_message{std::move(action.message)}),
-                  ctx);
 }
 
 } // namespace caf_gossip

@@ -65,21 +65,26 @@ caf::behavior region_manager::make_behavior() {
   return {
       [this](const member_status_changed& change) {
         region_->decide([&](entity_core& core, time_point) { core.observe(change); });
-        refresh();
+        refresh_soon();
       },
       [this](const startup&) { refresh(); },
       [this](const shutdown&) { refresh(); },
-      [this](const state_received&) { refresh(); },
-      [this](const gossip_update&) { refresh(); },
-      [this](const actor_up&) { refresh(); },
-      [this](const actor_down&) { refresh(); },
+      [this](const gossip_update&) { refresh_soon(); },
+      [this](const state_received&) { refresh_soon(); },
+      [this](const actor_up&) { refresh_soon(); },
+      [this](const actor_down&) { refresh_soon(); },
       [this](caf::timespan when, caf::tick_atom) {
         compat::send_at(this, this, time_point{when}, caf::tick_atom{});
       },
       [this](caf::timespan when, caf::update_atom) {
         compat::send_at(this, this, time_point{when}, caf::update_atom{});
       },
-      [this](caf::tick_atom) { refresh(); },
+      [this](caf::tick_atom) { refresh_soon(); },
+      [this](caf::ok_atom) {
+        is_refresh_due_ = false;
+        refresh();
+      },
+      [this](caf::timespan delay, caf::flush_atom) { flush_control(delay); },
       [](const directory_call& call) { call.what(); },
       [this](caf::join_atom) {
         is_polling_admission_ = false;
@@ -104,6 +109,18 @@ caf::behavior region_manager::make_behavior() {
 
 bool region_manager::has_module_stopped() const {
   return entity_services::of(system()) == nullptr;
+}
+
+void region_manager::flush_control(caf::timespan delay) {
+  if (delay.count() > 0)
+    compat::send_after(this, this, delay, caf::timespan{}, caf::flush_atom{});
+  else if (!has_module_stopped())
+    module_.entities().control().flush(context());
+}
+
+void region_manager::refresh_soon() {
+  if (!std::exchange(is_refresh_due_, true))
+    compat::send(this, this, caf::ok_atom{});
 }
 
 void region_manager::refresh() {
@@ -153,6 +170,7 @@ bool region_manager::awaits_successor() {
 void region_manager::poll_handoff() {
   if (is_leaving() && (!region_->is_empty() || awaits_successor()))
     return compat::send_after(this, this, handoff_poll, caf::flush_atom{});
+  flush_control({});
   for (auto& promise : std::exchange(handoff_promises_, {}))
     fulfil(promise);
 }

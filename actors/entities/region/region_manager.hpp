@@ -43,6 +43,9 @@ private:
   [[nodiscard]] bool is_leaving() const { return leaving_ == node_.self().incarnation; }
   /// The module does not wait for ever for this actor to end, so a busy scheduler may run it later.
   [[nodiscard]] bool has_module_stopped() const;
+  void flush_control(caf::timespan delay);
+  /// One refresh follows all events that are in the mailbox, so a starved host skips views.
+  void refresh_soon();
   void refresh();
   caf::result<void> begin_handoff();
   [[nodiscard]] bool awaits_successor();
@@ -61,6 +64,7 @@ private:
   caf::strong_actor_ptr proxy_;
   std::optional<host_admission> admission_;
   detail::store_fitness fitness_;
+  bool is_refresh_due_ = false;
   bool is_polling_admission_ = false;
   /// Empty only after `on_exit`.
   std::optional<host_inspection> inspection_;

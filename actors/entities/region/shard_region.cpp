@@ -19,7 +19,7 @@
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
 #include "actors/entities/entity_services.hpp"
-#include "actors/entities/region/entity_peers.hpp"
+#include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/error.hpp"
 #include "actors/links/remote_proxy.hpp"
@@ -464,7 +464,9 @@ void shard_region::run(entity_action::send_control& action, const action_context
     if (const auto keys = remove_typed_states(action.message); !keys.empty())
       reports_.report_dropped_states(
           keys, "its new host runs version 0.3.0, which keeps no state without `inspect`");
-  send_control(*gate->second, name_, std::move(action), context.unit);
+  const caf::timespan delay = action.delay_max;
+  if (module_.entities().control().send(gate->second, name_, std::move(action), context.unit))
+    compat::tell(context.to.own.manager, delay, caf::flush_atom{});
 }
 
 void shard_region::run(entity_action::forward& action, const action_context& context) {

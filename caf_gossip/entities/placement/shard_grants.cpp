@@ -1,7 +1,6 @@
 // How `shard_placement` responds to the claims of other members.
 #include <algorithm>
 #include <utility>
-#include <variant>
 
 #include "caf_gossip/entities/placement/shard_placement.hpp"
 #include "caf_gossip/entities/placement/tombstones.hpp"
@@ -9,25 +8,25 @@
 namespace caf_gossip {
 
 void shard_placement::on(peer& from, shard_claim& claim) {
-  for (const auto& entry : claim.shards) {
+  for (auto& entry : claim.shards) {
     if (entry.shard >= shards_.size())
       continue;
-    from.pending_claims.insert_or_assign(entry.shard, entry);
     if (entry.won_by > 0 && phases_.owned[entry.shard]
         && entry.version > content(entry.shard).version)
       revoke(entry.shard);
+    const auto shard = entry.shard;
+    from.pending_claims.insert_or_assign(from.pending_claims.end(), shard, std::move(entry));
   }
-  from.known_members = std::move(claim.members);
-  has_claim_input_ = true;
+  from.known_members = {std::move(claim.members), claim.view_digest};
+  send_grants(from);
 }
 
 /// A member that the claimant does not know may run the shards, so the claimant must know all.
 void shard_placement::send_grants(peer& to) {
-  if (to.pending_claims.empty() || !view_.may_run
-      || !std::ranges::includes(to.known_members, view_.hashes))
+  if (to.pending_claims.empty() || !view_.may_run || !to.known_members.includes(view_.hashes))
     return;
   // If an owner crashes, its successor must know the replicas, which may have only just joined.
-  const bool may_confirm = config_.replicas == 0 || to.known_members.size() == view_.hashes.size();
+  const bool may_confirm = config_.replicas == 0 || to.known_members.equals(view_.hashes);
   const auto is_window_full = [&] { return to.granted_bytes >= window_batches * batch_bytes; };
   const bool was_window_full = is_window_full();
   shard_grant grant;
@@ -41,7 +40,7 @@ void shard_placement::send_grants(peer& to) {
     const auto& [shard, claim] = item;
     const bool is_from_owner = claim.won_by > 0;
     const auto newest = shards_[shard].newest;
-    const bool is_unused = shards_[shard].is_newest_unused;
+    const auto use = shards_[shard].announced_use;
     if (phases_.unfencing[shard]
         || (is_from_owner ? !may_confirm || !confirm_owner(to, claim)
                           : !release_to(to, shard) || is_window_full()))
@@ -49,8 +48,13 @@ void shard_placement::send_grants(peer& to) {
     // A large shard travels alone, because its message may be refused.
     if (!is_from_owner && byte_size(content(shard).states) >= batch_bytes)
       flush();
-    grant.shards.push_back({shard, claim.claim, newest, orphans_.contains(shard), is_unused});
+    grant.shards.push_back({shard, claim.claim, newest, orphans_.contains(shard),
+                            use == shard_use::unused, use == shard_use::unknown});
     phases_.unfenced.reset(shard);
+    if (config_.is_write_through() && (!is_from_owner || claim.is_deputy))
+      to.may_own.insert(shard);
+    else if (claim.version.epoch >= newest.epoch)
+      to.may_own.erase(shard);
     if (!is_from_owner) {
       ++shards_[shard].open_grants;
       bytes += add_content(to, claim, grant);
@@ -82,7 +86,7 @@ bool shard_placement::release_to(const peer& claimant, shard_id shard) {
 bool shard_placement::is_owned_by_peer(shard_id shard) const {
   const auto epoch = shards_[shard].newest.epoch;
   return epoch > 0 && std::ranges::any_of(peers_, [&](const auto& item) {
-           return member_hash(item.second.member) % epoch_step == epoch % epoch_step;
+           return item.second.hash % epoch_step == epoch % epoch_step;
          });
 }
 
@@ -115,7 +119,11 @@ bool shard_placement::confirm_owner(const peer& sender, const claimed_shard& cla
     return true; // The grant tells the sender of the later owner.
   if (claim.version.epoch > shards_[shard].newest.epoch)
     shards_[shard].open_grants = 0;
-  note_version(shard, claim.version, claim.is_unused);
+  note_version(shard, claim.version);
+  if (auto& use = shards_[shard].announced_use; use != shard_use::used)
+    use = use_in(claim);
+  if (!claim.is_deputy)
+    lose_deputy_role(shard);
   if (phases_.owned[shard])
     revoke(shard);
   if (phases_.draining[shard])
@@ -128,26 +136,11 @@ bool shard_placement::confirm_owner(const peer& sender, const claimed_shard& cla
       !claim.is_replica && epoch > 0 && epoch <= claim.version.epoch) {
     supersede(shard, claim.version.epoch, detail::shard_ancestry{claim});
     drop_content(shard);
-    phases_.claimed.reset(shard); // A new claim tells the others that this member has nothing.
+    withdraw_claim(shard); // A new claim tells the others that this member has nothing.
   }
   shards_[shard].replicated_since = claim.version;
+  phases_.deputized[shard] = claim.is_deputy;
   return true;
-}
-
-std::optional<shard_message>
-shard_placement::respond_without_shards(const member_ref& from, const shard_message& message,
-                                        const std::vector<placement_member>& members) {
-  if (std::ranges::find(members, from, &placement_member::member) == members.end())
-    return std::nullopt;
-  if (const auto* echo = std::get_if<shard_echo>(&message); echo != nullptr && !echo->is_response)
-    return shard_echo{echo->number, true};
-  const auto* claim = std::get_if<shard_claim>(&message);
-  if (claim == nullptr || !std::ranges::includes(claim->members, sorted_hashes(members)))
-    return std::nullopt;
-  shard_grant grant;
-  for (const auto& entry : claim->shards)
-    grant.shards.push_back({entry.shard, entry.claim, {}, false});
-  return grant;
 }
 
 } // namespace caf_gossip

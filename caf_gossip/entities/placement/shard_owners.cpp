@@ -204,6 +204,15 @@ void shard_owners::apply_caps() {
   });
 }
 
+const member_ref* shard_owners::runner_up(shard_id shard) const {
+  std::vector<host_index> others;
+  others.reserve(hosts_.size());
+  for (host_index index = 0; index < hosts_.size(); ++index)
+    if (index != owners_[shard] && hosts_[index].share.weight > 0)
+      others.push_back(index);
+  return others.empty() ? nullptr : &hosts_[choose(shard, others, {}).index].member;
+}
+
 shard_set shard_owners::owned_by(const member_ref& member) const {
   const auto index = find(host_id_hash(member), member);
   shard_set result;

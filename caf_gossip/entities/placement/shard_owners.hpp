@@ -39,6 +39,8 @@ public:
   [[nodiscard]] const member_ref* owner(shard_id shard) const {
     return hosts_.empty() ? nullptr : &hosts_[owners_[shard]].member;
   }
+  /// Returns the host that would own the shard without its owner, caps aside; nullptr if none.
+  [[nodiscard]] const member_ref* runner_up(shard_id shard) const;
   [[nodiscard]] shard_set owned_by(const member_ref& member) const;
   /// Returns up to `count` hosts other than `primary`; drained hosts only for lack of others.
   [[nodiscard]] std::vector<member_ref> replicas(shard_id shard, const member_ref& primary,

@@ -3,7 +3,8 @@
 /// All members compute the same owner from the same membership view. Views differ for moments, so a
 /// new owner starts only when every living member that it or they know has granted its claim. An
 /// owner hands a shard over only when its own view names the claimant. So two members with a living
-/// member in common never run the same shard. Rules: docs/protocol/entities.md.
+/// member in common never run the same shard. With write-through, the owner's one *deputy* asks
+/// only the members that could run the shard without asking it. Rules: docs/protocol/entities.md.
 ///
 /// A shard goes through these phases on its owner:
 ///
@@ -14,6 +15,8 @@
 /// Invariants (see `holds_invariants`):
 /// * A shard is at most one of claimed and owned, and at most one of running and draining.
 /// * Running, unreplicated, unconfirmed and announcing shards are owned.
+/// * Only claimed and owned shards await grants, and `missing_grants` counts the peers that owe
+/// one.
 /// * A draining shard that is not owned is *revoked*: another member may already run it.
 /// * The last owner keeps its states until a successor is confirmed to have started from them.
 #pragma once
@@ -22,6 +25,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -33,8 +37,11 @@
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
+#include "caf_gossip/entities/placement/member_hashes.hpp"
 #include "caf_gossip/entities/placement/placement_member.hpp"
+#include "caf_gossip/entities/placement/placement_pace.hpp"
 #include "caf_gossip/entities/placement/shard_ancestry.hpp"
+#include "caf_gossip/entities/placement/shard_list.hpp"
 #include "caf_gossip/entities/placement/shard_owners.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entities/shard_message.hpp"
@@ -45,7 +52,8 @@ namespace caf_gossip {
 class shard_placement {
 public:
   /// Shards that a rebalance migrates to one member at a time, so that most entities keep running.
-  /// The shards of a host that leaves or is gone are all claimed at once.
+  /// The last wave takes up to twice as many. The shards of a host that leaves or is gone are all
+  /// claimed at once.
   static constexpr std::size_t migrating_max = 128;
   /// In one `replica_ack`.
   static constexpr std::size_t acknowledged_changes_max = 256;
@@ -57,32 +65,30 @@ public:
   static constexpr std::size_t early_max = 64;
   /// The length of `shard_content::history`.
   static constexpr std::size_t history_max = 4;
-  /// The first activation in a shard waits at most this long until all members know of the use.
+  /// The first activation in a shard waits at most this long until the witnesses know of the use.
+  /// After half of this time, all members are told.
   static constexpr std::chrono::milliseconds announce_limit{250};
-  /// An owner announces its shards together. A shard waits at most this long for the others' grants
-  /// and replicas.
+  /// An owner announces its shards together. A shard with a request waits at most this long for the
+  /// others' replicas.
   static constexpr std::chrono::milliseconds batch_delay_max{10};
 
   /// `config` and `actions` must outlive this object. `runs_one_side`: at most one side of a
   /// partition runs, so the owners of a shard form one chain.
   shard_placement(const entity_config& config, entity_actions& actions, bool runs_one_side = false);
 
-  /// Responds for a member that does not know this entity type. `members` is that member's view.
-  [[nodiscard]] static std::optional<shard_message>
-  respond_without_shards(const member_ref& from, const shard_message& message,
-                         const std::vector<placement_member>& members);
-
   // -- inputs; call `proceed` after them ----------------------------------------------------------
 
   /// `members` are all living members, and include `self` once this node has joined. `may_run` is
   /// false on a side of a partition that has to stop.
   void set_members(const std::vector<placement_member>& members,
-                   const std::optional<member_ref>& self, bool may_run);
+                   const std::optional<member_ref>& self, bool may_run, time_point now);
   void receive(const member_ref& from, shard_message message);
   /// A message or response waits for this shard, so it goes before other shards.
   void prioritize(shard_id shard);
-  /// Tells all members that a crash of this member can lose changes of a running shard from now on.
-  /// Returns false until they know.
+  /// Entities are in use, so claims no longer wait for a growing cluster to settle.
+  void note_demand() { is_dirty_ |= !std::exchange(has_demand_, true); }
+  /// Tells the witnesses that a crash of this member can lose changes of a running shard from now
+  /// on. Returns false until they know.
   bool announce_use(shard_id shard, time_point now);
   /// Sets and replicates a state of a running or draining shard.
   void set_state(shard_id shard, const std::string& key, std::string bytes, state_lineage lineage);
@@ -162,17 +168,26 @@ private:
     obsolete,
   };
 
+  /// Has an owner activated an entity in a shard? Of two reports, the greater one holds.
+  enum class shard_use : std::uint8_t { unknown, unused, used };
+
   struct shard_entry {
     shard_content content;
     role held_as = role::none;
     /// The number of the pending claim, and of the claim that made this member the owner.
     std::uint32_t claim = 0;
     std::uint32_t won_by = 0;
+    std::uint32_t missing_grants = 0;
     /// Claims that this member has granted since it last learned of an owner.
     std::uint32_t open_grants = 0;
-    /// The newest version that any member has reported, and whether its owner never used the shard.
+    /// The newest version that any member has reported.
     shard_version newest;
-    bool is_newest_unused = false;
+    /// What the owner of that version has said, and what the grants of the pending claim say. That
+    /// owner corrects only its own words, so only these are passed on.
+    shard_use announced_use = shard_use::unknown;
+    shard_use granted_use = shard_use::unknown;
+    /// Of an owned shard: the hash of the only member that may act as its deputy; 0 = none.
+    std::uint64_t deputy = 0;
     /// The first version that only the present replicas have.
     shard_version replicated_since;
     /// The changes of the own epoch that all replicas had. No later change was acknowledged.
@@ -190,33 +205,44 @@ private:
 
   struct peer {
     member_ref member;
+    std::uint64_t hash = 0;
+    bool is_host = false;
     bool is_legacy = false;
-    /// The own claims that were sent to it, and that it has granted.
-    shard_set asked;
-    shard_set granted;
+    bool is_compact = false;
+    /// It learns of the first use of each own shard, and gets the claims of a deputy.
+    bool is_witness = false;
+    /// It has sent a message, so its own claims go to this member too.
+    bool knows_self = false;
+    /// The own claims and announcements that it has not granted, and those of them to send.
+    detail::shard_list ungranted;
+    detail::shard_list unasked;
+    /// With write-through: it has this member's grant, or has made this member its deputy.
+    detail::shard_list may_own;
     /// Its replicas that lack changes, and those of them that need a snapshot.
-    shard_set lagging;
-    shard_set needs_snapshot;
+    detail::shard_list lagging;
+    detail::shard_list needs_snapshot;
     /// The numbers of the snapshot batches in transit, and the bytes granted since the last echo.
-    std::deque<std::uint32_t> snapshots_in_transit;
+    std::vector<std::uint32_t> snapshots_in_transit;
     std::size_t granted_bytes = 0;
     /// The pending echo (0 = none), and the claims and replicas without progress since then.
     std::uint32_t echo = 0;
-    /// When that echo is repeated. The interval doubles, so that a slow member can catch up.
+    detail::shard_list unanswered;
+    detail::shard_list stalled;
+    /// The earliest next echo. The interval doubles, so that a slow member can catch up.
     time_point echo_due{};
     duration echo_interval{};
-    shard_set unanswered;
-    shard_set stalled;
+    /// The digest of the own view has not been enough, so its view may be a subset.
+    bool needs_member_list = false;
     /// Its claims that are not granted yet, and the members that it knows.
     std::map<shard_id, claimed_shard> pending_claims;
-    std::vector<std::uint64_t> known_members;
+    detail::member_hashes known_members;
   };
 
   struct view {
     std::optional<member_ref> self;
     bool may_run = false;
-    /// Of all members, sorted.
-    std::vector<std::uint64_t> hashes;
+    detail::member_hashes hashes;
+    bool are_all_compact = false;
     std::string own_zone{};
   };
 
@@ -233,6 +259,14 @@ private:
     shard_set draining;
     /// Shards whose current claim or announcement has gone to no member yet.
     shard_set unsent;
+    /// Shards with `missing_grants`.
+    shard_set awaiting;
+    /// Shards whose owner has made this member its deputy.
+    shard_set deputized;
+    /// Claimed or owned shards whose claim has skipped members.
+    shard_set as_deputy;
+    /// Owned shards that may need another deputy.
+    shard_set deputy_due;
     /// Owned shards that were announced as used, and those whose announcement is not confirmed.
     shard_set used;
     shard_set announcing;
@@ -242,33 +276,62 @@ private:
   };
 
   [[nodiscard]] bool holds_invariants() const;
+  /// Returns whether a peer is gone.
+  bool update_peers(const std::vector<placement_member>& members, bool has_other_members);
   void forget_unused_shards();
   [[nodiscard]] peer* find_peer(const member_ref& member);
   void send(const peer& to, shard_message message);
-
-  // shard_placement.cpp: own claims
-  void claim_more();
-  void withdraw_claim(shard_id shard);
-  void renew_claim(shard_id shard);
-  [[nodiscard]] shard_set awaiting_grants() const;
-  [[nodiscard]] shard_set ungranted_by(const peer& other) const;
-  /// Returns the shards whose announcement waits for the rest of its batch.
-  [[nodiscard]] shard_set hold_announcements(time_point now);
-  void send_to_peers(time_point now);
-  void send_claims(peer& to, const shard_set& shards);
-  [[nodiscard]] shard_set granted_by_all(shard_set shards) const;
-  void note_version(shard_id shard, shard_version version, bool is_unused);
-  [[nodiscard]] std::uint64_t next_epoch(const shard_entry& entry) const;
-  void take_ownership(const shard_set& shards);
-  void start_running(shard_id shard);
-  void finish_announcement(shard_id shard);
   void drain(shard_id shard);
   void revoke(shard_id shard);
   void disown(shard_id shard);
   void drop_content(shard_id shard);
-  void send_echo(peer& to);
+
+  // shard_claims.cpp: own claims and announcements
+  /// While the cluster grows and no entity needs this member, it starts no round of messages.
+  [[nodiscard]] bool is_dormant() const;
+  void claim_more();
+  void withdraw_claim(shard_id shard);
+  /// Starts a round with a new number, for the selected peers and those that still owe a grant.
+  void renew_claim(shard_id shard, const std::function<bool(const peer&)>& selects);
+  void renew_claim(shard_id shard);
+  void await_grant(peer& from, shard_id shard);
+  void stop_awaiting(peer& from, shard_id shard);
+  void cancel_round(shard_id shard);
+  /// Returns the shards whose announcement waits for the rest of its batch.
+  [[nodiscard]] shard_set hold_announcements(time_point now);
+  void send_to_peers(time_point now);
+  void send_claims(peer& to, const shard_set& shards);
   void on(peer& from, shard_grant& grant);
+  void note_version(shard_id shard, shard_version version);
+  [[nodiscard]] std::uint64_t next_epoch(const shard_entry& entry) const;
+  void take_ownership(const shard_set& shards);
+  void start_running(shard_id shard);
+
+  // shard_retransmission.cpp
+  void send_echoes(time_point now);
+  void send_echo(peer& to);
   void on(peer& from, const shard_echo& echo);
+  [[nodiscard]] detail::shard_list sent_and_ungranted(const peer& other) const;
+
+  // shard_witnesses.cpp: the members that learn of a first use
+  void choose_witnesses();
+  void expire_announcements(time_point now);
+  void finish_announcement(shard_id shard);
+  [[nodiscard]] static shard_use use_in(const auto& entry) {
+    return entry.is_use_unknown ? shard_use::unknown
+           : entry.is_unused    ? shard_use::unused
+                                : shard_use::used;
+  }
+
+  // shard_deputies.cpp: claims that skip most members
+  [[nodiscard]] bool uses_deputies() const;
+  void appoint_deputies();
+  void claim_as_deputy(shard_id shard);
+  /// Starts the claim or the announcement of a deputy.
+  void renew_as_deputy(shard_id shard);
+  void lose_deputy_role(shard_id shard);
+  /// After a change of the view.
+  void review_deputies();
 
   // shard_orphans.cpp: older copies
   /// Keeps the changes that the owner of `epoch` may lack as orphans.
@@ -296,6 +359,9 @@ private:
   void update_replication(shard_id shard);
   void send_snapshots(peer& to);
   void replicate(shard_change change);
+  [[nodiscard]] std::optional<shard_change> as_delta(const shard_change& change);
+  /// Returns false if the delta does not fit the own state.
+  [[nodiscard]] bool expand_delta(shard_change& change);
   void apply_change(shard_change change);
   [[nodiscard]] replicated_shard version_held(shard_id shard) const;
   void on(peer& from, shard_snapshots& snapshots);
@@ -306,15 +372,14 @@ private:
 
   /// The low bits of an epoch are those of `member_hash` of its owner.
   static constexpr std::uint64_t epoch_step = std::uint64_t{1} << 24U;
-  [[nodiscard]] static std::uint64_t member_hash(const member_ref& member);
-  [[nodiscard]] static std::vector<std::uint64_t>
-  sorted_hashes(const std::vector<placement_member>& members);
 
   const entity_config& config_;
   entity_actions& actions_;
   const bool runs_one_side_;
   view view_;
   detail::shard_owners owners_;
+  detail::placement_pace pace_;
+  bool has_demand_ = false;
   bool has_had_peers_ = false;
   std::uint64_t tombstones_dropped_ = 0;
   phases phases_;
@@ -324,18 +389,26 @@ private:
   shard_set forked_;
   std::map<node_id, peer> peers_;
   std::deque<std::pair<member_ref, shard_message>> early_;
-  /// When each announcement stops waiting, in order.
-  std::deque<std::pair<time_point, shard_id>> announcements_;
+  struct use_announcement {
+    time_point deadline;
+    shard_id shard = 0;
+    bool is_to_all = false;
+  };
+  /// Ordered by deadline.
+  std::deque<use_announcement> announcements_;
   std::vector<shard_id> unfence_requests_;
   /// What `proceed` returns next.
   std::vector<shard_id> advanced_;
   /// Any peer may need claims or snapshots. That is the slowest path of `proceed`.
   bool is_dirty_ = false;
-  /// A claim or grant has arrived.
-  bool has_claim_input_ = false;
+  /// A grant has arrived since the last round of echoes, and the rounds that were skipped for that.
+  bool has_progress_ = false;
+  int skipped_echo_rounds_ = 0;
   /// A message was sent that needs a response.
   bool expects_response_ = false;
-  /// Of claims, snapshots and echoes.
+  /// Shards share it, so that it compresses. It rises when a shard needs a second round.
+  std::uint32_t claim_number_ = 1;
+  /// Of snapshots and echoes.
   std::uint32_t last_number_ = 0;
   time_point next_echo_ = never;
   /// When the held announcements leave.

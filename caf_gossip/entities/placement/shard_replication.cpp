@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "caf_gossip/entities/control/state_delta.hpp"
 #include "caf_gossip/entities/placement/shard_placement.hpp"
 #include "caf_gossip/entities/placement/tombstones.hpp"
 
@@ -32,6 +33,9 @@ shard_placement::replica* shard_placement::replica_at(const peer& holder, shard_
 
 /// A partitioned owner could choose replicas that no other member reaches. So all have to confirm.
 void shard_placement::renew_replicas(shard_id shard) {
+  if (pace_.is_settling() && phases_.owned[shard]
+      && shards_[shard].replicas.size() == config_.replicas)
+    return;
   const auto wanted = phases_.owned[shard] && view_.self
                           ? owners_.replicas(shard, *view_.self, view_.own_zone, config_.replicas)
                           : std::vector<member_ref>{};
@@ -40,13 +44,15 @@ void shard_placement::renew_replicas(shard_id shard) {
     return;
   for (const auto& former : std::exchange(entry.replicas, {}))
     if (auto* other = find_peer(former.member))
-      other->lagging[shard] = other->needs_snapshot[shard] = other->stalled[shard] = false;
+      for (auto* shards : {&other->lagging, &other->needs_snapshot, &other->stalled})
+        shards->erase(shard);
   if (!phases_.owned[shard])
     return;
   for (const auto& member : wanted) {
     entry.replicas.push_back({member, 0});
     auto& other = peers_.at(member.id);
-    other.lagging[shard] = other.needs_snapshot[shard] = true;
+    other.lagging.insert(shard);
+    other.needs_snapshot.insert(shard);
   }
   ++entry.content.version.changes;
   entry.replicated_since = entry.content.version;
@@ -67,8 +73,8 @@ void shard_placement::update_replication(shard_id shard) {
 }
 
 void shard_placement::send_snapshots(peer& to) {
-  expects_response_ |= to.lagging.any();
-  if (to.needs_snapshot.none())
+  expects_response_ |= !to.lagging.empty();
+  if (to.needs_snapshot.empty())
     return;
   shard_snapshots batch;
   std::size_t bytes = 0;
@@ -86,14 +92,17 @@ void shard_placement::send_snapshots(peer& to) {
     if (size >= batch_bytes) // A large shard travels alone, because its message may be refused.
       flush();
     batch.shards.push_back(content(shard));
-    to.needs_snapshot[shard] = to.stalled[shard] = false;
+    to.needs_snapshot.erase(shard);
+    to.stalled.erase(shard);
     bytes += size;
     if (bytes >= batch_bytes)
       flush();
   };
-  for_each_shard(to.needs_snapshot & phases_.prioritized,
-                 [&](shard_id shard) { add(shard, 2 * window_batches); });
-  for_each_shard(to.needs_snapshot, [&](shard_id shard) { add(shard, window_batches); });
+  auto needed = to.needs_snapshot;
+  for (const auto shard : needed.extract(phases_.prioritized))
+    add(shard, 2 * window_batches);
+  for (const auto shard : needed)
+    add(shard, window_batches);
   flush();
 }
 
@@ -115,17 +124,28 @@ void shard_placement::probe_replicas(shard_id shard) {
   erase_state(shard, absent_key);
 }
 
+std::optional<shard_change> shard_placement::as_delta(const shard_change& change) {
+  const auto* base = change.state ? find_state(change.shard, change.key) : nullptr;
+  auto delta =
+      base != nullptr ? detail::make_state_delta(base->bytes, *change.state) : std::nullopt;
+  if (!delta)
+    return std::nullopt;
+  return shard_change{change.shard,     change.version, change.key,
+                      std::move(delta), change.lineage, true};
+}
+
 void shard_placement::replicate(shard_change change) {
   const auto shard = change.shard;
   assert(is_running(shard) || is_draining(shard));
   auto& entry = shards_[shard];
   change.version = {entry.content.version.epoch, entry.content.version.changes + 1};
+  const auto delta = entry.replicas.empty() ? std::nullopt : as_delta(change);
   for (const auto& copy : entry.replicas) {
     auto& to = peers_.at(copy.member.id);
-    to.lagging.set(shard);
+    to.lagging.insert(shard);
     expects_response_ = true;
-    if (!to.needs_snapshot[shard])
-      send(to, change);
+    if (!to.needs_snapshot.contains(shard))
+      send(to, delta && to.is_compact ? *delta : change);
   }
   apply_change(std::move(change));
   update_replication(shard);
@@ -147,8 +167,9 @@ void shard_placement::on(peer& from, const replica_ack& ack) {
     } else if (version >= shards_[shard].replicated_since && version.changes >= copy->next) {
       is_dirty_ |= copy->next == 0; // The announcement may be due now.
       copy->next = version.changes + 1;
-      from.lagging[shard] = version < own;
-      from.stalled.reset(shard);
+      if (version >= own)
+        from.lagging.erase(shard);
+      from.stalled.erase(shard);
       update_replication(shard);
       advanced_.push_back(shard);
     }
@@ -188,13 +209,22 @@ void shard_placement::on(peer& from, shard_snapshots& snapshots) {
   send(from, std::move(ack));
 }
 
+bool shard_placement::expand_delta(shard_change& change) {
+  const auto* base = change.state ? find_state(change.shard, change.key) : nullptr;
+  change.state =
+      base != nullptr ? detail::apply_state_delta(base->bytes, *change.state) : std::nullopt;
+  return change.state.has_value();
+}
+
+/// A change that cannot be applied counts as lost, so the owner sends a snapshot.
 void shard_placement::on(peer& from, shard_change& change) {
   const auto shard = change.shard;
   if (shard >= shards_.size())
     return;
   const auto& copy = shards_[shard].content;
   if (!phases_.owned[shard] && !phases_.draining[shard]
-      && change.version == shard_version{copy.version.epoch, copy.version.changes + 1})
+      && change.version == shard_version{copy.version.epoch, copy.version.changes + 1}
+      && (!change.is_delta || expand_delta(change)))
     apply_change(std::move(change));
   acknowledge_change(from, shard);
 }

@@ -9,7 +9,6 @@
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/typed_state.hpp"
-#include "simulator/control_traffic.hpp"
 
 namespace caf_gossip::test {
 
@@ -42,7 +41,6 @@ BOOST_AUTO_TEST_CASE(extensions_travel_only_in_the_extended_message) {
   for (const auto& message : messages) {
     auto bytes = to_bytes(extended_shard_message{message}).value();
     BOOST_TEST((from_bytes<extended_shard_message>(bytes).value().message == message));
-    BOOST_TEST(serialized_size(message) == bytes.size());
     bytes.front() = 6;
     BOOST_TEST(!from_bytes<extended_shard_message>(bytes).has_value());
   }

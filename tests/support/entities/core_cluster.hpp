@@ -16,6 +16,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/entities/control/control_bundle.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/turn/entity_turn.hpp"
@@ -86,7 +87,7 @@ struct core_cluster : row_database {
           view.blocked.push_back(member_named(member));
         else
           view.reachable.push_back({member_named(member), hosts.find(member) != std::string::npos,
-                                    legacy.contains(member)});
+                                    legacy.contains(member), "", is_compact(member)});
       }
       view.wall_offset = wall_offset;
       core(name).set_view(view, now);
@@ -173,7 +174,11 @@ struct core_cluster : row_database {
   std::shared_ptr<detail::host_wakeups> shared_wakeups;
   /// Their control messages have no extensions.
   std::set<char> legacy;
+  /// They run 0.4.0, which has no control bundles.
+  std::set<char> unbundled;
   std::function<bool(const shard_message&)> is_lost;
+  /// Sees each control message first, and may change it. Returns whether it arrives.
+  std::function<bool(char from, char to, shard_message&)> intercept;
   /// Activations ignore passivations in a slower mode.
   passivation_mode slowest_passivation = passivation_mode::if_idle;
   bool ignores_passivation = false;
@@ -229,8 +234,18 @@ struct core_cluster : row_database {
 private:
   write_tag rows_written_ = 0;
 
+  [[nodiscard]] bool is_compact(char name) const {
+    return !legacy.contains(name) && !unbundled.contains(name);
+  }
+
   void execute(char at, entity_action::send_control& action) {
     const char to = action.to.id[0];
+    if (intercept && !intercept(at, to, action.message))
+      return;
+    if (is_compact(at) && is_compact(to)) {
+      const auto bytes = detail::encode_bundle({action.from, {{cfg.type, action.message}}});
+      action.message = detail::decode_bundle(bytes).value().entries.at(0).message;
+    }
     if (legacy.contains(at) || legacy.contains(to)) {
       for_each_extension(action.message, [](auto& field) { field = {}; });
       add_legacy_lineages(action.message);
