@@ -49,9 +49,14 @@ entity_core::entity_core(entity_config config, partition_policy in_partition, st
 
 // -- members --------------------------------------------------------------------------------------
 
-void entity_core::set_view(const entity_view& view, time_point now) {
-  table_.set_clock(view.wall_offset, now);
+bool entity_core::keep_view(duration wall_offset, time_point now) {
+  table_.set_clock(wall_offset, now);
   table_.crash_evidence().set_time(now);
+  return now < next_poll_;
+}
+
+void entity_core::set_view(const entity_view& view, time_point now) {
+  (void)keep_view(view.wall_offset, now);
   const auto& membership = *view.membership;
   const member_ref self{membership.self.id, membership.self.incarnation, {}};
   standing next{std::nullopt, view.living(), {}, standing_.may_run};
@@ -77,7 +82,9 @@ void entity_core::set_view(const entity_view& view, time_point now) {
   has_run_ = next.may_run && (has_run_ || placement_.runs_any());
   next_poll_ = never;
   if (membership.mode == node_mode::member && !next.self)
-    next_poll_ = now + join_poll;
+    next_poll_ =
+        now + join_poll
+        + detail::placement_pace{config_.small_cluster}.view_delay(membership.members.size());
   else if (next.self && partition_rule_.policy() != partition_policy::everybody)
     next_poll_ = now + isolation_poll;
   if (next == standing_)

@@ -66,6 +66,8 @@ public:
 
   /// Call it when the view has changed, and before each `tick`.
   void set_view(const entity_view& view, time_point now);
+  /// Replaces `set_view` while the view is unchanged. Returns false if `set_view` is due anyway.
+  [[nodiscard]] bool keep_view(duration wall_offset, time_point now);
   void observe(const member_status_changed& change) {
     partition_rule_.observe(change);
     table_.crash_evidence().observe(change);

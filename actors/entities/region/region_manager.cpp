@@ -18,6 +18,7 @@
 #include "caf_gossip/base/config/shutdown_budget.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/entities/placement/placement_pace.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"
 #include "caf_gossip/state/event.hpp"
 #include "seam/sending.hpp"
@@ -30,6 +31,8 @@ constexpr std::chrono::milliseconds handoff_poll{5};
 /// A host's profile may arrive after its region, and no event announces it.
 constexpr std::chrono::milliseconds admission_poll{20};
 constexpr std::chrono::milliseconds stats_poll{500};
+/// The age at which a timer reads the view again, for the changes that no event announces.
+constexpr int view_delays_max = 40;
 
 } // namespace
 
@@ -65,13 +68,14 @@ caf::behavior region_manager::make_behavior() {
   return {
       [this](const member_status_changed& change) {
         region_->decide([&](entity_core& core, time_point) { core.observe(change); });
-        refresh_soon();
+        refresh_after(change.to <= member_status::up && !change.has_crashed ? view_delay()
+                                                                            : duration{});
       },
       [this](const startup&) { refresh(); },
       [this](const shutdown&) { refresh(); },
       [this](const gossip_update&) { refresh_soon(); },
       [this](const state_received&) { refresh_soon(); },
-      [this](const actor_up&) { refresh_soon(); },
+      [this](const actor_up&) { refresh_after(view_delay()); },
       [this](const actor_down&) { refresh_soon(); },
       [this](caf::timespan when, caf::tick_atom) {
         compat::send_at(this, this, time_point{when}, caf::tick_atom{});
@@ -80,6 +84,10 @@ caf::behavior region_manager::make_behavior() {
         compat::send_at(this, this, time_point{when}, caf::update_atom{});
       },
       [this](caf::tick_atom) { refresh_soon(); },
+      [this](caf::timespan deadline, caf::put_atom) {
+        compat::send_at(this, this, time_point{deadline}, caf::put_atom{});
+      },
+      [this](caf::put_atom) { on_deadline(); },
       [this](caf::ok_atom) {
         is_refresh_due_ = false;
         refresh();
@@ -87,8 +95,8 @@ caf::behavior region_manager::make_behavior() {
       [this](caf::timespan delay, caf::flush_atom) { flush_control(delay); },
       [](const directory_call& call) { call.what(); },
       [this](caf::join_atom) {
-        is_polling_admission_ = false;
-        refresh();
+        is_refresh_scheduled_ = false;
+        refresh_soon();
       },
       [this](const hand_over&) { return begin_handoff(); },
       [this](caf::flush_atom) { poll_handoff(); },
@@ -123,9 +131,31 @@ void region_manager::refresh_soon() {
     compat::send(this, this, caf::ok_atom{});
 }
 
+duration region_manager::view_delay() const {
+  return detail::placement_pace{region_->config().small_cluster}.view_delay(
+      node_.snapshot()->members.size());
+}
+
+void region_manager::refresh_after(duration delay) {
+  if (delay == duration{})
+    refresh_soon();
+  else if (!std::exchange(is_refresh_scheduled_, true))
+    compat::send_after(this, this, delay, caf::join_atom{});
+}
+
+void region_manager::on_deadline() {
+  if (has_module_stopped())
+    return;
+  const bool is_view_current = !is_refresh_due_ && !is_refresh_scheduled_ && !is_leaving()
+                               && clock().now() < refreshed_at_ + view_delays_max * view_delay();
+  if (!is_view_current || !region_->tick(context()))
+    refresh_soon();
+}
+
 void region_manager::refresh() {
   if (has_module_stopped())
     return;
+  refreshed_at_ = clock().now();
   (void)module_.entities().share().update(system()); // A new incarnation has no state.
   auto view = current_entity_view(node_, *module_.directory(), region_->name());
   if (is_leaving()) // Only the result of a leave depends on them.
@@ -139,9 +169,8 @@ void region_manager::refresh() {
   if (admission_) {
     publish_report_format(node_);
     const auto previous_problem = admission_->problem();
-    if (!admission_->update(view, proxy_, is_leaving(), *this)
-        && !std::exchange(is_polling_admission_, true))
-      compat::send_after(this, this, admission_poll, caf::join_atom{});
+    if (!admission_->update(view, proxy_, is_leaving(), *this))
+      refresh_after(admission_poll + view_delay());
     if (const auto& problem = admission_->problem();
         !problem.empty() && problem != previous_problem)
       region_->reports().warn(problem);

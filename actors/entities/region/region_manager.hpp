@@ -46,7 +46,12 @@ private:
   void flush_control(caf::timespan delay);
   /// One refresh follows all events that are in the mailbox, so a starved host skips views.
   void refresh_soon();
+  [[nodiscard]] duration view_delay() const;
+  /// For news that can wait for further news.
+  void refresh_after(duration delay);
   void refresh();
+  /// Reading the view takes time for each member, so the timers of a large cluster mostly skip it.
+  void on_deadline();
   caf::result<void> begin_handoff();
   [[nodiscard]] bool awaits_successor();
   void poll_handoff();
@@ -65,7 +70,8 @@ private:
   std::optional<host_admission> admission_;
   detail::store_fitness fitness_;
   bool is_refresh_due_ = false;
-  bool is_polling_admission_ = false;
+  bool is_refresh_scheduled_ = false;
+  time_point refreshed_at_{};
   /// Empty only after `on_exit`.
   std::optional<host_inspection> inspection_;
   bool is_polling_stats_ = false;

@@ -296,6 +296,18 @@ void shard_region::refresh(entity_view view, compat::execution_unit* ctx) {
   });
 }
 
+bool shard_region::tick(compat::execution_unit* ctx) {
+  bool has_ticked = false;
+  drive(ctx, [&](entity_core& core, time_point at) {
+    has_ticked = core.keep_view(time_of_day() - now().time_since_epoch(), at);
+    if (!has_ticked)
+      return;
+    timers_.erase(timers_.begin(), timers_.upper_bound(at));
+    core.tick(at);
+  });
+  return has_ticked;
+}
+
 void shard_region::begin_leave(duration limit, compat::execution_unit* ctx) {
   drive(ctx, [&](entity_core& core, time_point at) {
     (void)reports_.take_dropped_states();
@@ -448,7 +460,7 @@ void shard_region::request_timers(std::unique_lock<std::mutex>& guard) {
   const auto manager = routes_->own.manager;
   guard.unlock();
   if (needs_tick)
-    compat::tell(manager, caf::timespan{deadline.time_since_epoch()}, caf::tick_atom{});
+    compat::tell(manager, caf::timespan{deadline.time_since_epoch()}, caf::put_atom{});
   if (needs_stats)
     compat::tell(manager, caf::timespan{(now() + stats_delay).time_since_epoch()},
                  caf::update_atom{});

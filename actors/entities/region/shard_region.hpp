@@ -96,6 +96,8 @@ public:
               compat::execution_unit* ctx);
   /// The members have changed, or time has passed.
   void refresh(entity_view view, compat::execution_unit* ctx);
+  /// Only time has passed. Returns false if the region needs `refresh` instead.
+  [[nodiscard]] bool tick(compat::execution_unit* ctx);
 
   void begin_leave(duration limit, compat::execution_unit* ctx);
   [[nodiscard]] bool is_empty();

@@ -17,14 +17,13 @@ public:
   static constexpr std::chrono::milliseconds step_per_member{25};
   static constexpr std::chrono::seconds step_max{1};
   /// A view that keeps growing counts as settled after this many steps.
-  static constexpr int settle_steps_max = 3;
+  static constexpr int settle_steps_max = 10;
 
   explicit placement_pace(std::size_t small_cluster) : small_cluster_(small_cluster) {}
 
   /// `size` counts the members and then the hosts. A loss is never waited out.
   void set_view(std::size_t members, std::size_t size, bool has_loss, time_point now) {
-    const auto excess = static_cast<int>(members - std::min(members, small_cluster_));
-    step_ = std::min<duration>(step_per_member * excess, step_max);
+    step_ = step_for(members);
     if (has_loss || size < size_ || is_small()) {
       settled_at_ = never;
     } else if (size > size_) {
@@ -57,8 +56,15 @@ public:
   [[nodiscard]] duration echo_interval_max() const {
     return std::chrono::milliseconds{400} + step_;
   }
+  /// How long news of a join waits for further news before the view is read again.
+  [[nodiscard]] duration view_delay(std::size_t members) const { return step_for(members) / 4; }
 
 private:
+  [[nodiscard]] duration step_for(std::size_t members) const {
+    const auto excess = static_cast<int>(members - std::min(members, small_cluster_));
+    return std::min<duration>(step_per_member * excess, step_max);
+  }
+
   std::size_t small_cluster_;
   std::size_t size_ = 0;
   duration step_{};

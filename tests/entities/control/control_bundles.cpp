@@ -63,8 +63,8 @@ BOOST_AUTO_TEST_CASE(every_field_survives_the_encoding) {
 }
 
 BOOST_AUTO_TEST_CASE(the_bytes_are_those_of_the_wire_format) {
-  const control_bundle bundle{
-      {"a", 1, {}}, {{"t", replica_ack{5, {{3, {1U << 28U, 0}}, {6, {1U << 28U, 0}}}}}}};
+  const control_bundle bundle{{"a", 1, {}},
+                              {{"t", replica_ack{5, {{3, {1U << 28U, 0}}, {6, {1U << 28U, 0}}}}}}};
   const std::string bytes = "\1a\1"                  // The sender.
                             "\1t\4\x23"              // The type, the kind and three columns.
                             "\5\x80\x80\x80\x80\1"   // The new large numbers.

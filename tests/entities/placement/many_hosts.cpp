@@ -110,9 +110,9 @@ BOOST_AUTO_TEST_CASE(a_loss_and_endless_growth_end_the_settling) {
   pace.set_view(100, 100, false, now);
   pace.set_view(100, 101, true, now);
   BOOST_TEST(!pace.is_settling());
-  for (int joined = 0; joined < 6; ++joined)
+  for (int joined = 0; joined < 20; ++joined)
     pace.set_view(100, 102 + static_cast<std::size_t>(joined), false, now + joined * 500ms);
-  BOOST_TEST((pace.next_deadline() == now + 3s));
+  BOOST_TEST((pace.next_deadline() == now + 10s));
 }
 
 BOOST_AUTO_TEST_CASE(a_member_that_knows_fewer_members_gets_the_list_after_the_digest) {
