@@ -163,6 +163,10 @@ public:
   void on_use() { is_used_.store(true, std::memory_order_relaxed); }
   /// Also starts to close an idle connection. `is_host`: this node hosts entities.
   void tick(bool is_host);
+  /// If so, `defer_ping` may replace `tick`.
+  [[nodiscard]] bool needs_first_ping();
+  void defer_ping() { silent_ticks_ = 1; }
+  [[nodiscard]] bool is_stalled() const { return silent_ticks_ > 0 && in_flight_ > 0; }
   /// Sends a heartbeat or a ping on each stream that needs one.
   void send_heartbeats();
   /// Handles a frame without a circuit.

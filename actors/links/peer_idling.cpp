@@ -46,6 +46,11 @@ void peer_connection::tick(bool is_host) {
   send_frame(*stream, {relay_frame_type::close_request});
 }
 
+bool peer_connection::needs_first_ping() {
+  const std::lock_guard guard{mutex_};
+  return may_idle_ && !streams_.empty() && usage().needs_first_ping();
+}
+
 void peer_connection::send_heartbeats() {
   std::optional<relay_frame> frame;
   std::unique_lock guard{mutex_};

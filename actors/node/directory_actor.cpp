@@ -85,7 +85,7 @@ directory_actor::directory_actor(caf::actor_config& cfg, directory_context conte
       directory.is_client(), shutdown_budget_of(context_.cfg).singletons});
   wire->start(
       [this, post](const std::shared_ptr<peer_connection>& link) {
-        post([this, link] { connect(link, clock().now() + connect_limit); });
+        post([this, link] { dials_.add(link); });
       },
       [weak = std::weak_ptr{context_.directory},
        guides = check_guide(context_.cfg)](const net::caller& guest) {
@@ -160,6 +160,7 @@ void directory_actor::on_exit() {
   follower_.reset();
   subscriptions_.reset();
   routes_.reset();
+  dials_ = {};
   context_ = {};
 }
 
@@ -285,14 +286,21 @@ void directory_actor::start_relaying(const actor_directory::executor& post) {
   if (!is_enabled)
     return;
   const auto call = [this](const std::shared_ptr<peer_connection>& link) {
-    if (const auto member = member_at(link->node()); member && !context_.directory->is_leaving())
+    if (const auto member = member_at(*link); member && !context_.directory->is_leaving())
       context_.directory->wire()->call(*member, link, [](const error&) {});
   };
   const auto on_leaving = [this](const std::shared_ptr<peer_connection>& link) {
     context_.directory->remote().drain(link->node(), actor_down_cause::withdrawn, {});
   };
-  routes_.emplace(wire, call, on_leaving,
+  routes_.emplace(wire, dials_, call, on_leaving,
                   [this] { return !context_.entities->stats().local().empty(); });
+}
+
+time_point directory_actor::start_dials() {
+  const auto now = clock().now();
+  for (const auto& link : dials_.take_due(std::mem_fn(&peer_connection::is_connecting), now))
+    connect(link, now + connect_limit);
+  return dials_.next_deadline();
 }
 
 void directory_actor::connect(const std::shared_ptr<peer_connection>& link, time_point give_up_at) {
@@ -301,7 +309,7 @@ void directory_actor::connect(const std::shared_ptr<peer_connection>& link, time
                                 if (link->is_connecting())
                                   connect(link, give_up_at);
                               }});
-  const auto whom = member_at(link->node());
+  const auto whom = member_at(*link);
   if (!whom)
     return retry(link, give_up_at, {errc::unknown_authority, "no member hosts this actor"});
   const auto me = caf::strong_actor_ptr{ctrl()};
@@ -311,10 +319,11 @@ void directory_actor::connect(const std::shared_ptr<peer_connection>& link, time
   });
 }
 
-std::optional<member_ref> directory_actor::member_at(const caf::node_id& node) const {
-  for (auto& one : context_.directory->monitors().ask(&member_runs::members))
-    if (caf_node_of(one.id) == node)
-      return std::move(one);
+std::optional<member_ref> directory_actor::member_at(const peer_connection& link) const {
+  const auto id = link.peer_id(); // It saves a cryptographic hash for each member.
+  for (auto& member : context_.directory->monitors().ask(&member_runs::members))
+    if ((id.empty() || member.id == id) && caf_node_of(member.id) == link.node())
+      return std::move(member);
   return std::nullopt;
 }
 
@@ -324,7 +333,7 @@ void directory_actor::retry(const std::shared_ptr<peer_connection>& link, time_p
     return;                              // the member has called meanwhile, or is gone
   if (why.code == errc::already_stopped) // the member leaves
     return context_.directory->remote().drain(link->node(), actor_down_cause::withdrawn, {});
-  const auto whom = member_at(link->node());
+  const auto whom = member_at(*link);
   const bool is_refused = follower_ && whom && is_refusal_of_client(why.code);
   if (is_refused && why.code == errc::disabled) // as long as it runs
     follower_->remove(whom->id);
@@ -409,13 +418,14 @@ void directory_actor::tick() {
   auto& names = context_.directory->index();
   names.expire(clock().now());
   const auto next_look = follower_ ? follower_->look() : serve_clients();
+  const auto next_dial = start_dials();
   const auto next_poll = routes_ ? routes_->poll(clock().now()) : never;
   const auto next_retry = subscriptions_ ? subscriptions_->poll(clock().now()) : never;
   const auto& wire = context_.directory->wire();
   const auto next_sweep = wire && self_ ? wire->poll(clock().now()) : never;
-  wake_at(
-      std::min({names.next_deadline(), next_sweep, next_look, next_poll, next_retry, next_step}),
-      directory_tick{});
+  wake_at(std::min({names.next_deadline(), next_sweep, next_look, next_dial, next_poll, next_retry,
+                    next_step}),
+          directory_tick{});
 }
 
 // -- graceful shutdown ----------------------------------------------------------------------------

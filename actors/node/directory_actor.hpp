@@ -15,6 +15,7 @@
 #include "actors/directory/actor_directory.hpp"
 #include "actors/entities/entity_types.hpp"
 #include "actors/events/event_stream_actor.hpp"
+#include "actors/links/dial_queue.hpp"
 #include "actors/links/relay/route_supervisor.hpp"
 #include "actors/membership/shared_view.hpp"
 #include "actors/node/remote_spawner.hpp"
@@ -67,8 +68,9 @@ private:
 
   // -- connections --------------------------------------------------------------------------------
   void start_relaying(const actor_directory::executor& post);
+  [[nodiscard]] time_point start_dials();
   void connect(const std::shared_ptr<peer_connection>& link, time_point give_up_at);
-  [[nodiscard]] std::optional<member_ref> member_at(const caf::node_id& node) const;
+  [[nodiscard]] std::optional<member_ref> member_at(const peer_connection& link) const;
   void retry(const std::shared_ptr<peer_connection>& link, time_point give_up_at, const error& why);
 
   // -- graceful shutdown --------------------------------------------------------------------------
@@ -94,6 +96,7 @@ private:
   std::optional<client_links> follower_;
   /// Only on a client.
   std::optional<client_subscriptions> subscriptions_;
+  detail::dial_queue<std::shared_ptr<peer_connection>> dials_;
   /// Empty if this node does not use relays.
   std::optional<route_supervisor> routes_;
   /// This node, while it runs.

@@ -35,7 +35,10 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--parts", nargs="+", choices=[*DEFAULT_PARTS, "rolling"], default=[*DEFAULT_PARTS])
     parser.add_argument("--hosts", type=int, default=30)
     parser.add_argument("--restarts", type=int, help="how many hosts `rolling` restarts; by default all")
+    parser.add_argument("--wave", type=int, default=0, help="how many hosts `rolling` starts at once; by default all")
     options = parser.parse_args()
+    if options.wave and not ("rolling" in options.parts and options.wave > 0):
+        parser.error("--wave needs the part rolling, and must be positive")
     if not 2 <= options.hosts <= 500:
         parser.error("--hosts must be between 2 and 500")
     if options.restarts is not None and not ("rolling" in options.parts and 1 <= options.restarts <= options.hosts):
@@ -49,8 +52,8 @@ def main() -> None:
     table: dict[str, dict[str, str]] = {}
     for part in options.parts:
         for name, program in options.versions:
-            rows = (scenarios.rolling(program, options.hosts, options.restarts or options.hosts) if part == "rolling"
-                    else DEFAULT_PARTS[part](program, options.hosts))
+            rows = (scenarios.rolling(program, options.hosts, options.restarts or options.hosts, options.wave)
+                    if part == "rolling" else DEFAULT_PARTS[part](program, options.hosts))
             for label, value in rows:
                 print(f"{name}: {label}: {value}", file=sys.stderr, flush=True)
                 table.setdefault(label, {})[name] = value

@@ -14,9 +14,10 @@ REST = 35  # seconds until unused gossip and actor connections have closed
 STEADY = 10  # seconds of each measured rate
 
 
-def cold_start(testbed: Testbed, hosts: int) -> Cost:
+def cold_start(testbed: Testbed, hosts: int, wave: int = 0) -> Cost:
     with testbed.measure() as cost:
-        testbed.start(range(hosts))
+        for first in range(0, hosts, wave or hosts):
+            testbed.start(range(hosts)[first:first + (wave or hosts)])
         time.sleep(AFTERMATH)
     return cost
 
@@ -85,10 +86,10 @@ def running(program: pathlib.Path, hosts: int) -> Rows:
                f"{cost.messages:.0f}; {cost.longest_ms:.0f} ms")
 
 
-def rolling(program: pathlib.Path, hosts: int, restarts: int) -> Rows:
+def rolling(program: pathlib.Path, hosts: int, restarts: int, wave: int) -> Rows:
     """Raises an error if a request fails, or if a member is declared dead."""
     with pooled_database() as database, Testbed(program, 10, database) as testbed:
-        yield f"cold start of {hosts} hosts, ten types on PostgreSQL", start_text(cold_start(testbed, hosts))
+        yield f"cold start of {hosts} hosts, ten types on PostgreSQL", start_text(cold_start(testbed, hosts, wave))
         with testbed.measure() as cost, testbed.load(ACTIVE_IDS, LIGHT_LOAD):
             for number in range(restarts):
                 testbed.leave(number)

@@ -41,7 +41,8 @@ struct claimed_shard {
   friend bool operator==(const claimed_shard&, const claimed_shard&) = default;
 };
 
-/// The sender wants to own these shards, or announces that it does.
+/// The sender wants to own these shards, or announces that it does. Compact: without shards, the
+/// sender leaves, and asks the receiver to claim without delay.
 struct shard_claim {
   std::vector<claimed_shard> shards;
   /// Sorted hashes of the members that the sender knows, including itself.

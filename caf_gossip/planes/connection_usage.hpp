@@ -25,6 +25,10 @@ public:
   [[nodiscard]] stage current_stage() const { return stage_; }
   /// Only then does this node send pings, and does the peer's silence mean anything.
   [[nodiscard]] bool awaits_peer() const { return is_unconfirmed() || stage_ != stage::open; }
+  /// The next ping would be the only one in transit, so the peer owes nothing yet.
+  [[nodiscard]] bool needs_first_ping() const {
+    return is_unconfirmed() && last_pong_ == last_ping_ && stage_ == stage::open;
+  }
   /// Was the connection wanted during the handshake?
   [[nodiscard]] bool must_reopen() const { return was_used_; }
 

@@ -11,7 +11,7 @@ resources:
 images:
   - name: caf-gossip
     newName: registry.example/caf-gossip
-    newTag: 0.4.0
+    newTag: 0.5.0
 secretGenerator:
   - name: counters
     files:

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <set>
 #include <utility>
 
 #include <caf/actor_system.hpp>
 
+#include "actors/links/relay/ping_budget.hpp"
 #include "actors/links/relay/relay_router.hpp"
 
 namespace caf_gossip {
@@ -34,10 +36,7 @@ time_point route_supervisor::poll(time_point now) {
     std::erase_if(peers_, [this](const auto& item) {
       return wire_->find_peer(item.first->node()) != item.first;
     });
-    const bool is_host = is_host_();
-    for (const auto& link : links)
-      if (link->relay_identity())
-        tick(link, streams[link], is_host);
+    tick_all(links, streams);
   }
   // A node without connections needs no timer.
   const bool is_busy =
@@ -111,6 +110,24 @@ void route_supervisor::advance(const link_ptr& link, const stream_list& streams)
     commit(link, current, relay_frame_type::commit);
 }
 
+void route_supervisor::tick_all(const std::vector<link_ptr>& links,
+                                std::map<link_ptr, stream_list>& streams) {
+  std::vector<detail::ping_candidate<link_ptr>> candidates;
+  for (const auto& link : links)
+    if (!streams.contains(link) && link->needs_first_ping())
+      candidates.push_back({link, link->is_stalled(), peer_of(link).deferred_ticks});
+  std::set<link_ptr> deferred;
+  for (const auto& candidate : detail::pings_to_defer(std::move(candidates))) {
+    deferred.insert(candidate.peer);
+    candidate.peer->defer_ping();
+    ++peer_of(candidate.peer).deferred_ticks;
+  }
+  const bool is_host = is_host_();
+  for (const auto& link : links)
+    if (link->relay_identity() && !deferred.contains(link))
+      tick(link, streams[link], is_host);
+}
+
 void route_supervisor::tick(const link_ptr& link, const stream_list& streams, bool is_host) {
   auto& state = peer_of(link);
   state.dial_pause -= state.dial_pause > 0 ? 1 : 0;
@@ -123,9 +140,10 @@ void route_supervisor::tick(const link_ptr& link, const stream_list& streams, bo
         && stream->silent_ticks() >= route_planner::attempt_ticks)
       stream->close("the handshake has timed out");
   }
-  const auto current = routes_of(*link, streams);
+  auto current = routes_of(*link, streams);
+  current.status.is_connecting = current.status.is_connecting && !dials_.is_waiting(link);
   const auto actions = state.planner.tick(current.status);
-  if (actions.send_heartbeat)
+  if (std::exchange(state.deferred_ticks, 0) > 0 || actions.send_heartbeat)
     link->send_heartbeats();
   if (actions.dial_direct)
     dial(link);

@@ -11,6 +11,7 @@
 #include <memory>
 #include <vector>
 
+#include "actors/links/dial_queue.hpp"
 #include "actors/links/peer_connection.hpp"
 #include "actors/links/relay/relayed_stream.hpp"
 #include "actors/links/relay/route_planner.hpp"
@@ -26,9 +27,10 @@ public:
 
   /// `call` makes one attempt at a direct connection. `on_leaving` gets a member that has refused a
   /// relayed connection because it leaves. `is_host` says whether this node hosts entities.
-  route_supervisor(std::shared_ptr<remoting> wire, link_handler call, link_handler on_leaving,
-                   std::function<bool()> is_host)
+  route_supervisor(std::shared_ptr<remoting> wire, const detail::dial_queue<link_ptr>& dials,
+                   link_handler call, link_handler on_leaving, std::function<bool()> is_host)
       : wire_(std::move(wire)),
+        dials_(dials),
         call_(std::move(call)),
         on_leaving_(std::move(on_leaving)),
         is_host_(std::move(is_host)) {}
@@ -47,6 +49,8 @@ private:
     unsigned dial_pause = 0;
     /// The last relayed connection that was active.
     std::uint64_t last_circuit = 0;
+    /// The ticks that its ping has waited for the budget.
+    unsigned deferred_ticks = 0;
   };
 
   /// The connections to one member.
@@ -65,12 +69,14 @@ private:
   [[nodiscard]] static routes routes_of(const peer_connection& link, const stream_list& streams);
   /// Does what needs no tick: commits and hands over.
   void advance(const link_ptr& link, const stream_list& streams);
+  void tick_all(const std::vector<link_ptr>& links, std::map<link_ptr, stream_list>& streams);
   void tick(const link_ptr& link, const stream_list& streams, bool is_host);
   void search(const link_ptr& link, const routes& current);
   void commit(const link_ptr& link, const routes& current, relay_frame_type type);
   peer& peer_of(const link_ptr& link);
 
   const std::shared_ptr<remoting> wire_;
+  const detail::dial_queue<link_ptr>& dials_;
   const link_handler call_;
   const link_handler on_leaving_;
   const std::function<bool()> is_host_;

@@ -1,5 +1,6 @@
 #include "caf_gossip/entities/control/control_outbox.hpp"
 
+#include <algorithm>
 #include <utility>
 #include <variant>
 
@@ -67,6 +68,9 @@ std::vector<control_outbox::outgoing> control_outbox::flush() {
   due.reserve(held_.size());
   for (auto& [member, held] : std::exchange(held_, {}))
     due.push_back({member, std::move(held.bundle)});
+  // Each member starts behind itself, so that two members seldom dial each other at once.
+  const auto follows_sender = [](const outgoing& entry) { return entry.to > entry.bundle.from; };
+  std::rotate(due.begin(), std::ranges::find_if(due, follows_sender), due.end());
   return due;
 }
 

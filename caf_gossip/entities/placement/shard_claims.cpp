@@ -24,8 +24,17 @@ void shard_placement::prioritize(shard_id shard) {
 }
 
 bool shard_placement::is_dormant() const {
-  return pace_.is_settling() && !has_demand_
+  return pace_.is_settling() && !has_demand_ && phases_.abandoned.none()
          && (phases_.prioritized & (phases_.wanted | phases_.owned)).none();
+}
+
+void shard_placement::wake_successors() {
+  const auto is_held = [](const shard_entry& entry) { return entry.held_as != role::none; };
+  if (pace_.is_small() || std::ranges::none_of(shards_, is_held))
+    return;
+  for (auto& [id, other] : peers_)
+    if (other.is_host && other.is_compact && !std::exchange(other.is_woken, true))
+      send(other, shard_claim{});
 }
 
 void shard_placement::claim_more() {

@@ -8,6 +8,8 @@
 namespace caf_gossip {
 
 void shard_placement::on(peer& from, shard_claim& claim) {
+  if (claim.shards.empty())
+    return note_demand();
   for (auto& entry : claim.shards) {
     if (entry.shard >= shards_.size())
       continue;

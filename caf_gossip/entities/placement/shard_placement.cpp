@@ -82,7 +82,8 @@ void shard_placement::set_members(const std::vector<placement_member>& members,
   const bool has_lost_peer = update_peers(members, !previous.hashes.equals(view_.hashes));
   const auto abandoned = owners_.set_members(members);
   pace_.set_view(members.size(), members.size() + host_count(),
-                 was_dead || has_lost_peer || abandoned.any(), now);
+                 was_dead || has_lost_peer || abandoned.any(),
+                 self ? detail::member_hash(*self) : 0, now);
   phases_.abandoned |= abandoned;
   phases_.wanted = self && may_run ? owners_.owned_by(*self) : shard_set{};
   phases_.abandoned &= phases_.wanted;
@@ -103,6 +104,9 @@ void shard_placement::set_members(const std::vector<placement_member>& members,
   // An owner that is gone may have replicated more to members that have already granted.
   const auto kept = was_dead || has_lost_peer ? shard_set{} : phases_.wanted & ~phases_.as_deputy;
   for_each_shard(phases_.claimed & ~kept, [this](shard_id shard) { withdraw_claim(shard); });
+  if (std::ranges::any_of(
+          members, [&](const auto& entry) { return entry.member == self && !entry.is_host; }))
+    wake_successors();
   choose_witnesses();
   review_deputies();
   for_each_shard(phases_.owned, [this](shard_id shard) { renew_replicas(shard); });

@@ -213,6 +213,8 @@ private:
     bool is_witness = false;
     /// It has sent a message, so its own claims go to this member too.
     bool knows_self = false;
+    /// By `wake_successors`.
+    bool is_woken = false;
     /// The own claims and announcements that it has not granted, and those of them to send.
     detail::shard_list ungranted;
     detail::shard_list unasked;
@@ -289,6 +291,8 @@ private:
   // shard_claims.cpp: own claims and announcements
   /// While the cluster grows and no entity needs this member, it starts no round of messages.
   [[nodiscard]] bool is_dormant() const;
+  /// A leaving host has a deadline, so it ends the dormancy of the other hosts.
+  void wake_successors();
   void claim_more();
   void withdraw_claim(shard_id shard);
   /// Starts a round with a new number, for the selected peers and those that still owe a grant.

@@ -15,10 +15,10 @@ detail::shard_list shard_placement::sent_and_ungranted(const peer& other) const 
 }
 
 void shard_placement::send_echoes(time_point now) {
-  constexpr int skipped_rounds_max = 3;
-  next_echo_ = never;
-  // While grants keep arriving, the missing ones are late rather than lost.
-  if (std::exchange(has_progress_, false) && !pace_.is_small()
+  const bool is_starved = pace_.is_starved(std::exchange(next_echo_, never), now);
+  const int skipped_rounds_max = is_starved ? 20 : 3;
+  // While grants keep arriving, or CPU time is short, the missing ones are late rather than lost.
+  if ((std::exchange(has_progress_, false) || is_starved) && !pace_.is_small()
       && ++skipped_echo_rounds_ <= skipped_rounds_max) {
     next_echo_ = now + pace_.echo_after();
     return;

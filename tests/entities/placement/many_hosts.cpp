@@ -107,12 +107,38 @@ BOOST_AUTO_TEST_CASE(idle_hosts_wait_until_the_view_has_settled_but_a_request_do
 
 BOOST_AUTO_TEST_CASE(a_loss_and_endless_growth_end_the_settling) {
   detail::placement_pace pace{6};
-  pace.set_view(100, 100, false, now);
-  pace.set_view(100, 101, true, now);
+  pace.set_view(100, 100, false, 0, now);
+  pace.set_view(100, 101, true, 0, now);
   BOOST_TEST(!pace.is_settling());
   for (int joined = 0; joined < 20; ++joined)
-    pace.set_view(100, 102 + static_cast<std::size_t>(joined), false, now + joined * 500ms);
+    pace.set_view(100, 102 + static_cast<std::size_t>(joined), false, 0, now + joined * 500ms);
   BOOST_TEST((pace.next_deadline() == now + 10s));
+}
+
+BOOST_AUTO_TEST_CASE(a_host_with_late_timers_postpones_its_claims_and_echoes) {
+  const auto tick_late = [this](int times) {
+    for (int tick = 0; tick < times; ++tick, run())
+      core('a').tick(now += 400ms);
+  };
+  silent = {'b'};
+  show(members);
+  tick_late(44);
+  BOOST_TEST(sent_to['b'] == 0U);
+  tick_late(21);
+  BOOST_TEST(sent_to['b'] == 1U);
+  tick_late(1);
+  BOOST_TEST(sent_to['b'] == 2U);
+}
+
+BOOST_AUTO_TEST_CASE(the_last_host_hands_over_at_once_to_hosts_that_are_still_settling) {
+  show(members, members, "a");
+  pass(1s);
+  send('a', "k", "x");
+  show(members, members, "");
+  show(members, members, "bc");
+  BOOST_TEST(core('a').is_empty());
+  send('b', "k", "y");
+  BOOST_TEST(response == "xy");
 }
 
 BOOST_AUTO_TEST_CASE(a_member_that_knows_fewer_members_gets_the_list_after_the_digest) {
@@ -133,7 +159,7 @@ BOOST_AUTO_TEST_CASE(a_starved_member_gets_ever_fewer_messages) {
   asked.clear();
   sent_to.clear();
   pass(5s);
-  BOOST_TEST(sent_to['a'] <= 10 * claimants);
+  BOOST_TEST(sent_to['a'] <= 4 * claimants);
   BOOST_TEST(std::ranges::none_of(asked, [](const auto& by) { return by.second.contains('a'); }));
   silent.clear();
   pass(2s);

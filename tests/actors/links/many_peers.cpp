@@ -1,0 +1,93 @@
+// A node with many peers spreads its dials and pings over time.
+#include <algorithm>
+#include <cstddef>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "actors/links/dial_queue.hpp"
+#include "actors/links/relay/ping_budget.hpp"
+#include "seam/sending.hpp"
+#include "tests/actors/started_nodes.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+/// Node 0 has a handle of the server on each other node.
+struct twelve_servers : reaching_nodes {
+  twelve_servers() : reaching_nodes(13) {
+    for (std::size_t node = 1; node < nodes.size(); ++node) {
+      servers.push_back(received.in(*nodes[node]));
+      BOOST_REQUIRE(facade(node).publish(nodes[node]->id(), servers.back()).has_value());
+    }
+    world.advance(2s);
+    for (std::size_t node = 1; node < nodes.size(); ++node)
+      proxies.push_back(facade(0).find(nodes[node]->id()).value());
+  }
+
+  void send_to_all() {
+    for (const auto& proxy : proxies)
+      compat::tell(proxy, 1);
+    world.settle();
+  }
+  void break_link_to(std::size_t node) {
+    world.wires->black_holes.emplace(nodes[0]->sys().node(), nodes[node]->sys().node());
+  }
+
+  counting_actor received;
+  std::vector<caf::actor> servers;
+  std::vector<caf::actor> proxies;
+};
+
+} // namespace
+
+BOOST_AUTO_TEST_SUITE(many_peers)
+
+BOOST_FIXTURE_TEST_CASE(unreachable_peers_hold_the_dial_window_only_briefly, twelve_servers) {
+  for (std::size_t node = 1; node <= 4; ++node)
+    break_link_to(node);
+  send_to_all();
+  BOOST_TEST(received.numbers.empty());
+  world.advance(250ms);
+  BOOST_TEST(received.numbers.size() == 8U);
+}
+
+BOOST_AUTO_TEST_CASE(the_dial_window_grows_with_the_queue_and_skips_connected_peers) {
+  detail::dial_queue<int> dials;
+  for (int peer = 0; peer < 2000; ++peer)
+    dials.add(peer / 2);
+  const auto due = dials.take_due([](int peer) { return peer > 0; }, {});
+  BOOST_TEST(due.size() == 34U);
+  BOOST_TEST(due.front() == 1);
+}
+
+BOOST_FIXTURE_TEST_CASE(pings_take_turns_and_still_find_a_broken_link, twelve_servers) {
+  world.wires->allows_relaying = true;
+  const auto keep_busy = [this](duration span) {
+    for (const auto end = world.now() + span; world.now() < end; world.advance(500ms))
+      send_to_all();
+  };
+  keep_busy(2s);
+  const auto frames_before = world.wires->letters;
+  keep_busy(3s);
+  // Each second has 24 messages, and 8 pings of node 0 and 12 of the others, with their pongs.
+  BOOST_TEST(world.wires->letters - frames_before == 3U * (24 + 2 * (8 + 12)));
+  break_link_to(12);
+  keep_busy(7s);
+  BOOST_TEST(nodes[0]->ask<int>(proxies.back(), 1).value() == 2);
+}
+
+BOOST_AUTO_TEST_CASE(a_stalled_request_gets_its_ping_first_and_then_the_longest_wait) {
+  std::vector<detail::ping_candidate<unsigned>> candidates;
+  for (unsigned peer = 0; peer < 100; ++peer)
+    candidates.push_back({peer, peer == 0, peer});
+  const auto deferred = detail::pings_to_defer(candidates);
+  BOOST_TEST(deferred.size() == 93U);
+  BOOST_TEST(std::ranges::all_of(
+      deferred, [](const auto& candidate) { return candidate.peer >= 1 && candidate.peer <= 93; }));
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
