@@ -180,6 +180,8 @@ void shard_placement::on(peer& from, shard_grant& grant) {
     note_version(shard, granted.newest);
     if (granted.newest.epoch == entry.newest.epoch)
       entry.granted_use = std::max(entry.granted_use, use_in(granted));
+    if (config_.is_write_through()) // The use of an epoch is fixed, so hearsay stays true.
+      entry.announced_use = std::max(entry.announced_use, entry.granted_use);
     stop_awaiting(from, shard);
     if (!phases_.owned[shard])
       continue;

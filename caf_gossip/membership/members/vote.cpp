@@ -55,13 +55,22 @@ bool has_majority(std::span<const vote> votes) {
   });
 }
 
+bool detail::is_narrow(const vote& set, std::span<const vote> votes, std::uint64_t members) {
+  const auto lacks_seat = [&set](const vote& cast) {
+    return cast.generation < set.generation ? cast.proposal != set.generation : !cast.is_voter;
+  };
+  // No member agrees to the first set.
+  const auto seatless = set.generation > 1 ? std::ranges::count_if(votes, lacks_seat) : 0;
+  return 2 * members <= set.seats + 2 * static_cast<std::uint64_t>(seatless);
+}
+
 bool is_majority_current(std::span<const vote> votes, std::uint64_t members) {
   std::uint64_t newest = 0;
   for (const auto& cast : votes)
     newest = std::max(newest, cast.generation);
   return std::any_of(votes.begin(), votes.end(), [=](const vote& cast) {
     return cast.generation == newest && cast.count == vote_count::majority
-           && (2 * members > cast.seats || cast.narrow_count == members);
+           && (cast.narrow_count == members || !detail::is_narrow(cast, votes, members));
   });
 }
 

@@ -43,8 +43,8 @@ struct vote {
   std::uint64_t proposal = 0;
   std::uint64_t proposal_digest = 0;
   std::uint64_t proposal_seats = 0;
-  /// The number of members that were counted, if they are not more than half of the seats;
-  /// otherwise 0. It shows whether a narrow majority was counted for the present members.
+  /// The number of members that were counted, if at most half of the seats are theirs; otherwise 0.
+  /// It shows whether a narrow majority was counted for the present members.
   std::uint64_t narrow_count = 0;
 
   friend bool operator==(const vote&, const vote&) = default;
@@ -63,5 +63,13 @@ struct vote {
 /// Does the majority of these votes also hold for the present number of members? Votes follow the
 /// loss of a member only after a moment.
 [[nodiscard]] bool is_majority_current(std::span<const vote> votes, std::uint64_t members);
+
+namespace detail {
+
+/// May these members hold no more than half of the seats of `set`? A member whose vote shows no
+/// agreement to that set does not count, because it may have returned after its seat was filled.
+[[nodiscard]] bool is_narrow(const vote& set, std::span<const vote> votes, std::uint64_t members);
+
+} // namespace detail
 
 } // namespace caf_gossip

@@ -106,7 +106,9 @@ vote voter_set::own_vote(const view& members) const {
   // After this node's leave the others may have left one by one, until any of them ran alone.
   if (reaches_majority(committed_, members) && (!has_left_ || reaches_all(committed_, members)))
     own.count = vote_count::majority;
-  if (2 * members.size() <= committed_.seats)
+  auto votes = votes_in(members);
+  votes.push_back(own);
+  if (detail::is_narrow(own, votes, members.size()))
     own.narrow_count = members.size();
   for (const auto& proposal : proposals_) {
     if (!reaches_majority(proposal, members))

@@ -59,6 +59,17 @@ BOOST_AUTO_TEST_CASE(is_current_only_if_a_narrow_majority_was_counted_for_these_
   BOOST_TEST(!is_majority_current(votes, 1));
 }
 
+BOOST_AUTO_TEST_CASE(members_without_a_seat_do_not_make_a_count_current) {
+  const caf_gossip::vote voter{4, 1, 5, true, vote_count::majority};
+  const auto is_current_with = [&](const caf_gossip::vote& third) {
+    return is_majority_current(std::vector{voter, voter, third}, 3);
+  };
+  BOOST_TEST(is_current_with(voter));
+  BOOST_TEST(is_current_with({.generation = 3, .proposal = 4}));
+  BOOST_TEST(!is_current_with({.generation = 4}));
+  BOOST_TEST(!is_current_with({.generation = 2, .is_voter = true}));
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
