@@ -123,7 +123,7 @@ void entity_core::receive(const member_ref& from, shard_message message, time_po
   if (const auto* claim = std::get_if<shard_claim>(&message))
     for (const auto& claimed : claim->shards)
       if (claimed.won_by != 0)
-        table_.redirect_inherited(claimed.shard, from);
+        table_.redirect_inherited(claimed.shard, from, claimed.version.epoch);
   placement_.receive(from, std::move(message));
   settle(now);
 }

@@ -200,11 +200,15 @@ std::size_t activation_table::forward_inherited(shard_id shard, const member_ref
   });
 }
 
-void activation_table::redirect_inherited(shard_id shard, const member_ref& owner) {
+void activation_table::redirect_inherited(shard_id shard, const member_ref& owner,
+                                          std::uint64_t epoch) {
   if (shard >= shards_.size() || shards_[shard].is_local || shards_[shard].messages.empty())
     return;
-  if (const auto* heir = placement_.heir(shard); heir != nullptr && *heir == owner)
-    forward_inherited(shard, heir);
+  const auto precedes_owner = [epoch](const buffered_message& entry) {
+    return entry.message.header.is_inherited() && entry.message.header.number < epoch;
+  };
+  if (placement_.can_inherit(owner) && std::ranges::any_of(shards_[shard].messages, precedes_owner))
+    forward_inherited(shard, &owner);
 }
 
 /// A grant could overtake a long message, but a recall does not.

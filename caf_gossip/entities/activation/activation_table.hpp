@@ -88,7 +88,7 @@ public:
   bool inherited_received(std::uint64_t number, time_point now);
   /// `owner` announces a shard that this member was expected to get. Its inherited messages follow
   /// the shard, ahead of the confirmation that lets it run.
-  void redirect_inherited(shard_id shard, const member_ref& owner);
+  void redirect_inherited(shard_id shard, const member_ref& owner, std::uint64_t epoch);
 
   void commit(const std::string& key, turn_result& result, time_point now);
   void retire(const std::string& key, time_point now) {

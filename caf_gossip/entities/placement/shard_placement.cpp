@@ -137,6 +137,11 @@ const member_ref* shard_placement::heir(shard_id shard) const {
   return other != peers_.end() && other->second.is_legacy ? nullptr : next;
 }
 
+bool shard_placement::can_inherit(const member_ref& member) const {
+  const auto other = peers_.find(member.id);
+  return other != peers_.end() && other->second.member == member && !other->second.is_legacy;
+}
+
 const member_ref* shard_placement::awaited_member(shard_id shard) const {
   if (phases_.claimed[shard])
     for (const auto& [id, other] : peers_)

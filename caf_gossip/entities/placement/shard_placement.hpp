@@ -15,8 +15,7 @@
 /// Invariants (see `holds_invariants`):
 /// * A shard is at most one of claimed and owned, and at most one of running and draining.
 /// * Running, unreplicated, unconfirmed and announcing shards are owned.
-/// * Only claimed and owned shards await grants, and `missing_grants` counts the peers that owe
-/// one.
+/// * Only claimed and owned shards await grants, and `missing_grants` counts them.
 /// * A draining shard that is not owned is *revoked*: another member may already run it.
 /// * The last owner keeps its states until a successor is confirmed to have started from them.
 #pragma once
@@ -116,6 +115,7 @@ public:
   [[nodiscard]] const member_ref* owner(shard_id shard) const;
   /// Returns that owner if it can take inherited messages; otherwise nullptr.
   [[nodiscard]] const member_ref* heir(shard_id shard) const;
+  [[nodiscard]] bool can_inherit(const member_ref& member) const;
   /// Returns a member that has not granted this member's claim yet; otherwise nullptr.
   [[nodiscard]] const member_ref* awaited_member(shard_id shard) const;
   [[nodiscard]] const member_ref* own_member() const { return view_.self ? &*view_.self : nullptr; }
