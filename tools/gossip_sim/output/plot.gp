@@ -27,7 +27,14 @@ first = 0
 do for [panel = 1:panels] {
   description = ARGV[5 + panel]
   count = word(description, 1)
-  set ylabel description[strlen(count) + 2:] noenhanced
+  unit = description[strlen(count) + 2:]
+  set ylabel unit noenhanced
+  # Totals of a cluster span several decades. Their panels come last.
+  if (ARG3 eq "sizes" && (unit eq "messages" || unit eq "bytes")) {
+    set yrange [*:*]
+    set logscale y
+    set key outside right top
+  }
   last = first + count - 1
   if (ARG3 eq "sizes") {
     plot for [i = first:last] ARG1 using 1:2 index i with linespoints linewidth 2 pointtype 7 \

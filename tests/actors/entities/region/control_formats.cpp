@@ -31,7 +31,13 @@ struct gate_of_a_peer : entity_fixture {
   /// Since the last call.
   std::uint64_t received() {
     world.settle();
-    const auto total = facade(1).actor_metrics().messages_received;
+    const std::uint64_t total = nodes[1]
+                                    ->owner()
+                                    .directory()
+                                    ->wire()
+                                    ->peer_of(nodes[0]->sys().node())
+                                    ->counters()
+                                    .messages_received;
     return total - std::exchange(received_before, total);
   }
 
