@@ -28,9 +28,12 @@ struct seven_members : entity_fixture {
   }
 
   void activate(int count) {
+    std::vector<answer<int>> responses;
     for (int i = 0; i < count; ++i)
-      add(0, name(i));
+      responses.push_back(nodes[0]->ask<int>(users[0], name(i), 1));
     world.advance(600ms);
+    for (const auto& response : responses)
+      BOOST_TEST(response.code() == errc::none);
   }
 
   /// A call cannot wait under this scheduler, so the second one has the responses.
