@@ -27,7 +27,8 @@ public:
     for (const auto offset : {expected, position + base_.size() - target_.size()})
       if (offset <= base_.size() && base_.substr(offset).starts_with(block))
         return matched(offset);
-    if (++misses_ < 2 || !std::has_single_bit(misses_) || ++searches_ > searches_max)
+    ++misses_;
+    if (misses_ < 2 || !std::has_single_bit(misses_) || ++searches_ > searches_max)
       return std::nullopt;
     const auto first = std::min(expected - std::min(expected, search_radius), base_.size());
     const auto found = base_.substr(first, 2 * search_radius).find(block);
