@@ -22,6 +22,7 @@
 #include "actors/links/remoting.hpp"
 #include "actors/messages.hpp"
 #include "actors/passed_message.hpp"
+#include "actors/type_ids.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/runtime.hpp"
 
