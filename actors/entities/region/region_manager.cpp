@@ -264,7 +264,12 @@ bool region_manager::does_other_host_use_store() {
 
 void region_manager::update_fitness(const std::string& store_failure) {
   const bool is_failing = !store_failure.empty();
-  fitness_.update(is_failing, is_failing && does_other_host_use_store(), clock().now());
+  const auto now = clock().now();
+  const bool compares = is_failing && now >= next_comparison_;
+  const bool fails_alone = compares && does_other_host_use_store();
+  if (compares && !fails_alone)
+    next_comparison_ = now + view_delays_max * view_delay();
+  fitness_.update(is_failing, fails_alone, now);
   if (!admission_ || region_->is_unfit().exchange(!fitness_.is_fit()) != fitness_.is_fit())
     return;
   admission_->set_unfit(fitness_.is_fit() ? ""

@@ -69,6 +69,8 @@ private:
   caf::strong_actor_ptr proxy_;
   std::optional<host_admission> admission_;
   detail::store_fitness fitness_;
+  /// The comparison with the other hosts asks them all, so a large cluster pauses after a "no".
+  time_point next_comparison_{};
   bool is_refresh_due_ = false;
   bool is_refresh_scheduled_ = false;
   time_point refreshed_at_{};
