@@ -53,6 +53,22 @@ struct twelve_hosts : core_cluster {
       shards.insert(shards.end(), loss.shards.begin(), loss.shards.end());
     return shards;
   }
+  std::size_t members_asked_in_failover() {
+    const char victim = owner();
+    std::set<char> addressees;
+    intercept = [&](char, char to, shard_message& message) {
+      if (const auto* claim = std::get_if<shard_claim>(&message))
+        for (const auto& entry : claim->shards)
+          if (entry.shard == shard && entry.won_by == 0)
+            addressees.insert(to);
+      return true;
+    };
+    kill({victim});
+    send(members[0], "k", "y");
+    BOOST_TEST(response == "xy");
+    intercept = nullptr;
+    return addressees.size();
+  }
   /// Uses a second shard of the owner of "k".
   std::set<char> witnesses() {
     std::string key = "w";
@@ -155,11 +171,10 @@ BOOST_AUTO_TEST_CASE(a_starved_member_gets_ever_fewer_messages) {
   silent = {'a'};
   show(members += 'm');
   pass(2s);
-  const auto claimants = asked.size();
   asked.clear();
   sent_to.clear();
   pass(5s);
-  BOOST_TEST(sent_to['a'] <= 4 * claimants);
+  BOOST_TEST(sent_to['a'] <= 8U);
   BOOST_TEST(std::ranges::none_of(asked, [](const auto& by) { return by.second.contains('a'); }));
   silent.clear();
   pass(2s);
@@ -202,19 +217,7 @@ BOOST_AUTO_TEST_CASE(with_an_older_member_all_members_are_witnesses) {
 
 BOOST_AUTO_TEST_CASE(a_deputy_takes_over_after_asking_its_witnesses) {
   start_write_through();
-  const char victim = owner();
-  std::set<char> addressees;
-  intercept = [&](char, char to, shard_message& message) {
-    if (const auto* claim = std::get_if<shard_claim>(&message))
-      for (const auto& entry : claim->shards)
-        if (entry.shard == shard && entry.won_by == 0)
-          addressees.insert(to);
-    return true;
-  };
-  kill({victim});
-  send(members[0], "k", "y");
-  BOOST_TEST(response == "xy");
-  BOOST_TEST(addressees.size() == 3U);
+  BOOST_TEST(members_asked_in_failover() == 3U);
 }
 
 BOOST_AUTO_TEST_CASE(a_deputy_waits_for_a_living_owner) {
@@ -234,8 +237,7 @@ BOOST_AUTO_TEST_CASE(a_deputy_waits_for_a_living_owner) {
 BOOST_AUTO_TEST_CASE(with_an_older_member_a_successor_asks_all_members) {
   unbundled = {'k', 'l'};
   start_write_through();
-  kill({owner()});
-  BOOST_TEST(asked[owner()].size() == 10U);
+  BOOST_TEST(members_asked_in_failover() == 10U);
 }
 
 BOOST_FIXTURE_TEST_CASE(a_bystander_grants_when_its_view_has_caught_up, lagging_bystander) {
