@@ -13,11 +13,10 @@ endif()
 
 add_test(NAME durability.history COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/history_test.py")
 set_tests_properties(durability.history PROPERTIES LABELS unit)
-# One cluster, because sanitized hosts are slow: 40 requests/s saturate a slow machine.
-# .ci/run --full runs more faults and more load on the release build.
+# One cluster, because sanitized hosts are slow. .ci/run runs more faults on the release build.
 add_test(NAME durability.faults COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/durability_test.py"
                                         "$<TARGET_FILE:durability_node>" partition-5
-                                        --in-partition everybody --rate 20 --reminders sqlite ${options})
+                                        --in-partition everybody --rate 40 --reminders sqlite ${options})
 set_tests_properties(durability.faults PROPERTIES LABELS integration TIMEOUT 600 RUN_SERIAL ON
                                                   SKIP_REGULAR_EXPRESSION "skipped: ")
 add_test(NAME durability.ledger_history COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/ledger_history_test.py")
