@@ -345,6 +345,8 @@ expected<void> membership_coordinator::route(const membership_message& what) {
   if (const auto* asked = std::get_if<ping>(&what.payload)) {
     heed_stranger(head, asked->updates);
     parts_->bootstrap.on_ping(head, asked->updates);
+    if (head.receiver_incarnation == node_.self.incarnation)
+      parts_->joining.probed_by(head.sender);
   }
   if (const auto* updates = std::get_if<delta>(&what.payload))
     heed_stranger(head, updates->records);

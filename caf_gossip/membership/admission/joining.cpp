@@ -148,6 +148,17 @@ void joining::is_unknown_to(const member_ref& member) {
     join_through(member);
 }
 
+void joining::probed_by(const member_ref& member) {
+  constexpr std::size_t contacts_max = 3;
+  const auto known = schedule_.seeds().size();
+  if (admitted_at_ != never || !schedule_.active()
+      || known >= seeds_.others().size() + contacts_max)
+    return;
+  join_through(member);
+  if (schedule_.seeds().size() > known)
+    schedule_.hurry(node_.now);
+}
+
 /// Over a stream of its own, because an older one may hang since the network has failed.
 void joining::ask(const authority& seed, std::uint64_t correlation) {
   const auto& own = *node_.members.table().find(node_.self.id)->rec;

@@ -55,6 +55,9 @@ public:
   /// A member still takes this node for an earlier run. Whoever has admitted this one should have
   /// passed that on by now; if not, this node asks that member too.
   void is_unknown_to(const member_ref& member);
+  /// An unknown member has probed this incarnation. So a seed has admitted this node, but its
+  /// response was lost. That seed may be overloaded, and a node without members cannot refute.
+  void probed_by(const member_ref& member);
   /// A member has sent something to this incarnation.
   void is_known_to(const node_id& member) {
     if (member != only_witness_)

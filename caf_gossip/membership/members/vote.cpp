@@ -56,12 +56,12 @@ bool has_majority(std::span<const vote> votes) {
 }
 
 bool detail::is_narrow(const vote& set, std::span<const vote> votes, std::uint64_t members) {
-  const auto lacks_seat = [&set](const vote& cast) {
-    return cast.generation < set.generation ? cast.proposal != set.generation : !cast.is_voter;
+  const auto has_seat = [&set](const vote& cast) {
+    return cast.generation < set.generation ? cast.proposal == set.generation : cast.is_voter;
   };
   // No member agrees to the first set.
-  const auto seatless = set.generation > 1 ? std::ranges::count_if(votes, lacks_seat) : 0;
-  return 2 * members <= set.seats + 2 * static_cast<std::uint64_t>(seatless);
+  const auto seated = static_cast<std::uint64_t>(std::ranges::count_if(votes, has_seat));
+  return 2 * (set.generation > 1 ? seated : members) <= set.seats;
 }
 
 bool is_majority_current(std::span<const vote> votes, std::uint64_t members) {

@@ -66,8 +66,8 @@ struct vote {
 
 namespace detail {
 
-/// May these members hold no more than half of the seats of `set`? A member whose vote shows no
-/// agreement to that set does not count, because it may have returned after its seat was filled.
+/// May these members hold no more than half of the seats of `set`? A member counts only if its vote
+/// shows agreement to that set, because it may be new, or have returned after its seat was filled.
 [[nodiscard]] bool is_narrow(const vote& set, std::span<const vote> votes, std::uint64_t members);
 
 } // namespace detail

@@ -21,6 +21,12 @@ constexpr int silent_intervals = 4;
 /// Probe intervals without any message that are no coincidence, with the detector swim.
 constexpr int silent_turns = 3;
 
+/// A late poll makes a node starved for a multiple of the lateness, unless it has few members.
+constexpr std::chrono::milliseconds starved_lateness{50};
+constexpr int starved_factor = 20;
+constexpr std::chrono::seconds starved_max{10};
+constexpr std::size_t few_members = 32;
+
 /// Was a member given up without proof that its process has ended, or an order?
 bool is_silence(cause_kind death) {
   return death == cause_kind::suspicion_timeout || death == cause_kind::flapping
@@ -86,6 +92,10 @@ void self_check::woke_up_late(duration by) {
 }
 
 std::optional<duration> self_check::begin_poll() {
+  if (const auto lateness = node_.now - next_poll_;
+      lateness > starved_lateness && node_.members.table().active_count() > few_members)
+    starved_until_ = std::max(
+        starved_until_, node_.now + std::min<duration>(starved_factor * lateness, starved_max));
   last_poll_ = node_.now;
   next_poll_ = node_.now + node_.cfg.detector_poll_interval;
   return std::exchange(pause_, std::nullopt);

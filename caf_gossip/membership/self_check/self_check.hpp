@@ -110,6 +110,10 @@ public:
   /// Must this node not declare anybody dead? This ends as above.
   [[nodiscard]] bool holds_declarations() const;
 
+  /// Have the polls of this node been late in a large cluster? Its peers may then lack CPU time
+  /// too, and each false death would add work.
+  [[nodiscard]] bool is_starved() const { return node_.now < starved_until_; }
+
   /// Have all that this node watches been silent?
   [[nodiscard]] bool hears_nobody() const { return silent_since_ != never; }
 
@@ -154,6 +158,7 @@ private:
   /// `never` while this node does not run.
   time_point next_poll_ = never;
   time_point last_poll_{};
+  time_point starved_until_{};
   std::optional<duration> pause_;
   time_point next_check_ = never;
   /// A gossip round has begun the check that is under way.

@@ -50,6 +50,12 @@ void evidence_table::refuted(const node_id& subject, std::uint64_t version) {
                   [version](const auto& one) { return one.second.version < version; });
 }
 
+void evidence_table::keep_only(evidence kind) {
+  for (auto& [subject, known] : cases_)
+    std::erase_if(known.reports, [kind](const auto& item) { return item.second.found != kind; });
+  std::erase_if(cases_, [](const auto& item) { return item.second.reports.empty(); });
+}
+
 evidence_summary evidence_table::about(const node_id& subject, std::uint64_t incarnation,
                                        std::uint64_t version,
                                        const std::function<bool(const node_id&)>& counts) const {

@@ -47,6 +47,7 @@ public:
   /// Forgets the reports about a member.
   void close(const node_id& subject) { cases_.erase(subject); }
   void clear() { cases_.clear(); }
+  void keep_only(evidence kind);
 
   /// Sums up the reports about exactly this incarnation and version. `counts` tells which reporters
   /// are believed; nothing = all.

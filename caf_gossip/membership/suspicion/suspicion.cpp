@@ -40,11 +40,13 @@ void suspicion::settings_changed() {
 
 void suspicion::clear() {
   cancel();
+  evidence_.clear();
   damping_.clear();
 }
 
+/// A suspicion outlasts a rejoin of this node, so the evidence that lengthens it must too.
 void suspicion::cancel() {
-  evidence_.clear();
+  evidence_.keep_only(evidence::unresponsive);
   claims_.clear();
   deadlines_.clear();
 }
@@ -216,7 +218,11 @@ void suspicion::tick() {
 void suspicion::declare_dead(const node_id& who) {
   const auto& entry = *node_.members.table().find(who);
   const auto& rec = *entry.rec;
-  if (health_.holds_declarations()
+  constexpr int starved_timeouts_max = 10;
+  const bool waits_longer =
+      health_.is_starved()
+      && node_.now < entry.how->since + starved_timeouts_max * node_.cfg.suspicion_timeout;
+  if ((health_.holds_declarations() || waits_longer)
       && evidence_.about(who, rec.incarnation, rec.version).refusals == 0) {
     deadlines_.set(who, node_.now + node_.cfg.detector_poll_interval);
     return;

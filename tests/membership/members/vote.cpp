@@ -68,6 +68,7 @@ BOOST_AUTO_TEST_CASE(members_without_a_seat_do_not_make_a_count_current) {
   BOOST_TEST(is_current_with({.generation = 3, .proposal = 4}));
   BOOST_TEST(!is_current_with({.generation = 4}));
   BOOST_TEST(!is_current_with({.generation = 2, .is_voter = true}));
+  BOOST_TEST(!is_majority_current(std::vector{voter, voter}, 3), "the third has no vote yet");
 }
 
 BOOST_AUTO_TEST_SUITE_END()

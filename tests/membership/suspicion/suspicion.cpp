@@ -458,6 +458,14 @@ BOOST_FIXTURE_TEST_CASE(refutes_neither_its_death_nor_for_another_process, suspi
   BOOST_TEST(node.own_version() == 1U);
 }
 
+BOOST_FIXTURE_TEST_CASE(a_rejoin_keeps_the_evidence_that_a_host_is_alive, suspicion_alone) {
+  sut.probe_failed(failed_probe("a", evidence::unresponsive));
+  sut.cancel();
+  sut.probe_failed(failed_probe("a", evidence::silent));
+  BOOST_REQUIRE(report("b", "a", evidence::silent).has_value());
+  BOOST_TEST((sut.next_deadline() == node.now + node.cfg.suspicion_timeout));
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
