@@ -1,5 +1,6 @@
 #include "actors/directory/local_registry.hpp"
 
+#include <algorithm>
 #include <cassert>
 #include <chrono>
 #include <iterator>
@@ -31,7 +32,7 @@ expected<void> local_registry::publish(const std::string& name, const caf::stron
   const auto [known, is_new] = keys_.try_emplace({actor->id(), name});
   if (!is_new)
     return {};
-  const auto key = known->second = take_key();
+  const auto key = known->second = take_key(name);
   guard.unlock();
   auto written = write(key, entry);
   guard.lock();
@@ -50,12 +51,18 @@ expected<void> local_registry::publish(const std::string& name, const caf::stron
 }
 
 /// A removed key stays in the state for half a minute, so short-lived actors reuse keys.
-std::string local_registry::take_key() {
+std::string local_registry::take_key(std::string_view name) {
   constexpr std::size_t resting_keys = 64;
-  if (free_keys_.size() <= resting_keys)
-    return std::to_string(++last_key_);
-  auto key = std::move(free_keys_.front());
-  free_keys_.pop_front();
+  const bool is_region = name.starts_with(entity_prefix);
+  const auto rested_end =
+      free_keys_.end() - static_cast<std::ptrdiff_t>(std::min(free_keys_.size(), resting_keys));
+  const auto found = std::find_if(free_keys_.begin(), rested_end, [&](const std::string& key) {
+    return key.starts_with(detail::region_key_mark) == is_region;
+  });
+  if (found == rested_end)
+    return std::string(is_region ? 1 : 0, detail::region_key_mark) + std::to_string(++last_key_);
+  auto key = std::move(*found);
+  free_keys_.erase(found);
   return key;
 }
 

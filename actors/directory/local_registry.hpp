@@ -88,7 +88,7 @@ private:
   void watch_exit(const caf::strong_actor_ptr& actor);
   void on_actor_exit(caf::actor_id id, const caf::error& reason);
   /// The caller holds the lock.
-  [[nodiscard]] std::string take_key();
+  [[nodiscard]] std::string take_key(std::string_view name);
 
   const std::shared_ptr<name_index> index_;
   const std::shared_ptr<shared_gossiper> state_;

@@ -21,6 +21,7 @@ gossiper::gossiper(const config& cfg, std::uint64_t seed, unix_clock clock,
       broadcasts_(node_, exchange_),
       transfer_(node_, exchange_, seed + 1),
       repair_(node_, exchange_),
+      host_repair_(node_, exchange_),
       zones_(node_, exchange_, seed + 2),
       mirror_(node_),
       pending_(node_) {}
@@ -29,8 +30,8 @@ gossiper::gossiper(const config& cfg, std::uint64_t seed, unix_clock clock,
 template <class Self, class Call>
 void gossiper::each_protocol(Self& of, const Call& call) {
   const auto each = [&call](auto&... all) { (call(all), ...); };
-  each(of.liveness_, of.exchange_, of.broadcasts_, of.transfer_, of.repair_, of.zones_, of.mirror_,
-       of.pending_);
+  each(of.liveness_, of.exchange_, of.broadcasts_, of.transfer_, of.repair_, of.host_repair_,
+       of.zones_, of.mirror_, of.pending_);
 }
 
 // -- lifecycle ------------------------------------------------------------------------------------
@@ -163,6 +164,7 @@ void gossiper::set_topology(const std::vector<member_ref>& members, time_point n
   if (!is_running())
     return;
   transfer_.members_known();
+  broadcasts_.members_known();
   if (was_alone)
     zones_.send_round(broadcasts_.run_round());
 }
@@ -236,6 +238,7 @@ expected<void> gossiper::set_entry(const expected<std::string>& stored, byte_buf
                                             + std::to_string(state_ttl_max.count()) + "h");
   return node_.store.set_own(*stored, std::move(value), node_.now).map([&] {
     broadcasts_.entry_changed(self().id, *stored);
+    host_repair_.entry_changed(*stored);
     expire_at(*stored, ttl ? node_.now + *ttl : never);
   });
 }
@@ -354,10 +357,18 @@ errc gossiper::refusal_of(const envelope& head, const gossip_request& what) cons
 void gossiper::receive_broadcast(const envelope& head, const gossip_request& what, time_point now) {
   node_.advance(now);
   ++node_.counted.broadcasts_received;
-  if (const auto refusal = refusal_of(head, what); refusal != errc::none)
-    ++node_.counted.requests_refused[static_cast<std::size_t>(refusal)];
-  else
+  const auto refusal = refusal_of(head, what);
+  if (refusal == errc::none) {
     (void)merge_request(head, what);
+    return;
+  }
+  ++node_.counted.requests_refused[static_cast<std::size_t>(refusal)];
+  // A direct broadcast is not repeated, and may overtake the news of its sender's join.
+  const auto is_direct = [](const auto& entry) { return detail::is_host_entry(entry.first); };
+  if (const auto own = what.state.members.find(head.sender.id);
+      refusal == errc::unknown_authority && own != what.state.members.end()
+      && std::ranges::all_of(own->second.entries, is_direct))
+    pending_.add(own->first, own->second);
 }
 
 gossip_response gossiper::receive(const envelope& head, const gossip_request& what,
@@ -406,6 +417,8 @@ void gossiper::heard(const member_ref& who, std::uint64_t state_hash, time_point
   const bool has_acknowledged_all = exchange_.hash_received(who.id, state_hash);
   if (is_running())
     repair_.hash_received(who, state_hash, has_acknowledged_all);
+  if (is_running() && transfer_.is_whole())
+    host_repair_.hash_received(who.id, state_hash);
 }
 
 // -- answers to this node -------------------------------------------------------------------------
@@ -433,6 +446,8 @@ void gossiper::go_on(const delta_exchange::ended_request& after, const gossip_re
     repair_.answered(after.to, what);
   else if (after.asked == question::page)
     transfer_.answered(after.to, what);
+  else if (after.asked == question::host_repair)
+    host_repair_.answered(after.to, what);
   else if (!after.digest.empty())
     exchange_.send_unconfirmed(after, what.findings);
   else if (after.asked == question::offer)
@@ -453,6 +468,8 @@ void gossiper::request_failed(const delta_exchange::ended_request& which) {
     repair_.failed(which.to);
   else if (which.asked == question::page)
     transfer_.failed(whom);
+  else if (which.asked == question::host_repair)
+    host_repair_.finish();
   unreached_.erase(whom);
   continue_leave();
 }
@@ -493,8 +510,10 @@ void gossiper::merge_member(const node_id& id, const gossip_member_state& remote
     liveness_.entry_changed(update);
     if (update.key == heartbeat_key && update.value == heartbeat)
       continue; // it only says that its member lives
+    const auto stored = stored_key_of(update);
+    host_repair_.entry_changed(stored);
     if (is_news)
-      broadcasts_.entry_changed(id, stored_key_of(update));
+      broadcasts_.entry_changed(id, stored);
     node_.emit(std::move(update));
   }
 }

@@ -41,6 +41,7 @@
 #include "caf_gossip/state/liveness/member_liveness.hpp"
 #include "caf_gossip/state/message.hpp"
 #include "caf_gossip/state/mirror/state_mirror.hpp"
+#include "caf_gossip/state/repair/host_entry_repair.hpp"
 #include "caf_gossip/state/repair/state_repair.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "caf_gossip/state/store/state_context.hpp"
@@ -238,6 +239,11 @@ public:
   /// Returns how many a member has whose state this node receives; 0 = unknown.
   [[nodiscard]] std::uint64_t entries_expected() const { return transfer_.expected(); }
   [[nodiscard]] state_metrics metrics() const;
+  /// Returns one entry of any member's map.
+  [[nodiscard]] std::optional<byte_buffer> map_entry_of(const node_id& member, std::string_view key,
+                                                        std::string_view map_key) const {
+    return node_.store.get_map_entry(member, key, map_key);
+  }
 
 private:
   [[nodiscard]] bool is_running() const { return state_ == gossiper_state::running; }
@@ -270,6 +276,7 @@ private:
   state_broadcaster broadcasts_;
   first_transfer transfer_;
   state_repair repair_;
+  detail::host_entry_repair host_repair_;
   zone_exchange zones_;
   state_mirror mirror_;
   pending_states pending_;

@@ -13,6 +13,10 @@ namespace {
 
 constexpr duration try_pause_max = std::chrono::seconds{10};
 
+bool carries_delta(delta_exchange::question asked) {
+  return asked == delta_exchange::question::nothing || asked == delta_exchange::question::page;
+}
+
 } // namespace
 
 // -- peers ----------------------------------------------------------------------------------------
@@ -83,10 +87,11 @@ void delta_exchange::require_all(const node_id& id, std::uint64_t revision) {
 
 // -- requests -------------------------------------------------------------------------------------
 
-delta_target delta_exchange::target_of(const peer& target) {
+delta_target delta_exchange::target_of(const peer& target) const {
   const bool is_own_only = target.gets_own_only();
-  return {target.ref.id, target.source, is_own_only ? target.has_own_up_to() : target.watermark,
-          target.others_turn, is_own_only};
+  return {
+      target.ref.id,      target.source, is_own_only ? target.has_own_up_to() : target.watermark,
+      target.others_turn, is_own_only,   omits_host_entries() && !target.needs_host_entries};
 }
 
 state_delta delta_exchange::delta_for(const peer& target) {
@@ -135,8 +140,7 @@ void delta_exchange::send_unconfirmed(const ended_request& ended,
 
 void delta_exchange::send(peer& target, gossip_request what, std::uint64_t up_to, question asked) {
   what.from_member_id = node_.self.id;
-  const bool has_rest =
-      asked != question::comparison && asked != question::offer && up_to < node_.store.revision();
+  const bool has_rest = carries_delta(asked) && up_to < node_.store.revision();
   target.token = ++last_token_;
   pending_.emplace(target.token,
                    request{target.ref.id, up_to, asked, has_rest, target.gets_own_only()});
@@ -159,6 +163,11 @@ envelope delta_exchange::head_for(const member_ref& target, std::uint64_t correl
 void delta_exchange::send_round(std::uint32_t count) {
   if (count == 0)
     return;
+  const auto is_repair = [](const auto& item) {
+    return item.second.asked == question::host_repair;
+  };
+  if (count > 1 && std::ranges::any_of(pending_, is_repair))
+    --count;
   std::vector<peer*> candidates;
   for (auto& [id, one] : peers_)
     if (!one.remote_zone && one.token == 0 && one.watermark < node_.store.revision()
@@ -194,6 +203,16 @@ void delta_exchange::send_comparison(const node_id& id, gossip_request what) {
 void delta_exchange::send_offer(const node_id& id, gossip_request offer) {
   if (auto* to = find(id); to != nullptr)
     send(*to, std::move(offer), 0, question::offer);
+}
+
+void delta_exchange::send_host_repair(const node_id& id, gossip_request body) {
+  if (auto* to = find(id); to != nullptr)
+    send(*to, std::move(body), 0, question::host_repair);
+}
+
+void delta_exchange::include_host_entries(const node_id& id) {
+  if (auto* to = find(id); to != nullptr && !std::exchange(to->needs_host_entries, true))
+    to->watermark = to->own_watermark = 0;
 }
 
 void delta_exchange::ask_for_page(const node_id& id, state_position after) {
@@ -248,7 +267,7 @@ std::optional<delta_exchange::ended_request> delta_exchange::answered(std::uint6
   }
   ++node_.counted.requests_answered;
   accepted(from);
-  if (sent->asked != question::comparison && sent->asked != question::offer)
+  if (carries_delta(sent->asked))
     from.others_turn = !from.others_turn;
   auto& watermark = sent->is_own_only ? from.own_watermark : from.watermark;
   watermark = std::max(watermark, sent->up_to);

@@ -39,7 +39,7 @@ struct peer_source {
 class delta_exchange final : public state_protocol {
 public:
   /// What a request asks for besides what the peer has to say anyway.
-  enum class question : std::uint8_t { nothing, comparison, page, offer };
+  enum class question : std::uint8_t { nothing, comparison, page, offer, host_repair };
 
   /// A request that is not pending any more.
   struct ended_request {
@@ -84,6 +84,10 @@ public:
   void send_comparison(const node_id& id, gossip_request what);
   /// The same for the request of a `state_offer`.
   void send_offer(const node_id& id, gossip_request offer);
+  /// The same for a request of `host_entry_repair`.
+  void send_host_repair(const node_id& id, gossip_request body);
+  /// The peer's release compares no ranges, so its deltas have to carry the host entries.
+  void include_host_entries(const node_id& id);
   /// Asks for a page, and sends what the peer lacks with it. Only for a peer that `is_free`.
   void ask_for_page(const node_id& id, state_position after);
   /// Sends entries in a datagram, which nobody answers.
@@ -121,6 +125,13 @@ public:
   // -- queries ----------------------------------------------------------------------------------
 
   [[nodiscard]] std::size_t size() const { return peers_.size(); }
+  /// Do host entries travel by `direct_broadcast`? With fewer peers an epidemic costs little, and
+  /// with more their owner would send too much.
+  [[nodiscard]] bool omits_host_entries() const {
+    constexpr std::size_t peers_min = 10;
+    constexpr std::size_t peers_max = 2000;
+    return size() >= peers_min && size() <= peers_max && node_.cfg.dissemination_bursts > 0;
+  }
   /// Returns the number of peers in the zone of this node.
   [[nodiscard]] std::size_t local_size() const { return peers_.size() - remote_count_; }
   /// Returns what the next delta for a peer starts from. Only for a peer.
@@ -162,6 +173,7 @@ private:
     std::uint64_t own_watermark = 0;
     /// See `require_all`.
     std::uint64_t required = 0;
+    bool needs_host_entries = false;
 
     [[nodiscard]] std::uint64_t has_own_up_to() const { return std::max(watermark, own_watermark); }
     [[nodiscard]] bool gets_own_only() const { return remote_zone && watermark >= required; }
@@ -179,7 +191,7 @@ private:
   };
 
   [[nodiscard]] peer* find(const node_id& id);
-  [[nodiscard]] static delta_target target_of(const peer& target);
+  [[nodiscard]] delta_target target_of(const peer& target) const;
   [[nodiscard]] state_delta delta_for(const peer& target);
   [[nodiscard]] envelope head_for(const member_ref& target, std::uint64_t correlation) const;
   bool send_delta(peer& target, bool may_ask_first);

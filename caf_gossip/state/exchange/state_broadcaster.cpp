@@ -119,6 +119,15 @@ void state_broadcaster::entry_changed(const node_id& owner, const std::string& s
   if (stored_key == heartbeat_key)
     return;
   const bool is_own = owner == node_.store.self();
+  if (is_own && detail::is_host_entry(stored_key))
+    host_keys_.insert(stored_key);
+  if (direct_.covers(stored_key)) {
+    if (is_own)
+      direct_.add(stored_key);
+    if (const auto* entry = node_.store.find(owner, stored_key); entry == nullptr || entry->removed)
+      schedule_.catch_up(); // Deltas carry tombstones.
+    return;
+  }
   schedule_.update_added(node_.now, !is_own);
   own_changes_ += is_own ? 1 : 0;
   if (node_.cfg.dissemination_bursts == 0)
@@ -126,6 +135,21 @@ void state_broadcaster::entry_changed(const node_id& owner, const std::string& s
   queue_.add(owner, stored_key);
   if (is_own && exchange_.local_size() < exchange_.size())
     crossing_.add(owner, stored_key);
+}
+
+void state_broadcaster::members_known() {
+  if (std::exchange(was_direct_, exchange_.omits_host_entries()) || !was_direct_)
+    return;
+  for (const auto& key : host_keys_) {
+    queue_.remove(node_.store.self(), key);
+    direct_.add(key);
+  }
+}
+
+void state_broadcaster::restart() {
+  schedule_.catch_up();
+  was_direct_ = false;
+  members_known();
 }
 
 void state_broadcaster::entries_received(const node_id& owner, const gossip_member_state& entries) {
@@ -140,6 +164,7 @@ void state_broadcaster::entries_received(const node_id& owner, const gossip_memb
 }
 
 std::uint32_t state_broadcaster::tick() {
+  direct_.tick();
   if (!schedule_.is_burst_due(node_.now))
     return 0;
   const auto limit = transmissions();
@@ -189,6 +214,9 @@ void state_broadcaster::clear() {
   queue_.clear();
   crossing_.clear();
   schedule_.clear();
+  direct_.clear();
+  host_keys_.clear();
+  was_direct_ = false;
 }
 
 } // namespace caf_gossip

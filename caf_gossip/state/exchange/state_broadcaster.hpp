@@ -7,9 +7,11 @@
 /// it on within their zones.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,6 +20,7 @@
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/state/exchange/delta_exchange.hpp"
+#include "caf_gossip/state/exchange/direct_broadcast.hpp"
 #include "caf_gossip/state/message.hpp"
 #include "caf_gossip/state/store/state_context.hpp"
 #include "caf_gossip/state/store/state_store.hpp"
@@ -34,6 +37,10 @@ public:
   static constexpr std::size_t broadcasts_max = 8192;
 
   void add(const node_id& owner, const std::string& stored_key);
+
+  void remove(const node_id& owner, const std::string& stored_key) {
+    queue_.heard_again({owner, stored_key}, 0);
+  }
 
   /// Another node has sent the same version.
   void heard_again(const node_id& owner, const std::string& stored_key, std::uint32_t limit) {
@@ -69,7 +76,7 @@ private:
 class state_broadcaster final : public state_protocol {
 public:
   state_broadcaster(state_context& node, delta_exchange& exchange)
-      : node_(node), exchange_(exchange), schedule_(node.cfg) {}
+      : node_(node), exchange_(exchange), schedule_(node.cfg), direct_(node, exchange) {}
 
   /// The peers in each other zone that get an entry from its owner. With two, one lost datagram or
   /// one dead peer does not make the zone wait for a round.
@@ -79,7 +86,9 @@ public:
 
   /// An entry has changed in the store. Heartbeats are not broadcast.
   void entry_changed(const node_id& owner, const std::string& stored_key);
-  void restart() override { schedule_.catch_up(); }
+  /// Sends the host entries of this node to all peers if the cluster has just become large.
+  void members_known();
+  void restart() override;
   /// A message with these entries of one member has arrived, and is not merged yet. What this node
   /// has in the same version is known to others, and sent less often therefore. The first heartbeat
   /// of a member travels with the rounds, which go to the whole fan-out again.
@@ -94,7 +103,9 @@ public:
   /// Runs a periodic round: deltas to as many peers as the time since the last change asks for.
   /// Returns that number.
   std::uint32_t run_round();
-  [[nodiscard]] time_point next_deadline() const override { return schedule_.next_deadline(); }
+  [[nodiscard]] time_point next_deadline() const override {
+    return std::min(schedule_.next_deadline(), direct_.next_deadline());
+  }
 
   void clear() override;
 
@@ -117,6 +128,10 @@ private:
   /// The entries of this node that the other zones have not been sent yet.
   entry_broadcasts crossing_;
   broadcast_schedule schedule_;
+  detail::direct_broadcast direct_;
+  /// The host entries that this node has written.
+  std::set<std::string> host_keys_;
+  bool was_direct_ = false;
   /// Changes of this node since deltas were last sent.
   std::size_t own_changes_ = 0;
 };

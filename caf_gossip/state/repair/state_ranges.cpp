@@ -194,7 +194,7 @@ std::vector<std::uint64_t> state_ranges::add(const std::vector<std::uint64_t>& p
 // -- offers ---------------------------------------------------------------------------------------
 
 bool is_offer(const state_question& question) {
-  if (question.scope == std::vector{detail::round_scope})
+  if (!question.scope.empty() && question.scope.front() == detail::round_scope)
     return true;
   return question.ranges.empty() && !question.scope.empty()
          && std::ranges::all_of(question.scope,

@@ -1,6 +1,7 @@
 #include "caf_gossip/state/store/key.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "caf_gossip/state/message.hpp"
 
@@ -80,6 +81,17 @@ split_key split(std::string_view stored) {
   if (at == std::string_view::npos)
     return {stored, std::nullopt};
   return {stored.substr(0, at), stored.substr(at + 1)};
+}
+
+bool detail::is_host_entry(std::string_view stored_key) {
+  // Part of the protocol: owners and receivers must agree on them.
+  constexpr std::array<std::string_view, 7> maps{"caf.hosts",  "caf.pending", "caf.behind",
+                                                 "caf.census", "caf.health",  "caf.faults",
+                                                 "caf.reports"};
+  const auto [key, map_key] = split(stored_key);
+  return map_key
+         && (key == actors_key ? map_key->starts_with(region_key_mark)
+                               : std::ranges::count(maps, key) > 0);
 }
 
 } // namespace caf_gossip

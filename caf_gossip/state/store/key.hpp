@@ -70,4 +70,14 @@ struct split_key {
 /// Splits at the first separator. The views point into `stored`.
 [[nodiscard]] split_key split(std::string_view stored);
 
+namespace detail {
+
+/// Under `actors_key`, the map key of a shard region starts with this.
+inline constexpr char region_key_mark = 'e';
+
+/// Does the entry describe an entity host? See direct_broadcast.hpp.
+[[nodiscard]] bool is_host_entry(std::string_view stored_key);
+
+} // namespace detail
+
 } // namespace caf_gossip

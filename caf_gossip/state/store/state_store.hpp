@@ -170,6 +170,8 @@ struct delta_target {
   bool others_turn = false;
   /// Only the entries of this node count, and `watermark` is about these.
   bool is_own_only = false;
+  /// Live host entries do not count (direct_broadcast.hpp).
+  bool omits_host_entries = false;
 };
 
 /// How many received entries were accepted or not, since construction.
@@ -472,7 +474,9 @@ public:
   /// May the peer lack this entry of a log? False for a gap.
   [[nodiscard]] bool is_lacking(const item* what) const {
     return what != nullptr && is_for(*what->second.owner)
-           && (what->second.source == 0 || what->second.source != target_.source);
+           && (what->second.source == 0 || what->second.source != target_.source)
+           && !(target_.omits_host_entries && !what->second.kv.removed
+                && detail::is_host_entry(what->first));
   }
 
 private:
