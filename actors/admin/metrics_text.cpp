@@ -147,6 +147,9 @@ std::string metrics_text(const cluster& node, const process_counters& more) {
   const auto* remote = more.remote_messages;
   actors.write("messages_sent", remote != nullptr ? remote->messages_sent.load() : 0);
   actors.write("messages_received", remote != nullptr ? remote->messages_received.load() : 0);
+  actors.write("dials_deferred", remote != nullptr ? remote->dials_deferred.load() : 0);
+  actors.write("relay_searches_deferred",
+               remote != nullptr ? remote->relay_searches_deferred.load() : 0);
   actors.write("uncounted", more.actors_uncounted);
   metric_writer{result, "state"}.write("undecodable", node.undecodable());
   metric_writer{result, "admin"}.write("refused", more.admin_refused);

@@ -25,9 +25,12 @@ public:
   /// An attempt keeps its slot for at most this time, so that silent peers do not block the others.
   static constexpr std::chrono::milliseconds slot_time{250};
 
-  void add(Peer peer) {
-    if (!is_waiting(peer))
-      waiting_.push_back(std::move(peer));
+  /// Returns whether the peer has to wait for a slot.
+  bool add(Peer peer) {
+    if (is_waiting(peer))
+      return false;
+    waiting_.push_back(std::move(peer));
+    return slots_.size() + waiting_.size() > window_min;
   }
 
   /// Returns the peers to dial now. Call it whenever a connection has changed.

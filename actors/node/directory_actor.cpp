@@ -85,7 +85,10 @@ directory_actor::directory_actor(caf::actor_config& cfg, directory_context conte
       directory.is_client(), shutdown_budget_of(context_.cfg).singletons});
   wire->start(
       [this, post](const std::shared_ptr<peer_connection>& link) {
-        post([this, link] { dials_.add(link); });
+        post([this, link] {
+          if (dials_.add(link))
+            ++context_.directory->wire()->counters().dials_deferred;
+        });
       },
       [weak = std::weak_ptr{context_.directory},
        guides = check_guide(context_.cfg)](const net::caller& guest) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <functional>
 #include <set>
 #include <utility>
 
@@ -36,7 +37,7 @@ time_point route_supervisor::poll(time_point now) {
     std::erase_if(peers_, [this](const auto& item) {
       return wire_->find_peer(item.first->node()) != item.first;
     });
-    tick_all(links, streams);
+    tick_all(links, streams, now - next_tick_);
   }
   // A node without connections needs no timer.
   const bool is_busy =
@@ -111,7 +112,7 @@ void route_supervisor::advance(const link_ptr& link, const stream_list& streams)
 }
 
 void route_supervisor::tick_all(const std::vector<link_ptr>& links,
-                                std::map<link_ptr, stream_list>& streams) {
+                                std::map<link_ptr, stream_list>& streams, duration lateness) {
   std::vector<detail::ping_candidate<link_ptr>> candidates;
   for (const auto& link : links)
     if (!streams.contains(link) && link->needs_first_ping())
@@ -123,12 +124,26 @@ void route_supervisor::tick_all(const std::vector<link_ptr>& links,
     ++peer_of(candidate.peer).deferred_ticks;
   }
   const bool is_host = is_host_();
+  std::vector<link_ptr> searching;
   for (const auto& link : links)
-    if (link->relay_identity() && !deferred.contains(link))
-      tick(link, streams[link], is_host);
+    if (link->relay_identity() && !deferred.contains(link) && tick(link, streams[link], is_host))
+      searching.push_back(link);
+  std::ranges::stable_sort(searching, std::greater{}, [this](const link_ptr& link) {
+    return peer_of(link).deferred_searches;
+  });
+  auto budget = search_budget_.tick(links.size(), lateness);
+  for (const auto& link : searching)
+    if (budget > 0) {
+      --budget;
+      peer_of(link).deferred_searches = 0;
+      search(link, routes_of(*link, streams[link]));
+    } else {
+      ++peer_of(link).deferred_searches;
+      ++wire_->counters().relay_searches_deferred;
+    }
 }
 
-void route_supervisor::tick(const link_ptr& link, const stream_list& streams, bool is_host) {
+bool route_supervisor::tick(const link_ptr& link, const stream_list& streams, bool is_host) {
   auto& state = peer_of(link);
   state.dial_pause -= state.dial_pause > 0 ? 1 : 0;
   link->tick(is_host);
@@ -147,17 +162,16 @@ void route_supervisor::tick(const link_ptr& link, const stream_list& streams, bo
     link->send_heartbeats();
   if (actions.dial_direct)
     dial(link);
-  if (actions.search)
-    search(link, current);
   if (actions.cancel_search)
     for (const auto& attempt : current.attempts)
       attempt->close("no relay is needed");
   if (!actions.fail_over)
-    return;
+    return actions.search;
   link->on_connection_lost();
   if (current.accepted)
     commit(link, current,
            current.status.has_direct ? relay_frame_type::fail_over : relay_frame_type::commit);
+  return false;
 }
 
 void route_supervisor::search(const link_ptr& link, const routes& current) {

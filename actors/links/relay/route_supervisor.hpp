@@ -15,6 +15,7 @@
 #include "actors/links/peer_connection.hpp"
 #include "actors/links/relay/relayed_stream.hpp"
 #include "actors/links/relay/route_planner.hpp"
+#include "actors/links/relay/search_budget.hpp"
 #include "actors/links/remoting.hpp"
 #include "caf_gossip/base/time.hpp"
 
@@ -51,6 +52,8 @@ private:
     std::uint64_t last_circuit = 0;
     /// The ticks that its ping has waited for the budget.
     unsigned deferred_ticks = 0;
+    /// The same for its search for a relay.
+    unsigned deferred_searches = 0;
   };
 
   /// The connections to one member.
@@ -69,8 +72,10 @@ private:
   [[nodiscard]] static routes routes_of(const peer_connection& link, const stream_list& streams);
   /// Does what needs no tick: commits and hands over.
   void advance(const link_ptr& link, const stream_list& streams);
-  void tick_all(const std::vector<link_ptr>& links, std::map<link_ptr, stream_list>& streams);
-  void tick(const link_ptr& link, const stream_list& streams, bool is_host);
+  void tick_all(const std::vector<link_ptr>& links, std::map<link_ptr, stream_list>& streams,
+                duration lateness);
+  /// Returns whether the member needs a round of the search for a relay.
+  bool tick(const link_ptr& link, const stream_list& streams, bool is_host);
   void search(const link_ptr& link, const routes& current);
   void commit(const link_ptr& link, const routes& current, relay_frame_type type);
   peer& peer_of(const link_ptr& link);
@@ -82,6 +87,7 @@ private:
   const std::function<bool()> is_host_;
   /// At most one entry for each member. A tick removes those that are gone.
   std::map<link_ptr, peer> peers_;
+  detail::search_budget search_budget_;
   time_point next_tick_ = never;
 };
 

@@ -5,8 +5,10 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/directory/actor_directory.hpp"
 #include "actors/links/dial_queue.hpp"
 #include "actors/links/relay/ping_budget.hpp"
+#include "actors/links/relay/search_budget.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
 
@@ -35,6 +37,8 @@ struct twelve_servers : reaching_nodes {
     world.wires->black_holes.emplace(nodes[0]->sys().node(), nodes[node]->sys().node());
   }
 
+  const link_counters& counters() { return nodes[0]->owner().directory()->wire()->counters(); }
+
   counting_actor received;
   std::vector<caf::actor> servers;
   std::vector<caf::actor> proxies;
@@ -51,6 +55,7 @@ BOOST_FIXTURE_TEST_CASE(unreachable_peers_hold_the_dial_window_only_briefly, twe
   BOOST_TEST(received.numbers.empty());
   world.advance(250ms);
   BOOST_TEST(received.numbers.size() == 8U);
+  BOOST_TEST(counters().dials_deferred == 8U);
 }
 
 BOOST_AUTO_TEST_CASE(the_dial_window_grows_with_the_queue_and_skips_connected_peers) {
@@ -86,6 +91,30 @@ BOOST_AUTO_TEST_CASE(a_stalled_request_gets_its_ping_first_and_then_the_longest_
   BOOST_TEST(deferred.size() == 93U);
   BOOST_TEST(std::ranges::all_of(
       deferred, [](const auto& candidate) { return candidate.peer >= 1 && candidate.peer <= 93; }));
+}
+
+BOOST_FIXTURE_TEST_CASE(searches_take_turns_and_still_find_the_relay, twelve_servers) {
+  world.wires->allows_relaying = true;
+  for (std::size_t node = 1; node <= 12; ++node)
+    break_link_to(node);
+  send_to_all();
+  world.advance(1750ms);
+  BOOST_TEST(counters().relay_searches_deferred > 0U);
+  world.wires->black_holes.erase({nodes[0]->sys().node(), nodes[1]->sys().node()});
+  for (int round = 0; round < 20; ++round, world.advance(500ms))
+    send_to_all();
+  BOOST_TEST(facade(0).actor_metrics().relayed_connections == 11U);
+}
+
+BOOST_AUTO_TEST_CASE(a_starved_node_with_many_peers_seldom_searches) {
+  detail::search_budget budget;
+  BOOST_TEST(budget.tick(16, 1s) == 8U);
+  BOOST_TEST(budget.tick(100, 50ms) == 8U);
+  auto searches = budget.tick(100, 51ms);
+  for (int tick = 1; tick < 10; ++tick)
+    searches += budget.tick(100, {});
+  BOOST_TEST(searches == 1U);
+  BOOST_TEST(budget.tick(100, {}) == 8U);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
