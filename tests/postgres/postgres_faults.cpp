@@ -424,6 +424,20 @@ BOOST_AUTO_TEST_CASE(a_restore_does_not_lower_the_fencing_token) {
   BOOST_TEST(acquire_after("UPDATE caf_gossip_leases SET token = 2 * token") == 2 * third + 1);
 }
 
+BOOST_AUTO_TEST_CASE(a_renewal_does_not_wait_for_that_of_another_host) {
+  const auto store = open_probe(server.connection_string(), 60s).store;
+  const auto claim = [&] {
+    return as_batching(*store).claim_types("blue", std::vector<std::string>{"user", "cart"}, 1h);
+  };
+  const auto first = claim().value();
+  auto session = begin("SELECT FROM caf_gossip_leases FOR UPDATE");
+  auto blocked = std::async(std::launch::async, claim);
+  server.await("SELECT count(*) = 1 FROM pg_stat_activity WHERE wait_event_type = 'Lock'");
+  BOOST_CHECK(claim() == first);
+  session.reset();
+  BOOST_CHECK(blocked.get().value() != first);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

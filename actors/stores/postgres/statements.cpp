@@ -78,12 +78,20 @@ ORDER BY q.position, w.wake_at, w.key_hash)";
 // $4 and $5 are the prefixes of the holder's and the rival's row. All claims lock the holders' rows
 // in the order of their types, and a rival's row only after its holder's, so they cannot deadlock.
 // A lost claim is harmless, so the commit waits for neither the disk nor the standby.
+// A host does not wait for another host that is renewing the same claims: such waits would add up
+// with the hosts, and occupy all sessions of a pooler.
 constexpr const char* claim_sql = R"(
-WITH holders AS (
+WITH skipped AS (
+  SELECT type, holder, expires FROM unnest($2::bytea[]) AS type, LATERAL (
+    SELECT holder, expires FROM caf_gossip_leases WHERE name = $4::bytea || type LIMIT 1) l
+  WHERE holder = $1::bytea AND expires > statement_timestamp()
+    AND NOT (SELECT pg_try_advisory_xact_lock(hashtext($1::text), hashtext($2::text)))),
+holders AS (
   INSERT INTO caf_gossip_leases AS l (name, holder, token, expires)
   SELECT $4::bytea || type, $1::bytea, 0, statement_timestamp() + $3::bigint * interval '1 ms'
   FROM unnest($2::bytea[]) AS type
-  WHERE (SELECT set_config('synchronous_commit', 'off', true) IS NOT NULL) ORDER BY type
+  WHERE (SELECT set_config('synchronous_commit', 'off', true) IS NOT NULL)
+    AND type NOT IN (SELECT type FROM skipped) ORDER BY type
   ON CONFLICT (name) DO UPDATE
   SET holder = CASE WHEN l.expires <= statement_timestamp() THEN excluded.holder ELSE l.holder END,
       expires = CASE WHEN l.expires <= statement_timestamp() OR l.holder = excluded.holder
@@ -97,7 +105,7 @@ rivals AS (
 SELECT h.holder, CASE WHEN h.holder <> $1 THEN $1 ELSE (
   SELECT holder FROM caf_gossip_leases
   WHERE name = $5 || h.type AND holder <> $1 AND expires > statement_timestamp()) END, h.expires
-FROM holders h ORDER BY array_position($2, h.type))";
+FROM (TABLE holders UNION ALL TABLE skipped) h ORDER BY array_position($2, h.type))";
 
 constexpr const char* keys_sql = R"(
 SELECT pg_is_in_recovery(), s.key FROM (SELECT) AS always LEFT JOIN (
