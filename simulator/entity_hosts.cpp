@@ -126,6 +126,7 @@ void entity_hosts::settle_down() {
 void entity_hosts::start(host number) {
   auto& self = launch(number, ++launches_);
   self.number = number;
+  self.views = detail::view_schedule{self.cores.front()->settings().small_cluster};
   self.shares = shares_;
   processes_[number] = &self;
   for (const auto other : staying_)
@@ -139,7 +140,7 @@ void entity_hosts::publish(host number, bool is_host) {
   for (const auto& [other, one] : processes_)
     later(other, up_to(25ms), [=, this](process& self) {
       self.hosts.try_emplace(simulator::id_of(number), true).first->second &= is_host;
-      follow_soon(self);
+      is_host ? follow_join(self) : follow_soon(self);
     });
 }
 
@@ -174,7 +175,31 @@ void entity_hosts::notice(process& self, const membership_event& what) {
     disputed_.insert({moved->member.id, moved->member.incarnation, {}});
   if (is_final(moved->to))
     break_connection(self.number, other);
-  follow_soon(self);
+  is_active(moved->to) && !moved->has_crashed ? follow_join(self) : follow_soon(self);
+}
+
+void entity_hosts::follow_join(process& self) {
+  const auto members = membership(self).table().active_count();
+  if (self.views.age_max(members) == duration{})
+    follow_soon(self);
+  else if (const auto due = self.views.defer(members, {}, world_.now()); due != never)
+    later(self.number, due - world_.now(), [this](process& same) {
+      same.views.on_timer(world_.now());
+      follow_soon(same);
+    });
+}
+
+bool entity_hosts::keep_view(process& self) {
+  const auto now = world_.now();
+  const auto keeps = [&](entity_core* core) { return core->keep_view(wall_offset, now); };
+  if (self.is_view_due || self.has_founded
+      || self.views.is_outdated(membership(self).table().active_count(), now)
+      || !std::ranges::all_of(self.cores, keeps))
+    return false;
+  if (self.views.is_deferring())
+    for (auto* core : self.cores)
+      core->expect_growth(now);
+  return true;
 }
 
 /// Reading a view takes time, and covers all changes that have arrived meanwhile.
@@ -220,6 +245,7 @@ bool entity_hosts::knows_actors_of(process& self, const node_id& member) {
 }
 
 void entity_hosts::follow(process& self) {
+  self.views.on_read(world_.now());
   entity_view view{std::make_shared<membership_snapshot>(membership(self).snapshot()),
                    {},
                    membership(self).is_joined()};
@@ -275,7 +301,8 @@ void entity_hosts::settle(process& self) {
     if (same.armed != next)
       return;
     same.armed = never;
-    follow(same);
+    if (!keep_view(same))
+      follow(same);
     for (auto* core : same.cores)
       core->tick(world_.now());
   });

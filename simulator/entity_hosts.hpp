@@ -15,6 +15,7 @@
 
 #include "caf_gossip/entities/control/control_outbox.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
+#include "caf_gossip/entities/placement/view_schedule.hpp"
 #include "simulator/connections.hpp"
 #include "simulator/control_traffic.hpp"
 #include "simulator/simulator.hpp"
@@ -78,6 +79,7 @@ protected:
     time_point armed = never;
     detail::control_outbox outbox;
     bool is_flush_due = false;
+    detail::view_schedule views{0};
     bool is_view_due = false;
     bool has_founded = false;
     std::map<node_id, time_point> met_at;
@@ -129,6 +131,9 @@ private:
   bool knows_actors_of(process& self, const node_id& member);
   void follow(process& self);
   void follow_soon(process& self);
+  void follow_join(process& self);
+  /// Returns false if a timer has to read the view first.
+  [[nodiscard]] bool keep_view(process& self);
   void send_bundles(host from, const std::vector<detail::control_outbox::outgoing>& bundles);
   void later(host number, duration after, std::function<void(process&)> call);
 

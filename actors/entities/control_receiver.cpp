@@ -32,10 +32,16 @@ void control_receiver::receive(control_bundle bundle) {
   const auto* services = entity_services::of(gate_.system());
   if (services == nullptr)
     return;
+  auto& channel = services->entities().control();
+  const bool is_batch = bundle.entries.size() > 1;
+  if (is_batch)
+    channel.begin_batch();
   for (auto& entry : bundle.entries) {
     const auto region = services->entities().find(entry.type);
     if (!region) {
-      bystander_.receive({entry.type, bundle.from, std::move(entry.message)}, gate_.clock().now());
+      if (!bystander_.receive({entry.type, bundle.from, std::move(entry.message)},
+                              gate_.clock().now()))
+        ++services->directory()->wire()->counters().messages_refused;
       if (!std::exchange(is_response_due_, true))
         compat::tell(caf::strong_actor_ptr{gate_.ctrl()},
                      caf::make_message(caf::tick_atom{}, false));
@@ -55,6 +61,8 @@ void control_receiver::receive(control_bundle bundle) {
       compat::tell(caf::strong_actor_ptr{gate_.ctrl()},
                    caf::make_message(control_header{entry.type, {}}, caf::flush_atom{}));
   }
+  if (is_batch)
+    channel.end_batch(gate_.context());
 }
 
 void control_receiver::respond_as_bystander(bool is_retry) {

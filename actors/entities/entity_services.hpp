@@ -16,6 +16,7 @@ namespace caf_gossip {
 class actor_directory;
 class actor_thread;
 class entity_types;
+class shared_gossiper;
 class topic_registry;
 
 /// Thread-safe. It lives as long as the scheduler of its actor system.
@@ -29,6 +30,7 @@ public:
   [[nodiscard]] virtual const expected<config>& status() const = 0;
   [[nodiscard]] virtual const std::shared_ptr<actor_directory>& directory() const = 0;
   [[nodiscard]] virtual const std::shared_ptr<topic_registry>& topics() const = 0;
+  [[nodiscard]] virtual const std::shared_ptr<shared_gossiper>& state() const = 0;
   [[nodiscard]] virtual entity_types& entities() const = 0;
   [[nodiscard]] virtual const event_stream_actor_handle& event_stream() const = 0;
   /// For the actors that must run while all workers are busy. Null on CAF's test scheduler.

@@ -114,7 +114,7 @@ public:
   [[nodiscard]] const std::shared_ptr<net::transport>& network() const { return network_; }
   [[nodiscard]] const std::shared_ptr<shared_view>& view() const { return view_; }
   /// Nothing when the configuration could not be read.
-  [[nodiscard]] const std::shared_ptr<shared_gossiper>& state() const { return state_; }
+  [[nodiscard]] const std::shared_ptr<shared_gossiper>& state() const override { return state_; }
   [[nodiscard]] const std::shared_ptr<actor_counter>& counter() const { return counter_; }
   /// Nothing when the configuration could not be read.
   [[nodiscard]] const std::shared_ptr<consensus_registry>& consensus() const { return consensus_; }

@@ -40,12 +40,12 @@ def pooled_database() -> Iterator[str]:
         yield connection_string(pooler)
 
 
-def wait_until(condition: Callable[[], object], subject: str) -> None:
+def wait_until(condition: Callable[[], object], subject: str, interval: float = 0.1) -> None:
     deadline = time.monotonic() + PATIENCE
     while not condition():
         if time.monotonic() > deadline:
             raise RuntimeError(f"waited {PATIENCE} s for {subject}")
-        time.sleep(0.1)
+        time.sleep(interval)
 
 
 class Member:
@@ -132,7 +132,8 @@ class Testbed(contextlib.ExitStack):
             raise host.node.exit_failure()
 
     def settle(self) -> None:
-        wait_until(lambda: self.requester.ask(f"settled {len(self.hosts)}")["result"], "the shards to settle")
+        interval = 0.1 if len(self.hosts) <= 60 else 0.5  # Each check sends a request to every host.
+        wait_until(lambda: self.requester.ask(f"settled {len(self.hosts)}")["result"], "the shards to settle", interval)
 
     def reported_deaths(self) -> int:
         return self.deaths_seen_by_former_hosts + sum(member.ask("status")["deaths"] for member in self.members())

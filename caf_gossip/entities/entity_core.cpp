@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <cassert>
 #include <chrono>
-#include <map>
-#include <string_view>
 
 namespace caf_gossip {
 
@@ -21,16 +19,20 @@ std::shared_ptr<detail::host_wakeups> given_or_new(std::shared_ptr<detail::host_
 
 } // namespace
 
+const record* entity_view::find_member(const node_id& id) const {
+  const auto& members = membership->members;
+  const auto found = std::ranges::lower_bound(
+      members, id, {}, [](const member_view& member) -> const node_id& { return member.rec.id; });
+  return found != members.end() && found->rec.id == id ? &found->rec : nullptr;
+}
+
 std::vector<placement_member> entity_view::living() const {
-  std::map<member_ref, std::string_view> zones_of_active;
-  for (const auto& member : membership->members)
-    if (is_active(member.rec.status))
-      zones_of_active.emplace(member_ref{member.rec.id, member.rec.incarnation, {}},
-                              zone_of(member.rec));
-  auto result = reachable;
-  std::erase_if(result, [&](const auto& entry) { return !zones_of_active.contains(entry.member); });
-  for (auto& entry : result)
-    entry.zone = zones_of_active.at(entry.member);
+  std::vector<placement_member> result;
+  result.reserve(reachable.size());
+  for (const auto& entry : reachable)
+    if (const auto* rec = find_member(entry.member.id);
+        rec != nullptr && rec->incarnation == entry.member.incarnation && is_active(rec->status))
+      result.emplace_back(entry).zone = zone_of(*rec);
   return result;
 }
 
@@ -61,7 +63,7 @@ void entity_core::set_view(const entity_view& view, time_point now) {
   const member_ref self{membership.self.id, membership.self.incarnation, {}};
   standing next{std::nullopt, view.living(), {}, standing_.may_run};
   for (const auto& member : membership.members)
-    next.present.insert({member.rec.id, member.rec.incarnation, {}});
+    next.present.insert(next.present.end(), {member.rec.id, member.rec.incarnation, {}});
   has_blocked_peer_ = std::ranges::any_of(
       view.blocked, [&](const member_ref& member) { return next.present.contains(member); });
   const auto is_self = [&](const placement_member& entry) { return entry.member == self; };

@@ -49,6 +49,8 @@ struct entity_view {
   /// Members that this node has blocked, unless they left gracefully. Filled only during a leave.
   std::vector<member_ref> blocked{};
 
+  /// Returns nullptr unless `membership` has this member.
+  [[nodiscard]] const record* find_member(const node_id& id) const;
   /// Returns the reachable members that are alive and not leaving.
   [[nodiscard]] std::vector<placement_member> living() const;
 };
@@ -62,12 +64,24 @@ public:
   entity_core(const entity_core&) = delete;
   entity_core& operator=(const entity_core&) = delete;
 
+  [[nodiscard]] const entity_config& settings() const { return config_; }
+
   // -- members ------------------------------------------------------------------------------------
 
   /// Call it when the view has changed, and before each `tick`.
   void set_view(const entity_view& view, time_point now);
   /// Replaces `set_view` while the view is unchanged. Returns false if `set_view` is due anyway.
   [[nodiscard]] bool keep_view(duration wall_offset, time_point now);
+  /// News of a join has arrived that the view does not have yet.
+  void expect_growth(time_point now) { placement_.expect_growth(now); }
+  /// After `tick`, pass the result of the first to the second of the process's other cores.
+  [[nodiscard]] std::optional<std::uint64_t> take_settled_view() {
+    return placement_.take_settled_view();
+  }
+  void follow_settled_view(std::uint64_t view, time_point now) {
+    placement_.follow_settled_view(view);
+    settle(now);
+  }
   void observe(const member_status_changed& change) {
     partition_rule_.observe(change);
     table_.crash_evidence().observe(change);

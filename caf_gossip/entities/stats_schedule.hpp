@@ -9,7 +9,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <tuple>
 #include <utility>
 
 #include "caf_gossip/base/time.hpp"
@@ -51,7 +50,9 @@ public:
     const auto changed_since = std::min(std::exchange(changed_since_, never), now);
     if (current == gossiped)
       return never;
-    if (readers.get_every_change() || urgent_part(current) != urgent_part(gossiped))
+    const bool has_recovered = !gossiped.problem.empty() && current.problem.empty();
+    if (readers.get_every_change() || has_recovered
+        || urgent_part(current) != urgent_part(gossiped))
       return now;
     const auto members = static_cast<std::int64_t>(readers.members);
     time_point result = changed_since + members * background_delay_per_member;
@@ -64,9 +65,12 @@ public:
   }
 
 private:
-  /// What other hosts decide by.
-  [[nodiscard]] std::tuple<bool, bool, bool> urgent_part(const entity_stats& stats) const {
-    return {stats.problem.empty(), stats.store_failing > 0, needs_has_run_ && stats.has_run};
+  /// Readers learn of an excluded host only from its statistics. A failure of the store is not
+  /// urgent, because it often hits all hosts at once, and may come from overload.
+  [[nodiscard]] std::pair<bool, bool> urgent_part(const entity_stats& stats) const {
+    const bool is_excluded = !stats.problem.empty() && stats.store_failing == 0 && stats.slots == 0
+                             && stats.coming.empty();
+    return {is_excluded, needs_has_run_ && stats.has_run};
   }
 
   bool needs_has_run_;

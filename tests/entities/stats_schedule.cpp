@@ -2,6 +2,7 @@
 #include "caf_gossip/entities/stats_schedule.hpp"
 
 #include <chrono>
+#include <utility>
 
 #include <boost/test/unit_test.hpp>
 
@@ -63,13 +64,24 @@ BOOST_AUTO_TEST_CASE(gossips_at_once_what_other_hosts_decide_by) {
   current.problem = "excluded";
   BOOST_TEST(due_at(1) == 1);
   gossiped = current;
-  current.store_failing = 1;
+  current.problem.clear();
   BOOST_TEST(due_at(2) == 2);
   gossiped = current;
   current.has_run = true;
   BOOST_TEST(due_at(3) == 303);
   sut = caf_gossip::detail::stats_schedule{true};
   BOOST_TEST(due_at(4) == 4);
+}
+
+BOOST_AUTO_TEST_CASE(does_not_hurry_for_a_failure_of_the_store) {
+  current.problem = "the store has failed";
+  current.slots = 40;
+  BOOST_TEST(due_at(1) == 301);
+  current.slots = 0;
+  current.store_failing = 1;
+  BOOST_TEST(due_at(2) == 301);
+  gossiped = std::exchange(current, {});
+  BOOST_TEST(due_at(3) == 3, "but for the end of a gossiped one");
 }
 
 BOOST_AUTO_TEST_SUITE_END()

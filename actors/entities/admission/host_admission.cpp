@@ -7,6 +7,7 @@
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/messages/entity_messages.hpp"
+#include "actors/state/shared_gossiper.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/typed_state.hpp"
 
@@ -25,11 +26,15 @@ std::map<node_id, host_profile> published_profiles(const cluster& node, std::str
   return profiles;
 }
 
+bool is_comparable(const placement_member& entry, const entity_view& view) {
+  return entry.is_host && !entry.is_legacy && entry.member.id != view.membership->self.id;
+}
+
 } // namespace
 
 bool host_admission::update(entity_view& view, const caf::strong_actor_ptr& region, bool is_leaving,
                             caf::event_based_actor& manager) {
-  const bool is_complete = compare_profiles(view);
+  const bool is_complete = do_all_hosts_agree(view) || compare_profiles(view);
   const auto name = region_name(type_);
   const bool is_unfit = !unfit_reason_.empty();
   if (is_unfit && !is_excluded_)
@@ -69,16 +74,37 @@ bool host_admission::expects_successor() const {
       });
 }
 
+/// Reads only the profiles of new hosts. A profile changes only after a disagreement.
+bool host_admission::do_all_hosts_agree(const entity_view& view) {
+  const auto known = std::exchange(agreeing_hosts_, {});
+  if (!is_published_)
+    return false;
+  std::vector<std::uint64_t> agreeing;
+  for (const auto& entry : view.reachable)
+    if (is_comparable(entry, view)) {
+      const auto hash = agreeing.emplace_back(detail::member_hash(entry.member));
+      if (!std::ranges::binary_search(known, hash) && !agrees_with(entry.member.id))
+        return false;
+    }
+  std::ranges::sort(agreeing);
+  agreeing_hosts_ = std::move(agreeing);
+  return true;
+}
+
+bool host_admission::agrees_with(const node_id& host) const {
+  const auto bytes = state_.read(
+      [&](const gossiper& core) { return core.map_entry_of(host, host_profile_key, type_); });
+  const auto profile = from_bytes<host_profile>(bytes.value_or(byte_buffer{}));
+  return profile && hosts_agree(profile_, *profile);
+}
+
 bool host_admission::compare_profiles(entity_view& view) {
   const profiled_host self{view.membership->self, profile_, is_published_};
   const auto profiles = published_profiles(node_, host_profile_key, type_);
-  const auto is_comparable = [&](const placement_member& entry) {
-    return entry.is_host && !entry.is_legacy && entry.member.id != self.member.id;
-  };
   std::vector<profiled_host> hosts;
   for (const auto& entry : view.living())
     if (const auto known = profiles.find(entry.member.id);
-        is_comparable(entry) && known != profiles.end())
+        is_comparable(entry, view) && known != profiles.end())
       hosts.push_back({entry.member, known->second, true});
   // Without hosts, the excluded members still know what the hosts had agreed on.
   if (hosts.empty() && !is_published_ && !is_excluded_)
@@ -98,7 +124,7 @@ bool host_admission::compare_profiles(entity_view& view) {
     follow_reference(*reference);
   bool is_complete = true;
   for (auto& entry : view.reachable)
-    if (!is_excluded_ && is_comparable(entry)) {
+    if (!is_excluded_ && is_comparable(entry, view)) {
       const auto known = profiles.find(entry.member.id);
       is_complete = is_complete && known != profiles.end() && !will_adopt_spelling(known->second);
       entry.is_host = known != profiles.end() && hosts_agree(profile_, known->second);
@@ -109,9 +135,7 @@ bool host_admission::compare_profiles(entity_view& view) {
 /// A host records its key type only after the other hosts have accepted it. Another host with the
 /// same profile has done this check already, so a database that is away does not delay a handoff.
 bool host_admission::fits_store(const entity_view& view, caf::event_based_actor& manager) {
-  const auto agrees = [&](const placement_member& entry) {
-    return entry.is_host && !entry.is_legacy && entry.member.id != view.membership->self.id;
-  };
+  const auto agrees = [&](const placement_member& entry) { return is_comparable(entry, view); };
   if (!store_check_ || std::ranges::any_of(view.reachable, agrees))
     return true;
   auto status = store_check_->poll(manager);

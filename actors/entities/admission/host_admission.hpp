@@ -1,10 +1,12 @@
 /// Offers this node as a host of an entity type, if it agrees with the other hosts.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <caf/actor_control_block.hpp>
 #include <caf/fwd.hpp>
@@ -18,6 +20,7 @@
 namespace caf_gossip {
 
 class actor_directory;
+class shared_gossiper;
 
 /// A host publishes its profile first, and its region only after it has compared that profile with
 /// those of all hosts, and its key type with that of the store. Senders count every published
@@ -28,10 +31,11 @@ class actor_directory;
 class host_admission {
 public:
   /// `store_check` is null without a conditional store.
-  host_admission(const cluster& node, actor_directory& directory, std::string type,
-                 host_profile profile, actor_interface interface,
+  host_admission(const cluster& node, shared_gossiper& state, actor_directory& directory,
+                 std::string type, host_profile profile, actor_interface interface,
                  std::shared_ptr<key_type_check> store_check)
       : node_(node),
+        state_(state),
         directory_(directory),
         type_(std::move(type)),
         profile_(std::move(profile)),
@@ -54,6 +58,8 @@ public:
 
 private:
   void announce_candidacy(bool intends_to_host);
+  [[nodiscard]] bool do_all_hosts_agree(const entity_view& view);
+  [[nodiscard]] bool agrees_with(const node_id& host) const;
   /// Returns whether all hosts' profiles are known.
   bool compare_profiles(entity_view& view);
   /// Sets `problem_` while it returns false.
@@ -63,11 +69,14 @@ private:
   [[nodiscard]] expected<void> publish_profile(std::string_view key, const host_profile& profile);
 
   cluster node_;
+  shared_gossiper& state_;
   actor_directory& directory_;
   const std::string type_;
   host_profile profile_;
   const actor_interface interface_;
   const std::shared_ptr<key_type_check> store_check_;
+  /// Sorted member hashes.
+  std::vector<std::uint64_t> agreeing_hosts_;
   bool is_published_ = false;
   bool is_candidate_ = false;
   bool is_excluded_ = false;

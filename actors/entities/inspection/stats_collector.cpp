@@ -17,6 +17,7 @@
 #include "actors/spawn_blocking.hpp"
 #include "actors/type_ids.hpp"
 #include "actors/virtual_time.hpp"
+#include "caf_gossip/base/gossip/hashing.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "seam/runtime.hpp"
 #include "seam/sending.hpp"
@@ -96,6 +97,7 @@ expected<std::vector<entity_stats>> stats_collector::read(caf::actor_system& sys
   for (const auto& stats : *result)
     hosts.insert(stats.member);
   auto gates = *services->directory()->index().find(gate_name);
+  forget_former_members(gates);
   std::map<node_id, member_ref> members;
   for (const auto& gate : gates)
     members.emplace(gate->member.id, gate->member);
@@ -106,10 +108,6 @@ expected<std::vector<entity_stats>> stats_collector::read(caf::actor_system& sys
     await_responses(sys);
   const auto self = node.self().id;
   const std::lock_guard guard{mutex_};
-  std::erase_if(hosts_, [&](const auto& item) {
-    const auto member = members.find(item.first.id);
-    return member == members.end() || member->second != item.first;
-  });
   for (auto& stats : *result) {
     const auto take_from = [&stats](const stats_by_type& types) {
       if (const auto found = types.find(stats.kind); found != types.end())
@@ -127,6 +125,52 @@ expected<std::vector<entity_stats>> stats_collector::read(caf::actor_system& sys
     }
   }
   return result;
+}
+
+bool stats_collector::has_other_host(caf::actor_system& sys, const std::string& type,
+                                     bool (*condition)(const entity_stats&)) {
+  const auto node = cluster::of(sys);
+  const auto self = node.self().id;
+  const auto* services = entity_services::of(sys);
+  if (services == nullptr || stats_readers_of(node, *services->directory()).get_every_change())
+    return std::ranges::any_of(
+        published_entity_stats(node, type).value_or(std::vector<entity_stats>{}),
+        [&](const entity_stats& host) { return host.member != self && condition(host); });
+  auto gates = *services->directory()->index().find(gate_name);
+  forget_former_members(gates);
+  const auto regions = services->directory()->index().find(region_name(type));
+  std::set<node_id> hosts;
+  for (const auto& region : *regions)
+    hosts.insert(region->member.id);
+  std::erase_if(gates,
+                [&](const auto& gate) { return gate->local || !hosts.contains(gate->member.id); });
+  const auto now = sys.clock().now();
+  std::unique_lock guard{mutex_};
+  const auto match = std::ranges::find_if(gates, [&](const auto& gate) {
+    const auto& known = hosts_[gate->member];
+    return known.failure.empty() && now < known.expires_at + sample_age_max
+           && known.types.contains(type) && condition(known.types.at(type));
+  });
+  actor_listing sample;
+  if (match != gates.end()) {
+    sample.push_back(*match);
+  } else if (auto& sampling = sampling_[type]; now >= sampling.next) {
+    sampling.next = now + sample_interval;
+    const auto first = hash_bytes(self.data(), self.size());
+    while (sample.size() < std::min(sample_size, gates.size()))
+      sample.push_back(gates[(first + sampling.asked++) % gates.size()]);
+  }
+  guard.unlock();
+  request(sys, sample);
+  return match != gates.end();
+}
+
+void stats_collector::forget_former_members(const actor_listing& gates) {
+  std::set<member_ref> members;
+  for (const auto& gate : gates)
+    members.insert(gate->member);
+  const std::lock_guard guard{mutex_};
+  std::erase_if(hosts_, [&](const auto& item) { return !members.contains(item.first); });
 }
 
 void stats_collector::request(caf::actor_system& sys, const actor_listing& gates) {

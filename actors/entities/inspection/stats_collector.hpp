@@ -38,6 +38,10 @@ public:
   /// Reads wait for a response until its request is this old.
   static constexpr std::chrono::seconds wait_max{1};
   static constexpr std::chrono::seconds request_timeout{10};
+  static constexpr std::size_t sample_size = 3;
+  static constexpr std::chrono::seconds sample_interval{5};
+  /// An older response may be from before an outage of the store.
+  static constexpr std::chrono::seconds sample_age_max{3};
 
   void set_local(const entity_stats& stats);
   /// Returns the statistics of the types that this node hosts, sorted by type.
@@ -47,6 +51,10 @@ public:
   /// As `actor_access::entities_of`. Without `may_wait`, the responses serve a later call.
   [[nodiscard]] expected<std::vector<entity_stats>> read(caf::actor_system& sys,
                                                          std::string_view type, bool may_wait);
+  /// Do the statistics of another host satisfy the condition? In a large cluster a call asks one
+  /// such host again, or else a sample of the hosts in turn. The responses serve a later call.
+  [[nodiscard]] bool has_other_host(caf::actor_system& sys, const std::string& type,
+                                    bool (*condition)(const entity_stats&));
   void on_response(const member_ref& host, const expected<stats_response>& response,
                    time_point now);
   /// Terminates the actor that sends the requests.
@@ -66,6 +74,13 @@ private:
     [[nodiscard]] bool is_overdue(time_point now) const { return requested_at <= now - wait_max; }
   };
 
+  /// Of one type, for `has_other_host`.
+  struct host_sampling {
+    std::size_t asked = 0;
+    time_point next{};
+  };
+
+  void forget_former_members(const actor_listing& gates);
   void request(caf::actor_system& sys, const actor_listing& gates);
   void await_responses(caf::actor_system& sys);
   [[nodiscard]] caf::actor requester(caf::actor_system& sys);
@@ -74,6 +89,7 @@ private:
   std::condition_variable responded_;
   stats_by_type local_;
   std::map<member_ref, remote_host> hosts_;
+  std::map<std::string, host_sampling> sampling_;
   caf::actor requester_;
   bool is_stopped_ = false;
 };

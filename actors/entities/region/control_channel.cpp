@@ -57,8 +57,23 @@ bool control_channel::send(const listed_actor_ptr& gate, const std::string& type
 
 void control_channel::flush(compat::execution_unit* ctx) {
   const std::lock_guard guard{mutex_};
+  is_flush_postponed_ = open_batches_ > 0;
+  if (is_flush_postponed_)
+    return;
   is_flush_due_ = false;
   transmit(outbox_.flush(), ctx);
+}
+
+void control_channel::begin_batch() {
+  const std::lock_guard guard{mutex_};
+  ++open_batches_;
+}
+
+void control_channel::end_batch(compat::execution_unit* ctx) {
+  const std::lock_guard guard{mutex_};
+  --open_batches_;
+  if (is_flush_postponed_)
+    flush(ctx);
 }
 
 void control_channel::close() {

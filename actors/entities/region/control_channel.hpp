@@ -28,6 +28,10 @@ public:
   [[nodiscard]] bool send(const listed_actor_ptr& gate, const std::string& type,
                           entity_action::send_control action, compat::execution_unit* ctx);
   void flush(compat::execution_unit* ctx);
+  /// A flush waits from the first call to the second, so that the messages of several types
+  /// travel together. Batches may overlap.
+  void begin_batch();
+  void end_batch(compat::execution_unit* ctx);
   /// Drops the held messages and all later ones, so that no handle outlives the module.
   void close();
 
@@ -44,6 +48,8 @@ private:
   std::map<member_ref, listed_actor_ptr> gates_;
   std::deque<std::pair<listed_actor_ptr, control_bundle>> due_;
   bool is_flush_due_ = false;
+  unsigned open_batches_ = 0;
+  bool is_flush_postponed_ = false;
   bool is_closed_ = false;
 };
 

@@ -1,6 +1,8 @@
 #include "actors/entities/region/entity_peers.hpp"
 
-#include <set>
+#include <algorithm>
+#include <string_view>
+#include <vector>
 
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
@@ -16,14 +18,17 @@ entity_view current_entity_view(const cluster& node, actor_directory& directory,
   view.is_joined = view.is_joined && view.membership->joined;
   const auto gates = directory.index().find(gate_name);
   const auto regions = directory.index().find(region_name(type));
-  std::set<node_id> hosts;
+  std::vector<std::string_view> hosts;
+  hosts.reserve(regions->size());
   for (const auto& region : *regions)
-    hosts.insert(region->member.id);
+    hosts.emplace_back(region->member.id);
+  std::ranges::sort(hosts);
+  view.reachable.reserve(gates->size());
   for (const auto& gate : *gates) {
     const auto& member = gate->local ? view.membership->self : gate->member;
     if (gate->local ? !directory.is_leaving() : !gate->link->is_blocked())
       view.reachable.push_back({{member.id, member.incarnation, {}},
-                                hosts.contains(member.id),
+                                std::ranges::binary_search(hosts, std::string_view{member.id}),
                                 !gate->local && gate->revision == 0,
                                 {},
                                 gate->local || gate->revision >= compact_revision});

@@ -94,6 +94,9 @@ expected<std::vector<entity_stats>> published_entity_stats(const state_access& n
 expected<std::vector<entity_stats>> published_entity_hosts(const state_access& node,
                                                            std::string_view type) {
   auto profiles = entries_of_type(node, host_profile_key, type).value_or(merged_map{});
+  for (auto& [name, candidates] :
+       entries_of_type(node, candidate_profile_key, type).value_or(merged_map{}))
+    profiles[name].merge(candidates);
   return published_entity_stats(node, type).map([&](std::vector<entity_stats> result) {
     for (const auto& stats : result)
       profiles[stats.kind].erase(stats.member);

@@ -86,7 +86,7 @@ void publish_entity_stats(state_access& node, const entity_stats& stats);
 [[nodiscard]] expected<std::vector<entity_stats>> published_entity_stats(const state_access& node,
                                                                          std::string_view type);
 
-/// The same, with zeros for each host that has gossiped only its profile.
+/// The same, with zeros for each host that has gossiped only its profile or candidacy.
 [[nodiscard]] expected<std::vector<entity_stats>> published_entity_hosts(const state_access& node,
                                                                          std::string_view type);
 

@@ -60,9 +60,9 @@ void shard_region::run(entity_action::notify& action, const action_context& cont
   const member_ref self{own_id(), 0, {}};
   if (action.to.id == self.id)
     return receive(self, *action.notice, context.unit);
-  if (const auto gate = context.to.gates.find(action.to.id);
-      gate != context.to.gates.end() && gate->second->revision >= effects_revision)
-    compat::enqueue(gate->second->handle(), nullptr, caf::make_message_id(),
+  if (const auto* gate = context.to.gates.find(action.to.id);
+      gate != nullptr && (*gate)->revision >= effects_revision)
+    compat::enqueue((*gate)->handle(), nullptr, caf::make_message_id(),
                     caf::make_message(control_header{name_, self}, std::move(*action.notice)),
                     context.unit);
 }

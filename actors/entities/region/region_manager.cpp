@@ -18,7 +18,6 @@
 #include "caf_gossip/base/config/shutdown_budget.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
-#include "caf_gossip/entities/placement/placement_pace.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"
 #include "caf_gossip/state/event.hpp"
 #include "seam/sending.hpp"
@@ -31,8 +30,8 @@ constexpr std::chrono::milliseconds handoff_poll{5};
 /// A host's profile may arrive after its region, and no event announces it.
 constexpr std::chrono::milliseconds admission_poll{20};
 constexpr std::chrono::milliseconds stats_poll{500};
-/// The age at which a timer reads the view again, for the changes that no event announces.
-constexpr int view_delays_max = 40;
+constexpr std::chrono::seconds comparison_pause_max{2};
+static_assert(comparison_pause_max + stats_poll < detail::stats_collector::sample_age_max);
 
 } // namespace
 
@@ -44,15 +43,17 @@ region_manager::region_manager(caf::actor_config& cfg, std::shared_ptr<shard_reg
       node_(cluster::of(system())),
       region_(std::move(region)),
       proxy_(std::move(proxy)),
+      view_schedule_(region_->config().small_cluster),
       stats_schedule_(policy_of(*module_.status(), false) == partition_policy::oldest) {
   inspection_.emplace(*this, region_, caf::actor_cast<caf::actor>(proxy_));
   if (profile)
-    admission_.emplace(node_, *module_.directory(), region_->name(), std::move(*profile),
-                       region_->type().interface, std::move(store_check));
+    admission_.emplace(node_, *module_.state(), *module_.directory(), region_->name(),
+                       std::move(*profile), region_->type().interface, std::move(store_check));
 }
 
 void region_manager::on_exit() {
   std::exchange(region_, nullptr)->close();
+  flush_control({}); // Other regions may rely on the timer of this actor.
   proxy_ = nullptr;
   inspection_.reset();
   handoff_promises_.clear();
@@ -68,14 +69,16 @@ caf::behavior region_manager::make_behavior() {
   return {
       [this](const member_status_changed& change) {
         region_->decide([&](entity_core& core, time_point) { core.observe(change); });
-        refresh_after(change.to <= member_status::up && !change.has_crashed ? view_delay()
-                                                                            : duration{});
+        if (is_active(change.to) && !change.has_crashed)
+          refresh_after({});
+        else
+          refresh_soon();
       },
       [this](const startup&) { refresh(); },
       [this](const shutdown&) { refresh(); },
       [this](const gossip_update&) { refresh_soon(); },
       [this](const state_received&) { refresh_soon(); },
-      [this](const actor_up&) { refresh_after(view_delay()); },
+      [this](const actor_up&) { refresh_after({}); },
       [this](const actor_down&) { refresh_soon(); },
       [this](caf::timespan when, caf::tick_atom) {
         compat::send_at(this, this, time_point{when}, caf::tick_atom{});
@@ -95,7 +98,7 @@ caf::behavior region_manager::make_behavior() {
       [this](caf::timespan delay, caf::flush_atom) { flush_control(delay); },
       [](const directory_call& call) { call.what(); },
       [this](caf::join_atom) {
-        is_refresh_scheduled_ = false;
+        view_schedule_.on_timer(clock().now());
         refresh_soon();
       },
       [this](const hand_over&) { return begin_handoff(); },
@@ -131,31 +134,51 @@ void region_manager::refresh_soon() {
     compat::send(this, this, caf::ok_atom{});
 }
 
-duration region_manager::view_delay() const {
-  return detail::placement_pace{region_->config().small_cluster}.view_delay(
-      node_.snapshot()->members.size());
-}
-
-void region_manager::refresh_after(duration delay) {
-  if (delay == duration{})
+void region_manager::refresh_after(duration at_least) {
+  if (at_least == duration{} && view_schedule_.age_max(members()) == duration{})
     refresh_soon();
-  else if (!std::exchange(is_refresh_scheduled_, true))
-    compat::send_after(this, this, delay, caf::join_atom{});
+  else if (const auto due = view_schedule_.defer(members(), at_least, clock().now()); due != never)
+    compat::send_at(this, this, due, caf::join_atom{});
 }
 
 void region_manager::on_deadline() {
   if (has_module_stopped())
     return;
-  const bool is_view_current = !is_refresh_due_ && !is_refresh_scheduled_ && !is_leaving()
-                               && clock().now() < refreshed_at_ + view_delays_max * view_delay();
-  if (!is_view_current || !region_->tick(context()))
-    refresh_soon();
+  if (is_refresh_due_ || is_leaving() || view_schedule_.is_outdated(members(), clock().now())
+      || !region_->tick(view_schedule_.is_deferring(), context()))
+    // Until the node has joined, the core polls the view.
+    return node_.is_joined() ? refresh_soon() : refresh_after({});
+  share_settled_view();
+}
+
+void region_manager::share_settled_view() {
+  std::optional<std::uint64_t> view;
+  region_->decide([&](entity_core& core, time_point) { view = core.take_settled_view(); });
+  if (!view)
+    return;
+  auto& channel = module_.entities().control();
+  channel.begin_batch();
+  const std::shared_ptr<void> batch{nullptr, [&channel](void*) { channel.end_batch(nullptr); }};
+  for (const auto& type : module_.entities().all())
+    if (auto* other =
+            static_cast<region_manager*>(caf::actor_cast<caf::abstract_actor*>(type.manager));
+        other != this)
+      compat::tell(type.manager,
+                   directory_call{[other, batch, view] { other->follow_settled_view(*view); }});
+}
+
+void region_manager::follow_settled_view(std::uint64_t view) {
+  if (view_schedule_.is_deferring())
+    refresh();
+  region_->drive(context(), [view](entity_core& core, time_point now) {
+    core.follow_settled_view(view, now);
+  });
 }
 
 void region_manager::refresh() {
   if (has_module_stopped())
     return;
-  refreshed_at_ = clock().now();
+  view_schedule_.on_read(clock().now());
   (void)module_.entities().share().update(system()); // A new incarnation has no state.
   auto view = current_entity_view(node_, *module_.directory(), region_->name());
   if (is_leaving()) // Only the result of a leave depends on them.
@@ -170,12 +193,13 @@ void region_manager::refresh() {
     publish_report_format(node_);
     const auto previous_problem = admission_->problem();
     if (!admission_->update(view, proxy_, is_leaving(), *this))
-      refresh_after(admission_poll + view_delay());
+      refresh_after(admission_poll);
     if (const auto& problem = admission_->problem();
         !problem.empty() && problem != previous_problem)
       region_->reports().warn(problem);
   }
   region_->refresh(std::move(view), context());
+  share_settled_view();
 }
 
 caf::result<void> region_manager::begin_handoff() {
@@ -248,18 +272,12 @@ void region_manager::gossip_stats_if_due(const entity_stats& stats) {
   }
 }
 
-/// Failures are gossiped, so the hosts do not all ask each other while the store is down.
 bool region_manager::does_other_host_use_store() {
-  const auto is_healthy = [self = node_.self().id](const entity_stats& host) {
-    return host.member != self && host.store_failing == 0 && host.problem.empty();
-  };
-  const auto gossiped = published_entity_hosts(node_, region_->name());
-  if (!gossiped || std::ranges::none_of(*gossiped, is_healthy))
-    return false;
-  const auto hosts = module_.entities().stats().read(system(), region_->name(), false);
-  return hosts && std::ranges::any_of(*hosts, [&](const entity_stats& host) {
-           return is_healthy(host) && host.slots > 0 && host.store_delay_ms == 0;
-         });
+  return module_.entities().stats().has_other_host(
+      system(), region_->name(), [](const entity_stats& host) {
+        return host.store_failing == 0 && host.problem.empty() && host.slots > 0
+               && host.store_delay_ms == 0;
+      });
 }
 
 void region_manager::update_fitness(const std::string& store_failure) {
@@ -268,7 +286,8 @@ void region_manager::update_fitness(const std::string& store_failure) {
   const bool compares = is_failing && now >= next_comparison_;
   const bool fails_alone = compares && does_other_host_use_store();
   if (compares && !fails_alone)
-    next_comparison_ = now + view_delays_max * view_delay();
+    next_comparison_ =
+        now + std::min<duration>(view_schedule_.age_max(members()), comparison_pause_max);
   fitness_.update(is_failing, fails_alone, now);
   if (!admission_ || region_->is_unfit().exchange(!fitness_.is_fit()) != fitness_.is_fit())
     return;

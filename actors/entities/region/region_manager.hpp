@@ -1,6 +1,7 @@
 /// The actor that tells a shard region about members and time, and publishes what others must know.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -17,6 +18,7 @@
 #include "actors/error.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities/placement/host_profile.hpp"
+#include "caf_gossip/entities/placement/view_schedule.hpp"
 #include "caf_gossip/entities/stats_schedule.hpp"
 #include "caf_gossip/entities/storage/store_fitness.hpp"
 
@@ -46,12 +48,14 @@ private:
   void flush_control(caf::timespan delay);
   /// One refresh follows all events that are in the mailbox, so a starved host skips views.
   void refresh_soon();
-  [[nodiscard]] duration view_delay() const;
+  [[nodiscard]] std::size_t members() const { return node_.snapshot()->members.size(); }
   /// For news that can wait for further news.
-  void refresh_after(duration delay);
+  void refresh_after(duration at_least);
   void refresh();
-  /// Reading the view takes time for each member, so the timers of a large cluster mostly skip it.
   void on_deadline();
+  /// The types of a host settle together, so that their claims share bundles.
+  void share_settled_view();
+  void follow_settled_view(std::uint64_t view);
   caf::result<void> begin_handoff();
   [[nodiscard]] bool awaits_successor();
   void poll_handoff();
@@ -69,11 +73,10 @@ private:
   caf::strong_actor_ptr proxy_;
   std::optional<host_admission> admission_;
   detail::store_fitness fitness_;
-  /// The comparison with the other hosts asks them all, so a large cluster pauses after a "no".
+  /// A large cluster pauses after a comparison has found no host that can use the store.
   time_point next_comparison_{};
   bool is_refresh_due_ = false;
-  bool is_refresh_scheduled_ = false;
-  time_point refreshed_at_{};
+  detail::view_schedule view_schedule_;
   /// Empty only after `on_exit`.
   std::optional<host_inspection> inspection_;
   bool is_polling_stats_ = false;

@@ -273,18 +273,11 @@ void shard_region::refresh(entity_view view, compat::execution_unit* ctx) {
   is_admitted_ = is_last || std::ranges::any_of(view.reachable, [&](const placement_member& entry) {
                    return entry.is_host && entry.member.id == view.membership->self.id;
                  });
-  std::set<node_id> members;
-  for (const auto& member : view.membership->members)
-    members.insert(member.rec.id);
-  const auto renew = [&](std::map<node_id, listed_actor_ptr>& known, const std::string& name) {
-    const auto listing = module_.directory()->index().find(name);
-    for (const auto& listed : *listing)
-      known.insert_or_assign(listed->member.id, listed);
-    std::erase_if(known, [&](const auto& item) { return !members.contains(item.first); });
-  };
+  const auto is_member = [&](const node_id& id) { return view.find_member(id) != nullptr; };
+  const auto& index = module_.directory()->index();
   const auto next = std::make_shared<routes>(*previous);
-  renew(next->gates, gate_name);
-  renew(next->proxies, region_name(name_));
+  next->gates.update(*index.find(gate_name), is_member);
+  next->proxies.update(*index.find(region_name(name_)), is_member);
   drive(ctx, [&](entity_core& core, time_point at) {
     routes_ = next;
     timers_.erase(timers_.begin(), timers_.upper_bound(at));
@@ -296,12 +289,14 @@ void shard_region::refresh(entity_view view, compat::execution_unit* ctx) {
   });
 }
 
-bool shard_region::tick(compat::execution_unit* ctx) {
+bool shard_region::tick(bool expects_growth, compat::execution_unit* ctx) {
   bool has_ticked = false;
   drive(ctx, [&](entity_core& core, time_point at) {
     has_ticked = core.keep_view(time_of_day() - now().time_since_epoch(), at);
     if (!has_ticked)
       return;
+    if (expects_growth)
+      core.expect_growth(at);
     timers_.erase(timers_.begin(), timers_.upper_bound(at));
     core.tick(at);
   });
@@ -469,24 +464,24 @@ void shard_region::request_timers(std::unique_lock<std::mutex>& guard) {
 // -- actions: messages ----------------------------------------------------------------------------
 
 void shard_region::run(entity_action::send_control& action, const action_context& context) {
-  const auto gate = context.to.gates.find(action.to.id);
-  if (gate == context.to.gates.end())
+  const auto* gate = context.to.gates.find(action.to.id);
+  if (gate == nullptr)
     return;
-  if (gate->second->revision == 0 && type_.may_use_last_message)
+  if ((*gate)->revision == 0 && type_.may_use_last_message)
     if (const auto keys = remove_typed_states(action.message); !keys.empty())
       reports_.report_dropped_states(
           keys, "its new host runs version 0.3.0, which keeps no state without `inspect`");
   const caf::timespan delay = action.delay_max;
-  if (module_.entities().control().send(gate->second, name_, std::move(action), context.unit))
+  if (module_.entities().control().send(*gate, name_, std::move(action), context.unit))
     compat::tell(context.to.own.manager, delay, caf::flush_atom{});
 }
 
 void shard_region::run(entity_action::forward& action, const action_context& context) {
   auto& envelope = static_cast<entity_envelope&>(*action.message.payload);
   const bool is_keyed = envelope.call != nullptr;
-  if (const auto gate = is_keyed || envelope.is_command() ? context.to.gates.find(action.to.id)
-                                                          : context.to.gates.end();
-      gate != context.to.gates.end() && gate->second->revision < (is_keyed ? effects_revision : 1))
+  if (const auto* gate =
+          is_keyed || envelope.is_command() ? context.to.gates.find(action.to.id) : nullptr;
+      gate != nullptr && (*gate)->revision < (is_keyed ? effects_revision : 1))
     return decide([&](entity_core& core, time_point) {
       core.reject(std::move(action.message),
                   {errc::invalid_state,
@@ -496,13 +491,13 @@ void shard_region::run(entity_action::forward& action, const action_context& con
     });
   if (action.message.header.is_inherited())
     keep_response_route(wire(), envelope);
-  const auto region = context.to.proxies.find(action.to.id);
-  if (region == context.to.proxies.end())
+  const auto* region = context.to.proxies.find(action.to.id);
+  if (region == nullptr)
     decide([&](entity_core& core, time_point at) { core.receive(std::move(action.message), at); });
-  else if (region->second->local)
-    region->second->local->enqueue(for_region(std::move(action.message)), context.unit);
+  else if ((*region)->local)
+    (*region)->local->enqueue(for_region(std::move(action.message)), context.unit);
   else
-    remote_proxy::of(handle_of(*region->second))
+    remote_proxy::of(handle_of(**region))
         .enqueue_for(context.to.own.proxy.get(), for_region(std::move(action.message)),
                      context.unit);
 }
@@ -520,8 +515,8 @@ caf::strong_actor_ptr shard_region::handle_of(const listed_actor& region) {
 
 /// A recall goes to the gate, because the buffered messages may have filled the proxy's quota.
 void shard_region::run(entity_action::recall& action, const action_context& context) {
-  if (const auto gate = context.to.gates.find(action.from.id); gate != context.to.gates.end())
-    gate->second->handle()->enqueue(
+  if (const auto* gate = context.to.gates.find(action.from.id); gate != nullptr)
+    (*gate)->handle()->enqueue(
         compat::make_trailing(context.to.own.proxy, caf::make_message(control_header{name_, {}},
                                                                       std::move(action.request))),
         context.unit);

@@ -33,6 +33,7 @@
 #include "actors/entities/region/entity_subscriptions.hpp"
 #include "actors/entities/region/region_reports.hpp"
 #include "actors/entities/region/region_store.hpp"
+#include "actors/entities/region/route_table.hpp"
 #include "actors/messages.hpp"
 #include "actors/serialization/initial_states.hpp"
 #include "caf_gossip/caf_version.hpp"
@@ -97,7 +98,7 @@ public:
   /// The members have changed, or time has passed.
   void refresh(entity_view view, compat::execution_unit* ctx);
   /// Only time has passed. Returns false if the region needs `refresh` instead.
-  [[nodiscard]] bool tick(compat::execution_unit* ctx);
+  [[nodiscard]] bool tick(bool expects_growth, compat::execution_unit* ctx);
 
   void begin_leave(duration limit, compat::execution_unit* ctx);
   [[nodiscard]] bool is_empty();
@@ -158,8 +159,8 @@ private:
   struct routes {
     support_actors own;
     /// Those of a leaving member stay until it is gone.
-    std::map<node_id, listed_actor_ptr> gates;
-    std::map<node_id, listed_actor_ptr> proxies;
+    detail::route_table gates;
+    detail::route_table proxies;
   };
 
   struct hosted_entity {

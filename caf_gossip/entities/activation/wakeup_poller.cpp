@@ -5,6 +5,8 @@
 #include <memory>
 #include <utility>
 
+#include "caf_gossip/entities/small_share.hpp"
+
 namespace caf_gossip {
 
 namespace {
@@ -71,8 +73,10 @@ void wakeup_poller::polled(const expected<std::vector<wakeup>>& rows, time_point
   }
   scan_.reset();
   paused_until_ = now + scan_gap;
+  static_assert(2 * interval < lookahead);
+  const auto period = detail::is_small_share(running_, config_.shards) ? 2 * interval : interval;
   if (is_regular_)
-    next_scan_ = time_point{(now.time_since_epoch() / interval + 1) * interval};
+    next_scan_ = time_point{(now.time_since_epoch() / period + 1) * period};
 }
 
 time_point wakeup_poller::next_deadline() const {

@@ -3,12 +3,18 @@
 #include <algorithm>
 #include <utility>
 
+#include "caf_gossip/entities/small_share.hpp"
+
 namespace caf_gossip::detail {
 
 namespace {
 
 /// Shards start to run in many small groups during a rebalance.
 constexpr std::chrono::milliseconds adoption_gathering{20};
+/// Each change of the members makes all hosts scan, so many hosts start from a longer interval.
+constexpr std::chrono::seconds small_share_interval{4};
+/// Among many hosts, only the owners of these shards delete the expired receipts of all.
+constexpr shard_set cleaning_shards{0xff};
 
 /// So the types of a host share one call.
 time_point next_multiple(duration interval, time_point now) {
@@ -31,7 +37,7 @@ void inbox_scanner::release(shard_id shard) {
 }
 
 void inbox_scanner::expect_messages(time_point now) {
-  interval_ = interval_min;
+  interval_ = is_small_share(running_, config_.shards) ? small_share_interval : interval_min;
   next_scan_ = std::min(next_scan_, next_multiple(interval_, now));
 }
 
@@ -44,7 +50,8 @@ void inbox_scanner::fill(effect_query& query, time_point now) {
     next_scan_ = never;
     scan_started_ = now;
     counting_ = {};
-    has_expired_receipts_ = running_.any();
+    has_expired_receipts_ =
+        !is_small_share(running_, config_.shards) || (running_ & cleaning_shards).any();
     if (running_.any())
       scan_ = {config_.type, running_};
     else
@@ -78,6 +85,8 @@ void inbox_scanner::finish(const expected<effect_rows>& rows, time_point now) {
   scan_.reset();
   if (!rows || backlog_.total.waiting > 0)
     interval_ = interval_min;
+  if (backlog_.total.waiting == 0 && is_small_share(running_, config_.shards))
+    interval_ = std::max<duration>(interval_, small_share_interval);
   paused_until_ =
       now + (rows ? std::min<duration>(4 * (now - scan_started_), interval_max) : interval_min);
   next_scan_ = std::min(next_scan_, next_multiple(interval_, now));

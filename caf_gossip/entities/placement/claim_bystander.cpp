@@ -26,13 +26,15 @@ std::optional<shard_message> bystander_response(const shard_message& request,
 
 } // namespace
 
-void claim_bystander::receive(addressed request, time_point now) {
+bool claim_bystander::receive(addressed request, time_point now) {
   const auto* echo = std::get_if<shard_echo>(&request.message);
   if (echo != nullptr ? echo->is_response : !std::holds_alternative<shard_claim>(request.message))
-    return;
-  if (waiting_.size() >= waiting_max)
+    return true;
+  const bool is_full = waiting_.size() >= waiting_max;
+  if (is_full)
     waiting_.pop_front();
   waiting_.push_back({std::move(request), now + wait_limit});
+  return !is_full;
 }
 
 std::vector<claim_bystander::addressed>

@@ -31,7 +31,8 @@ public:
     shard_message message;
   };
 
-  void receive(addressed request, time_point now);
+  /// Returns false if an older message had to make room.
+  bool receive(addressed request, time_point now);
 
   /// `members` is this member's view. Drops the messages of the types that `is_known` by now.
   /// Call it again after `retry_interval` unless `is_empty`.

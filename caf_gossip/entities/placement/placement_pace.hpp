@@ -43,6 +43,12 @@ public:
     size_ = size;
   }
 
+  /// The next view will be larger, so the present one must not settle.
+  void expect_growth(time_point now) {
+    if (now >= settled_at_ && now < growing_since_ + starved_steps_max * step_)
+      settle_at(now + step_);
+  }
+
   /// Returns true once, when the view has settled.
   bool tick(time_point now) {
     if (now < settled_at_)
@@ -54,6 +60,8 @@ public:
     settled_at_ = never;
     return true;
   }
+
+  void finish_settling() { settled_at_ = never; }
 
   [[nodiscard]] bool is_starved(time_point deadline, time_point now) const {
     return !is_small() && now - deadline > starved_lateness;

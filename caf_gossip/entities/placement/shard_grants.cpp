@@ -10,14 +10,23 @@ namespace caf_gossip {
 void shard_placement::on(peer& from, shard_claim& claim) {
   if (claim.shards.empty())
     return note_demand();
+  auto& pending = from.pending_claims;
+  if (pending.empty())
+    pending.reserve(claim.shards.size());
   for (auto& entry : claim.shards) {
     if (entry.shard >= shards_.size())
       continue;
     if (entry.won_by > 0 && phases_.owned[entry.shard]
         && entry.version > content(entry.shard).version)
       revoke(entry.shard);
-    const auto shard = entry.shard;
-    from.pending_claims.insert_or_assign(from.pending_claims.end(), shard, std::move(entry));
+    if (pending.empty() || pending.back().shard < entry.shard)
+      pending.push_back(std::move(entry));
+    else if (const auto at =
+                 std::ranges::lower_bound(pending, entry.shard, {}, &claimed_shard::shard);
+             at->shard == entry.shard)
+      *at = std::move(entry);
+    else
+      pending.insert(at, std::move(entry));
   }
   from.known_members = {std::move(claim.members), claim.view_digest};
   send_grants(from);
@@ -38,8 +47,8 @@ void shard_placement::send_grants(peer& to) {
       send(to, std::exchange(grant, {}));
     to.granted_bytes += std::exchange(bytes, 0);
   };
-  std::erase_if(to.pending_claims, [&](const auto& item) {
-    const auto& [shard, claim] = item;
+  std::erase_if(to.pending_claims, [&](const claimed_shard& claim) {
+    const auto shard = claim.shard;
     const bool is_from_owner = claim.won_by > 0;
     const auto newest = shards_[shard].newest;
     const auto use = shards_[shard].announced_use;
@@ -65,6 +74,8 @@ void shard_placement::send_grants(peer& to) {
       flush();
     return true;
   });
+  if (to.pending_claims.empty())
+    to.pending_claims.shrink_to_fit();
   flush();
   if (is_window_full() && !was_window_full)
     send_echo(to);

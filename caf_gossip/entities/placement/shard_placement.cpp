@@ -248,9 +248,21 @@ void shard_placement::tick(time_point now) {
   if (now >= next_echo_)
     send_echoes(now);
   if (pace_.tick(now)) {
-    for_each_shard(phases_.owned, [this](shard_id shard) { renew_replicas(shard); });
-    is_dirty_ = true;
+    settled_view_ = view_number();
+    on_settled();
   }
+}
+
+void shard_placement::follow_settled_view(std::uint64_t view) {
+  if (!pace_.is_settling() || view != view_number())
+    return;
+  pace_.finish_settling();
+  on_settled();
+}
+
+void shard_placement::on_settled() {
+  for_each_shard(phases_.owned, [this](shard_id shard) { renew_replicas(shard); });
+  is_dirty_ = true;
 }
 
 time_point shard_placement::next_deadline() const {

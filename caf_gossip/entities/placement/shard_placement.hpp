@@ -100,6 +100,14 @@ public:
   /// The store accepts unconditional writes to these shards now.
   void unfenced(const std::vector<shard_id>& shards);
   void tick(time_point now);
+  void expect_growth(time_point now) { pace_.expect_growth(now); }
+  /// Returns a number for the view once, after `tick` has found that view settled.
+  [[nodiscard]] std::optional<std::uint64_t> take_settled_view() {
+    return std::exchange(settled_view_, std::nullopt);
+  }
+  /// Another entity type of this process has settled. With the same view this one follows, so that
+  /// their claims share bundles.
+  void follow_settled_view(std::uint64_t view);
 
   /// Sends what follows from the inputs. Returns the shards whose phase or replicas have advanced.
   [[nodiscard]] std::vector<shard_id> proceed(time_point now);
@@ -236,7 +244,7 @@ private:
     /// The digest of the own view has not been enough, so its view may be a subset.
     bool needs_member_list = false;
     /// Its claims that are not granted yet, and the members that it knows.
-    std::map<shard_id, claimed_shard> pending_claims;
+    std::vector<claimed_shard> pending_claims; // Sorted by shard.
     detail::member_hashes known_members;
   };
 
@@ -293,6 +301,8 @@ private:
   [[nodiscard]] bool is_dormant() const;
   /// A leaving host has a deadline, so it ends the dormancy of the other hosts.
   void wake_successors();
+  void on_settled();
+  [[nodiscard]] std::uint64_t view_number() const { return view_.hashes.digest + host_count(); }
   void claim_more();
   void withdraw_claim(shard_id shard);
   /// Starts a round with a new number, for the selected peers and those that still owe a grant.
@@ -383,6 +393,7 @@ private:
   view view_;
   detail::shard_owners owners_;
   detail::placement_pace pace_;
+  std::optional<std::uint64_t> settled_view_;
   bool has_demand_ = false;
   bool has_had_peers_ = false;
   std::uint64_t tombstones_dropped_ = 0;

@@ -195,7 +195,8 @@ void shard_placement::on(peer& from, shard_snapshots& snapshots) {
     const auto shard = snapshot.shard;
     if (shard >= shards_.size())
       continue;
-    from.pending_claims.erase(shard); // That claim may say that this member is no replica.
+    // That claim may say that this member is no replica.
+    std::erase_if(from.pending_claims, [&](const auto& claim) { return claim.shard == shard; });
     if (snapshot.version.epoch >= version_held(shard).version.epoch) {
       if (phases_.owned[shard])
         revoke(shard);

@@ -14,7 +14,10 @@ using namespace std::chrono_literals;
 namespace {
 
 struct scanned_shard {
-  scanned_shard() { scanner.adopt(0, now - 1s); }
+  scanned_shard() {
+    settings.shards = 16;
+    scanner.adopt(0, now - 1s);
+  }
 
   detail::effect_query scan(const detail::effect_rows& rows) {
     detail::effect_query query;
@@ -56,6 +59,19 @@ BOOST_AUTO_TEST_CASE(full_pages_are_continued_and_the_list_of_parked_entities_is
   BOOST_TEST(scanner.backlog().parked.size() == detail::inbox_backlog::listed_max);
   BOOST_TEST(scan({}).deletes_expired_receipts);
   BOOST_TEST((scanner.next_deadline() > now));
+}
+
+BOOST_AUTO_TEST_CASE(one_of_many_hosts_scans_less_and_seldom_deletes_receipts) {
+  settings.shards = shard_count;
+  BOOST_TEST(scan({}).deletes_expired_receipts);
+  scanner.expect_messages(now);
+  BOOST_TEST((scanner.next_deadline() == now + 4s));
+  scanner.release(0);
+  scanner.adopt(100, now);
+  now += 20ms;
+  const auto query = scan({});
+  BOOST_TEST(query.receivers.has_value());
+  BOOST_TEST(!query.deletes_expired_receipts);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

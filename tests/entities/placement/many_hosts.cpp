@@ -9,6 +9,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/entities/activation/wakeup_poller.hpp"
 #include "caf_gossip/entities/placement/claim_bystander.hpp"
 #include "caf_gossip/entities/placement/member_hashes.hpp"
 #include "caf_gossip/entities/placement/placement_pace.hpp"
@@ -258,6 +259,40 @@ BOOST_FIXTURE_TEST_CASE(a_bystander_holds_claims_within_limits, lagging_bystande
   now += detail::claim_bystander::wait_limit;
   BOOST_TEST(grants("b") == 0U);
   BOOST_TEST(bystander.is_empty());
+}
+
+BOOST_AUTO_TEST_CASE(a_view_does_not_settle_while_a_larger_one_is_expected) {
+  show(members);
+  now += 200ms;
+  core('a').expect_growth(now);
+  core('a').tick(now);
+  core('b').tick(now);
+  BOOST_TEST(!core('a').take_settled_view());
+  BOOST_TEST(core('b').take_settled_view().has_value());
+}
+
+BOOST_AUTO_TEST_CASE(a_type_settles_with_another_type_that_has_the_same_view) {
+  show(members);
+  core('b').tick(now += 200ms);
+  const auto view = core('b').take_settled_view().value();
+  core('a').follow_settled_view(view + 1, now);
+  BOOST_TEST(core('a').pending_actions() == 0U);
+  core('a').follow_settled_view(view, now);
+  BOOST_TEST(core('a').pending_actions() == 11U);
+}
+
+BOOST_AUTO_TEST_CASE(one_of_many_hosts_polls_the_store_half_as_often) {
+  cfg.store = store_kind::conditional;
+  entity_actions actions;
+  wakeup_poller poller{cfg, actions};
+  time_point time{1h};
+  for (shard_id adopted = 0; const auto period : {2s, 1s}) {
+    poller.adopt(adopted++);
+    poller.rescan();
+    poller.dispatch(time, 0);
+    poller.polled({}, time);
+    BOOST_TEST((poller.next_deadline() == (time += period)));
+  }
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -1,7 +1,9 @@
 // The statistics of a cluster that is too large to gossip each change.
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
@@ -9,7 +11,11 @@
 #include "actors/admin/entity_metrics.hpp"
 #include "actors/directory/actor_directory.hpp"
 #include "actors/directory/published_actor.hpp"
+#include "actors/entities/entity_types.hpp"
+#include "actors/entities/inspection/stats_collector.hpp"
 #include "actors/entities/region/published_stats.hpp"
+#include "actors/messages/entity_messages.hpp"
+#include "caf_gossip/state/store/key.hpp"
 #include "tests/actors/entities/entity_fixture.hpp"
 
 namespace caf_gossip::test {
@@ -128,6 +134,39 @@ BOOST_AUTO_TEST_CASE(gossips_each_change_for_an_older_member) {
                   nodes[0]->owner().directory()->wire()->peer_of(nodes[6]->sys().node()), 1));
   world.advance(1s);
   BOOST_TEST(published_entity_stats(facade(6), "user").value().at(0).running > 0U);
+}
+
+BOOST_AUTO_TEST_CASE(samples_the_hosts_and_then_asks_only_one_that_matches) {
+  for (std::size_t node = 3; node < 7; ++node)
+    BOOST_REQUIRE(facade(node).entities<std::string>("user", count_for).has_value());
+  world.advance(2s);
+  const auto& sent = nodes[0]->owner().directory()->wire()->counters().messages_sent;
+  const auto before = sent.load();
+  const auto finds_host_after = [this](duration pause) {
+    world.advance(pause);
+    const bool is_found = nodes[0]->owner().entities().stats().has_other_host(
+        nodes[0]->sys(), "user", [](const entity_stats& host) { return host.slots > 0; });
+    world.settle();
+    return is_found;
+  };
+  BOOST_TEST(!finds_host_after(1ms));
+  BOOST_TEST(sent - before == 3U);
+  BOOST_TEST(finds_host_after(500ms));
+  BOOST_TEST(!finds_host_after(4s), "the responses are too old, and no sample is due");
+  BOOST_TEST(sent - before == 4U);
+}
+
+BOOST_AUTO_TEST_CASE(the_entries_of_a_host_are_marked_for_direct_broadcasts) {
+  const auto is_direct = [](std::string_view key, const std::string& map_key) {
+    return detail::is_host_entry(map_entry_key(key, map_key));
+  };
+  for (const auto key :
+       {host_profile_key, candidate_profile_key, write_behind_key, entity_stats_key,
+        entity_health_key, entity_faults_key, entity_reports_key})
+    BOOST_TEST(is_direct(key, "user"));
+  BOOST_TEST(std::ranges::count_if(facade(0).get_map_keys(actors_key).value(),
+                                   [&](const auto& key) { return is_direct(actors_key, key); })
+             == 1);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
