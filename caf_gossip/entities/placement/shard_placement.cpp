@@ -253,8 +253,8 @@ void shard_placement::tick(time_point now) {
   }
 }
 
-void shard_placement::follow_settled_view(std::uint64_t view) {
-  if (!pace_.is_settling() || view != view_number())
+void shard_placement::follow_settled_view(std::uint64_t number) {
+  if (!pace_.is_settling() || number != view_number())
     return;
   pace_.finish_settling();
   on_settled();

@@ -107,7 +107,7 @@ public:
   }
   /// Another entity type of this process has settled. With the same view this one follows, so that
   /// their claims share bundles.
-  void follow_settled_view(std::uint64_t view);
+  void follow_settled_view(std::uint64_t number);
 
   /// Sends what follows from the inputs. Returns the shards whose phase or replicas have advanced.
   [[nodiscard]] std::vector<shard_id> proceed(time_point now);
