@@ -1,6 +1,5 @@
 #include "simulator/store_model.hpp"
 
-#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -33,8 +32,7 @@ expected<std::vector<write_tag>> store_model::check(const std::vector<std::strin
 }
 
 expected<std::vector<wakeup>> store_model::poll(const wakeup_query& query) {
-  // Idle hosts poll too. At a fixed rate, some host of a large cluster would always be failing.
-  if (happens(std::max(50U, static_cast<unsigned>(world_.size()))))
+  if (happens(50))
     return fail(errc::timeout, "no response");
   return table_->wakeups.select(query);
 }

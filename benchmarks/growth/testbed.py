@@ -55,9 +55,7 @@ class Member:
         self.port = next(PORTS)
         self.lock = threading.Lock()
         self.responses: queue.Queue[dict[str, int]] = queue.Queue()
-        # A database has cores of its own. At equal priority, its pooler would get a hundredth of the CPU time.
-        command = ["nice", "-n", "10", "setpriv", "--pdeathsig=KILL", program,
-                   f"--gossip.node-id={log.name}", f"--gossip.port={self.port}",
+        command = ["setpriv", "--pdeathsig=KILL", program, f"--gossip.node-id={log.name}", f"--gossip.port={self.port}",
                    "--gossip.bind-address=127.0.0.1", f"--gossip.admin-address=127.0.0.1:{self.port + 1}",
                    f'--gossip.seeds=["127.0.0.1:{seed or self.port}"]', *options]
         self.node = Node(log.name, command, log, lambda _, response: self.responses.put(response))
