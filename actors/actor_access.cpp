@@ -243,7 +243,7 @@ expected<node_id> actor_access::owner_of(const std::string& kind,
 
 expected<std::vector<entity_census>> actor_access::entities_of(std::string_view kind) const {
   return require_module().and_then(
-      [&] { return owner()->entities().stats().read(system(), kind, true); });
+      [&] { return owner()->entities().stats().read(system(), kind); });
 }
 
 expected<node_id> actor_access::choose_member(routing_policy how) const {

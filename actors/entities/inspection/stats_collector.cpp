@@ -85,7 +85,7 @@ stats_response stats_collector::respond() const {
 }
 
 expected<std::vector<entity_stats>> stats_collector::read(caf::actor_system& sys,
-                                                          std::string_view type, bool may_wait) {
+                                                          std::string_view type) {
   const auto node = cluster::of(sys);
   const auto* services = entity_services::of(sys);
   if (services == nullptr || stats_readers_of(node, *services->directory()).get_every_change())
@@ -104,8 +104,7 @@ expected<std::vector<entity_stats>> stats_collector::read(caf::actor_system& sys
   std::erase_if(gates,
                 [&](const auto& gate) { return gate->local || !hosts.contains(gate->member.id); });
   request(sys, gates);
-  if (may_wait)
-    await_responses(sys);
+  await_responses(sys);
   const auto self = node.self().id;
   const std::lock_guard guard{mutex_};
   for (auto& stats : *result) {
@@ -118,7 +117,7 @@ expected<std::vector<entity_stats>> stats_collector::read(caf::actor_system& sys
     } else if (const auto host = hosts_.find(members[stats.member]); host != hosts_.end()) {
       const auto& known = host->second;
       take_from(known.types);
-      if (const bool is_late = may_wait && known.is_overdue(sys.clock().now());
+      if (const bool is_late = known.is_overdue(sys.clock().now());
           stats.problem.empty() && (is_late || !known.failure.empty()))
         stats.problem = "its statistics are outdated: "
                         + (known.failure.empty() ? "it has not responded yet" : known.failure);

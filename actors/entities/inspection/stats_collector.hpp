@@ -48,9 +48,9 @@ public:
   [[nodiscard]] std::vector<entity_stats> local() const;
   [[nodiscard]] stats_response respond() const;
 
-  /// As `actor_access::entities_of`. Without `may_wait`, the responses serve a later call.
+  /// As `actor_access::entities_of`.
   [[nodiscard]] expected<std::vector<entity_stats>> read(caf::actor_system& sys,
-                                                         std::string_view type, bool may_wait);
+                                                         std::string_view type);
   /// Do the statistics of another host satisfy the condition? In a large cluster a call asks one
   /// such host again, or else a sample of the hosts in turn. The responses serve a later call.
   [[nodiscard]] bool has_other_host(caf::actor_system& sys, const std::string& type,
