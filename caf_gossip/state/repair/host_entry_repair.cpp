@@ -9,6 +9,20 @@
 
 namespace caf_gossip::detail {
 
+namespace {
+
+/// If one list cannot hold the entries of a member, the bits of `turn` select a part of them.
+hash_range listable_part(hash_range range, const state_ranges& own, std::size_t turn) {
+  while (own.content_of(range).elements > state_question::entries_max && range.first < range.last) {
+    const auto middle = range.first + (range.last - range.first) / 2;
+    range = std::exchange(turn, turn / 2) % 2 == 0 ? hash_range{range.first, middle, 0}
+                                                   : hash_range{middle + 1, range.last, 0};
+  }
+  return range;
+}
+
+} // namespace
+
 void host_entry_repair::entry_changed(std::string_view stored_key) {
   if (!is_host_entry(stored_key))
     return;
@@ -84,13 +98,16 @@ void host_entry_repair::send_list(const std::vector<hash_range>& different) {
   const state_ranges own{node_.store};
   std::vector scope{round_scope};
   std::size_t listed = 0;
-  for (const auto& range : different)
+  for (const auto& owner : different) {
+    const auto range = listable_part(owner, own, lists_);
     if (const auto size = own.content_of(range).elements;
         range.first > round_scope.last && listed + size <= state_question::entries_max
         && scope.size() < state_question::ranges_max) {
       listed += size;
       scope.push_back(range);
     }
+  }
+  ++lists_;
   auto entries = own.list(scope);
   send(phase::list, {{}, {}, state_question{{}, std::move(scope), std::move(entries)}});
 }

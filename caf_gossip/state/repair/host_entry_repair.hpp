@@ -60,6 +60,7 @@ private:
   time_point started_{};
   /// The members take turns if one request cannot hold all sums.
   std::size_t cursor_ = 0;
+  std::size_t lists_ = 0;
 };
 
 } // namespace caf_gossip::detail

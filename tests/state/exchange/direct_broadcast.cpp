@@ -2,10 +2,12 @@
 #include "caf_gossip/state/exchange/direct_broadcast.hpp"
 
 #include <chrono>
+#include <cstddef>
 #include <string>
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/state/message.hpp"
 #include "caf_gossip/state/store/key.hpp"
 #include "tests/support/state/state_cluster.hpp"
 
@@ -79,6 +81,19 @@ BOOST_AUTO_TEST_CASE(a_member_that_has_missed_all_datagrams_is_repaired_soon) {
   nodes.heal();
   BOOST_TEST(!nodes.converged());
   BOOST_TEST(nodes.converges_within(1500ms));
+}
+
+BOOST_AUTO_TEST_CASE(a_host_with_more_entries_than_one_list_holds_is_repaired_soon) {
+  nodes.thorough = false;
+  for (std::size_t key = 0; key <= state_question::entries_max; ++key)
+    nodes.set(1, std::to_string(key));
+  BOOST_REQUIRE(nodes.converges_within(30s));
+  nodes.make_black_hole(2);
+  host_types(1, 10);
+  nodes.run_for(100ms);
+  nodes.heal();
+  BOOST_TEST(!nodes.converged());
+  BOOST_TEST(nodes.converges_within(3s));
 }
 
 BOOST_AUTO_TEST_CASE(a_long_outage_is_repaired_while_the_application_keeps_writing) {
