@@ -64,6 +64,8 @@ struct granted_shard {
   bool is_unused = false;
   /// Compact: the sender is no witness of that owner.
   bool is_use_unknown = false;
+  /// Compact: that owner has passed on unread messages, which any member may hold.
+  bool has_inherited = false;
 
   friend bool operator==(const granted_shard&, const granted_shard&) = default;
 };

@@ -8,7 +8,6 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
-#include <cstdint>
 #include <utility>
 
 #include "caf_gossip/base/time.hpp"
@@ -38,8 +37,11 @@ public:
   static constexpr std::chrono::milliseconds delay_per_member{500};
   static constexpr std::chrono::seconds background_delay_per_member{10};
 
-  /// The split-brain strategy `oldest` reads `has_run` of the other hosts.
-  explicit stats_schedule(bool needs_has_run) : needs_has_run_(needs_has_run) {}
+  /// The split-brain strategy `oldest` reads `has_run` of the other hosts. `jitter` is in [0, 1),
+  /// and shortens the delays by up to half, so that hosts that start together do not gossip
+  /// together.
+  explicit stats_schedule(bool needs_has_run, double jitter = 0)
+      : needs_has_run_(needs_has_run), jitter_(jitter) {}
 
   /// Returns when to replace `gossiped` with `current`: `now`, a later time, or `never`.
   [[nodiscard]] time_point due(const entity_stats& current, const entity_stats& gossiped,
@@ -54,11 +56,14 @@ public:
     if (readers.get_every_change() || has_recovered
         || urgent_part(current) != urgent_part(gossiped))
       return now;
-    const auto members = static_cast<std::int64_t>(readers.members);
-    time_point result = changed_since + members * background_delay_per_member;
+    const auto delay = [&](duration per_member) {
+      return std::chrono::duration_cast<duration>(
+          per_member * (static_cast<double>(readers.members) * (1 - jitter_ / 2)));
+    };
+    time_point result = changed_since + delay(background_delay_per_member);
     if (readers.has_member_without_actors)
-      result = std::min(result, std::max(changed_since, without_actors_since_)
-                                    + members * delay_per_member);
+      result = std::min(result,
+                        std::max(changed_since, without_actors_since_) + delay(delay_per_member));
     if (result > now)
       changed_since_ = changed_since;
     return std::max(result, now);
@@ -74,6 +79,7 @@ private:
   }
 
   bool needs_has_run_;
+  double jitter_;
   time_point changed_since_ = never;
   time_point without_actors_since_ = never;
 };

@@ -48,6 +48,13 @@ BOOST_AUTO_TEST_CASE(counts_the_delay_from_the_first_change) {
   BOOST_TEST(due_at(312) == 612);
 }
 
+BOOST_AUTO_TEST_CASE(jitter_shortens_both_delays) {
+  sut = caf_gossip::detail::stats_schedule{false, 0.5};
+  BOOST_TEST(due_at(0) == 225);
+  readers.has_member_without_actors = true;
+  BOOST_TEST(due_at(0) == 11);
+}
+
 BOOST_AUTO_TEST_CASE(hurries_only_for_a_member_that_stays_without_actors) {
   BOOST_TEST(due_at(0) == 300);
   readers.has_member_without_actors = true;

@@ -16,6 +16,8 @@
 #include "actors/entities/shares/published_share.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/config/shutdown_budget.hpp"
+#include "caf_gossip/base/gossip/hashing.hpp"
+#include "caf_gossip/base/random.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"
@@ -44,7 +46,8 @@ region_manager::region_manager(caf::actor_config& cfg, std::shared_ptr<shard_reg
       region_(std::move(region)),
       proxy_(std::move(proxy)),
       view_schedule_(region_->config().small_cluster),
-      stats_schedule_(policy_of(*module_.status(), false) == partition_policy::oldest) {
+      stats_schedule_(policy_of(*module_.status(), false) == partition_policy::oldest,
+                      random_source{content_hash{node_.self().id}.finish()}.fraction()) {
   inspection_.emplace(*this, region_, caf::actor_cast<caf::actor>(proxy_));
   if (profile)
     admission_.emplace(node_, *module_.state(), *module_.directory(), region_->name(),

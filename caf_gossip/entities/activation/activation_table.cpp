@@ -221,6 +221,7 @@ bool activation_table::pass_on_inherited(shard_id shard, time_point now) {
   if (count > 0 && heir != nullptr) {
     actions_.emplace_back(entity_action::recall{*heir, {receipt_mark, receipt_mark | shard, {}}});
     entry.receipt_deadline = now + config_.wait / 2;
+    placement_.note_inherited(shard);
   }
   if (now >= entry.receipt_deadline || heir == nullptr)
     return true;

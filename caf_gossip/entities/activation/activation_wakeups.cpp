@@ -204,7 +204,7 @@ void activation_table::expect_reminder(const std::string& key, wake_time due) {
 void activation_table::unload_wakeup(shard_id shard, const std::string& key, time_point now) {
   if (config_.store == store_kind::conditional && wakeups_.size() > 0
       && placement_.find_state(shard, key) == nullptr)
-    wakeups_.unload({shard, key}, wall(now) + wakeup_poller::lookahead.count());
+    wakeups_.unload({shard, key}, poller_.horizon(wall(now)));
 }
 
 void activation_table::poll(time_point now) {
@@ -224,7 +224,7 @@ void activation_table::polled(const expected<std::vector<wakeup>>& rows, time_po
     const auto found = shards_[shard].activations.find(key);
     if (found == shards_[shard].activations.end() || found->second->is == phase::loading)
       wakeups_.prefetch({shard, key}, wake_at,
-                        wall(now) + wakeup_poller::lookahead.count() + detail::clock_tolerance);
+                        poller_.horizon(wall(now)) + detail::clock_tolerance);
     else if (!found->second->is_fenced) // Another owner has written the row.
       storage_.verify(shard, key, now);
   }

@@ -31,15 +31,21 @@ void wakeup_poller::release(shard_id shard) {
   has_unscanned_ = unscanned_.any();
 }
 
+int wakeup_poller::factor_for_share() const {
+  return detail::is_small_share(running_, config_.shards) ? small_share_factor : 1;
+}
+
 void wakeup_poller::dispatch(time_point now, wake_time wall) {
   if (now < next_deadline())
     return;
   if (!scan_) {
     is_regular_ = now >= next_scan_;
+    if (is_regular_)
+      factor_ = factor_for_share();
     const bool is_rescan = is_regular_ && now >= next_rescan_;
     scan_ = {is_regular_ ? running_ : unscanned_,
-             is_regular_ && !is_rescan ? first_reminder_time : wake_on_adoption,
-             wall + lookahead.count(), std::nullopt, page_rows};
+             is_regular_ && !is_rescan ? first_reminder_time : wake_on_adoption, horizon(wall),
+             std::nullopt, page_rows};
     if (is_regular_)
       scan_->until = std::max(scan_->until, std::exchange(extended_until_, 0));
     if (is_rescan)
@@ -50,7 +56,7 @@ void wakeup_poller::dispatch(time_point now, wake_time wall) {
     }
   }
   if (!problem_.empty()) // The scan may have waited for long.
-    scan_->until = std::max(scan_->until, wall + lookahead.count());
+    scan_->until = std::max(scan_->until, horizon(wall));
   is_in_flight_ = true;
   actions_.emplace_back(entity_action::poll{std::make_shared<const wakeup_query>(*scan_)});
 }
@@ -73,10 +79,9 @@ void wakeup_poller::polled(const expected<std::vector<wakeup>>& rows, time_point
   }
   scan_.reset();
   paused_until_ = now + scan_gap;
-  static_assert(2 * interval < lookahead);
-  const auto period = detail::is_small_share(running_, config_.shards) ? 2 * interval : interval;
-  if (is_regular_)
-    next_scan_ = time_point{(now.time_since_epoch() / period + 1) * period};
+  const auto period = std::min(factor_, factor_for_share()) * interval;
+  const time_point next{(now.time_since_epoch() / period + 1) * period};
+  next_scan_ = is_regular_ ? next : std::min(next_scan_, next);
 }
 
 time_point wakeup_poller::next_deadline() const {

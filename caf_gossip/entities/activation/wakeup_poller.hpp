@@ -3,8 +3,8 @@
 ///
 /// A *scan* reads all pages of one query. One page is in flight at a time. Invariants:
 /// * Each running shard is scanned from the first wake time after it has started to run.
-/// * A scan that starts at time t covers all reminders up to t + `lookahead`, and the next one
-///   starts at the next multiple of `interval`. So the types of a host share one call.
+/// * A scan that starts at time t covers all reminders up to `horizon(t)`, and the next one
+///   starts at the next multiple of the period. So the types of a host share one call.
 #pragma once
 
 #include <algorithm>
@@ -27,6 +27,8 @@ class wakeup_poller {
 public:
   static constexpr std::chrono::milliseconds interval{1000};
   static constexpr std::chrono::milliseconds lookahead{3000};
+  /// Both times are so much longer on one of many hosts.
+  static constexpr int small_share_factor = 4;
   /// Remembered and subscribed entities are scanned this often, because the other owner in a split
   /// brain may have written them.
   static constexpr std::chrono::minutes rescan_interval{1};
@@ -48,11 +50,17 @@ public:
   /// Finishes the page in flight.
   void polled(const expected<std::vector<wakeup>>& rows, time_point now);
 
+  /// A later reminder needs no memory, because a scan will find it in time.
+  [[nodiscard]] wake_time horizon(wake_time wall) const {
+    return wall + factor_ * lookahead.count();
+  }
   [[nodiscard]] time_point next_deadline() const;
   /// The last error of the store; empty after a success.
   [[nodiscard]] std::string problem() const { return has_running_ ? problem_ : std::string{}; }
 
 private:
+  [[nodiscard]] int factor_for_share() const;
+
   const entity_config& config_;
   entity_actions& actions_;
   shard_set running_;
@@ -65,6 +73,8 @@ private:
   /// Caches `running_.any()` and `unscanned_.any()`, which each input needs.
   bool has_running_ = false;
   bool has_unscanned_ = false;
+  /// Of `interval` and `lookahead`. It changes only when a regular scan starts.
+  int factor_ = 1;
   time_point paused_until_{};
   time_point next_scan_{};
   time_point next_rescan_{};

@@ -95,7 +95,7 @@ struct bundle_layout {
   }
   void visit(maybe_const<granted_shard> auto& x) {
     coder.cell(claim_column, x.claim);
-    coder.flags(x.has_orphans, x.is_unused, x.is_use_unknown);
+    coder.flags(x.has_orphans, x.is_unused, x.is_use_unknown, x.has_inherited);
     version(version_column, x.newest);
   }
   void visit(maybe_const<replicated_shard> auto& x) { version(version_column, x.version); }

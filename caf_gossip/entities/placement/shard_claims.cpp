@@ -178,8 +178,11 @@ void shard_placement::on(peer& from, shard_grant& grant) {
       continue;
     auto& entry = shards_[shard];
     note_version(shard, granted.newest);
-    if (granted.newest.epoch == entry.newest.epoch)
+    if (granted.newest.epoch == entry.newest.epoch) {
       entry.granted_use = std::max(entry.granted_use, use_in(granted));
+      if (granted.has_inherited)
+        note_inherited(shard);
+    }
     if (config_.is_write_through()) // The use of an epoch is fixed, so hearsay stays true.
       entry.announced_use = std::max(entry.announced_use, entry.granted_use);
     stop_awaiting(from, shard);
@@ -202,6 +205,7 @@ void shard_placement::note_version(shard_id shard, shard_version version) {
   auto& entry = shards_[shard];
   if (version.epoch > entry.newest.epoch) {
     entry.announced_use = entry.granted_use = shard_use::unknown;
+    phases_.with_inherited.reset(shard);
     lose_deputy_role(shard);
   }
   entry.newest = std::max(entry.newest, version);
@@ -248,7 +252,7 @@ void shard_placement::take_ownership(const shard_set& shards) {
     phases_.deputized.reset(shard);
     phases_.claimed[shard] = phases_.abandoned[shard] = phases_.unfenced[shard] = false;
     phases_.owned[shard] = phases_.unconfirmed[shard] = phases_.deputy_due[shard] = true;
-    if (phases_.as_deputy[shard] && !phases_.used[shard])
+    if (phases_.as_deputy[shard] && !phases_.used[shard] && !phases_.with_inherited[shard])
       renew_as_deputy(shard);
     else
       renew_claim(shard);
@@ -266,6 +270,8 @@ void shard_placement::start_running(shard_id shard) {
   phases_.unconfirmed.reset(shard);
   phases_.prioritized.reset(shard);
   phases_.running[shard] = !phases_.draining[shard];
+  if (phases_.running[shard])
+    phases_.with_inherited.reset(shard);
   update_replication(shard);
   advanced_.push_back(shard);
   is_dirty_ = true;

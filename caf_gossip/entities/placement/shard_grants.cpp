@@ -60,7 +60,8 @@ void shard_placement::send_grants(peer& to) {
     if (!is_from_owner && byte_size(content(shard).states) >= batch_bytes)
       flush();
     grant.shards.push_back({shard, claim.claim, newest, orphans_.contains(shard),
-                            use == shard_use::unused, use == shard_use::unknown});
+                            use == shard_use::unused, use == shard_use::unknown,
+                            !is_from_owner && phases_.with_inherited[shard]});
     phases_.unfenced.reset(shard);
     if (config_.is_write_through() && (!is_from_owner || claim.is_deputy))
       to.may_own.insert(shard);
@@ -82,6 +83,8 @@ void shard_placement::send_grants(peer& to) {
 }
 
 bool shard_placement::release_to(const peer& claimant, shard_id shard) {
+  if (phases_.unconfirmed[shard] && phases_.with_inherited[shard] && !phases_.running[shard])
+    return false;
   if (const auto* wanted = owner(shard);
       phases_.owned[shard] && wanted != nullptr && *wanted == claimant.member)
     drain(shard);

@@ -97,6 +97,8 @@ public:
   void probe_replicas(shard_id shard);
   /// A draining shard has no activations and no buffered responses left.
   void drained(shard_id shard);
+  /// This owner has sent unread messages to the heir of a draining shard.
+  void note_inherited(shard_id shard) { phases_.with_inherited.set(shard); }
   /// The store accepts unconditional writes to these shards now.
   void unfenced(const std::vector<shard_id>& shards);
   void tick(time_point now);
@@ -275,6 +277,9 @@ private:
     shard_set deputized;
     /// Claimed or owned shards whose claim has skipped members.
     shard_set as_deputy;
+    /// Shards with inherited messages. Only the next epoch can deliver those, so its owner
+    /// announces itself to all members, and runs the shard before it grants a claim.
+    shard_set with_inherited;
     /// Owned shards that may need another deputy.
     shard_set deputy_due;
     /// Owned shards that were announced as used, and those whose announcement is not confirmed.

@@ -235,6 +235,23 @@ BOOST_AUTO_TEST_CASE(a_deputy_waits_for_a_living_owner) {
   BOOST_TEST(running[former].empty());
 }
 
+BOOST_AUTO_TEST_CASE(a_deputy_gets_the_unread_messages_that_went_to_another_member) {
+  cfg.witnesses = 0;
+  start_write_through();
+  const char former = owner();
+  blocked = {former};
+  slowest_passivation = passivation_mode::finish;
+  send('a', "k", "y");
+  auto others = members;
+  std::erase(others, former);
+  show(members, members, others);
+  auto without_deputy = others;
+  std::erase(without_deputy, owner());
+  show({former}, members, without_deputy);
+  pass(1s);
+  BOOST_TEST(response == "xy");
+}
+
 BOOST_AUTO_TEST_CASE(with_an_older_member_a_successor_asks_all_members) {
   unbundled = {'k', 'l'};
   start_write_through();
@@ -281,17 +298,19 @@ BOOST_AUTO_TEST_CASE(a_type_settles_with_another_type_that_has_the_same_view) {
   BOOST_TEST(core('a').pending_actions() == 11U);
 }
 
-BOOST_AUTO_TEST_CASE(one_of_many_hosts_polls_the_store_half_as_often) {
+BOOST_AUTO_TEST_CASE(one_of_many_hosts_polls_the_store_less_often_and_further_ahead) {
   cfg.store = store_kind::conditional;
   entity_actions actions;
   wakeup_poller poller{cfg, actions};
   time_point time{1h};
-  for (shard_id adopted = 0; const auto period : {2s, 1s}) {
+  for (shard_id adopted = 0; const auto period : {4s, 1s}) {
     poller.adopt(adopted++);
     poller.rescan();
     poller.dispatch(time, 0);
     poller.polled({}, time);
     BOOST_TEST((poller.next_deadline() == (time += period)));
+    BOOST_TEST(std::get<entity_action::poll>(actions.back()).query->until == 3 * period / 1ms);
+    BOOST_TEST(poller.horizon(0) == 3 * period / 1ms);
   }
 }
 

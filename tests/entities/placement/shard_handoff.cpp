@@ -1,6 +1,7 @@
 // What a migrating shard does with the work of its entities.
 #include <memory>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
@@ -47,6 +48,23 @@ BOOST_AUTO_TEST_CASE(passes_unread_messages_on_if_another_member_becomes_the_own
   pass(cfg.wait / 10);
   BOOST_TEST(core('b').stats().waiting == 1U);
   show("abc", "abc", "c");
+  BOOST_TEST(response == "01");
+  BOOST_TEST(rejected.empty());
+}
+
+BOOST_AUTO_TEST_CASE(keeps_unread_messages_if_the_next_owner_is_replaced_before_it_runs) {
+  slowest_passivation = passivation_mode::finish;
+  send('c', "anna", "1");
+  intercept = [](char from, char to, shard_message& message) {
+    const auto* claim = std::get_if<shard_claim>(&message);
+    return from != 'b' || to != 'c' || claim == nullptr || claim->shards.at(0).won_by == 0;
+  };
+  show("abc", "abc", "b");
+  pass(cfg.wait / 10);
+  BOOST_TEST(core('b').stats().waiting == 1U);
+  show("abc", "abc", "c");
+  intercept = nullptr;
+  pass(1s);
   BOOST_TEST(response == "01");
   BOOST_TEST(rejected.empty());
 }
