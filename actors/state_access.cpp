@@ -165,8 +165,12 @@ std::uint64_t state_access::own_sequence() const {
 }
 
 caf_gossip::state_holders state_access::state_holders() const {
-  return shared() == nullptr ? caf_gossip::state_holders{}
-                             : shared()->read([](const gossiper& core) { return core.holders(); });
+  if (shared() == nullptr)
+    return {};
+  // Each call of `with` wakes the waiting callers, which then call this function again.
+  if (!shared()->read([](const gossiper& core) { return core.confirms_host_entries(); }))
+    shared()->with([](gossiper& core, time_point) { core.confirm_host_entries(); });
+  return shared()->read([](const gossiper& core) { return core.holders(); });
 }
 
 std::uint64_t state_access::undecodable() const {

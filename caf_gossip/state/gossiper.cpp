@@ -239,6 +239,8 @@ expected<void> gossiper::set_entry(const expected<std::string>& stored, byte_buf
   return node_.store.set_own(*stored, std::move(value), node_.now).map([&] {
     broadcasts_.entry_changed(self().id, *stored);
     host_repair_.entry_changed(*stored);
+    if (detail::is_host_entry(*stored))
+      exchange_.own_host_entry_changed();
     expire_at(*stored, ttl ? node_.now + *ttl : never);
   });
 }

@@ -231,6 +231,9 @@ public:
     return is_active() ? node_.store.wire_hash() : 0;
   }
   [[nodiscard]] state_holders holders() const { return exchange_.holders(); }
+  /// Makes `holders` cover the host entries of this node in a large cluster, which costs traffic.
+  void confirm_host_entries() { broadcasts_.confirm_host_entries(); }
+  [[nodiscard]] bool confirms_host_entries() const { return exchange_.confirms_host_entries(); }
   /// Has this node had the state of all members since this incarnation of it came?
   [[nodiscard]] bool is_whole() const { return transfer_.is_whole() || mirror_.is_whole(); }
   [[nodiscard]] std::uint64_t entries() const { return node_.store.entries(); }

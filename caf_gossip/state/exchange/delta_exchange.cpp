@@ -39,7 +39,7 @@ void delta_exchange::changed(const peer_change& what) {
 void delta_exchange::restart() {
   pending_.clear();
   for (auto& [id, one] : peers_)
-    one.watermark = one.own_watermark = one.token = 0;
+    one.watermark = one.own_watermark = one.equal_at = one.token = 0;
 }
 
 void delta_exchange::clear() {
@@ -58,7 +58,7 @@ bool delta_exchange::hash_received(const node_id& id, std::uint64_t state_hash) 
   if (from == nullptr)
     return false;
   if (state_hash == node_.store.wire_hash())
-    from->watermark = node_.store.revision();
+    from->watermark = from->equal_at = node_.store.revision();
   return from->watermark >= node_.store.revision();
 }
 
@@ -89,12 +89,17 @@ void delta_exchange::require_all(const node_id& id, std::uint64_t revision) {
 
 delta_target delta_exchange::target_of(const peer& target) const {
   const bool is_own_only = target.gets_own_only();
-  return {
-      target.ref.id,      target.source, is_own_only ? target.has_own_up_to() : target.watermark,
-      target.others_turn, is_own_only,   omits_host_entries() && !target.needs_host_entries};
+  return {target.ref.id,
+          target.source,
+          is_own_only ? target.has_own_up_to() : target.watermark,
+          target.others_turn,
+          is_own_only,
+          omits_host_entries() && !target.needs_host_entries,
+          confirms_host_entries_ ? std::string_view{node_.store.self()} : std::string_view{}};
 }
 
 state_delta delta_exchange::delta_for(const peer& target) {
+  has_omitted_host_entries_ |= omits_host_entries();
   return node_.store.delta_for(target_of(target), message_limits(node_.cfg), heartbeat_cursor_);
 }
 
@@ -213,6 +218,17 @@ void delta_exchange::send_host_repair(const node_id& id, gossip_request body) {
 void delta_exchange::include_host_entries(const node_id& id) {
   if (auto* to = find(id); to != nullptr && !std::exchange(to->needs_host_entries, true))
     to->watermark = to->own_watermark = 0;
+}
+
+void delta_exchange::confirm_host_entries() {
+  if (std::exchange(confirms_host_entries_, true) || !has_omitted_host_entries_)
+    return;
+  for (auto& [id, target] : peers_)
+    if (target.equal_at < last_host_revision_) {
+      target.watermark = target.own_watermark = std::min(target.watermark, target.equal_at);
+      if (target.token != 0)
+        pending_.at(target.token).up_to = 0;
+    }
 }
 
 void delta_exchange::ask_for_page(const node_id& id, state_position after) {

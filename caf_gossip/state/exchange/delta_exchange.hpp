@@ -88,6 +88,10 @@ public:
   void send_host_repair(const node_id& id, gossip_request body);
   /// The peer's release compares no ranges, so its deltas have to carry the host entries.
   void include_host_entries(const node_id& id);
+  /// From now on deltas carry the host entries of this node, so that `holders` covers them.
+  void confirm_host_entries();
+  [[nodiscard]] bool confirms_host_entries() const { return confirms_host_entries_; }
+  void own_host_entry_changed() { last_host_revision_ = node_.store.revision(); }
   /// Asks for a page, and sends what the peer lacks with it. Only for a peer that `is_free`.
   void ask_for_page(const node_id& id, state_position after);
   /// Sends entries in a datagram, which nobody answers.
@@ -174,6 +178,8 @@ private:
     /// See `require_all`.
     std::uint64_t required = 0;
     bool needs_host_entries = false;
+    /// The revision at which the peer last showed an equal hash.
+    std::uint64_t equal_at = 0;
 
     [[nodiscard]] std::uint64_t has_own_up_to() const { return std::max(watermark, own_watermark); }
     [[nodiscard]] bool gets_own_only() const { return remote_zone && watermark >= required; }
@@ -206,6 +212,10 @@ private:
   random_source random_;
   std::map<node_id, peer> peers_;
   std::size_t remote_count_ = 0;
+  bool has_omitted_host_entries_ = false;
+  bool confirms_host_entries_ = false;
+  /// Of the last change of a host entry of this node.
+  std::uint64_t last_host_revision_ = 0;
   /// Requests that were neither answered nor failed yet, by token. Each leaves the table once, so a
   /// late or a doubled answer finds none.
   std::map<std::uint64_t, request> pending_;

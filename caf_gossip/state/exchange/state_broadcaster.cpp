@@ -124,8 +124,9 @@ void state_broadcaster::entry_changed(const node_id& owner, const std::string& s
   if (direct_.covers(stored_key)) {
     if (is_own)
       direct_.add(stored_key);
-    if (const auto* entry = node_.store.find(owner, stored_key); entry == nullptr || entry->removed)
-      schedule_.catch_up(); // Deltas carry tombstones.
+    if (const auto* entry = node_.store.find(owner, stored_key);
+        entry == nullptr || entry->removed || (is_own && exchange_.confirms_host_entries()))
+      schedule_.catch_up(); // Deltas carry these.
     return;
   }
   schedule_.update_added(node_.now, !is_own);
@@ -144,6 +145,12 @@ void state_broadcaster::members_known() {
     queue_.remove(node_.store.self(), key);
     direct_.add(key);
   }
+}
+
+void state_broadcaster::confirm_host_entries() {
+  exchange_.confirm_host_entries();
+  if (was_direct_ && !host_keys_.empty())
+    schedule_.catch_up();
 }
 
 void state_broadcaster::restart() {

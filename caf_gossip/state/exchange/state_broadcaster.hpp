@@ -88,6 +88,8 @@ public:
   void entry_changed(const node_id& owner, const std::string& stored_key);
   /// Sends the host entries of this node to all peers if the cluster has just become large.
   void members_known();
+  /// See `delta_exchange::confirm_host_entries`.
+  void confirm_host_entries();
   void restart() override;
   /// A message with these entries of one member has arrived, and is not merged yet. What this node
   /// has in the same version is known to others, and sent less often therefore. The first heartbeat

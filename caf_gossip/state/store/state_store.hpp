@@ -172,6 +172,8 @@ struct delta_target {
   bool is_own_only = false;
   /// Live host entries do not count (direct_broadcast.hpp).
   bool omits_host_entries = false;
+  /// Except for those of this member.
+  std::string_view confirmed_host{};
 };
 
 /// How many received entries were accepted or not, since construction.
@@ -476,7 +478,8 @@ public:
     return what != nullptr && is_for(*what->second.owner)
            && (what->second.source == 0 || what->second.source != target_.source)
            && !(target_.omits_host_entries && !what->second.kv.removed
-                && detail::is_host_entry(what->first));
+                && detail::is_host_entry(what->first)
+                && what->second.owner->id != target_.confirmed_host);
   }
 
 private:

@@ -96,6 +96,20 @@ BOOST_AUTO_TEST_CASE(a_host_with_more_entries_than_one_list_holds_is_repaired_so
   BOOST_TEST(nodes.converges_within(3s));
 }
 
+BOOST_AUTO_TEST_CASE(a_holder_has_acknowledged_the_host_entries) {
+  auto& host = *nodes.at(1).core;
+  nodes.cut_both(1, 2);
+  host_types(1, 1);
+  nodes.run_for(1s);
+  host.confirm_host_entries();
+  nodes.run_for(4s);
+  BOOST_TEST(host.holders().holders == 18U);
+  nodes.heal();
+  host_types(1, 2);
+  nodes.run_for(4s);
+  BOOST_TEST(host.holders().holders == 19U);
+}
+
 BOOST_AUTO_TEST_CASE(a_long_outage_is_repaired_while_the_application_keeps_writing) {
   const auto write_for = [this](int steps) {
     for (int step = 0; step < steps; ++step, nodes.run_for(50ms))
