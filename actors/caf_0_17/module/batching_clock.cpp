@@ -1,5 +1,6 @@
 #include "actors/caf_0_17/module/batching_clock.hpp"
 
+#include <array>
 #include <atomic>
 #include <chrono>
 #include <cstdint>
@@ -48,10 +49,12 @@ public:
   }
 
   void set_request_timeout(time_point due, caf::abstract_actor* self, caf::message_id id) override {
+    may_have_timeouts(self).store(true, std::memory_order_relaxed);
     loop_.push({operation::add, nullptr, id.integer_value(), due, self->ctrl()}, due);
   }
   void cancel_request_timeout(caf::abstract_actor* self, caf::message_id id) override {
-    loop_.push({operation::cancel, self->ctrl(), id.integer_value()}, never);
+    if (may_have_timeouts(self).load(std::memory_order_relaxed))
+      loop_.push({operation::cancel, self->ctrl(), id.integer_value()}, never);
   }
   void cancel_timeouts(caf::abstract_actor* self) override {
     if (is_stopped_) // The actors that `stop` releases would fill the queue of CAF's clock.
@@ -98,6 +101,11 @@ private:
     caf::strong_actor_ptr handle{};
   };
 
+  /// A filter with false positives. It saves the cancellations for actors that set no timeouts.
+  std::atomic<bool>& may_have_timeouts(const caf::abstract_actor* self) {
+    return with_timeouts_[self->id() % with_timeouts_.size()];
+  }
+
   void run() {
     request_timeouts<caf::strong_actor_ptr> timeouts;
     loop_.run([&](std::vector<change>& changes, time_point current) {
@@ -124,6 +132,7 @@ private:
 
   caf::actor_clock& original_;
   timer_loop<change> loop_;
+  std::array<std::atomic<bool>, 4096> with_timeouts_{};
   std::thread thread_;
   std::atomic<bool> is_stopped_ = false;
 };
