@@ -288,7 +288,20 @@ void peer_connection::write_failure(std::uint64_t requester, caf::message_id res
   (void)wire_->encode(caf::make_message(reason), content);
   wire::letter envelope{wire::letter_kind::message, requester};
   envelope.message_id = response.integer_value();
-  write(envelope, std::move(content));
+  std::unique_lock guard{mutex_};
+  // A delegated request has arrived from another peer, so there may be no connection yet.
+  if (lifecycle_.decide({}) != send_decision::buffer
+      || !buffered_bytes_->has_room(2 * wire_->waiting_bytes_max(), content.size())) {
+    guard.unlock();
+    return write(envelope, std::move(content));
+  }
+  const bool must_connect = lifecycle_.buffer(
+      {0, nullptr, nullptr, {buffered_bytes_, content.size()}, [this, envelope, content] {
+         write(envelope, content);
+       }});
+  guard.unlock();
+  if (must_connect)
+    wire_->connect(shared_from_this());
 }
 
 /// Nothing waits for this report, so a full connection goes on without it.

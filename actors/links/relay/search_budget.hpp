@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <utility>
 
 #include "caf_gossip/base/time.hpp"
 
@@ -14,7 +15,8 @@ namespace caf_gossip::detail {
 class search_budget {
 public:
   static constexpr std::size_t searches_max = 8;
-  /// After a tick that is so late, a node with more than `few_peers` counts as starved.
+  /// After two ticks that are so late, within `starved_ticks`, a node with more than `few_peers`
+  /// counts as starved.
   static constexpr std::chrono::milliseconds starved_lateness{50};
   static constexpr std::size_t few_peers = 16;
   static constexpr unsigned starved_ticks = 10;
@@ -23,7 +25,9 @@ public:
 
   /// Returns how many searches this tick may run.
   [[nodiscard]] std::size_t tick(std::size_t peers, duration lateness) {
-    if (peers > few_peers && lateness > starved_lateness)
+    late_for_ -= late_for_ > 0 ? 1 : 0;
+    if (peers > few_peers && lateness > starved_lateness
+        && std::exchange(late_for_, starved_ticks) > 0)
       starved_for_ = starved_ticks;
     if (starved_for_ == 0)
       return searches_max;
@@ -33,6 +37,7 @@ public:
 
 private:
   unsigned starved_for_ = 0;
+  unsigned late_for_ = 0;
   unsigned ticks_ = 0;
 };
 

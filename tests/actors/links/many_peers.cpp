@@ -1,6 +1,7 @@
 // A node with many peers spreads its dials and pings over time.
 #include <algorithm>
 #include <cstddef>
+#include <string>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
@@ -58,6 +59,32 @@ BOOST_FIXTURE_TEST_CASE(unreachable_peers_hold_the_dial_window_only_briefly, twe
   BOOST_TEST(counters().dials_deferred == 8U);
 }
 
+BOOST_FIXTURE_TEST_CASE(an_unsendable_response_fails_a_delegated_request_without_a_connection,
+                        twelve_servers) {
+  const auto responder = nodes[2]->sys().spawn([]() -> caf::behavior {
+    return {[](int) { return std::string((std::size_t{64} << 20U) + 1, 'x'); }};
+  });
+  BOOST_REQUIRE(facade(2).publish("responder", responder).has_value());
+  world.advance(2s);
+  const auto front = nodes[1]->sys().spawn(
+      [next = facade(1).find("responder").value()](caf::event_based_actor* self) -> caf::behavior {
+        return {[self, next](int number) { return compat::delegate(self, next, number); }};
+      });
+  BOOST_REQUIRE(facade(1).publish("front", front).has_value());
+  world.advance(2s);
+  const auto response = nodes[0]->ask<std::string>(facade(0).find("front").value(), 1);
+  world.advance(1s);
+  BOOST_REQUIRE(response.arrived());
+  BOOST_TEST(response.text().find("cannot be sent") != std::string::npos, response.text());
+}
+
+BOOST_FIXTURE_TEST_CASE(state_holders_cover_the_entries_of_an_entity_host, twelve_servers) {
+  BOOST_TEST(facade(0).state_holders().peers == 12U);
+  const bool confirms = nodes[0]->owner().state()->read(
+      [](const caf_gossip::gossiper& core) { return core.confirms_host_entries(); });
+  BOOST_TEST(confirms);
+}
+
 BOOST_AUTO_TEST_CASE(the_dial_window_grows_with_the_queue_and_skips_connected_peers) {
   detail::dial_queue<int> dials;
   for (int peer = 0; peer < 2000; ++peer)
@@ -110,6 +137,7 @@ BOOST_AUTO_TEST_CASE(a_starved_node_with_many_peers_seldom_searches) {
   detail::search_budget budget;
   BOOST_TEST(budget.tick(16, 1s) == 8U);
   BOOST_TEST(budget.tick(100, 50ms) == 8U);
+  BOOST_TEST(budget.tick(100, 1s) == 8U, "one pause is no starvation");
   auto searches = budget.tick(100, 51ms);
   for (int tick = 1; tick < 10; ++tick)
     searches += budget.tick(100, {});
