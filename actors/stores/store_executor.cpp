@@ -84,6 +84,11 @@ detail::store_client_id store_executor::add(std::weak_ptr<store_client> client) 
   return id;
 }
 
+void store_executor::set_member_count(std::size_t members) {
+  const std::lock_guard guard{mutex_};
+  scheduler_.set_member_count(members);
+}
+
 void store_executor::offer(detail::store_client_id client, detail::store_lane lane) {
   std::unique_lock guard{mutex_};
   scheduler_.offer(client, lane, now());

@@ -39,6 +39,7 @@ public:
   /// the jobs that were submitted before it.
   [[nodiscard]] std::vector<caf::actor> start();
   [[nodiscard]] detail::store_client_id add(std::weak_ptr<store_client> client);
+  void set_member_count(std::size_t members);
   void offer(detail::store_client_id client, detail::store_lane lane);
   /// Jobs run in order, and never beside a write.
   void submit(detail::store_client_id client, std::function<void()> job);

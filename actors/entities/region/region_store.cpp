@@ -24,6 +24,8 @@ void region_store::attach(std::shared_ptr<store_executor> executor) {
 }
 
 void region_store::set_members(const membership_snapshot& membership, bool has_hosts) {
+  if (executor_)
+    executor_->set_member_count(membership.members.size());
   const std::lock_guard guard{mutex_};
   has_hosts_ = has_hosts;
   if (std::exchange(roster_hash_, membership.roster_hash) == membership.roster_hash)

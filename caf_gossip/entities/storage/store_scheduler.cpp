@@ -5,6 +5,16 @@
 
 namespace caf_gossip::detail {
 
+namespace {
+
+constexpr std::array periodic_lanes{store_lane::poll, store_lane::probe, store_lane::scan};
+
+bool is_periodic_lane(store_lane lane) {
+  return std::ranges::count(periodic_lanes, lane) > 0;
+}
+
+} // namespace
+
 store_scheduler::store_scheduler(options settings, std::uint64_t seed)
     : options_(settings), random_(seed) {
   assert(settings.calls_max > 0);
@@ -39,19 +49,40 @@ time_point store_scheduler::due(store_lane lane) const {
   const auto& source = state_of(lane);
   if (source.is_in_flight || calls_ >= options_.calls_max)
     return never;
-  if (lane == store_lane::probe)
-    return next_probe_;
+  if (is_periodic_lane(lane))
+    return periodic_due(lane);
   if (source.clients.empty() || (is_retry(lane) && is_retrying()))
     return never;
   if (lane == store_lane::job)
     return is_writing() ? never : time_point{};
-  if (lane == store_lane::poll || lane == store_lane::scan)
-    return source.clients.size() < clients_ ? source.first_offer + poll_gathering : time_point{};
   if (const auto& jobs = state_of(store_lane::job);
       first_attempts_of(lane) == store_lane::write
       && (jobs.is_in_flight || (is_turn_of_jobs_ && !jobs.clients.empty())))
     return never;
   return source.backoff.paused_until();
+}
+
+time_point store_scheduler::periodic_due(store_lane lane) const {
+  if (is_large_ && std::ranges::any_of(periodic_lanes, [this](store_lane other) {
+        return state_of(other).is_in_flight;
+      }))
+    return never;
+  if (lane == store_lane::probe)
+    return std::max(periodic_pause_end_, next_probe_);
+  const auto& source = state_of(lane);
+  if (source.clients.empty())
+    return never;
+  if (source.clients.size() >= clients_)
+    return periodic_pause_end_;
+  return std::max<time_point>(periodic_pause_end_,
+                              source.first_offer + (is_large_ ? long_gathering : poll_gathering));
+}
+
+bool store_scheduler::must_yield(store_lane lane, time_point now) const {
+  return is_large_ && is_periodic_lane(lane)
+         && std::ranges::any_of(periodic_lanes, [&](store_lane other) {
+              return state_of(other).last_start < state_of(lane).last_start && due(other) <= now;
+            });
 }
 
 time_point store_scheduler::next_deadline() const {
@@ -64,11 +95,12 @@ time_point store_scheduler::next_deadline() const {
 std::optional<store_ticket> store_scheduler::start(time_point now) {
   for (std::size_t step = 1; step <= store_lane_count; ++step) {
     const auto lane = static_cast<store_lane>((turn_ + step) % store_lane_count);
-    if (due(lane) > now)
+    if (due(lane) > now || must_yield(lane, now))
       continue;
     turn_ = index_of(lane);
     auto& source = state_of(lane);
     source.is_in_flight = true;
+    source.last_start = now;
     ++calls_;
     if (lane == store_lane::probe)
       next_probe_ = never;
@@ -100,8 +132,12 @@ void store_scheduler::note_outcome(const store_ticket& ticket, std::size_t failu
   if (ticket.lane == store_lane::probe) {
     last_probe_ = now;
     if (options_.probe_interval)
-      next_probe_ = std::min(next_probe_, now + *options_.probe_interval);
+      next_probe_ = std::min(next_probe_, now + (is_large_ ? 2 : 1) * *options_.probe_interval);
   }
+  if (is_large_ && is_periodic_lane(ticket.lane))
+    periodic_pause_end_ =
+        now
+        + std::clamp<duration>(pause_factor * (now - ticket.started - slow_call), {}, pause_max);
   if (failures > 0 && failures >= ticket.size.rows && !is_retry(ticket.lane))
     next_probe_ = std::min<time_point>(next_probe_, last_probe_ + probe_retry);
   if (has_rows(ticket.lane) && ticket.size.rows > 0)

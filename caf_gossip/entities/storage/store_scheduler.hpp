@@ -11,6 +11,8 @@
 /// * At most `calls_max` tickets are out, at most one of each lane, and at most one retry.
 /// * A job never overlaps with a write, and neither starves the other.
 /// * The types of a lane take turns.
+/// * In a large cluster, polls, scans and probes take turns too, and pause after a slow one.
+///   Otherwise these *periodic* calls of all hosts would keep a slow database overloaded.
 ///
 /// Not thread-safe.
 #pragma once
@@ -63,6 +65,13 @@ public:
   static constexpr std::chrono::milliseconds poll_gathering{50};
   /// Between probes while calls fail.
   static constexpr std::chrono::seconds probe_retry{1};
+  /// A cluster with so many members is large. Its hosts probe half as often, and gather longer.
+  static constexpr std::size_t many_members = 40;
+  static constexpr std::chrono::milliseconds long_gathering{250};
+  /// The pause after a periodic call is a multiple of its duration beyond `slow_call`.
+  static constexpr std::chrono::milliseconds slow_call{100};
+  static constexpr int pause_factor = 4;
+  static constexpr std::chrono::seconds pause_max{3};
 
   struct options {
     std::size_t calls_max = 1;
@@ -75,6 +84,7 @@ public:
   store_scheduler(options settings, std::uint64_t seed);
 
   [[nodiscard]] store_client_id add_client();
+  void set_member_count(std::size_t members) { is_large_ = members >= many_members; }
   /// Once until a ticket has served the client. In the lane `job`, once for each job.
   void offer(store_client_id client, store_lane lane, time_point now);
   /// Returns the next call, if one may start. A probe names no clients.
@@ -91,6 +101,7 @@ private:
   struct lane_state {
     std::deque<store_client_id> clients;
     time_point first_offer{};
+    time_point last_start{};
     batch_limit limit;
     outage_backoff backoff;
     bool is_in_flight = false;
@@ -99,6 +110,9 @@ private:
   [[nodiscard]] lane_state& state_of(store_lane lane) { return lanes_[index_of(lane)]; }
   [[nodiscard]] const lane_state& state_of(store_lane lane) const { return lanes_[index_of(lane)]; }
   [[nodiscard]] time_point due(store_lane lane) const;
+  [[nodiscard]] time_point periodic_due(store_lane lane) const;
+  /// Is another periodic lane due that has waited longer?
+  [[nodiscard]] bool must_yield(store_lane lane, time_point now) const;
   [[nodiscard]] bool is_writing() const;
   [[nodiscard]] bool is_retrying() const;
   void adapt(const store_ticket& ticket, std::size_t failures, time_point now);
@@ -113,6 +127,8 @@ private:
   bool is_turn_of_jobs_ = true;
   time_point next_probe_ = never;
   time_point last_probe_{};
+  bool is_large_ = false;
+  time_point periodic_pause_end_{};
   random_source random_;
 };
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <tuple>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
@@ -50,6 +51,37 @@ struct three_types {
 } // namespace
 
 BOOST_FIXTURE_TEST_SUITE(store_scheduler, three_types)
+
+BOOST_AUTO_TEST_CASE(periodic_calls_of_a_large_cluster_take_turns_and_pause_when_slow) {
+  scheduler.set_member_count(40);
+  offer_all(lane::poll);
+  offer_all(lane::scan);
+  for (const auto& [expected_lane, elapsed, pause] : {std::tuple{lane::poll, 101ms, 4ms},
+                                                      {lane::scan, 350ms, 1000ms},
+                                                      {lane::poll, 3000ms, 3000ms}}) {
+    const auto ticket = start();
+    BOOST_TEST((ticket.lane == expected_lane));
+    BOOST_TEST((scheduler.next_deadline() == never));
+    now += elapsed;
+    finish(ticket);
+    offer_all(ticket.lane);
+    offer_all(lane::write);
+    finish(start()); // Writes do not pause.
+    BOOST_TEST((scheduler.next_deadline() == (now += pause)));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_host_of_a_large_cluster_probes_half_as_often) {
+  detail::store_scheduler probing{{.probe_interval = 5s}, 1};
+  (void)probing.add_client();
+  for (std::size_t members = 39; const auto interval : {5s, 10s}) {
+    probing.set_member_count(members++);
+    const auto ticket = probing.start(now).value();
+    probing.note_outcome(ticket, 0, now);
+    probing.finish(ticket);
+    BOOST_TEST((probing.next_deadline() == (now += interval)));
+  }
+}
 
 BOOST_AUTO_TEST_CASE(runs_one_batch_of_each_kind_for_all_types_side_by_side) {
   for (const auto target : {lane::load, lane::check, lane::write, lane::poll})
