@@ -94,7 +94,10 @@ struct observations {
 caf::behavior observer(caf::event_based_actor* self, const std::vector<caf::actor>& types,
                        observations* seen) {
   return {[seen](const caf_gossip::member_status_changed& change) {
-            seen->deaths += change.has_crashed ? 1 : 0;
+            if (!change.has_crashed)
+              return;
+            ++seen->deaths;
+            std::cerr << change.member.id << " is dead: " << to_string(change.why.kind) << '\n';
           },
           [=](std::int32_t id, std::int32_t state_bytes) {
             const auto complete = [seen, begun = steady_clock::now()] {

@@ -90,6 +90,7 @@ def rolling(program: pathlib.Path, hosts: int, restarts: int, wave: int) -> Rows
     """Raises an error if a request fails, or if a member is declared dead."""
     with pooled_database() as database, Testbed(program, 10, database) as testbed:
         yield f"cold start of {hosts} hosts, ten types on PostgreSQL", start_text(cold_start(testbed, hosts, wave))
+        require_no_failure(testbed)
         with testbed.measure() as cost, testbed.load(ACTIVE_IDS, LIGHT_LOAD):
             for number in range(restarts):
                 testbed.leave(number)

@@ -805,7 +805,7 @@ void membership_coordinator::look_at(const std::optional<node_id>& who) {
 void membership_coordinator::begin_leave() {
   parts_->joining.stop();
   parts_->probing.cancel();
-  parts_->leaving.begin(parts_->joining.seeds());
+  parts_->leaving.begin(parts_->joining.seeds(), other_observers_of(node_, node_.self.id));
 }
 
 void membership_coordinator::fall_silent(const node_id& informant, std::uint64_t exceed,

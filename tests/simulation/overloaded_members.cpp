@@ -1,6 +1,7 @@
 /// A lack of CPU time causes no false death.
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <variant>
 
 #include <boost/test/unit_test.hpp>
@@ -30,9 +31,14 @@ public:
           pause(number, 190ms);
   }
 
+  /// If set, only this node's gossip arrives.
+  std::optional<std::uint32_t> only_gossiper;
+
 private:
   bool lets_pass(const sim_message& message) override {
     const auto* payload = std::get_if<membership_payload>(&message.body);
+    if (only_gossiper && message.from != only_gossiper && std::get_if<delta>(payload) != nullptr)
+      return false;
     return message.from != 0 || std::get_if<join_response>(payload) == nullptr;
   }
 };
@@ -62,6 +68,29 @@ BOOST_AUTO_TEST_CASE(starved_observers_do_not_wait_for_a_process_that_has_exited
   kill(7);
   starve(3s, 7);
   BOOST_TEST(counted().deaths.size() == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(observers_that_were_starved_recently_wait_longer_for_a_stalled_process) {
+  pause(7, 2min);
+  starve(5s, 7);
+  run_for(15s);
+  BOOST_TEST(counted().deaths.empty());
+  run_for(10s);
+  BOOST_TEST(counted().deaths.size() == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(a_leave_is_no_death_if_gossip_is_slower_than_the_exit) {
+  for (std::uint32_t leaver = 1; leaver <= 10; ++leaver) {
+    only_gossiper = leaver;
+    call(leaver,
+         [](sim_node& member, time_point time) { (void)member.membership->leave_cluster(time); });
+    run_for(4ms);
+    kill(leaver);
+    run_for(300ms);
+    only_gossiper.reset();
+    run_for(10s);
+  }
+  BOOST_TEST(counted().deaths.empty());
 }
 
 BOOST_AUTO_TEST_SUITE_END()

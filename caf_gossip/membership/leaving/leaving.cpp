@@ -16,7 +16,7 @@ constexpr std::chrono::milliseconds resend_interval{100};
 
 } // namespace
 
-void leaving::begin(const std::vector<authority>& seeds) {
+void leaving::begin(const std::vector<authority>& seeds, const std::vector<member_ref>& observers) {
   if (const auto* before = std::get_if<life::leaving>(&node_.life)) {
     if (before->is_finished)
       node_.outcome.replies.push_back({before->acknowledged.size(), before->asked.size()});
@@ -27,6 +27,10 @@ void leaving::begin(const std::vector<authority>& seeds) {
   if (!state.is_declared_dead) {
     node_.members.assert_self(member_status::leaving);
     state.asked = updates_.sample(std::size_t{2} * node_.cfg.gossip_fan_out);
+    // Two observers that see the process exit before gossip reaches them would declare it dead.
+    if (state.asked.size() > node_.cfg.gossip_fan_out + 1 && node_.cfg.gossip_enabled)
+      for (const auto& observer : observers)
+        node_.send(observer, delta{0, 0, {node_.members.table().find(node_.self.id)->rec}});
   }
   state.correlation = node_.new_correlation();
   state.deadline = node_.now + shutdown_budget_of(node_.cfg).leave;

@@ -21,7 +21,7 @@ public:
 
   /// Begins to leave. `seeds` are told if no member is known: one of them may have admitted this
   /// node although its answer has not arrived. A further call only repeats the answer.
-  void begin(const std::vector<authority>& seeds);
+  void begin(const std::vector<authority>& seeds, const std::vector<member_ref>& observers = {});
   /// A member has answered a ping.
   void acknowledged(const envelope& head);
   /// A member cannot be reached.

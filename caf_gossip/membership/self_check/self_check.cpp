@@ -25,6 +25,7 @@ constexpr int silent_turns = 3;
 constexpr std::chrono::milliseconds starved_lateness{50};
 constexpr int starved_factor = 20;
 constexpr std::chrono::seconds starved_max{10};
+constexpr std::chrono::seconds starvation_memory{20};
 constexpr std::size_t few_members = 32;
 
 /// Was a member given up without proof that its process has ended, or an order?
@@ -89,6 +90,10 @@ void self_check::woke_up_late(duration by) {
   health_.worse();
   next_check_ = std::max(next_check_, node_.now + check_interval);
   pause_ = by;
+}
+
+bool self_check::was_starved_recently() const {
+  return starved_until_ != time_point{} && node_.now < starved_until_ + starvation_memory;
 }
 
 std::optional<duration> self_check::begin_poll() {

@@ -113,6 +113,8 @@ public:
   /// Have the polls of this node been late in a large cluster? Its peers may then lack CPU time
   /// too, and each false death would add work.
   [[nodiscard]] bool is_starved() const { return node_.now < starved_until_; }
+  /// The polls of this node can be on time again while busier peers still stall.
+  [[nodiscard]] bool was_starved_recently() const;
 
   /// Have all that this node watches been silent?
   [[nodiscard]] bool hears_nobody() const { return silent_since_ != never; }

@@ -219,11 +219,12 @@ void suspicion::declare_dead(const node_id& who) {
   const auto& entry = *node_.members.table().find(who);
   const auto& rec = *entry.rec;
   constexpr int starved_timeouts_max = 10;
+  const auto reports = evidence_.about(who, rec.incarnation, rec.version);
   const bool waits_longer =
-      health_.is_starved()
+      (health_.is_starved()
+       || ((reports.host_alive || reports.reporters == 0) && health_.was_starved_recently()))
       && node_.now < entry.how->since + starved_timeouts_max * node_.cfg.suspicion_timeout;
-  if ((health_.holds_declarations() || waits_longer)
-      && evidence_.about(who, rec.incarnation, rec.version).refusals == 0) {
+  if ((health_.holds_declarations() || waits_longer) && reports.refusals == 0) {
     deadlines_.set(who, node_.now + node_.cfg.detector_poll_interval);
     return;
   }

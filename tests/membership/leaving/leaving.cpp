@@ -104,6 +104,10 @@ BOOST_FIXTURE_TEST_CASE(alone_the_leave_is_answered_at_once, whole_node) {
 BOOST_FIXTURE_TEST_CASE(enough_acknowledgements_end_the_wait, whole_node) {
   with_peers(8);
   leave();
+  const auto to_observers = std::erase_if(outbounds, [](const auto& message) {
+    return std::holds_alternative<delta>(message.payload);
+  });
+  BOOST_TEST(to_observers == 4U);
   BOOST_TEST(outbounds.size() == 6U); // twice the fan-out
   BOOST_TEST(replies.empty());
   std::vector<authority> asked;
