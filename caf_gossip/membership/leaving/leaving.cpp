@@ -13,6 +13,8 @@ namespace {
 
 /// An announcement that was not acknowledged is repeated after this time.
 constexpr std::chrono::milliseconds resend_interval{100};
+/// With more peers, only the observers get a datagram.
+constexpr std::size_t notified_max = 512;
 
 } // namespace
 
@@ -27,10 +29,12 @@ void leaving::begin(const std::vector<authority>& seeds, const std::vector<membe
   if (!state.is_declared_dead) {
     node_.members.assert_self(member_status::leaving);
     state.asked = updates_.sample(std::size_t{2} * node_.cfg.gossip_fan_out);
-    // Two observers that see the process exit before gossip reaches them would declare it dead.
+    // A peer that sees the exit, or the next process, before gossip arrives would report a crash.
     if (state.asked.size() > node_.cfg.gossip_fan_out + 1 && node_.cfg.gossip_enabled)
-      for (const auto& observer : observers)
-        node_.send(observer, delta{0, 0, {node_.members.table().find(node_.self.id)->rec}});
+      for (const auto& peer : node_.members.table().active_count() <= notified_max
+                                  ? updates_.sample(notified_max)
+                                  : observers)
+        node_.send(peer, delta{0, 0, {node_.members.table().find(node_.self.id)->rec}});
   }
   state.correlation = node_.new_correlation();
   state.deadline = node_.now + shutdown_budget_of(node_.cfg).leave;

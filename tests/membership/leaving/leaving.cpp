@@ -101,13 +101,19 @@ BOOST_FIXTURE_TEST_CASE(alone_the_leave_is_answered_at_once, whole_node) {
   BOOST_TEST(status(self) == std::optional{member_status::leaving});
 }
 
+BOOST_FIXTURE_TEST_CASE(a_very_large_cluster_notifies_only_the_observers, whole_node) {
+  with_peers(513);
+  leave();
+  BOOST_TEST(outbounds.size() == 6U + 4U);
+}
+
 BOOST_FIXTURE_TEST_CASE(enough_acknowledgements_end_the_wait, whole_node) {
   with_peers(8);
   leave();
-  const auto to_observers = std::erase_if(outbounds, [](const auto& message) {
+  const auto notified = std::erase_if(outbounds, [](const auto& message) {
     return std::holds_alternative<delta>(message.payload);
   });
-  BOOST_TEST(to_observers == 4U);
+  BOOST_TEST(notified == 8U);
   BOOST_TEST(outbounds.size() == 6U); // twice the fan-out
   BOOST_TEST(replies.empty());
   std::vector<authority> asked;
