@@ -79,6 +79,7 @@ void wakeup_poller::polled(const expected<std::vector<wakeup>>& rows, time_point
   }
   scan_.reset();
   paused_until_ = now + scan_gap;
+  static_assert(2 * interval < lookahead);
   const auto period = std::min(factor_, factor_for_share()) * interval;
   const time_point next{(now.time_since_epoch() / period + 1) * period};
   next_scan_ = is_regular_ ? next : std::min(next_scan_, next);

@@ -39,6 +39,14 @@ struct twenty_members {
       BOOST_REQUIRE(nodes.set_map(member, "caf.hosts", std::to_string(type)));
   }
 
+  void lose_datagrams() {
+    nodes.make_black_hole(2);
+    host_types(1, 10);
+    nodes.run_for(100ms);
+    nodes.heal();
+    BOOST_TEST(!nodes.converged());
+  }
+
   state_cluster nodes{1};
   int in_requests = 0;
 };
@@ -75,11 +83,7 @@ BOOST_AUTO_TEST_CASE(many_types_take_several_ticks) {
 }
 
 BOOST_AUTO_TEST_CASE(a_member_that_has_missed_all_datagrams_is_repaired_soon) {
-  nodes.make_black_hole(2);
-  host_types(1, 10);
-  nodes.run_for(100ms);
-  nodes.heal();
-  BOOST_TEST(!nodes.converged());
+  lose_datagrams();
   BOOST_TEST(nodes.converges_within(1500ms));
 }
 
@@ -88,11 +92,7 @@ BOOST_AUTO_TEST_CASE(a_host_with_more_entries_than_one_list_holds_is_repaired_so
   for (std::size_t key = 0; key <= state_question::entries_max; ++key)
     nodes.set(1, std::to_string(key));
   BOOST_REQUIRE(nodes.converges_within(30s));
-  nodes.make_black_hole(2);
-  host_types(1, 10);
-  nodes.run_for(100ms);
-  nodes.heal();
-  BOOST_TEST(!nodes.converged());
+  lose_datagrams();
   BOOST_TEST(nodes.converges_within(3s));
 }
 
