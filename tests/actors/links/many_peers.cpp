@@ -61,7 +61,7 @@ BOOST_FIXTURE_TEST_CASE(unreachable_peers_hold_the_dial_window_only_briefly, twe
 
 BOOST_FIXTURE_TEST_CASE(an_unsendable_response_fails_a_delegated_request_without_a_connection,
                         twelve_servers) {
-  const auto responder = nodes[2]->sys().spawn([]() -> caf::behavior {
+  const auto responder = nodes[2]->sys().spawn([](caf::event_based_actor*) -> caf::behavior {
     return {[](int) { return std::string((std::size_t{64} << 20U) + 1, 'x'); }};
   });
   BOOST_REQUIRE(facade(2).publish("responder", responder).has_value());
