@@ -37,15 +37,14 @@ public:
   static constexpr std::chrono::milliseconds delay_per_member{500};
   static constexpr std::chrono::seconds background_delay_per_member{10};
 
-  /// The split-brain strategy `oldest` reads `has_run` of the other hosts. `jitter` is in [0, 1),
-  /// and shortens the delays by up to half, so that hosts that start together do not gossip
-  /// together.
-  explicit stats_schedule(bool needs_has_run, double jitter = 0)
-      : needs_has_run_(needs_has_run), jitter_(jitter) {}
+  /// The split-brain strategy `oldest` reads `has_run` of the other hosts.
+  explicit stats_schedule(bool needs_has_run) : needs_has_run_(needs_has_run) {}
 
   /// Returns when to replace `gossiped` with `current`: `now`, a later time, or `never`.
+  /// `jitter` is in [0, 1), and shortens the delays by up to half, so that hosts that start
+  /// together do not gossip together.
   [[nodiscard]] time_point due(const entity_stats& current, const entity_stats& gossiped,
-                               const stats_readers& readers, time_point now) {
+                               const stats_readers& readers, time_point now, double jitter = 0) {
     // Members that join or leave have no actors for a moment, which must not end the delay.
     without_actors_since_ =
         readers.has_member_without_actors ? std::min(without_actors_since_, now) : never;
@@ -58,7 +57,7 @@ public:
       return now;
     const auto delay = [&](duration per_member) {
       return std::chrono::duration_cast<duration>(
-          per_member * (static_cast<double>(readers.members) * (1 - jitter_ / 2)));
+          per_member * (static_cast<double>(readers.members) * (1 - jitter / 2)));
     };
     time_point result = changed_since + delay(background_delay_per_member);
     if (readers.has_member_without_actors)
@@ -79,7 +78,6 @@ private:
   }
 
   bool needs_has_run_;
-  double jitter_;
   time_point changed_since_ = never;
   time_point without_actors_since_ = never;
 };

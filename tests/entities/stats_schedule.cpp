@@ -17,7 +17,7 @@ struct changed_stats {
 
   /// Both times are in seconds.
   auto due_at(int now) {
-    return sut.due(current, gossiped, readers, time_point{seconds{now}}).time_since_epoch()
+    return sut.due(current, gossiped, readers, time_point{seconds{now}}, jitter).time_since_epoch()
            / seconds{1};
   }
 
@@ -25,6 +25,7 @@ struct changed_stats {
   caf_gossip::detail::stats_readers readers{30};
   entity_stats current;
   entity_stats gossiped;
+  double jitter = 0;
 };
 
 } // namespace
@@ -49,7 +50,7 @@ BOOST_AUTO_TEST_CASE(counts_the_delay_from_the_first_change) {
 }
 
 BOOST_AUTO_TEST_CASE(jitter_shortens_both_delays) {
-  sut = caf_gossip::detail::stats_schedule{false, 0.5};
+  jitter = 0.5;
   BOOST_TEST(due_at(0) == 225);
   readers.has_member_without_actors = true;
   BOOST_TEST(due_at(0) == 11);

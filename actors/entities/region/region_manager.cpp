@@ -46,8 +46,7 @@ region_manager::region_manager(caf::actor_config& cfg, std::shared_ptr<shard_reg
       region_(std::move(region)),
       proxy_(std::move(proxy)),
       view_schedule_(region_->config().small_cluster),
-      stats_schedule_(policy_of(*module_.status(), false) == partition_policy::oldest,
-                      random_source{content_hash{node_.self().id}.finish()}.fraction()) {
+      stats_schedule_(policy_of(*module_.status(), false) == partition_policy::oldest) {
   inspection_.emplace(*this, region_, caf::actor_cast<caf::actor>(proxy_));
   if (profile)
     admission_.emplace(node_, *module_.state(), *module_.directory(), region_->name(),
@@ -263,8 +262,10 @@ void region_manager::gossip_stats_if_due(const entity_stats& stats) {
   if (!gossiped && stats.problem.empty() && !node_.is_joined())
     return; // The size of the cluster is not known yet.
   const auto now = clock().now();
-  const auto due = stats_schedule_.due(stats, gossiped.value_or(entity_stats{}),
-                                       detail::stats_readers_of(node_, *module_.directory()), now);
+  const auto jitter = random_source{content_hash{node_.self().id}.finish()}.fraction();
+  const auto due =
+      stats_schedule_.due(stats, gossiped.value_or(entity_stats{}),
+                          detail::stats_readers_of(node_, *module_.directory()), now, jitter);
   if (gossip_timer_ <= now)
     gossip_timer_ = never;
   if (due <= now) {
