@@ -42,7 +42,8 @@ public:
       : entity_hosts(nodes, scale.types * cfg.shards),
         entity_count(24 * std::max<std::size_t>(scale.hosts / 5, (scale.types + 2) / 3)),
         cfg_(cfg),
-        policy_(policy) {
+        policy_(policy),
+        host_count_(scale.hosts) {
     while (stores.size() < scale.types)
       stores.emplace_back(nodes, cfg.store == store_kind::conditional);
     wires_.on_end = [this](host one, host other) {
@@ -296,6 +297,7 @@ private:
         detail::store_scheduler::options{is_conditional && number % 2 == 0 ? 3U : 1U,
                                          is_conditional},
         seed);
+    self.calls->set_member_count(host_count_);
     const auto wakeups = std::make_shared<detail::host_wakeups>();
     for (auto& store : stores) {
       auto& core = self.owned_cores.emplace_back(cfg_, policy_,
@@ -829,6 +831,7 @@ private:
 
   const entity_config cfg_;
   const partition_policy policy_;
+  const std::size_t host_count_;
   std::map<host, part> parts_;
   /// The types and shards of all loss events.
   std::set<std::pair<std::size_t, shard_id>> lost_shards_;

@@ -56,6 +56,7 @@ public:
   scheduled_store(detail::store_scheduler::options settings, std::uint64_t seed)
       : scheduler_(settings, seed) {}
 
+  void set_member_count(std::size_t members) { scheduler_.set_member_count(members); }
   /// Both must outlive this object.
   detail::store_client_id add(entity_core& core, row_database& database);
   void offer(detail::store_client_id client, const entity_action::offer& action, time_point now);
