@@ -136,6 +136,10 @@ public:
     constexpr std::size_t peers_max = 2000;
     return size() >= peers_min && size() <= peers_max && node_.cfg.dissemination_bursts > 0;
   }
+  /// Stays true when the cluster shrinks, because its watermarks have passed host entries.
+  [[nodiscard]] bool has_omitted_host_entries() const {
+    return has_omitted_host_entries_ || omits_host_entries();
+  }
   /// Returns the number of peers in the zone of this node.
   [[nodiscard]] std::size_t local_size() const { return peers_.size() - remote_count_; }
   /// Returns what the next delta for a peer starts from. Only for a peer.

@@ -43,7 +43,7 @@ void host_entry_repair::restart() {
 
 void host_entry_repair::clear() {
   phase_ = phase::idle;
-  has_host_entries_ = has_omitted_ = false;
+  has_host_entries_ = false;
 }
 
 void host_entry_repair::activate() {
@@ -53,9 +53,8 @@ void host_entry_repair::activate() {
 }
 
 void host_entry_repair::hash_received(const node_id& peer, std::uint64_t state_hash) {
-  has_omitted_ |= exchange_.omits_host_entries();
   const auto pause = (node_.now < active_until_ ? 0 : active_rounds) * node_.cfg.gossip_interval;
-  if (!has_host_entries_ || !has_omitted_ || phase_ != phase::idle
+  if (!has_host_entries_ || !exchange_.has_omitted_host_entries() || phase_ != phase::idle
       || node_.now < next_start_ + pause || state_hash == node_.store.wire_hash()
       || !exchange_.find_ready(peer))
     return;

@@ -50,8 +50,6 @@ private:
   state_context& node_;
   delta_exchange& exchange_;
   bool has_host_entries_ = false;
-  /// Stays set when the cluster shrinks, because its watermarks have passed host entries.
-  bool has_omitted_ = false;
   time_point active_until_{};
   time_point next_start_{};
   /// Unless it is `idle`, one request to `peer_` is pending.
