@@ -258,6 +258,8 @@ void entity_hosts::follow(process& self) {
                                 false,
                                 {},
                                 true});
+    else
+      view.missing_states.insert(one.rec.id);
     const auto other = processes_.find(world_.number_of(one.rec.id));
     if (self.cores.front()->is_stopped() && other != processes_.end()
         && wires_.reaches(self.number, other->first))

@@ -7,6 +7,7 @@
 #include <caf/system_messages.hpp>
 
 #include "actors/directory/actor_directory.hpp"
+#include "actors/directory/missing_states.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/messages.hpp"
 #include "actors/type_ids.hpp"
@@ -145,6 +146,8 @@ void singleton_manager::look() {
   const bool may_run =
       store_ ? rule_.wants_lease(*now, static_cast<bool>(running_), lease_duration_, clock().now())
              : rule_.may_run(*now, clock().now());
+  if (!store_ && rule_.needs_majority())
+    rule_.set_missing_states(*now, detail::missing_states(node_, *now), clock().now());
   if (rule_.is_on_right_side() != was_on_right_side)
     compat::send(this, stream_, publish_events{{side_changed{{}, name_, !was_on_right_side}}});
   if (store_)

@@ -67,16 +67,20 @@ void entity_core::set_view(const entity_view& view, time_point now) {
   has_blocked_peer_ = std::ranges::any_of(
       view.blocked, [&](const member_ref& member) { return next.present.contains(member); });
   const auto is_self = [&](const placement_member& entry) { return entry.member == self; };
+  const bool awaits_states = lacks_states(view, next.living, now);
+  awaits_states_since_ = awaits_states ? std::min(awaits_states_since_, now) : never;
   // A node that joins, rejoins or founds a cluster does not know all members yet.
   if (standing_.self != self
       && (!view.is_joined
           || !founder_gate_.may_claim(membership, partition_rule_.awaits_bootstrap(membership),
-                                      next.living, now)))
+                                      next.living, now)
+          || awaits_states))
     std::erase_if(next.living, is_self);
   if (std::ranges::any_of(next.living, is_self))
     next.self = self;
-  if (next.self && next.self == standing_.self && partition_rule_.awaits_recount(membership)) {
-    next_poll_ = now + join_poll;
+  if (next.self && next.self == standing_.self
+      && (awaits_states || partition_rule_.awaits_recount(membership))) {
+    next_poll_ = now + (awaits_states ? isolation_poll : join_poll);
     return;
   }
   if (next.self || membership.mode == node_mode::stopped)
@@ -102,6 +106,18 @@ void entity_core::set_view(const entity_view& view, time_point now) {
   last_progress_ = now;
   router_.set_members(standing_.self, standing_.present, now);
   settle(now);
+}
+
+/// A side that has to stop does not wait for states.
+bool entity_core::lacks_states(const entity_view& view, const std::vector<placement_member>& living,
+                               time_point now) {
+  if (!needs_majority())
+    return false;
+  std::set<node_id> with_actors;
+  for (const auto& entry : living)
+    with_actors.insert(entry.member.id);
+  return state_quorum_.is_lacking(*view.membership, with_actors, view.missing_states, now)
+         && partition_rule_.may_go_on(*view.membership, now);
 }
 
 /// A side that resumes must first reach the members that make its majority, because they may have
@@ -336,6 +352,9 @@ entity_stats entity_core::stats() const {
   if (auto problem = standing_.may_run ? storage_.problem() : stopped_error().text;
       !problem.empty())
     result.problem = std::move(problem);
+  if (awaits_states_since_ < last_input_ - config_.wait)
+    result.problem = "this node lacks the shared state of a majority; check for blocked members "
+                     "and broken links";
   return result;
 }
 

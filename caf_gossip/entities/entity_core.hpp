@@ -32,6 +32,7 @@
 #include "caf_gossip/membership/event.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"
 #include "caf_gossip/membership/snapshot.hpp"
+#include "caf_gossip/membership/state_quorum.hpp"
 
 namespace caf_gossip {
 
@@ -48,6 +49,8 @@ struct entity_view {
   duration wall_offset{};
   /// Members that this node has blocked, unless they left gracefully. Filled only during a leave.
   std::vector<member_ref> blocked{};
+  /// Members whose shared state this node lacks. Only a core that `needs_majority` reads it.
+  std::set<node_id> missing_states{};
 
   /// Returns nullptr unless `membership` has this member.
   [[nodiscard]] const record* find_member(const node_id& id) const;
@@ -205,6 +208,9 @@ public:
   }
   /// Is this node on a side of a partition that may not keep running?
   [[nodiscard]] bool is_stopped() const { return !standing_.may_run; }
+  [[nodiscard]] bool needs_majority() const {
+    return partition_rule_.policy() == partition_policy::majority;
+  }
   /// Waiting longer would not help a leaving node to lose less.
   [[nodiscard]] bool is_empty() const;
   /// It has states that are lost unless another host takes them over.
@@ -230,6 +236,8 @@ private:
     friend bool operator==(const standing&, const standing&) = default;
   };
 
+  [[nodiscard]] bool lacks_states(const entity_view& view,
+                                  const std::vector<placement_member>& living, time_point now);
   [[nodiscard]] bool may_run(const entity_view& view, std::size_t living, time_point now);
   [[nodiscard]] error stopped_error() const;
   /// Lets the parts react to each other until nothing changes any more.
@@ -244,6 +252,7 @@ private:
   shard_router router_;
   partition_rule partition_rule_;
   detail::founder_gate founder_gate_;
+  detail::state_quorum state_quorum_;
   standing standing_;
   /// `entity_stats::has_run` at the last `set_view`.
   bool has_run_ = false;
@@ -251,6 +260,7 @@ private:
   bool has_blocked_peer_ = false;
   /// Since then the partition rule has let this side run.
   time_point allowed_since_ = never;
+  time_point awaits_states_since_ = never;
   time_point next_poll_ = never;
   /// The last input, and the last one that has changed the view or the phase of a shard.
   time_point last_input_{};

@@ -11,6 +11,7 @@
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"
 #include "caf_gossip/membership/snapshot.hpp"
+#include "caf_gossip/membership/state_quorum.hpp"
 
 namespace caf_gossip {
 
@@ -36,6 +37,10 @@ public:
 
   /// May this node run the actor? Call it now and then, because it follows the members.
   bool may_run(const membership_snapshot& now, time_point at);
+  [[nodiscard]] bool needs_majority() const { return side_.policy() == partition_policy::majority; }
+  /// If it `needs_majority` and has no lease, call this after each `may_run`.
+  void set_missing_states(const membership_snapshot& membership,
+                          const std::set<node_id>& missing_states, time_point now);
   /// If it may, should it start the actor now?
   [[nodiscard]] bool should_start(const node_id& self, time_point now) const;
   /// Replaces `may_run` and `should_start` for a singleton with a lease. A node that runs the actor
@@ -54,8 +59,10 @@ private:
   std::map<node_id, member_ref> offering_;
   std::set<node_id> running_;
   partition_rule side_;
+  detail::state_quorum state_quorum_;
   bool is_on_right_side_ = true;
-  /// As of the last `may_run`: the cluster bootstraps, or the votes do not reflect a loss yet.
+  /// As of the last `may_run`: the cluster bootstraps, states are missing, or the votes do not
+  /// reflect a loss yet.
   bool must_wait_ = false;
   /// As of the last `may_run`: only the age of this node could keep it from running the actor.
   bool is_candidate_ = false;

@@ -14,6 +14,7 @@
 #include <caf/sec.hpp>
 
 #include "actors/directory/actor_directory.hpp"
+#include "actors/directory/missing_states.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/ending.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
@@ -259,14 +260,18 @@ void shard_region::recall(const message_recall& request, const caf::strong_actor
 void shard_region::refresh(entity_view view, compat::execution_unit* ctx) {
   std::shared_ptr<const routes> previous; // is released without the lock
   bool is_stopped = false;
+  bool needs_majority = false;
   decide([&](const entity_core& core, time_point) {
     previous = routes_;
     is_stopped = core.is_stopped();
+    needs_majority = core.needs_majority();
   });
   if (!previous)
     return;
   if (is_stopped)
     view.hosts = published_entity_stats(cluster::of(system_), name_).value_or(view.hosts);
+  if (needs_majority && view.living().size() < view.membership->members.size())
+    view.missing_states = detail::missing_states(cluster::of(system_), *view.membership);
   // The last host coordinates while it leaves, because its entities may wait for transactions.
   const bool is_last =
       is_admitted_ && std::ranges::none_of(view.reachable, &placement_member::is_host);

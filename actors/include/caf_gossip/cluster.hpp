@@ -79,7 +79,8 @@ void load(caf::actor_system_config& cfg);
 ///
 /// Calls that only read, and everything about state (state_access.hpp) and about the actors of
 /// other nodes (actor_access.hpp), never wait and may be called from anywhere, event handlers
-/// included. The exceptions are `await`, `await_actors` and `spawn_on`, which block.
+/// included. The exceptions are `await`, `await_actors` and `spawn_on`, which block, and
+/// `entities_of`, which can wait for a second.
 /// Commands and questions send a message and wait for its answer, so they are not for the
 /// handlers of actors: these send the messages of messages.hpp to `gossiper()` and `membership()`.
 /// Each returns `timeout` when no answer came within its limit, and `not_started` when the module

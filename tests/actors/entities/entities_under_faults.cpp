@@ -4,6 +4,7 @@
 #include <memory>
 #include <stdexcept>
 #include <string>
+#include <vector>
 
 #include <boost/test/unit_test.hpp>
 
@@ -38,8 +39,44 @@ struct memory_store final : entity_store {
   bool is_broken = false;
 };
 
+caf::actor spawn_boss(caf::actor_system& sys) {
+  return spawn_role(sys, [](caf::event_based_actor*) { return caf::behavior{[](int) {}}; });
+}
+
 struct majority_fixture : entity_fixture {
   majority_fixture() : entity_fixture("majority") { world.advance(4s); } // the founder's wait
+};
+
+/// Node 2 has the votes of the others, but not their shared state.
+struct blocking_minority : majority_fixture {
+  void block_majority() {
+    world.advance(2s);
+    for (int id = 0; id < 20; ++id)
+      BOOST_TEST(add(0, name(id)) == 1);
+    BOOST_REQUIRE(facade(2).block_members(majority).has_value());
+    world.advance(3s);
+  }
+
+  /// Writes through both sides, and then ends the block.
+  void expect_no_lost_write() {
+    std::vector<int> acknowledged(20, 1);
+    for (const std::size_t node : {2U, 0U})
+      for (int id = 0; auto& count : acknowledged) {
+        const auto response = nodes[node]->ask<int>(users[node], name(id++), 1);
+        world.advance(300ms);
+        if (response.arrived() && response.code() == errc::none)
+          BOOST_TEST(response.value() >= ++count);
+      }
+    BOOST_TEST(facade(2).entities_of().value().back().problem.starts_with("this node lacks"));
+    for (const auto& member : majority)
+      BOOST_REQUIRE(facade(2).unblock_member(member).has_value());
+    world.advance(40s);
+    for (int id = 0; const auto count : acknowledged)
+      BOOST_TEST(add(2, name(id++)) > count);
+    BOOST_TEST(facade(2).entities_of().value().back().problem == "");
+  }
+
+  std::vector<node_id> majority{facade(0).self().id, facade(1).self().id};
 };
 
 /// Five hosts.
@@ -183,10 +220,7 @@ BOOST_AUTO_TEST_CASE(never_start_empty_because_of_their_store) {
 }
 
 BOOST_FIXTURE_TEST_CASE(stop_with_singletons_on_the_smaller_side_and_come_back, majority_fixture) {
-  const auto make = [](caf::actor_system& sys) {
-    return spawn_role(sys, [](caf::event_based_actor*) { return caf::behavior{[](int) {}}; });
-  };
-  BOOST_REQUIRE(facade(2).singleton("boss", make).has_value());
+  BOOST_REQUIRE(facade(2).singleton("boss", spawn_boss).has_value());
   run_on_all({.copies = 1});
   for (int i = 0; i < 60; ++i)
     BOOST_TEST(add(2, name(i)) == 1);
@@ -235,6 +269,40 @@ BOOST_FIXTURE_TEST_CASE(of_the_smaller_side_leave_the_store_to_the_others, major
   BOOST_TEST((store->states == saved));
   for (int i = 0; i < 60; ++i)
     BOOST_TEST(add(2, name(i)) == 3);
+}
+
+BOOST_FIXTURE_TEST_CASE(lose_no_write_if_a_host_loses_the_state_of_the_majority,
+                        blocking_minority) {
+  run_on_all({.copies = 1});
+  block_majority();
+  expect_no_lost_write();
+}
+
+BOOST_FIXTURE_TEST_CASE(lose_no_write_if_a_host_starts_without_that_state, blocking_minority) {
+  run_on(0, {.copies = 1});
+  run_on(1, {.copies = 1});
+  block_majority();
+  run_on(2, {.copies = 1});
+  expect_no_lost_write();
+}
+
+BOOST_FIXTURE_TEST_CASE(and_singletons_start_no_second_instance_without_it, blocking_minority) {
+  run_on_all();
+  for (const std::size_t node : {0U, 2U})
+    BOOST_REQUIRE(facade(node).singleton("boss", spawn_boss).has_value());
+  block_majority();
+  world.advance(10s);
+  BOOST_TEST(facade(0).find("boss").has_value());
+  BOOST_TEST(!facade(2).find("boss").has_value());
+}
+
+BOOST_FIXTURE_TEST_CASE(run_beside_a_majority_of_members_without_actors, majority_fixture) {
+  for (int added = 0; added < 4; ++added, world.advance(1s))
+    started_nodes::add({{"actors-enabled", caf::config_value{false}}});
+  for (std::size_t node = 0; node < 3; ++node)
+    run_on(node, {.copies = 1});
+  world.advance(1s);
+  BOOST_TEST(add(2, name(1)) == 1);
 }
 
 BOOST_AUTO_TEST_CASE(buffer_requests_while_a_founder_waits_for_survivors) {

@@ -1,0 +1,55 @@
+#include "caf_gossip/membership/state_quorum.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+#include "caf_gossip/membership/members/vote.hpp"
+
+namespace caf_gossip::detail {
+
+bool state_quorum::is_lacking(const membership_snapshot& membership,
+                              const std::set<node_id>& with_actors,
+                              const std::set<node_id>& missing_states, time_point now) {
+  auto previous = std::exchange(histories_, {});
+  std::set<node_id> unknown;
+  for (const auto& member : membership.members) {
+    const auto& id = member.rec.id;
+    if (!is_active(member.rec.status) || id == membership.self.id)
+      continue;
+    histories_.insert(previous.extract(id));
+    auto& history = histories_[id];
+    if (with_actors.contains(id)) {
+      history = {true};
+    } else if (missing_states.contains(id)) {
+      history.missing_since = std::min(history.missing_since, now);
+      history.incomplete_until = never;
+    } else if (const auto since = std::exchange(history.missing_since, never); since != never) {
+      history.incomplete_until =
+          now
+          + (history.had_actors ? duration{actors_delay_max}
+                                : std::min<duration>(now - since, actors_delay_max));
+    }
+    if (now < history.incomplete_until)
+      unknown.insert(id);
+  }
+  if (unknown.empty())
+    return false;
+  vote newest;
+  std::vector<vote> known_votes;
+  std::uint64_t known_members = 0;
+  for (const auto& member : membership.members) {
+    const auto cast = vote_of(member.rec);
+    if (cast && cast->generation > newest.generation)
+      newest = *cast;
+    if (!is_active(member.rec.status) || unknown.contains(member.rec.id))
+      continue;
+    ++known_members;
+    if (cast)
+      known_votes.push_back(*cast);
+  }
+  return is_narrow(newest, known_votes, known_members);
+}
+
+} // namespace caf_gossip::detail

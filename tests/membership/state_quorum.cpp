@@ -1,0 +1,69 @@
+// When a node knows the shared state of too few voters.
+#include "caf_gossip/membership/state_quorum.hpp"
+
+#include <chrono>
+#include <set>
+#include <string>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/membership/members/vote.hpp"
+#include "tests/support/membership/seen_roster.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+/// The view of "a". The members "a" to "e" hold the seats.
+struct five_seats {
+  bool is_lacking(const std::string& members, const std::string& with_actors,
+                  const std::set<node_id>& missing_states, int second = 0) {
+    auto membership = seen_roster(members);
+    membership.self = lettered('a');
+    for (auto& member : membership.members)
+      member.rec.attrs[vote_attribute] = to_string(
+          caf_gossip::vote{.generation = 2, .seats = 5, .is_voter = member.rec.id <= "e"});
+    std::set<node_id> living;
+    for (const char name : with_actors)
+      living.emplace(1, name);
+    return quorum.is_lacking(membership, living, missing_states,
+                             time_point{std::chrono::seconds{second}});
+  }
+
+  caf_gossip::detail::state_quorum quorum;
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(state_quorum, five_seats)
+
+BOOST_AUTO_TEST_CASE(counts_seats_instead_of_members) {
+  BOOST_TEST(!is_lacking("abcde", "a", {}));
+  BOOST_TEST(!is_lacking("abcde", "abc", {"d", "e"}));
+  BOOST_TEST(is_lacking("abcde", "ab", {"c", "d", "e"}));
+  BOOST_TEST(is_lacking("abc", "ab", {"c"}));
+  BOOST_TEST(is_lacking("abcdexy", "abxy", {"c", "d", "e"}));
+}
+
+BOOST_AUTO_TEST_CASE(waits_for_the_actors_of_a_returning_state_for_ten_seconds) {
+  BOOST_TEST(!is_lacking("abcde", "abcde", {}));
+  BOOST_TEST(is_lacking("abcde", "ab", {"c", "d", "e"}, 1));
+  BOOST_TEST(is_lacking("abcde", "ab", {}, 2));
+  BOOST_TEST(is_lacking("abcde", "ab", {}, 11));
+  BOOST_TEST(!is_lacking("abcde", "ab", {}, 12));
+}
+
+BOOST_AUTO_TEST_CASE(waits_for_the_actors_of_a_new_member_as_long_as_for_its_state) {
+  BOOST_TEST(is_lacking("abc", "ab", {"c"}));
+  BOOST_TEST(is_lacking("abc", "ab", {}, 3));
+  BOOST_TEST(!is_lacking("abc", "ab", {}, 6));
+}
+
+BOOST_AUTO_TEST_CASE(does_not_wait_for_a_leaving_member_whose_actors_are_drained) {
+  BOOST_TEST(!is_lacking("abc", "abc", {}));
+  BOOST_TEST(!is_lacking("abc", "ab", {}));
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
