@@ -420,6 +420,8 @@ BOOST_AUTO_TEST_CASE(move_when_an_operator_drains_or_weights_their_host) {
     BOOST_TEST(mentions(run(std::string{"weight "} + weight, 1), "1 to 10000"));
   BOOST_TEST(http("PUT /v1/weight/host").status == 400);
   BOOST_TEST(http("PUT /v1/drain/nobody").status == 404);
+  for (const auto* command : {"drain ''", "weight 100 ''", "wakeups pause ''"})
+    BOOST_TEST(mentions(run(command, 2), "expected a member's id"));
   BOOST_TEST(mentions(run("drain nobody", 1), "hosts no entity type"));
   BOOST_TEST(!mentions(run("drain --seconds 0"), "is drained"));
 }
