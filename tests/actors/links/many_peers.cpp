@@ -61,12 +61,13 @@ BOOST_FIXTURE_TEST_CASE(unreachable_peers_hold_the_dial_window_only_briefly, twe
 
 BOOST_FIXTURE_TEST_CASE(an_unsendable_response_fails_a_delegated_request_without_a_connection,
                         twelve_servers) {
-  const auto responder = nodes[2]->sys().spawn([](caf::event_based_actor*) -> caf::behavior {
+  const auto responder = spawn_role(nodes[2]->sys(), [](caf::event_based_actor*) -> caf::behavior {
     return {[](int) { return std::string((std::size_t{64} << 20U) + 1, 'x'); }};
   });
   BOOST_REQUIRE(facade(2).publish("responder", responder).has_value());
   world.advance(2s);
-  const auto front = nodes[1]->sys().spawn(
+  const auto front = spawn_role(
+      nodes[1]->sys(),
       [next = facade(1).find("responder").value()](caf::event_based_actor* self) -> caf::behavior {
         return {[self, next](int number) { return compat::delegate(self, next, number); }};
       });
