@@ -7,7 +7,8 @@ namespace caf_gossip::detail {
 
 namespace {
 
-constexpr std::array periodic_lanes{store_lane::poll, store_lane::probe, store_lane::scan};
+constexpr std::array<store_lane, 3> periodic_lanes{store_lane::poll, store_lane::probe,
+                                                   store_lane::scan};
 
 bool is_periodic_lane(store_lane lane) {
   return std::ranges::count(periodic_lanes, lane) > 0;
