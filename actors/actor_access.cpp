@@ -203,7 +203,7 @@ expected<caf::actor> actor_access::add_singleton(const std::string& name,
         };
         owner()->add(system().spawn<singleton_manager, caf::hidden>(
             name, std::move(make), options, *owner()->status(), owner()->event_stream(),
-            publish_instance));
+            publish_instance, owner()->directory()));
         return proxy;
       });
 }

@@ -259,7 +259,7 @@ void entity_hosts::follow(process& self) {
                                 {},
                                 true});
     else
-      view.missing_states.insert(one.rec.id);
+      view.gaps.missing.insert(one.rec.id);
     const auto other = processes_.find(world_.number_of(one.rec.id));
     if (self.cores.front()->is_stopped() && other != processes_.end()
         && wires_.reaches(self.number, other->first))

@@ -21,6 +21,8 @@ membership_coordinator_actor::membership_coordinator_actor(caf::actor_config& cf
       driver_(context_.state->node(), *context_.network) {
   if (context_.voters)
     core_.persist_voters(context_.voters->last);
+  if (context_.has_actors)
+    core_.announce_actors();
   driver_.on_outcome = [this](node_outcome what) { carry_out(std::move(what)); };
   context_.network->on_arrival(net::inbox::membership,
                                notify<membership_actor_handle, frames_arrived>(ctrl()));

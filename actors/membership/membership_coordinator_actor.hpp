@@ -52,6 +52,7 @@ struct membership_context {
   expected<config> (*with_setting)(config, std::string_view name, std::string_view value) = nullptr;
   std::shared_ptr<actor_thread> thread = nullptr;
   std::optional<voter_storage> voters{};
+  bool has_actors = false;
 };
 
 class membership_coordinator_actor : public apart<membership_actor_handle::base> {

@@ -324,8 +324,9 @@ void cluster_module::spawn_actors(const config& cfg) {
   std::optional<voter_storage> voters;
   if (saved_)
     add(voters.emplace(open_voter_storage(system_, cfg, saved_, stream_)).worker);
+  const bool has_actors = cfg.actors_enabled && factory_.make_letters;
   membership_ = system_.spawn<membership_coordinator_actor, caf::hidden>(membership_context{
-      network_, state_, stream_, view_, with_setting, node_thread_, std::move(voters)});
+      network_, state_, stream_, view_, with_setting, node_thread_, std::move(voters), has_actors});
   const auto last = saved_ ? saved_->last() : saved_node{};
   caf::actor finder;
   if (auto sources = seed_sources(cfg); !sources.empty()) {
@@ -335,7 +336,7 @@ void cluster_module::spawn_actors(const config& cfg) {
   std::shared_ptr<remoting> wire;
   const letters_context node{system_, cfg, network_,
                              [view = view_] { return view->summary().self; }, keys_};
-  if (cfg.actors_enabled && factory_.make_letters)
+  if (has_actors)
     wire =
         std::make_shared<remoting>(system_, factory_.make_letters(node), cfg.network_bytes_max / 4,
                                    cfg.clients_max, cfg.node_id, cfg.actors_message_bytes_max);

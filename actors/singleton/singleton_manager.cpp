@@ -1,5 +1,6 @@
 #include "actors/singleton/singleton_manager.hpp"
 
+#include <set>
 #include <utility>
 
 #include <caf/exit_reason.hpp>
@@ -7,8 +8,8 @@
 #include <caf/system_messages.hpp>
 
 #include "actors/directory/actor_directory.hpp"
-#include "actors/directory/missing_states.hpp"
 #include "actors/directory/published_actor.hpp"
+#include "actors/directory/state_gaps.hpp"
 #include "actors/messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -60,13 +61,15 @@ expected<void> check_lease_options(const singleton_options& options, bool needs_
 singleton_manager::singleton_manager(caf::actor_config& cfg, std::string name,
                                      fenced_singleton_factory make, const singleton_options& how,
                                      const caf_gossip::config& settings,
-                                     event_stream_actor_handle events, publisher publish)
+                                     event_stream_actor_handle events, publisher publish,
+                                     std::weak_ptr<actor_directory> directory)
     : caf::event_based_actor(cfg),
       node_(cluster::of(system())),
       stream_(std::move(events)),
       name_(std::move(name)),
       make_(std::move(make)),
       publish_(std::move(publish)),
+      directory_(std::move(directory)),
       rule_(how.settle, policy_of(settings, how.needs_majority)),
       lease_duration_(how.lease_duration),
       lease_(how.store ? how.lease_duration : lease_rule::duration_min) {
@@ -138,6 +141,19 @@ void singleton_manager::offer() {
     is_offering_ = node_.publish(manager_name(name_), caf::actor{this}).has_value();
 }
 
+void singleton_manager::update_state_gaps(const membership_snapshot& membership) {
+  const auto directory = directory_.lock();
+  if (!directory)
+    return;
+  const auto gates = directory->index().find(gate_name);
+  std::set<node_id> with_gate;
+  for (const auto& gate : *gates)
+    with_gate.insert(gate->member.id);
+  rule_.set_state_gaps(membership,
+                       detail::find_state_gaps(node_, *directory->wire(), membership, with_gate),
+                       clock().now());
+}
+
 void singleton_manager::look() {
   offer();
   const auto now = node_.snapshot();
@@ -147,7 +163,7 @@ void singleton_manager::look() {
       store_ ? rule_.wants_lease(*now, static_cast<bool>(running_), lease_duration_, clock().now())
              : rule_.may_run(*now, clock().now());
   if (!store_ && rule_.needs_majority())
-    rule_.set_missing_states(*now, detail::missing_states(node_, *now), clock().now());
+    update_state_gaps(*now);
   if (rule_.is_on_right_side() != was_on_right_side)
     compat::send(this, stream_, publish_events{{side_changed{{}, name_, !was_on_right_side}}});
   if (store_)

@@ -24,6 +24,8 @@
 
 namespace caf_gossip {
 
+class actor_directory;
+
 /// Errors: invalid_argument.
 [[nodiscard]] expected<void> check_singleton_name(const std::string& name);
 
@@ -38,7 +40,8 @@ public:
 
   singleton_manager(caf::actor_config& cfg, std::string name, fenced_singleton_factory make,
                     const singleton_options& how, const caf_gossip::config& settings,
-                    event_stream_actor_handle events, publisher publish);
+                    event_stream_actor_handle events, publisher publish,
+                    std::weak_ptr<actor_directory> directory);
 
   void on_exit() override;
   [[nodiscard]] const char* name() const override { return "caf_gossip.singleton_manager"; }
@@ -50,6 +53,7 @@ private:
   /// This node leaves: ends the actor before others start theirs.
   caf::result<void> end();
   void look();
+  void update_state_gaps(const membership_snapshot& membership);
   /// Publishes this manager when the node has joined.
   void offer();
   void run();
@@ -66,6 +70,7 @@ private:
   const std::string name_;
   const fenced_singleton_factory make_;
   const publisher publish_;
+  const std::weak_ptr<actor_directory> directory_;
   singleton_rule rule_;
   const std::chrono::milliseconds lease_duration_;
   lease_rule lease_;

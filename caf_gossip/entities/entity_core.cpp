@@ -116,7 +116,7 @@ bool entity_core::lacks_states(const entity_view& view, const std::vector<placem
   std::set<node_id> with_actors;
   for (const auto& entry : living)
     with_actors.insert(entry.member.id);
-  return state_quorum_.is_lacking(*view.membership, with_actors, view.missing_states, now)
+  return state_quorum_.is_lacking(*view.membership, with_actors, view.gaps, now)
          && partition_rule_.may_go_on(*view.membership, now);
 }
 

@@ -49,8 +49,8 @@ struct entity_view {
   duration wall_offset{};
   /// Members that this node has blocked, unless they left gracefully. Filled only during a leave.
   std::vector<member_ref> blocked{};
-  /// Members whose shared state this node lacks. Only a core that `needs_majority` reads it.
-  std::set<node_id> missing_states{};
+  /// Only a core that `needs_majority` reads it.
+  detail::state_gaps gaps{};
 
   /// Returns nullptr unless `membership` has this member.
   [[nodiscard]] const record* find_member(const node_id& id) const;

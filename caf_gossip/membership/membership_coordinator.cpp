@@ -215,6 +215,10 @@ void membership_coordinator::enable_voting(time_point now) {
   parts_->voting.enable();
 }
 
+void membership_coordinator::announce_actors() {
+  parts_->voting.announce_actors();
+}
+
 void membership_coordinator::flush_topology(time_point now) {
   if (!proceed(now))
     return;

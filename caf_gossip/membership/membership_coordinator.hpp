@@ -89,6 +89,8 @@ public:
 
   /// Makes the members agree on who counts for the majority, as `in-partition=majority` does.
   void enable_voting(time_point now);
+  /// For a shell that publishes actors, before the first start: makes this node's votes say so.
+  void announce_actors();
 
   /// For a shell with durable storage, before the first start: continues with the voters that were
   /// saved last, and reports each change in `membership_outcome::voters_to_save`.

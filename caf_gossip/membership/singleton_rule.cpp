@@ -49,12 +49,12 @@ bool singleton_rule::may_run(const membership_snapshot& now, time_point at) {
   return oldest != offering_.end() && oldest->first == now.self.id;
 }
 
-void singleton_rule::set_missing_states(const membership_snapshot& membership,
-                                        const std::set<node_id>& missing_states, time_point now) {
+void singleton_rule::set_state_gaps(const membership_snapshot& membership,
+                                    const detail::state_gaps& gaps, time_point now) {
   std::set<node_id> with_actors;
   for (const auto& [id, member] : offering_)
     with_actors.insert(id);
-  must_wait_ |= state_quorum_.is_lacking(membership, with_actors, missing_states, now);
+  must_wait_ |= state_quorum_.is_lacking(membership, with_actors, gaps, now);
 }
 
 bool singleton_rule::should_start(const node_id& self, time_point now) const {

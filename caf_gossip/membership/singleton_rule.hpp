@@ -39,8 +39,8 @@ public:
   bool may_run(const membership_snapshot& now, time_point at);
   [[nodiscard]] bool needs_majority() const { return side_.policy() == partition_policy::majority; }
   /// If it `needs_majority` and has no lease, call this after each `may_run`.
-  void set_missing_states(const membership_snapshot& membership,
-                          const std::set<node_id>& missing_states, time_point now);
+  void set_state_gaps(const membership_snapshot& membership, const detail::state_gaps& gaps,
+                      time_point now);
   /// If it may, should it start the actor now?
   [[nodiscard]] bool should_start(const node_id& self, time_point now) const;
   /// Replaces `may_run` and `should_start` for a singleton with a lease. A node that runs the actor

@@ -10,8 +10,8 @@
 namespace caf_gossip::detail {
 
 bool state_quorum::is_lacking(const membership_snapshot& membership,
-                              const std::set<node_id>& with_actors,
-                              const std::set<node_id>& missing_states, time_point now) {
+                              const std::set<node_id>& with_actors, const state_gaps& gaps,
+                              time_point now) {
   auto previous = std::exchange(histories_, {});
   std::set<node_id> unknown;
   for (const auto& member : membership.members) {
@@ -21,15 +21,15 @@ bool state_quorum::is_lacking(const membership_snapshot& membership,
     histories_.insert(previous.extract(id));
     auto& history = histories_[id];
     if (with_actors.contains(id)) {
-      history = {true};
-    } else if (missing_states.contains(id)) {
+      history = {member.rec.incarnation};
+    } else if (gaps.departing.contains(id)) {
+      history = {};
+    } else if (gaps.missing.contains(id)
+               || history.incarnation_with_actors == member.rec.incarnation) {
       history.missing_since = std::min(history.missing_since, now);
       history.incomplete_until = never;
     } else if (const auto since = std::exchange(history.missing_since, never); since != never) {
-      history.incomplete_until =
-          now
-          + (history.had_actors ? duration{actors_delay_max}
-                                : std::min<duration>(now - since, actors_delay_max));
+      history.incomplete_until = now + std::min<duration>(now - since, actors_delay_max);
     }
     if (now < history.incomplete_until)
       unknown.insert(id);

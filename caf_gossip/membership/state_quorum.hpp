@@ -6,7 +6,9 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "caf_gossip/base/member_ref.hpp"
@@ -15,21 +17,30 @@
 
 namespace caf_gossip::detail {
 
+/// Why a node knows no actors of some members.
+struct state_gaps {
+  /// Their state has not arrived, or only the part without their actors.
+  std::set<node_id> missing{};
+  /// They have withdrawn their actors in order to leave.
+  std::set<node_id> departing{};
+};
+
 class state_quorum {
 public:
-  /// A state arrives in parts, so it counts as missing for this much longer unless it shows actors.
-  /// If the member has never shown any, the delay is at most as long as the state was missing.
+  /// A state arrives in parts. If it shows no actors, it counts as missing for as long again as it
+  /// was missing, up to this limit.
   static constexpr std::chrono::seconds actors_delay_max{10};
 
   /// Is the state of an active member missing, while the others may hold at most half of the seats?
-  /// Call it often.
+  /// An incarnation that was `with_actors` is missing without them, unless it departs. Call it
+  /// often.
   [[nodiscard]] bool is_lacking(const membership_snapshot& membership,
-                                const std::set<node_id>& with_actors,
-                                const std::set<node_id>& missing_states, time_point now);
+                                const std::set<node_id>& with_actors, const state_gaps& gaps,
+                                time_point now);
 
 private:
   struct state_history {
-    bool had_actors = false;
+    std::optional<std::uint64_t> incarnation_with_actors{};
     time_point missing_since = never;
     time_point incomplete_until{};
   };

@@ -2,6 +2,7 @@
 #include "caf_gossip/membership/state_quorum.hpp"
 
 #include <chrono>
+#include <cstdint>
 #include <set>
 #include <string>
 
@@ -23,14 +24,17 @@ struct five_seats {
     for (auto& member : membership.members)
       member.rec.attrs[vote_attribute] = to_string(
           caf_gossip::vote{.generation = 2, .seats = 5, .is_voter = member.rec.id <= "e"});
+    membership.members.back().rec.incarnation += restarts;
     std::set<node_id> living;
     for (const char name : with_actors)
       living.emplace(1, name);
-    return quorum.is_lacking(membership, living, missing_states,
+    return quorum.is_lacking(membership, living, {missing_states, departing},
                              time_point{std::chrono::seconds{second}});
   }
 
   caf_gossip::detail::state_quorum quorum;
+  std::set<node_id> departing;
+  std::uint64_t restarts = 0;
 };
 
 } // namespace
@@ -45,23 +49,29 @@ BOOST_AUTO_TEST_CASE(counts_seats_instead_of_members) {
   BOOST_TEST(is_lacking("abcdexy", "abxy", {"c", "d", "e"}));
 }
 
-BOOST_AUTO_TEST_CASE(waits_for_the_actors_of_a_returning_state_for_ten_seconds) {
-  BOOST_TEST(!is_lacking("abcde", "abcde", {}));
-  BOOST_TEST(is_lacking("abcde", "ab", {"c", "d", "e"}, 1));
-  BOOST_TEST(is_lacking("abcde", "ab", {}, 2));
-  BOOST_TEST(is_lacking("abcde", "ab", {}, 11));
-  BOOST_TEST(!is_lacking("abcde", "ab", {}, 12));
+BOOST_AUTO_TEST_CASE(waits_for_vanished_actors_until_they_return_or_their_member_restarts) {
+  BOOST_TEST(!is_lacking("abc", "abc", {}));
+  BOOST_TEST(is_lacking("abc", "ab", {}, 1));
+  BOOST_TEST(is_lacking("abc", "ab", {}, 3600));
+  BOOST_TEST(!is_lacking("abc", "abc", {}, 3600));
+  ++restarts;
+  BOOST_TEST(!is_lacking("abc", "ab", {}, 3600));
 }
 
 BOOST_AUTO_TEST_CASE(waits_for_the_actors_of_a_new_member_as_long_as_for_its_state) {
   BOOST_TEST(is_lacking("abc", "ab", {"c"}));
   BOOST_TEST(is_lacking("abc", "ab", {}, 3));
   BOOST_TEST(!is_lacking("abc", "ab", {}, 6));
+  BOOST_TEST(is_lacking("abc", "ab", {"c"}, 7));
+  BOOST_TEST(is_lacking("abc", "ab", {}, 100));
+  BOOST_TEST(!is_lacking("abc", "ab", {}, 110));
 }
 
 BOOST_AUTO_TEST_CASE(does_not_wait_for_a_leaving_member_whose_actors_are_drained) {
   BOOST_TEST(!is_lacking("abc", "abc", {}));
-  BOOST_TEST(!is_lacking("abc", "ab", {}));
+  BOOST_TEST(is_lacking("abc", "ab", {"c"}, 1));
+  departing = {"c"};
+  BOOST_TEST(!is_lacking("abc", "ab", {"c"}, 2));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

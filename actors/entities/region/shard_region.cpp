@@ -4,6 +4,7 @@
 #include <cassert>
 #include <chrono>
 #include <random>
+#include <set>
 #include <utility>
 #include <variant>
 
@@ -14,8 +15,8 @@
 #include <caf/sec.hpp>
 
 #include "actors/directory/actor_directory.hpp"
-#include "actors/directory/missing_states.hpp"
 #include "actors/directory/published_actor.hpp"
+#include "actors/directory/state_gaps.hpp"
 #include "actors/ending.hpp"
 #include "actors/entities/activation/entity_activation.hpp"
 #include "actors/entities/activation/response_path.hpp"
@@ -270,8 +271,12 @@ void shard_region::refresh(entity_view view, compat::execution_unit* ctx) {
     return;
   if (is_stopped)
     view.hosts = published_entity_stats(cluster::of(system_), name_).value_or(view.hosts);
-  if (needs_majority && view.living().size() < view.membership->members.size())
-    view.missing_states = detail::missing_states(cluster::of(system_), *view.membership);
+  if (needs_majority) {
+    std::set<node_id> with_gate;
+    for (const auto& entry : view.living())
+      with_gate.insert(entry.member.id);
+    view.gaps = detail::find_state_gaps(cluster::of(system_), wire(), *view.membership, with_gate);
+  }
   // The last host coordinates while it leaves, because its entities may wait for transactions.
   const bool is_last =
       is_admitted_ && std::ranges::none_of(view.reachable, &placement_member::is_host);

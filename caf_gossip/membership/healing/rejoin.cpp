@@ -89,6 +89,7 @@ void rejoin::come_after(std::uint64_t newest) {
 void rejoin::begin_incarnation(std::uint64_t exceed, const authority& contact) {
   const auto* previous = node_.members.table().find(node_.self.id);
   auto cast = previous != nullptr ? vote_of(*previous->rec) : std::nullopt;
+  const bool has_actors = cast && detail::announced_actors(*previous->rec).value_or(false);
   node_.self.incarnation = next_incarnation(exceed);
   node_.become(life::joining{});
   rests_until_ = node_.now + node_.trust.rest_after_return();
@@ -101,7 +102,7 @@ void rejoin::begin_incarnation(std::uint64_t exceed, const authority& contact) {
     if (cast->count == vote_count::majority)
       cast->count = vote_count::minority;
     cast->proposal_digest = 0;
-    own.attrs.emplace(vote_attribute, to_string(*cast));
+    own.attrs.emplace(vote_attribute, detail::vote_text(*cast, has_actors));
   }
   node_.members.apply_own(std::move(own));
   auto contacts = joins_.seeds();

@@ -9,6 +9,18 @@
 
 namespace caf_gossip {
 
+namespace {
+
+constexpr std::size_t vote_fields = 9;
+
+std::string_view take_vote_field(std::string_view& rest) {
+  const auto field = rest.substr(0, rest.find(' '));
+  rest.remove_prefix(std::min<std::size_t>(field.size() + 1, rest.size()));
+  return field;
+}
+
+} // namespace
+
 std::string to_string(const vote& value) {
   auto text = std::to_string(value.generation);
   for (const auto field : {value.digest, value.seats, static_cast<std::uint64_t>(value.is_voter),
@@ -22,14 +34,13 @@ std::optional<vote> vote_of(const record& member) {
   const auto found = member.attrs.find(vote_attribute);
   if (found == member.attrs.end())
     return std::nullopt;
-  std::array<std::uint64_t, 9> fields{};
+  std::array<std::uint64_t, vote_fields> fields{};
   std::string_view rest = found->second;
   for (auto& field : fields) {
-    const auto text = rest.substr(0, rest.find(' '));
+    const auto text = take_vote_field(rest);
     const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), field);
     if (failure != std::errc{} || end != text.data() + text.size())
       return std::nullopt;
-    rest.remove_prefix(std::min<std::size_t>(text.size() + 1, rest.size()));
   }
   const auto [generation, digest, seats, is_voter, count, proposal, proposal_digest, proposal_seats,
               narrow_count] = fields;
@@ -40,6 +51,21 @@ std::optional<vote> vote_of(const record& member) {
   return vote{
       generation, digest,          seats,          is_voter == 1, static_cast<vote_count>(count),
       proposal,   proposal_digest, proposal_seats, narrow_count};
+}
+
+std::string detail::vote_text(const vote& cast, bool has_actors) {
+  return to_string(cast) + (has_actors ? " 1" : " 0");
+}
+
+std::optional<bool> detail::announced_actors(const record& member) {
+  const auto found = member.attrs.find(vote_attribute);
+  if (found == member.attrs.end())
+    return std::nullopt;
+  std::string_view rest = found->second;
+  for (std::size_t field = 0; field < vote_fields; ++field)
+    (void)take_vote_field(rest);
+  const auto flag = take_vote_field(rest);
+  return flag == "0" || flag == "1" ? std::optional{flag == "1"} : std::nullopt;
 }
 
 bool has_majority(std::span<const vote> votes) {

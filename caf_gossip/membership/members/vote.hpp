@@ -66,6 +66,11 @@ struct vote {
 
 namespace detail {
 
+/// Returns the value of `vote_attribute`. Its last field tells whether the member publishes actors.
+[[nodiscard]] std::string vote_text(const vote& cast, bool has_actors);
+/// Returns that field; nothing if the member has no vote or runs 0.4.0.
+[[nodiscard]] std::optional<bool> announced_actors(const record& member);
+
 /// May these members hold no more than half of the seats of `set`? A member counts only if its vote
 /// shows agreement to that set, because it may be new, or have returned after its seat was filled.
 [[nodiscard]] bool is_narrow(const vote& set, std::span<const vote> votes, std::uint64_t members);

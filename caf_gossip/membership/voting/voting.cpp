@@ -120,7 +120,7 @@ void voting::tick() {
   auto next = *own->rec;
   if (is_enabled_ && progress.stage == stage::done) {
     next.attrs.erase(stage::attribute);
-    next.attrs.insert_or_assign(vote_attribute, to_string(count()));
+    next.attrs.insert_or_assign(vote_attribute, detail::vote_text(count(), has_actors_));
   } else {
     next.attrs.insert_or_assign(stage::attribute, std::string{progress.stage});
     due_ = progress.deadline;

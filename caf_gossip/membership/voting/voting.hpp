@@ -26,6 +26,7 @@ public:
 
   /// Holds for all later runs of this node, too.
   void enable();
+  void announce_actors() { has_actors_ = true; }
   /// As `membership_coordinator::persist_voters` and `voters_saved`.
   void persist(detail::saved_voters state);
   void saved(const detail::saved_voters& state);
@@ -53,6 +54,7 @@ private:
   node_context& node_;
   detail::bootstrap& bootstrap_;
   bool is_enabled_;
+  bool has_actors_ = false;
   voter_set voters_;
   /// What the shell was last asked to save; nothing without persistence.
   std::optional<detail::saved_voters> persisted_;

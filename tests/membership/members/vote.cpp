@@ -24,9 +24,21 @@ BOOST_AUTO_TEST_CASE(fits_into_an_attribute_and_is_read_back) {
   constexpr auto digest = ~std::uint64_t{0};
   const caf_gossip::vote largest{1ULL << 48U, digest, 1U << 24U, true,     vote_count::blocked,
                                  1ULL << 48U, digest, 1U << 24U, 1U << 24U};
-  BOOST_TEST(to_string(largest).size() <= attribute_bytes_max);
+  BOOST_TEST(caf_gossip::detail::vote_text(largest, true).size() <= attribute_bytes_max);
   BOOST_TEST((vote_of(voting_record(to_string(largest))) == largest));
   BOOST_TEST((vote_of(voting_record(to_string(largest) + " later")) == largest));
+}
+
+BOOST_AUTO_TEST_CASE(tells_whether_its_member_has_actors) {
+  using caf_gossip::detail::announced_actors;
+  const caf_gossip::vote cast{.generation = 1, .narrow_count = 1};
+  for (const bool has_actors : {false, true}) {
+    const auto member = voting_record(caf_gossip::detail::vote_text(cast, has_actors));
+    BOOST_TEST((announced_actors(member) == has_actors));
+    BOOST_TEST((vote_of(member) == cast));
+  }
+  BOOST_TEST(!announced_actors(voting_record(to_string(cast))).has_value());
+  BOOST_TEST(!announced_actors(record{}).has_value());
 }
 
 BOOST_AUTO_TEST_CASE(is_ignored_when_malformed) {

@@ -25,6 +25,8 @@ expected<void> recording_transport::reload_keys() {
 }
 
 expected<void> recording_transport::send(net::outbound what) {
+  if (rewrite)
+    rewrite(what);
   sent.push_back(what);
   if (refuse)
     if (auto refused = refuse(what))

@@ -54,6 +54,8 @@ public:
 
   /// Every frame that was handed to `send`, accepted or not.
   std::vector<net::outbound> sent;
+  /// Changes frames before they are sent.
+  std::function<void(net::outbound&)> rewrite;
   /// Errors for frames to refuse.
   std::function<std::optional<error>(const net::outbound&)> refuse;
   /// The error of every `start`.
