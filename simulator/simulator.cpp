@@ -372,6 +372,7 @@ void simulator::launch(std::uint32_t number, const node_id& id, std::uint64_t in
   own.zone = zone_name(number);
   who.core = std::make_unique<node_core>(own, random_.bits(), clock, keys_of(who.self.id));
   who.membership = &who.core->membership();
+  who.membership->announce_actors();
   if (with_state_dir)
     who.membership->persist_voters(who.saved_voters.value_or(detail::saved_voters{}));
   who.state = with_state ? &who.core->state() : nullptr;

@@ -52,8 +52,10 @@ bool singleton_rule::may_run(const membership_snapshot& now, time_point at) {
 void singleton_rule::set_state_gaps(const membership_snapshot& membership,
                                     const detail::state_gaps& gaps, time_point now) {
   std::set<node_id> with_actors;
-  for (const auto& [id, member] : offering_)
-    with_actors.insert(id);
+  for (const auto& member : membership.members)
+    if (const auto offer = offering_.find(member.rec.id);
+        offer != offering_.end() && offer->second.incarnation == member.rec.incarnation)
+      with_actors.insert(member.rec.id);
   must_wait_ |= state_quorum_.is_lacking(membership, with_actors, gaps, now);
 }
 

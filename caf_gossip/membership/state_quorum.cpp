@@ -9,6 +9,34 @@
 
 namespace caf_gossip::detail {
 
+namespace {
+
+/// A member without actors takes no part in claims, so its seat counts for neither side.
+bool is_narrow_without(const membership_snapshot& membership, const std::set<node_id>& excluded) {
+  vote newest;
+  for (const auto& member : membership.members)
+    if (const auto cast = vote_of(member.rec); cast && cast->generation > newest.generation)
+      newest = *cast;
+  std::vector<vote> known_votes;
+  std::uint64_t known_members = 0;
+  for (const auto& member : membership.members) {
+    if (!is_active(member.rec.status) || excluded.contains(member.rec.id))
+      continue;
+    const auto cast = vote_of(member.rec);
+    if (announced_actors(member.rec).value_or(true)) {
+      ++known_members;
+      if (cast)
+        known_votes.push_back(*cast);
+    } else if (cast && cast->generation == newest.generation && cast->is_voter
+               && newest.seats > 0) {
+      --newest.seats;
+    }
+  }
+  return is_narrow(newest, known_votes, known_members);
+}
+
+} // namespace
+
 bool state_quorum::is_lacking(const membership_snapshot& membership,
                               const std::set<node_id>& with_actors, const state_gaps& gaps,
                               time_point now) {
@@ -36,20 +64,8 @@ bool state_quorum::is_lacking(const membership_snapshot& membership,
   }
   if (unknown.empty())
     return false;
-  vote newest;
-  std::vector<vote> known_votes;
-  std::uint64_t known_members = 0;
-  for (const auto& member : membership.members) {
-    const auto cast = vote_of(member.rec);
-    if (cast && cast->generation > newest.generation)
-      newest = *cast;
-    if (!is_active(member.rec.status) || unknown.contains(member.rec.id))
-      continue;
-    ++known_members;
-    if (cast)
-      known_votes.push_back(*cast);
-  }
-  return is_narrow(newest, known_votes, known_members);
+  unknown.insert(gaps.departing.begin(), gaps.departing.end());
+  return is_narrow_without(membership, unknown);
 }
 
 } // namespace caf_gossip::detail

@@ -91,6 +91,19 @@ BOOST_AUTO_TEST_CASE(starts_nothing_until_the_votes_are_recounted) {
   BOOST_TEST(sut.should_start("b", at(10)));
 }
 
+BOOST_AUTO_TEST_CASE(does_not_wait_for_the_offer_of_a_replaced_incarnation) {
+  offered sut{true};
+  auto roster = seen_roster("ab");
+  roster.members[0].rec.attrs[vote_attribute] =
+      to_string(caf_gossip::vote{.generation = 1, .seats = 2, .count = vote_count::majority});
+  ++roster.members[1].rec.incarnation;
+  sut.set_state_gaps(roster, {}, at(1));
+  sut.went(offers, "b", true, at(1));
+  BOOST_TEST(sut.may_run(roster, at(9)));
+  sut.set_state_gaps(roster, {}, at(9));
+  BOOST_TEST(sut.should_start("a", at(9)));
+}
+
 BOOST_AUTO_TEST_CASE(takes_the_side_that_runs_the_actor_for_the_cluster_after_its_return) {
   caf_gossip::singleton_rule sut{1s, partition_policy::oldest};
   (void)sut.may_run(seen_roster("abcde"), at(0));

@@ -22,8 +22,9 @@ struct five_seats {
     auto membership = seen_roster(members);
     membership.self = lettered('a');
     for (auto& member : membership.members)
-      member.rec.attrs[vote_attribute] = to_string(
-          caf_gossip::vote{.generation = 2, .seats = 5, .is_voter = member.rec.id <= "e"});
+      member.rec.attrs[vote_attribute] = caf_gossip::detail::vote_text(
+          caf_gossip::vote{.generation = 2, .seats = 5, .is_voter = member.rec.id <= "e"},
+          !without_actors.contains(member.rec.id));
     membership.members.back().rec.incarnation += restarts;
     std::set<node_id> living;
     for (const char name : with_actors)
@@ -34,6 +35,7 @@ struct five_seats {
 
   caf_gossip::detail::state_quorum quorum;
   std::set<node_id> departing;
+  std::set<node_id> without_actors;
   std::uint64_t restarts = 0;
 };
 
@@ -47,6 +49,17 @@ BOOST_AUTO_TEST_CASE(counts_seats_instead_of_members) {
   BOOST_TEST(is_lacking("abcde", "ab", {"c", "d", "e"}));
   BOOST_TEST(is_lacking("abc", "ab", {"c"}));
   BOOST_TEST(is_lacking("abcdexy", "abxy", {"c", "d", "e"}));
+}
+
+BOOST_AUTO_TEST_CASE(counts_a_seat_without_actors_for_neither_side) {
+  without_actors = {"d", "e"};
+  BOOST_TEST(!is_lacking("abcde", "ab", {"c"}));
+  BOOST_TEST(is_lacking("abcde", "a", {"b", "c"}));
+}
+
+BOOST_AUTO_TEST_CASE(does_not_count_the_seat_of_a_departing_member) {
+  departing = {"c"};
+  BOOST_TEST(is_lacking("abcde", "ab", {"d", "e"}));
 }
 
 BOOST_AUTO_TEST_CASE(waits_for_vanished_actors_until_they_return_or_their_member_restarts) {

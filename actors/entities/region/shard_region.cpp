@@ -271,7 +271,7 @@ void shard_region::refresh(entity_view view, compat::execution_unit* ctx) {
     return;
   if (is_stopped)
     view.hosts = published_entity_stats(cluster::of(system_), name_).value_or(view.hosts);
-  if (needs_majority) {
+  if (needs_majority && view.living().size() < view.membership->members.size()) {
     std::set<node_id> with_gate;
     for (const auto& entry : view.living())
       with_gate.insert(entry.member.id);
