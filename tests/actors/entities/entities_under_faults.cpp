@@ -93,7 +93,7 @@ struct stateless_minority : majority_fixture {
   }
 
   /// Writes through both sides, and then lets the states through.
-  void expect_no_lost_write() {
+  void expect_no_lost_write(duration recovery = 40s) {
     std::vector<int> acknowledged(20, 1);
     for (const std::size_t node : {2U, 0U})
       for (int id = 0; auto& count : acknowledged) {
@@ -107,11 +107,14 @@ struct stateless_minority : majority_fixture {
       BOOST_REQUIRE(facade(2).unblock_member(blocked.id).has_value());
     for (auto* node : nodes)
       node->network().rewrite = nullptr;
-    world.advance(40s);
+    world.advance(recovery);
     for (int id = 0; const auto count : acknowledged)
       BOOST_TEST(add(2, name(id++)) > count);
     BOOST_TEST(facade(2).entities_of().value().back().problem == "");
   }
+
+  /// Withheld entries were acknowledged, so only anti-entropy brings them, which has backed off.
+  static constexpr duration repair_delay = 150s;
 
   std::vector<node_id> majority{facade(0).self().id, facade(1).self().id};
 };
@@ -346,7 +349,7 @@ BOOST_FIXTURE_TEST_CASE(lose_no_write_if_a_rejoin_brings_only_heartbeats, statel
   run_on_all({.copies = 1});
   write_and_withhold_states();
   rejoin();
-  expect_no_lost_write();
+  expect_no_lost_write(repair_delay);
 }
 
 BOOST_FIXTURE_TEST_CASE(lose_no_write_if_a_healed_partition_brings_only_heartbeats,
@@ -357,7 +360,7 @@ BOOST_FIXTURE_TEST_CASE(lose_no_write_if_a_healed_partition_brings_only_heartbea
   world.advance(30s);
   reconnect(2);
   world.advance(90s);
-  expect_no_lost_write();
+  expect_no_lost_write(repair_delay);
 }
 
 BOOST_FIXTURE_TEST_CASE(and_singletons_start_no_second_instance_on_heartbeats, stateless_minority) {
