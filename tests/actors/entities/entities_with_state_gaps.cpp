@@ -52,7 +52,8 @@ struct stateless_minority : majority_fixture {
 
   void block_majority() {
     write_entities();
-    BOOST_REQUIRE(facade(2).block_members(majority).has_value());
+    blocked = {facade(0).self().id, facade(1).self().id};
+    BOOST_REQUIRE(facade(2).block_members(blocked).has_value());
     world.advance(3s);
   }
 
@@ -67,8 +68,8 @@ struct stateless_minority : majority_fixture {
           BOOST_TEST(response.value() >= ++count);
       }
     BOOST_TEST(facade(2).entities_of().value().back().problem.starts_with("this node lacks"));
-    for (const auto& blocked : facade(2).blocks())
-      BOOST_REQUIRE(facade(2).unblock_member(blocked.id).has_value());
+    for (const auto& member : blocked)
+      BOOST_REQUIRE(facade(2).unblock_member(member).has_value());
     for (auto* node : nodes)
       node->network().rewrite = nullptr;
     world.advance(recovery);
@@ -80,7 +81,7 @@ struct stateless_minority : majority_fixture {
   /// Withheld entries were acknowledged, so only anti-entropy brings them, which has backed off.
   static constexpr duration repair_delay = 150s;
 
-  std::vector<node_id> majority{facade(0).self().id, facade(1).self().id};
+  std::vector<node_id> blocked;
 };
 
 } // namespace
