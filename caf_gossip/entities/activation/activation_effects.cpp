@@ -67,6 +67,20 @@ void activation_table::note_inbox(const std::string& key) {
     inboxes_.note(key, scanner_.is_unscanned(shard));
 }
 
+bool activation_table::is_blocked(const std::string& key) {
+  const auto shard = shard_of(key, config_.shards);
+  if (!placement_.is_running(shard)
+      || guard_.access_to(key) != detail::crash_guard::access::deliver)
+    return true;
+  if (const auto loan = loans_.find(key);
+      loan != loans_.end() && loan->second.is != detail::entity_loan::stage::requested)
+    return true;
+  if (!shards_[shard].activations.contains(key))
+    return false;
+  const auto target = find(key);
+  return target->is > phase::active || target->suspension == suspension_state::suspended;
+}
+
 void activation_table::deliver_durable(const std::string& key, time_point now) {
   const auto shard = shard_of(key, config_.shards);
   if (!accepts_work(shard, now))

@@ -19,9 +19,16 @@ using loan_stage = detail::entity_loan::stage;
 constexpr std::chrono::milliseconds loan_poll{20};
 /// Grants wait up to this long for further suspensions, so that one notice has them all.
 constexpr std::chrono::milliseconds grant_gathering{2};
-/// Back-to-back loans leave an entity this long for durable messages, and for a guarded wakeup.
+/// Back-to-back loans leave an entity this long for durable messages, and for a guarded wakeup or
+/// a message that runs alone.
 constexpr std::chrono::milliseconds inbox_share{5};
 constexpr std::chrono::milliseconds wakeup_share{500};
+
+bool yields_to_suspect(const detail::entity_loan& loan, const std::string& key,
+                       detail::inbox_table& inboxes, time_point now) {
+  return loan.is == loan_stage::requested && now < loan.since + wakeup_share
+         && inboxes.try_isolate(key, now);
+}
 
 } // namespace
 
@@ -112,7 +119,9 @@ void activation_table::advance_loan(const std::string& key, time_point now) {
     loan.since = now;
     storage_.end_loan(shard, key, is_suspended, now);
   }
-  if (loan.is == loan_stage::requested) {
+  if (yields_to_suspect(loan, key, inboxes_, now)) {
+    blocked_loans_.insert(key);
+  } else if (loan.is == loan_stage::requested) {
     if (target != nullptr && !is_suspended)
       return request_suspension(*target, now - loan.since, now);
     if (storage_.try_lend(shard, key)) {
@@ -156,7 +165,9 @@ bool activation_table::suspended(const std::string& key, time_point now) {
   auto& target = *find(key);
   assert(target.suspension == suspension_state::requested);
   fresh_suspensions_ -= fresh_suspensions_ > 0 ? 1U : 0U;
-  const bool is_wanted = loans_.contains(key) && !target.is_fenced;
+  const auto loan = loans_.find(key);
+  const bool is_wanted = loan != loans_.end() && !target.is_fenced
+                         && !yields_to_suspect(loan->second, key, inboxes_, now);
   target.suspension = is_wanted ? suspension_state::suspended : suspension_state::none;
   advance_loan(key, now);
   return is_wanted;

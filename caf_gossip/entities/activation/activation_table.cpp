@@ -37,7 +37,8 @@ activation_table::activation_table(const entity_config& config, shard_placement&
       replica_lanes_(config.replicas > 0 ? config.shards : 0),
       poller_(config, actions),
       window_(host_wakeups),
-      inboxes_(config, actions, {host_wakeups, &host_wakeups->lock}),
+      inboxes_(config, actions, {host_wakeups, &host_wakeups->lock},
+               [this](const std::string& key) { return is_blocked(key); }),
       guard_(config, placement, storage, actions, {host_wakeups, &host_wakeups->lock},
              [this](const std::string& key, std::string record, time_point now) {
                rewrite_record(key, std::move(record), now);

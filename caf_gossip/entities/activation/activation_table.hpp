@@ -314,6 +314,8 @@ private:
   /// Takes the message, unless it is to run or to wait.
   detail::receipt_table::step admit_call(shard_id shard, entity_message& message, time_point now);
   void note_inbox(const std::string& key);
+  /// A durable message would have to wait for more than the entity's activation or mailbox.
+  [[nodiscard]] bool is_blocked(const std::string& key);
   void deliver_durable(time_point now);
   void deliver_durable(const std::string& key, time_point now);
   std::size_t resume_messages(const std::optional<std::string>& key, time_point now);

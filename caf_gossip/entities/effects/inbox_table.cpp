@@ -19,10 +19,11 @@ constexpr std::chrono::seconds mark_grace{2};
 } // namespace
 
 inbox_table::inbox_table(const entity_config& config, entity_actions& actions,
-                         std::shared_ptr<wakeup_lock> lock)
+                         std::shared_ptr<wakeup_lock> lock, blocked_predicate is_blocked)
     : config_(config),
       actions_(actions),
-      lock_(lock ? std::move(lock) : std::make_shared<wakeup_lock>()) {}
+      lock_(lock ? std::move(lock) : std::make_shared<wakeup_lock>()),
+      is_blocked_(std::move(is_blocked)) {}
 
 inbox_table::~inbox_table() {
   for (auto& [id, source] : inboxes_)
@@ -190,8 +191,11 @@ void inbox_table::try_mark(entry target, time_point now) {
   using mode = wakeup_lock::mode;
   auto& round = *target->second.round;
   const bool runs_alone = round.page.front().mark != message_mark::none;
-  if (const auto wanted = runs_alone ? mode::exclusive : mode::shared;
-      round.lock == mode::none && lock_holders_ < guarded_rounds_max && lock_->try_lock(wanted)) {
+  if (runs_alone && is_blocked_(target->first.second)) {
+    unlock(round);
+  } else if (const auto wanted = runs_alone ? mode::exclusive : mode::shared;
+             round.lock == mode::none && lock_holders_ < guarded_rounds_max
+             && lock_->try_lock(wanted)) {
     round.lock = wanted;
     ++lock_holders_;
   }
@@ -356,6 +360,16 @@ void inbox_table::offer_again(const std::string& key) {
 bool inbox_table::is_running(const std::string& key) const {
   const auto target = inboxes_.find({shard_of(key, config_.shards), key});
   return target != inboxes_.end() && target->second.is == stage::running;
+}
+
+bool inbox_table::try_isolate(const std::string& key, time_point now) {
+  const auto target = find(key);
+  if (target == inboxes_.end() || target->second.is < stage::locking
+      || target->second.is > stage::running)
+    return false;
+  if (target->second.is == stage::locking)
+    try_mark(target, now);
+  return target->second.round->lock == wakeup_lock::mode::exclusive;
 }
 
 void inbox_table::set_timer(entry target, time_point due) {

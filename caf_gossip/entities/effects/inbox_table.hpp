@@ -12,12 +12,14 @@
 /// * An entity has at most one message in its mailbox, so none overtakes a failed message.
 /// * An inbox is read only after the consumptions of the last round are committed or discarded.
 /// * No message runs before an earlier message of its sender, unless that is parked.
+/// * No message gets its second mark while its entity is blocked. An unrelated crash would park it.
 #pragma once
 
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <list>
 #include <map>
 #include <memory>
@@ -54,9 +56,12 @@ public:
   static constexpr std::size_t marks_per_round = 16;
   static constexpr std::size_t guarded_rounds_max = 64;
 
+  /// Whether an entity can run no handler for now, for example during a loan.
+  using blocked_predicate = std::function<bool(const std::string& key)>;
+
   /// The references must outlive this object.
   inbox_table(const entity_config& config, entity_actions& actions,
-              std::shared_ptr<wakeup_lock> lock);
+              std::shared_ptr<wakeup_lock> lock, blocked_predicate is_blocked);
   ~inbox_table();
   inbox_table(const inbox_table&) = delete;
   inbox_table& operator=(const inbox_table&) = delete;
@@ -92,6 +97,8 @@ public:
   /// An activation has started or ended, so it has no message.
   void offer_again(const std::string& key);
   [[nodiscard]] bool is_running(const std::string& key) const;
+  /// Lets a marked message use the gap before a loan. Returns whether it runs alone, now or next.
+  [[nodiscard]] bool try_isolate(const std::string& key, time_point now);
 
   [[nodiscard]] bool empty() const { return inboxes_.empty(); }
   [[nodiscard]] time_point next_deadline() const {
@@ -174,6 +181,7 @@ private:
   const entity_config& config_;
   entity_actions& actions_;
   const std::shared_ptr<wakeup_lock> lock_;
+  const blocked_predicate is_blocked_;
   inbox_evidence evidence_;
   inbox_map inboxes_;
   /// These may name entities that have left the stage.

@@ -3,14 +3,13 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <variant>
 
 #include <boost/test/unit_test.hpp>
 
 #include "caf_gossip/entities/effects/entity_loan.hpp"
 #include "caf_gossip/entities/turn/item_table.hpp"
 #include "caf_gossip/entities/turn_effects.hpp"
-#include "tests/support/entities/core_cluster.hpp"
+#include "tests/support/entities/transactional_host.hpp"
 
 namespace caf_gossip::test {
 
@@ -18,13 +17,7 @@ namespace {
 
 constexpr auto turn_bytes_max = detail::turn_effects::bytes_max;
 
-struct transactional_host : core_cluster {
-  transactional_host() {
-    cfg.store = store_kind::conditional;
-    cfg.has_groups = true;
-    show("a");
-  }
-
+struct host_with_effects : transactional_host {
   /// The effects only claim their size.
   void add_effects(const std::string& key, std::size_t bytes) {
     turn_result result;
@@ -35,31 +28,11 @@ struct transactional_host : core_cluster {
   }
 
   bool admits(const std::string& key) { return core('a').admit_durable(key, {}).has_value(); }
-
-  std::size_t grants_for(const detail::entity_notice& notice) {
-    core('a').receive(member_named('a'), notice, now);
-    std::size_t count = 0;
-    for (const auto& action : core('a').take_actions())
-      if (const auto* sent = std::get_if<entity_action::notify>(&action))
-        count += sent->notice->granted.size();
-    return count;
-  }
-
-  write_result commit(const commit_group&) override { return {write_status::done}; }
-
-  /// Each inbox has one message.
-  expected<detail::effect_rows> look_up(const detail::effect_query& query) override {
-    if (is_store_down)
-      return fail(errc::timeout, "is down");
-    detail::effect_rows rows;
-    rows.inboxes.resize(query.inboxes.size(), {inbox_message{}});
-    return rows;
-  }
 };
 
 } // namespace
 
-BOOST_FIXTURE_TEST_SUITE(effect_limits, transactional_host)
+BOOST_FIXTURE_TEST_SUITE(effect_limits, host_with_effects)
 
 BOOST_AUTO_TEST_CASE(at_the_limit_loans_are_renewed_but_not_added) {
   detail::entity_notice notice;

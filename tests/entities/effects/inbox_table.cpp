@@ -23,7 +23,8 @@ struct one_inbox {
   one_inbox() { restart(false); }
 
   void restart(bool is_inherited) {
-    table.emplace(settings, actions, nullptr).note("a", is_inherited);
+    table.emplace(settings, actions, nullptr, [](const std::string&) { return false; })
+        .note("a", is_inherited);
   }
 
   void add(const std::string& sender, const std::string& payload) {
