@@ -27,6 +27,8 @@ namespace caf_gossip::detail {
       gaps.departing.insert(id);
     else if (has_actors ? *has_actors : !node.get_state(id, heartbeat_key))
       gaps.missing.insert(id);
+    else if (!has_actors)
+      gaps.unannounced.insert(id);
   }
   for (const auto& blocked : node.blocks())
     if (blocked.reason == block_reason::gracefully_left)

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -23,6 +24,9 @@ struct state_gaps {
   std::set<node_id> missing{};
   /// They have withdrawn their actors in order to leave.
   std::set<node_id> departing{};
+  /// Their heartbeat has arrived, but their vote does not say whether they have actors, as in
+  /// 0.4.0.
+  std::set<node_id> unannounced{};
 };
 
 class state_quorum {
@@ -30,10 +34,12 @@ public:
   /// A state arrives in parts. If it shows no actors, it counts as missing for as long again as it
   /// was missing, up to this limit.
   static constexpr std::chrono::seconds actors_delay_max{10};
+  /// Beyond this many inactive members, the longest inactive one is forgotten.
+  static constexpr std::size_t inactive_max = 4096;
 
   /// Is the state of an active member missing, while the others may hold at most half of the seats?
-  /// An incarnation that was `with_actors` is missing without them, unless it departs. Call it
-  /// often.
+  /// An incarnation that was `with_actors` is missing without them, unless it departs. So are the
+  /// member's later incarnations while they are `unannounced`. Call it often.
   [[nodiscard]] bool is_lacking(const membership_snapshot& membership,
                                 const std::set<node_id>& with_actors, const state_gaps& gaps,
                                 time_point now);
@@ -43,10 +49,14 @@ private:
     std::optional<std::uint64_t> incarnation_with_actors{};
     time_point missing_since = never;
     time_point incomplete_until{};
+    time_point last_active{};
   };
 
-  /// Of the active members.
+  void forget_beyond(std::size_t count);
+
+  /// Inactive members stay, because they may return from a partition.
   std::map<node_id, state_history> histories_;
+  time_point last_call_{};
 };
 
 } // namespace caf_gossip::detail

@@ -2,6 +2,7 @@
 #include "caf_gossip/membership/state_quorum.hpp"
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -29,12 +30,13 @@ struct five_seats {
     std::set<node_id> living;
     for (const char name : with_actors)
       living.emplace(1, name);
-    return quorum.is_lacking(membership, living, {missing_states, departing},
+    return quorum.is_lacking(membership, living, {missing_states, departing, unannounced},
                              time_point{std::chrono::seconds{second}});
   }
 
   caf_gossip::detail::state_quorum quorum;
   std::set<node_id> departing;
+  std::set<node_id> unannounced;
   std::set<node_id> without_actors;
   std::uint64_t restarts = 0;
 };
@@ -69,6 +71,40 @@ BOOST_AUTO_TEST_CASE(waits_for_vanished_actors_until_they_return_or_their_member
   BOOST_TEST(!is_lacking("abc", "abc", {}, 3600));
   ++restarts;
   BOOST_TEST(!is_lacking("abc", "ab", {}, 3600));
+}
+
+BOOST_AUTO_TEST_CASE(remembers_the_actors_of_a_member_through_a_partition) {
+  BOOST_TEST(!is_lacking("abc", "abc", {}));
+  BOOST_TEST(!is_lacking("ab", "ab", {}, 1));
+  BOOST_TEST(is_lacking("abc", "ab", {}, 3600));
+}
+
+BOOST_AUTO_TEST_CASE(does_not_count_an_absence_as_the_delay_of_a_state) {
+  BOOST_TEST(is_lacking("abc", "ab", {"c"}));
+  BOOST_TEST(!is_lacking("ab", "ab", {}, 1));
+  BOOST_TEST(!is_lacking("abc", "ab", {}, 60));
+}
+
+BOOST_AUTO_TEST_CASE(expects_actors_of_an_unannounced_member_only_if_it_has_had_some) {
+  unannounced = {"c"};
+  BOOST_TEST(!is_lacking("abc", "ab", {}));
+  BOOST_TEST(!is_lacking("abc", "abc", {}));
+  ++restarts;
+  BOOST_TEST(is_lacking("abc", "ab", {}, 1));
+  BOOST_TEST(is_lacking("abc", "ab", {}, 3600));
+}
+
+BOOST_AUTO_TEST_CASE(forgets_the_longest_inactive_member_at_the_limit) {
+  BOOST_TEST(!is_lacking("abcd", "abcd", {}));
+  BOOST_TEST(!is_lacking("abc", "abc", {}, 1));
+  auto membership = seen_roster("abx");
+  membership.self = lettered('a');
+  for (std::size_t index = 0; index < caf_gossip::detail::state_quorum::inactive_max; ++index) {
+    membership.members.back().rec.id = "x" + std::to_string(index);
+    (void)quorum.is_lacking(membership, {"a", "b"}, {}, time_point{std::chrono::seconds{2}});
+  }
+  BOOST_TEST(is_lacking("abc", "ab", {}, 3));
+  BOOST_TEST(!is_lacking("abd", "ab", {}, 3));
 }
 
 BOOST_AUTO_TEST_CASE(waits_for_the_actors_of_a_new_member_as_long_as_for_its_state) {
