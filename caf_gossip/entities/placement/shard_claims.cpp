@@ -121,14 +121,23 @@ shard_set shard_placement::hold_announcements(time_point now) {
 }
 
 /// A member that hears of an owner drops its copy, so the new replicas must be complete first.
+/// A minority can complete too few replicas. Its hosts hear of them last, because they would take
+/// the later changes for acknowledged, and keep them as orphans.
 void shard_placement::send_to_peers(time_point now) {
   const auto due = ~(phases_.unreplicated | hold_announcements(now));
   if (is_dormant())
     return;
   phases_.unsent &= ~due;
+  shard_set withheld;
+  if (runs_one_side_ && host_count() <= config_.replicas)
+    for (const auto& [id, other] : peers_)
+      if (!other.is_host)
+        for (const auto shard : other.ungranted)
+          withheld[shard] = phases_.unconfirmed[shard] && (is_running(shard) || is_draining(shard));
+  const auto due_to_hosts = due & ~withheld;
   for (auto& [id, other] : peers_) {
     send_snapshots(other);
-    send_claims(other, due);
+    send_claims(other, other.is_host ? due_to_hosts : due);
   }
 }
 
@@ -195,6 +204,8 @@ void shard_placement::on(peer& from, shard_grant& grant) {
       drain(shard); // The next claim fetches them.
   }
   has_progress_ = true;
+  // Withheld announcements may be due now.
+  is_dirty_ |= runs_one_side_ && !from.is_host && host_count() <= config_.replicas;
   if (from.echo == 0 && from.ungranted.empty()) {
     from.echo_interval = {};
     from.echo_due = {};

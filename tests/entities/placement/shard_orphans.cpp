@@ -36,6 +36,38 @@ struct replicated_pair : core_cluster {
   }
 };
 
+struct five_voters : replicated_pair {
+  static constexpr int entities = 40;
+
+  five_voters() {
+    policy = partition_policy::majority;
+    cfg.shards = 16;
+    cfg.replicas = 2;
+  }
+
+  /// d and e are cut off. Their view has no other host, but `members` keeps their majority.
+  void write_on_both_sides(const std::string& members, const std::string& minority_write) {
+    show("abcde", "abcde", "cde");
+    for (int id = 0; id < entities; ++id)
+      ask('c', std::to_string(id), "1");
+    intercept = [](char from, char to, shard_message&) { return (from < 'd') == (to < 'd'); };
+    show("de", members, "de");
+    show("abc");
+    for (int id = 0; id < entities; ++id) {
+      send('d', std::to_string(id), minority_write);
+      ask('c', std::to_string(id), "2");
+    }
+    pass(2 * cfg.wait);
+    intercept = nullptr;
+    started_after = {{'d', 1min}, {'e', 1min}};
+    show("abcde");
+    pass(2s);
+    for (int id = 0; id < entities; ++id)
+      BOOST_TEST(ask('d', std::to_string(id)) == "12");
+    BOOST_TEST(losses.empty());
+  }
+};
+
 } // namespace
 
 BOOST_FIXTURE_TEST_SUITE(shard_orphans, replicated_pair)
@@ -54,6 +86,25 @@ BOOST_AUTO_TEST_CASE(revive_nothing_under_majority_after_any_number_of_deletions
   for (std::size_t id = 0; id < count; ++id)
     BOOST_TEST(ask('e', std::to_string(id)) == (id == 0 ? "1" : ""));
   BOOST_TEST(losses.empty());
+}
+
+BOOST_FIXTURE_TEST_CASE(include_no_write_of_a_minority_with_too_few_hosts, five_voters) {
+  write_on_both_sides("ade", "x");
+}
+
+BOOST_FIXTURE_TEST_CASE(include_no_deletion_of_such_a_minority, five_voters) {
+  write_on_both_sides("abde", "quit");
+}
+
+BOOST_FIXTURE_TEST_CASE(include_no_write_after_a_host_has_begun_to_leave, five_voters) {
+  write_on_both_sides("abcde", "x");
+}
+
+BOOST_FIXTURE_TEST_CASE(do_not_keep_too_few_hosts_from_running, five_voters) {
+  show("abcde");
+  show("abcde", "abcde", "de");
+  for (int id = 0; id < entities; ++id)
+    BOOST_TEST(ask('a', std::to_string(id), "1") == "1");
 }
 
 BOOST_AUTO_TEST_CASE(revive_nothing_that_either_of_two_running_sides_has_deleted) {
