@@ -1,5 +1,6 @@
 /// A durable message gets the mark that can park it only when its entity can run it.
 #include <cstdint>
+#include <string>
 
 #include <boost/test/unit_test.hpp>
 
@@ -78,6 +79,19 @@ BOOST_AUTO_TEST_CASE(wait_for_a_passivation) {
 
 BOOST_AUTO_TEST_CASE(get_no_second_mark_while_their_shard_migrates) {
   send('a', "anna", "x");
+  ignores_passivation = true;
+  find_suspect();
+  pass(1900ms);
+  show("ab", "ab", "b");
+  pass(500ms);
+  BOOST_TEST(!is_isolated());
+}
+
+BOOST_AUTO_TEST_CASE(get_no_second_mark_while_a_neighbor_delays_the_migration) {
+  std::string neighbor = "b";
+  while (shard_of(neighbor, cfg.shards) != shard_of("anna", cfg.shards))
+    neighbor += 'b';
+  send('a', neighbor, "x");
   ignores_passivation = true;
   find_suspect();
   pass(1900ms);
