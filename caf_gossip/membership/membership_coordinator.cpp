@@ -35,6 +35,12 @@ std::string reason_of(cause_kind death) {
   return death == cause_kind::refused ? text + ", port closed" : text;
 }
 
+/// Returns how to probe a member that another member cannot reach. Behind a broken link that
+/// happens several times a second, and a TLS handshake for each probe would delay the heartbeats.
+probe_mode confirmation_mode(const config& cfg) {
+  return cfg.security_certificate_file.empty() ? probe_mode::at_once : probe_mode::in_steps;
+}
+
 } // namespace
 
 /// docs/protocol.md names them; each is a class in the folder of its name.
@@ -611,7 +617,7 @@ expected<void> membership_coordinator::on(const envelope& head, const probe_requ
     return fail(pings.error().code, pings.error().text);
   // An observer of the member will want to know for itself.
   if (*pings && parts_->heartbeats.watches(what.subject.id))
-    parts_->probing.begin(*table().find(what.subject.id), probe_mode::at_once);
+    parts_->probing.begin(*table().find(what.subject.id), confirmation_mode(node_.cfg));
   return {};
 }
 
@@ -627,8 +633,11 @@ expected<void> membership_coordinator::on(const envelope& head, const suspicion_
   const auto suspect = parts_->suspicion.handle(head, what);
   if (!suspect)
     return fail(suspect.error().code, suspect.error().text);
+  // A refused connection costs no handshake.
+  const auto mode =
+      what.found == evidence::refused ? probe_mode::at_once : confirmation_mode(node_.cfg);
   if (*suspect != nullptr)
-    parts_->probing.begin(**suspect, probe_mode::at_once);
+    parts_->probing.begin(**suspect, mode);
   return {};
 }
 

@@ -212,6 +212,41 @@ BOOST_AUTO_TEST_CASE(who_is_asked_for_help_with_a_member_that_it_watches_looks_f
   BOOST_TEST(all_of(channel::new_stream).size() == 1U);
 }
 
+BOOST_AUTO_TEST_CASE(with_tls_a_helper_opens_no_connection_to_a_member_that_responds) {
+  cfg.security_certificate_file = "node.pem";
+  begin();
+  forget();
+  for (std::uint64_t request = 1; request <= 10; ++request) {
+    (void)receive(observers[0], probe_request{subject}, request);
+    (void)receive(subject, ping_ack{1}, outbounds.back().head.correlation);
+  }
+  BOOST_TEST(core->metrics()->probes == 10U);
+  BOOST_TEST(all_of(channel::new_stream).empty());
+}
+
+BOOST_AUTO_TEST_CASE(with_tls_a_report_opens_a_connection_only_after_an_unanswered_ping) {
+  cfg.security_certificate_file = "node.pem";
+  for (const auto reported : {evidence::silent, evidence::unresponsive}) {
+    begin();
+    forget();
+    (void)report_failed(observers[0], subject, reported);
+    BOOST_TEST(sent<ping>(subject).size() == 1U);
+    BOOST_TEST(all_of(channel::new_stream).empty());
+    live(300ms);
+    BOOST_TEST(all_of(channel::new_stream).size() == 1U);
+    live(500ms);
+    BOOST_TEST(status(subject) == std::optional{suspect});
+  }
+}
+
+BOOST_AUTO_TEST_CASE(with_tls_a_report_of_a_refused_connection_is_checked_at_once) {
+  cfg.security_certificate_file = "node.pem";
+  begin();
+  forget();
+  (void)report_failed(observers[0], subject, evidence::refused);
+  BOOST_TEST(all_of(channel::new_stream).size() == 1U);
+}
+
 BOOST_AUTO_TEST_CASE(reports_of_strangers_and_of_the_gone_are_refused) {
   BOOST_TEST(report_failed(observers[0], named("stranger")).error().code
              == errc::unknown_authority);
