@@ -38,7 +38,7 @@ std::string reason_of(cause_kind death) {
 /// Returns how to probe a member that another member cannot reach. Behind a broken link that
 /// happens several times a second, and a TLS handshake for each probe would delay the heartbeats.
 probe_mode confirmation_mode(const config& cfg) {
-  return cfg.security_certificate_file.empty() ? probe_mode::at_once : probe_mode::in_steps;
+  return cfg.security_certificate_file.empty() ? probe_mode::at_once : probe_mode::ping_first;
 }
 
 } // namespace

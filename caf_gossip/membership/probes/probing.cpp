@@ -58,8 +58,14 @@ std::optional<probe> probing::end(const node_id& subject) {
 void probing::begin(const member_entry& entry, probe_mode mode) {
   const auto subject = ref_of(*entry.rec);
   if (!is_active(entry.rec->status) || subject.id == node_.self.id || node_.is<life::leaving>()
-      || node_.is_declared_dead() || open_.contains(subject.id))
+      || node_.is_declared_dead())
     return;
+  if (const auto found = open_.find(subject.id); found != open_.end()) {
+    auto& running = found->second;
+    if (mode == probe_mode::at_once && running.is_confirmation && !running.is_widened())
+      widen(running);
+    return;
+  }
   if (open_.size() >= probes_max) {
     ++node_.counted.probes_refused;
     return;
@@ -70,11 +76,11 @@ void probing::begin(const member_entry& entry, probe_mode mode) {
   item.direct = node_.new_correlation();
   item.deadline = node_.now + health_.patient(node_.cfg.probe_timeout);
   item.is_self_check = mode == probe_mode::self_check;
+  item.is_confirmation = mode == probe_mode::at_once || mode == probe_mode::ping_first;
   if (node_.is<life::client>())
     return ask(item, {});
   if (mode == probe_mode::at_once)
-    ask(item, helpers_for(node_, updates_, subject.id, 0,
-                          std::min<std::size_t>(node_.cfg.probe_helpers, 1)));
+    widen(item);
   auto updates = node_.is<life::isolated>() ? shared_records{} : updates_.take_updates(subject.id);
   node_.send(subject, ping{.updates = std::move(updates)}, channel::datagram, item.direct);
 }
@@ -130,12 +136,20 @@ bool probing::handle(const envelope& head, const probe_report& what) {
 
 /// The helpers are observers of the member, which will have to find out anyway, and one other:
 /// observers are always the same, and all of them may have bad links to it.
+void probing::widen(probe& item) {
+  const std::size_t count = node_.cfg.probe_helpers;
+  const auto& id = item.subject.id;
+  if (item.is_confirmation)
+    ask(item, helpers_for(node_, updates_, id, 0, std::min<std::size_t>(count, 1)));
+  else
+    ask(item, helpers_for(node_, updates_, id, count > 1 ? count - 1 : count, count));
+}
+
 std::optional<probe> probing::advance(const node_id& subject) {
   const auto found = open_.find(subject);
   if (found == open_.end() || found->second.is_widened())
     return end(subject);
-  const std::size_t count = node_.cfg.probe_helpers;
-  ask(found->second, helpers_for(node_, updates_, subject, count > 1 ? count - 1 : count, count));
+  widen(found->second);
   return std::nullopt;
 }
 

@@ -38,6 +38,9 @@ struct probe {
   bool is_self_check = false;
   /// How the stream failed; nothing while it has not.
   std::optional<evidence> found;
+  /// Another member has caused it. It asks one random helper and not the observers, which would
+  /// keep asking each other.
+  bool is_confirmation = false;
 
   [[nodiscard]] bool is_widened() const { return stream != 0; }
 };
@@ -56,6 +59,8 @@ enum class probe_mode : std::uint8_t {
   at_once,
   /// In steps, but only to check whether this node receives. Its failure is no evidence.
   self_check,
+  /// First a ping, then one helper and a stream: replaces `at_once` where a stream is expensive.
+  ping_first,
 };
 
 /// Whom to probe next with the detector swim: all members in turn, in an order that is shuffled
@@ -110,8 +115,8 @@ public:
   void changed(const member_change& what) override;
 
   /// Begins to probe a member. Without effect when it is being probed or is not active, and while
-  /// this node is leaving or declared dead. A client probes by a stream at once, because nobody
-  /// helps it.
+  /// this node is leaving or declared dead; but `at_once` ends the wait of a `ping_first` probe. A
+  /// client probes by a stream at once, because nobody helps it.
   void begin(const member_entry& entry, probe_mode mode);
 
   /// The member has answered, or sent something else.
@@ -155,6 +160,7 @@ private:
   [[nodiscard]] probe* find(std::uint64_t correlation);
   /// Ends a probe. Returns it, if it was open.
   std::optional<probe> end(const node_id& subject);
+  void widen(probe& item);
   void ask(probe& item, const std::vector<member_ref>& helpers);
   void call(probe& item);
   [[nodiscard]] shared_records self_of(const member_ref& subject) const;

@@ -234,6 +234,10 @@ BOOST_AUTO_TEST_CASE(with_tls_a_report_opens_a_connection_only_after_an_unanswer
     BOOST_TEST(all_of(channel::new_stream).empty());
     live(300ms);
     BOOST_TEST(all_of(channel::new_stream).size() == 1U);
+    std::size_t helpers = 0;
+    for (const auto& peer : peers)
+      helpers += sent<probe_request>(peer).size();
+    BOOST_TEST(helpers == 1U);
     live(500ms);
     BOOST_TEST(status(subject) == std::optional{suspect});
   }
@@ -241,10 +245,14 @@ BOOST_AUTO_TEST_CASE(with_tls_a_report_opens_a_connection_only_after_an_unanswer
 
 BOOST_AUTO_TEST_CASE(with_tls_a_report_of_a_refused_connection_is_checked_at_once) {
   cfg.security_certificate_file = "node.pem";
-  begin();
-  forget();
-  (void)report_failed(observers[0], subject, evidence::refused);
-  BOOST_TEST(all_of(channel::new_stream).size() == 1U);
+  for (const bool is_pinging : {false, true}) {
+    begin();
+    forget();
+    if (is_pinging)
+      (void)receive(observers[0], probe_request{subject}, 5);
+    (void)report_failed(observers[0], subject, evidence::refused);
+    BOOST_TEST(all_of(channel::new_stream).size() == 1U);
+  }
 }
 
 BOOST_AUTO_TEST_CASE(reports_of_strangers_and_of_the_gone_are_refused) {
