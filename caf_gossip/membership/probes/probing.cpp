@@ -134,8 +134,8 @@ bool probing::handle(const envelope& head, const probe_report& what) {
   return true;
 }
 
-/// The helpers are observers of the member, which will have to find out anyway, and one other:
-/// observers are always the same, and all of them may have bad links to it.
+/// Except for a confirmation, the helpers are observers of the member, which need the result
+/// anyway, and one other: observers are always the same, and all of them may have bad links to it.
 void probing::widen(probe& item) {
   const std::size_t count = node_.cfg.probe_helpers;
   const auto& id = item.subject.id;

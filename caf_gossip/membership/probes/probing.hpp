@@ -38,8 +38,8 @@ struct probe {
   bool is_self_check = false;
   /// How the stream failed; nothing while it has not.
   std::optional<evidence> found;
-  /// Another member has caused it. It asks one random helper and not the observers, which would
-  /// keep asking each other.
+  /// Another member or a closed connection has caused it. It asks one random helper and not the
+  /// observers, which would keep asking each other.
   bool is_confirmation = false;
 
   [[nodiscard]] bool is_widened() const { return stream != 0; }
