@@ -26,13 +26,6 @@ conformance::group_probe open_probe(const std::string& target) {
 }
 
 struct open_store : primary_server {
-  /// Runs PL/pgSQL before each state is written.
-  void before_write(const std::string& body) const {
-    server.sql("CREATE FUNCTION hook() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN " + body
-               + "; RETURN NEW; END $$; CREATE TRIGGER hook BEFORE INSERT ON caf_gossip_states FOR "
-                 "EACH ROW EXECUTE FUNCTION hook()");
-  }
-
   conformance::group_probe probe = open_probe(server.connection_string());
 };
 
@@ -138,7 +131,7 @@ BOOST_AUTO_TEST_CASE(a_mark_skips_a_locked_message_and_fails_no_commit) {
   probe.mark({{{"user", "a"}, id, message_mark::parked}});
   BOOST_TEST(probe.count("a").parked == 0U);
   server.sql("CREATE SEQUENCE attempts");
-  before_write(
+  server.before_write(
       "PERFORM set_config('lock_timeout', '0', true), pg_advisory_xact_lock(nextval('attempts'))");
   std::future<write_result> result;
   gate.reset();
@@ -156,8 +149,8 @@ BOOST_AUTO_TEST_CASE(a_mark_skips_a_locked_message_and_fails_no_commit) {
 }
 
 BOOST_AUTO_TEST_CASE(a_row_that_changes_after_the_check_fails_its_whole_group) {
-  before_write("IF NEW.key = 'a' THEN PERFORM set_config('lock_timeout', '0', true), "
-               "pg_advisory_xact_lock(1); END IF");
+  server.before_write("IF NEW.key = 'a' THEN PERFORM set_config('lock_timeout', '0', true), "
+                      "pg_advisory_xact_lock(1); END IF");
   for (const std::string race :
        {"UPDATE caf_gossip_states SET tag = 11", "DELETE FROM caf_gossip_states",
         "INSERT INTO caf_gossip_states VALUES ('user', sha256('d'), 'd', 0, 11, 0, '')"}) {
@@ -180,7 +173,7 @@ BOOST_AUTO_TEST_CASE(a_row_that_changes_after_the_check_fails_its_whole_group) {
 
 BOOST_AUTO_TEST_CASE(locks_the_rows_of_all_groups_in_the_order_of_single_writes) {
   server.sql("CREATE TABLE locked AS SELECT ''::bytea AS keys");
-  before_write("UPDATE locked SET keys = keys || NEW.key");
+  server.before_write("UPDATE locked SET keys = keys || NEW.key");
   BOOST_TEST(probe.commit({{probe.other_type().change("a"), probe.change("c")},
                            {probe.change("d"), probe.change("b")}})
              == "dd");
@@ -188,7 +181,7 @@ BOOST_AUTO_TEST_CASE(locks_the_rows_of_all_groups_in_the_order_of_single_writes)
 }
 
 BOOST_AUTO_TEST_CASE(a_locked_ignored_or_malformed_row_fails_only_its_group) {
-  before_write("IF NEW.key = 'ignored' THEN RETURN NULL; END IF");
+  server.before_write("IF NEW.key = 'ignored' THEN RETURN NULL; END IF");
   const pgbouncer pooler{server};
   for (const auto& each : {probe, open_probe(pooler.connection_string()).other_type()}) {
     each.put("locked", "1", no_row);
@@ -207,7 +200,7 @@ BOOST_AUTO_TEST_CASE(a_locked_ignored_or_malformed_row_fails_only_its_group) {
 }
 
 BOOST_AUTO_TEST_CASE(a_locked_group_that_halving_isolates_fails_alone) {
-  before_write("IF NEW.key = 'a' THEN RAISE 'refused'; END IF");
+  server.before_write("IF NEW.key = 'a' THEN RAISE 'refused'; END IF");
   probe.put("b", "1", no_row);
   const std::vector<commit_group> batch{
       {probe.change("b")}, {probe.change("a")}, {probe.change("c")}};
@@ -236,7 +229,7 @@ BOOST_AUTO_TEST_CASE(a_connection_cut_after_the_commit_repeats_no_effect) {
   relay.cut_after_commits(2);
   BOOST_CHECK(commit_once(*relayed.store, group).status == write_status::unknown);
   BOOST_TEST(probe.has_effects("a"));
-  before_write("RAISE 'a repetition must fire no trigger'");
+  server.before_write("RAISE 'a repetition must fire no trigger'");
   BOOST_TEST(relayed.commit({group}) == "d");
   BOOST_TEST((probe.has_effects("a") && probe.has_effects("b")));
 }

@@ -47,6 +47,14 @@ struct running_server {
         + timing + " FOR EACH ROW EXECUTE FUNCTION hook()");
   }
 
+  /// Stalls one batch while it holds row locks, so that the other batches overlap with it. They
+  /// wait without a lock timeout, so only the server's deadlock detection can fail a write.
+  void force_lock_waits() const {
+    server.sql("CREATE SEQUENCE written_rows");
+    server.before_write("PERFORM set_config('lock_timeout', '0', true), "
+                        "pg_sleep(CASE nextval('written_rows') WHEN 50 THEN 0.3 ELSE 0 END)");
+  }
+
   void check_conformance(const std::string& target, bool checks_groups = true) const {
     (void)open();
     server.sql("CREATE DATABASE other");
@@ -310,6 +318,7 @@ BOOST_AUTO_TEST_CASE(splits_a_long_batch) {
 
 BOOST_AUTO_TEST_CASE(overlapping_batches_do_not_deadlock) {
   const auto store = open();
+  force_lock_waits();
   const auto letters = conformance::in_parallel(3, [&](std::size_t writer) {
     std::vector<store_write> writes;
     for (std::size_t i = 0; i < 200; ++i)
@@ -325,6 +334,7 @@ BOOST_AUTO_TEST_CASE(overlapping_batches_do_not_deadlock) {
 
 BOOST_AUTO_TEST_CASE(batches_and_claims_with_types_in_any_order_do_not_deadlock) {
   const auto store = open();
+  force_lock_waits();
   const std::vector<store_write> writes{{"a", "1", no_row, 10}};
   const auto letters = conformance::in_parallel(3, [&](std::size_t writer) {
     std::vector<std::string> types(100);

@@ -188,6 +188,12 @@ void postgres_server::await(const std::string& query) const {
     throw std::runtime_error{"never became true: " + query};
 }
 
+void postgres_server::before_write(const std::string& body) const {
+  sql("CREATE FUNCTION hook() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN " + body
+      + "; RETURN NEW; END $$; CREATE TRIGGER hook BEFORE INSERT ON caf_gossip_states FOR "
+        "EACH ROW EXECUTE FUNCTION hook()");
+}
+
 pgbouncer::pgbouncer(const postgres_server& server, bool has_tls) {
   if (has_tls)
     run({"/bin/sh", "-c",

@@ -70,6 +70,9 @@ public:
 
   /// Waits until `query` returns true.
   void await(const std::string& query) const;
+
+  /// Runs PL/pgSQL before each state is written. The store's tables must exist.
+  void before_write(const std::string& body) const;
 };
 
 /// In transaction mode, with two server connections.
