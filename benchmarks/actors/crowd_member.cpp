@@ -67,8 +67,8 @@ int main(int argc, char** argv) {
   caf::actor_system_config cfg;
   compat::set_policy(cfg, "sharing");
   cfg.set(compat::option_name("scheduler.max-threads"), 2);
-  cfg.set("gossip.actors-dispatch", "inline");
   load(cfg);
+  cfg.set("gossip.actors-dispatch", "inline");
   cfg.set("gossip.node-id", name);
   if (*argv[2] != 0)
     cfg.set("gossip.seeds", std::vector<std::string>{argv[2]});

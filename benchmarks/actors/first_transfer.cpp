@@ -43,8 +43,8 @@ public:
   explicit node(const std::string& seed) {
     compat::set_policy(cfg_, "sharing");
     cfg_.set(compat::option_name("scheduler.max-threads"), 2);
-    cfg_.set("gossip.actors-dispatch", "inline");
     load(cfg_);
+    cfg_.set("gossip.actors-dispatch", "inline");
     const auto put = [&](const std::string& name, auto value) {
       caf::put(cfg_.content, "gossip." + name, value);
     };

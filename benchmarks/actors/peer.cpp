@@ -116,8 +116,8 @@ struct config : caf::actor_system_config {
   config() {
     compat::set_policy(*this, "sharing");
     set(compat::option_name("scheduler.max-threads"), 2);
-    set("gossip.actors-dispatch", "inline");
     caf_gossip::load(*this);
+    set("gossip.actors-dispatch", "inline");
   }
 };
 

@@ -93,8 +93,8 @@ struct settings : caf::actor_system_config {
   explicit settings(const std::vector<std::string>& seeds = {}) {
     compat::set_policy(*this, "sharing");
     set(compat::option_name("scheduler.max-threads"), 2);
-    set("gossip.actors-dispatch", "inline");
     caf_gossip::load(*this);
+    set("gossip.actors-dispatch", "inline");
     add_actor_type("plain", make_plain);
     set("gossip.seeds", seeds);
   }
