@@ -5,6 +5,17 @@ cd /tmp
 export DEBIAN_FRONTEND=noninteractive
 apt-get update -qq
 install_packages() { apt-get install -qq "$@" >install.log 2>&1 || { cat install.log; exit 1; }; }
+
+# The library package of the previous minor version owns the same license file.
+IFS=. read -r major minor _ < <(dpkg-deb --field libcaf-gossip[0-9]*.deb Version)
+previous=$major.$((minor - 1))
+install -D -m 644 /dev/null previous/usr/share/doc/caf_gossip/LICENSE
+install -d previous/DEBIAN
+printf '%s\n' "Package: libcaf-gossip$previous" "Version: $previous.0" "Architecture: all" "Maintainer: none" \
+  "Description: stand-in" >previous/DEBIAN/control
+dpkg-deb --build previous >/dev/null
+install_packages ./previous.deb
+
 install_packages ./libcaf-gossip[0-9]*.deb ./libcaf-gossip-dev_*.deb ./caf-gossip-tools_*.deb
 if dpkg --status libpq5 >/dev/null 2>&1; then
   echo "only the PostgreSQL packages may depend on libpq"
