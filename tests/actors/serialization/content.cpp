@@ -1,6 +1,7 @@
 // Messages between nodes as bytes, and bytes that lie.
 #include "actors/serialization/content.hpp"
 
+#include <dlfcn.h>
 #include <pthread.h>
 
 #include <algorithm>
@@ -20,6 +21,7 @@
 #include <caf/sec.hpp>
 
 #include "actors/links/exposed_actors.hpp"
+#include "actors/recycled.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/typed_state.hpp"
 #include "seam/messages.hpp"
@@ -69,6 +71,18 @@ namespace {
 
 using namespace contents;
 using table = std::vector<std::vector<bool>>;
+
+thread_local std::size_t allocations_of_thread = 0;
+
+/// Needs the address sanitizer.
+bool install_allocation_counter() {
+  using installer =
+      int(void (*)(const volatile void*, std::size_t), void (*)(const volatile void*));
+  auto* const install = reinterpret_cast<installer*>(
+      ::dlsym(RTLD_DEFAULT, "__sanitizer_install_malloc_and_free_hooks"));
+  const auto on_allocation = [](const volatile void*, std::size_t) { ++allocations_of_thread; };
+  return install != nullptr && install(on_allocation, [](const volatile void*) {}) != 0;
+}
 
 struct content_fixture {
   caf::actor_system_config cfg;
@@ -314,6 +328,19 @@ BOOST_AUTO_TEST_CASE(that_steers_caf_itself_is_refused) {
                            "caf::action", "caf::async::batch", "caf::shared_action_ptr",     // 1.x
                            "caf::stream_open_msg", "caf::stream_batch_msg", "caf::timeout_msg"})
     BOOST_TEST((load(endless(type)) == caf::sec::unknown_type), type);
+}
+
+BOOST_AUTO_TEST_CASE(takes_one_allocation_for_its_values_and_one_for_a_long_string,
+                     *boost::unit_test::precondition([](auto) { return has_address_sanitizer; })) {
+  BOOST_REQUIRE(install_allocation_counter());
+  std::vector<char> bytes;
+  BOOST_REQUIRE(!save_content(sys, own, caf::make_message(7, std::string(100, 'x')), bytes));
+  BOOST_REQUIRE(!load(bytes)); // Fills the caches of types.
+  const auto before = allocations_of_thread;
+  const auto failure = load(bytes);
+  const auto allocations = allocations_of_thread - before;
+  BOOST_CHECK(!failure);
+  BOOST_TEST(allocations == 2U);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
