@@ -68,7 +68,7 @@ void activation_table::receive(entity_message message, time_point now) {
     return inherit(shard, std::move(message), now);
   // Its response would come too late. The other half of the time is for the commit itself.
   if (config_.request_age_max && config_.is_write_through() && !config_.stale_reads
-      && storage_.is_backlogged(*config_.request_age_max / 2, now) && payload.is_request()
+      && storage_.check_backlog(*config_.request_age_max / 2, now) && payload.is_request()
       && !payload.is_command())
     return reject(std::move(message), {errc::limit_reached,
                                        "the request would exceed request_age_max, because too much "

@@ -398,6 +398,7 @@ storage_progress storage_queue::finish_batch(detail::store_lane lane, time_point
   const auto keys = std::exchange(source.taken, {});
   assert(!keys.empty());
   source.row_time = (now - source.started) / static_cast<duration::rep>(keys.size());
+  source.last_batch_rows = keys.size();
   std::size_t failures = 0;
   std::string first_error;
   for (std::size_t index = 0; index < keys.size(); ++index)
@@ -655,14 +656,20 @@ const std::string* storage_queue::failing_row() const {
 }
 
 /// The time for a row of a small batch is a whole round trip, so a queue counts only once it has
-/// waited long enough to make the batches large.
-bool storage_queue::is_backlogged(duration limit, time_point now) const {
-  return std::any_of(
+/// waited long enough to make the batches large. Under overload, that wait would admit a burst that
+/// times out as a whole, so the queue also counts once it can double the batch.
+bool storage_queue::check_backlog(duration limit, time_point now) {
+  const bool is_overloaded = now < overloaded_until_;
+  const bool is_backlogged = std::any_of(
       lanes_.begin(), lanes_.begin() + detail::row_operation_count, [&](const lane_rows& lane) {
         const auto age = lane.waiting.empty() ? duration{} : now - lane.waiting.begin()->first;
         const auto work = lane.row_time * static_cast<duration::rep>(lane.waiting.size());
-        return age > limit / 4 && std::max(age, work) > limit;
+        const bool can_double = lane.waiting.size() >= 2 * lane.last_batch_rows;
+        return (age > limit / 4 || (is_overloaded && can_double)) && std::max(age, work) > limit;
       });
+  if (is_backlogged)
+    overloaded_until_ = now + 2 * limit;
+  return is_backlogged;
 }
 
 std::string storage_queue::delay_cause() const {

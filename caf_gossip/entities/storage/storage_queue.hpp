@@ -158,8 +158,9 @@ public:
   [[nodiscard]] std::string delay_cause() const;
   /// Returns a row that keeps failing while at most a few others do; otherwise nullptr.
   [[nodiscard]] const std::string* failing_row() const;
-  /// Would a new operation wait longer than `limit` for the rows before it?
-  [[nodiscard]] bool is_backlogged(duration limit, time_point now) const;
+  /// Would a new operation wait longer than `limit` for the rows before it? If so, the store
+  /// counts as overloaded for twice that time, which makes the next checks stricter.
+  [[nodiscard]] bool check_backlog(duration limit, time_point now);
 
 private:
   /// The first three are indexes of `queues_`, and of their first attempts in `lanes_`.
@@ -226,8 +227,9 @@ private:
     /// The rows in flight, and since when.
     std::vector<std::pair<shard_id, std::string>> taken;
     time_point started{};
-    /// The last batch's duration for each of its rows.
+    /// The last batch's duration for each of its rows, and their number.
     duration row_time{};
+    std::size_t last_batch_rows = 0;
 
     [[nodiscard]] bool empty() const { return waiting.empty() && taken.empty(); }
   };
@@ -298,6 +300,7 @@ private:
   std::size_t effect_bytes_ = 0;
   /// When the changes that write-behind has collected are due.
   time_point flush_at_{};
+  time_point overloaded_until_{};
 };
 
 } // namespace caf_gossip

@@ -23,6 +23,35 @@ struct limited_host : core_cluster {
   }
 };
 
+/// Has just rejected a request. One slow write is in flight, and ten writes wait for it.
+struct overloaded_host : limited_host {
+  overloaded_host() {
+    cfg.request_age_max = 1s;
+    show("a");
+    for (int key = 0; key < 400; ++key)
+      send('a', std::to_string(key), "");
+    slow_stores = {'a'};
+    BOOST_REQUIRE(send_burst(11) == 11U);
+    pass(600ms);
+    BOOST_REQUIRE(send_burst(1) == 0U);
+  }
+
+  /// Writes to further entities, and returns how many requests were admitted.
+  std::size_t send_burst(std::size_t count) {
+    rejected.clear();
+    for (std::size_t sent = 0; sent < count; ++sent)
+      send('a', std::to_string(next_key++), "1");
+    return count - rejected.size();
+  }
+
+  void commit_after(duration delay) {
+    pass(delay);
+    release_call('a');
+  }
+
+  int next_key = 0;
+};
+
 } // namespace
 
 BOOST_FIXTURE_TEST_SUITE(host_limits, limited_host)
@@ -105,6 +134,25 @@ BOOST_AUTO_TEST_CASE(rejects_requests_that_the_store_would_commit_too_late) {
   release_call('a');
   send('a', "emil", "1");
   BOOST_TEST((store.size() == 5U && response == "1"));
+}
+
+BOOST_FIXTURE_TEST_CASE(admits_no_burst_when_a_backlog_has_just_drained, overloaded_host) {
+  commit_after(0ms);
+  commit_after(100ms);
+  BOOST_TEST(send_burst(200) == 52U); // One is in flight, and the last waits for 50 rows of 10 ms.
+}
+
+BOOST_FIXTURE_TEST_CASE(admits_bursts_again_after_the_overload, overloaded_host) {
+  commit_after(0ms);
+  commit_after(100ms);
+  pass(1s);
+  BOOST_TEST(send_burst(200) == 200U);
+}
+
+BOOST_FIXTURE_TEST_CASE(lets_the_batches_of_a_distant_store_double, overloaded_host) {
+  commit_after(0ms);
+  commit_after(600ms);
+  BOOST_TEST(send_burst(200) == 21U);
 }
 
 BOOST_AUTO_TEST_CASE(abandons_a_stuck_activation_so_that_its_shard_migrates) {
