@@ -657,18 +657,23 @@ const std::string* storage_queue::failing_row() const {
 
 /// The time for a row of a small batch is a whole round trip, so a queue counts only once it has
 /// waited long enough to make the batches large. Under overload, that wait would admit a burst that
-/// times out as a whole, so the queue also counts once it can double the batch.
+/// times out as a whole, so the queue also counts once it can double the batch. Only a real wait
+/// prolongs the overload; otherwise periodic bursts to a healthy store would keep it up.
 bool storage_queue::check_backlog(duration limit, time_point now) {
-  const bool is_overloaded = now < overloaded_until_;
-  const bool is_backlogged = std::any_of(
-      lanes_.begin(), lanes_.begin() + detail::row_operation_count, [&](const lane_rows& lane) {
-        const auto age = lane.waiting.empty() ? duration{} : now - lane.waiting.begin()->first;
-        const auto work = lane.row_time * static_cast<duration::rep>(lane.waiting.size());
-        const bool can_double = lane.waiting.size() >= 2 * lane.last_batch_rows;
-        return (age > limit / 4 || (is_overloaded && can_double)) && std::max(age, work) > limit;
-      });
-  if (is_backlogged)
-    overloaded_until_ = now + 2 * limit;
+  bool is_backlogged = false;
+  for (std::size_t index = 0; index < detail::row_operation_count; ++index) {
+    const auto& lane = lanes_[index];
+    const auto age = lane.waiting.empty() ? duration{} : now - lane.waiting.begin()->first;
+    const auto work = lane.row_time * static_cast<duration::rep>(lane.waiting.size());
+    if (std::max(age, work) <= limit)
+      continue;
+    if (age > limit / 4) {
+      overloaded_until_ = now + 2 * limit;
+      return true;
+    }
+    if (now < overloaded_until_ && lane.waiting.size() >= 2 * lane.last_batch_rows)
+      is_backlogged = true;
+  }
   return is_backlogged;
 }
 

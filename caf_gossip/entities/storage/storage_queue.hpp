@@ -158,8 +158,8 @@ public:
   [[nodiscard]] std::string delay_cause() const;
   /// Returns a row that keeps failing while at most a few others do; otherwise nullptr.
   [[nodiscard]] const std::string* failing_row() const;
-  /// Would a new operation wait longer than `limit` for the rows before it? If so, the store
-  /// counts as overloaded for twice that time, which makes the next checks stricter.
+  /// Would a new operation wait longer than `limit` for the rows before it? A backlog that has
+  /// lasted makes the checks stricter for twice that time.
   [[nodiscard]] bool check_backlog(duration limit, time_point now);
 
 private:

@@ -149,6 +149,19 @@ BOOST_FIXTURE_TEST_CASE(admits_bursts_again_after_the_overload, overloaded_host)
   BOOST_TEST(send_burst(200) == 200U);
 }
 
+BOOST_FIXTURE_TEST_CASE(bursts_to_a_healthy_store_do_not_prolong_the_overload, overloaded_host) {
+  commit_after(0ms);
+  commit_after(100ms);
+  pass(600ms);
+  BOOST_REQUIRE(send_burst(100) == 52U);
+  commit_after(10ms);
+  commit_after(10ms);
+  BOOST_REQUIRE(send_burst(1) == 1U);
+  commit_after(10ms);
+  pass(600ms);
+  BOOST_TEST(send_burst(100) == 100U);
+}
+
 BOOST_FIXTURE_TEST_CASE(lets_the_batches_of_a_distant_store_double, overloaded_host) {
   commit_after(0ms);
   commit_after(600ms);
