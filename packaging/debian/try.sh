@@ -7,7 +7,7 @@ apt-get update -qq
 install_packages() { apt-get install -qq "$@" >install.log 2>&1 || { cat install.log; exit 1; }; }
 
 # The library package of the previous minor version owns the same license file.
-IFS=. read -r major minor _ < <(dpkg-deb --field libcaf-gossip[0-9]*.deb Version)
+IFS=. read -r major minor _ <<<"$(dpkg-deb --field libcaf-gossip[0-9]*.deb Version)"
 previous=$major.$((minor - 1))
 install -D -m 644 /dev/null previous/usr/share/doc/caf_gossip/LICENSE
 install -d previous/DEBIAN
