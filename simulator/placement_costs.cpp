@@ -9,11 +9,31 @@ namespace caf_gossip::test {
 
 using namespace std::chrono_literals;
 
+namespace {
+
+/// Longer than the delays of `placement_pace` together.
+constexpr duration quiet_period = 4s;
+
+/// All shards can run while hosts still postpone claims, and announcements of replicas or deputies.
+void run_until_quiet(simulator& nodes, entity_hosts& hosts) {
+  auto messages = hosts.traffic.messages;
+  auto quiet_since = nodes.now();
+  const auto is_quiet = [&] {
+    if (std::exchange(messages, hosts.traffic.messages) != hosts.traffic.messages)
+      quiet_since = nodes.now();
+    return nodes.now() - quiet_since >= quiet_period;
+  };
+  if (!nodes.run_until(is_quiet, 2min))
+    hosts.report("the control messages do not end");
+}
+
+} // namespace
+
 std::vector<placement_cost> measure_placement(simulator& nodes, entity_hosts& hosts,
                                               std::size_t requests) {
   const auto take_traffic = [&] {
     hosts.settle_down();
-    nodes.run_for(1s); // New replicas are announced while their shards already run.
+    run_until_quiet(nodes, hosts);
     return std::exchange(hosts.traffic, {});
   };
   std::vector<placement_cost> costs{{"start", take_traffic()}};
