@@ -39,18 +39,30 @@ def wrong_options_are_refused():
 
 
 def ignored_options_get_a_warning():
-    assert run(*SMALL, "--loss", "0.01").stderr == ""
+    assert run(*SMALL, "--loss", "0.01", "--set", "probe-helpers=2").stderr == ""
+    assert run("--scenario", "entities", "--set", "host-weight=50").stderr == ""
     for arguments, warning in [
         ([*SMALL, "--minutes", "1"], "'kill' ignores --minutes"),
         ([*SMALL, "--types", "2"], "ignores --types"),
         ([*SMALL, "--shards", "2"], "ignores --shards"),
         ([*SMALL, "--write-through"], "ignores --write-through"),
         (["--scenario", "entities", "--set", "in-partition=oldest"], "ignores --set in-partition"),
+        ([*SMALL, "--set", "host-weight=50"], "ignores --set host-weight"),
+        ([*SMALL, "--zones", "2", "--set", "zone=east"], "ignores --set zone"),
+        ([*SMALL, "--set", "admin-address=127.0.0.1:1"], "ignores --set admin-address"),
         (["--scenario", "form", "--loss", "0.1"], "ignores --loss"),
         (["--scenario", "entities", "--nodes", "3"], "raises --nodes to 5"),
     ]:
         result = run(*arguments)
         assert result.returncode == 0 and warning in result.stderr, result
+
+
+def zones_take_a_loss_of_zero():
+    def detection_time(*arguments):
+        result = run("--scenario", "zones", "--minutes", "0.5", "--json", *arguments)
+        return json.loads(result.stdout)["runs"][0]["numbers"]["zone seen dead after"]
+
+    assert detection_time("--loss", "0") != detection_time()
 
 
 def the_scale_of_entities_changes_their_traffic():
@@ -133,6 +145,7 @@ FOLDER.mkdir(parents=True, exist_ok=True)
 for check in [
     wrong_options_are_refused,
     ignored_options_get_a_warning,
+    zones_take_a_loss_of_zero,
     the_scale_of_entities_changes_their_traffic,
     json_has_the_numbers_of_each_seed,
     csv_has_one_line_per_number,

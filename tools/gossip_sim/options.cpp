@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "caf_gossip/base/config/settings.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "tools/gossip_sim/scenarios/scenarios.hpp"
 #include "tools/gossip_sim/settings.hpp"
@@ -114,8 +115,10 @@ expected<void> apply(const std::string& name, const std::string& value, options&
     return read_sizes(value).map([&](auto sizes) { to.sizes = std::move(sizes); });
   if (name == "--minutes")
     return read(name, value, 0.01, minutes_max, to.minutes);
-  if (name == "--loss")
+  if (name == "--loss") {
+    to.is_loss_given = true;
     return read(name, value, 0.0, 0.99, to.loss);
+  }
   if (name == "--zones")
     return read(name, value, 2U, 64U, to.zones);
   if (name == "--types")
@@ -160,6 +163,17 @@ bool takes_value(const std::string& name) {
     if (name == known)
       return true;
   return false;
+}
+
+bool honors_setting(const options& chosen, std::string_view name) {
+  const auto& honors = find_scenario(chosen.scenario)->honors;
+  if (name == "zone")
+    return honors.zone && chosen.zones == 0;
+  if (name == "in-partition")
+    return honors.partition_settings;
+  if (name == "host-weight" || name == "host-share-capped")
+    return honors.host_settings;
+  return is_simulated(name);
 }
 
 expected<options> complete(options what) {
@@ -214,7 +228,7 @@ std::vector<std::string> ignored_options(const options& chosen) {
   const auto& selected = *find_scenario(chosen.scenario);
   const auto subject = "the scenario '" + chosen.scenario + "' ";
   std::vector<std::string> warnings;
-  const auto check = [&](const char* name, bool is_given, bool is_honored) {
+  const auto check = [&](const std::string& name, bool is_given, bool is_honored) {
     if (is_given && !is_honored)
       warnings.push_back(subject + "ignores " + name);
   };
@@ -223,13 +237,14 @@ std::vector<std::string> ignored_options(const options& chosen) {
   check("--types", chosen.types > 0, selected.honors.entity_scale);
   check("--shards", chosen.shards > 0, selected.honors.entity_scale);
   check("--write-through", chosen.write_through, selected.honors.write_through);
-  const auto sets = [&](const char* prefix) {
-    return std::ranges::any_of(
-        chosen.said, [&](const auto& option) { return option.second.starts_with(prefix); });
-  };
-  check("--set in-partition", sets("in-partition="), selected.honors.partition_settings);
-  if (sets("bootstrap-expect=") && !selected.honors.partition_settings)
-    warnings.push_back(subject + "may override --set bootstrap-expect");
+  for (const auto& [option, value] : chosen.said) {
+    if (option != "--set")
+      continue;
+    const auto name = find_setting(value.substr(0, value.find('=')))->name;
+    if (name == "bootstrap-expect" && !selected.honors.partition_settings)
+      warnings.push_back(subject + "may override --set bootstrap-expect");
+    check("--set " + std::string{name}, true, honors_setting(chosen, name));
+  }
   if (chosen.sizes.front() < selected.honors.nodes_min)
     warnings.push_back(subject + "raises --nodes to " + std::to_string(selected.honors.nodes_min));
   return warnings;
@@ -240,7 +255,9 @@ std::string command_line(const options& what, std::uint64_t seed) {
   out << shell_word(what.program) << " --scenario " << what.scenario << " --nodes " << what.nodes;
   if (what.minutes > 0) // else the scenario has an end of its own
     out << " --minutes " << exact_text(what.minutes);
-  out << " --loss " << exact_text(what.loss) << " --seed " << seed;
+  if (what.is_loss_given)
+    out << " --loss " << exact_text(what.loss);
+  out << " --seed " << seed;
   if (what.zones > 0)
     out << " --zones " << what.zones;
   if (what.types > 0)

@@ -23,6 +23,7 @@ struct options {
   std::uint32_t nodes = 0;
   double minutes = 0;
   double loss = 0;
+  bool is_loss_given = false;
   /// 0 = the nodes have no zones, unless the scenario gives them some.
   std::uint32_t zones = 0;
   /// Entity types, and the shards of each; 0 = the scenario chooses.

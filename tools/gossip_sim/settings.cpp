@@ -44,11 +44,35 @@ expected<void> apply_setting(std::string_view text, config& to) {
   });
 }
 
+bool is_simulated(std::string_view name) {
+  // The simulator assigns ids and addresses, and has no sockets, files or actor system.
+  constexpr std::string_view unused[] = {"node-id",
+                                         "bind-address",
+                                         "port",
+                                         "advertise",
+                                         "state-dir",
+                                         "log-file",
+                                         "log-format",
+                                         "autostart",
+                                         "clients-max",
+                                         "network-bytes-max",
+                                         "wakeups-paused",
+                                         "actor-name",
+                                         "security-insecure",
+                                         "security-keyring-file",
+                                         "security-certificate-key-file",
+                                         "security-authorities-file",
+                                         "security-nodes-file"};
+  return std::ranges::count(unused, name) == 0 && !name.starts_with("admin-")
+         && !name.starts_with("actors-");
+}
+
 std::string list_of_settings() {
   const config defaults;
   std::string result;
   for_each_setting(defaults, [&](const setting& what, const auto& field) {
-    result.append("  ").append(what.name).append("=").append(show(field)).append("\n");
+    if (is_simulated(what.name))
+      result.append("  ").append(what.name).append("=").append(show(field)).append("\n");
   });
   return result;
 }

@@ -14,7 +14,10 @@ namespace caf_gossip::tools {
 /// setting, the value and what is allowed.
 expected<void> apply_setting(std::string_view text, config& to);
 
-/// Returns the names of all settings with their defaults, one per line.
+/// Does a simulated node read the setting with this name?
+[[nodiscard]] bool is_simulated(std::string_view name);
+
+/// Returns the names of the simulated settings with their defaults, one per line.
 std::string list_of_settings();
 
 /// Returns the settings of a profile as texts for `apply_setting`, for a cluster of so many nodes.

@@ -21,14 +21,21 @@ namespace caf_gossip::tools {
 namespace {
 
 constexpr honored_options without_loss{.loss = false};
+constexpr honored_options of_zones{.host_settings = true, .zone = false};
 constexpr honored_options of_entities{.loss = false,
                                       .entity_scale = true,
                                       .nodes_min = test::schedule_hosts_min,
-                                      .partition_settings = false};
-constexpr honored_options of_effects{
-    .loss = false, .nodes_min = test::schedule_hosts_min, .partition_settings = false};
-constexpr honored_options of_placement{
-    .loss = false, .entity_scale = true, .write_through = true, .partition_settings = false};
+                                      .partition_settings = false,
+                                      .host_settings = true};
+constexpr honored_options of_effects{.loss = false,
+                                     .nodes_min = test::schedule_hosts_min,
+                                     .partition_settings = false,
+                                     .host_settings = true};
+constexpr honored_options of_placement{.loss = false,
+                                       .entity_scale = true,
+                                       .write_through = true,
+                                       .partition_settings = false,
+                                       .host_settings = true};
 
 constexpr std::array<scenario, 23> scenarios{{
     {"update", "one node sets a key ten times: dissemination latency", 100, 0, true, run_update},
@@ -66,8 +73,8 @@ constexpr std::array<scenario, 23> scenarios{{
     {"placement", "entity hosts start, join, crash and leave: messages and bytes", 10, 0, true,
      run_placement, of_placement},
     {"zones", "three zones, 2 ms apart: cross-zone traffic, suspicions, loss of a zone", 9, 10,
-     true, run_zones},
-    {"regions", "the same with two zones, 150 ms apart", 6, 10, true, run_regions},
+     true, run_zones, of_zones},
+    {"regions", "the same with two zones, 150 ms apart", 6, 10, true, run_regions, of_zones},
     {"chaos", "mixed faults, then none: convergence and invariants", 20, 1, false, run_chaos},
 }};
 

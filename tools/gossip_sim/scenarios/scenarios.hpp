@@ -24,6 +24,10 @@ struct honored_options {
   std::uint32_t nodes_min = 0;
   /// The settings `in-partition` and `bootstrap-expect`.
   bool partition_settings = true;
+  /// The settings `host-weight` and `host-share-capped`.
+  bool host_settings = false;
+  /// The setting `zone`.
+  bool zone = true;
 };
 
 struct scenario {

@@ -143,7 +143,7 @@ void run_layout(test::simulator& world, const options& how, std::uint32_t zones,
   if (!costs || !control_costs)
     return;
   compare_costs(*costs, *control_costs, result);
-  world.network.loss = how.loss > 0 ? how.loss : default_loss;
+  world.network.loss = how.is_loss_given ? how.loss : default_loss;
   world.run_for(minutes_of(how.minutes));
   add_deaths(world, result);
   if (!world.counted().suspected.empty())
