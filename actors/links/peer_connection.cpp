@@ -276,7 +276,10 @@ void peer_connection::write(wire::letter signal, std::vector<char> content) {
   if (signal.kind == wire::letter_kind::ended) {
     send_link_updates(*stream);
     const std::lock_guard guard{mutex_};
-    if (defer([stream, signal, content] { send_signal(*stream, signal, content); }))
+    if (defer([this, signal, content] {
+          if (const auto current = first_stream()) // An idle close may have replaced `stream`.
+            send_signal(*current, signal, content);
+        }))
       return;
   }
   send_signal(*stream, signal, std::move(content));
@@ -456,13 +459,20 @@ void peer_connection::on_connected(const std::shared_ptr<net::letter_stream>& st
   const auto role = lifecycle_.on_connected();
   if (role != connection_role::refused)
     streams_.push_back(stream);
+  if (streams_.size() > 1)
+    usage_.on_additional_stream();
+  if (usage_.current_stage() == idle_stage::close_requested)
+    late_streams_.insert(stream.get());
   if (is_direct(*stream))
     on_bytes_received();
   guard.unlock();
   if (role == connection_role::refused)
     stream->close("the member is gone");
-  if (role != connection_role::first)
-    return;
+  if (role == connection_role::first)
+    start_sending(stream);
+}
+
+void peer_connection::start_sending(const std::shared_ptr<net::letter_stream>& stream) {
   ++wire_->counters().opened;
   flush_buffer(stream);
   wire_->changed();
@@ -479,6 +489,8 @@ void peer_connection::on_connection_lost(const net::letter_stream* broken) {
         return broken == nullptr || stream.get() == broken;
       }))
     return;
+  if (broken == nullptr || late_streams_.contains(broken))
+    late_streams_.clear();
   if (usage_.current_stage() == idle_stage::close_accepted)
     return close_idle(guard);
   usage_ = {};

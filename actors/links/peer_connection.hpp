@@ -11,6 +11,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -169,7 +170,7 @@ public:
   [[nodiscard]] bool is_stalled() const { return silent_ticks_ > 0 && in_flight_ > 0; }
   /// Sends a heartbeat or a ping on each stream that needs one.
   void send_heartbeats();
-  /// Handles a frame without a circuit.
+  /// Handles a frame without a circuit. `from` is a direct or a relayed stream.
   void on_connection_frame(const relay_frame& frame, net::letter_stream& from);
   [[nodiscard]] unsigned silent_ticks() const { return silent_ticks_; }
 
@@ -197,6 +198,8 @@ private:
   /// Returns the id that the message travels with.
   expected<caf::message_id> track_request(std::uint64_t target,
                                           const caf::mailbox_element& message);
+  /// `stream` has become the first one. Sends the buffer, and renews monitors and links.
+  void start_sending(const std::shared_ptr<net::letter_stream>& stream);
   void flush_buffer(const std::shared_ptr<net::letter_stream>& stream);
   /// Returns whether `action` waits for a flush. The caller holds the lock.
   bool defer(std::function<void()> action);
@@ -243,6 +246,8 @@ private:
   bool has_sent_ = false;
   caf::error block_reason_;
   std::vector<std::shared_ptr<net::letter_stream>> streams_;
+  /// Opened during the current close handshake. They stay open, because the peer may use them.
+  std::set<const net::letter_stream*> late_streams_;
   std::optional<member_ref> relay_identity_;
   /// Both nodes may leave at once.
   std::vector<std::shared_ptr<void>> drain_tokens_;

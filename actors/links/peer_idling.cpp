@@ -11,6 +11,14 @@
 
 namespace caf_gossip {
 
+namespace {
+
+bool is_relayed(const std::shared_ptr<net::letter_stream>& stream) {
+  return dynamic_cast<const relayed_stream*>(stream.get()) != nullptr;
+}
+
+} // namespace
+
 detail::connection_usage& peer_connection::usage() {
   if (is_used_.exchange(false, std::memory_order_relaxed) || in_flight_ > 0)
     usage_.on_use();
@@ -18,13 +26,12 @@ detail::connection_usage& peer_connection::usage() {
 }
 
 bool peer_connection::pause_if_unused() {
-  const auto is_relayed = [](const auto& stream) {
-    return dynamic_cast<const relayed_stream*>(stream.get()) != nullptr;
-  };
+  const bool is_handing_over =
+      std::ranges::any_of(streams_, is_relayed) && !std::ranges::all_of(streams_, is_relayed);
+  late_streams_.clear();
   // A transmission registers its request before it ends.
   return transmissions_ended_ == transmissions_begun_ && in_flight_ == 0
-         && proxies_ < unconnected_proxies_max && std::ranges::none_of(streams_, is_relayed)
-         && lifecycle_.pause();
+         && proxies_ < unconnected_proxies_max && !is_handing_over && lifecycle_.pause();
 }
 
 void peer_connection::tick(bool is_host) {
@@ -58,11 +65,15 @@ void peer_connection::send_heartbeats() {
     frame = {relay_frame_type::heartbeat};
   else if (usage().awaits_peer())
     frame = {relay_frame_type::ping, 0, usage_.next_ping()};
+  const auto streams = streams_;
+  // A pong through the relay would hide the silence of a direct connection.
+  const bool pings_through_relay = may_idle_ && std::ranges::all_of(streams, is_relayed);
   guard.unlock();
-  for (const auto& stream : streams()) {
-    if (auto* relayed = dynamic_cast<relayed_stream*>(stream.get()))
+  for (const auto& stream : streams) {
+    auto* relayed = dynamic_cast<relayed_stream*>(stream.get());
+    if (relayed != nullptr)
       relayed->send_heartbeat();
-    else if (frame)
+    if (frame && (relayed == nullptr || pings_through_relay))
       send_frame(*stream, *frame);
   }
 }
@@ -71,7 +82,9 @@ void peer_connection::on_connection_frame(const relay_frame& frame, net::letter_
   using enum relay_frame_type;
   const bool is_needed = frame.type == close_request && (is_monitored() || wire_->is_client(*this));
   std::unique_lock guard{mutex_};
-  if (std::ranges::none_of(streams_, [&](const auto& stream) { return stream.get() == &from; }))
+  const auto is_source = [&](const auto& stream) { return stream.get() == &from; };
+  // A handover can move a refusal to a stream that this node is about to attach.
+  if (streams_.empty() || (frame.type != close_refuse && std::ranges::none_of(streams_, is_source)))
     return;
   const auto first = streams_.front();
   if (frame.type == ping) {
@@ -93,12 +106,22 @@ void peer_connection::on_connection_frame(const relay_frame& frame, net::letter_
 
 void peer_connection::close_idle(std::unique_lock<std::mutex>& guard) {
   assert(guard.owns_lock() && lifecycle_.is_flushing());
-  const auto streams = std::exchange(streams_, {});
+  std::vector<std::shared_ptr<net::letter_stream>> idle_streams;
+  for (auto& stream : std::exchange(streams_, {}))
+    (late_streams_.contains(stream.get()) ? streams_ : idle_streams).push_back(std::move(stream));
+  const bool has_accepted = usage_.current_stage() == idle_stage::close_accepted;
   const bool must_reopen = std::exchange(usage(), {}).must_reopen();
-  auto closed = lifecycle_.on_connection_lost();
+  const auto successor = streams_.empty() ? nullptr : streams_.front();
+  auto closed = successor ? lifecycle::connection_loss{} : lifecycle_.on_connection_lost();
   guard.unlock();
-  for (const auto& stream : streams)
+  for (const auto& stream : idle_streams) {
+    // The thread that has accepted may not have sent its frame yet.
+    if (has_accepted && is_relayed(stream))
+      send_frame(*stream, {relay_frame_type::close_accept});
     stream->close("the connection is idle");
+  }
+  if (successor)
+    return start_sending(successor);
   requeue(std::move(closed.to_requeue));
   wire_->changed();
   // Unused proxies stay: erasing one terminates it, and another thread may just have found it.

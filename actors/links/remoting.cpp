@@ -33,7 +33,7 @@ public:
       : wire_(std::move(wire)), link_(std::move(link)), unit_(&wire_->system()) {}
 
   void on_letter(const wire::letter& what) override {
-    const bool is_frame = what.target == relay_target && what.kind == wire::letter_kind::message;
+    const bool is_frame = is_relay_frame(what);
     (is_frame && relay_frame_of(what).circuit == 0 ? has_heartbeat_ : has_traffic_) = true;
     if (is_frame) {
       on_relay_frame(what);
@@ -62,7 +62,7 @@ public:
   void reads(const net::letter_stream* stream) { stream_ = stream; }
 
 private:
-  /// Relayed messages bypass `on_letter`, so a frame inside a frame finds no target.
+  /// Relayed messages bypass `on_letter`, so a circuit inside a circuit finds no target.
   void on_relay_frame(const wire::letter& frame) {
     std::shared_ptr<peer_connection> sender;
     std::uint64_t lost = 0;

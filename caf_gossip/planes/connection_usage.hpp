@@ -1,5 +1,5 @@
-/// Decides when the direct connection to a member needs heartbeats, and when it closes for being
-/// idle. Docs: wire-format.md.
+/// Decides when the connection to a member needs pings, and when it closes for being idle.
+/// Docs: wire-format.md.
 ///
 /// After each use, a node sends numbered pings until the peer has acknowledged one. So a broken
 /// connection is noticed by the node that has written to it, and an unused one carries nothing.
@@ -20,6 +20,11 @@ public:
   static constexpr unsigned short_idle_ticks = 40;
   static constexpr unsigned long_idle_ticks = 1200;
 
+  /// A close covers the streams that a node had before the handshake. So that both nodes mean the
+  /// same streams, none may be younger than 10 s. A handshake that is delayed for so long fails
+  /// over.
+  static constexpr unsigned stream_age_ticks_min = 20;
+
   enum class stage : std::uint8_t { open, close_requested, close_accepted };
 
   [[nodiscard]] stage current_stage() const { return stage_; }
@@ -39,6 +44,8 @@ public:
     was_refused_ = false;
   }
 
+  void on_additional_stream() { ticks_until_closable_ = stream_age_ticks_min; }
+
   [[nodiscard]] std::uint64_t next_ping() { return ++last_ping_; }
 
   void on_pong(std::uint64_t number) {
@@ -48,6 +55,7 @@ public:
 
   /// Returns whether to try closing now.
   [[nodiscard]] bool tick(bool is_host) {
+    ticks_until_closable_ -= ticks_until_closable_ > 0 ? 1 : 0;
     if (awaits_peer()
         || ++idle_ticks_ < (is_host || was_refused_ ? long_idle_ticks : short_idle_ticks))
       return false;
@@ -59,7 +67,7 @@ public:
   /// Returns whether to send `close_request`.
   template <class Pause>
   [[nodiscard]] bool request_close(const Pause& pause) {
-    if (awaits_peer() || !pause())
+    if (awaits_peer() || ticks_until_closable_ > 0 || !pause())
       return false;
     stage_ = stage::close_requested;
     was_used_ = false;
@@ -93,6 +101,7 @@ private:
   /// The first ping after the last use.
   std::uint64_t confirming_ping_ = 0;
   unsigned idle_ticks_ = 0;
+  unsigned ticks_until_closable_ = 0;
   bool was_used_ = false;
   bool was_refused_ = false;
 };

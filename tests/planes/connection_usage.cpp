@@ -55,6 +55,15 @@ BOOST_AUTO_TEST_CASE(accepts_a_request_that_has_crossed_its_own) {
   BOOST_TEST(sut.must_reopen());
 }
 
+BOOST_AUTO_TEST_CASE(refuses_to_close_while_the_peer_may_not_know_all_streams) {
+  sut.on_additional_stream();
+  for (int tick = 0; tick < 20; ++tick) {
+    BOOST_TEST(!sut.on_close_request(can_pause));
+    BOOST_TEST(!sut.tick(false));
+  }
+  BOOST_TEST(sut.on_close_request(can_pause));
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test

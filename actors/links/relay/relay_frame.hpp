@@ -46,8 +46,9 @@ enum class relay_frame_type : std::uint8_t {
   close = 10,
   /// The next bytes of the end-to-end handshake, at most `relay_payload_bytes_min`.
   handshake = 11,
-  /// These belong to a direct connection between nodes of `compact_revision`, and have circuit 0
-  /// (`connection_usage`). Value of the first two: the number of the ping.
+  /// These belong to a connection between nodes of `compact_revision`, and have circuit 0
+  /// (`connection_usage`). A relayed connection carries them as messages in its data. Value of the
+  /// first two: the number of the ping.
   ping = 12,
   pong = 13,
   close_request = 14,
@@ -63,11 +64,15 @@ struct relay_frame {
   std::uint64_t value = 0;
 };
 
+[[nodiscard]] inline bool is_relay_frame(const wire::letter& msg) {
+  return msg.target == relay_target && msg.kind == wire::letter_kind::message;
+}
+
 [[nodiscard]] inline relay_frame relay_frame_of(const wire::letter& msg) {
   return {static_cast<relay_frame_type>(msg.reason), msg.message_id, msg.category};
 }
 
-/// Queues a frame on a direct connection, with the result of `letter_stream::send`. A full
+/// Queues a frame on a connection, with the result of `letter_stream::send`. A full
 /// connection refuses its own heartbeats, requests for a circuit, and data unless `is_urgent`.
 /// Every other frame arrives, or the connection closes.
 inline expected<bool> queue_frame(net::letter_stream& hop, const relay_frame& frame,

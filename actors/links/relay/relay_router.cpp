@@ -218,9 +218,22 @@ void relay_router::receive_at_end(const wire::letter& msg, const stream_ptr& str
   const auto peer = stream->cfg().peer.lock();
   if (!peer)
     return stream->close("the member is gone");
-  switch (stream->receive(frame, msg.content,
-                          [&](const wire::letter& inner) { deliver(inner, peer); })) {
+  bool has_message = false;
+  bool has_connection_frame = false;
+  const auto dispatch = [&](const wire::letter& inner) {
+    if (is_relay_frame(inner) && relay_frame_of(inner).circuit == 0) {
+      has_connection_frame = true;
+      peer->on_connection_frame(relay_frame_of(inner), *stream);
+    } else {
+      has_message = true;
+      deliver(inner, peer);
+    }
+  };
+  switch (stream->receive(frame, msg.content, dispatch)) {
     case relayed_stream::outcome::handled:
+      // A piece of a long message is neither.
+      if (has_message || (frame.type == relay_frame_type::data && !has_connection_frame))
+        peer->on_use();
       break;
     case relayed_stream::outcome::needs_admission:
       admit(*stream, *peer);

@@ -95,7 +95,8 @@ expected<bool> relayed_stream::send(wire::letter envelope, std::vector<char>& co
                                          + std::to_string(queued) + " bytes");
   }
   queue_.push_back({relay_message{envelope, content}, counted_bytes{queued_bytes_, size}});
-  return pump();
+  // The stream may close right after a frame of the close handshake.
+  return pump(is_relay_frame(envelope) && envelope.is_notice);
 }
 
 void relayed_stream::flush() {
@@ -104,14 +105,14 @@ void relayed_stream::flush() {
     next->flush();
 }
 
-bool relayed_stream::pump() {
+bool relayed_stream::pump(bool is_urgent) {
   bool needs_flush = false;
   while (state_ == state::active) {
     if (payload_.empty())
       fill_payload();
     if (payload_.empty())
       break;
-    const auto sent = send_payload(false);
+    const auto sent = send_payload(is_urgent);
     if (!sent && sent.error().code != errc::limit_reached)
       finish(state::closed);
     if (!sent)

@@ -121,8 +121,9 @@ private:
   outcome continue_handshake(std::span<const std::uint8_t> received);
   /// Returns false if the frame violates the protocol.
   [[nodiscard]] bool apply(const relay_frame& frame);
-  /// Sends as much as the window allows. Returns whether the hop needs a flush.
-  bool pump();
+  /// Sends as much as the window allows. A full hop takes only urgent data. Returns whether the hop
+  /// needs a flush.
+  bool pump(bool is_urgent = false);
   void fill_payload();
   /// Queues `payload_`, with the result of `queue_frame`.
   expected<bool> send_payload(bool is_urgent);

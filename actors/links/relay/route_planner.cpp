@@ -37,6 +37,8 @@ route_planner::round route_planner::next_round(std::size_t connected, std::size_
   // Each candidate is asked twice: the first request makes it connect to the target.
   if (++rounds_ % 2 == 0)
     ask_cursor_ += asked_per_round;
+  if (rounds_ % rounds_per_search == 0)
+    dialed_ = 0;
   // Existing connections get the first round, so that most searches open no new ones.
   if (connected == 0 || rounds_ > 1)
     for (; result.dial.size() < std::min(unconnected, dialed_per_round)

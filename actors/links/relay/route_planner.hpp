@@ -38,6 +38,8 @@ public:
   static constexpr std::size_t asked_per_round = 8;
   static constexpr std::size_t dialed_per_round = 2;
   static constexpr std::size_t dialed_per_search = 8;
+  /// A search that has lasted for so many rounds, about 12 s, dials further members.
+  static constexpr unsigned rounds_per_search = 24;
 
   /// The connections to the member.
   struct status {

@@ -102,6 +102,7 @@ void route_supervisor::advance(const link_ptr& link, const stream_list& streams)
   const auto current = routes_of(*link, streams);
   for (const auto& stream : current.active) {
     peer_of(link).last_circuit = stream->cfg().circuit;
+    peer_of(link).last_relay = stream->cfg().relay;
     if (current.status.has_direct || (current.preferred && is_relay_leaving(*stream)))
       stream->hand_over(current.preferred);
     else if (link->is_draining()) // One of the two ends leaves, so no other relay is sought.
@@ -132,15 +133,18 @@ void route_supervisor::tick_all(const std::vector<link_ptr>& links,
     return peer_of(link).deferred_searches;
   });
   auto budget = search_budget_.tick(links.size(), lateness);
-  for (const auto& link : searching)
+  for (const auto& link : searching) {
+    const auto current = routes_of(*link, streams[link]);
+    const auto last_relay = link->is_connecting() ? ask_last_relay(link, current) : nullptr;
     if (budget > 0) {
       --budget;
       peer_of(link).deferred_searches = 0;
-      search(link, routes_of(*link, streams[link]));
+      search(link, current, last_relay);
     } else {
       ++peer_of(link).deferred_searches;
       ++wire_->counters().relay_searches_deferred;
     }
+  }
 }
 
 bool route_supervisor::tick(const link_ptr& link, const stream_list& streams, bool is_host) {
@@ -174,7 +178,26 @@ bool route_supervisor::tick(const link_ptr& link, const stream_list& streams, bo
   return false;
 }
 
-void route_supervisor::search(const link_ptr& link, const routes& current) {
+route_supervisor::link_ptr route_supervisor::ask_last_relay(const link_ptr& link,
+                                                            const routes& current) {
+  auto relay = peer_of(link).last_relay.lock();
+  if (!relay || relay->is_draining() || wire_->find_peer(relay->node()) != relay)
+    return nullptr;
+  if (relay->direct_stream())
+    ask(relay, link, current);
+  else
+    dial(relay);
+  return relay;
+}
+
+void route_supervisor::ask(const link_ptr& relay, const link_ptr& link, const routes& current) {
+  const auto is_pending = [&](const auto& attempt) { return attempt->cfg().relay.lock() == relay; };
+  if (std::ranges::none_of(current.attempts, is_pending))
+    wire_->relays().open(relay, link);
+}
+
+void route_supervisor::search(const link_ptr& link, const routes& current,
+                              const link_ptr& already_asked) {
   std::vector<link_ptr> connected;
   std::vector<link_ptr> unconnected;
   for (const auto& candidate : wire_->peers()) {
@@ -186,13 +209,9 @@ void route_supervisor::search(const link_ptr& link, const routes& current) {
       connected.push_back(candidate);
   }
   const auto round = peer_of(link).planner.next_round(connected.size(), unconnected.size());
-  for (const auto index : round.ask) {
-    const auto is_pending = [&](const auto& attempt) {
-      return attempt->cfg().relay.lock() == connected[index];
-    };
-    if (std::ranges::none_of(current.attempts, is_pending))
-      wire_->relays().open(connected[index], link);
-  }
+  for (const auto index : round.ask)
+    if (connected[index] != already_asked)
+      ask(connected[index], link, current);
   for (const auto index : round.dial)
     dial(unconnected[index]);
   if (round.is_exhausted)

@@ -48,8 +48,9 @@ private:
     route_planner planner;
     /// The ticks until `dial` may try again.
     unsigned dial_pause = 0;
-    /// The last relayed connection that was active.
+    /// The last relayed connection that was active, and its relay.
     std::uint64_t last_circuit = 0;
+    std::weak_ptr<peer_connection> last_relay{};
     /// The ticks that its ping has waited for the budget.
     unsigned deferred_ticks = 0;
     /// The same for its search for a relay.
@@ -76,7 +77,11 @@ private:
                 duration lateness);
   /// Returns whether the member needs a round of the search for a relay.
   bool tick(const link_ptr& link, const stream_list& streams, bool is_host);
-  void search(const link_ptr& link, const routes& current);
+  /// Reopens a relayed connection that has closed for being idle. Messages wait for that, so it
+  /// needs no budget. Returns the relay, or nothing if the member has had none or it leaves.
+  link_ptr ask_last_relay(const link_ptr& link, const routes& current);
+  void ask(const link_ptr& relay, const link_ptr& link, const routes& current);
+  void search(const link_ptr& link, const routes& current, const link_ptr& already_asked);
   void commit(const link_ptr& link, const routes& current, relay_frame_type type);
   peer& peer_of(const link_ptr& link);
 

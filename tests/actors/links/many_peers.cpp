@@ -134,6 +134,20 @@ BOOST_FIXTURE_TEST_CASE(searches_take_turns_and_still_find_the_relay, twelve_ser
   BOOST_TEST(facade(0).actor_metrics().relayed_connections == 11U);
 }
 
+BOOST_FIXTURE_TEST_CASE(idle_relayed_connections_reopen_without_taking_turns, twelve_servers) {
+  world.wires->allows_relaying = true;
+  for (std::size_t node = 2; node <= 12; ++node)
+    break_link_to(node);
+  for (int round = 0; round < 20; ++round, world.advance(500ms))
+    send_to_all();
+  world.advance(60s);
+  BOOST_REQUIRE(facade(0).actor_metrics().relayed_connections == 0U);
+  received.numbers.clear();
+  send_to_all();
+  world.advance(2s);
+  BOOST_TEST(received.numbers.size() == 12U);
+}
+
 BOOST_AUTO_TEST_CASE(a_starved_node_with_many_peers_seldom_searches) {
   detail::search_budget budget;
   BOOST_TEST(budget.tick(16, 1s) == 8U);

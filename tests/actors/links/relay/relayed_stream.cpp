@@ -101,6 +101,16 @@ BOOST_AUTO_TEST_CASE(keeps_its_sequence_when_a_heartbeat_follows_refused_data) {
   BOOST_TEST((target.received == std::vector<std::string>{"first", "second", "third"}));
 }
 
+BOOST_AUTO_TEST_CASE(passes_the_close_handshake_to_a_full_hop) {
+  activate();
+  origin.hop->is_full = true;
+  origin.send("refused");
+  BOOST_TEST(send_frame(origin.stream, {relay_frame_type::close_accept}));
+  origin.stream.close("idle");
+  target.receive_from(origin);
+  BOOST_TEST((target.received == std::vector<std::string>{"refused", ""}));
+}
+
 BOOST_AUTO_TEST_CASE(notices_dropped_data_at_the_next_heartbeat) {
   activate();
   origin.send("dropped");

@@ -121,6 +121,24 @@ struct relay_cluster : started_nodes {
     BOOST_TEST(numbers == expected);
   }
 
+  void connect_directly() {
+    world.wires->black_holes.clear();
+    nodes[0]->owner().directory()->wire()->call(member(1), link(0, 1), [](const error&) {});
+    world.settle();
+  }
+
+  bool is_connected(std::size_t from, std::size_t to) {
+    return link(from, to) && link(from, to)->is_connected();
+  }
+
+  void expect_no_loss() {
+    expect_all_numbers_in_order();
+    for (const std::size_t end : {0U, 1U}) {
+      BOOST_TEST(metrics(end).connections_lost == 0U);
+      BOOST_TEST(metrics(end).messages_failed + metrics(end).messages_refused == 0U);
+    }
+  }
+
   int complete(const answer<int>& response) {
     compat::tell(server, caf::ok_atom{});
     world.settle();
@@ -283,6 +301,94 @@ BOOST_AUTO_TEST_CASE(returns_to_the_direct_connection_without_failure_or_reorder
   BOOST_TEST(metrics(2).relay_circuits == 0U);
 }
 
+BOOST_AUTO_TEST_CASE(closes_an_unused_connection_and_then_its_hops) {
+  start_relayed();
+  world.advance(15s);
+  BOOST_TEST(metrics(2).relay_circuits == 1U);
+  world.advance(10s);
+  BOOST_TEST(metrics(2).relay_circuits == 0U);
+  BOOST_TEST(!(is_connected(0, 1) || is_connected(1, 0)));
+  world.advance(25s);
+  BOOST_TEST(!(is_connected(2, 0) || is_connected(2, 1)));
+  send_numbers(4s);
+  expect_no_loss();
+}
+
+BOOST_AUTO_TEST_CASE(keeps_a_connection_for_messages_requests_monitors_and_older_nodes) {
+  start_relayed();
+  for (int round = 0; round < 4; ++round, world.advance(15s))
+    compat::tell(proxy, next_number++);
+  const auto in_flight = nodes[0]->ask<int>(proxy, caf::get_atom{});
+  world.advance(30s);
+  BOOST_TEST(complete(in_flight) == 42);
+  const auto set_may_idle = [this](bool may_idle) {
+    link(0, 1)->enable_relaying(member(1), may_idle);
+    link(1, 0)->enable_relaying(member(0), may_idle);
+  };
+  set_may_idle(false);
+  world.advance(30s);
+  set_may_idle(true);
+  proxy->attach_functor([](const caf::error&) {});
+  world.advance(30s);
+  BOOST_TEST(metrics(0).relayed_connections == 1U);
+  BOOST_TEST(metrics(0).relayed_connections_opened == 1U);
+  expect_no_loss();
+}
+
+/// The variants stop the close handshake at each end, before, during and after it.
+BOOST_AUTO_TEST_CASE(loses_nothing_if_messages_or_a_direct_connection_come_while_it_closes) {
+  for (unsigned variant = 0; variant < 16; ++variant) {
+    BOOST_TEST_CONTEXT("variant " << variant) {
+      relay_cluster closing;
+      closing.start_relayed();
+      closing.world.advance(18s + 1s * static_cast<int>(variant / 4));
+      closing.world.wires->stalled = {closing.id(variant & 1U)};
+      closing.world.advance(1500ms);
+      if ((variant & 2U) != 0)
+        closing.connect_directly();
+      closing.send_numbers(100ms);
+      closing.world.wires->go_on();
+      closing.send_numbers(3s);
+      closing.expect_no_loss();
+    }
+  }
+}
+
+BOOST_AUTO_TEST_CASE(reports_an_exit_if_a_direct_connection_overtakes_the_close_handshake) {
+  for (const auto unused_for : {18s, 19s, 20s, 21s}) {
+    relay_cluster closing;
+    auto& wires = *closing.world.wires;
+    closing.start_relayed();
+    closing.world.advance(unused_for);
+    wires.stalled = {closing.id(1)};
+    closing.world.advance(1500ms);
+    const auto reason = std::make_shared<caf::error>();
+    closing.proxy->attach_functor([reason](const caf::error& exit) { *reason = exit; });
+    compat::send_exit(closing.server, caf::exit_reason::user_shutdown);
+    wires.stalled.insert(closing.id(2));
+    auto from_relay = std::exchange(wires.held, {});
+    closing.connect_directly();
+    for (const auto& deliver : std::exchange(wires.held, std::move(from_relay)))
+      deliver();
+    closing.world.settle();
+    wires.go_on();
+    closing.world.advance(3s);
+    BOOST_TEST((*reason == caf::exit_reason::user_shutdown), unused_for.count());
+  }
+}
+
+BOOST_AUTO_TEST_CASE(finds_the_only_bridge_under_load_and_again_after_closing) {
+  relay_cluster bridged{14};
+  for (std::size_t other = 1; other < 13; ++other)
+    bridged.break_link(0, other);
+  BOOST_REQUIRE(bridged.time_to_success() < 30s);
+  bridged.world.advance(60s);
+  BOOST_REQUIRE(!bridged.is_connected(0, 13));
+  const auto response = bridged[0].ask<int>(bridged.proxy, 1);
+  bridged.world.advance(3s);
+  BOOST_TEST(response.value() == 2);
+}
+
 BOOST_AUTO_TEST_CASE(fails_in_flight_requests_on_both_ends_when_a_hop_closes) {
   start_relayed();
   for (const std::size_t end : {0U, 1U}) {
@@ -365,6 +471,7 @@ BOOST_AUTO_TEST_CASE(carries_messages_up_to_the_configured_size) {
 BOOST_AUTO_TEST_CASE(limits_what_the_sender_and_the_relay_buffer) {
   relay_cluster small{3, {{"network-bytes-max", caf::config_value{std::int64_t{1} << 20}}}};
   small.start_relayed();
+  small.world.advance(3s); // The pings of the ends are acknowledged.
   small.world.wires->stalled = {small.id(1)};
   const auto text = patterned_text(50'000);
   std::size_t refused = 0;

@@ -101,6 +101,15 @@ BOOST_AUTO_TEST_CASE(opens_few_connections_and_other_ones_in_the_next_search) {
   }
 }
 
+BOOST_AUTO_TEST_CASE(dials_further_members_if_a_search_never_ends) {
+  planner sut{0};
+  std::set<std::size_t> dialed;
+  for (unsigned round = 1; round < 3 * planner::rounds_per_search; ++round)
+    for (const auto index : sut.next_round(1, 100).dial)
+      dialed.insert(index);
+  BOOST_TEST(dialed.size() == 3 * planner::dialed_per_search);
+}
+
 BOOST_AUTO_TEST_CASE(allows_relaying_only_among_members) {
   BOOST_TEST(allows_relaying(config{}));
   config client;
