@@ -41,12 +41,14 @@ def first_requests(testbed: Testbed) -> Rows:
 
 
 def starts(program: pathlib.Path, hosts: int) -> Rows:
-    costs = {}
+    costs, memory = {}, {}
     for types, label in (0, "no entity type"), (1, "one type"), (10, "ten types"):
         with Testbed(program, types) as testbed:
             costs[types] = cold_start(testbed, hosts)
+            memory[types] = testbed.megabytes_per_host()
         yield f"cold start of {hosts} hosts, {label}", start_text(costs[types])
     yield "ten types, beside one type", f"{costs[10].bytes / costs[1].bytes:.1f} × the bytes"
+    yield "memory of a host for each further type", f"{(memory[10] - memory[1]) / 9:.1f} MB"
 
 
 def double(program: pathlib.Path, hosts: int) -> Rows:
@@ -74,7 +76,9 @@ def running(program: pathlib.Path, hosts: int) -> Rows:
         time.sleep(REST)
         with testbed.measure() as cost:
             time.sleep(STEADY)
-        yield f"an idle member among {hosts} hosts", f"{cost.bytes / cost.seconds / (hosts + 1):.0f} bytes/s"
+        member_seconds = cost.seconds * (hosts + 1)
+        yield (f"an idle member among {hosts} hosts",
+               f"{cost.bytes / member_seconds:.0f} bytes/s, {100 * cost.cpu_seconds / member_seconds:.2f} % of a core")
         with testbed.measure() as cost:
             testbed.write(range(1000, 1000 + 100 * STEADY), 100)
         yield f"gossip at 100 new ids a second, {hosts} hosts", f"{cost.gossip_bytes / cost.seconds / 1e3:.0f} kB/s"

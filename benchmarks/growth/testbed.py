@@ -21,7 +21,7 @@ sys.path += [str(ROOT / folder) for folder in ("tests/durability", "tests/suppor
 import namespace  # type: ignore[import]  # noqa: E402
 from cluster import Node  # type: ignore[import]  # noqa: E402
 from postgres_server import PostgresServer, connection_string, pgbouncer  # type: ignore[import]  # noqa: E402
-from usage import cpu_seconds, sent_on_lo  # type: ignore[import]  # noqa: E402
+from usage import cpu_seconds, megabytes, sent_on_lo  # type: ignore[import]  # noqa: E402
 
 PATIENCE = 300  # seconds; 0.4.0 needs minutes to start 30 hosts on a busy machine
 PORTS = itertools.count(10000, 2)  # the second one is for HTTP
@@ -137,6 +137,10 @@ class Testbed(contextlib.ExitStack):
 
     def reported_deaths(self) -> int:
         return self.deaths_seen_by_former_hosts + sum(member.ask("status")["deaths"] for member in self.members())
+
+    def megabytes_per_host(self) -> float:
+        resident = [megabytes(f"/proc/{host.node.process.pid}/status", "VmRSS") for host in self.hosts.values()]
+        return sum(resident) / len(resident)
 
     def write(self, ids: Iterable[int], rate: float, state_bytes: int = 0) -> None:
         """Sends `rate` requests a second, and then waits for their responses."""
