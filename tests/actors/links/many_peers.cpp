@@ -144,7 +144,8 @@ BOOST_FIXTURE_TEST_CASE(idle_relayed_connections_reopen_without_taking_turns, tw
   BOOST_REQUIRE(facade(0).actor_metrics().relayed_connections == 0U);
   received.numbers.clear();
   send_to_all();
-  world.advance(2s);
+  BOOST_REQUIRE(world.advance_until([&] { return received.numbers.size() > 1; }, 2s));
+  world.advance(100ms);
   BOOST_TEST(received.numbers.size() == 12U);
 }
 

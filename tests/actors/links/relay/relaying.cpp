@@ -364,12 +364,12 @@ BOOST_AUTO_TEST_CASE(reports_an_exit_if_a_direct_connection_overtakes_the_close_
     closing.world.advance(1500ms);
     const auto reason = std::make_shared<caf::error>();
     closing.proxy->attach_functor([reason](const caf::error& exit) { *reason = exit; });
-    compat::send_exit(closing.server, caf::exit_reason::user_shutdown);
     wires.stalled.insert(closing.id(2));
     auto from_relay = std::exchange(wires.held, {});
     closing.connect_directly();
     for (const auto& deliver : std::exchange(wires.held, std::move(from_relay)))
       deliver();
+    compat::send_exit(closing.server, caf::exit_reason::user_shutdown);
     closing.world.settle();
     wires.go_on();
     closing.world.advance(3s);
