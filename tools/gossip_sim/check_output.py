@@ -50,6 +50,8 @@ def ignored_options_get_a_warning():
         ([*SMALL, "--set", "host-weight=50"], "ignores --set host-weight"),
         ([*SMALL, "--zones", "2", "--set", "zone=east"], "ignores --set zone"),
         ([*SMALL, "--set", "admin-address=127.0.0.1:1"], "ignores --set admin-address"),
+        ([*SMALL, "--set", "seeds=127.0.0.1:1"], "ignores --set seeds"),
+        (["--scenario", "placement", "--nodes", "3", "--without-state"], "ignores --without-state"),
         (["--scenario", "form", "--loss", "0.1"], "ignores --loss"),
         (["--scenario", "entities", "--nodes", "3"], "raises --nodes to 5"),
     ]:

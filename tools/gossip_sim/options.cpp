@@ -237,6 +237,7 @@ std::vector<std::string> ignored_options(const options& chosen) {
   check("--types", chosen.types > 0, selected.honors.entity_scale);
   check("--shards", chosen.shards > 0, selected.honors.entity_scale);
   check("--write-through", chosen.write_through, selected.honors.write_through);
+  check("--without-state", chosen.without_state, selected.honors.without_state);
   for (const auto& [option, value] : chosen.said) {
     if (option != "--set")
       continue;

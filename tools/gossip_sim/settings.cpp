@@ -36,6 +36,8 @@ expected<void> apply_setting(std::string_view text, config& to) {
                 "'" + std::string{name} + "' is not a setting; --help lists the settings");
   if (what->name == "profile")
     return use_profile(to, value);
+  if (what->name == "seeds" || what->name == "roles") // These lists are not simulated.
+    return {};
   return with_field(*what, to, [&](auto& field) -> expected<void> {
     if (read(value, field) && accepts(*what, field))
       return {};
@@ -47,6 +49,8 @@ expected<void> apply_setting(std::string_view text, config& to) {
 bool is_simulated(std::string_view name) {
   // The simulator assigns ids and addresses, and has no sockets, files or actor system.
   constexpr std::string_view unused[] = {"node-id",
+                                         "seeds",
+                                         "roles",
                                          "bind-address",
                                          "port",
                                          "advertise",

@@ -26,16 +26,19 @@ constexpr honored_options of_entities{.loss = false,
                                       .entity_scale = true,
                                       .nodes_min = test::schedule_hosts_min,
                                       .partition_settings = false,
-                                      .host_settings = true};
+                                      .host_settings = true,
+                                      .without_state = false};
 constexpr honored_options of_effects{.loss = false,
                                      .nodes_min = test::schedule_hosts_min,
                                      .partition_settings = false,
-                                     .host_settings = true};
+                                     .host_settings = true,
+                                     .without_state = false};
 constexpr honored_options of_placement{.loss = false,
                                        .entity_scale = true,
                                        .write_through = true,
                                        .partition_settings = false,
-                                       .host_settings = true};
+                                       .host_settings = true,
+                                       .without_state = false};
 
 constexpr std::array<scenario, 23> scenarios{{
     {"update", "one node sets a key ten times: dissemination latency", 100, 0, true, run_update},
@@ -161,10 +164,10 @@ outcome run_scenario(const options& how, std::uint64_t seed) {
   result.seed = seed;
   test::simulator world{seed, how.cfg};
   world.sizer = exact_sizes();
-  world.with_state = !how.without_state;
   if (how.zones > 0)
     world.use_zones(how.zones);
   const auto& chosen = *find_scenario(how.scenario);
+  world.with_state = !(how.without_state && chosen.honors.without_state);
   world.promises_no_false_death = chosen.spares_the_living;
   const auto virtual_start = world.now();
   const auto start = cpu_time();

@@ -28,6 +28,7 @@ struct honored_options {
   bool host_settings = false;
   /// The setting `zone`.
   bool zone = true;
+  bool without_state = true;
 };
 
 struct scenario {
