@@ -139,7 +139,8 @@ class Testbed(contextlib.ExitStack):
         return self.deaths_seen_by_former_hosts + sum(member.ask("status")["deaths"] for member in self.members())
 
     def megabytes_per_host(self) -> float:
-        resident = [megabytes(f"/proc/{host.node.process.pid}/status", "VmRSS") for host in self.hosts.values()]
+        resident: list[float] = [megabytes(f"/proc/{host.node.process.pid}/status", "VmRSS")
+                                 for host in self.hosts.values()]
         return sum(resident) / len(resident)
 
     def write(self, ids: Iterable[int], rate: float, state_bytes: int = 0) -> None:
