@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "actors/stores/sqlite/connection.hpp"
+#include "actors/stores/sqlite/session.hpp"
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/batching_support.hpp"
 #include "caf_gossip/json_store.hpp"
@@ -160,7 +162,7 @@ private:
 test_database::test_database(std::function<std::chrono::system_clock::time_point()> time_of_day)
     : store_(
         std::static_pointer_cast<sqlite_store>(value_or_throw(sqlite_store::open(":memory:")))) {
-  store_->database_.time_of_day = std::move(time_of_day);
+  store_->session_->database().time_of_day = std::move(time_of_day);
 }
 
 std::shared_ptr<entity_store> test_database::store() const {
@@ -176,12 +178,13 @@ std::vector<std::vector<std::string>> test_database::query(const std::string& sq
   const auto select = sql.substr(0, sql.find_last_not_of("; \t\r\n") + 1);
   const auto& statement = *queries_.insert("SELECT * FROM (" + select + "\n)").first;
   std::vector<std::vector<std::string>> rows;
-  const auto scanned = store_->database_.scan(statement.c_str(), {}, [&](sqlite_impl::row&& row) {
-    auto& values = rows.emplace_back();
-    for (auto& column : row)
-      values.push_back(std::move(column.bytes));
-    return true;
-  });
+  const auto scanned =
+      store_->session_->database().scan(statement.c_str(), {}, [&](sqlite_impl::row&& row) {
+        auto& values = rows.emplace_back();
+        for (auto& column : row)
+          values.push_back(std::move(column.bytes));
+        return true;
+      });
   if (!scanned)
     throw test_failure{scanned.error().message + "; expected one valid SELECT, got: " + sql};
   return rows;

@@ -4,6 +4,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/stores/sqlite/connection.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/json_checks.hpp"

@@ -8,6 +8,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/stores/sqlite/schema.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "caf_gossip/store_conformance.hpp"

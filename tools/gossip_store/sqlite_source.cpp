@@ -9,13 +9,13 @@
 
 #include <sqlite3.h>
 
+#include "actors/stores/sqlite/effect_tables.hpp"
+#include "actors/stores/sqlite/entity_rows.hpp"
+#include "actors/stores/sqlite/path_check.hpp"
+#include "actors/stores/sqlite/schema.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entities/store_records.hpp"
-#include "caf_gossip/sqlite/effect_tables.hpp"
-#include "caf_gossip/sqlite/entity_rows.hpp"
-#include "caf_gossip/sqlite/path_check.hpp"
-#include "caf_gossip/sqlite/schema.hpp"
 
 namespace caf_gossip::tools {
 

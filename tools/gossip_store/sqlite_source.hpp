@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-#include "caf_gossip/sqlite/connection.hpp"
+#include "actors/stores/sqlite/connection.hpp"
 #include "tools/gossip_store/copied_row.hpp"
 
 namespace caf_gossip::tools {

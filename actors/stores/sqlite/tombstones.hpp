@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
+#include "actors/stores/sqlite/connection.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/group_support.hpp"
-#include "caf_gossip/sqlite/connection.hpp"
 
 namespace caf_gossip::sqlite_impl {
 

@@ -16,10 +16,10 @@
 #include <sqlite3.h>
 #include <tl/expected.hpp>
 
+#include "actors/stores/sqlite/connection.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/group_support.hpp"
-#include "caf_gossip/sqlite/connection.hpp"
 
 namespace caf_gossip::sqlite_impl {
 

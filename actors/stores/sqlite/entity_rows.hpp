@@ -12,10 +12,10 @@
 
 #include <tl/expected.hpp>
 
+#include "actors/stores/sqlite/connection.hpp"
+#include "actors/stores/sqlite/tombstones.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/store_records.hpp"
-#include "caf_gossip/sqlite/connection.hpp"
-#include "caf_gossip/sqlite/tombstones.hpp"
 
 namespace caf_gossip::sqlite_impl {
 

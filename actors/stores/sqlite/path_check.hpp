@@ -9,7 +9,7 @@
 
 #include <sqlite3.h>
 
-#include "caf_gossip/sqlite/connection.hpp"
+#include "actors/stores/sqlite/connection.hpp"
 
 namespace caf_gossip::sqlite_impl {
 

@@ -7,13 +7,13 @@
 #include <sqlite3.h>
 #include <tl/expected.hpp>
 
+#include "actors/stores/sqlite/connection.hpp"
+#include "actors/stores/sqlite/effect_tables.hpp"
+#include "actors/stores/sqlite/entity_rows.hpp"
+#include "actors/stores/sqlite/json_rows.hpp"
 #include "caf_gossip/batching_support.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/store_records.hpp"
-#include "caf_gossip/sqlite/connection.hpp"
-#include "caf_gossip/sqlite/effect_tables.hpp"
-#include "caf_gossip/sqlite/entity_rows.hpp"
-#include "caf_gossip/sqlite/json_rows.hpp"
 
 namespace caf_gossip::sqlite_impl {
 

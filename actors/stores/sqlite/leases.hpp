@@ -8,10 +8,10 @@
 #include <string>
 #include <string_view>
 
+#include "actors/stores/sqlite/connection.hpp"
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/batching_support.hpp"
 #include "caf_gossip/conditional_store.hpp"
-#include "caf_gossip/sqlite/connection.hpp"
 
 namespace caf_gossip::sqlite_impl {
 

@@ -1,0 +1,334 @@
+#include "caf_gossip/sqlite_store.hpp"
+
+#include <algorithm>
+#include <thread>
+#include <utility>
+
+#include "actors/stores/sqlite/connection.hpp"
+#include "actors/stores/sqlite/entity_rows.hpp"
+#include "actors/stores/sqlite/fenced_writer.hpp"
+#include "actors/stores/sqlite/json_rows.hpp"
+#include "actors/stores/sqlite/leases.hpp"
+#include "actors/stores/sqlite/path_check.hpp"
+#include "actors/stores/sqlite/session.hpp"
+#include "actors/stores/sqlite/tombstones.hpp"
+#include "caf_gossip/batching_support.hpp"
+#include "caf_gossip/group_support.hpp"
+
+namespace caf_gossip {
+
+namespace {
+
+using sqlite_impl::begin_read;
+using sqlite_impl::begin_write;
+
+/// Between the pages of a purge. Waiting writers poll the lock several times meanwhile.
+constexpr std::chrono::milliseconds purge_pause{2};
+
+} // namespace
+
+expected<std::shared_ptr<entity_store>> sqlite_store::open(const std::string& path) {
+  if (const auto* defect = sqlite_impl::find_path_defect(path))
+    return fail(errc::invalid_state, defect);
+  const std::shared_ptr<sqlite_store> store{new sqlite_store(path)};
+  return store->session_->connect().map([&] { return std::shared_ptr<entity_store>{store}; });
+}
+
+sqlite_store::sqlite_store(std::string path)
+    : session_(std::make_unique<sqlite_impl::session>(std::move(path))) {}
+
+sqlite_store::~sqlite_store() = default;
+
+std::string sqlite_store::identity() const {
+  return session_->identity();
+}
+
+std::string sqlite_store::description() const {
+  return session_->description();
+}
+
+expected<std::vector<stored_state>> sqlite_store::load_rows(const std::string& type,
+                                                            std::span<const std::string> keys) {
+  return detail::load_rows_of(*this, {type, keys});
+}
+
+expected<std::vector<write_tag>> sqlite_store::load_tags(const std::string& type,
+                                                         std::span<const std::string> keys) {
+  return detail::load_tags_of(*this, {type, keys});
+}
+
+std::vector<write_result> sqlite_store::write_rows(const std::string& type,
+                                                   std::span<const store_write> writes) {
+  return detail::write_rows_of(*this, {type, writes});
+}
+
+expected<std::vector<wakeup>> sqlite_store::load_wakeups(const std::string& type,
+                                                         const wakeup_query& query) {
+  return detail::load_wakeups_of(*this, {type, &query});
+}
+
+expected<std::vector<std::string>> sqlite_store::list_keys(const std::string& type,
+                                                           const std::optional<std::string>& after,
+                                                           std::size_t limit) {
+  std::vector<std::string> keys;
+  return session_
+      ->transact(begin_read, [&] { return session_->rows_of(type).read_keys(after, limit, keys); })
+      .map([&] { return std::move(keys); });
+}
+
+expected<std::optional<std::string>> sqlite_store::load_key_type(const std::string& type) {
+  return session_->query_value(begin_read,
+                               "SELECT key_type FROM caf_gossip_key_types WHERE type = ?1", {type});
+}
+
+expected<std::string> sqlite_store::record_key_type(const std::string& type,
+                                                    const std::string& key_type) {
+  return session_
+      ->query_value(begin_write,
+                    "INSERT INTO caf_gossip_key_types VALUES (?1, ?2) ON CONFLICT (type) DO "
+                    "UPDATE SET key_type = key_type RETURNING key_type",
+                    {type, key_type})
+      .map([](const std::optional<std::string>& recorded) { return recorded.value_or(""); });
+}
+
+expected<std::optional<fencing_token>> sqlite_store::acquire_lease(const std::string& name,
+                                                                   const std::string& holder,
+                                                                   std::chrono::milliseconds term) {
+  std::optional<fencing_token> token;
+  const auto acquire = [&] {
+    return sqlite_impl::leases{session_->database()}
+        .acquire(name, holder, term)
+        .map([&](const std::optional<fencing_token>& granted) { token = granted; });
+  };
+  return session_->transact(begin_write, acquire).map([&] { return token; });
+}
+
+expected<void> sqlite_store::release_lease(const std::string& name, const std::string& holder) {
+  return session_->transact(
+      begin_write, [&] { return sqlite_impl::leases{session_->database()}.release(name, holder); });
+}
+
+expected<void> sqlite_store::unfence(const std::string& type,
+                                     std::span<const std::uint16_t> shards) {
+  return session_->transact_each(begin_write, shards, [&](std::uint16_t shard) {
+    return session_->rows_of(type).unfence(shard);
+  });
+}
+
+expected<void> sqlite_store::save(const std::string& type, const std::string& key,
+                                  const std::string& state) {
+  return session_->transact(begin_write, [&] { return session_->overwrite(type, key, state); });
+}
+
+expected<void> sqlite_store::save_all(const std::string& type,
+                                      const std::map<std::string, std::string>& states) {
+  return session_->transact_each(begin_write, states, [&](const auto& entry) {
+    return session_->overwrite(type, entry.first, entry.second);
+  });
+}
+
+expected<void> sqlite_store::prepare_groups() {
+  return session_->prepare_groups();
+}
+
+std::vector<write_result> sqlite_store::commit(std::span<const commit_group> groups) {
+  return session_->write_each(groups, detail::validate_groups(groups),
+                              [&] { return session_->effects().create(); });
+}
+
+expected<std::vector<std::optional<stored_receipt>>>
+sqlite_store::load_receipts(std::span<const receipt_key> keys) {
+  return session_->read_effects<std::optional<stored_receipt>>(
+      keys, [&](const receipt_key& key, auto& receipt) {
+        return session_->effects().read_receipt(key, receipt);
+      });
+}
+
+expected<std::size_t> sqlite_store::delete_expired_receipts(std::size_t limit) {
+  if (const auto found =
+          session_->read_flag([&] { return session_->effects().has_expired_receipts(); });
+      !found.value_or(false))
+    return found.map([](bool) { return std::size_t{0}; });
+  std::size_t deleted = 0;
+  const auto expire = [&] { return session_->effects().delete_expired_receipts(limit, deleted); };
+  return session_->transact(begin_write, expire).map([&] { return deleted; });
+}
+
+expected<std::vector<std::vector<inbox_message>>>
+sqlite_store::load_inboxes(std::span<const inbox_query> queries, inbox_limits limits) {
+  const auto read = [&](const inbox_query& query, auto& inbox) {
+    return session_->effects().read_inbox(query, limits, inbox);
+  };
+  return session_->read_effects<std::vector<inbox_message>>(queries, read);
+}
+
+expected<std::vector<inbox_size>> sqlite_store::count_messages(std::span<const row_id> receivers) {
+  return session_->read_effects<inbox_size>(
+      receivers, [&](const row_id& receiver, inbox_size& size) {
+        return session_->effects().count_messages(receiver, size);
+      });
+}
+
+expected<void> sqlite_store::mark_messages(std::span<const mark_change> changes) {
+  if (changes.empty())
+    return {};
+  // A change without an id must not select a message that this call parks.
+  std::vector<mark_change> ordered{changes.begin(), changes.end()};
+  std::partition(ordered.begin(), ordered.end(), [](const auto& change) { return !change.id; });
+  const auto mark = [&](const mark_change& change) {
+    return session_->effects().mark_messages(change);
+  };
+  return prepare_groups().and_then(
+      [&] { return session_->transact_each(begin_write, ordered, mark); });
+}
+
+expected<std::vector<std::vector<std::string>>>
+sqlite_store::list_receivers(std::span<const receiver_query> queries) {
+  std::vector<std::vector<std::string>> pages(queries.size());
+  auto page = pages.begin();
+  const auto read = [&](const receiver_query& query) {
+    return session_->effects().read_receivers(query, *page++);
+  };
+  return session_->read_flag([&] { return session_->effects().exist(); })
+      .and_then([&](bool has_tables) {
+        return has_tables ? session_->transact_each(begin_read, queries, read) : expected<void>{};
+      })
+      .map([&] { return std::move(pages); });
+}
+
+expected<std::vector<stored_entity>> sqlite_store::load_entities(std::span<const row_id> entities) {
+  return session_->read_effects<stored_entity>(
+      entities, [&](const row_id& id, stored_entity& entity) {
+        return session_->rows_of(id.type)
+            .read(id.key, true)
+            .and_then([&](sqlite_impl::entity_rows::entry&& current) {
+              entity.row = std::move(current.stored);
+              return session_->effects().read_items(id, entity.items);
+            });
+      });
+}
+
+expected<void> sqlite_store::enable_erasure(const std::string& type) {
+  if (session_->is_utf16()) // Types share rows there, and `caf_gossip_utf16_owners` must keep their
+                            // keys.
+    return fail(errc::invalid_argument, description() + ": erasure needs a file in UTF-8");
+  return session_->transact(begin_write, [&] {
+    return sqlite_impl::tombstones{session_->database(), type}.enable();
+  });
+}
+
+expected<purge_result> sqlite_store::purge_tombstones(const std::string& type,
+                                                      std::chrono::milliseconds grace) {
+  return purge_until_cancelled(type, grace, std::atomic<bool>{false});
+}
+
+expected<purge_result> sqlite_store::purge_until_cancelled(const std::string& type,
+                                                           std::chrono::milliseconds grace,
+                                                           const std::atomic<bool>& is_cancelled) {
+  sqlite_impl::tombstones rows{session_->database(), type};
+  purge_result outcome;
+  auto done = session_->read_flag([&] { return rows.is_enabled(); })
+                  .and_then([&](bool is_enabled) -> expected<void> {
+                    if (!is_enabled)
+                      return fail(errc::invalid_argument, detail::erasure_disabled_error(type));
+                    return session_->transact(
+                        begin_write, [&] { return rows.advance_epoch(grace, outcome.has_run); });
+                  });
+  sqlite_impl::connection::clock::duration page_time{};
+  for (sqlite_impl::tombstones::cursor position;
+       done && outcome.has_run && !position.is_done && !is_cancelled;) {
+    std::this_thread::sleep_for(purge_pause + page_time); // Entities get half of the time.
+    const auto begun = sqlite_impl::connection::clock::now();
+    done = session_->transact(begin_write, [&] { return rows.purge_page(position); });
+    page_time = sqlite_impl::connection::clock::now() - begun;
+    outcome.deleted = position.deleted;
+  }
+  return done.map([&] { return outcome; });
+}
+
+std::size_t sqlite_store::concurrent_calls_max() const {
+  return 1;
+}
+
+expected<std::vector<stored_state>>
+sqlite_store::load_batch(std::span<const detail::typed_rows<std::string>> parts, bool with_states) {
+  std::vector<stored_state> rows;
+  const auto read = [&](const detail::typed_row<std::string>& key) {
+    return session_->rows_of(key.type)
+        .read(*key.row, with_states)
+        .map([&](sqlite_impl::entity_rows::entry&& current) {
+          if (!with_states) // The tag of an unfenced row is computed from its state.
+            current.stored.state = std::string{};
+          rows.push_back(std::move(current.stored));
+        });
+  };
+  return session_->transact_each(begin_read, detail::flatten(parts), read).map([&] {
+    return std::move(rows);
+  });
+}
+
+std::vector<write_result>
+sqlite_store::write_batch(std::span<const detail::typed_rows<store_write>> parts) {
+  const auto writes = detail::flatten(parts);
+  return session_->write_each(writes, std::vector<write_result>(writes.size()),
+                              [] { return sqlite_impl::result<void>{}; });
+}
+
+expected<std::vector<std::vector<wakeup>>>
+sqlite_store::load_wakeup_pages(std::span<const detail::typed_query> queries) {
+  std::vector<std::vector<wakeup>> pages;
+  const auto read = [&](const detail::typed_query& query) {
+    return session_->rows_of(query.type).read_wakeups(*query.query, pages.emplace_back());
+  };
+  return session_->transact_each(begin_read, queries, read).map([&] { return std::move(pages); });
+}
+
+expected<std::vector<detail::type_claim>>
+sqlite_store::claim_types(const std::string& cluster, std::span<const std::string> types,
+                          std::chrono::milliseconds term) {
+  std::vector<detail::type_claim> claims;
+  const auto claim = [&](const std::string& type) {
+    return sqlite_impl::leases{session_->database()}
+        .claim(type, cluster, term)
+        .map([&](detail::type_claim&& current) { claims.push_back(std::move(current)); });
+  };
+  return session_->transact_each(begin_write, types, claim).map([&] { return std::move(claims); });
+}
+
+expected<void> sqlite_store::prepare_json() {
+  if (session_->is_utf16())
+    return fail(errc::invalid_argument, description() + ": JSON needs a file in UTF-8");
+  sqlite_impl::json_rows json_table{session_->database()};
+  return session_->read_flag([&] { return json_table.exist(); }).and_then([&](bool exists) {
+    return exists ? expected<void>{}
+                  : session_->transact(begin_write, [&] { return json_table.create(); });
+  });
+}
+
+detail::json_renderers& sqlite_store::renderers() {
+  return session_->renderers();
+}
+
+expected<std::vector<detail::json_status>>
+sqlite_store::list_json(const std::string& type, const std::optional<std::string>& after,
+                        std::size_t limit) {
+  std::vector<detail::json_status> page;
+  sqlite_impl::json_rows json_table{session_->database()};
+  return session_->transact(begin_read, [&] { return json_table.list(type, after, limit, page); })
+      .map([&] { return std::move(page); });
+}
+
+expected<void> sqlite_store::update_json(const std::string& type,
+                                         std::span<const detail::json_update> updates) {
+  bool is_rejected = false;
+  auto done = session_->transact_each(begin_write, updates, [&](const detail::json_update& update) {
+    auto written = sqlite_impl::json_rows{session_->database()}.update(type, update);
+    is_rejected = !written && sqlite_impl::fenced_writer::is_caused_by_data(written.error());
+    return written;
+  });
+  if (is_rejected)
+    done.error().code = errc::invalid_argument;
+  return done;
+}
+
+} // namespace caf_gossip
