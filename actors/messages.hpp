@@ -19,12 +19,12 @@
 
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/membership/admission/seed_list.hpp"
 #include "caf_gossip/membership/event.hpp"
-#include "caf_gossip/membership/membership_coordinator.hpp"
+#include "caf_gossip/membership/node/leave_finished.hpp"
 #include "caf_gossip/messages.hpp"
-#include "caf_gossip/net/transport.hpp"
-#include "caf_gossip/planes/follower.hpp"
-#include "caf_gossip/planes/node_core.hpp"
+#include "caf_gossip/planes/follow_guide.hpp"
+#include "caf_gossip/planes/start_membership.hpp"
 #include "caf_gossip/state/event.hpp"
 #include "caf_gossip/typed_state.hpp"
 
@@ -129,14 +129,8 @@ struct concatenated<std::variant<First...>, std::variant<Second...>> {
 using cluster_event = detail::concatenated<membership_event, state_event>::type;
 
 /// Returns the events of one plane as events of both.
-template <class Event>
-[[nodiscard]] std::vector<cluster_event> to_cluster_events(std::vector<Event> events) {
-  std::vector<cluster_event> result;
-  result.reserve(events.size());
-  for (auto& event : events)
-    std::visit([&](auto& what) { result.emplace_back(std::move(what)); }, event);
-  return result;
-}
+[[nodiscard]] std::vector<cluster_event> to_cluster_events(std::vector<membership_event> events);
+[[nodiscard]] std::vector<cluster_event> to_cluster_events(std::vector<state_event> events);
 
 /// Local only: events of one step, in order.
 struct publish_events {

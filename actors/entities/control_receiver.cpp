@@ -17,6 +17,7 @@
 #include "actors/messages/entity_messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 #include "seam/sending.hpp"
 
 namespace caf_gossip::detail {

@@ -17,6 +17,7 @@
 #include "actors/messages/entity_messages.hpp"
 #include "actors/messages/inspection_messages.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 
 namespace caf_gossip {
 

@@ -33,6 +33,7 @@
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/planes/node_core.hpp"
 
 namespace caf_gossip {
 
@@ -95,8 +96,8 @@ private:
 
   /// Lets `call` call the core and carries out what comes out of it.
   template <class Call>
-  void drive(Call&& call) {
-    carry_out(context_.state->step(std::forward<Call>(call)));
+  void drive(const Call& call) {
+    carry_out(context_.state->step(std::cref(call)));
   }
   void carry_out(node_outcome what);
 

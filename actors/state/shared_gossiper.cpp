@@ -1,12 +1,51 @@
 #include "actors/state/shared_gossiper.hpp"
 
 #include "actors/clocks.hpp"
+#include "caf_gossip/planes/node_core.hpp"
 
 namespace caf_gossip {
 
 shared_gossiper::shared_gossiper(const config& cfg, std::uint64_t seed, time_source now,
                                  const std::shared_ptr<node_signatures>& signatures)
-    : now_(std::move(now)), clock_(wall_clock(now_())), node_(cfg, seed, clock_, signatures) {}
+    : now_(std::move(now)),
+      clock_(wall_clock(now_())),
+      node_(std::make_unique<node_core>(cfg, seed, clock_, signatures)),
+      state_(node_->state()) {}
+
+shared_gossiper::~shared_gossiper() = default;
+
+node_outcome shared_gossiper::step(const std::function<void(node_core&, time_point)>& call) {
+  if (on_outcome_)
+    on_outcome_->reset();
+  lock guard{mutex_};
+  const auto now = now_();
+  call(*node_, now);
+  auto result = node_->take_outcome(now, planes::state);
+  leave(guard, true);
+  return result;
+}
+
+void shared_gossiper::leave(lock& guard, bool is_step) {
+  const auto& core = node_->state();
+  ++calls_;
+  is_whole_ = core.is_whole() && core.self().incarnation == followed_;
+  is_stopping_.store(core.state() == gossiper_state::stopping, std::memory_order_release);
+  entries_.store(core.entries(), std::memory_order_release);
+  entries_expected_.store(core.entries_expected(), std::memory_order_release);
+  const auto deadline = node_->next_deadline(planes::state);
+  const bool is_awaited = deadline < next_deadline_.exchange(deadline) || core.has_outcome();
+  const std::pair stand{core.revision(), core.is_whole()};
+  const bool has_changed = std::exchange(stand_, stand) != stand;
+  const bool has_waiters = waiting_ > 0;
+  guard.unlock();
+  if (has_waiters)
+    called_.notify_all();
+  if (is_awaited && !is_step)
+    wake();
+  if (has_changed)
+    for (const auto& whom : on_change_)
+      whom->request();
+}
 
 gossiper_status shared_gossiper::status() const {
   return read([this](const gossiper& core) {

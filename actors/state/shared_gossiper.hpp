@@ -19,11 +19,13 @@
 #include "caf_gossip/base/config/config.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
-#include "caf_gossip/planes/node_core.hpp"
 #include "caf_gossip/state/gossiper.hpp"
 #include "caf_gossip/views.hpp"
 
 namespace caf_gossip {
+
+class node_core;
+struct node_outcome;
 
 /// For timed locks. The thread sanitizer of LLVM 14 does not see a lock that waits by the steady
 /// clock.
@@ -63,6 +65,7 @@ public:
   /// `cfg` must be valid; `now` is called from any thread. For `signatures` see node_core.hpp.
   shared_gossiper(const config& cfg, std::uint64_t seed, time_source now,
                   const std::shared_ptr<node_signatures>& signatures = nullptr);
+  ~shared_gossiper();
 
   // -- wiring, before anybody else uses it --------------------------------------------------------
 
@@ -97,7 +100,7 @@ public:
   template <class Call>
   auto read(Call&& call) const {
     const std::lock_guard guard{mutex_};
-    return std::forward<Call>(call)(node_.state());
+    return std::forward<Call>(call)(std::as_const(state_));
   }
 
   /// The same for a call that may copy very much. The actors of the node let others have their
@@ -122,17 +125,7 @@ public:
   [[nodiscard]] std::uint64_t entries_expected() const { return entries_expected_; }
 
   /// For the gossiper actor alone: calls `call(node, now)` and takes the outcome of its plane.
-  template <class Call>
-  node_outcome step(Call&& call) {
-    if (on_outcome_)
-      on_outcome_->reset();
-    lock guard{mutex_};
-    const auto now = now_();
-    std::forward<Call>(call)(node_, now);
-    auto result = node_.take_outcome(now, planes::state);
-    leave(guard, true);
-    return result;
-  }
+  node_outcome step(const std::function<void(node_core&, time_point)>& call);
 
   // -- for the actors of the node -----------------------------------------------------------------
 
@@ -144,7 +137,7 @@ public:
   [[nodiscard]] time_point next_deadline() const { return next_deadline_; }
 
   /// Without the lock, so for `planes::membership` only, on the thread of the gossiper actor.
-  [[nodiscard]] node_core& node() { return node_; }
+  [[nodiscard]] node_core& node() { return *node_; }
   /// Lets the gossiper actor tick.
   void wake() {
     if (on_outcome_)
@@ -179,10 +172,10 @@ private:
   template <class Call>
   auto run(lock& guard, Call&& call) {
     if constexpr (std::is_void_v<std::invoke_result_t<Call, gossiper&, time_point>>) {
-      std::forward<Call>(call)(node_.state(), now_());
+      std::forward<Call>(call)(state_, now_());
       leave(guard, false);
     } else {
-      auto result = std::forward<Call>(call)(node_.state(), now_());
+      auto result = std::forward<Call>(call)(state_, now_());
       leave(guard, false);
       return result;
     }
@@ -190,27 +183,7 @@ private:
 
   /// Ends a call: unlocks, then wakes the actors that the call concerns. After a step the gossiper
   /// actor looks by itself.
-  void leave(lock& guard, bool is_step) {
-    const auto& core = node_.state();
-    ++calls_;
-    is_whole_ = core.is_whole() && core.self().incarnation == followed_;
-    is_stopping_.store(core.state() == gossiper_state::stopping, std::memory_order_release);
-    entries_.store(core.entries(), std::memory_order_release);
-    entries_expected_.store(core.entries_expected(), std::memory_order_release);
-    const auto deadline = node_.next_deadline(planes::state);
-    const bool is_awaited = deadline < next_deadline_.exchange(deadline) || core.has_outcome();
-    const std::pair stand{core.revision(), core.is_whole()};
-    const bool has_changed = std::exchange(stand_, stand) != stand;
-    const bool has_waiters = waiting_ > 0;
-    guard.unlock();
-    if (has_waiters)
-      called_.notify_all();
-    if (is_awaited && !is_step)
-      wake();
-    if (has_changed)
-      for (const auto& whom : on_change_)
-        whom->request();
-  }
+  void leave(lock& guard, bool is_step);
 
   time_source now_;
   unix_clock clock_;
@@ -218,7 +191,9 @@ private:
   mutable std::mutex copying_;
   mutable std::recursive_timed_mutex turn_;
   mutable std::condition_variable_any called_;
-  node_core node_;
+  const std::unique_ptr<node_core> node_;
+  /// Part of `node_`.
+  gossiper& state_;
   /// Calls so far. What peers have acknowledged changes without a new revision.
   std::uint64_t calls_ = 0;
   /// The revision of the store after the last call, and whether it was whole.

@@ -12,6 +12,7 @@
 #include "actors/entities/entity_types.hpp"
 #include "actors/test_kit/test_deployment.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/test_kit.hpp"
 #include "seam/mailbox.hpp"
 

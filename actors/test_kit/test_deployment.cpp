@@ -8,6 +8,7 @@
 #include "actors/entities/shares/published_share.hpp"
 #include "actors/serialization/node_identity.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 
 namespace caf_gossip::detail {
 

@@ -12,6 +12,7 @@
 
 #include "actors/module/module.hpp"
 #include "actors/stores/store_adapter.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/test_response.hpp"
 
 namespace caf_gossip::detail {

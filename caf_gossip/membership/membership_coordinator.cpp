@@ -1026,4 +1026,8 @@ expected<membership_metrics> membership_coordinator::metrics() const {
   return result;
 }
 
+membership_outcome membership_coordinator::take_outcome() {
+  return std::exchange(node_.outcome, {});
+}
+
 } // namespace caf_gossip

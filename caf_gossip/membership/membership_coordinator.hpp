@@ -162,7 +162,7 @@ public:
   [[nodiscard]] time_point next_deadline() const;
 
   /// Returns the effects of all inputs since the last call.
-  [[nodiscard]] membership_outcome take_outcome() { return std::exchange(node_.outcome, {}); }
+  [[nodiscard]] membership_outcome take_outcome();
 
   // -- queries --------------------------------------------------------------------------------
 

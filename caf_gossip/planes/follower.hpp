@@ -19,6 +19,7 @@
 #include "caf_gossip/membership/members/record.hpp"
 #include "caf_gossip/membership/snapshot.hpp"
 #include "caf_gossip/planes/client_notes.hpp"
+#include "caf_gossip/planes/follow_guide.hpp"
 #include "caf_gossip/state/gossiper.hpp"
 
 namespace caf_gossip {
@@ -30,14 +31,6 @@ struct connection_view {
   bool is_connecting = false;
   /// The member has said that it leaves.
   bool is_parting = false;
-};
-
-/// The arguments of `membership_coordinator::follow`.
-struct follow_guide {
-  node_id guide;
-  std::vector<record> members;
-  /// For `follower::followed`, after that call.
-  std::uint64_t number = 0;
 };
 
 struct follower_outcome {

@@ -16,6 +16,7 @@
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/membership/membership_coordinator.hpp"
 #include "caf_gossip/planes/membership_news.hpp"
+#include "caf_gossip/planes/start_membership.hpp"
 #include "caf_gossip/state/gossiper.hpp"
 
 namespace caf_gossip {
@@ -51,18 +52,6 @@ enum class stop_step : std::uint8_t {
   close,
   /// The node may start again.
   ended,
-};
-
-/// How the membership of a node begins.
-struct start_membership {
-  member_ref self;
-  std::vector<authority> seeds;
-  node_mode mode = node_mode::member;
-  /// Those that this node knew when it ran last. Without an incarnation, and perhaps without a
-  /// name.
-  std::vector<member_ref> members{};
-  /// What is known of the seeds that have to be looked up.
-  seed_answers answers{};
 };
 
 /// The effects of all inputs since the last outcome.

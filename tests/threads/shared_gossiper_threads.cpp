@@ -11,6 +11,8 @@
 
 #include "actors/consensus/consensus_registry.hpp"
 #include "actors/state/shared_gossiper.hpp"
+#include "caf_gossip/planes/node_core.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -140,7 +142,7 @@ BOOST_AUTO_TEST_CASE(waiting_threads_see_the_change_they_wait_for, *description(
     const auto is_ready = [&] {
       return !sut.read([](const gossiper& core) { return core.get_state("ready"); })->empty();
     };
-    seen += sut.wait_until(is_ready, 30s) ? 1 : 0;
+    seen += sut.wait_until(is_ready, patience) ? 1 : 0;
   });
   BOOST_TEST(seen == 8);
 }
@@ -165,7 +167,7 @@ BOOST_AUTO_TEST_CASE(checks_may_come_and_go_while_they_are_evaluated,
       const auto check = make_consensus_check<int>(std::vector<std::string>{"key"},
                                                    [](const consensus_values&) { return 1; });
       const auto id = sut.add(check, [&told](const std::any&) { ++told; });
-      if (!id || (i % 2 == 0 && sut.wait(*id, 30s) == nullptr))
+      if (!id || (i % 2 == 0 && sut.wait(*id, patience) == nullptr))
         ++failed;
       sut.remove(id.value_or(0));
     }

@@ -12,6 +12,7 @@
 #include "actors/serialization/state_codec.hpp"
 #include "actors/serialization/state_schema.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 #include "seam/actors.hpp"
 
 namespace caf_gossip {

@@ -18,6 +18,7 @@
 #include "actors/serialization/reminder_codec.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/turn/reminder_rules.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/sending.hpp"

@@ -22,6 +22,7 @@
 #include "actors/messages/activation_signals.hpp"
 #include "actors/serialization/state_codec.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/actors.hpp"
 #include "seam/entities/entity_envelope.hpp"

@@ -9,6 +9,7 @@
 #include "actors/passed_message.hpp"
 #include "actors/serialization/stored_messages.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/mailbox.hpp"
 

@@ -12,6 +12,7 @@
 #include "actors/entities/shares/published_share.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/placement/shard_owners.hpp"
 
 namespace caf_gossip::detail {

@@ -39,11 +39,9 @@
 #include <sqlite3.h>
 #include <sys/stat.h>
 
-#include "caf_gossip/batching_support.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entity_options.hpp"
-#include "caf_gossip/group_support.hpp"
 // IWYU pragma: end_keep
 
 namespace caf_gossip {

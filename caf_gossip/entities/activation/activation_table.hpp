@@ -31,6 +31,7 @@
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/activation/crash_guard.hpp"
+#include "caf_gossip/entities/activation/local_keys.hpp"
 #include "caf_gossip/entities/activation/wakeup_poller.hpp"
 #include "caf_gossip/entities/activation/wakeup_schedule.hpp"
 #include "caf_gossip/entities/activation/wakeup_window.hpp"
@@ -51,14 +52,6 @@
 #include "caf_gossip/entities/turn/output_gate.hpp"
 
 namespace caf_gossip {
-
-/// One page of the entity ids in a member's memory.
-struct local_keys {
-  /// Ordered by shard and key.
-  std::vector<std::string> keys;
-  /// The shards that the member has had at that moment.
-  shard_set shards;
-};
 
 /// `entity_core` explains the inputs.
 class activation_table {

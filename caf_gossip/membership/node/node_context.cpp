@@ -118,6 +118,15 @@ void node_context::inform_suspect(const authority& target, membership_payload& p
     updates->insert(updates->begin(), entry->rec);
 }
 
+void node_context::send(const authority& target, membership_payload payload, channel via,
+                        std::uint64_t correlation, bool expects_reply) {
+  send(member_ref{{}, 0, target}, std::move(payload), via, correlation, expects_reply);
+}
+
+void node_context::reply(const envelope& head, membership_payload payload, channel via) {
+  send(head.sender, std::move(payload), via, head.correlation);
+}
+
 void node_context::send_newer(const member_ref& peer, const member_entry& newer) {
   if (last_newer_.size() >= newer_targets_max)
     std::erase_if(last_newer_,

@@ -28,6 +28,7 @@
 #include "caf_gossip/membership/members/member_table.hpp"
 #include "caf_gossip/membership/members/saved_voters.hpp"
 #include "caf_gossip/membership/message.hpp"
+#include "caf_gossip/membership/node/leave_finished.hpp"
 #include "caf_gossip/membership/node/member_registry.hpp"
 #include "caf_gossip/membership/snapshot.hpp"
 #include "caf_gossip/membership/trust/member_trust.hpp"
@@ -89,15 +90,6 @@ struct leaving {
 
 using node_life = std::variant<life::stopped, life::client, life::joining, life::member,
                                life::isolated, life::declared_dead, life::leaving>;
-
-/// Answers `leave_cluster`: `acknowledged` of the `asked` members know that this node leaves. Fewer
-/// than wanted when the leave timeout passed first.
-struct leave_finished {
-  std::size_t acknowledged = 0;
-  std::size_t asked = 0;
-
-  friend bool operator==(const leave_finished&, const leave_finished&) = default;
-};
 
 /// The effects of the inputs of the core, in the order in which they happened.
 struct membership_outcome {
@@ -175,14 +167,10 @@ struct node_context : plane_context<membership_outcome, membership_metrics> {
             std::uint64_t correlation = 0, bool expects_reply = false);
   /// The same for a node of which only the address is known.
   void send(const authority& target, membership_payload payload, channel via = channel::datagram,
-            std::uint64_t correlation = 0, bool expects_reply = false) {
-    send(member_ref{{}, 0, target}, std::move(payload), via, correlation, expects_reply);
-  }
+            std::uint64_t correlation = 0, bool expects_reply = false);
 
   /// Answers the message with this envelope.
-  void reply(const envelope& head, membership_payload payload, channel via = channel::datagram) {
-    send(head.sender, std::move(payload), via, head.correlation);
-  }
+  void reply(const envelope& head, membership_payload payload, channel via = channel::datagram);
 
   /// Sends a peer the tombstone, or the newer record, of a member that it has an older record of.
   /// The same peer gets one every 200 ms at most; what is not sent is counted.

@@ -1,5 +1,6 @@
 // The shared core: its lock, whom it wakes, and waiting for it from threads.
 #include "actors/state/shared_gossiper.hpp"
+#include "caf_gossip/planes/node_core.hpp"
 
 #include <future>
 #include <thread>

@@ -110,6 +110,18 @@ virtual_node::~virtual_node() {
   sys_.reset();
 }
 
+void virtual_node::run_in_actor(std::function<void(caf::event_based_actor*)> body) {
+  spawn_role(*sys_, std::move(body));
+  world_.settle();
+}
+
+template answer<void> virtual_node::request<void>(const caf::actor&, const caf::message&);
+template answer<int> virtual_node::request<int>(const caf::actor&, const caf::message&);
+template answer<std::string> virtual_node::request<std::string>(const caf::actor&,
+                                                                const caf::message&);
+template answer<caf::actor> virtual_node::request<caf::actor>(const caf::actor&,
+                                                              const caf::message&);
+
 answer<void> virtual_node::start() {
   return ask<void>(facade().gossiper(), start_gossip{});
 }

@@ -187,6 +187,8 @@ private:
   /// The type of the message is no parameter, because each kind takes the compiler seconds.
   template <class T>
   answer<T> request(const caf::actor& whom, const caf::message& what);
+  /// Runs `body` in a new actor, and settles. It is no template, so CAF's `spawn` is compiled once.
+  void run_in_actor(std::function<void(caf::event_based_actor*)> body);
 
   deterministic_actors& world_;
   std::string id_;
@@ -227,7 +229,7 @@ private:
 template <class T>
 answer<T> virtual_node::request(const caf::actor& whom, const caf::message& what) {
   answer<T> result;
-  spawn_role(*sys_, [=](caf::event_based_actor* self) {
+  run_in_actor([=](caf::event_based_actor* self) {
     const auto failed = [result](const caf::error& why) {
       result.set(tl::unexpected<error>{from_caf(why)});
     };
@@ -237,8 +239,15 @@ answer<T> virtual_node::request(const caf::actor& whom, const caf::message& what
     else
       std::move(asked).then([result](T& value) { result.set(std::move(value)); }, failed);
   });
-  world_.settle();
   return result;
 }
+
+// Most requests have these results.
+extern template answer<void> virtual_node::request<void>(const caf::actor&, const caf::message&);
+extern template answer<int> virtual_node::request<int>(const caf::actor&, const caf::message&);
+extern template answer<std::string> virtual_node::request<std::string>(const caf::actor&,
+                                                                       const caf::message&);
+extern template answer<caf::actor> virtual_node::request<caf::actor>(const caf::actor&,
+                                                                     const caf::message&);
 
 } // namespace caf_gossip::test
