@@ -70,7 +70,8 @@ error from_caf(const caf::error& what) {
       category == gossip_category && own >= errc::write_conflict && own <= errc::application_error)
     return {own, text};
   if (category == gossip_category)
-    return {to_errc(code).value_or(errc::network_error), text};
+    return {code < detail::protocol_errc_count ? static_cast<errc>(code) : errc::network_error,
+            text};
   if (what == caf::sec::request_timeout)
     return {errc::timeout, "the request timed out"};
   if (what == caf::sec::request_receiver_down || category == exit_category)

@@ -76,7 +76,7 @@ private:
 
   template <std::size_t Count>
   static std::string_view reason(std::size_t number) {
-    if constexpr (Count == errc_count)
+    if constexpr (Count == detail::protocol_errc_count)
       return to_string(static_cast<errc>(number));
     else
       return to_string(static_cast<wire::decode_error>(number));

@@ -6,7 +6,7 @@ namespace caf_gossip {
 
 namespace {
 
-constexpr std::array<std::string_view, errc_count> errc_names{
+constexpr std::array<std::string_view, detail::protocol_errc_count> errc_names{
     "none",
     "already_started",
     "not_started",
@@ -39,13 +39,27 @@ constexpr std::array<std::string_view, errc_count> errc_names{
 constexpr std::array<std::string_view, 4> cause_names{"write_conflict", "store_unavailable",
                                                       "entity_failed", "application_error"};
 
+constexpr auto reserved_errc_names = [] {
+  constexpr auto pattern = std::to_array("reserved_00");
+  std::array<std::array<char, pattern.size()>, errc_count> names{};
+  for (int number = 0; auto& name : names) {
+    name = pattern;
+    name[name.size() - 3] = static_cast<char>('0' + number / 10);
+    name[name.size() - 2] = static_cast<char>('0' + number % 10);
+    ++number;
+  }
+  return names;
+}();
+
 } // namespace
 
 std::string_view to_string(errc code) {
   const auto index = static_cast<std::size_t>(code);
   if (code >= errc::write_conflict && code <= errc::application_error)
     return cause_names[index - static_cast<std::size_t>(errc::write_conflict)];
-  return index < errc_names.size() ? errc_names[index] : std::string_view{"unknown"};
+  if (index < errc_names.size())
+    return errc_names[index];
+  return index < errc_count ? reserved_errc_names[index].data() : "unknown";
 }
 
 std::optional<errc> to_errc(std::uint8_t value) {

@@ -85,13 +85,21 @@ enum class errc : std::uint8_t {
   application_error = 67,
 };
 
-/// Number of the codes that the protocols exchange and count, `none` included.
-inline constexpr std::uint8_t errc_count = 27;
+/// Each code is below this number, so it is the size of a table by code. The codes without an
+/// enumerator are reserved, and have names like "reserved_27".
+inline constexpr std::uint8_t errc_count = static_cast<std::uint8_t>(errc::application_error) + 1;
 
-/// Returns a unique lower-case name; "unknown" for values outside the enumeration.
+namespace detail {
+
+/// Number of the codes that the protocols exchange and count, `none` included.
+inline constexpr std::uint8_t protocol_errc_count = 27;
+
+} // namespace detail
+
+/// Returns a unique lower-case name; "unknown" from `errc_count` on.
 [[nodiscard]] std::string_view to_string(errc code);
 
-/// Returns the code of a number read from outside, or nothing when the number is unknown.
+/// Returns the code of a number read from outside, or nothing from `errc_count` on.
 [[nodiscard]] std::optional<errc> to_errc(std::uint8_t value);
 
 /// A code for programs and a text for people.

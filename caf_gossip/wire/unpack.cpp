@@ -76,9 +76,9 @@ private:
   /// A newer version may refuse for reasons that this one has no code for. It is a refusal all the
   /// same, and whatever else it says still holds.
   bool read(std::uint8_t from, errc& to) const {
-    const auto code = to_errc(from);
-    to = code.value_or(errc::invalid_state);
-    return code.has_value() || is_newer_;
+    const bool is_known = from < caf_gossip::detail::protocol_errc_count;
+    to = is_known ? static_cast<errc>(from) : errc::invalid_state;
+    return is_known || is_newer_;
   }
 
   bool read(const schema::member_ref* from, member_ref& to) {

@@ -17,7 +17,7 @@ namespace {
 
 std::vector<errc> all_codes() {
   std::vector<errc> result;
-  for (std::uint8_t code = 1; code < errc_count; ++code)
+  for (std::uint8_t code = 1; code < detail::protocol_errc_count; ++code)
     result.push_back(static_cast<errc>(code));
   return result;
 }
@@ -69,6 +69,17 @@ BOOST_AUTO_TEST_CASE(stand_for_those_of_caf) {
   const auto foreign = from_caf(caf::make_error(caf::pec::unexpected_eof));
   BOOST_TEST(foreign.code == errc::network_error);
   BOOST_TEST(!foreign.text.empty());
+}
+
+BOOST_AUTO_TEST_CASE(fit_a_table_of_errc_count_entries) {
+  const auto unexpected = from_caf(caf::make_error(caf::sec::unexpected_message)).code;
+  BOOST_TEST(unexpected == errc::application_error);
+  for (unsigned number = 1; number < 256; ++number) {
+    const auto code = cause_of(to_caf({static_cast<errc>(number), "text"}));
+    BOOST_TEST(static_cast<std::uint8_t>(code) < errc_count);
+    BOOST_CHECK(to_errc(static_cast<std::uint8_t>(code)) == code);
+    BOOST_TEST(!to_string(code).starts_with("reserved"));
+  }
 }
 
 // A newer peer may know codes that we do not.

@@ -28,11 +28,11 @@ auto answers() {
   membership_metrics metrics;
   metrics.members = 1;
   metrics.messages_refused[3] = 5;
-  metrics.messages_refused.back() = 6;
+  metrics.messages_refused[detail::protocol_errc_count - 1] = 6;
   state_metrics counted;
   counted.members = 1;
   counted.blocks_dropped = 2;
-  counted.requests_refused.back() = 3;
+  counted.requests_refused[detail::protocol_errc_count - 1] = 3;
   return std::tuple{
       authority{"host", 80},
       membership_snapshot{node_mode::member,
@@ -231,6 +231,14 @@ BOOST_AUTO_TEST_CASE(has_a_sample_of_every_event) {
     return (is_sampled(static_cast<const Events*>(nullptr)) && ...);
   };
   BOOST_TEST(listed(static_cast<const cluster_event*>(nullptr)));
+}
+
+// The sizes are those of 0.4.0 and 0.5.0.
+BOOST_FIXTURE_TEST_CASE(keeps_the_format_of_the_metrics, serializing_fixture) {
+  BOOST_TEST(membership_metrics{}.messages_refused.size() == errc_count);
+  BOOST_TEST(state_metrics{}.requests_refused.size() == errc_count);
+  BOOST_TEST(write(membership_metrics{}).size() == 392U);
+  BOOST_TEST(write(state_metrics{}).size() == 456U);
 }
 
 // Half a message is an error, not a crash.

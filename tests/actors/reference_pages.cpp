@@ -78,7 +78,7 @@ BOOST_AUTO_TEST_CASE(explain_every_event) {
 }
 
 BOOST_AUTO_TEST_CASE(explain_every_error) {
-  for (std::uint8_t code = 1; code < errc_count; ++code) {
+  for (std::uint8_t code = 1; code < detail::protocol_errc_count; ++code) {
     const auto name = to_string(static_cast<errc>(code));
     BOOST_TEST(!section("errors.md", name).empty(), name);
   }

@@ -70,7 +70,8 @@ BOOST_AUTO_TEST_CASE(keeps_its_numbers_and_names) {
     BOOST_TEST(static_cast<unsigned>(value) == number++);
     BOOST_TEST(to_string(value) == name);
   }
-  BOOST_TEST(number == errc_count);
+  BOOST_TEST(number == detail::protocol_errc_count);
+  BOOST_TEST(to_string(static_cast<code>(63)) == "reserved_63");
 }
 
 // S5.1.2

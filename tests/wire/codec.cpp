@@ -255,7 +255,7 @@ BOOST_AUTO_TEST_CASE(refuses_a_wrong_checksum_and_a_body_that_is_none) {
 
 BOOST_AUTO_TEST_CASE(refuses_unknown_codes, *boost::unit_test::description("S1.1.3")) {
   const auto unknown_status = static_cast<member_status>(6);
-  const auto unknown_errc = static_cast<errc>(errc_count);
+  const auto unknown_errc = static_cast<errc>(caf_gossip::detail::protocol_errc_count);
   const std::vector<wire::frame> messages{
       delta_with([=](record& item) { item.status = unknown_status; }),
       carrying(membership_payload{join_response{refusal{unknown_errc, "", 0, {}}, {}}}),

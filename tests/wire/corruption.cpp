@@ -50,7 +50,9 @@ struct within_bounds {
     return ranges.size() <= 4096 && std::ranges::none_of(ranges, is_bad)
            && std::ranges::adjacent_find(ranges, clash) == ranges.end();
   }
-  bool operator()(errc code) const { return to_errc(static_cast<std::uint8_t>(code)).has_value(); }
+  bool operator()(errc code) const {
+    return static_cast<std::uint8_t>(code) < caf_gossip::detail::protocol_errc_count;
+  }
   bool optional_id(const node_id& id) const { return id.empty() || is_valid_node_id(id); }
 
   bool operator()(const heartbeat& what) const { return (*this)(what.updates); }

@@ -75,7 +75,7 @@ BOOST_AUTO_TEST_CASE(unknown_codes_of_a_newer_minor_are_refusals_without_a_name,
     };
   };
   const auto expected = messages_with(errc::invalid_state);
-  for (unsigned code = errc_count; code < 256; ++code) {
+  for (unsigned code = caf_gossip::detail::protocol_errc_count; code < 256; ++code) {
     const auto messages = messages_with(static_cast<errc>(code));
     for (std::size_t i = 0; i < messages.size(); ++i)
       BOOST_TEST(wire::decode(written_by_newer(messages[i]), frame_bytes_max) == expected[i], code);

@@ -1,6 +1,10 @@
 /// How CAF serializes and prints the events and the values of this library.
 #pragma once
 
+#include <algorithm>
+#include <array>
+#include <cstdint>
+
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/fields.hpp"
@@ -11,6 +15,45 @@
 #include "caf_gossip/views.hpp"
 
 namespace caf_gossip {
+
+namespace detail {
+
+/// The serialized part of a table of refusals. Its length is part of the wire format, and only the
+/// protocols' codes are counted. The destructor writes loaded values back.
+class serialized_refusals {
+public:
+  explicit serialized_refusals(std::array<std::uint64_t, errc_count>& table) : table_(table) {
+    std::copy_n(table.begin(), counts_.size(), counts_.begin());
+  }
+  serialized_refusals(const serialized_refusals&) = delete;
+  serialized_refusals& operator=(const serialized_refusals&) = delete;
+
+  ~serialized_refusals() {
+    // Saving must not write, because other threads may read the message.
+    if (!std::equal(counts_.begin(), counts_.end(), table_.begin()))
+      std::ranges::copy(counts_, table_.begin());
+  }
+
+  [[nodiscard]] auto& counts() { return counts_; }
+
+private:
+  std::array<std::uint64_t, errc_count>& table_;
+  std::array<std::uint64_t, protocol_errc_count> counts_{};
+};
+
+} // namespace detail
+
+// Like CAF_GOSSIP_FIELDS, for a struct whose last field is the table `refusals`.
+// NOLINTBEGIN(bugprone-macro-parentheses): `type` is a type.
+#define CAF_GOSSIP_METRIC_FIELDS(type, refusals, ...)                                              \
+  template <class Inspector>                                                                       \
+  compat::inspect_result<Inspector> inspect(Inspector& f, type& metrics) {                         \
+    auto& [__VA_ARGS__, table] = metrics;                                                          \
+    detail::serialized_refusals serialized{table};                                                 \
+    return inspect_fields(f, #type, #__VA_ARGS__ ", " #refusals, __VA_ARGS__,                      \
+                          serialized.counts());                                                    \
+  }
+// NOLINTEND(bugprone-macro-parentheses)
 
 // -- values ---------------------------------------------------------------------------------------
 
@@ -23,11 +66,12 @@ CAF_GOSSIP_FIELDS(member_view, rec, since, why)
 CAF_GOSSIP_FIELDS(membership_snapshot, mode, self, joined, version, roster_hash, phase,
                   confirmed_peers, peers, members, is_isolated, is_cut_off, seeds_missing,
                   clocks_off, has_formed)
-CAF_GOSSIP_FIELDS(membership_metrics, members, quarantined, tombstones, local_health, joined, left,
-                  dead, suspected, refuted, transitions_refused, members_refused,
-                  tombstones_dropped, quarantine_dropped, records_stale, send_failures,
-                  newer_records_suppressed, probes, probes_failed, probes_relayed, probes_refused,
-                  suspicion_reports_refused, flap_histories_dropped, messages_refused)
+CAF_GOSSIP_METRIC_FIELDS(membership_metrics, messages_refused, members, quarantined, tombstones,
+                         local_health, joined, left, dead, suspected, refuted, transitions_refused,
+                         members_refused, tombstones_dropped, quarantine_dropped, records_stale,
+                         send_failures, newer_records_suppressed, probes, probes_failed,
+                         probes_relayed, probes_refused, suspicion_reports_refused,
+                         flap_histories_dropped)
 
 template <class Inspector>
 compat::inspect_result<Inspector> inspect(Inspector& f, entry_signature& x) {
@@ -46,13 +90,16 @@ compat::inspect_result<Inspector> inspect(Inspector& f, entry_signature& x) {
 
 CAF_GOSSIP_FIELDS(gossip_key_value, value, sequence_number, local_timestamp_unix_milliseconds,
                   removed, signature)
-CAF_GOSSIP_FIELDS(state_metrics, members, entries, bytes, tombstones, blocked, waiting, in_flight,
-                  entries_accepted, entries_stale, entries_refused, members_refused,
-                  waiting_dropped, own_conflicts, requests_sent, requests_answered,
-                  requests_timed_out, requests_failed, requests_rejected, requests_received,
-                  answers_unexpected, broadcasts_sent, broadcasts_received, broadcasts_deferred,
-                  repairs, repairs_without_ranges, repairs_refused, ranges_compared,
-                  entries_repaired, blocks_dropped, signs_dropped, requests_refused)
+CAF_GOSSIP_METRIC_FIELDS(state_metrics, requests_refused, members, entries, bytes, tombstones,
+                         blocked, waiting, in_flight, entries_accepted, entries_stale,
+                         entries_refused, members_refused, waiting_dropped, own_conflicts,
+                         requests_sent, requests_answered, requests_timed_out, requests_failed,
+                         requests_rejected, requests_received, answers_unexpected, broadcasts_sent,
+                         broadcasts_received, broadcasts_deferred, repairs, repairs_without_ranges,
+                         repairs_refused, ranges_compared, entries_repaired, blocks_dropped,
+                         signs_dropped)
+#undef CAF_GOSSIP_METRIC_FIELDS
+
 CAF_GOSSIP_FIELDS(gossiper_status, state, self, ticks, peers, is_whole, entries, entries_expected)
 CAF_GOSSIP_FIELDS(setting_values, values)
 CAF_GOSSIP_FIELDS(quarantine_view, id, address, reason, expires_at)

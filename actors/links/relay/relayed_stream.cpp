@@ -259,7 +259,7 @@ bool relayed_stream::apply(const relay_frame& frame) {
       move_queue_to_successor();
       return handover_ == handover::done;
     case relay_frame_type::close:
-      if (state_ == state::opening && frame.value < errc_count)
+      if (state_ == state::opening && frame.value < detail::protocol_errc_count)
         refusal_ = static_cast<errc>(frame.value);
       return false;
     case relay_frame_type::open:

@@ -16,13 +16,13 @@ BOOST_AUTO_TEST_CASE(names_the_code_and_the_text) {
   deterministic_actors world;
   auto& node = world.add("a");
   std::set<std::string> texts;
-  for (std::uint8_t number = 1; number < errc_count; ++number) {
+  for (std::uint8_t number = 1; number < detail::protocol_errc_count; ++number) {
     const auto code = static_cast<errc>(number);
     const auto text = node.sys().render(to_caf({code, "why"}));
     BOOST_TEST(text == "gossip: " + std::string{to_string(code)} + ": why");
     texts.insert(text);
   }
-  BOOST_TEST(texts.size() == errc_count - 1U);
+  BOOST_TEST(texts.size() == detail::protocol_errc_count - 1U);
   BOOST_TEST(node.sys().render(caf::make_error(errc::disabled)) == "gossip: disabled");
 }
 

@@ -13,7 +13,7 @@ BOOST_AUTO_TEST_SUITE(error_printing)
 
 // S5.1.2
 BOOST_AUTO_TEST_CASE(names_the_code_and_the_text) {
-  for (std::uint8_t number = 1; number < errc_count; ++number) {
+  for (std::uint8_t number = 1; number < detail::protocol_errc_count; ++number) {
     const auto code = static_cast<errc>(number);
     BOOST_TEST(caf::to_string(to_caf({code, "reason"}))
                == std::string{to_string(code)} + "(\"reason\")");
