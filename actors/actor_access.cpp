@@ -106,8 +106,8 @@ actor_access::wait_for_actor(std::string_view name, const actor_interface& inter
   return tl::unexpected<error>{owner()->directory()->not_published(errc::timeout, name, limit)};
 }
 
-expected<void> actor_access::await_actors(std::string_view name, std::size_t count,
-                                          detail::any_duration limit) const {
+expected<void> actor_access::await_actors_impl(std::string_view name, std::size_t count,
+                                               std::chrono::milliseconds limit) const {
   return directory_of(require_module(), owner()).and_then([&](auto* all) -> expected<void> {
     const auto& index = all->index();
     if (index.wait_until([&] { return index.find(name)->size() >= count; }, deadline_after(limit)))
@@ -201,7 +201,7 @@ expected<caf::actor> actor_access::add_singleton(const std::string& name,
           return node.publish_actor(name, caf::actor_cast<caf::strong_actor_ptr>(instance),
                                     published);
         };
-        owner()->add(system().spawn<singleton_manager, caf::hidden>(
+        owner()->add_until_finish(system().spawn<singleton_manager, caf::hidden>(
             name, std::move(make), options, *owner()->status(), owner()->event_stream(),
             publish_instance, owner()->directory()));
         return proxy;

@@ -125,8 +125,8 @@ expected<void> cluster::join(const authority& who) {
   return command(require_module(), system(), owner(), join_through{who});
 }
 
-expected<void> cluster::quarantine(const authority& who, std::string reason,
-                                   detail::any_duration ttl) {
+expected<void> cluster::quarantine_impl(const authority& who, std::string reason,
+                                        std::chrono::milliseconds ttl) {
   return command(require_module(), system(), owner(),
                  quarantine_member{who, std::move(reason), ttl});
 }
@@ -146,7 +146,7 @@ expected<void> cluster::change_setting(std::string name, std::string value) {
 
 // -- waiting --------------------------------------------------------------------------------------
 
-expected<void> cluster::await_joined(detail::any_duration limit) const {
+expected<void> cluster::await_joined_impl(std::chrono::milliseconds limit) const {
   if (auto loaded = require_module(); !loaded)
     return loaded;
   const auto deadline = deadline_after(limit);
@@ -165,7 +165,7 @@ expected<void> cluster::await_joined(detail::any_duration limit) const {
                                  + why_not_joined(view.summary(), view.last_refusal()));
 }
 
-expected<void> cluster::await_converged(detail::any_duration limit) const {
+expected<void> cluster::await_converged_impl(std::chrono::milliseconds limit) const {
   if (auto loaded = require_module(); !loaded)
     return loaded;
   const auto deadline = deadline_after(limit);
@@ -191,8 +191,8 @@ error cluster::why_not_converged(std::chrono::milliseconds limit) const {
   return tell(state.holders, state.peers, "have received this node's state");
 }
 
-expected<void> cluster::await_state(const std::function<bool(const cluster&)>& holds,
-                                    detail::any_duration limit) const {
+expected<void> cluster::await_state_impl(const std::function<bool(const cluster&)>& holds,
+                                         std::chrono::milliseconds limit) const {
   if (auto loaded = require_module(); !loaded)
     return loaded;
   if (shared()->wait_until([&] { return holds(*this); }, limit))

@@ -92,7 +92,9 @@ public:
 
   /// Waits until so many actors have this name. Errors: timeout, saying how many there are.
   [[nodiscard]] expected<void> await_actors(std::string_view name, std::size_t count,
-                                            detail::any_duration limit) const;
+                                            detail::duration_parameter limit) const {
+    return await_actors_impl(name, count, limit);
+  }
 
   /// Sends an actor an `actor_up` for each actor of that name, those that are there first, and an
   /// `actor_down` when one is gone. It ends with the subscriber or by `unwatch`. Errors:
@@ -181,7 +183,8 @@ public:
   /// Runs its share of the actors that exist once for each identity: `make(self, identity)` returns
   /// the behavior of one, and `self` is a `caf::stateful_actor` whose state moves with it. Returns
   /// an `entities_handle`, which takes messages for all of them that begin with the identity. It is
-  /// typed if `self` is. Errors: invalid_argument, already_started.
+  /// typed if `self` is. Errors: invalid_argument; already_started, if this node hosts the type;
+  /// wrong_interface, if an earlier handle has another key type or further messages.
   template <class Key, entity_factory Make>
   requires(!entities_made_by<Key, Make>::lacks_inspect)
       [[nodiscard]] auto entities(const std::string& kind, Make make,
@@ -215,8 +218,8 @@ public:
     return entities<Key>(type, std::move(make), entity_options{}, std::move(first),
                          std::move(rest)...);
   }
-  /// Only talks to those that other members run. `Handle` is that of one entity. Errors:
-  /// invalid_argument; wrong_interface, if hosts are known already.
+  /// Returns the handle without hosting the type, which this node may still do later. `Handle` is
+  /// that of one entity. Errors: invalid_argument; wrong_interface, if hosts are known already.
   template <class Key, class Handle = caf::actor>
   [[nodiscard]] expected<entities_handle<Key, Handle>> entities(const std::string& kind,
                                                                 const entity_options& how = {}) {
@@ -269,6 +272,9 @@ protected:
   using state_access::state_access;
 
 private:
+  [[nodiscard]] expected<void> await_actors_impl(std::string_view name, std::size_t count,
+                                                 std::chrono::milliseconds limit) const;
+
   [[nodiscard]] expected<caf::actor> make_router(const std::string& name, routing_policy policy,
                                                  const routing_limits& limits, bool prefers_zone,
                                                  const actor_interface& interface = {}) const;

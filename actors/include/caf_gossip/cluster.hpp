@@ -123,7 +123,9 @@ public:
   [[nodiscard]] expected<void> remove_voter(const authority& address);
   /// Keeps an authority out for `ttl`, 0 = for `quarantine-ttl-max`, whoever else lets it in.
   [[nodiscard]] expected<void> quarantine(const authority& who, std::string reason,
-                                          detail::any_duration ttl = {});
+                                          detail::duration_parameter ttl = {}) {
+    return quarantine_impl(who, std::move(reason), ttl);
+  }
   [[nodiscard]] expected<void> clear_quarantine(const authority& who);
   /// Reads the file with the keys of the cluster now; without this call, it is read every minute.
   /// Errors: invalid_config. The keys of before stay in use.
@@ -139,16 +141,22 @@ public:
   /// Waits until this node is up, and has the roster, the state of all members of the moment in
   /// which it came, and their actors for `find`. `members` lists them then. Errors: timeout, saying
   /// what is missing, and why a seed has refused this node.
-  [[nodiscard]] expected<void> await_joined(detail::any_duration limit) const;
+  [[nodiscard]] expected<void> await_joined(detail::duration_parameter limit) const {
+    return await_joined_impl(limit);
+  }
 
   /// Waits until every peer has this node's view of who is in, and everything that this node has
   /// published. Errors: timeout, saying how many of how many have it.
-  [[nodiscard]] expected<void> await_converged(detail::any_duration limit) const;
+  [[nodiscard]] expected<void> await_converged(detail::duration_parameter limit) const {
+    return await_converged_impl(limit);
+  }
 
   /// Waits until `holds`, which is called at once, and again after changes of the state. It is not
   /// called under a lock. Errors: timeout.
   [[nodiscard]] expected<void> await_state(const std::function<bool(const cluster&)>& holds,
-                                           detail::any_duration limit) const;
+                                           detail::duration_parameter limit) const {
+    return await_state_impl(holds, limit);
+  }
 
   // -- consensus ----------------------------------------------------------------------------------
 
@@ -299,6 +307,13 @@ private:
   friend class leave_on_return;
 
   cluster(caf::actor_system& sys, cluster_module* owner) : actor_access(sys, owner) {}
+
+  [[nodiscard]] expected<void> quarantine_impl(const authority& who, std::string reason,
+                                               std::chrono::milliseconds ttl);
+  [[nodiscard]] expected<void> await_joined_impl(std::chrono::milliseconds limit) const;
+  [[nodiscard]] expected<void> await_converged_impl(std::chrono::milliseconds limit) const;
+  [[nodiscard]] expected<void> await_state_impl(const std::function<bool(const cluster&)>& holds,
+                                                std::chrono::milliseconds limit) const;
 
   template <class T>
   expected<consensus_handle<T>> add_check(consensus_check check, consensus_callback<T> tell) {

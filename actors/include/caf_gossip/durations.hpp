@@ -35,6 +35,15 @@ private:
   static constexpr std::chrono::milliseconds exact(std::chrono::milliseconds span) { return span; }
 };
 
+/// The parameter of the calls that took milliseconds until 0.4.0. No declaration accepts all of: a
+/// member pointer of that type, a deduced member pointer, and a `caf::timespan` argument. The macro
+/// selects the first instead of the last. These calls are inline, so one library serves both forms.
+#ifdef CAF_GOSSIP_MILLISECOND_PARAMETERS
+using duration_parameter = std::chrono::milliseconds;
+#else
+using duration_parameter = any_duration;
+#endif
+
 } // namespace detail
 
 } // namespace caf_gossip
