@@ -10,6 +10,7 @@
 #include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/erasure_sql.hpp"
 #include "actors/stores/postgres/json_sql.hpp"
+#include "actors/stores/postgres/row_address_sql.hpp"
 #include "actors/stores/postgres/write_settings.hpp"
 #include "caf_gossip/group_support.hpp"
 
@@ -46,13 +47,15 @@ WITH changes AS MATERIALIZED (
     AS c(type, key, shard, tag, expected, wake_at, state, group_number, key_hash
          )" CAF_GOSSIP_AND_JSON_INPUTS R"()),
 effects AS MATERIALIZED (
-  SELECT *, CASE kind WHEN 'consume' THEN (
-    SELECT i.ctid FROM caf_gossip_inbox i
-    WHERE (i.type, i.key_hash, i.position, i.sender_tag) = (e.type, e.key_hash, e.number, e.tag))
-    END AS message
+  SELECT *
   FROM unnest($13::bigint[], $14::bytea[], $15::bytea[], $16::bytea[], $17::bytea[], $18::bytea[],
               $19::bigint[], $20::bigint[], $21::bytea[], $22::bytea[], $23::bytea[])
-    AS e(group_number, kind, type, key, name, value, number, tag, sender_type, key_hash, name_hash)),
+    AS e(group_number, kind, type, key, name, value, number, tag, sender_type, key_hash, name_hash)
+  LEFT JOIN LATERAL (
+    SELECT )" CAF_GOSSIP_ROW_ADDRESS R"( FROM caf_gossip_inbox i
+    WHERE kind = 'consume'
+      AND (i.type, i.key_hash, i.position, i.sender_tag) = (e.type, e.key_hash, e.number, e.tag)
+    LIMIT 1) message ON true),
 verdicts AS MATERIALIZED (
   SELECT array_agg(verdict ORDER BY group_number) AS by_group FROM (
     SELECT group_number, max(verdict) AS verdict FROM (
@@ -66,7 +69,7 @@ verdicts AS MATERIALIZED (
         WHEN 'add' THEN number <= (SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint)
           OR (SELECT true FROM caf_gossip_receipts r
               WHERE (r.type, r.key_hash, r.id_hash) = (e.type, e.key_hash, e.name_hash))
-        WHEN 'consume' THEN message IS NULL END) checks
+        WHEN 'consume' THEN row_id IS NULL END) checks
     GROUP BY group_number) grouped),
 settings AS MATERIALIZED (
   SELECT )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_ROW_SETTINGS R"(),
@@ -107,23 +110,25 @@ updated AS (
   ON CONFLICT (type, key_hash, id_hash) DO UPDATE SET value = excluded.value),
 consumed AS (
   DELETE FROM caf_gossip_inbox
-  WHERE ctid = ANY (ARRAY(SELECT message FROM applied WHERE kind = 'consume'))
+  WHERE )" CAF_GOSSIP_ADDRESS_IN("applied WHERE kind = 'consume'") R"(
   RETURNING 1),
 sent AS (
   INSERT INTO caf_gossip_inbox (type, key_hash, key, shard, sender_type, sender_key, sender_tag,
                                 payload)
   SELECT type, key_hash, key, number, sender_type, name, tag, value FROM applied WHERE kind = 'send'
   RETURNING 1),
+obsolete AS MATERIALIZED (
+  SELECT item.* FROM applied e, LATERAL (
+    SELECT )" CAF_GOSSIP_ROW_ADDRESS R"( FROM caf_gossip_items i
+    WHERE (i.type, i.key_hash, i.name_hash) = (e.type, e.key_hash, e.name_hash) OFFSET 0) item
+  WHERE kind = 'erase'
+  UNION ALL
+  SELECT item.* FROM applied e, LATERAL (
+    SELECT )" CAF_GOSSIP_ROW_ADDRESS R"( FROM caf_gossip_items i
+    WHERE (i.type, i.key_hash) = (e.type, e.key_hash) OFFSET 0) item
+  WHERE kind = 'clear'),
 erased AS (
-  DELETE FROM caf_gossip_items WHERE ctid = ANY (ARRAY(
-    SELECT (SELECT i.ctid FROM caf_gossip_items i
-            WHERE (i.type, i.key_hash, i.name_hash) = (e.type, e.key_hash, e.name_hash))
-    FROM applied e WHERE kind = 'erase'
-    UNION ALL
-    SELECT unnest(ARRAY(SELECT i.ctid FROM caf_gossip_items i
-                        WHERE (i.type, i.key_hash) = (e.type, e.key_hash)))
-    FROM applied e WHERE kind = 'clear'))
-  RETURNING 1),
+  DELETE FROM caf_gossip_items WHERE )" CAF_GOSSIP_ADDRESS_IN("obsolete") R"( RETURNING 1),
 put AS (
   INSERT INTO caf_gossip_items (type, key_hash, name_hash, name, value)
   SELECT type, key_hash, name_hash, name, value FROM applied
@@ -131,7 +136,7 @@ put AS (
   ON CONFLICT (type, key_hash, name_hash) DO UPDATE SET value = excluded.value RETURNING 1),
 marked AS MATERIALIZED (
   SELECT CASE count(*) WHEN 0 THEN '' ELSE ' (mark_messages)' END FROM applied e
-  WHERE kind = 'consume' AND message
+  WHERE kind = 'consume' AND row_id
      <> (SELECT i.ctid FROM caf_gossip_inbox i
          WHERE (i.type, i.key_hash, i.position) = (e.type, e.key_hash, e.number) FOR UPDATE)),
 effects_verified AS MATERIALIZED (

@@ -5,6 +5,7 @@
 
 #include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/erasure_sql.hpp"
+#include "actors/stores/postgres/row_address_sql.hpp"
 
 namespace caf_gossip::postgres {
 
@@ -22,12 +23,12 @@ ORDER BY k.ordinal)";
 
 // A lost deletion is harmless, so the commit waits for neither the disk nor the standby.
 constexpr const char* expire_receipts_sql = R"(
-WITH deleted AS (
-  DELETE FROM caf_gossip_receipts WHERE ctid = ANY (ARRAY(
-    SELECT ctid FROM caf_gossip_receipts
-    WHERE expires_at <= floor(extract(epoch FROM statement_timestamp()) * 1000)::bigint
-    ORDER BY expires_at LIMIT $1::bigint FOR UPDATE SKIP LOCKED))
-  RETURNING 1)
+WITH expired AS MATERIALIZED (
+  SELECT )" CAF_GOSSIP_ROW_ADDRESS R"( FROM caf_gossip_receipts
+  WHERE expires_at <= floor(extract(epoch FROM statement_timestamp()) * 1000)::bigint
+  ORDER BY expires_at LIMIT $1::bigint FOR UPDATE SKIP LOCKED),
+deleted AS (
+  DELETE FROM caf_gossip_receipts WHERE )" CAF_GOSSIP_ADDRESS_IN("expired") R"( RETURNING 1)
 SELECT count(*), set_config('synchronous_commit', 'off', true) FROM deleted)";
 
 static_assert(static_cast<int>(message_mark::parked) == 3, "the statements contain this number");
@@ -55,18 +56,19 @@ ORDER BY k.ordinal)";
 // the commit waits for neither the disk nor the standby.
 constexpr const char* mark_sql = R"(
 WITH selected AS MATERIALIZED (
-  SELECT m.ctid AS id, c.mark
+  SELECT m.*, c.mark
   FROM unnest($1::bytea[], $2::bytea[], $3::bigint[], $4::bigint[], $5::bigint[], $6::bigint[])
     AS c(type, key, has_id, position, sender_tag, mark), LATERAL (
-    SELECT ctid FROM caf_gossip_inbox
+    SELECT )" CAF_GOSSIP_ROW_ADDRESS R"( FROM caf_gossip_inbox
     WHERE type = c.type AND key_hash = sha256(c.key) AND position BETWEEN c.position
         AND CASE c.has_id WHEN 1 THEN c.position ELSE 9223372036854775807 END
       AND CASE c.has_id WHEN 1 THEN sender_tag = c.sender_tag ELSE mark = 3 END AND mark <> c.mark
     FOR UPDATE SKIP LOCKED) m),
 marked AS (
   UPDATE caf_gossip_inbox
-  SET mark = ((SELECT jsonb_object_agg(id::text, s.mark) FROM selected s) -> ctid::text)::smallint
-  WHERE ctid = ANY (ARRAY(SELECT id FROM selected)))
+  SET mark = ((SELECT jsonb_object_agg(concat(table_id, row_id), s.mark) FROM selected s)
+              -> concat(tableoid, ctid))::smallint
+  WHERE )" CAF_GOSSIP_ADDRESS_IN("selected") R"()
 SELECT set_config('synchronous_commit', 'off', true))";
 
 // The recursion reads one row of each inbox, and ends when the page is full. The empty string sorts

@@ -10,6 +10,7 @@
 #include "actors/stores/postgres/connection.hpp"
 #include "actors/stores/postgres/erasure_sql.hpp"
 #include "actors/stores/postgres/pool.hpp"
+#include "actors/stores/postgres/row_address_sql.hpp"
 #include "actors/stores/postgres/schema.hpp"
 #include "actors/stores/postgres/write_settings.hpp"
 #include "caf_gossip/group_support.hpp"
@@ -54,20 +55,21 @@ WITH epoch AS (
     AND )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_SERIAL_SETTINGS R"(
   RETURNING tag),
 page AS MATERIALIZED (
-  SELECT ctid AS id, key_hash FROM caf_gossip_states
+  SELECT )" CAF_GOSSIP_ROW_ADDRESS R"(, key_hash FROM caf_gossip_states
   WHERE type = $2 AND key_hash > $3::bytea AND EXISTS (TABLE epoch) ORDER BY key_hash LIMIT 1024),
 tombstones AS MATERIALIZED (
-  SELECT ctid AS id, CASE WHEN )" CAF_GOSSIP_IS_STAMPED R"( THEN )" CAF_GOSSIP_STAMP
+  SELECT )" CAF_GOSSIP_ROW_ADDRESS R"(,
+    CASE WHEN )" CAF_GOSSIP_IS_STAMPED R"( THEN )" CAF_GOSSIP_STAMP
                                        R"( END AS stamp
   FROM caf_gossip_states s
-  WHERE ctid = ANY (ARRAY(SELECT id FROM page)) AND NOT is_live AND wake_at IS NULL
+  WHERE )" CAF_GOSSIP_ADDRESS_IN("page") R"( AND NOT is_live AND wake_at IS NULL
   FOR UPDATE SKIP LOCKED),
 stamped AS (
   UPDATE caf_gossip_states SET key = '', previous_tag = ((TABLE epoch) + 1) # 4294967296
-  WHERE ctid = ANY (ARRAY(SELECT id FROM tombstones WHERE stamp IS NULL))),
+  WHERE )" CAF_GOSSIP_ADDRESS_IN("tombstones WHERE stamp IS NULL") R"(),
 deleted AS (
   DELETE FROM caf_gossip_states
-  WHERE ctid = ANY (ARRAY(SELECT id FROM tombstones WHERE stamp < (TABLE epoch))) RETURNING 1)
+  WHERE )" CAF_GOSSIP_ADDRESS_IN("tombstones WHERE stamp < (TABLE epoch)") R"( RETURNING 1)
 SELECT count(*), (SELECT key_hash FROM page ORDER BY key_hash DESC LIMIT 1) FROM deleted)";
 
 expected<postgres::row_set> run_for_type(postgres::pool& connections, const char* sql,

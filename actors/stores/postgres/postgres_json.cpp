@@ -13,6 +13,7 @@
 #include "actors/stores/postgres/erasure_sql.hpp"
 #include "actors/stores/postgres/json_sql.hpp"
 #include "actors/stores/postgres/pool.hpp"
+#include "actors/stores/postgres/row_address_sql.hpp"
 #include "actors/stores/postgres/statements.hpp"
 #include "caf_gossip/json_store.hpp"
 #include "caf_gossip/postgres_store.hpp"
@@ -72,18 +73,19 @@ ORDER BY s.key_hash)";
 // wait only briefly. The arrays force a lookup for each row, whatever the statistics.
 constexpr const char* update_json_sql = R"(
 WITH locked AS MATERIALIZED (
-  SELECT u.*, r.ctid AS id
+  SELECT u.*, r.*
   FROM unnest($2::bytea[], $3::bigint[], $4::bytea[], $5::bytea[], $6::bytea[], $7::bigint[])
     AS u(key, tag, )" CAF_GOSSIP_JSON_INPUTS R"(), LATERAL (
-    SELECT ctid FROM caf_gossip_states
+    SELECT )" CAF_GOSSIP_ROW_ADDRESS R"( FROM caf_gossip_states
     WHERE type = $1::bytea AND key_hash = sha256(u.key) AND tag = u.tag
       AND (json_tag = tag AND json_format >= new_format) IS NOT TRUE
     FOR NO KEY UPDATE SKIP LOCKED) r
   WHERE (SELECT )" CAF_GOSSIP_KNOWS_ERASURE R"(
      AND set_config('synchronous_commit', 'off', true) IS NOT NULL))
 UPDATE caf_gossip_states s SET ()" CAF_GOSSIP_JSON_COLUMNS R"() = (
-  SELECT )" CAF_GOSSIP_JSON_VALUES("l.tag") R"( FROM locked l WHERE l.id = s.ctid)
-WHERE ctid = ANY (ARRAY(SELECT id FROM locked)))";
+  SELECT )" CAF_GOSSIP_JSON_VALUES("l.tag") R"( FROM locked l
+  WHERE l.row_id = s.ctid AND l.table_id = s.tableoid)
+WHERE )" CAF_GOSSIP_ADDRESS_IN("locked");
 
 expected<bool> has_json_view(postgres::pool& connections) {
   return run_statement(connections, {find_json_sql}, postgres::access::poll)
