@@ -1,6 +1,8 @@
 // Erased ids and purged tombstones in PostgreSQL.
 #include <chrono>
+#include <fstream>
 #include <future>
+#include <sstream>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -12,6 +14,7 @@
 #include "tests/support/erasure_checks.hpp"
 #include "tests/support/postgres/primary_server.hpp"
 #include "tests/support/postgres/servers.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -20,7 +23,7 @@ namespace {
 using namespace std::chrono_literals;
 
 conformance::group_probe open_probe(const std::string& target) {
-  return {{as_conditional(postgres_store::open(target, {60s})), "user", 10s}};
+  return {{as_conditional(postgres_store::open(target, {patience})), "user", patience}};
 }
 
 struct open_store : primary_server {
@@ -39,6 +42,21 @@ struct open_store : primary_server {
     meanwhile();
     gate.reset();
     return results.get();
+  }
+
+  void add_guard_of_0_5_0() const {
+    server.sql(R"(ALTER TABLE caf_gossip_states
+DROP CONSTRAINT "erasure needs a caf_gossip newer than 0.4.0",
+ADD CONSTRAINT "erasure needs a caf_gossip newer than 0.4.0"
+CHECK ((current_setting('caf_gossip.knows_erasure', true) = 'on') IS TRUE) NOT VALID)");
+  }
+
+  /// Whether the server's log has the word "private", as text or as `bytea`.
+  [[nodiscard]] bool has_logged_private_data() const {
+    std::ostringstream log;
+    log << std::ifstream{server.directory() + "/log"}.rdbuf();
+    BOOST_TEST_REQUIRE(!log.str().empty());
+    return mentions(log.str(), "private") || mentions(log.str(), "70726976617465");
   }
 
   conformance::group_probe probe = open_probe(server.connection_string());
@@ -81,6 +99,43 @@ BOOST_AUTO_TEST_CASE(earlier_releases_recreate_entities_until_erasure_is_enabled
   BOOST_CHECK_EXCEPTION(server.sql(recreate), std::runtime_error, [](const auto& cause) {
     return mentions(cause.what(), "newer than 0.4.0");
   });
+}
+
+BOOST_AUTO_TEST_CASE(no_write_puts_an_id_or_state_into_the_log) {
+  const auto running = open_probe(server.connection_string());
+  running.put("private", "private", no_row);
+  enable_erasure(probe);
+  add_guard_of_0_5_0();
+  BOOST_CHECK(running.store->save("user", "private", "private too"));
+  for (const char form : {'s', 'b', 'g'})
+    for (const std::string state : {"private", "private too", ""}) {
+      const auto started = open_probe(server.connection_string());
+      const auto write = started.change(std::string{"private-"} + form, state).row;
+      BOOST_TEST(write_as(form, started, write) == 'd');
+    }
+  BOOST_TEST(!has_logged_private_data());
+}
+
+BOOST_AUTO_TEST_CASE(the_guard_logs_no_row_of_an_earlier_release) {
+  const auto is_rejected_row_logged = [&] {
+    BOOST_CHECK_EXCEPTION(server.sql("UPDATE caf_gossip_states SET shard = 1 WHERE is_live"),
+                          std::runtime_error, [](const auto& cause) {
+                            return mentions(cause.what(),
+                                            "erasure needs a caf_gossip newer than 0.4.0");
+                          });
+    return has_logged_private_data();
+  };
+  probe.put("private", "private", no_row);
+  enable_erasure(probe);
+  BOOST_TEST(!is_rejected_row_logged());
+  add_guard_of_0_5_0();
+  enable_erasure(probe);
+  BOOST_TEST(!is_rejected_row_logged());
+  // Only the owner can replace the guard. Other roles still enable erasure.
+  add_guard_of_0_5_0();
+  server.sql("CREATE ROLE clerk LOGIN; GRANT ALL ON caf_gossip_states, caf_gossip_meta TO clerk");
+  enable_erasure(open_probe(server.connection_string("user=clerk")));
+  BOOST_TEST(is_rejected_row_logged());
 }
 
 BOOST_AUTO_TEST_CASE(a_tombstone_that_vanishes_during_a_write_still_fences_it) {

@@ -55,14 +55,7 @@ void append_rows(const commit_group* group, std::vector<typed_write>& rows) {
 result<row_set> execute_units(pool& connections, std::span<const typed_write> writes,
                               std::span<const detail::json_row> json,
                               deadline_clock::time_point& deadline) {
-  if (!connections.has_erasure()) {
-    auto rows = connections.execute(with_json(write_statement(writes, connections.limits()), json),
-                                    access::write, deadline);
-    if (rows || !needs_erasure(rows.error()))
-      return rows;
-    connections.note_erasure();
-  }
-  return connections.execute(with_json(write_statement(writes, connections.limits(), true), json),
+  return connections.execute(with_json(write_statement(writes, connections.limits()), json),
                              access::write, deadline);
 }
 

@@ -72,9 +72,6 @@ public:
   /// or privilege missing, or opens a connection.
   void note_group_tables() { has_group_tables_ = true; }
   [[nodiscard]] bool has_group_tables() const { return has_group_tables_; }
-  /// The statements for erasure work on any database, so the pool never forgets this.
-  void note_erasure() { has_erasure_ = true; }
-  [[nodiscard]] bool has_erasure() const { return has_erasure_; }
   [[nodiscard]] const std::string& identity() const { return identity_; }
   [[nodiscard]] std::string description() const { return connector_.target().description(); }
   [[nodiscard]] replication_horizon& horizon() { return horizon_; }
@@ -118,7 +115,6 @@ private:
   detail::json_renderers renderers_;
   std::atomic<deadline_clock::time_point> locks_expected_until_{};
   std::atomic<bool> has_group_tables_ = false;
-  std::atomic<bool> has_erasure_ = false;
 
   std::mutex mutex_;
   std::condition_variable released_;

@@ -73,15 +73,22 @@ END $$)";
 
 // Its table lock waits for all running writes. NOT VALID reads no row, and makes a restore add the
 // constraint after the data. The commit of the epoch row makes it durable.
+// The guard fails by a cast, because the server logs the whole row if a check is false. Hosts of
+// 0.5.0 look for the guard's name in the error. The owner replaces their guard, which has no cast.
 constexpr const char* add_guard_sql = R"(DO $$
+DECLARE guard text := (
+  SELECT pg_get_constraintdef(oid) FROM pg_constraint
+  WHERE conrelid = 'caf_gossip_states'::regclass AND conname = ')" CAF_GOSSIP_ERASURE_GUARD R"(');
 BEGIN
 PERFORM set_config('synchronous_commit', 'off', true);
-IF NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = 'caf_gossip_states'::regclass
-               AND conname = ')" CAF_GOSSIP_ERASURE_GUARD R"(') THEN
-  ALTER TABLE caf_gossip_states ADD CONSTRAINT ")" CAF_GOSSIP_ERASURE_GUARD R"("
-    CHECK ((current_setting('caf_gossip.knows_erasure', true) = 'on') IS TRUE) NOT VALID;
+IF guard IS NULL OR guard NOT LIKE '%::boolean%'
+   AND (SELECT pg_has_role(relowner, 'USAGE') FROM pg_class
+        WHERE oid = 'caf_gossip_states'::regclass) THEN
+  ALTER TABLE caf_gossip_states DROP CONSTRAINT IF EXISTS ")" CAF_GOSSIP_ERASURE_GUARD R"(",
+    ADD CONSTRAINT ")" CAF_GOSSIP_ERASURE_GUARD R"("
+    CHECK ((CASE current_setting('caf_gossip.knows_erasure', true) WHEN 'on' THEN 'true'
+            ELSE ')" CAF_GOSSIP_ERASURE_GUARD R"(' END)::boolean) NOT VALID;
 END IF;
-EXCEPTION WHEN duplicate_object THEN
 END $$)";
 
 } // namespace

@@ -132,55 +132,13 @@ LIMIT 1 FOR KEY SHARE)";
 // updates its row again: its commit then waits for the standby, which the first may not have done.
 // The response has one byte for each write. A response larger than the server's send buffer would
 // be sent before the commit, so a frozen or partitioned client would keep the rows locked.
+// A purge can delete a stamped row during the statement, so such a row is checked in the snapshot
+// too. Without erasure, a first write needs no lookup.
 constexpr const char* write_batch_sql = R"(
-WITH done AS (
-  INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at
-    )" CAF_GOSSIP_AND_JSON_COLUMNS R"()
-  SELECT w.type, w.key_hash, w.key, w.shard, w.tag, w.expected, w.state,
-         nullif(w.wake_at, 9223372036854775807) )" CAF_GOSSIP_AND_JSON_VALUES R"(
-  FROM (SELECT *, sha256(key) AS key_hash
-        FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[],
-                    $7::bigint[], $8::bytea[] )" CAF_GOSSIP_AND_JSON_ARRAYS R"() WITH ORDINALITY
-          AS w(type, key, shard, tag, expected, wake_at, state
-               )" CAF_GOSSIP_AND_JSON_INPUTS R"(, position)
-        ORDER BY position OFFSET 0) w
-  WHERE (SELECT )" CAF_GOSSIP_ROW_SETTINGS R"() AND (w.expected = 0 OR
-    (SELECT true FROM caf_gossip_states WHERE type = w.type AND key_hash = w.key_hash))
-  ORDER BY w.position
-  ON CONFLICT (type, key_hash) DO UPDATE
-  SET shard = excluded.shard, tag = excluded.tag, previous_tag = excluded.previous_tag
-      )" CAF_GOSSIP_AND_SET_JSON R"(,
-      state = excluded.state, wake_at = excluded.wake_at
-  WHERE s.tag = excluded.previous_tag OR s.tag = excluded.tag
-  RETURNING s.type, s.key)
-SELECT CASE WHEN count(*) = cardinality($3::bytea[]) THEN repeat('1', cardinality($3)) ELSE (
-  SELECT string_agg(CASE WHEN (type, key) IN (SELECT type, key FROM done) THEN '1' ELSE '0' END, ''
-                    ORDER BY position)
-  FROM unnest($2::bytea[], $3::bytea[]) WITH ORDINALITY AS k(type, key, position)) END
-FROM done)";
-
-// Planning the batch statement takes longer than a commit on a fast disk. These two do the same for
-// a single write.
-constexpr const char* update_row_sql = R"(
-UPDATE caf_gossip_states
-SET shard = $4::bigint, tag = $5::bigint, previous_tag = $6::bigint, state = $8::bytea
-    )" CAF_GOSSIP_AND_SET_JSON_ROW R"(,
-    wake_at = nullif($7::bigint, 9223372036854775807)
-WHERE type = $2::bytea AND key_hash = sha256($3::bytea) AND (tag = $6 OR tag = $5)
-  AND )" CAF_GOSSIP_ROW_SETTINGS " RETURNING '1'";
-
-constexpr const char* insert_row_sql = R"(
-INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at
-    )" CAF_GOSSIP_AND_JSON_COLUMNS R"()
-SELECT $2::bytea, sha256($3::bytea), $3, $4::bigint, $5::bigint, $6::bigint, $8::bytea,
-       nullif($7::bigint, 9223372036854775807) )" CAF_GOSSIP_AND_JSON_ROW R"(
-WHERE )" CAF_GOSSIP_ROW_SETTINGS R"(
-ON CONFLICT (type, key_hash) DO UPDATE SET tag = s.tag WHERE s.tag = $5 RETURNING '1')";
-
-// These two replace the three above in a database with erasure. A purge can delete a stamped row
-// during the statement, so such a row is checked in the snapshot too.
-constexpr const char* erasing_batch_sql = R"(
-WITH done AS (
+WITH has_erasure AS (
+  SELECT count((SELECT true FROM caf_gossip_states WHERE type = t.type AND key_hash = '')) > 0
+  FROM (SELECT DISTINCT unnest($2::bytea[]) AS type) t),
+done AS (
   INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at
     )" CAF_GOSSIP_AND_JSON_COLUMNS R"()
   SELECT w.type, w.key_hash, )" CAF_GOSSIP_STORED_KEY R"(, w.shard, w.tag, w.expected, w.state,
@@ -191,11 +149,12 @@ WITH done AS (
           AS w(type, key, shard, tag, expected, wake_at, state
                )" CAF_GOSSIP_AND_JSON_INPUTS R"(, position)
         ORDER BY position OFFSET 0) w
-  WHERE (SELECT )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_ROW_SETTINGS R"() AND coalesce(
+  WHERE (SELECT )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_ROW_SETTINGS R"()
+    AND (w.expected = 0 AND NOT (TABLE has_erasure) OR coalesce(
     (SELECT NOT )" CAF_GOSSIP_IS_STAMPED R"( OR s.tag = w.tag
        OR )" CAF_GOSSIP_ROW_ACCEPTS("w.expected") R"(
      FROM caf_gossip_states s WHERE s.type = w.type AND s.key_hash = w.key_hash),
-    )" CAF_GOSSIP_MAY_INSERT R"()
+    )" CAF_GOSSIP_MAY_INSERT R"())
   ORDER BY w.position
   ON CONFLICT (type, key_hash) DO UPDATE
   SET shard = excluded.shard, tag = excluded.tag, previous_tag = excluded.previous_tag
@@ -209,13 +168,25 @@ SELECT CASE WHEN count(*) = cardinality($3::bytea[]) THEN repeat('1', cardinalit
   FROM unnest($2::bytea[], $3::bytea[]) WITH ORDINALITY AS k(type, key, position)) END
 FROM done)";
 
-constexpr const char* erasing_update_sql = R"(
+// Planning the batch statement takes longer than a commit on a fast disk. These two do the same for
+// a single write that has a state and expects no epoch.
+constexpr const char* update_row_sql = R"(
 UPDATE caf_gossip_states
 SET shard = $4::bigint, tag = $5::bigint, previous_tag = $6::bigint, state = $8::bytea
     )" CAF_GOSSIP_AND_SET_JSON_ROW R"(,
     wake_at = nullif($7::bigint, 9223372036854775807), key = CASE key WHEN '' THEN $3 ELSE key END
 WHERE type = $2::bytea AND key_hash = sha256($3::bytea) AND (tag = $6 OR tag = $5)
   AND )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_ROW_SETTINGS " RETURNING '1'";
+
+constexpr const char* insert_row_sql = R"(
+INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at
+    )" CAF_GOSSIP_AND_JSON_COLUMNS R"()
+SELECT $2::bytea, sha256($3::bytea), $3, $4::bigint, $5::bigint, $6::bigint, $8::bytea,
+       nullif($7::bigint, 9223372036854775807) )" CAF_GOSSIP_AND_JSON_ROW R"(
+WHERE )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_ROW_SETTINGS R"(
+  AND ((SELECT )" CAF_GOSSIP_MAY_INSERT R"( FROM (SELECT $2 AS type, $6 AS expected) w)
+       OR (SELECT tag = $5 FROM caf_gossip_states WHERE type = $2 AND key_hash = sha256($3)))
+ON CONFLICT (type, key_hash) DO UPDATE SET tag = s.tag WHERE s.tag = $5 RETURNING '1')";
 
 constexpr const char* record_key_type_sql = R"(
 INSERT INTO caf_gossip_key_types AS k (type, key_type) SELECT $2::bytea, $3::bytea
@@ -302,27 +273,15 @@ std::vector<std::string> batch_parameters(std::span<const typed_write> writes,
   return parameters;
 }
 
-statement write_statement(std::span<const typed_write> writes, const session_limits& limits,
-                          bool has_erasure) {
+statement write_statement(std::span<const typed_write> writes, const session_limits& limits) {
   const auto& write = *writes.front().row;
-  const bool has_epoch = std::ranges::any_of(
-      writes, [](const typed_write& each) { return detail::is_epoch_tag(each.row->expected_tag); });
-  const bool is_update = writes.size() == 1 && write.expected_tag != no_row && !write.state.empty();
-  if (has_epoch || (has_erasure && !is_update))
-    return {erasing_batch_sql, batch_parameters(writes, limits)};
-  const auto* update_sql = has_erasure ? erasing_update_sql : update_row_sql;
-  if (writes.size() == 1)
-    return {write.expected_tag == no_row ? insert_row_sql : update_sql,
+  if (writes.size() == 1 && !write.state.empty() && !detail::is_epoch_tag(write.expected_tag))
+    return {write.expected_tag == no_row ? insert_row_sql : update_row_sql,
             {row_timeout_text(limits), std::string{writes.front().type}, write.key,
              binary_bigint(write.shard), binary_bigint(write.tag),
              binary_bigint(write.expected_tag), binary_bigint(write.wake_at), write.state,
              binary_bigint(limits.first_lock), binary_bigint(limits.last_lock)}};
   return {write_batch_sql, batch_parameters(writes, limits)};
-}
-
-bool needs_erasure(const failure& cause) {
-  return cause.kind == failure_kind::data
-         && cause.message.find(CAF_GOSSIP_ERASURE_GUARD) != std::string::npos;
 }
 
 statement barrier_statement(const typed_key& key, const session_limits& limits) {

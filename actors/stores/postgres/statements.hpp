@@ -68,10 +68,7 @@ lock_order(const typed_write& write) {
 /// `writes` must not be empty, and must be in `lock_order`. Returns one string with '1' for each
 /// write that is done and '0' for each conflict, or no row if all conflict.
 [[nodiscard]] statement write_statement(std::span<const typed_write> writes,
-                                        const session_limits& limits, bool has_erasure = false);
-
-/// The database has rejected a write that was made without `has_erasure`.
-[[nodiscard]] bool needs_erasure(const failure& cause);
+                                        const session_limits& limits);
 
 /// Returns `pg_is_in_recovery()`, the index of the query, the wake time and the key. An empty page
 /// is one row whose last two columns are NULL.
