@@ -62,7 +62,12 @@ class sqlite_store final : public transactional_store,
                            public detail::json_store {
 public:
   /// Opens, creates or migrates the file. It may also contain the application's tables.
-  [[nodiscard]] static expected<std::shared_ptr<entity_store>> open(const std::string& path);
+  [[nodiscard]] static expected<std::shared_ptr<entity_store>> open(const std::string& path) {
+    // This call from the program's own code makes the linker keep an SQLite that is named before
+    // our libraries. If it fails, so does opening the file.
+    sqlite3_initialize();
+    return open_file(path);
+  }
 
   ~sqlite_store() override;
 
@@ -150,6 +155,7 @@ private:
   friend class detail::test_database;
 
   explicit sqlite_store(std::string path);
+  static expected<std::shared_ptr<entity_store>> open_file(const std::string& path);
 
   const std::unique_ptr<sqlite_impl::session> session_;
 };

@@ -27,7 +27,7 @@ constexpr std::chrono::milliseconds purge_pause{2};
 
 } // namespace
 
-expected<std::shared_ptr<entity_store>> sqlite_store::open(const std::string& path) {
+expected<std::shared_ptr<entity_store>> sqlite_store::open_file(const std::string& path) {
   if (const auto* defect = sqlite_impl::find_path_defect(path))
     return fail(errc::invalid_state, defect);
   const std::shared_ptr<sqlite_store> store{new sqlite_store(path)};
