@@ -93,11 +93,12 @@ time_point client_subscriptions::poll(time_point now) {
       subscribe(topic, current, gateways);
     if (now >= current.warn_at) {
       current.warn_at = never;
-      directory_->report("topic " + topic,
-                         "this client receives no messages from other nodes, and keeps retrying: "
-                             + current.refusal.value_or(
-                                 "no connected member forwards topics; this requires a member of "
-                                 "version 0.4.0 or later with gossip.actors-enabled=true"));
+      directory_->report_loss(
+          "topic " + topic,
+          "this client receives no messages from other nodes, and keeps retrying: "
+              + current.refusal.value_or(
+                  "no connected member forwards topics; this requires a member of "
+                  "version 0.4.0 or later with gossip.actors-enabled=true"));
     }
     next = std::min({next, current.warn_at, current.retry_at > now ? current.retry_at : never});
   }

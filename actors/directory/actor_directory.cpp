@@ -64,15 +64,16 @@ expected<void> check_interface(std::string_view name, const actor_interface& has
               in_quotes(name) + " is published as " + text_of(has) + ", not as " + text_of(wanted));
 }
 
-actor_directory::actor_directory(const node_id& self, std::shared_ptr<shared_gossiper> state,
+actor_directory::actor_directory(const config& cfg, std::shared_ptr<shared_gossiper> state,
                                  std::shared_ptr<remoting> wire, terminator terminate,
-                                 zone_preference own_zone)
+                                 zone_preference own_zone, loss_printer print)
     : state_(std::move(state)),
       wire_(std::move(wire)),
       terminate_(std::move(terminate)),
       own_zone_(std::move(own_zone)),
+      print_(std::move(print)),
       is_client_(state_->read([](const gossiper& core) { return core.is_client(); })),
-      local_(std::make_shared<local_registry>(self, index_, state_, wire_)),
+      local_(std::make_shared<local_registry>(cfg, index_, state_, wire_)),
       remote_(index_, monitors_, wire_) {}
 
 expected<void> actor_directory::require_enabled() const {
@@ -205,6 +206,12 @@ void actor_directory::report(std::string subject, std::string reason) {
   });
 }
 
+void actor_directory::report_loss(std::string subject, std::string reason) {
+  if (state_->with([this](gossiper&, time_point now) { return printed_reports_.allow(now); }))
+    print_loss(subject + ": " + reason);
+  report(std::move(subject), std::move(reason));
+}
+
 // -- the life of the node and of the program ------------------------------------------------------
 
 void actor_directory::run_in(const executor& post) {
@@ -213,9 +220,13 @@ void actor_directory::run_in(const executor& post) {
 }
 
 void actor_directory::on_node_started(const member_ref& self) {
-  for (const auto& parked : local_->on_node_started(self))
+  const auto report_failure = [this](const std::string& name, const error& failure) {
+    report_loss("actor " + name, "not visible to other nodes: " + failure.text);
+  };
+  for (const auto& parked : local_->on_node_started(self, report_failure))
     if (const auto actor = parked.actor.lock(); actor && !has_ended(*actor->get()))
-      (void)publish(parked.name, actor, parked.interface);
+      if (const auto published = publish(parked.name, actor, parked.interface); !published)
+        report_failure(parked.name, published.error());
 }
 
 void actor_directory::close(const std::vector<caf::strong_actor_ptr>& except) {

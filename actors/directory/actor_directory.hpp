@@ -28,6 +28,8 @@
 #include "actors/directory/zone_preference.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/state/shared_gossiper.hpp"
+#include "caf_gossip/base/config/config.hpp"
+#include "caf_gossip/base/rate_limit.hpp"
 
 namespace caf_gossip {
 
@@ -36,10 +38,13 @@ public:
   using executor = local_registry::executor;
   /// Terminates an actor because the program does. Any thread may call it.
   using terminator = std::function<void(const caf::strong_actor_ptr&)>;
+  /// Prints a line to standard error if the node has no log. Any thread may call it.
+  using loss_printer = std::function<void(const std::string&)>;
 
   /// Without `wire` all calls of users return `disabled`.
-  actor_directory(const node_id& self, std::shared_ptr<shared_gossiper> state,
-                  std::shared_ptr<remoting> wire, terminator terminate, zone_preference own_zone);
+  actor_directory(const config& cfg, std::shared_ptr<shared_gossiper> state,
+                  std::shared_ptr<remoting> wire, terminator terminate, zone_preference own_zone,
+                  loss_printer print);
 
   // -- for users ----------------------------------------------------------------------------------
 
@@ -81,6 +86,11 @@ public:
 
   /// Publishes a `gossip_input_refused`.
   void report(std::string subject, std::string reason);
+  /// The same for a fault that loses messages, and that no caller gets as an error. Also prints it,
+  /// at a limited rate.
+  void report_loss(std::string subject, std::string reason);
+  /// The caller limits the rate.
+  void print_loss(const std::string& text) const { print_(text); }
 
   [[nodiscard]] bool is_client() const { return is_client_; }
   /// Has this node begun to drain? Its actors keep running.
@@ -115,6 +125,9 @@ private:
   const std::shared_ptr<remoting> wire_;
   const terminator terminate_;
   const zone_preference own_zone_;
+  const loss_printer print_;
+  /// Guarded by the lock of `state_`. Thousands of topics can fail for one cause.
+  rate_limit printed_reports_{5, std::chrono::seconds{10}};
   const bool is_client_;
   const std::shared_ptr<name_index> index_ = std::make_shared<name_index>();
   const std::shared_ptr<member_monitors> monitors_ = std::make_shared<member_monitors>();

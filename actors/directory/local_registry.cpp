@@ -4,6 +4,7 @@
 #include <cassert>
 #include <chrono>
 #include <iterator>
+#include <optional>
 
 #include <caf/abstract_actor.hpp>
 
@@ -14,13 +15,29 @@
 
 namespace caf_gossip {
 
-local_registry::local_registry(const node_id& self, std::shared_ptr<name_index> index,
+namespace {
+
+/// An upper bound of `entry_bytes` that needs no serialization.
+std::size_t state_bytes_of(const published_actor& entry) {
+  constexpr std::size_t key_and_fixed_fields = 32;
+  constexpr std::size_t length_prefix = 3;
+  auto bytes = entry_bytes({}, {}) + actors_key.size() + key_and_fixed_fields + entry.name.size();
+  for (const auto& signature : entry.interface)
+    bytes += length_prefix + signature.size();
+  return bytes;
+}
+
+} // namespace
+
+local_registry::local_registry(const config& cfg, std::shared_ptr<name_index> index,
                                std::shared_ptr<shared_gossiper> state,
                                std::shared_ptr<remoting> wire)
     : index_(std::move(index)),
       state_(std::move(state)),
       wire_(std::move(wire)),
-      self_{self, 0, {}} {}
+      keys_max_(cfg.state_keys_max),
+      bytes_max_(cfg.state_member_bytes_max),
+      self_{cfg.node_id, 0, {}} {}
 
 expected<void> local_registry::publish(const std::string& name, const caf::strong_actor_ptr& actor,
                                        const actor_interface& interface) {
@@ -33,8 +50,9 @@ expected<void> local_registry::publish(const std::string& name, const caf::stron
   if (!is_new)
     return {};
   const auto key = known->second = take_key(name);
+  has_gate_ = has_gate_ || name == gate_name;
   guard.unlock();
-  auto written = write(key, entry);
+  auto written = check_capacity(entry, true).and_then([&] { return write(key, entry); });
   guard.lock();
   if (!written) {
     keys_.erase({actor->id(), name});
@@ -43,10 +61,40 @@ expected<void> local_registry::publish(const std::string& name, const caf::stron
   }
   const auto listed = make_listed(name, self_, entry.id, interface, actor, nullptr);
   assert(!published_.contains(key));
+  published_bytes_ += state_bytes_of(entry);
   published_.emplace(key, publication{std::move(entry), listed});
   guard.unlock();
   index_->add(listed);
   watch_exit(actor);
+  return {};
+}
+
+expected<void> local_registry::check_free_key(const std::string& name,
+                                              const actor_interface& interface) const {
+  return check_capacity({name, 0, interface}, false);
+}
+
+expected<void> local_registry::check_capacity(const published_actor& entry, bool is_in_keys) const {
+  if (entry.name == gate_name || entry.name.starts_with(entity_prefix))
+    return {}; // All other names leave room for these.
+  const auto written_keys = state_->read([](const gossiper& core) {
+    return core.require_running() ? std::optional{core.own_keys()} : std::nullopt;
+  });
+  std::unique_lock guard{mutex_};
+  const auto names = keys_.size() + (has_gate_ ? 0 : 1) - (is_in_keys ? 1 : 0);
+  const auto bytes = published_bytes_ + state_bytes_of(entry)
+                     + (has_gate_ ? 0 : state_bytes_of({gate_name, 0, {}}));
+  guard.unlock();
+  const bool is_written_now = is_in_keys && written_keys.has_value();
+  if (!is_written_now && bytes > bytes_max_)
+    return fail(errc::limit_reached,
+                "this node's actor names and topics would exceed gossip.state-member-bytes-max = "
+                    + std::to_string(bytes_max_));
+  const auto free_keys = keys_max_ - std::min(keys_max_, std::max(names, written_keys.value_or(0)));
+  if (names >= keys_max_ || (!is_written_now && free_keys == 0) || are_claimed_(free_keys))
+    return fail(errc::limit_reached,
+                "all state keys of this node are used or reserved; raise gossip.state-keys-max = "
+                    + std::to_string(keys_max_) + " on all nodes");
   return {};
 }
 
@@ -92,6 +140,7 @@ expected<void> local_registry::withdraw(std::string_view name, const caf::strong
                 "this node has not published that actor as " + in_quotes(name));
   }
   const auto removed = published_.extract(found);
+  published_bytes_ -= state_bytes_of(removed.mapped().entry);
   keys_.erase(known);
   if (const auto previous = withdrawn_.extract(actor->id()))
     free_keys_.push_back(previous.mapped().first);
@@ -112,6 +161,7 @@ void local_registry::release(const std::string& name, caf::actor_id actor) {
   const auto removed = published_.extract(known->second);
   if (!removed)
     return; // `publish` is writing it.
+  published_bytes_ -= state_bytes_of(removed.mapped().entry);
   keys_.erase(known);
   guard.unlock();
   index_->remove(removed.mapped().listed, actor_down_cause::withdrawn);
@@ -147,6 +197,8 @@ void local_registry::on_actor_exit(caf::actor_id id, const caf::error& reason) {
     const bool was_listed = removed.insert(published_.extract(name->second)).inserted;
     name = was_listed ? keys_.erase(name) : std::next(name); // Otherwise `publish` is writing it.
   }
+  for (const auto& [key, known] : removed)
+    published_bytes_ -= state_bytes_of(known.entry);
   if (auto unnamed = withdrawn_.extract(id))
     removed.emplace(unnamed.mapped().first, publication{std::move(unnamed.mapped().second), {}});
   assert(published_.size() <= keys_.size());
@@ -168,7 +220,8 @@ void local_registry::on_actor_exit(caf::actor_id id, const caf::error& reason) {
 
 // -- the life of the node -------------------------------------------------------------------------
 
-std::vector<local_registry::parked_actor> local_registry::on_node_started(const member_ref& self) {
+std::vector<local_registry::parked_actor>
+local_registry::on_node_started(const member_ref& self, const failure_handler& on_failure) {
   std::map<std::string, published_actor> entries;
   std::unique_lock guard{mutex_};
   self_ = self;
@@ -178,10 +231,7 @@ std::vector<local_registry::parked_actor> local_registry::on_node_started(const 
   guard.unlock();
   for (const auto& item : entries)
     if (const auto written = write(item.first, item.second); !written)
-      state_->with([&](gossiper& core, time_point now) {
-        core.report("actor " + item.second.name,
-                    "not visible to other nodes: " + written.error().text, now);
-      });
+      on_failure(item.second.name, written.error());
   return parked;
 }
 
@@ -243,6 +293,7 @@ void local_registry::clear() {
   decltype(published_) released; // Actors may terminate when they are released.
   const std::lock_guard guard{mutex_};
   released.swap(published_);
+  published_bytes_ = 0;
   withdrawn_.clear();
   parked_.clear();
   keys_.clear();

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <atomic>
+#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -28,6 +29,7 @@
 #include "actors/directory/published_actor.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/state/shared_gossiper.hpp"
+#include "caf_gossip/base/config/config.hpp"
 
 namespace caf_gossip {
 
@@ -35,6 +37,9 @@ class local_registry : public std::enable_shared_from_this<local_registry> {
 public:
   /// Runs a call in the directory actor, later. Any thread may call it.
   using executor = std::function<void(std::function<void()>)>;
+  /// Do accepted registrations have keys to publish, and at least as many as are free?
+  using key_claims = std::function<bool(std::size_t free_keys)>;
+  using failure_handler = std::function<void(const std::string& name, const error&)>;
 
   /// An actor that was published when the node stopped.
   struct parked_actor {
@@ -44,11 +49,17 @@ public:
   };
 
   /// Without `wire`, `publish` must not be called.
-  local_registry(const node_id& self, std::shared_ptr<name_index> index,
+  local_registry(const config& cfg, std::shared_ptr<name_index> index,
                  std::shared_ptr<shared_gossiper> state, std::shared_ptr<remoting> wire);
 
-  /// Before the first `publish`.
+  /// Both before the first `publish`.
   void run_in(executor post) { post_ = std::move(post); }
+  void set_key_claims(key_claims are_claimed) { are_claimed_ = std::move(are_claimed); }
+
+  /// Checks that a later `publish` of `name` would find a key that is neither used nor claimed.
+  /// Errors: limit_reached.
+  [[nodiscard]] expected<void> check_free_key(const std::string& name,
+                                              const actor_interface& interface) const;
 
   /// Publishes a local actor until it terminates. Errors: limit_reached, authority_conflict;
   /// nothing has changed then.
@@ -64,7 +75,8 @@ public:
   // -- the life of the node -----------------------------------------------------------------------
 
   /// Writes all entries to the state again. Returns the parked actors, for the caller to publish.
-  [[nodiscard]] std::vector<parked_actor> on_node_started(const member_ref& self);
+  [[nodiscard]] std::vector<parked_actor> on_node_started(const member_ref& self,
+                                                          const failure_handler& on_failure);
   /// From now on peers learn of no new name.
   void begin_drain() { is_draining_ = true; }
   void end_drain() { is_draining_ = false; }
@@ -84,6 +96,9 @@ private:
     listed_actor_ptr listed;
   };
 
+  /// The state checks its limits only while the node runs, and does not know the claims.
+  /// `is_in_keys` says that `publish` has taken a key for the entry, which may replace a tombstone.
+  [[nodiscard]] expected<void> check_capacity(const published_actor& entry, bool is_in_keys) const;
   expected<void> write(const std::string& key, const published_actor& entry);
   void watch_exit(const caf::strong_actor_ptr& actor);
   void on_actor_exit(caf::actor_id id, const caf::error& reason);
@@ -93,6 +108,9 @@ private:
   const std::shared_ptr<name_index> index_;
   const std::shared_ptr<shared_gossiper> state_;
   const std::shared_ptr<remoting> wire_;
+  const std::size_t keys_max_;
+  const std::size_t bytes_max_;
+  key_claims are_claimed_;
   executor post_;
   std::atomic<bool> is_draining_ = false;
 
@@ -100,6 +118,10 @@ private:
   member_ref self_;
   /// By their keys in the state.
   std::map<std::string, publication> published_;
+  /// An upper bound of what `published_` takes in the state.
+  std::size_t published_bytes_ = 0;
+  /// The directory actor may publish the gate after the first names of the program.
+  bool has_gate_ = false;
   std::map<std::pair<caf::actor_id, std::string>, std::string> keys_;
   /// The actors that `watch_exit` has been called for.
   std::set<caf::actor_id> watched_;

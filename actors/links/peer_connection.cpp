@@ -142,7 +142,7 @@ void peer_connection::carry_out(std::unique_lock<std::mutex>& guard, send_decisi
   }
   if (decision == send_decision::requeue) {
     guard.unlock();
-    return requeue(std::move(message), router);
+    return requeue(target, std::move(message), router);
   }
   const auto reason = decision == send_decision::reject_blocked
                           ? block_reason_
@@ -165,7 +165,7 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
     return reject(target, message, failure);
   const auto number = track_request(target, message);
   if (!number)
-    return give_up(message, to_caf(number.error()));
+    return give_up(target, message, to_caf(number.error()));
   envelope.message_id = number->integer_value();
   envelope.is_notice = is_drain_request(target, message);
   envelope.is_last = envelope.is_notice || compat::is_trailing(message);
@@ -353,14 +353,20 @@ void peer_connection::send_link_updates(net::letter_stream& stream) {
 
 // -- messages that are not sent -------------------------------------------------------------------
 
-void peer_connection::give_up(const caf::mailbox_element& message, const caf::error& reason) {
+void peer_connection::give_up(std::uint64_t target, const caf::mailbox_element& message,
+                              const caf::error& reason) {
   ++counters_.messages_failed;
-  wire_->give_up(message, reason);
+  // The library's protocols cope with an unreachable member, so the program has lost nothing.
+  if (target == remoting::gate_number && !message.mid.is_request()
+      && from_caf(reason).code != errc::limit_reached)
+    ++wire_->counters().messages_failed;
+  else
+    wire_->give_up(message, reason);
 }
 
 void peer_connection::reject(std::uint64_t target, const caf::mailbox_element& message,
                              const caf::error& reason) {
-  give_up(message, reason);
+  give_up(target, message, reason);
   if (!message.mid.is_response())
     return;
   auto cause = from_caf(reason);
@@ -371,21 +377,21 @@ void peer_connection::reject(std::uint64_t target, const caf::mailbox_element& m
 void peer_connection::reject(const lifecycle::entries& messages, const caf::error& reason) {
   for (const auto& entry : messages)
     if (entry.message)
-      give_up(*entry.message, reason);
+      give_up(entry.target, *entry.message, reason);
 }
 
-void peer_connection::requeue(caf::mailbox_element_ptr message,
+void peer_connection::requeue(std::uint64_t target, caf::mailbox_element_ptr message,
                               const caf::strong_actor_ptr& router) {
   if (router)
     router->enqueue(std::move(message), nullptr);
   else
-    give_up(*message, caf::sec::request_receiver_down);
+    give_up(target, *message, caf::sec::request_receiver_down);
 }
 
 void peer_connection::requeue(lifecycle::entries messages) {
   for (auto& entry : messages)
     if (entry.message)
-      requeue(std::move(entry.message), entry.router);
+      requeue(entry.target, std::move(entry.message), entry.router);
 }
 
 void peer_connection::withdrawn(std::uint64_t target) {

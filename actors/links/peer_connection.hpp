@@ -205,11 +205,12 @@ private:
   bool defer(std::function<void()> action);
   void send_link_updates(net::letter_stream& stream);
 
-  void give_up(const caf::mailbox_element& message, const caf::error& reason);
+  void give_up(std::uint64_t target, const caf::mailbox_element& message, const caf::error& reason);
   /// Also fails the peer's request if the message is its response.
   void reject(std::uint64_t target, const caf::mailbox_element& message, const caf::error& reason);
   void reject(const lifecycle::entries& messages, const caf::error& reason);
-  void requeue(caf::mailbox_element_ptr message, const caf::strong_actor_ptr& router);
+  void requeue(std::uint64_t target, caf::mailbox_element_ptr message,
+               const caf::strong_actor_ptr& router);
   void requeue(lifecycle::entries messages);
   void fail(const std::vector<inflight_requests::request>& requests, const caf::error& reason);
 

@@ -20,10 +20,12 @@
 #include "actors/links/relay/relay_router.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/log/event_writer.hpp"
+#include "actors/log/loss_output.hpp"
 #include "actors/module/config_file.hpp"
 #include "actors/module/exit_watchdog.hpp"
 #include "actors/module/options.hpp"
 #include "actors/module/settings_audit.hpp"
+#include "actors/module/state_key_check.hpp"
 #include "actors/module/threading.hpp"
 #include "actors/node/directory_actor.hpp"
 #include "actors/saved_state/voter_file.hpp"
@@ -340,9 +342,15 @@ void cluster_module::spawn_actors(const config& cfg) {
     wire =
         std::make_shared<remoting>(system_, factory_.make_letters(node), cfg.network_bytes_max / 4,
                                    cfg.clients_max, cfg.node_id, cfg.actors_message_bytes_max);
-  directory_ = std::make_shared<actor_directory>(cfg.node_id, state_, wire,
-                                                 terminator_through(stream_, watchdog_),
-                                                 zone_preference{cfg.node_id, cfg.zone, view_});
+  const auto print = [id = cfg.node_id, has_log = !cfg.log_file.empty()](const std::string& text) {
+    if (!has_log)
+      detail::print_loss(id, text);
+  };
+  directory_ =
+      std::make_shared<actor_directory>(cfg, state_, wire, terminator_through(stream_, watchdog_),
+                                        zone_preference{cfg.node_id, cfg.zone, view_}, print);
+  directory_->local().set_key_claims(
+      [&sys = system_](std::size_t free_keys) { return are_free_keys_claimed(sys, free_keys); });
   topics_->attach(directory_, cfg.state_keys_max);
   if (wire)
     secure_relaying(*wire, node, directory_);
@@ -426,6 +434,9 @@ void cluster_module::stop() {
                              std::exchange(events_thread_, nullptr)})
     if (thread)
       thread->stop();
+  if (directory_ && directory_->wire())
+    if (const auto unreported = directory_->wire()->losses().take())
+      detail::write_final_loss(*settings_, *unreported);
   topics_->detach();
   compat::set_module_address(system_, nullptr);
   watchdog_->enter("waiting for a handler or a store call to return");

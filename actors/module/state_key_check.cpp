@@ -1,5 +1,6 @@
 #include "actors/module/state_key_check.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <optional>
 #include <string_view>
@@ -11,6 +12,7 @@
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/messages/entity_messages.hpp"
 #include "actors/module/module.hpp"
+#include "actors/topics/topic_registry.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/conditional_store.hpp"
@@ -36,15 +38,20 @@ std::size_t unpublished_host_keys(const cluster& node, const std::string& type,
          + (marks_write_behind ? count_if_missing(node, write_behind_key, type) : 0);
 }
 
-std::size_t claimed_state_keys(cluster_module& owner, const cluster& node) {
-  const auto actor_names = owner.directory()->index().size(); // All are local before the start.
-  auto count = owner.state()->read(
-      [&](const gossiper& core) { return core.require_running() ? core.own_keys() : actor_names; });
+std::size_t unpublished_keys(cluster_module& owner, const cluster& node) {
+  auto count = owner.topics()->reserved_relays();
   for (const auto& known : owner.entities().all())
     if (const auto& type = known.region->config(); known.region->type().make)
       count += unpublished_host_keys(node, type.type, type.store == store_kind::conditional,
                                      type.has_groups && !type.has_effects());
   return count;
+}
+
+std::size_t claimed_state_keys(cluster_module& owner, const cluster& node) {
+  const auto actor_names = owner.directory()->index().size(); // All are local before the start.
+  const auto used = owner.state()->read(
+      [&](const gossiper& core) { return core.require_running() ? core.own_keys() : actor_names; });
+  return used + unpublished_keys(owner, node);
 }
 
 expected<void> check_free_keys(cluster_module& owner, const cluster& node,
@@ -77,6 +84,25 @@ expected<void> check_keys_for_singleton(cluster_module& owner, const cluster& no
                                         const std::string& name) {
   constexpr std::size_t manager_and_instance = 2;
   return check_free_keys(owner, node, "the singleton " + in_quotes(name), manager_and_instance);
+}
+
+bool are_free_keys_claimed(caf::actor_system& sys, std::size_t free_keys) {
+  auto* const owner = cluster_module::of(sys);
+  if (owner == nullptr)
+    return false;
+  // Far from the limit, a bound saves the lookups for each type.
+  constexpr std::size_t keys_per_type_max = 6;
+  const auto hosted = static_cast<std::size_t>(
+      std::ranges::count_if(owner->entities().all(), [](const auto& known) {
+        return known.region->type().make != nullptr;
+      }));
+  if (free_keys > hosted * keys_per_type_max + owner->topics()->reserved_relays())
+    return false;
+  const auto node = cluster::of(sys);
+  const auto claimed =
+      unpublished_keys(*owner, node)
+      + (hosted > 0 ? count_if_missing(node, entity_reports_key, entity_report_format) : 0);
+  return claimed > 0 && claimed >= free_keys;
 }
 
 } // namespace caf_gossip

@@ -1,10 +1,14 @@
 /// Refuses a registration whose state keys would not fit into `gossip.state-keys-max`.
 ///
 /// Keys are published after the call has returned, or when the node has joined, so the checks also
-/// count those that entity types and actor names have yet to publish. They reserve nothing.
+/// count those that entity types, actor names and subscriptions have yet to publish. Writes of the
+/// shared state do not respect these claims.
 #pragma once
 
+#include <cstddef>
 #include <string>
+
+#include <caf/fwd.hpp>
 
 #include "caf_gossip/base/errc.hpp"
 
@@ -20,5 +24,8 @@ struct entity_options;
                                                  const entity_options& options);
 [[nodiscard]] expected<void> check_keys_for_singleton(cluster_module& owner, const cluster& node,
                                                       const std::string& name);
+
+/// See `local_registry::key_claims`.
+[[nodiscard]] bool are_free_keys_claimed(caf::actor_system& sys, std::size_t free_keys);
 
 } // namespace caf_gossip

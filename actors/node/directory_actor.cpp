@@ -143,6 +143,7 @@ void directory_actor::observe_topics(const actor_directory::executor& post) {
 /// The first ones at once, and then once a second.
 void directory_actor::report_losses() {
   if (auto what = context_.directory->wire()->losses().take()) {
+    context_.directory->print_loss(*what);
     context_.directory->report("messages of actors", std::move(*what));
     compat::send_after(this, this, std::chrono::seconds{1},
                        directory_call{[this] { report_losses(); }});

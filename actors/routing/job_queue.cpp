@@ -400,8 +400,11 @@ public:
   void on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* ctx) override {
     if (handle_system_message(*what, ctx, false))
       return;
-    if (has_ended(*this))
-      return turn_back(*what, router_has_ended());
+    if (has_ended(*this)) {
+      const auto directory = directory_.lock();
+      return directory ? directory->wire()->give_up(*what, router_has_ended())
+                       : turn_back(*what, router_has_ended());
+    }
     queue_->enqueue(job_envelope::wrap(caf::put_atom{}, std::move(what)), ctx);
   }
 

@@ -136,9 +136,17 @@ caf::result<void> singleton_manager::end() {
 
 /// A node that has only just joined does not know yet who else offers the actor.
 void singleton_manager::offer() {
-  if (!is_offering_ && node_.watch(manager_name(name_), this) && node_.watch(name_, this)
-      && node_.is_joined())
-    is_offering_ = node_.publish(manager_name(name_), caf::actor{this}).has_value();
+  if (is_offering_ || !node_.watch(manager_name(name_), this) || !node_.watch(name_, this)
+      || !node_.is_joined())
+    return;
+  const auto published = node_.publish(manager_name(name_), caf::actor{this});
+  is_offering_ = published.has_value();
+  if (const auto directory = directory_.lock(); directory && !published
+                                                && published.error().code == errc::limit_reached
+                                                && !std::exchange(has_reported_offer_, true))
+    directory->report_loss("singleton " + name_,
+                           "cannot run here until the shared state has capacity: "
+                               + published.error().text);
 }
 
 void singleton_manager::update_state_gaps(const membership_snapshot& membership) {
@@ -247,14 +255,10 @@ void singleton_manager::run() {
   compat::monitor(*this, caf::actor_cast<caf::strong_actor_ptr>(running_));
   const auto published = publish_(running_);
   is_published_ = published.has_value();
-  if (!published && published.error().code == errc::limit_reached)
-    compat::send(
-        this, stream_,
-        publish_events{{gossip_input_refused{{},
-                                             {},
-                                             "actor " + name_,
-                                             "not visible until the shared state has capacity: "
-                                                 + published.error().text}}});
+  if (const auto directory = directory_.lock();
+      directory && !published && published.error().code == errc::limit_reached)
+    directory->report_loss("actor " + name_, "not visible until the shared state has capacity: "
+                                                 + published.error().text);
 }
 
 } // namespace caf_gossip

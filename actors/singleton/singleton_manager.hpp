@@ -83,6 +83,7 @@ private:
   /// What the factory has thrown last. A repetition is not reported.
   std::optional<std::string> thrown_;
   bool is_offering_ = false;
+  bool has_reported_offer_ = false;
   bool is_published_ = false;
   caf::actor running_;
   /// Who waits until the actor has ended and its lease is released.

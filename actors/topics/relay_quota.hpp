@@ -1,6 +1,7 @@
 /// Limits the sequenced relays of a node.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <map>
@@ -43,16 +44,36 @@ public:
 
   void close(const relay_key& relay) { open_.erase(open_.find(relay)); }
 
+  /// Is the relay open, or reserved?
+  [[nodiscard]] bool contains(const relay_key& relay, time_point now) const {
+    const auto found = reserved_.find(relay);
+    return open_.contains(relay) || (found != reserved_.end() && found->second > now);
+  }
+
+  [[nodiscard]] std::size_t reserved(time_point now) {
+    expire(now);
+    return reserved_.size();
+  }
+
 private:
+  void expire(time_point now) {
+    if (now < next_expiry_)
+      return;
+    std::erase_if(reserved_, [&](const auto& entry) { return entry.second <= now; });
+    next_expiry_ = now + reservation_time;
+    for (const auto& [relay, expiry] : reserved_)
+      next_expiry_ = std::min(next_expiry_, expiry);
+  }
+
   bool has_capacity(std::size_t limit, time_point now) {
-    if (open_.size() + reserved_.size() >= limit)
-      std::erase_if(reserved_, [&](const auto& entry) { return entry.second <= now; });
-    return open_.size() + reserved_.size() < limit;
+    return open_.size() + reserved(now) < limit;
   }
 
   std::multiset<relay_key> open_;
   /// With their expiry.
   std::map<relay_key, time_point> reserved_;
+  /// No reservation expires earlier.
+  time_point next_expiry_{};
 };
 
 } // namespace caf_gossip

@@ -7,10 +7,12 @@
 #include <caf/message.hpp>
 
 #include "actors/directory/actor_directory.hpp"
+#include "actors/directory/published_actor.hpp"
 #include "actors/messages/topic_messages.hpp"
 #include "actors/topics/topic_registry.hpp"
 #include "actors/topics/topic_relay.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/base/text/printable.hpp"
 #include "seam/links/counted_message.hpp"
 #include "seam/mailbox.hpp"
 
@@ -68,40 +70,58 @@ void topic_channel::publish(const caf::strong_actor_ptr& sender, const caf::mess
 // -- actors of this node --------------------------------------------------------------------------
 
 expected<bool> topic_channel::subscribe(const caf::strong_actor_ptr& actor) {
-  if (!actors_.subscribers->add(actor))
-    return false;
+  const auto directory = registry_->directory();
+  {
+    const std::lock_guard guard{relay_mutex_};
+    // A closed directory terminates the subscriber below.
+    if (directory && directory->wire())
+      if (const auto connected = connect(*directory); !connected && !directory->is_closed())
+        return fail(connected.error().code,
+                    "cannot subscribe to " + in_quotes(name_) + ": " + connected.error().text);
+    if (!actors_.subscribers->add(actor))
+      return false;
+  }
   actor->get()->attach(caf::attachable_ptr{
       new subscription{shared_from_this(), &topic_channel::remove_actor, actor.get()}});
-  const auto directory = registry_->directory();
   if (!directory)
     return true;
   if (const auto open = directory->require_open(actor); !open)
     return tl::unexpected<error>{open.error()};
   if (directory->is_client())
     registry_->notify_change();
-  else if (directory->wire())
-    open_plain_relay(*directory);
   return true;
 }
 
-void topic_channel::open_plain_relay(actor_directory& directory) {
-  const std::lock_guard guard{relay_mutex_};
-  if (actors_.relay || actors_.subscribers->empty())
-    return;
+bool topic_channel::subscribe_or_report(const caf::strong_actor_ptr& actor) {
+  const auto is_new = subscribe(actor);
+  if (const auto directory = registry_->directory();
+      !is_new && directory && !directory->is_closed())
+    directory->report_loss("topic " + name_, is_new.error().text);
+  return is_new.value_or(false);
+}
+
+expected<void> topic_channel::connect(actor_directory& directory) {
+  if (actors_.relay || is_client_topic_)
+    return {};
+  if (directory.is_client())
+    return registry_->add_client_topic(directory.index().find(gate_name)->size()).map([this] {
+      is_client_topic_ = true;
+    });
   const auto forward = [subscribers = actors_.subscribers, weak = std::weak_ptr{directory.wire()}](
                            caf::mailbox_element_ptr element, compat::execution_unit* ctx) {
     if (const auto wire = weak.lock())
       subscribers->send_counted(element->sender, compat::take_content(*element),
                                 compat::received_bytes(*element), *wire, ctx);
   };
-  actors_.relay = make_topic_relay(registry_->system(), forward);
-  if (const auto listed = directory.publish(relay_name_, actors_.relay, {}); !listed) {
-    close_topic_relay(actors_.relay);
-    directory.report("topic " + name_,
-                     "messages from other nodes do not arrive until this is fixed and another "
-                     "actor subscribes: "
-                         + listed.error().text);
-  }
+  return registry_->open_plain_relay(name_, forward).map([this](caf::strong_actor_ptr relay) {
+    actors_.relay = std::move(relay);
+  });
+}
+
+void topic_channel::disconnect() {
+  close_topic_relay(actors_.relay);
+  if (std::exchange(is_client_topic_, false))
+    registry_->remove_client_topic();
 }
 
 void topic_channel::unsubscribe(const caf::actor_control_block* actor) {
@@ -117,7 +137,7 @@ void topic_channel::remove_actor(const caf::actor_control_block* actor) {
   const std::lock_guard guard{relay_mutex_};
   if (!actors_.subscribers->empty())
     return;
-  close_topic_relay(actors_.relay);
+  disconnect();
   registry_->notify_change();
 }
 
@@ -162,7 +182,7 @@ void topic_channel::clear() {
   actors_.subscribers->clear();
   registry_->counters().client_subscriptions -= clients_.subscribers->clear();
   const std::lock_guard guard{relay_mutex_};
-  close_topic_relay(actors_.relay);
+  disconnect();
   close_topic_relay(clients_.relay);
 }
 

@@ -33,10 +33,11 @@ public:
   void publish(const caf::strong_actor_ptr& sender, const caf::message& content,
                compat::execution_unit* ctx);
 
-  /// Subscribes an actor until it terminates. Returns false if it has subscribed before. If other
-  /// nodes cannot be notified, the log says so, and the next new subscriber tries again. Errors:
-  /// already_stopped.
+  /// Subscribes an actor until it terminates. Returns false if it has subscribed before. Errors:
+  /// limit_reached, authority_conflict, already_stopped; the actor gets no messages then.
   expected<bool> subscribe(const caf::strong_actor_ptr& actor);
+  /// The same for a caller that cannot return an error. Reports it instead.
+  bool subscribe_or_report(const caf::strong_actor_ptr& actor);
   /// Forwards the topic to an actor of a client until that actor terminates. Errors: limit_reached,
   /// authority_conflict.
   expected<void> subscribe_client(const caf::strong_actor_ptr& inbox);
@@ -57,7 +58,9 @@ private:
     caf::strong_actor_ptr relay;
   };
 
-  void open_plain_relay(actor_directory& directory);
+  /// These begin and end the delivery from other nodes to `actors_`. They need `relay_mutex_`.
+  expected<void> connect(actor_directory& directory);
+  void disconnect();
   void remove_actor(const caf::actor_control_block* actor);
   void remove_client(const caf::actor_control_block* inbox);
 
@@ -65,6 +68,8 @@ private:
   const std::string name_;
   const std::string relay_name_;
   std::mutex relay_mutex_;
+  /// `topic_registry::add_client_topic` has counted this topic.
+  bool is_client_topic_ = false;
   audience actors_;
   audience clients_;
   std::mutex sequence_mutex_;

@@ -96,6 +96,20 @@ expected<void> topic_registry::take_quota(decltype(&relay_quota::open) take,
   return {};
 }
 
+expected<caf::strong_actor_ptr> topic_registry::open_plain_relay(const std::string& topic,
+                                                                 relay_handler handler) {
+  const auto actors = directory();
+  if (!actors)
+    return fail(errc::already_stopped, "this program is terminating");
+  auto relay = make_topic_relay(system_, std::move(handler));
+  const std::lock_guard key_guard{key_mutex_};
+  const auto listed = actors->publish(relay_name(topic), relay, {});
+  if (listed)
+    return relay;
+  close_topic_relay(relay);
+  return refuse(listed.error());
+}
+
 expected<caf::strong_actor_ptr> topic_registry::open_sequenced_relay(const std::string& topic,
                                                                      const std::string& role,
                                                                      relay_handler handler) {
@@ -103,6 +117,7 @@ expected<caf::strong_actor_ptr> topic_registry::open_sequenced_relay(const std::
   if (!actors)
     return fail(errc::already_stopped, "this program is terminating");
   relay_quota::relay_key key{topic, role};
+  const std::lock_guard key_guard{key_mutex_};
   if (const auto taken = take_quota(&relay_quota::open, key); !taken)
     return tl::unexpected<error>{taken.error()};
   auto relay = make_topic_relay(system_, std::move(handler));
@@ -136,7 +151,36 @@ expected<void> topic_registry::admit_entity_subscription(const std::string& topi
     return refuse({errc::limit_reached, "the host has reached its limit of "
                                             + std::to_string(limits_.entity_subscriptions)
                                             + " subscriptions of entities"});
-  return take_quota(&relay_quota::reserve, {topic, role});
+  const relay_quota::relay_key relay{topic, role};
+  const std::lock_guard key_guard{key_mutex_};
+  std::unique_lock guard{mutex_};
+  const bool needs_key = !relays_.contains(relay, system_.clock().now());
+  guard.unlock();
+  if (const auto actors = directory(); actors && needs_key)
+    if (const auto fits = actors->local().check_free_key(relay_name(topic), {role}); !fits)
+      return refuse(fits.error());
+  return take_quota(&relay_quota::reserve, relay);
+}
+
+std::size_t topic_registry::reserved_relays() {
+  const std::lock_guard guard{mutex_};
+  return relays_.reserved(system_.clock().now());
+}
+
+/// A client that is not connected cannot know its limit.
+expected<void> topic_registry::add_client_topic(std::size_t members) {
+  const std::lock_guard guard{mutex_};
+  if (const auto limit = members * (state_keys_max_ / 2); members > 0 && client_topics_ >= limit)
+    return refuse(
+        {errc::limit_reached, "the members can forward " + std::to_string(limit)
+                                  + " topics to clients, each half of gossip.state-keys-max"});
+  ++client_topics_;
+  return {};
+}
+
+void topic_registry::remove_client_topic() {
+  const std::lock_guard guard{mutex_};
+  --client_topics_;
 }
 
 } // namespace caf_gossip

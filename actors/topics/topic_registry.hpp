@@ -39,7 +39,8 @@ struct topic_counters {
   std::atomic<std::uint64_t> subscriptions_refused{0};
 };
 
-/// Thread-safe. `mutex_` is the innermost lock. A name has at most one channel at a time.
+/// Thread-safe. `key_mutex_` comes before the directory's locks, and `mutex_` is the innermost
+/// lock. A name has at most one channel at a time.
 class topic_registry : public std::enable_shared_from_this<topic_registry> {
 public:
   /// No other process has the same `origin`.
@@ -62,8 +63,10 @@ public:
   void observe(std::function<void()> observer);
   void notify_change() const;
 
-  /// Publishes a relay for `role` (topic_relay.hpp). Errors: limit_reached, authority_conflict,
-  /// already_stopped.
+  /// Both publish a relay (topic_relay.hpp), and count a refusal. Errors: limit_reached,
+  /// authority_conflict, already_stopped.
+  [[nodiscard]] expected<caf::strong_actor_ptr> open_plain_relay(const std::string& topic,
+                                                                 relay_handler handler);
   [[nodiscard]] expected<caf::strong_actor_ptr>
   open_sequenced_relay(const std::string& topic, const std::string& role, relay_handler handler);
 
@@ -72,6 +75,13 @@ public:
   [[nodiscard]] expected<void> admit_client_subscription();
   [[nodiscard]] expected<void>
   admit_entity_subscription(const std::string& topic, const std::string& role, std::size_t topics);
+  /// The relays that admitted subscriptions of entities have yet to open.
+  [[nodiscard]] std::size_t reserved_relays();
+
+  /// Counts one more topic of this client. Errors: limit_reached if its members cannot forward that
+  /// many.
+  [[nodiscard]] expected<void> add_client_topic(std::size_t members);
+  void remove_client_topic();
 
   /// Null if the module does not run, or its settings are invalid. Topics are local then.
   [[nodiscard]] std::shared_ptr<actor_directory> directory() const;
@@ -94,6 +104,8 @@ private:
   topic_counters counters_;
   std::atomic<std::uint64_t> last_sequence_{0};
 
+  /// Keeps other topics from taking a state key between its check and its use.
+  std::mutex key_mutex_;
   mutable std::mutex mutex_;
   std::map<std::string, std::weak_ptr<topic_channel>> channels_;
   /// At this size the expired entries are removed.
@@ -101,6 +113,7 @@ private:
   std::function<void()> observer_;
   std::weak_ptr<actor_directory> directory_;
   std::size_t state_keys_max_ = 0;
+  std::size_t client_topics_ = 0;
   relay_quota relays_;
 };
 

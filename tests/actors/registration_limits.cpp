@@ -8,9 +8,11 @@
 
 #include "actors/admin/diagnosis.hpp"
 #include "actors/topics/relay_quota.hpp"
+#include "actors/topics/topic_relay.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/topic.hpp"
 #include "tests/actors/started_nodes.hpp"
+#include "tests/support/captured_stderr.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/table_store.hpp"
 
@@ -97,6 +99,46 @@ BOOST_AUTO_TEST_CASE(cover_the_state_keys_that_are_published_after_the_start) {
     BOOST_TEST(node.facade().set_state("spare", {1}).has_value() == (limit == 13));
     kill(world, named);
   }
+}
+
+BOOST_AUTO_TEST_CASE(cover_the_state_keys_of_an_entity_subscription) {
+  const auto users = host().value();
+  world.advance(5s);
+  const auto used =
+      nodes[1]->owner().state()->read([](const gossiper& core) { return core.own_keys(); });
+  for (auto key = used; key < 17; ++key)
+    BOOST_REQUIRE(facade(1).set_state(std::to_string(key), {1}));
+  BOOST_TEST(nodes[1]->ask<int>(users, "anna", 1).value() == 3);
+  world.advance(1s);
+  for (const auto* topic : {"anna0", "anna1", "anna2"})
+    BOOST_TEST(nodes[0]->owner().directory()->index().find(relay_name(topic))->size() == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(keep_the_state_keys_of_a_host_from_names_and_topics) {
+  auto& node = world.add("alone", {{"actors-enabled", caf::config_value{true}},
+                                   {"state-keys-max", caf::config_value{20}}});
+  const auto type = node.facade().entities<std::string>("echo", make_echo).value();
+  counting_actor counter;
+  auto actor = counter.in(node);
+  int accepted = 0;
+  for (int name = 0; name < 20; ++name) {
+    accepted += node.facade().publish(std::to_string(name), actor) ? 1 : 0;
+    accepted += node.facade().topic(std::to_string(name))->subscribe(actor) ? 1 : 0;
+  }
+  BOOST_TEST(accepted == 15);
+  BOOST_REQUIRE(node.start().code() == errc::none);
+  world.advance(5s);
+  BOOST_TEST(node.ask<int>(type, "anna", 7).value() == 7);
+  kill(world, actor);
+}
+
+BOOST_AUTO_TEST_CASE(print_a_singleton_whose_state_keys_were_taken_after_its_registration) {
+  const captured_stderr output;
+  BOOST_REQUIRE(facade(1).singleton("leader", [](caf::actor_system&) { return caf::actor{}; }));
+  for (int key = 0; facade(1).set_state(std::to_string(key), {1});)
+    ++key;
+  world.advance(5s);
+  BOOST_TEST(mentions(output.text(), "singleton leader: cannot run here"));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

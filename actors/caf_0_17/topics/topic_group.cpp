@@ -24,9 +24,8 @@ public:
                caf::execution_unit* ctx) override {
     channel_->publish(sender, content, ctx);
   }
-  /// After an error the actor has been told to exit.
   bool subscribe(caf::strong_actor_ptr actor) override {
-    return channel_->subscribe(actor).value_or(true);
+    return channel_->subscribe_or_report(actor);
   }
   void unsubscribe(const caf::actor_control_block* actor) override { channel_->unsubscribe(actor); }
   /// CAF has already written the name of the module.

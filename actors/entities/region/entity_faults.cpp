@@ -97,7 +97,11 @@ void entity_faults::log(entity_fault fault, const std::string& key, std::string_
   auto line = describe(text, message);
   if (suppressed > 0)
     line += " (" + std::to_string(suppressed) + " similar lines suppressed)";
-  reports_.warn(key, line);
+  // Rejected messages are printed with the other losses of the node.
+  if (fault == entity_fault::unhandled || fault == entity_fault::handler_failed)
+    reports_.warn_of_loss(key, line);
+  else
+    reports_.warn(key, line);
 }
 
 void entity_faults::note_failure(request_failure kind, const std::string& key,
@@ -159,7 +163,8 @@ std::string entity_faults::advice_for(entity_fault fault) const {
     case entity_fault::unhandled:
       return "add a handler, or fix the sender; in a rolling upgrade, upgrade the hosts first";
     case entity_fault::mailbox_full:
-      return "slow down its senders, split the entity, or raise entity_options::mailbox_max";
+      return "slow down its senders, split the entity, or raise entity_options::mailbox_max or "
+             "gossip.network-bytes-max";
     case entity_fault::slow:
       return "move blocking calls and long computations out of the handler; see `gossipctl top`";
     case entity_fault::expired:

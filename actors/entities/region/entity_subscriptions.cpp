@@ -235,10 +235,11 @@ private:
     auto relay = registry_->open_sequenced_relay(name, role_, enqueue);
     if (!relay) {
       if (!std::exchange(topic.has_warned, true))
-        directory_->report("topic " + name, "entities of type " + in_quotes(region_->name())
-                                                + " on this host get no messages until this is "
-                                                  "fixed: "
-                                                + relay.error().text);
+        directory_->report_loss("topic " + name,
+                                "entities of type " + in_quotes(region_->name())
+                                    + " on this host get no messages until this is "
+                                      "fixed: "
+                                    + relay.error().text);
       return;
     }
     topic.relay = std::move(*relay);

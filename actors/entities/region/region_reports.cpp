@@ -6,6 +6,7 @@
 
 #include <caf/actor_system.hpp>
 
+#include "actors/directory/actor_directory.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -27,6 +28,12 @@ void region_reports::publish(cluster_event event) const {
 
 void region_reports::warn(const std::string& text) const {
   publish(gossip_input_refused{{}, {}, name_, text});
+}
+
+void region_reports::warn_of_loss(const std::string& key, const std::string& text) const {
+  warn(key, text);
+  if (const auto* module = entity_services::of(system_))
+    module->directory()->print_loss(label(key) + text);
 }
 
 std::string region_reports::label(const std::string& key) const {
@@ -99,7 +106,8 @@ void region_reports::report_missed(const std::string& key, std::size_t count,
     return;
   next_log_ = now + log_interval;
   guard.unlock();
-  warn(key, text + (count == 0 ? "" : " (" + std::to_string(total) + " so far for this type)"));
+  warn_of_loss(key,
+               text + (count == 0 ? "" : " (" + std::to_string(total) + " so far for this type)"));
   compat::tell(manager, caf::timespan{(now + log_interval).time_since_epoch()}, caf::update_atom{});
 }
 

@@ -41,6 +41,8 @@ public:
   void set_manager(caf::actor manager);
 
   void publish(cluster_event event) const;
+  /// Writes to the log, or else to standard error. The caller limits the rate.
+  void warn_of_loss(const std::string& key, const std::string& text) const;
   /// Both write to the log.
   void warn(const std::string& text) const;
   void warn(const std::string& key, const std::string& text) const { warn(label(key) + text); }

@@ -171,6 +171,8 @@ void shard_region::close() {
   const auto known = std::move(routes_);
   const auto entities = std::move(entities_);
   guard.unlock();
+  if (const auto buffered = core ? core->stats().waiting : 0; buffered > 0)
+    wire().losses().add(name_ + ": still buffered when this program terminated", buffered);
   reports_.set_manager({});
   subscriptions_.close();
   for (const auto& entity : entities)
@@ -238,8 +240,8 @@ void shard_region::route(entity_message message, bool is_new, compat::execution_
       core.receive(std::exchange(message, {}), at);
   });
   if (message.payload)
-    turn_back(*for_region(std::move(message)),
-              to_caf({errc::already_stopped, "this program is terminating"}));
+    wire().give_up(*for_region(std::move(message)),
+                   to_caf({errc::already_stopped, "this program is terminating"}));
 }
 
 void shard_region::recall(const message_recall& request, const caf::strong_actor_ptr& origin,

@@ -117,7 +117,7 @@ struct actor_metrics {
   std::uint64_t entity_subscriptions = 0;
   /// Subscriptions of clients that this member is the gateway for (a gauge).
   std::uint64_t client_subscriptions = 0;
-  /// How often a subscription of an entity or a client has hit a limit.
+  /// How often a subscription to a topic has been refused.
   std::uint64_t subscriptions_refused = 0;
 
   friend bool operator==(const actor_metrics&, const actor_metrics&) = default;

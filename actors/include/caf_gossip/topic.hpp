@@ -36,8 +36,9 @@ public:
   /// If `self` is an entity, the subscription is saved with its state, and outlasts the activation.
   /// Only the entity itself can make that call.
   ///
-  /// Errors: invalid_argument, limit_reached, already_stopped; invalid_state if the entity cannot
-  /// keep subscriptions.
+  /// Errors: invalid_argument, already_stopped, authority_conflict; limit_reached, as when this
+  /// node has no state key left for a new topic; invalid_state if the entity cannot keep
+  /// subscriptions. The actor is not subscribed then.
   template <class Actor>
   [[nodiscard]] expected<void> subscribe(const Actor& subscriber) const {
     return set_subscribed(subscriber, std::is_pointer_v<Actor> || detail::pointer_view<Actor>,

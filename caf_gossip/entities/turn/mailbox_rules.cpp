@@ -12,12 +12,13 @@ std::optional<error> mailbox_overflow(const entity_config& config, mailbox_load 
   const auto full = [&](const std::string& limit) {
     return error{errc::limit_reached,
                  "the entity's mailbox is full: " + std::to_string(own.messages) + " messages with "
-                     + std::to_string(own.bytes) + " bytes wait; " + limit};
+                     + std::to_string(own.bytes) + " counted bytes wait; " + limit};
   };
   if (own.messages >= config.mailbox_max)
     return full("mailbox_max is " + std::to_string(config.mailbox_max));
   if (own.bytes > config.mailbox_bytes_max)
-    return full("the limit is a quarter of gossip.network-bytes-max");
+    return full("the limit is a quarter of gossip.network-bytes-max, and a local message counts 1/"
+                + std::to_string(local_limit_factor) + " of its bytes");
   const auto shared_max =
       mailbox_load{std::min(config.mailbox_max, messages_bound), config.mailbox_bytes_max}.memory()
       + config.mailbox_bytes_max;

@@ -12,7 +12,16 @@
 
 namespace caf_gossip::detail {
 
-/// Unread messages, and the bytes of their contents.
+/// Plain CAF never drops a local message, so programs send bursts without flow control. Their limit
+/// is this many times higher, and only stops a runaway sender.
+inline constexpr std::size_t local_limit_factor = 64;
+
+/// What the content of a local message counts against the byte limits of mailboxes and shards.
+[[nodiscard]] constexpr std::size_t counted_local_bytes(std::size_t content_bytes) {
+  return (content_bytes + local_limit_factor - 1) / local_limit_factor;
+}
+
+/// Unread messages, and the counted bytes of their contents.
 struct mailbox_load {
   /// What a message takes in memory besides its content.
   static constexpr std::size_t overhead = 256;

@@ -16,6 +16,8 @@
 #include "seam/mailbox.hpp"
 #include "tests/actors/started_nodes.hpp"
 #include "tests/actors/topics/topic_peers.hpp"
+#include "tests/support/captured_stderr.hpp"
+#include "tests/support/conditional_stores.hpp"
 
 namespace caf_gossip::test {
 
@@ -199,6 +201,7 @@ BOOST_AUTO_TEST_CASE(warn_while_all_members_run_an_earlier_release) {
 }
 
 BOOST_AUTO_TEST_CASE(are_limited_at_each_member_and_say_so) {
+  const captured_stderr output;
   for (auto* member : nodes)
     member->owner().topics()->limits().client_subscriptions = 1;
   for (const auto* topic : {"a", "b", "c", "prices"})
@@ -210,6 +213,7 @@ BOOST_AUTO_TEST_CASE(are_limited_at_each_member_and_say_so) {
   }
   BOOST_REQUIRE(warnings().size() == 1U);
   BOOST_TEST(warnings()[0].find("limit of 1 subscriptions") != std::string::npos);
+  BOOST_TEST(mentions(output.text(), "limit of 1 subscriptions"));
   BOOST_TEST(client.facade().topic("a")->unsubscribe(actor).has_value());
   world.advance(2s);
   publish(*nodes[0], 1);
@@ -228,6 +232,24 @@ BOOST_AUTO_TEST_CASE(leave_half_of_the_state_keys_to_the_gateway) {
   BOOST_TEST(subscriptions_at(3) == 16U);
   BOOST_TEST(warnings().size() == 1U);
   BOOST_TEST(small.facade().set_state("colour", bytes_of("red")).has_value());
+}
+
+BOOST_AUTO_TEST_CASE(are_refused_beyond_what_all_members_can_forward) {
+  for (auto* node : {nodes[0], nodes[1], nodes[2], &client})
+    node->owner().topics()->attach(node->owner().directory(), 8);
+  world.advance(1s);
+  for (int topic = 1; topic <= 13; ++topic)
+    BOOST_TEST(client.facade().topic(std::to_string(topic))->subscribe(actor).has_value()
+               == (topic <= 12));
+  BOOST_TEST(client.facade().actor_metrics().subscriptions_refused == 1U);
+  world.advance(3s);
+  for (int topic = 1; topic <= 13; ++topic) {
+    facade(0).topic(std::to_string(topic))->publish(topic);
+    world.advance(100ms);
+  }
+  BOOST_TEST(got == numbers_up_to(12));
+  BOOST_TEST(client.facade().topic("1")->unsubscribe(actor).has_value());
+  BOOST_TEST(client.facade().topic("13")->subscribe(actor).has_value());
 }
 
 BOOST_AUTO_TEST_SUITE_END()

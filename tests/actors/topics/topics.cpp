@@ -12,6 +12,7 @@
 #include "caf_gossip/topic.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/started_nodes.hpp"
+#include "tests/support/conditional_stores.hpp"
 
 namespace caf_gossip::test {
 
@@ -31,6 +32,35 @@ struct topic_fixture : reaching_nodes {
   void publish(std::size_t node, int number) {
     orders(node).publish(number);
     world.settle();
+  }
+
+  /// Subscribes to 100 topics on a new node. Exactly the accepted ones must get remote messages.
+  std::size_t accepted_subscriptions(settings options, bool is_before_start) {
+    constexpr std::size_t topics = 100;
+    options.emplace_back("actors-enabled", caf::config_value{true});
+    options.push_back(deterministic_actors::through_first());
+    auto& small = world.add("small", options);
+    if (!is_before_start)
+      BOOST_REQUIRE(small.start().code() == errc::none);
+    counting_actor counter;
+    auto actor = counter.in(small);
+    std::vector<int> accepted;
+    for (std::size_t topic = 0; topic < topics; ++topic) {
+      if (const auto result = small.facade().topic(std::to_string(topic))->subscribe(actor))
+        accepted.push_back(static_cast<int>(topic));
+      else
+        BOOST_TEST(result.error().code == errc::limit_reached);
+    }
+    if (is_before_start)
+      BOOST_REQUIRE(small.start().code() == errc::none);
+    world.advance(3s);
+    for (std::size_t topic = 0; topic < topics; ++topic)
+      facade(0).topic(std::to_string(topic))->publish(static_cast<int>(topic));
+    world.advance(1s);
+    BOOST_TEST(counter.numbers == accepted);
+    BOOST_TEST(small.facade().actor_metrics().subscriptions_refused == topics - accepted.size());
+    kill(world, actor);
+    return accepted.size();
   }
 };
 
@@ -165,63 +195,59 @@ BOOST_AUTO_TEST_CASE(leave_out_a_subscriber_that_does_not_keep_up) {
     kill(world, *one);
 }
 
-BOOST_AUTO_TEST_CASE(say_when_the_state_has_no_room_for_them_and_try_again) {
+BOOST_AUTO_TEST_CASE(refuse_a_subscriber_until_the_state_has_room) {
   auto& small =
       add({{"actors-enabled", caf::config_value{true}}, {"state-keys-max", caf::config_value{16}}});
   for (int i = 0; small.facade().set_state(std::to_string(i), byte_buffer{}); ++i) {
   }
-  const recorder events = small.subscribed(start_with::live);
-  std::vector<int> got;
+  counting_actor counter;
+  auto actor = counter.in(small);
   const auto& exposed = small.owner().directory()->wire()->exposed();
   const auto before = exposed.size();
-  auto first = subscriber(3, got);
-  world.settle();
+  BOOST_TEST(mentions(error_text(orders(3).subscribe(actor)), "state-keys-max"));
+  publish(3, 6);
   BOOST_TEST(exposed.size() == before);
-  BOOST_REQUIRE(events.told<gossip_input_refused>().size() == 1U);
-  BOOST_TEST(events.told<gossip_input_refused>()[0].what == "topic orders");
   BOOST_REQUIRE(small.facade().remove_state("0").has_value());
   world.advance(30s); // until its tombstone is forgotten
-  auto second = subscriber(3, got);
+  BOOST_TEST(orders(3).subscribe(actor).has_value());
+  auto second = subscriber(3, counter.numbers); // needs no further key
   world.advance(1s);
   publish(0, 7);
-  BOOST_TEST((got == std::vector{7, 7}));
-  kill(world, first);
+  BOOST_TEST((counter.numbers == std::vector{7, 7}));
+  kill(world, actor);
   kill(world, second);
 }
 
-BOOST_AUTO_TEST_CASE(say_when_another_process_has_the_name_of_their_node_and_try_again) {
-  const recorder events = nodes[1]->subscribed(start_with::live);
+BOOST_AUTO_TEST_CASE(refuse_a_subscriber_while_another_process_has_the_name_of_their_node) {
   const auto exclude = [this](const std::string& why) {
     nodes[1]->owner().state()->with([&](gossiper& core, time_point) { core.exclude(why); });
   };
-  std::vector<int> got;
+  counting_actor counter;
+  auto actor = counter.in(*nodes[1]);
   exclude("another process has its name");
-  auto first = subscriber(1, got);
-  world.settle();
-  BOOST_TEST(events.told<gossip_input_refused>().size() == 1U);
+  const auto refused = orders(1).subscribe(actor);
+  BOOST_TEST((!refused && refused.error().code == errc::authority_conflict));
   exclude("");
-  auto second = subscriber(1, got);
+  BOOST_TEST(orders(1).subscribe(actor).has_value());
   world.advance(1s);
   publish(0, 7);
-  BOOST_TEST((got == std::vector{7, 7}));
-  kill(world, first);
-  kill(world, second);
+  BOOST_TEST(counter.numbers == std::vector{7});
+  kill(world, actor);
 }
 
-BOOST_AUTO_TEST_CASE(say_at_the_start_when_the_state_has_no_room_for_them) {
-  auto& small = world.add("small", {{"actors-enabled", caf::config_value{true}},
-                                    {"state-keys-max", caf::config_value{16}}});
-  const recorder events = small.subscribed(start_with::live);
-  auto one = spawn_role(small.sys(), [](caf::event_based_actor* self) {
-    for (int i = 0; i < 20; ++i)
-      BOOST_TEST(cluster::of(self->system()).topic(std::to_string(i))->subscribe(self).has_value());
-    return caf::behavior{[](int) {}};
-  });
-  world.settle();
-  BOOST_REQUIRE(small.start().code() == errc::none);
-  world.advance(1s);
-  BOOST_TEST(!events.told<gossip_input_refused>().empty());
-  kill(world, one);
+BOOST_AUTO_TEST_CASE(accept_as_many_subscriptions_as_the_state_has_keys) {
+  BOOST_TEST(accepted_subscriptions({{"state-keys-max", caf::config_value{16}}}, false) == 15U);
+}
+
+BOOST_AUTO_TEST_CASE(respect_the_key_limit_before_the_start) {
+  BOOST_TEST(accepted_subscriptions({{"state-keys-max", caf::config_value{16}}}, true) == 15U);
+}
+
+BOOST_AUTO_TEST_CASE(respect_the_byte_limit_before_the_start) {
+  const auto accepted = accepted_subscriptions({{"state-member-bytes-max", caf::config_value{8192}},
+                                                {"state-value-bytes-max", caf::config_value{1024}}},
+                                               true);
+  BOOST_TEST((accepted > 35U && accepted < 50U), accepted);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

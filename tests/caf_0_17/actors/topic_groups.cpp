@@ -11,6 +11,8 @@
 #include "actors/caf_0_17/topics/topic_group.hpp"
 #include "caf_gossip/topic.hpp"
 #include "tests/actors/started_nodes.hpp"
+#include "tests/support/captured_stderr.hpp"
+#include "tests/support/conditional_stores.hpp"
 
 namespace caf_gossip::test {
 
@@ -106,6 +108,19 @@ BOOST_AUTO_TEST_CASE(reach_a_client_and_keep_the_sender) {
   BOOST_TEST(got == std::vector{1});
   kill(world, responder);
   kill(world, sender);
+}
+
+BOOST_AUTO_TEST_CASE(print_a_join_that_is_refused) {
+  add({{"actors-enabled", caf::config_value{true}}, {"state-keys-max", caf::config_value{1}}});
+  const captured_stderr output;
+  std::vector<int> got;
+  auto member = subscriber(3, got);
+  world.settle();
+  publish(3, 1);
+  BOOST_TEST(got.empty());
+  BOOST_TEST(mentions(output.text(), "topic orders: cannot subscribe"));
+  BOOST_TEST(facade(3).actor_metrics().subscriptions_refused == 1U);
+  kill(world, member);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -20,6 +20,7 @@
 #include "actors/recycled.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
+#include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "caf_gossip/entities/turn/unread_list.hpp"
 #include "seam/links/counted_message.hpp"
 #include "seam/mailbox.hpp"
@@ -87,7 +88,7 @@ public:
   [[nodiscard]] bool is_request() const override { return sender && mid.is_request(); }
   [[nodiscard]] std::size_t bytes() const override { return bytes_; }
 
-  /// Gives a message of this process the size of its strings and byte buffers. Other values would
+  /// Counts the strings and byte buffers of a local message that has no size. Other values would
   /// need the program's `inspect`, which must not run for a local message.
   void measure() {
     for (std::size_t at = 0; at < values_.size(); ++at)
@@ -95,6 +96,7 @@ public:
         bytes_ += values_.get_as<std::string>(at).size();
       else if (values_.match_element<std::vector<char>>(at))
         bytes_ += values_.get_as<std::vector<char>>(at).size();
+    bytes_ = detail::counted_local_bytes(bytes_);
   }
   /// From now on it counts for its entity, and no longer among the remote messages of the type. A
   /// publication keeps counting for its subscription.

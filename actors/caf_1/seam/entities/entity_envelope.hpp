@@ -19,6 +19,7 @@
 #include "actors/recycled.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
+#include "caf_gossip/entities/turn/mailbox_rules.hpp"
 #include "caf_gossip/entities/turn/unread_list.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/messages.hpp"
@@ -105,6 +106,7 @@ public:
         bytes_ += values.get_as<std::string>(at).size();
       else if (values.match_element<caf::byte_buffer>(at))
         bytes_ += values.get_as<caf::byte_buffer>(at).size();
+    bytes_ = detail::counted_local_bytes(bytes_);
   }
   /// `address` releases the values that a sample refers to.
   void stop_counting() {}

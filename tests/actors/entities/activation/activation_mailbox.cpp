@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
@@ -14,6 +15,7 @@
 #include "seam/mailbox.hpp"
 #include "seam/sending.hpp"
 #include "tests/actors/entities/activation/stored_entity_nodes.hpp"
+#include "tests/support/captured_stderr.hpp"
 
 namespace caf_gossip::test {
 
@@ -57,6 +59,29 @@ struct blocking_entity : stored_entity_nodes {
     return failure;
   }
 
+  /// Returns the handle of a type on a further node, whose entity 1 is blocked. Local senders have
+  /// 16 MiB there.
+  caf::actor blocked_on_small_host(const std::string& log_file = "") {
+    auto& small = add({{"actors-enabled", caf::config_value{true}},
+                       {"network-bytes-max", caf::config_value{1 << 20}},
+                       {"log-file", caf::config_value{log_file}}});
+    compat::send_exit(std::exchange(silent, service.in(small)), caf::exit_reason::kill);
+    auto handle = small.facade().entities<int>("small", factory()).value();
+    world.advance(5s);
+    compat::tell(handle, 1, caf::update_atom{});
+    world.settle();
+    return handle;
+  }
+
+  /// Sends one-way messages of 100 kB to entity 1. With CAF 0.17 they share their memory.
+  void send_burst(const caf::actor& handle, int count) {
+    const auto content = caf::make_message(1, std::string(100'000, 'x'));
+    for (int sent = 0; sent < count; ++sent)
+      compat::enqueue(caf::actor_cast<caf::strong_actor_ptr>(handle), nullptr,
+                      caf::make_message_id(), content, nullptr);
+    world.settle();
+  }
+
   std::uint64_t count_of(request_failure kind) {
     auto& monitor = owner().owner().entities().find("subject")->monitor();
     return monitor.measure(world.now()).total.failures[static_cast<std::size_t>(kind)];
@@ -92,12 +117,72 @@ BOOST_AUTO_TEST_CASE(the_bytes_for_stuck_entities_leave_room_for_the_others) {
   for (const int id : {1, 2}) {
     block(id);
     for (int count = 0; count < 90; ++count)
-      id == 1 ? ask(id, upload) : owner().ask<int>(local, id, upload);
+      ask(id, upload);
     BOOST_TEST(ask(id, upload).code() == errc::limit_reached);
   }
   BOOST_TEST(ask(3, upload).value() == 1 << 20);
   world.advance(11s);
   BOOST_TEST(owner().owner().entities().find("subject")->mailbox_memory() == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(a_local_burst_of_a_gigabyte_arrives_and_leaves_room_for_remote_senders) {
+  start();
+  block(1);
+  const captured_stderr output;
+  send_burst(local, 10'000);
+  const auto total = ask(1, 1);
+  world.advance(11s);
+  BOOST_TEST(total.value() == 1'000'000'001);
+  BOOST_TEST(output.text() == "");
+}
+
+BOOST_AUTO_TEST_CASE(each_local_message_beyond_the_limit_is_counted_and_printed) {
+  const auto handle = blocked_on_small_host();
+  const captured_stderr output;
+  send_burst(handle, 200);
+  BOOST_TEST(mentions(output.text(), "31 messages were lost: entity small 1"), output.text());
+  BOOST_TEST(facade(2).actor_metrics().messages_failed == 31U);
+  BOOST_TEST(nodes[2]->ask<int>(handle, 1, 0).code() == errc::limit_reached);
+  BOOST_TEST(nodes[2]->ask<int>(handle, 2, 5).value() == 5);
+  send_burst(handle, 7);
+  world.advance(11s);
+  BOOST_TEST(mentions(output.text(), "7 messages were lost"), output.text());
+  BOOST_TEST(nodes[2]->ask<int>(handle, 1, 0).value() == 169 * 100'000);
+  BOOST_TEST(nodes[2]->owner().entities().find("small")->mailbox_memory() == 0U);
+}
+
+BOOST_AUTO_TEST_CASE(a_node_with_a_log_prints_no_loss) {
+  const auto handle = blocked_on_small_host("/dev/null");
+  const captured_stderr output;
+  send_burst(handle, 200);
+  world.advance(11s);
+  BOOST_TEST(facade(2).actor_metrics().messages_failed > 0U);
+  BOOST_TEST(output.text() == "");
+}
+
+BOOST_AUTO_TEST_CASE(one_way_messages_that_are_dropped_for_other_reasons_are_printed) {
+  options.mailbox_max = 1;
+  start();
+  const captured_stderr output;
+  compat::tell(local, 2, 1.5);
+  block(1);
+  send_burst(subjects, 2);
+  compat::tell(caller().facade().entities<int>("hostless").value(), 1, 1);
+  world.advance(11s);
+  for (const auto* reason : {"subject 2: no handler", "mailbox_max is 1", "lost: hostless"})
+    BOOST_TEST(mentions(output.text(), reason), output.text());
+}
+
+BOOST_AUTO_TEST_CASE(control_messages_for_an_unreachable_host_are_not_printed_as_lost) {
+  for (auto* node : nodes)
+    local = node->facade().entities<int>("shared", factory(), {.copies = 1}).value();
+  world.advance(5s);
+  const captured_stderr output;
+  cut_off(0);
+  for (int id = 0; id < 20; ++id)
+    owner().ask<int>(local, id, 1);
+  world.advance(60s);
+  BOOST_TEST(output.text() == "");
 }
 
 BOOST_AUTO_TEST_CASE(an_old_request_is_not_delivered_and_an_old_one_way_message_is) {
