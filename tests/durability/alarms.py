@@ -11,12 +11,12 @@ import time
 from alarm_history import CANCEL, check_alarms
 from cluster import CLIENTS, PATIENCE
 from history import OK
+from timing import Progress, backstop
 
 REMINDER_TYPES = ("sqlite", "postgres", "replicas")
 REMEMBERED_KEYS = range(8)
 DELAY_MAX = 8000  # milliseconds; longer than the idle time of an entity, and than the detection of a crash
-RESULT_WAIT = 15  # seconds, after which a request without a result has died with its sender
-SILENCE = 15  # seconds without a firing, after which the missing reports count as lost with their hosts
+SILENCE = backstop(45)  # seconds without a firing, after which the missing reports count as lost with their hosts
 
 
 def timed_types(types):
@@ -59,8 +59,7 @@ class Alarms:
     def read_all(self):
         """Waits until the reminders have fired, and then reads their entities."""
         requests = self._requests(self._types("-alarms"))
-        self.cluster.wait("all requests complete", lambda: all(
-            request.end < math.inf or time.monotonic() > request.begin + RESULT_WAIT for request in requests))
+        self.cluster.count_down("all requests complete", self.cluster.in_flight)
         due = {(request.type, request.key): request.end + request.value / 1000
                for request in requests if request.value > 0 and request.outcome == OK}
         expected = due.keys() - {(request.type, request.key) for request in requests
@@ -84,7 +83,8 @@ class Alarms:
     def await_remembered(self):
         since = time.monotonic()
         waiting = set(self._remembered()) - self.not_reactivated
-        while waiting and time.monotonic() < since + PATIENCE:
+        progress = Progress(PATIENCE)
+        while waiting and not progress.has_stopped(len(waiting)):
             self.cluster.check_processes()
             time.sleep(0.1)
             waiting = {entity for entity in waiting if self.cluster.last_active.get(entity, 0) < since}

@@ -15,14 +15,15 @@ from credentials import security_options
 from history import DELETE, LeaseTick, Request
 from network import Network
 from postgres_server import PostgresServer, connection_string
+from timing import Progress, backstop, backstop_setting
 
 HOSTS = (0, 1, 2, 3, 4)
 CLIENTS = (5, 6)
 PRIMARY, STANDBY = 7, 8
 PORT = 7946
 APPEND, THROW, READ = None, "throw", 0  # APPEND and THROW stand for a unique number
-PATIENCE = 90  # seconds; generous, because builds may be sanitized and the machine busy
-WAKE_UP = 2  # seconds in which a singleton may still run after its process was frozen
+PATIENCE = backstop(90)  # without progress
+WAKE_UP = backstop(2)  # seconds in which a singleton may still run after its process was frozen
 
 
 class Failure(Exception):
@@ -45,6 +46,7 @@ class Node:
         self.members = 0
         self.frozen_since = None
         self.is_stopping = False
+        self.in_flight = {}  # when each request without a result was sent
         self.input_lock = threading.Lock()
         with log.open("a") as errors:
             self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors)
@@ -59,10 +61,17 @@ class Node:
                     on_event(self, json.loads(line))
 
     def send(self, line):
-        """Drops the line if the process has exited or its pipe is full."""
+        """Drops the line, and returns false, if the process has exited or its pipe is full."""
         with self.input_lock, contextlib.suppress(BrokenPipeError, BlockingIOError):
             if not self.is_stopping:
                 os.write(self.process.stdin.fileno(), line.encode() + b"\n")
+                return True
+        return False
+
+    def send_request(self, request_id, line):
+        self.in_flight[request_id] = time.monotonic()
+        if not self.send(line):
+            del self.in_flight[request_id]
 
     def close_input(self):
         with self.input_lock:
@@ -130,7 +139,7 @@ class Cluster(contextlib.ExitStack):
             "gossip.port": PORT,
             "gossip.seeds": json.dumps([f"{self.network.address(host)}:{PORT}" for host in bootstrap.seeds]),
             "gossip.in-partition": self.in_partition,
-            "gossip.leave-timeout": "20s",  # a busy machine needs more than the default for the handoff
+            "gossip.leave-timeout": backstop_setting(80),
             "gossip.log-file": "stderr",
             "gossip.admin-address": f"unix:{self.directory}/n{index}.admin",
             **security_options(self.security, self.directory, f"n{index}", self.network.address(index)),
@@ -152,7 +161,7 @@ class Cluster(contextlib.ExitStack):
     def start(self, *indexes):
         """Returns when these nodes have joined."""
         self.spawn(*indexes)
-        self.wait(f"nodes {indexes} join", lambda: all(self.nodes[index].members for index in indexes))
+        self.count_down(f"nodes {indexes} join", lambda: sum(not self.nodes[index].members for index in indexes))
 
     def kill(self, *indexes):
         self.check_processes()
@@ -191,7 +200,7 @@ class Cluster(contextlib.ExitStack):
         request = Request(index, entity_type, key, value, time.monotonic())
         if node := self.nodes.get(index):
             self.requests[number] = request
-            node.send(f"{number} {entity_type} {key} {request.value}")
+            node.send_request(number, f"{number} {entity_type} {key} {request.value}")
         return request
 
     def _on_event(self, node, event):
@@ -208,6 +217,7 @@ class Cluster(contextlib.ExitStack):
             self.last_active[event["type"], event["key"]] = event["time"] / 1e9
         elif "attempt" in event:
             self.on_ledger_result(event)
+            del node.in_flight["ledger", event["attempt"]]
         else:
             request = self.requests[event["id"]]
             request.begin = event["begin"] / 1e9
@@ -215,6 +225,11 @@ class Cluster(contextlib.ExitStack):
             request.reason = event.get("reason", "")
             request.outcome = event["event"]
             request.end = event["time"] / 1e9  # last, because the main thread polls it
+            del node.in_flight[event["id"]]
+
+    def in_flight(self, since=0):
+        """Counts the requests without a result that the running nodes have got since that time. Thread-safe."""
+        return sum(sent >= since for node in list(self.nodes.values()) for sent in list(node.in_flight.values()))
 
     def check_processes(self):
         for node in self.nodes.values():
@@ -223,16 +238,21 @@ class Cluster(contextlib.ExitStack):
 
     def wait(self, description, condition):
         """`description` is a string, or a function that returns one."""
-        deadline = time.monotonic() + PATIENCE
-        while not condition():
+        self.count_down(description, lambda: not condition())
+
+    def count_down(self, description, remaining):
+        """Waits until `remaining()` is 0, for as long as it keeps falling."""
+        progress = Progress(PATIENCE)
+        while count := remaining():
             self.check_processes()
-            if time.monotonic() > deadline:
-                raise Failure(f"not within {PATIENCE} s: {description() if callable(description) else description}")
+            if progress.has_stopped(count):
+                raise Failure(f"no progress for {PATIENCE:.0f} s while waiting until "
+                              f"{description() if callable(description) else description}")
             time.sleep(0.05)
 
     def await_members(self):
         def counts():
             return {index: node.members for index, node in self.nodes.items()}
 
-        self.wait(lambda: f"all nodes see all hosts; member counts: {counts()}",
-                  lambda: set(counts().values()) == {len(HOSTS)})
+        self.count_down(lambda: f"all nodes see all hosts; member counts: {counts()}",
+                        lambda: sum(count != len(HOSTS) for count in counts().values()))

@@ -11,7 +11,7 @@ import sys
 import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
-from cluster import CLIENTS, HOSTS
+from cluster import CLIENTS, HOSTS, PATIENCE
 from faults import FAILOVER_TIME, FAULTS, await_requests_since, between, frozen, lasting
 from history import OK
 from runner import compare_programs
@@ -43,7 +43,7 @@ def kill_new_host(run, new):
 
 def delete_tags(run):
     """The step of docs/stores.md."""
-    with contextlib.closing(sqlite3.connect(run.cluster.directory / "entities.db")) as file, file:
+    with contextlib.closing(sqlite3.connect(run.cluster.directory / "entities.db", timeout=PATIENCE)) as file, file:
         file.execute("DELETE FROM caf_gossip_tags")
 
 

@@ -77,6 +77,7 @@ struct settings : caf::actor_system_config {
         .add(types, "types",
              "entity types; sqlite, postgres, replicas and one-replica configure them")
         .add(ledgers, "ledgers", "those of the types whose store also has ledgers")
+        .add(is_patient, "patient", "no entity is passivated and no lease expires during a test")
         .add(sqlite, "sqlite", "path of the SQLite file")
         .add(postgres, "postgres", "PostgreSQL connection string");
     caf_gossip::test::add_type<alarm_rings, ledger::id, std::vector<ledger::id>>(*this);
@@ -88,6 +89,7 @@ struct settings : caf::actor_system_config {
   std::vector<std::string> ledgers;
   std::string sqlite;
   std::string postgres;
+  bool is_patient = false;
 };
 
 template <class T>
@@ -270,9 +272,12 @@ caf::behavior make_lease_holder(caf::event_based_actor* self, const std::string&
   }};
 }
 
-void offer_singleton(caf_gossip::cluster& node, const std::string& name, const store_ptr& store) {
+void offer_singleton(caf_gossip::cluster& node, const std::string& name, const store_ptr& store,
+                     bool is_patient) {
   caf_gossip::singleton_options options;
   options.store = store;
+  if (is_patient)
+    options.lease_duration = 1h;
   const auto spawn = [name](caf::actor_system& sys, caf_gossip::fencing_token token) {
     return sys.spawn(make_lease_holder,
                      R"("name":)" + json_string(name) + R"(,"token":)" + std::to_string(token));
@@ -282,7 +287,7 @@ void offer_singleton(caf_gossip::cluster& node, const std::string& name, const s
 
 #else
 
-void offer_singleton(caf_gossip::cluster&, const std::string&, const store_ptr&) {}
+void offer_singleton(caf_gossip::cluster&, const std::string&, const store_ptr&, bool) {}
 
 #endif
 
@@ -305,7 +310,7 @@ caf::actor add_type(caf_gossip::cluster& node, const std::string& type, const se
   if (get_or(cfg, "gossip.mode", "member") == "client")
     return checked(node.entities<std::int32_t>(type));
   caf_gossip::entity_options options;
-  options.idle = idle_time;
+  options.idle = cfg.is_patient ? 1h : idle_time;
   const bool is_timed = type.ends_with("-alarms") || type.ends_with("-remembered");
   const auto base = is_timed ? type.substr(0, type.rfind('-')) : type;
   if (!stores.contains(base))
@@ -316,7 +321,7 @@ caf::actor add_type(caf_gossip::cluster& node, const std::string& type, const se
   if (is_timed)
     return add_timed_type(node, type, options);
   if (options.store && options.copies == 0)
-    offer_singleton(node, type, options.store);
+    offer_singleton(node, type, options.store, cfg.is_patient);
   return checked(node.entities<std::int32_t>(type, make_list, options));
 }
 

@@ -14,7 +14,8 @@ from alarms import REMINDER_TYPES
 from cluster import CLIENTS, HOSTS, Bootstrap
 from credentials import SECURITY
 from faults import BOOTSTRAPS, DATABASE_FAULTS, FAULTS, RELAYED_FAULTS, database_failover, kill_all
-from runner import argument_parser, report, require_namespaces, run_all
+from namespaces import require_virtual_hosts
+from runner import argument_parser, can_use_postgres, report, run_all
 from scenario import Plan
 
 STRATEGIES = ("everybody", "majority", "oldest")
@@ -60,7 +61,8 @@ def make_plans(arguments):
 
 def main():
     arguments = parse_arguments()
-    require_namespaces()
+    require_virtual_hosts()
+    arguments.without_postgres = not can_use_postgres(not arguments.without_postgres)
     begin, results = time.monotonic(), []
     for result in run_all(make_plans(arguments), arguments.jobs):
         report(result, result.is_clean())

@@ -9,6 +9,7 @@ import time
 
 from cluster import APPEND, CLIENTS, HOSTS, PATIENCE, PRIMARY, STANDBY, Bootstrap, Failure
 from history import DELETE, OK
+from timing import backstop
 
 LEFT, RIGHT = CLIENTS
 FAILOVER_TIME = 10  # seconds after which a broken link must not fail requests any more
@@ -120,7 +121,7 @@ def await_requests_since(run, begin):
     """Returns the requests that have begun so far and can succeed, as soon as all of them are complete."""
     requests = [request for request in list(run.cluster.requests.values())
                 if begin <= request.begin and not request.must_fail()]
-    run.cluster.wait("all requests complete", lambda: all(request.end < float("inf") for request in requests))
+    run.cluster.count_down("all requests complete", lambda: sum(request.end == float("inf") for request in requests))
     return requests
 
 
@@ -136,7 +137,8 @@ def partial_partition(run, routes):
     late = [request for request in failed if begin + FAILOVER_TIME <= request.begin <= end]
     run.notes.append(f"last failed request began after {max((r.begin - begin for r in failed), default=0):.1f} s")
     if late:
-        run.problems.append(f"{len(late)} requests failed more than {FAILOVER_TIME} s after the link broke: {late[0]}")
+        run.report_miss(f"{len(late)} requests failed more than {FAILOVER_TIME} s after the link broke: {late[0]}",
+                        FAILOVER_TIME, begin)
     run.network.block()
 
 
@@ -218,7 +220,7 @@ def unknown_commit(run):
         before = rows()
         for key in range(10):
             run.cluster.request(LEFT, "postgres", key, APPEND)
-        time.sleep(1)
+        time.sleep(backstop(1))
         confirmed += rows() != before
         if confirmed == required:
             time.sleep(6)

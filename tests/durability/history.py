@@ -34,6 +34,9 @@ class Request:
     def must_fail(self):
         return self.value < DELETE
 
+    def has_thrown(self):
+        return self.must_fail() and "runtime_error" in self.reason
+
 
 @dataclasses.dataclass
 class Findings:
@@ -73,7 +76,7 @@ def _check_list(history, durable_since, findings):
     deletions = [request for request in history if request.value == DELETE and request.outcome != NOT_DELIVERED]
     history = [request for request in history if request.value != DELETE]
     findings.deletions += sum(request.outcome == OK for request in deletions)
-    findings.thrown += sum(request.must_fail() and "runtime_error" in request.reason for request in history)
+    findings.thrown += sum(request.has_thrown() for request in history)
     appends = {request.value: request for request in history if request.value}
     responses = sorted((request for request in history if request.outcome == OK), key=lambda request: request.end)
     finals = [response for response in responses if response.is_final]

@@ -12,10 +12,13 @@
 #include <sstream>
 #include <stdexcept>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
 #include <caf/actor.hpp>
+#include <caf/actor_system.hpp>
+#include <caf/event_based_actor.hpp>
 #include <caf/message.hpp>
 #include <caf/sec.hpp>
 #include <caf/stateful_actor.hpp>
@@ -23,6 +26,7 @@
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
+#include "seam/sending.hpp"
 #include "test_seam/types.hpp"
 
 #if __has_include("caf_gossip/transaction.hpp")
@@ -103,6 +107,21 @@ void run_step(const Sender& sender, state& current, const handles& all, std::int
     throw std::runtime_error{"planned failure"};
 }
 
+inline caf::behavior make_sleeper(caf::event_based_actor* self, std::int32_t milliseconds) {
+  return {[self, milliseconds](bool request) {
+    std::this_thread::sleep_for(std::chrono::milliseconds{milliseconds});
+    self->quit();
+    return request;
+  }};
+}
+
+/// Suspends the entity's mailbox without occupying a worker.
+inline void stay_busy(actor* self, std::int32_t milliseconds) {
+  const auto sleeper = self->system().spawn<caf::detached>(make_sleeper, milliseconds);
+  caf_gossip::compat::request(self, sleeper, std::chrono::seconds{3600}, true)
+      .await([](bool) {}, [](const caf::error&) {});
+}
+
 inline caf::behavior make(actor* self, const handles& all) {
   auto& current = caf_gossip::compat::state_of(self);
   const caf_gossip::stored_map<std::int32_t, std::int32_t> index{self, "index"};
@@ -111,6 +130,8 @@ inline caf::behavior make(actor* self, const handles& all) {
             const auto& only = request.steps.at(0);
             if (only.action == "index" || only.action == "throw")
               index.set(request.number, only.amount);
+            if (only.action == "read")
+              stay_busy(self, only.amount);
             run_step(self, current, all, request.number, only);
             auto response = current.json(std::to_string(index.size()));
             if (only.action == "delete")
@@ -214,8 +235,8 @@ void call(const handles& all, const std::string& key, const std::string& text, c
   const auto& only = request.steps.at(0);
   const auto& type = all.types.at(only.entity.type());
   const auto receiver = key == "none" ? type : with_key(type, key);
-  return only.action == "read" ? send(receiver, only.entity, true)
-                               : send(receiver, only.entity, text);
+  return only.action == "read" && only.amount == 0 ? send(receiver, only.entity, true)
+                                                   : send(receiver, only.entity, text);
 }
 
 } // namespace ledger

@@ -3,6 +3,7 @@
 Each step but `read` appends the number of its operation to the ledger's list, and adds its amount to the balance.
 The final lists therefore give the order of all writes, and each response shows which of them it has seen.
 
+read       with an amount, keeps the ledger busy for that many milliseconds
 withdraw   declines the transaction if the balance falls below BALANCE_MIN
 index      also adds an entry to the ledger's stored_map
 delete     then deletes the ledger, so its response is the final list of one *generation* of that key

@@ -3,7 +3,6 @@
 import collections
 import contextlib
 import itertools
-import math
 import random
 import sqlite3
 import time
@@ -11,8 +10,9 @@ import time
 from cluster import CLIENTS, HOSTS, PATIENCE, READ
 from history import OK
 from ledger_history import ACCOUNTS, CHOSEN, DECLINED, GENERATED, NO_KEY, Attempt, Operation, Step, View, check_ledgers
-from scenario import ACKNOWLEDGED_MIN, LOAD_SECONDS, Scenario
-from workload import SWEEP_RETRY, Workload
+from scenario import Scenario
+from timing import IS_TIMING_RUN
+from workload import SWEEP_IN_FLIGHT, SWEEP_RETRY, Workload
 
 LISTS, DELETED_LISTS = range(10, 20), range(20, 24)
 ALL_KEYS = (*ACCOUNTS, *LISTS, *DELETED_LISTS)
@@ -56,6 +56,11 @@ class LedgerWorkload(Workload):
         if random.random() < ORDINARY_SHARE:
             super()._send_one(keys, values)
 
+    def acknowledged(self, entity_type):
+        """Counts only generated keys, because the test itself repeats chosen keys until they succeed."""
+        return sum(operation.store == entity_type and operation.keying == GENERATED and bool(operation.responses())
+                   for operation in self.operations)
+
     def burst(self):
         super().burst()
         for _ in range(40):
@@ -81,8 +86,8 @@ class LedgerWorkload(Workload):
             self._attempts[number] = Attempt(node.name, time.monotonic())
             operation.attempts.append(self._attempts[number])
             key = operation.number if operation.keying == CHOSEN else operation.keying
-            node.send(" ".join(map(str, ("ledger", number, operation.store, key, operation.number,
-                                         *itertools.chain(*operation.steps)))))
+            words = ("ledger", number, operation.store, key, operation.number, *itertools.chain(*operation.steps))
+            node.send_request(("ledger", number), " ".join(map(str, words)))
 
     def _on_result(self, event):
         attempt = self._attempts[event["attempt"]]
@@ -93,18 +98,18 @@ class LedgerWorkload(Workload):
 
     def repeat(self, operations):
         """Sends these operations with chosen keys until each has a new response."""
-        def is_done():
+        def remaining():
             waiting[:] = [operation for operation in waiting if operation.attempts[-1].outcome not in (OK, DECLINED)]
             for operation in waiting:
                 if time.monotonic() > operation.attempts[-1].end + SWEEP_RETRY:
                     self.send(operation, random.choice(CLIENTS))
-            return not waiting
+            while unsent and len(waiting) < SWEEP_IN_FLIGHT:
+                waiting.append(unsent.popleft())
+                self.send(waiting[-1], random.choice(CLIENTS))
+            return len(waiting) + len(unsent)
 
-        for start in range(0, len(operations), 100):
-            waiting = operations[start:start + 100]
-            for operation in waiting:
-                self.send(operation, random.choice(CLIENTS))
-            self.cluster.wait(lambda: f"a response to {waiting[0]}", is_done)
+        waiting, unsent = [], collections.deque(operations)
+        self.cluster.count_down(lambda: f"{waiting[0]} has a response", remaining)
         return operations
 
     def perform(self, *step_lists):
@@ -113,9 +118,7 @@ class LedgerWorkload(Workload):
 
     def resolve(self):
         """Awaits the calls of running nodes. Then repeats the chosen keys without a response, and some others."""
-        names = {node.name for node in self.cluster.nodes.values()}
-        self.cluster.wait("all operations complete", lambda: all(
-            attempt.end < math.inf for attempt in self._attempts.values() if attempt.node in names))
+        self.cluster.count_down("all operations complete", self.cluster.in_flight)
         self.repeat([operation for operation in self.operations if operation.keying == CHOSEN
                      and not operation.has("throw") and (not operation.responses() or random.random() < 0.1)])
 
@@ -133,18 +136,18 @@ class LedgerScenario(Scenario):
         self.cluster.callback(self.workload.stop)
         self.cluster.await_members()
         self.expect_service(CLIENTS[0])
-        self.workload.start()
-        time.sleep(LOAD_SECONDS)
-        self.workload.burst()
-        self.plan.fault(self)
+        self.load_and_inject_fault()
         self.cluster.await_members()
-        self.workload.perform(AUDIT, [Step(LISTS[0], "bounce", -1, LISTS[1])], [Step(DELETED_LISTS[0], "delete")])
-        time.sleep(1)
+        self.workload.perform([Step(LISTS[0], "bounce", -1, LISTS[1])], [Step(DELETED_LISTS[0], "delete")])
+        self.workload.await_acknowledgments(1)
+        if not IS_TIMING_RUN:
+            self.workload.stop()  # On a slow machine any load can starve the audit; see the scenario `wide`.
+        self.workload.perform(AUDIT)
         self.workload.stop()
         self.workload.resolve()
         for store in self.plan.types:
-            self.cluster.wait(lambda: f"{store}: {self.inbox_size(store)} stranded or parked messages arrive",
-                              lambda: self.inbox_size(store) == self.parked[store])
+            self.cluster.count_down(lambda: f"{store}: {self.inbox_size(store)} stranded or parked messages arrive",
+                                    lambda: abs(self.inbox_size(store) - self.parked[store]))
         if self.restarts_at_end:
             self.cluster.kill(*HOSTS)
             self.cluster.start(*HOSTS)
@@ -172,8 +175,7 @@ class LedgerScenario(Scenario):
             done = [operation for operation in operations if operation.observations()]
             # The test itself repeats chosen keys until they succeed.
             generated = [bool(operation.responses()) for operation in operations if operation.keying == GENERATED]
-            if sum(generated) < ACKNOWLEDGED_MIN * len(generated):
-                self.problems.append(f"{store}: only {sum(generated)} of {len(generated)} keyed calls had a response")
+            self.check_share(sum(generated), len(generated), f"keyed calls on {store} had a response")
             self.notes.append(f"{store}: {len(done)} of {len(operations)} operations acknowledged, "
                               f"{sum(len(operation.steps) > 1 for operation in done)} transactions, "
                               f"{sum(operation.steps[-1].receiver >= 0 for operation in done)} messages, "

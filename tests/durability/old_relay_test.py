@@ -19,8 +19,8 @@ from cluster import PATIENCE, PORT, Failure, Node  # noqa: E402
 from credentials import SECURITY, security_options  # noqa: E402
 from faults import between  # noqa: E402
 from gossipd import Connection  # noqa: E402
+from namespaces import require_virtual_hosts  # noqa: E402
 from network import Network  # noqa: E402
-from runner import require_namespaces  # noqa: E402
 
 RELAY, CALLER, CALLEE = range(3)
 ROUNDS = 2
@@ -102,7 +102,7 @@ def main():
     parser.add_argument("old", type=os.path.abspath, help="actor_peer of adfde30")
     parser.add_argument("new", type=os.path.abspath, help="actor_peer of today")
     arguments = parser.parse_args()
-    require_namespaces()
+    require_virtual_hosts()
     for security in SECURITY:
         try:
             with contextlib.ExitStack() as cleanup:

@@ -5,12 +5,14 @@ import functools
 import os
 import pathlib
 import sys
+import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 from alarms import REMINDER_TYPES
 from cluster import CLIENTS, HOSTS
 from faults import kill_all, kill_one
-from runner import argument_parser, report, require_namespaces, run_all
+from namespaces import require_virtual_hosts
+from runner import argument_parser, can_use_postgres, report, run_all
 from scenario import Plan
 
 PUNCTUAL = 0.1  # seconds
@@ -32,6 +34,7 @@ def quiet(run, count, required):
     run.workload.stop()
     run.alarms.read_all()
     earlier = {request.key for request in run.cluster.requests.values() if request.type.endswith("-alarms")}
+    first_due = time.monotonic() + 10
     run.alarms.set_many(count, 10, 20)
     run.alarms.read_all()
     delays = sorted(late for (_, key), late in run.cluster.firings.copy().items() if key not in earlier)
@@ -40,7 +43,8 @@ def quiet(run, count, required):
     if delays:
         run.notes.append(f"median {delays[len(delays) // 2] * 1000:.1f} ms, maximum {delays[-1] * 1000:.1f} ms")
     if share < required:
-        run.problems.append(f"too many reminders were late; expected {required:.0%} within {PUNCTUAL * 1000:.0f} ms")
+        run.report_miss(f"too many reminders were late; expected {required:.0%} within {PUNCTUAL * 1000:.0f} ms",
+                        PUNCTUAL, first_due, run.cluster.last_firing)
 
 
 def main():
@@ -51,14 +55,15 @@ def main():
     parser.add_argument("--type", action="append", choices=REMINDER_TYPES, help="only this configuration")
     parser.add_argument("--only", choices=("churn", "quiet"))
     arguments = parser.parse_args()
-    require_namespaces()
+    require_virtual_hosts()
     scenarios = (("churn", functools.partial(churn, count=arguments.entities), arguments.jobs),
                  ("quiet", functools.partial(quiet, count=arguments.entities, required=arguments.punctual), 1))
+    types = [name for name in arguments.type or REMINDER_TYPES if name != "postgres" or can_use_postgres()]
     failed = 0
     for name, fault, jobs in scenarios:
         plans = [Plan(f"{name}-{entity_type}", fault, "majority", [entity_type],
                       [arguments.program] * len(HOSTS + CLIENTS), arguments.rate, reminders=(entity_type,))
-                 for entity_type in arguments.type or REMINDER_TYPES if arguments.only in (None, name)]
+                 for entity_type in types if arguments.only in (None, name)]
         for result in run_all(plans, jobs):
             report(result, result.is_clean())
             failed += not result.is_clean()

@@ -7,20 +7,24 @@ import os
 import shutil
 import sys
 
-from network import is_allowed
+from namespaces import require_virtual_hosts
+from postgres_server import missing_postgres
 from scenario import run_scenario
+from skipping import skip_part
 
 
 def argument_parser(description):
     parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--jobs", type=int, default=min(8, 2 * os.cpu_count()), help="clusters at a time")
-    parser.add_argument("--rate", type=float, default=80, help="requests per second to each cluster")
+    parser.add_argument("--rate", type=float, default=80, help="most requests per second to each cluster")
     return parser
 
 
-def require_namespaces():
-    if not is_allowed() or shutil.which("nft") is None:
-        sys.exit("skipped: network namespaces or nftables are not available here")
+def can_use_postgres(is_built_in=True):
+    """Reports a skip if not."""
+    if reason := missing_postgres() if is_built_in else "durability_node was built without libpq (libpq-dev)":
+        skip_part(f"{os.path.basename(sys.argv[0])} on PostgreSQL", reason)
+    return not reason
 
 
 def run_all(plans, jobs):
@@ -41,7 +45,7 @@ def compare_programs(description, old_help, new_help, make_plans, is_expected):
     parser.add_argument("new", type=os.path.abspath, help=new_help)
     parser.add_argument("--only", default="", help="run the scenarios whose names start with this")
     arguments = parser.parse_args()
-    require_namespaces()
+    require_virtual_hosts()
     plans = [plan for plan in make_plans(arguments.old, arguments.new, arguments.rate)
              if plan.name.startswith(arguments.only)]
     passed = 0

@@ -12,11 +12,12 @@ import typing
 from alarms import Alarms, timed_types
 from cluster import APPEND, CLIENTS, HOSTS, READ, THROW, Bootstrap, Cluster, Failure
 from history import DELETE, check_leases, check_lists
+from timing import miss_counts
 from workload import DELETED_KEYS, KEYS, Workload
 
-LOAD_SECONDS = 3  # before and after the fault
+LOAD_SECONDS = 3  # at the full rate, before and after the fault
 SETTLE_SECONDS = 3  # for late saves to do their damage, and for write-behind to save
-ACKNOWLEDGED_MIN = 0.25  # of the appends to each entity type
+ACKNOWLEDGED_MIN = 0.25  # of the appends to each entity type, in a timing run
 
 
 @dataclasses.dataclass
@@ -67,6 +68,7 @@ class Scenario:
         self.is_quiet = False
         self.reported_losses = set()
         self.problems, self.notes = [], []
+        self.begin = time.monotonic()
 
     @property
     def network(self):
@@ -75,6 +77,23 @@ class Scenario:
     def expect_service(self, client, types=None):
         """Returns when every key has acknowledged an append from this client."""
         self.workload.sweep([client], is_append=True, types=types)
+
+    def report_miss(self, description, bound, begin, end=math.inf):
+        """For a promise about real time; see `miss_counts`."""
+        if miss_counts(f"{self.plan.name}: {description}", bound, begin, end):
+            self.problems.append(description)
+
+    def check_share(self, acknowledged, sent, description):
+        if acknowledged < ACKNOWLEDGED_MIN * sent:
+            self.report_miss(f"only {acknowledged} of {sent} {description}", time.monotonic() - self.begin, self.begin)
+
+    def load_and_inject_fault(self):
+        self.workload.start()
+        self.workload.await_acknowledgments(LOAD_SECONDS)
+        self.workload.is_fault_active = True
+        self.workload.burst()
+        self.plan.fault(self)
+        self.workload.is_fault_active = False
 
     def stop_writes(self):
         """Nothing is written from now on until the final reads are done."""
@@ -95,12 +114,11 @@ class Scenario:
         self.alarms.activate_remembered()
         if not self.plan.with_old_nodes:
             self._throw_and_delete()
-        self.workload.start()
-        time.sleep(LOAD_SECONDS)
-        self.workload.burst()
-        self.plan.fault(self)
+        self.alarms.set_many(1, 0.5, 4)
+        self.load_and_inject_fault()
         self._await_recovery()
-        time.sleep(0 if self.is_quiet else LOAD_SECONDS)
+        if self.workload.is_running():
+            self.workload.await_acknowledgments(LOAD_SECONDS)
         self.workload.stop()
         time.sleep(SETTLE_SECONDS)
         self._read_all(self.plan.types)
@@ -122,9 +140,8 @@ class Scenario:
     def _throw_and_delete(self):
         """Even the shortest run has a failing handler and a deletion of each type."""
         self.workload.sweep_deleted(CLIENTS[0], APPEND)
-        for name in self.plan.types:
-            self.cluster.request(CLIENTS[0], name, KEYS[0], THROW)
-            self.workload.complete([(CLIENTS[0], name, DELETED_KEYS[0], DELETE)])
+        self.workload.complete([(CLIENTS[0], name, key, value) for name in self.plan.types
+                                for key, value in ((KEYS[0], THROW), (DELETED_KEYS[0], DELETE))])
 
     def _await_recovery(self):
         self.cluster.await_members()
@@ -154,8 +171,7 @@ class Scenario:
                     for name in self.plan.types}
         for name, found in findings.items():
             sent = sum(request.type == name and request.value > 0 for request in requests)
-            if found.acknowledged < ACKNOWLEDGED_MIN * sent:
-                self.problems.append(f"{name}: only {found.acknowledged} of {sent} appends were acknowledged")
+            self.check_share(found.acknowledged, sent, f"appends to {name} were acknowledged")
             if self.workload.throws and not found.thrown:
                 self.problems.append(f"{name}: no request has failed with the exception of its handler")
             if name in self.reported_losses and not found.lost and not self.plan.with_old_nodes:

@@ -7,6 +7,7 @@ import functools
 import math
 import os
 import pathlib
+import random
 import resource
 import signal
 import sys
@@ -18,16 +19,19 @@ from durability_test import STRATEGIES  # noqa: E402
 from faults import BOOTSTRAPS, DATABASE_FAULTS, FAULTS, database_failover  # noqa: E402
 from ledger_history import CHOSEN, NO_KEY, Step  # noqa: E402
 from ledgers import AUDIT, LISTS, LedgerScenario  # noqa: E402
-from runner import argument_parser, report, require_namespaces, run_all  # noqa: E402
+from namespaces import require_virtual_hosts  # noqa: E402
+from runner import argument_parser, can_use_postgres, report, run_all  # noqa: E402
 from scenario import Plan  # noqa: E402
+from timing import Progress  # noqa: E402
 
 COORDINATOR = 0  # has the lowest node id
 RESUME_MAX = 2  # seconds
 CRASHES_MAX = 3
+WIDE_KEYS = range(100, 140)
+WIDE_MAX = 30  # seconds
 
 
 def short(run):
-    """Has no time limit, so that it passes with sanitizers on a busy machine."""
     run.restarts_at_end = False
     run.cluster.kill(COORDINATOR)
     run.cluster.start(COORDINATOR)
@@ -40,13 +44,48 @@ def kill_coordinator(run):
         begin = time.monotonic()
         run.cluster.kill(COORDINATOR)
         delays.append(max(audit.attempts[-1].end for audit in run.workload.perform(AUDIT)) - begin)
+        if delays[-1] > RESUME_MAX:
+            run.report_miss(f"transactions resumed after {delays[-1]:.2f} s; expected at most {RESUME_MAX} s",
+                            RESUME_MAX, begin)
         run.cluster.start(COORDINATOR)
         run.cluster.await_members()
         time.sleep(3)
         run.workload.burst()
     run.notes.append(f"transactions resumed after {', '.join(f'{delay:.2f}' for delay in delays)} s")
-    if max(delays) > RESUME_MAX:
-        run.problems.append(f"expected transactions to resume within {RESUME_MAX} s")
+
+
+def completes_while_busy(run, store):
+    """Runs a transaction over ledgers that each spend half of their time in an `await` of 0.1 to 0.3 s."""
+    workload, reads, periods = run.workload, {}, {}
+    transaction = workload.add(store, CHOSEN, [Step(key, "append") for key in WIDE_KEYS])
+    begin = time.monotonic() + 2  # when the ledgers are out of step with each other
+    while not transaction.responses() and (now := time.monotonic()) < begin + WIDE_MAX:
+        for key in WIDE_KEYS:
+            if key not in reads or now > reads[key].attempts[-1].end + periods[key]:
+                busy_milliseconds = random.randint(100, 300)
+                periods[key] = busy_milliseconds / 1000 + random.uniform(0.1, 0.3)
+                reads[key] = workload.add(store, NO_KEY, [Step(key, "read", busy_milliseconds)])
+                workload.send(reads[key], CLIENTS[0])
+        if now > begin and all(attempt.end < math.inf for attempt in transaction.attempts):
+            workload.send(transaction, CLIENTS[1])
+        time.sleep(0.01)
+    has_completed = bool(transaction.responses())
+    workload.repeat([transaction])
+    return has_completed
+
+
+def wide(run):
+    run.restarts_at_end = False
+    run.workload.stop()
+    store, begin = run.plan.types[0], time.monotonic()
+    starvation = f"a transaction over {len(WIDE_KEYS)} busy entities had no result in {WIDE_MAX} s"
+    if completes_while_busy(run, store):
+        run.notes.append(f"the wide transaction has completed after {time.monotonic() - begin:.1f} s")
+    else:
+        run.report_miss(starvation, WIDE_MAX, begin)
+    for read in run.workload.repeat([run.workload.add(store, CHOSEN, [Step(key, "read")]) for key in WIDE_KEYS]):
+        read.is_final = True
+    run.workload.start()
 
 
 def restart_aborted(cluster):
@@ -61,10 +100,10 @@ def count_poison_crashes(run, store):
     """Returns when the sender's next message has arrived, which shows that the poison is parked."""
     receiver, sender = LISTS[:2]
     messages = [run.workload.add(store, CHOSEN, [Step(sender, action, 0, receiver)]) for action in ("poison", "send")]
-    crashes, reads, deadline = 0, [], time.monotonic() + PATIENCE
+    crashes, reads, progress = 0, [], Progress(PATIENCE)
     while not any(messages[1].number + 1 in view.values for read in reads for _, view in read.observations()):
         crashes += restart_aborted(run.cluster)
-        if crashes > CRASHES_MAX or time.monotonic() > deadline:
+        if crashes > CRASHES_MAX or progress.has_stopped(CRASHES_MAX - crashes):
             raise Failure(f"{store}: the poison is not parked after {crashes} crashes")
         message = next((message for message in messages if not message.responses()), None)
         if message is None:
@@ -96,7 +135,7 @@ def upgrade_plan(old, new, rate):
                 [old] * len(HOSTS) + [new] * len(CLIENTS), rate, scenario=LedgerScenario)
 
 
-SCENARIOS = {"short": short, "kill-coordinator": kill_coordinator, "poison": poison, **FAULTS}
+SCENARIOS = {"short": short, "kill-coordinator": kill_coordinator, "poison": poison, "wide": wide, **FAULTS}
 SELECTION = ("kill-coordinator", "poison", "kill-two", "kill-all", "freeze-3", "freeze-15", "partition-20", "bridge",
              "one-way", "flapping", "rolling-restart", "database-restart", "database-unreachable", "unknown-commit",
              "database-failover")
@@ -113,9 +152,9 @@ def main():
     arguments = parser.parse_intermixed_args()
     if unknown := set(arguments.scenarios) - set(SCENARIOS):
         parser.error(f"unknown scenario {', '.join(sorted(unknown))}; expected one of {', '.join(SCENARIOS)}")
-    require_namespaces()
+    require_virtual_hosts()
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))  # `poison` aborts hosts
-    stores = ["sqlite"] if arguments.without_postgres else ["sqlite", "postgres"]
+    stores = ["sqlite", "postgres"] if can_use_postgres(not arguments.without_postgres) else ["sqlite"]
     plans = [Plan(f"ledgers-{name}", SCENARIOS[name], arguments.in_partition, stores,
                   [arguments.program] * len(HOSTS + CLIENTS), arguments.rate, scenario=LedgerScenario,
                   with_standby=SCENARIOS[name] is database_failover, bootstrap=BOOTSTRAPS.get(name, Bootstrap()))

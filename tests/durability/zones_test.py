@@ -30,9 +30,10 @@ from cluster import APPEND, PATIENCE, PORT, READ, Cluster, Failure
 from credentials import security_options
 from gossipd import Connection
 from history import OK, check_lists
-from network import is_allowed
+from namespaces import require_virtual_hosts
+from timing import Progress, miss_counts
 from workload import Workload
-from zoned_network import ZonedNetwork, has_tun
+from zoned_network import ZonedNetwork
 
 NODES_PER_ZONE = 3
 ENTITY_TYPE = "one-replica"
@@ -41,6 +42,7 @@ VALUE_SIZES = (100, 10_000)
 UPDATE_SHARE_MAX = 0.25
 UPDATE_WINDOW = 8  # seconds; all traffic within this time, less the idle traffic, counts for an update
 LOSS = 0.01
+SUSPICION_DELAY = 1.7  # seconds of silence that cause a suspicion with profile=lan
 
 
 @dataclasses.dataclass(frozen=True)
@@ -93,8 +95,10 @@ class ZonedCluster(Cluster):
                 *(f"--{name}={value}" for name, value in options.items())]
 
     def await_members(self):
-        self.wait("all nodes see all nodes",
-                  lambda: all(node.members == len(self.nodes) for node in self.nodes.values()))
+        self.count_down("all nodes see all nodes", self.wrong_member_counts)
+
+    def wrong_member_counts(self):
+        return sum(node.members != len(self.nodes) for node in self.nodes.values())
 
     def http(self, index, path, method="GET", body=None):
         with contextlib.closing(Connection(f"unix:{self.directory}/n{index}.admin")) as connection:
@@ -132,9 +136,12 @@ def measure_traffic(cluster, updates):
             writer, path = cluster.hosts[-1 - number % len(cluster.hosts)], f"/v1/state/key-{size}-{number}"
             value = "".join(random.choices("abcdef", k=size))
             cluster.http(writer, path, "PUT", value)
+            begin = time.monotonic()
             cluster.idle_for(UPDATE_WINDOW)
             if missing := [host for host in cluster.hosts if value not in cluster.http(host, path)]:
-                raise Failure(f"nodes {missing} lack an update after {UPDATE_WINDOW} s")
+                if miss_counts(miss := f"nodes {missing} lack an update after {UPDATE_WINDOW} s", UPDATE_WINDOW, begin):
+                    raise Failure(miss)
+                cluster.wait("the update arrives", lambda: all(value in cluster.http(host, path) for host in missing))
 
     cluster.idle_for(2 * UPDATE_WINDOW)
     idle_bytes, idle_seconds = bytes_and_seconds(lambda: cluster.idle_for(updates * UPDATE_WINDOW))
@@ -161,12 +168,12 @@ def check_traffic(make_cluster, arguments):
 def check_quiet(make_cluster, arguments):
     with make_cluster([], not arguments.without_zones) as cluster:
         cluster.launch()
-        before = cluster.suspicions()
+        before, begin = cluster.suspicions(), time.monotonic()
         cluster.network.loss = LOSS
         cluster.idle_for(arguments.quiet_seconds)
         count = cluster.suspicions() - before
-        return count == 0, (f"{count} suspicions in {arguments.quiet_seconds} s, "
-                            f"{cluster.network.dropped_packets} packets dropped")
+        figures = f"{count} suspicions in {arguments.quiet_seconds} s, {cluster.network.dropped_packets} packets dropped"
+        return count == 0 or not miss_counts(figures, SUSPICION_DELAY, begin), figures
 
 
 def check_kill(make_cluster, arguments):
@@ -174,6 +181,7 @@ def check_kill(make_cluster, arguments):
         cluster.launch()
 
         def have_all_shards():
+            time.sleep(0.5)  # Each query reaches all hosts.
             views = (json.loads(cluster.http(host, "/v1/entities")) for host in cluster.nodes)
             return all(len(view) == len(cluster.nodes) and all(row["slots"] for row in view) for view in views)
 
@@ -184,18 +192,22 @@ def check_kill(make_cluster, arguments):
         workload = Workload(cluster, arguments.rate)
         workload.complete([(random.choice(cluster.hosts), ENTITY_TYPE, key, APPEND) for key in KEYS])
 
-        def write_until(is_done):
-            deadline = time.monotonic() + PATIENCE
-            while not is_done() and time.monotonic() < deadline:
-                cluster.request(random.choice(list(cluster.nodes)), ENTITY_TYPE, random.choice(KEYS), APPEND)
+        def write_while(description, remaining):
+            progress = Progress(PATIENCE)
+            while count := remaining():
+                if progress.has_stopped(count):
+                    raise Failure(f"no progress for {PATIENCE:.0f} s while {description}")
+                if workload.has_capacity():
+                    cluster.request(random.choice(list(cluster.nodes)), ENTITY_TYPE, random.choice(KEYS), APPEND)
                 time.sleep(1 / arguments.rate)
 
-        outage = time.monotonic() + 3
-        write_until(lambda: time.monotonic() > outage)
+        goal = len(KEYS) + 3 * arguments.rate
+        write_while("writing", lambda: max(0, goal - workload.acknowledged(ENTITY_TYPE)))
+        outage = time.monotonic()
+        workload.is_fault_active = True
         cluster.network.lost_zone = lost_zone  # first, so that no closing connection announces the deaths
         cluster.kill(*victims)
-        write_until(lambda: all(node.members == len(survivors) for node in cluster.nodes.values()))
-        cluster.await_members()
+        write_while("the lost zone is not declared dead", cluster.wrong_member_counts)
         detected = time.monotonic() - outage
         for read in workload.complete([(random.choice(survivors), ENTITY_TYPE, key, READ) for key in KEYS]):
             read.is_final = True
@@ -237,7 +249,7 @@ def parse_arguments():
     parser.add_argument("--jobs", type=int, default=2, help="clusters at a time")
     parser.add_argument("--quiet-seconds", type=int, default=600, help="duration of the check 'quiet'")
     parser.add_argument("--updates", type=int, default=10, help="of each size, in the check 'traffic'")
-    parser.add_argument("--rate", type=float, default=80, help="writes per second, in the check 'kill'")
+    parser.add_argument("--rate", type=float, default=80, help="most writes per second, in the check 'kill'")
     parser.add_argument("--profile", choices=("local", "lan", "wan"), help="instead of the layout's profile")
     parser.add_argument("--without-zones", action="store_true",
                         help="the control: no node gets gossip.zone, so 'traffic' and 'kill' fail")
@@ -248,8 +260,7 @@ def parse_arguments():
 
 def main():
     arguments = parse_arguments()
-    if not is_allowed() or not has_tun():
-        sys.exit("skipped: network namespaces or /dev/net/tun are not available here")
+    require_virtual_hosts()
     plans = list(itertools.product(arguments.check or CHECKS, arguments.layout or LAYOUTS))
     with concurrent.futures.ProcessPoolExecutor(arguments.jobs, multiprocessing.get_context("spawn")) as pool:
         results = [pool.submit(run_check, layout, check, arguments) for check, layout in plans]

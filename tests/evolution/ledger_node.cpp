@@ -38,6 +38,9 @@ namespace compat = caf_gossip::compat;
 using namespace std::chrono_literals;
 using regions = std::map<std::string, caf::actor>;
 
+/// The test script limits each wait.
+constexpr auto patience = 3600s;
+
 struct ledger_v1 {
   std::int64_t euros = 0;
   std::int64_t count = 0;
@@ -138,7 +141,7 @@ caf::behavior make_requester(caf::event_based_actor* self, const regions& types)
     std::int32_t key = 0;
     std::int32_t euros = 0;
     std::istringstream{line} >> type >> key >> euros;
-    compat::request(self, types.at(type), 60s, key, euros)
+    compat::request(self, types.at(type), patience, key, euros)
         .then([line](const std::string& text) { std::cout << line << " ok " << text << std::endl; },
               [self, line](const caf::error& reason) {
                 std::cout << line << " error " << compat::render(self->system(), reason)
@@ -152,7 +155,7 @@ caf::actor add_type(caf_gossip::cluster& node, const std::string& type, const se
     return checked(node.entities<std::int32_t>(type));
   auto options = versioned_options(cfg.writes_version_1);
   options.idle = 200ms; // so that states are also read between the migrations
-  options.wait = 30s;
+  options.wait = patience;
   options.copies = type == "replicas" ? 1 : 0;
   if (type == "sqlite")
     options.store = checked(caf_gossip::sqlite_store::open(cfg.sqlite));
@@ -171,7 +174,7 @@ void run(settings& cfg) {
   for (const auto* type : {"memory", "replicas", "sqlite"})
     types[type] = add_type(node, type, cfg);
   checked(node.start());
-  checked(node.await_joined(60s));
+  checked(node.await_joined(patience));
   std::cout << "ready " << node.self().address.port << std::endl;
   const auto requester = sys.spawn(make_requester, types);
   for (std::string line; std::getline(std::cin, line);)

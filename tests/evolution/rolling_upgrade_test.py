@@ -17,10 +17,16 @@ import tempfile
 import time
 import unittest
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+from line_reader import LineReader
+from skipping import require_programs
+from timing import backstop, patient_options
+
 TYPES = ("memory", "replicas", "sqlite")
 LEDGERS = [(name, key) for name in TYPES for key in range(30)]
 ROLLED_BACK = [0, 1] if "CAF_GOSSIP_ALL_ROUNDS" in os.environ else [0]
-PATIENCE = 120  # seconds
+PATIENCE = backstop(120)
+ROUNDS_MIN = 100  # of requests to all ledgers, before a wait may fail; they measure the speed of the machine
 
 
 class Node:
@@ -29,19 +35,19 @@ class Node:
         with self.log.open("w") as log:
             self.process = subprocess.Popen(
                 ["setpriv", "--pdeathsig=KILL", *command, f"--gossip.node-id={name}", "--gossip.actors-enabled=true",
-                 "--gossip.leave-timeout=60s", "--gossip.log-file=stderr"],
+                 *patient_options(), "--gossip.log-file=stderr"],
                 stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True)
+        self.output = LineReader(self.process.stdout, PATIENCE)
 
     def read_line(self):
-        line = self.process.stdout.readline()
-        assert line, f"a node has exited:\n{self.log.read_text()}"
+        line = self.output.read_line()
+        assert line, f"a node has exited or hangs:\n{self.log.read_text()}"
         return line
 
     def close(self):
         self.process.kill()
         self.process.wait()
         self.process.stdin.close()
-        self.process.stdout.close()
 
 
 class Cluster(contextlib.ExitStack):
@@ -94,11 +100,11 @@ class Cluster(contextlib.ExitStack):
 
     def book_until(self, condition):
         deadline = time.monotonic() + PATIENCE
-        while True:
+        for rounds in itertools.count():
             self.request_all(self.amounts)
             if condition():
                 return
-            assert time.monotonic() < deadline, f"timed out; the last errors: {self.errors[-3:]}"
+            assert rounds < ROUNDS_MIN or time.monotonic() < deadline, f"timed out; last errors: {self.errors[-3:]}"
             time.sleep(0.05)
 
     def replace(self, indexes, program):
@@ -160,4 +166,5 @@ class RollingUpgrade(unittest.TestCase):
 if __name__ == "__main__":
     VERSION_1, VERSION_2 = [sys.argv.pop(1)], [sys.argv.pop(1)]
     VERSION_2_WRITING_1 = [*VERSION_2, "--write-version-1"]
+    require_programs("setpriv")
     unittest.main()

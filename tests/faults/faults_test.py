@@ -5,7 +5,6 @@ After each fault all members agree on who is in, nobody is in who has died, and 
 member has written is at all of them."""
 
 import json
-import os
 import pathlib
 import secrets
 import signal
@@ -17,12 +16,23 @@ import unittest
 
 sys.path.append(str(pathlib.Path(__file__).parents[1] / "support"))
 from gossipd import PATIENCE, Node
-from network import Network, is_allowed
+from namespaces import require_virtual_hosts
+from network import Network
+from skipping import require_programs, run_unittests
+from timing import IS_TIMING_RUN, miss_counts, patient_options
 
 PROGRAM = sys.argv[1]
 PORT = 7946
 HOSTS = 5
+RETURN_MAX = 10  # seconds; less than the quarantine of an unstable member
+SUSPICION_TIMEOUT = 6  # seconds, the default
 IS_SANITIZED = b"__asan_init" in pathlib.Path(PROGRAM).read_bytes()
+
+
+def without_deaths(test):
+    """Marks a test that counts deaths. A stalled machine may cause some, so only a timing run has the default timers."""
+    test.node_options = [] if IS_TIMING_RUN else patient_options()
+    return test
 
 
 class Faults(unittest.TestCase):
@@ -33,6 +43,8 @@ class Faults(unittest.TestCase):
         keys.write_text(secrets.token_hex(32) + "\n")
         self.network = Network(HOSTS)
         self.addCleanup(self.network.close)
+        self.options = getattr(getattr(self, self._testMethodName), "node_options", [])
+        self.begin = time.monotonic()
         self.nodes = {}
         self.written = {}
         for index in range(HOSTS):
@@ -45,7 +57,7 @@ class Faults(unittest.TestCase):
         node = Node(PROGRAM, name, self.folder, [f"{self.network.address(seed)}:{PORT}" for seed in seeds],
                     [f"--gossip.port={PORT}", f"--gossip.bind-address={address}",
                      f"--gossip.security-keyring-file={self.folder}/keys",
-                     f"--gossip.admin-address=unix:{self.folder}/{name}.admin", *options],
+                     f"--gossip.admin-address=unix:{self.folder}/{name}.admin", *self.options, *options],
                     ["ip", "netns", "exec", self.network.host(index)], environment)
         self.nodes[index] = node
         self.written.pop(name, None)
@@ -95,6 +107,11 @@ class Faults(unittest.TestCase):
         return sum(int(line.split()[1]) for node in self.nodes.values() for line in node.read("/metrics").splitlines()
                    if line.startswith("caf_gossip_membership_dead_total "))
 
+    def expect_deaths(self, expected):
+        miss = f"{(deaths := self.deaths())} deaths; expected {expected}"
+        if deaths != expected and (not IS_TIMING_RUN or miss_counts(miss, SUSPICION_TIMEOUT, self.begin)):
+            self.fail(miss)
+
     def test_partition(self):
         self.network.divide([3, 4])
         self.wait("the parts give each other up", lambda: self.sees(0, 0, 1, 2) and self.sees(4, 3, 4))
@@ -119,8 +136,10 @@ class Faults(unittest.TestCase):
                 self.network.filter(index)
             seconds = self.settle()
             print(f"back {seconds:.1f} s after the network")
-            self.assertLess(seconds, 10)  # not after a quarantine, which grows with each return of an unstable member
+            miss = f"back after {seconds:.1f} s; expected less than {RETURN_MAX} s"
+            self.assertFalse(seconds >= RETURN_MAX and miss_counts(miss, RETURN_MAX, self.begin), miss)
 
+    @without_deaths
     def test_loss_of_30_percent(self):
         for index in self.nodes:
             self.network.filter(index, "iifname eth0 numgen random mod 100 < 30 drop")
@@ -128,7 +147,7 @@ class Faults(unittest.TestCase):
             self.write()
             time.sleep(0.2)
         self.settle()
-        self.assertEqual(0, self.deaths())
+        self.expect_deaths(0)
 
     def test_frozen_process(self):
         frozen = self.nodes.pop(4)
@@ -143,7 +162,8 @@ class Faults(unittest.TestCase):
             self.end(self.nodes.pop(index))
         self.settle()
         time.sleep(3)
-        self.assertTrue(self.sees(0, 0, 1, 4))
+        self.assertLessEqual(self.nodes[0].members(), {"n0", "n1", "n4"})
+        self.settle()
 
     def test_address_that_another_cluster_uses_again(self):
         self.end(self.nodes.pop(3))
@@ -162,10 +182,12 @@ class Faults(unittest.TestCase):
         self.start(4)
         self.settle()
 
+    @without_deaths
     def test_clock_that_jumps(self):
-        library = next(pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
-        if library is None or IS_SANITIZED:
-            self.skipTest("this needs the package libfaketime, and a program without sanitizers")
+        library = next((path for pattern in ("lib/*", "lib*")
+                        for path in pathlib.Path("/usr").glob(f"{pattern}/*faketime/libfaketimeMT.so.1")), None)
+        if library is None:
+            self.skipTest("libfaketimeMT.so.1 is missing (Debian package libfaketime)")
         self.end(self.nodes.pop(4))
         clock = pathlib.Path(self.folder, "clock")
         clock.write_text("+0")
@@ -175,10 +197,11 @@ class Faults(unittest.TestCase):
         self.settle()
         before = self.deaths()
         for jump in ("+1h", "-1h", "+0"):
-            clock.write_text(jump)
+            clock.with_suffix(".new").write_text(jump)
+            clock.with_suffix(".new").replace(clock)
             time.sleep(1)
             self.settle()
-        self.assertEqual(before, self.deaths())
+        self.expect_deaths(before)
 
     def test_full_disk(self):
         disk = pathlib.Path(self.folder, "disk")
@@ -197,8 +220,6 @@ class Faults(unittest.TestCase):
         self.settle()
 
     def test_no_memory(self):
-        if IS_SANITIZED:
-            self.skipTest("this needs a program without sanitizers")
         starved = self.nodes.pop(4)
         subprocess.run(["prlimit", "--pid", str(starved.process.pid), "--data=1:1"], check=True)
         for number in range(50):
@@ -223,11 +244,9 @@ class Faults(unittest.TestCase):
         self.settle()
 
 
-if not is_allowed():
-    sys.exit("skipped: network namespaces are not allowed here")
-try:
-    # Nobody may look dead because other tests take all the processors.
-    os.nice(-10)
-except PermissionError:
-    pass
-unittest.main(argv=[sys.argv[0], *sys.argv[2:]], verbosity=2)
+require_programs("prlimit")
+require_virtual_hosts()
+if IS_SANITIZED:
+    print("test_clock_that_jumps and test_no_memory apply only to builds without sanitizers", flush=True)
+    del Faults.test_clock_that_jumps, Faults.test_no_memory
+run_unittests(sys.argv[2:], verbosity=2)

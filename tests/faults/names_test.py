@@ -2,7 +2,6 @@
 """Nodes that look for each other by names, with name servers that fail: names_test.py GOSSIPD [Names.TEST...]"""
 
 import itertools
-import os
 import pathlib
 import select
 import socket
@@ -15,6 +14,8 @@ import unittest
 sys.path.append(str(pathlib.Path(__file__).parents[1] / "support"))
 from gossipd import PATIENCE, Node
 from name_server import A, AAAA, ADDRESS, SILENT, SRV, NameServer
+from namespaces import enter_namespaces, failure_of
+from skipping import missing_programs, run_unittests
 
 PROGRAM = sys.argv[1]
 PORT = 7946
@@ -57,12 +58,17 @@ class Names(unittest.TestCase):
         except RuntimeError as error:
             return str(error)
 
+    def require_ipv6(self):
+        for number in (1, 2, 3):
+            if reason := failure_of("ip", "address", "replace", V6.format(number) + "/128", "dev", "lo", "nodad"):
+                self.skipTest(f"it needs IPv6; {reason}")
+
     def one_cluster(self, *nodes):
         names = {node.name for node in nodes}
         self.wait("all are one cluster", lambda: all(not self.hindrance(node) and node.members() == names for node in nodes))
 
     def test_dead_first_server(self):
-        self.server.use(SILENT, ADDRESS)
+        self.server.use(SILENT, ADDRESS, options="attempts:5")
         self.server.set("nodes.test", A, V4.format(1), V4.format(2), V4.format(3))
         self.server.may_answer.clear()
         nodes = [self.start(V4.format(number), f"dns:nodes.test:{PORT}", options=["--gossip.form-alone-after=0s"])
@@ -89,12 +95,17 @@ class Names(unittest.TestCase):
         self.server.set("nodes.test", A, V4.format(1), V4.format(2))
         self.one_cluster(*[self.start(V4.format(number), f"dns:nodes.test:{PORT}") for number in (1, 2)])
 
+    def test_unknown_name(self):
+        node = self.start(V4.format(1), f"dns:nodes.test:{PORT}", options=["--gossip.form-alone-after=3600s"])
+        self.wait("it says so", lambda: "cannot resolve 'nodes.test': Name or service not known" in self.hindrance(node))
+
     def test_names_of_ready_nodes_only(self):
         """As Kubernetes does: a name has the addresses of those that say they are ready."""
         nodes = {V4.format(number): self.start(V4.format(number), f"dns:nodes.test:{PORT}",
                                                options=["--gossip.form-alone-after=3s"]) for number in (1, 2, 3)}
+        reason = "cannot resolve 'nodes.test': Name or service not known"
         for node in nodes.values():
-            self.wait("it says so", lambda: "cannot resolve 'nodes.test': Name or service not known" in self.hindrance(node))
+            self.wait("it has said so", lambda: reason in node.read("/v1/events?follow=false"))
         names = {node.name for node in nodes.values()}
 
         def are_one():
@@ -105,6 +116,7 @@ class Names(unittest.TestCase):
 
     def test_hosts_with_two_families(self):
         """All hosts have addresses of both, and the nodes listen at one of them."""
+        self.require_ipv6()
         records = []
         for number in (1, 2, 3):
             self.server.set(f"n{number}.test", A, V4.format(number))
@@ -145,6 +157,8 @@ class Names(unittest.TestCase):
 
     def test_certificates_that_have_only_names(self):
         """The seeds are found by name, and called at their addresses."""
+        if reason := missing_programs("openssl"):
+            self.skipTest(reason)
         authority = [f"{self.folder}/authority.{kind}" for kind in ("pem", "key")]
         self.certificate(authority, "/CN=authority")
         records, nodes = [], []
@@ -177,6 +191,7 @@ class Names(unittest.TestCase):
 
     def test_localhost(self):
         """As Debian defines it. A node listens at both of its addresses."""
+        self.require_ipv6()
         hosts = pathlib.Path(self.folder, "hosts")
         hosts.write_text("127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n")
         subprocess.run(["mount", "--bind", hosts, "/etc/hosts"], check=True)
@@ -187,15 +202,7 @@ class Names(unittest.TestCase):
                 socket.create_connection((address, port), PATIENCE).close()
 
 
-if "IN_NAMESPACE" not in os.environ:
-    namespace = ["unshare", "--map-root-user", "--net", "--mount"]
-    if os.geteuid() == 0:
-        namespace.remove("--map-root-user")
-    if subprocess.run([*namespace, "true"], capture_output=True, check=False).returncode != 0:
-        sys.exit("skipped: network and mount namespaces are not allowed here")
-    os.execvpe(namespace[0], [*namespace, sys.executable, *sys.argv], {**os.environ, "IN_NAMESPACE": "1"})
-
-subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-for address in itertools.chain.from_iterable((V4.format(number) + "/32", V6.format(number) + "/128") for number in (1, 2, 3)):
-    subprocess.run(["ip", "address", "add", address, "dev", "lo"], check=True)
-unittest.main(argv=[sys.argv[0], *sys.argv[2:]], verbosity=2)
+enter_namespaces()
+for host_number in (1, 2, 3):
+    subprocess.run(["ip", "address", "add", V4.format(host_number) + "/32", "dev", "lo"], check=True)
+run_unittests(sys.argv[2:], verbosity=2)

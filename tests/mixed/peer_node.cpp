@@ -31,7 +31,8 @@ namespace {
 namespace compat = caf_gossip::compat;
 using namespace std::chrono_literals;
 
-constexpr auto patience = 30s;
+/// The test script limits each wait.
+constexpr auto patience = 3600s;
 
 struct order {
   std::string item;

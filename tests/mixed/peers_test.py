@@ -8,7 +8,7 @@ import sys
 
 sys.dont_write_bytecode = True
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "topics"))
-from topics_test import Node, require, wait_until
+from topics_test import PATIENCE, Node, require, wait_until
 
 EXIT_REASONS = ("normal", "kill", "user_shutdown", "unreachable", "invalid_argument", "limit_reached")
 
@@ -40,7 +40,7 @@ def check(cleanup, first_program, second_program):
     first.process.kill()
     wait_until(lambda: second("leader") == "second", "the singleton fails over")
     second.process.stdin.close()
-    require(second.process.wait() == 0, f"second has exited with {second.process.returncode}")
+    require(second.process.wait(PATIENCE) == 0, f"second has exited with {second.process.returncode}")
     print(f"peers: {count} responses as expected, and the singleton has failed over from {first_program}", flush=True)
 
 

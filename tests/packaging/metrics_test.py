@@ -5,7 +5,6 @@ metrics_test.py GOSSIPD."""
 import json
 import pathlib
 import re
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -13,6 +12,7 @@ import tempfile
 ROOT = pathlib.Path(__file__).parents[2]
 sys.path.append(str(ROOT / "tests" / "support"))
 from gossipd import Node
+from skipping import missing_programs, skip_part
 
 
 def main():
@@ -31,17 +31,16 @@ def main():
     queries = [target["expr"] for panel in dashboard["panels"] for target in panel.get("targets", [])]
     for name in re.findall(r"^# TYPE (caf_gossip_(?:entities|store)_\w+)", metrics, re.M):
         assert any(name in query for query in queries), f"the Grafana dashboard has no panel for {name}"
-    promtool = shutil.which("promtool")
-    if promtool is None:
-        sys.exit("skipped: this needs promtool of the package prometheus")
-    checked = subprocess.run([promtool, "check", "metrics"], input=metrics, text=True, capture_output=True)
+    if reason := missing_programs("promtool"):
+        return skip_part("the checks of metrics and alerts by Prometheus", reason)
+    checked = subprocess.run(["promtool", "check", "metrics"], input=metrics, text=True, capture_output=True)
     assert checked.returncode == 0, checked.stdout + checked.stderr
-    subprocess.run([promtool, "test", "rules", "alerts_test.yml"], cwd=ROOT / "packaging/prometheus", check=True)
+    subprocess.run(["promtool", "test", "rules", "alerts_test.yml"], cwd=ROOT / "packaging/prometheus", check=True)
     rules = [{"record": f"query{i}", "expr": query.replace("$__rate_interval", "1m")} for i, query in enumerate(queries)]
     with tempfile.NamedTemporaryFile("w") as file:
         json.dump({"groups": [{"name": "dashboard", "rules": rules}]}, file)
         file.flush()
-        subprocess.run([promtool, "check", "rules", file.name], check=True)
+        subprocess.run(["promtool", "check", "rules", file.name], check=True)
 
 
 main()

@@ -4,7 +4,10 @@
 set -euo pipefail
 scripts=$(cd "$(dirname "$0")/../../packaging/debian" && pwd)
 if [[ ${1:-} != inside ]]; then
-  unshare --map-root-user --mount true 2>/dev/null || { echo "skipped: no namespaces of mounts"; exit 0; }
+  if ! failure=$(unshare --map-root-user --mount true 2>&1); then
+    echo "skipped: ${0##*/}: it needs unshare (Debian package util-linux) and user namespaces; $failure"
+    exit 77
+  fi
   exec unshare --map-root-user --mount "$0" inside
 fi
 for folder in /run /var/lib /var/log; do mount -t tmpfs none "$folder"; done

@@ -10,6 +10,9 @@ import threading
 import time
 
 from gossipd import PATIENCE, Node
+from timing import patient_options
+
+IN_FLIGHT_MAX = 10
 
 
 class EntityHost(Node):
@@ -29,9 +32,17 @@ class EntityHost(Node):
                        "gossip.seeds": json.dumps(list(seeds)), "gossip.admin-address": admin_address, "gossip.roles": '["host"]'}
             if zone:
                 options["gossip.zone"] = zone
-            self.process = subprocess.Popen([program, *(f"--{key}={value}" for key, value in options.items())],
-                                            stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=errors, bufsize=0)
+            self.process = subprocess.Popen(
+                [program, "--patient", *patient_options(), *(f"--{key}={value}" for key, value in options.items())],
+                stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors)
+            self._sent = self._completed = 0
+            threading.Thread(target=self._count_results, daemon=True).start()
             self._wait_until_ready()
+
+    def _count_results(self):
+        with self.process.stdout as output:
+            for line in output:
+                self._completed += b'"id":' in line
 
     def _wait_until_ready(self):
         deadline = time.monotonic() + PATIENCE
@@ -45,18 +56,20 @@ class EntityHost(Node):
         raise RuntimeError(f"{self.name} is not ready: {self.errors.read_text()}")
 
     def request(self, entity_type, key, value):
-        self.process.stdin.write(f"1 {entity_type} {key} {value}\n".encode())
+        self._sent += 1
+        self.process.stdin.raw.write(f"1 {entity_type} {key} {value}\n".encode())
 
     @contextlib.contextmanager
     def load(self, entity_types, keys):
-        """Sends about 50 requests a second to the entities 0 to `keys` - 1 of each type."""
+        """Sends up to 50 requests a second to the entities 0 to `keys` - 1 of each type."""
         done = threading.Event()
 
         def send():
-            for key, entity_type in itertools.cycle(itertools.product(range(keys), entity_types)):
-                if done.wait(0.02):
-                    return
-                self.request(entity_type, key, 1)
+            entities = itertools.cycle(itertools.product(range(keys), entity_types))
+            while not done.wait(0.02):
+                if self._sent - self._completed < IN_FLIGHT_MAX:
+                    key, entity_type = next(entities)
+                    self.request(entity_type, key, 1)
 
         sender = threading.Thread(target=send)
         sender.start()

@@ -5,6 +5,7 @@ import argparse
 import contextlib
 import json
 import pathlib
+import shutil
 import signal
 import socket
 import sqlite3
@@ -14,17 +15,20 @@ import tempfile
 import time
 import unittest
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+from entity_host import EntityHost
+from gossipd import PATIENCE, Node
+from skipping import require_programs, skip_script
+from timing import patient_options
+
 try:
     from selenium import webdriver
+    from selenium.webdriver.chrome.service import Service
     from selenium.webdriver.common.by import By
     from selenium.webdriver.common.keys import Keys
     from selenium.webdriver.support.ui import WebDriverWait
 except ImportError:
-    sys.exit("skipped: this needs the packages chromium-driver and python3-selenium")
-
-sys.path.append(str(pathlib.Path(__file__).parents[1] / "support"))
-from entity_host import EntityHost
-from gossipd import PATIENCE, Node
+    skip_script("selenium is missing (Debian package python3-selenium)")
 
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("gossipd")
@@ -93,22 +97,37 @@ requestAnimationFrame(function next(now) {
 
 
 class PageTest(unittest.TestCase):
-    def setUp(self):
-        self.folder = self.enterContext(tempfile.TemporaryDirectory())
+    @classmethod
+    def setUpClass(cls):
         options = webdriver.ChromeOptions()
         for one in ("--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--hide-scrollbars", "--window-size=1280,1100"):
             options.add_argument(one)
         options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
-        self.browser = webdriver.Chrome(options=options)
-        self.addCleanup(self.browser.quit)
+        cls.browser = webdriver.Chrome(options=options, service=Service(shutil.which("chromedriver")))
+        cls.addClassCleanup(cls.browser.quit)
+        cls.browser.set_script_timeout(PATIENCE)
+        cls.blank_tab = cls.browser.current_window_handle
 
-    def start(self, name, *seeds, **how):
-        node = Node(ARGUMENTS.gossipd, name, self.folder, [seed.address for seed in seeds], **how)
+    def setUp(self):
+        """Each test has its own tabs, and its nodes' ports give it its own origins."""
+        self.folder = self.enterContext(tempfile.TemporaryDirectory())
+        self.browser.switch_to.new_window("tab")
+        self.browser.get_log("browser")  # discards the lines of earlier tests
+
+    def tearDown(self):
+        for tab in set(self.browser.window_handles) - {self.blank_tab}:
+            self.browser.switch_to.window(tab)
+            self.browser.close()
+        self.browser.switch_to.window(self.blank_tab)
+
+    def start(self, name, *seeds, options=ANY_PORTS, **how):
+        node = Node(ARGUMENTS.gossipd, name, self.folder, [seed.address for seed in seeds],
+                    [*options, *patient_options()], **how)
         self.addCleanup(node.stop)
         return node
 
     def wait(self, what, script):
-        WebDriverWait(self.browser, PATIENCE, 0.02).until(lambda page: page.execute_script(f"return {script}"), what)
+        WebDriverWait(self.browser, PATIENCE, 0.1).until(lambda page: page.execute_script(f"return {script}"), what)
 
     def start_host(self, name, zone, *seeds):
         host = EntityHost(ARGUMENTS.durability_node, name, zone, self.folder, [seed.address for seed in seeds])
@@ -216,7 +235,7 @@ class PageTest(unittest.TestCase):
         hosts = "#entity-types .hosts tbody tr"
         self.wait_for_rows(hosts, lambda rows: [(row[2], row[9]) for row in rows] == [("4,096", "none")])
 
-        def shows_activation(rows):  # Without further requests it would be passivated between two refreshes.
+        def shows_activation(rows):  # A request can time out on a slow machine.
             host.request("sqlite-alarms", 7, 3_600_000)  # sets the reminder "alarm" to an hour from now
             return rows[0][4] == "1"
 
@@ -306,7 +325,7 @@ class PageTest(unittest.TestCase):
         self.wait("the others are listed", "document.querySelectorAll('#other-members .up').length > 290")
         before = self.browser.execute_script("return window.drawn")
         longest = self.browser.execute_async_script(LONGEST_FRAME)
-        self.assertGreater(self.browser.execute_script("return window.drawn"), before)
+        self.wait("the members are drawn again", f"window.drawn > {before}")
         print(f"the longest frame with 300 members took {longest:.0f} ms")
         self.check_console()
 
@@ -324,11 +343,13 @@ class PageTest(unittest.TestCase):
 
     def test_many_tabs_show_one_node(self):
         node = self.start("a")
+        tabs = []
         for _ in range(8):
             self.browser.switch_to.new_window("tab")
+            tabs.append(self.browser.current_window_handle)
             self.browser.get(node.url)
         node.ask("/v1/quarantine/10.0.0.1:1", "PUT", b"for all tabs")
-        for tab in self.browser.window_handles[1:]:
+        for tab in tabs:
             self.browser.switch_to.window(tab)
             self.wait("the event is shown", "document.getElementById('events').textContent.includes('for all tabs')")
 
@@ -401,4 +422,5 @@ class PageTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
+    require_programs("chromedriver")
     unittest.main(argv=sys.argv[:1] + TESTS)

@@ -36,10 +36,14 @@ namespace compat = caf_gossip::compat;
 using namespace std::chrono_literals;
 
 constexpr int workers = 2;
-/// Twice the test's `shutdown-timeout` with its grace period.
-constexpr auto long_time = 8s;
 
 std::atomic<int> stuck_threads = 0;
+
+/// Longer than the test's `shutdown-timeout` with its grace period.
+std::chrono::seconds long_time() {
+  const char* const seconds = std::getenv("BUSY_SECONDS");
+  return std::chrono::seconds{seconds != nullptr ? std::stoi(seconds) : 8};
+}
 
 template <class T>
 void require(const caf_gossip::expected<T>& result) {
@@ -76,7 +80,7 @@ caf::behavior hanging_entity(caf::stateful_actor<int>*, int) {
 /// Ignores exit signals, and terminates by itself later.
 caf::behavior lingering_actor(caf::event_based_actor* self, int) {
   compat::set_exit_handler(*self, [](caf::scheduled_actor*, caf::exit_msg&) {});
-  compat::send_after(self, self, long_time, 0);
+  compat::send_after(self, self, long_time(), 0);
   return {[self](int) { self->quit(); }};
 }
 
@@ -100,11 +104,13 @@ void get_stuck(const std::string& scenario, caf::actor_system& sys, caf_gossip::
 
 /// The actor system waits for all of these actors after the leave.
 void stay_busy(caf::actor_system& sys, caf_gossip::cluster& node) {
-  const auto sleeper = [](caf::event_based_actor*, int) { std::this_thread::sleep_for(long_time); };
+  const auto sleeper = [](caf::event_based_actor*, int) {
+    std::this_thread::sleep_for(long_time());
+  };
   sys.spawn(sleeper, 0);
   sys.spawn<caf::detached>(sleeper, 0);
   require(node.publish("lingering", sys.spawn(lingering_actor, 0)));
-  const auto blocking = [](caf::blocking_actor*, int) { std::this_thread::sleep_for(long_time); };
+  const auto blocking = [](caf::blocking_actor*, int) { std::this_thread::sleep_for(long_time()); };
   require(node.publish("blocking", sys.spawn(blocking, 0)));
 }
 
@@ -147,14 +153,14 @@ void run_node(const std::string& scenario, caf::actor_system_config& cfg) {
   if (std::getenv("WITHOUT_LEAVE_ON_RETURN") == nullptr)
     leaving.emplace(sys);
   auto node = caf_gossip::cluster::of(sys);
-  require(node.start().and_then([&] { return node.await_joined(60s); }));
+  require(node.start().and_then([&] { return node.await_joined(1h); }));
   get_stuck(scenario, sys, node);
   if (scenario == "busy-actors")
     stay_busy(sys, node);
   std::printf("buffered output\n");
   if (scenario == "continues-after-leave") {
     leaving.reset();
-    std::this_thread::sleep_for(long_time);
+    std::this_thread::sleep_for(long_time());
   }
 }
 
@@ -172,7 +178,7 @@ int main(int argc, char** argv) try {
   require(caf_gossip::parse(cfg, argc, argv));
   run_node(scenario, cfg);
   if (scenario == "continues-after-system")
-    std::this_thread::sleep_for(long_time);
+    std::this_thread::sleep_for(long_time());
   return 0;
 } catch (const std::exception& failure) {
   std::cerr << "ending_node: " << failure.what() << '\n';

@@ -7,38 +7,60 @@ import signal
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+from namespaces import failure_of, unshare  # noqa: E402
+from skipping import run_unittests  # noqa: E402
+from timing import backstop  # noqa: E402
+
 PROGRAM = sys.argv.pop(1)
-PATIENCE = 90  # seconds
+PATIENCE = backstop(90)
+TIMEOUT = round(backstop(10))  # seconds of shutdown-timeout, in which a healthy node must leave
+BUSY_SECONDS = 2 * TIMEOUT + 4  # twice the timeout with its grace period
 STUCK = 70
-AS_PROCESS_1 = ["unshare", "--map-root-user", "--pid", "--fork", "--kill-child"]
 
 
 class Processes(unittest.TestCase):
-    def start(self, scenario, *arguments, prefix=(), **environment):
-        process = self.enterContext(subprocess.Popen(
+    @classmethod
+    def start(cls, scenario, *arguments, prefix=(), **environment):
+        process = cls.enterClassContext(subprocess.Popen(
             [*prefix, PROGRAM, *arguments], env={**os.environ, "SCENARIO": scenario, **environment}, text=True,
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE))
-        self.addCleanup(process.kill)
+        cls.addClassCleanup(process.kill)
         return process
 
 
 class ShutdownTimeout(Processes):
-    def start_node(self, scenario, *arguments, timeout="2s", **environment):
-        return self.start(scenario, "--gossip.bind-address=127.0.0.1", "--gossip.port=0",
-                          f"--gossip.shutdown-timeout={timeout}", *arguments, **environment)
+    HEALTHY = ("busy-actors", "continues-after-leave", "continues-after-system")
 
-    def expect_stuck(self, scenario, cause, **environment):
+    @classmethod
+    def setUpClass(cls):
+        """All nodes wait for their timeouts at the same time."""
+        def start_node(scenario, *arguments, timeout=TIMEOUT, **environment):
+            return cls.start(scenario, "--gossip.bind-address=127.0.0.1", "--gossip.port=0",
+                             f"--gossip.shutdown-timeout={timeout}s", *arguments, **environment)
+
+        def start_with_log(scenario, **environment):
+            log = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()), "log")
+            return start_node(scenario, f"--gossip.log-file={log}", "--gossip.log-format=json", **environment), log
+
+        cls.unlimited = start_node("published", timeout=0)
+        cls.busy_until = time.monotonic() + BUSY_SECONDS
+        cls.healthy = {scenario: start_node(scenario, BUSY_SECONDS=str(BUSY_SECONDS)) for scenario in cls.HEALTHY}
+        cls.stuck = {scenario: start_with_log(scenario) for scenario in ("entity", "published", "store", "workers")}
+        cls.stuck["entity-without-leave"] = start_with_log("entity", WITHOUT_LEAVE_ON_RETURN="1")
+
+    def expect_stuck(self, name, cause):
         """Returns the names of the events in the log."""
-        log = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "log")
-        process = self.start_node(scenario, f"--gossip.log-file={log}", "--gossip.log-format=json", **environment)
+        process, log = self.stuck[name]
         output, errors = process.communicate(timeout=PATIENCE)
         self.assertEqual(process.returncode, STUCK, errors)
         self.assertIn("buffered output", output)
         events = [json.loads(line) for line in log.read_text().splitlines()]
         for text in errors, events[-1]["text"]:
-            self.assertIn("gossip.shutdown-timeout (2000 ms) has expired", text)
+            self.assertIn(f"gossip.shutdown-timeout ({1000 * TIMEOUT} ms) has expired", text)
             self.assertIn(cause, text)
         self.assertEqual(events[-1]["event"], "shutdown_stuck")
         return [event["event"] for event in events]
@@ -47,7 +69,7 @@ class ShutdownTimeout(Processes):
         self.expect_stuck("entity", "waiting for a handler")
 
     def test_stuck_entity_without_leave_on_return(self):
-        self.expect_stuck("entity", "waiting for a handler", WITHOUT_LEAVE_ON_RETURN="1")
+        self.expect_stuck("entity-without-leave", "waiting for a handler")
 
     def test_stuck_published_actor(self):
         self.expect_stuck("published", "not terminated: actor ")
@@ -59,22 +81,21 @@ class ShutdownTimeout(Processes):
         self.assertIn("stopped", self.expect_stuck("workers", "all workers are stuck"))
 
     def test_healthy_programs_are_not_killed(self):
-        processes = {scenario: self.start_node(scenario)
-                     for scenario in ("busy-actors", "continues-after-leave", "continues-after-system")}
-        for scenario, process in processes.items():
+        for scenario, process in self.healthy.items():
             _, errors = process.communicate(timeout=PATIENCE)
             self.assertEqual((process.returncode, errors), (0, ""), scenario)
 
     def test_nothing_is_killed_without_the_setting(self):
-        self.assertRaises(subprocess.TimeoutExpired, self.start_node("published", timeout="0s").wait, 6)
+        self.assertRaises(subprocess.TimeoutExpired, self.unlimited.wait, max(0, self.busy_until - time.monotonic()))
 
 
 class Signals(Processes):
     def start_as_process_1(self):
         """Returns the wrapper, and the program's process id outside its namespace."""
-        if subprocess.run([*AS_PROCESS_1, "true"], capture_output=True).returncode != 0:
-            self.skipTest("cannot create a PID namespace")
-        wrapper = self.start("signals", prefix=AS_PROCESS_1)
+        prefix = unshare("--pid", "--fork", "--kill-child")
+        if reason := failure_of(*prefix, "true"):
+            self.skipTest(f"it needs root or user namespaces; {reason}")
+        wrapper = self.start("signals", prefix=prefix)
         program = int(wrapper.stdout.readline())
         self.assertEqual(wrapper.stdout.readline(), f"child {signal.SIGTERM.value}\n")
         return wrapper, program
@@ -96,4 +117,4 @@ class Signals(Processes):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    run_unittests(sys.argv[1:])

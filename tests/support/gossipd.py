@@ -7,7 +7,9 @@ import pathlib
 import socket
 import subprocess
 
-PATIENCE = 30  # seconds
+from timing import backstop
+
+PATIENCE = backstop(120)
 
 
 class Connection(http.client.HTTPConnection):

@@ -44,7 +44,7 @@ class NameServer:
         self.servers = [Udp((ADDRESS, 53), UdpQuestion), Tcp((ADDRESS, 53), TcpQuestion)]
         for server in self.servers:
             server.owner = self
-            threading.Thread(target=server.serve_forever, daemon=True).start()
+            threading.Thread(target=server.serve_forever, args=[0.05], daemon=True).start()
         switch = pathlib.Path(folder, "nsswitch.conf")
         switch.write_text("hosts: files dns\n")
         self.use()

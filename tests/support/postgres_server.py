@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A temporary PostgreSQL server from Debian's package.
+"""A temporary PostgreSQL server from the programs in CAF_GOSSIP_POSTGRES_BIN, or else the system's.
 
 usage: postgres_server.py COMMAND...    runs the command; {} in an argument becomes the connection string
 """
@@ -8,6 +8,7 @@ import contextlib
 import glob
 import os
 import pathlib
+import re
 import shutil
 import signal
 import socket
@@ -17,12 +18,45 @@ import tempfile
 import time
 import types
 
-PATIENCE = 90  # seconds
-BINARIES = max(glob.glob("/usr/lib/postgresql/*/bin"), key=lambda path: float(path.split("/")[-2]), default=None)
-IS_ROOT = os.geteuid() == 0
+from skipping import missing_programs, skip_script
+from timing import backstop
+
+PATIENCE = backstop(180)
+NOBODY = 65534  # the user and the group
+
+
+def find_binaries():
+    """Debian and the PostgreSQL project's RPMs have a directory for each version. Other systems use the PATH."""
+    if chosen := os.environ.get("CAF_GOSSIP_POSTGRES_BIN"):
+        return os.path.abspath(chosen)
+    versions = [path for pattern in ("/usr/lib/postgresql/*", "/usr/pgsql-*", "/usr/lib*/postgresql?*")
+                for path in glob.glob(f"{pattern}/bin/postgres")]
+    server = max(versions, default=shutil.which("postgres"),
+                 key=lambda path: [int(number) for number in re.findall(r"\d+", path.split("/")[-3])])
+    return server and os.path.dirname(os.path.realpath(server))
+
+
+def has_other_users():
+    """False in a user namespace that maps only root."""
+    mapping = pathlib.Path("/proc/self/uid_map")
+    return not mapping.exists() or mapping.read_text().split()[2::3] != ["1"]
+
+
+BINARIES = find_binaries()
+IS_ROOT = os.geteuid() == 0 and has_other_users()
 # PostgreSQL refuses to run as root. SIGQUIT stops the server when its parent dies.
-AS_OWNER = ["setpriv", *(["--reuid=postgres", "--regid=postgres", "--clear-groups"] if IS_ROOT else []),
-            "--pdeathsig=QUIT"]
+AS_OWNER = ["setpriv", "--pdeathsig=QUIT"]
+if IS_ROOT:
+    AS_OWNER += [f"--reuid={NOBODY}", f"--regid={NOBODY}", "--clear-groups"]
+elif os.geteuid() == 0:
+    AS_OWNER = ["unshare", f"--map-user={NOBODY}", f"--map-group={NOBODY}", *AS_OWNER]
+
+
+def missing_postgres():
+    """Returns the reason for a skip, or an empty string. A wrong CAF_GOSSIP_POSTGRES_BIN fails later instead."""
+    if BINARIES is None:
+        return "the PostgreSQL server is missing (Debian package postgresql, or set CAF_GOSSIP_POSTGRES_BIN)"
+    return missing_programs("setpriv")
 
 
 def free_port():
@@ -36,10 +70,14 @@ class PostgresServer:
     With `primary` the server is a synchronous standby of that server."""
 
     def __init__(self, address="127.0.0.1", inside=(), primary=None):
-        if BINARIES is None:
-            raise RuntimeError("PostgreSQL is not installed; run scripts/bootstrap --ci")
+        if reason := missing_postgres():
+            raise RuntimeError(reason)
         self.address, self.inside, self.primary = address, list(inside), primary
-        self.port = 5432 if inside else free_port()
+        self._reservation = socket.socket()  # keeps other tests from getting the port while no server listens
+        self._reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        if not inside:
+            self._reservation.bind(("127.0.0.1", 0))
+        self.port = 5432 if inside else self._reservation.getsockname()[1]
         self.directory = None
         self.process = None
 
@@ -47,7 +85,7 @@ class PostgresServer:
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="caf-gossip-postgres-"))
         try:
             if IS_ROOT:
-                shutil.chown(self.directory, "postgres")
+                shutil.chown(self.directory, NOBODY)
             self._create()
             self.start()
             if self.primary:
@@ -59,6 +97,7 @@ class PostgresServer:
 
     def __exit__(self, *_):
         self.stop(signal.SIGQUIT)
+        self._reservation.close()
         shutil.rmtree(self.directory)
 
     def _command(self, tool, *arguments):
@@ -124,7 +163,7 @@ def pgbouncer(server):
                         f"[pgbouncer]\nlisten_addr = {pooler.address}\nlisten_port = {pooler.port}\nunix_socket_dir =\n"
                         "auth_type = any\npool_mode = transaction\ndefault_pool_size = 20\nmax_client_conn = 2000\n")
     settings.chmod(0o644)
-    with subprocess.Popen([*AS_OWNER, "/usr/sbin/pgbouncer", "--quiet", settings], stdin=subprocess.DEVNULL) as process:
+    with subprocess.Popen([*AS_OWNER, "pgbouncer", "--quiet", settings], stdin=subprocess.DEVNULL) as process:
         try:
             yield pooler  # A store retries while the pooler starts.
         finally:
@@ -141,5 +180,7 @@ def connection_string(*servers):
 if __name__ == "__main__":
     if len(sys.argv) < 2:
         sys.exit(__doc__)
+    if missing := missing_postgres():
+        skip_script(missing)
     with PostgresServer() as temporary:
         sys.exit(subprocess.call([word.replace("{}", connection_string(temporary)) for word in sys.argv[1:]]))

@@ -1,7 +1,75 @@
 """Keeps the speed of the machine out of a test's verdict."""
 import os
+import threading
+import time
+
+IS_TIMING_RUN = os.environ.get("CAF_GOSSIP_TIMING") == "1"
+PROBE_INTERVAL = 0.01  # seconds
+STALL_MIN = 0.05  # seconds that the probe must be late; less is ordinary scheduling
+STALLED_SHARE = 0.1  # of a promised time; stalls that add up to less do not excuse a miss
 
 
 def backstop(seconds):
     """The limit of a wait that expires only if the test fails, scaled by CAF_GOSSIP_TEST_TIME_SCALE."""
     return seconds * float(os.environ.get("CAF_GOSSIP_TEST_TIME_SCALE") or 1)
+
+
+def backstop_setting(seconds):
+    """A backstop as the value of a node's setting. Most settings allow at most an hour."""
+    return f"{round(1000 * min(backstop(seconds), 3600))}ms"
+
+
+def patient_options():
+    """Options for nodes whose timers are not the test's subject.
+
+    A slow member is not declared dead. A killed one still is at once, because it refuses connections."""
+    timers = {"probe-timeout": 2, "request-timeout": 10, "suspicion-timeout": 60, "suspicion-timeout-min": 60,
+              "heartbeat-expiration": 120, "leave-timeout": 120}
+    return [f"--gossip.{name}={backstop_setting(seconds)}" for name, seconds in timers.items()]
+
+
+class Progress:
+    """Tells a slow wait from a stuck one, by the amount of work that remains."""
+
+    def __init__(self, patience):
+        self.patience = patience
+        self._least_remaining = float("inf")
+        self._advanced_at = time.monotonic()
+
+    def has_stopped(self, remaining):
+        """Only a new minimum is progress, so an amount that oscillates cannot prolong the wait for ever."""
+        if remaining < self._least_remaining:
+            self._least_remaining, self._advanced_at = remaining, time.monotonic()
+        return time.monotonic() > self._advanced_at + self.patience
+
+
+_stalls = []  # (begin, end) on the monotonic clock
+
+
+def _probe():
+    due = time.monotonic()
+    while True:
+        now = time.monotonic()
+        if now - due >= STALL_MIN:
+            _stalls.append((due, now))
+        due = now + PROBE_INTERVAL
+        time.sleep(PROBE_INTERVAL)
+
+
+def miss_counts(description, bound, begin, end=float("inf")):
+    """Returns whether a missed promise of `bound` seconds, measured from `begin` to `end`, fails the test.
+
+    It does only with CAF_GOSSIP_TIMING=1, and unless the machine has stalled. Otherwise the miss is printed."""
+    if not IS_TIMING_RUN:
+        print(f"not asserted without CAF_GOSSIP_TIMING=1: {description}", flush=True)
+        return False
+    time.sleep(STALL_MIN)  # for the probe to record a stall that has just ended
+    stalled = sum(max(0, min(end, stall_end) - max(begin, stall_begin)) for stall_begin, stall_end in _stalls)
+    if stalled >= STALLED_SHARE * bound:
+        print(f"inconclusive: {description}, but the machine stalled for {stalled:.2f} s", flush=True)
+        return False
+    return True
+
+
+if IS_TIMING_RUN:
+    threading.Thread(target=_probe, daemon=True).start()

@@ -1,7 +1,9 @@
 """Hosts in network namespaces, grouped into zones. A thread carries their IP packets, with delay and loss.
 
-It does the work of netem, which not every kernel has, and counts the bytes that cross a zone boundary."""
+It does the work of netem, which not every kernel has, and counts the bytes that cross a zone boundary.
+It uses veth pairs and packet sockets, which need no device file and so work in a user namespace."""
 
+import array
 import collections
 import contextlib
 import fcntl
@@ -15,13 +17,19 @@ import time
 
 from network import ip
 
-TUNSETIFF, IFF_TUN, IFF_NO_PI = 0x400454CA, 0x0001, 0x1000
+SIOCETHTOOL, ETHTOOL_STXCSUM, ETH_P_IP = 0x8946, 0x17, 0x0800
+MAC_ADDRESS = "02:00:00:00:00:01"  # of all hosts; without ARP a host addresses its frames to its own
+ETHERNET_HEADER_BYTES = 14
+QUEUE_BYTES = 16 << 20  # of each host; the kernel grants at most net.core.rmem_max
 PACKET_BYTES_MAX = 2048
 IDLE_WAIT = 0.1  # seconds
 
 
-def has_tun():
-    return os.access("/dev/net/tun", os.R_OK | os.W_OK)
+def disable_offloading(name):
+    """Otherwise the device would send oversized packets without checksums."""
+    command = array.array("I", [ETHTOOL_STXCSUM, 0])
+    with socket.socket() as control:
+        fcntl.ioctl(control, SIOCETHTOOL, struct.pack("16sP16x", name.encode(), command.buffer_info()[0]))
 
 
 class ZonedNetwork(contextlib.ExitStack):
@@ -54,13 +62,18 @@ class ZonedNetwork(contextlib.ExitStack):
             name = self.namespace(host)
             ip("netns", "add", name)
             self.callback(ip, "netns", "del", name, check=False)
-            device = os.open("/dev/net/tun", os.O_RDWR | os.O_NONBLOCK)
-            self.callback(os.close, device)
-            fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH22x", name.encode(), IFF_TUN | IFF_NO_PI))
-            self._devices.append(device)
+            port = f"{name}p"
+            ip("link", "add", name, "address", MAC_ADDRESS, "type", "veth", "peer", "name", port)
+            self.callback(ip, "link", "del", port, check=False)
+            ip("link", "set", "dev", port, "up")
+            disable_offloading(name)
+            device = self.enter_context(socket.socket(socket.AF_PACKET, socket.SOCK_RAW))
+            device.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, QUEUE_BYTES)
+            device.bind((port, ETH_P_IP))
+            self._devices.append(device.fileno())
             ip("link", "set", "dev", name, "netns", name)
             ip("-n", name, "address", "add", self.address(host) + "/24", "dev", name)
-            ip("-n", name, "link", "set", "dev", name, "txqueuelen", "10000", "up")
+            ip("-n", name, "link", "set", "dev", name, "arp", "off", "up")
             ip("-n", name, "link", "set", "dev", "lo", "up")
         thread = threading.Thread(target=self._carry, daemon=True)
         thread.start()
@@ -74,7 +87,7 @@ class ZonedNetwork(contextlib.ExitStack):
             wait = max(0, delayed[0][0] - time.monotonic()) if delayed else IDLE_WAIT
             for device in select.select(self._devices, [], [], wait)[0]:
                 packet = os.read(device, PACKET_BYTES_MAX)
-                target = hosts.get(packet[16:20]) if packet[0] >> 4 == 4 else None
+                target = hosts.get(packet[ETHERNET_HEADER_BYTES:][16:20])
                 if target is None:
                     continue
                 zones = {self.zone_of_host[self._devices.index(device)], self.zone_of_host[target]}
@@ -85,7 +98,7 @@ class ZonedNetwork(contextlib.ExitStack):
                 elif len(zones) == 1:
                     os.write(self._devices[target], packet)
                 else:
-                    self.cross_zone_bytes += len(packet)
+                    self.cross_zone_bytes += len(packet) - ETHERNET_HEADER_BYTES
                     delayed.append((time.monotonic() + self.round_trip / 2, target, packet))
             while delayed and delayed[0][0] <= time.monotonic():
                 _, target, packet = delayed.popleft()

@@ -15,8 +15,11 @@ import termios
 import threading
 import unittest
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+from timing import backstop
+
 PROGRAM = pathlib.Path(sys.argv[1]).resolve()
-PATIENCE = 30  # seconds
+PATIENCE = backstop(120)
 
 
 class Node(http.server.ThreadingHTTPServer):
@@ -32,7 +35,7 @@ class Node(http.server.ThreadingHTTPServer):
             "/metrics": "\ncaf_gossip_network_bytes_sent_total 1\n",
             "/v1/events": "".join(f"data: {json.dumps(one)}\n\n" for one in events)}
         self.address = f"127.0.0.1:{self.server_port}"
-        threading.Thread(target=self.serve_forever).start()
+        threading.Thread(target=self.serve_forever, args=[0.05]).start()
 
     def close(self):
         self.shutdown()

@@ -80,18 +80,29 @@ caf::behavior make_entity(caf::stateful_actor<tallies>* self, int /*id*/) {
   return count_messages(self);
 }
 
-/// Publishes 1, 2, 3 and so on until it is closed, and then responds with the last number.
-caf::behavior make_publisher(caf::stateful_actor<int>* self, const native_topic& topic,
-                             const std::string& stream, std::chrono::microseconds interval) {
-  compat::state_of(self) = 0;
+struct publisher_state {
+  int published = 0;
+  int limit = 0;
+};
+
+/// Publishes 1, 2, 3 and so on until it is closed, and then responds with the last number. It
+/// pauses when its credit is used up; a number renews the credit for that many seconds.
+caf::behavior make_publisher(caf::stateful_actor<publisher_state>* self, const native_topic& topic,
+                             const std::string& stream, int per_second) {
+  auto& state = compat::state_of(self);
   compat::send(self, self, caf::tick_atom{});
-  return {[=](caf::tick_atom) {
-            topic.publish(stream, ++compat::state_of(self));
-            compat::send_after(self, self, interval, caf::tick_atom{});
+  return {[=, &state](caf::tick_atom) {
+            if (state.published < state.limit)
+              topic.publish(stream, ++state.published);
+            compat::send_after(self, self, 1'000'000us / per_second, caf::tick_atom{});
           },
-          [self](caf::close_atom) {
+          [per_second, &state](int seconds) {
+            state.limit = state.published + (seconds * per_second);
+            return std::to_string(state.published);
+          },
+          [self, &state](caf::close_atom) {
             self->quit();
-            return std::to_string(compat::state_of(self));
+            return std::to_string(state.published);
           }};
 }
 
@@ -108,14 +119,16 @@ public:
     std::string result;
     if (command == "start") {
       checked(node_.start());
-      checked(node_.await_joined(60s));
+      checked(node_.await_joined(1h));
       result = to_string(node_.self().address);
     } else if (command == "host") {
-      checked(node_.entities<int>("listener", make_entity, {.wait = 30s, .copies = 1}));
+      checked(node_.entities<int>("listener", make_entity, {.wait = 1h, .copies = 1}));
     } else if (command == "join") {
       subscriber_ = self_->system().spawn<caf::hidden>(make_actor, topic_);
     } else if (command == "publish") {
       publish(stream, count);
+    } else if (command == "credit") {
+      result = ask(publisher_, count);
     } else if (command == "halt") {
       result = ask(std::exchange(publisher_, nullptr), caf::close_atom{});
     } else if (command == "actor") {
@@ -138,8 +151,7 @@ public:
 
 private:
   void publish(const std::string& stream, int per_second) {
-    publisher_ = self_->system().spawn<caf::hidden>(make_publisher, topic_, stream,
-                                                    1'000'000us / per_second);
+    publisher_ = self_->system().spawn<caf::hidden>(make_publisher, topic_, stream, per_second);
   }
 
   template <class... Values>

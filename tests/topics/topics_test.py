@@ -12,7 +12,12 @@ import subprocess
 import sys
 import time
 
-PATIENCE = 90
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+from line_reader import LineReader
+from timing import Progress, backstop, patient_options
+
+PATIENCE = backstop(150)
+CREDIT = 5  # seconds that a publisher may run ahead of the last response from its subscribers' nodes
 Tally = collections.namedtuple("Tally", "count last disorder")
 
 
@@ -21,15 +26,17 @@ class Node:
         self.name = name
         self.process = cleanup.enter_context(subprocess.Popen(
             [program, f"--gossip.node-id={name}", "--gossip.bind-address=127.0.0.1", "--gossip.port=0",
-             f"--gossip.seeds={json.dumps([seed.address for seed in seeds])}", "--gossip.leave-timeout=20s", *options],
+             f"--gossip.seeds={json.dumps([seed.address for seed in seeds])}", *patient_options(), *options],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
+        self.output = LineReader(self.process.stdout, PATIENCE)
+        cleanup.callback(self.output.join)
         cleanup.callback(self.process.kill)
         self.address = self("start")
 
     def __call__(self, command):
         print(command, file=self.process.stdin, flush=True)
-        response = self.process.stdout.readline()
-        require(response, f"{self.name} has exited during `{command}`")
+        response = self.output.read_line()
+        require(response, f"{self.name} has exited or hangs during `{command}`")
         return response.strip()
 
     def tallies(self, command):
@@ -45,31 +52,43 @@ def require(condition, text):
         sys.exit(f"{pathlib.Path(sys.argv[0]).stem}: {text}")
 
 
-def wait_until(condition, text):
-    deadline = time.monotonic() + PATIENCE
-    while not condition():
-        require(time.monotonic() < deadline, f"timed out until {text}")
+def count_down(remaining, text):
+    progress = Progress(PATIENCE)
+    while count := remaining():
+        require(not progress.has_stopped(count), f"timed out until {text}")
         time.sleep(0.1)
 
 
-def await_flow(read, stream):
-    """Waits until each subscriber gets another message of a running stream."""
-    before = read(stream)
-    wait_until(lambda: all(now.last > then.last for now, then in zip(read(stream), before)), f"{stream} flows")
+def wait_until(condition, text):
+    count_down(lambda: not condition(), text)
+
+
+def await_flow(publisher, read, stream):
+    """Waits until each subscriber gets a message that is published from now on. Leaves the publisher a full credit."""
+    def renew_credit():
+        return int(publisher(f"credit {stream} {CREDIT}"))
+
+    def backlog():
+        tallies = read(stream)
+        renew_credit()
+        return sum(max(0, awaited - tally.last) for tally in tallies)
+
+    awaited = renew_credit() + 1
+    count_down(backlog, f"{stream} flows")
 
 
 def probe(publisher, read, rate):
     """Waits until the publisher knows all subscribers."""
     stream = f"probe-{publisher.name}"
     publisher(f"publish {stream} {rate}")
-    await_flow(read, stream)
+    await_flow(publisher, read, stream)
     publisher("halt")
 
 
 def finish(publisher, read, stream, may_lose=False):
-    await_flow(read, stream)
+    await_flow(publisher, read, stream)
     published = int(publisher("halt"))
-    wait_until(lambda: all(tally.last == published for tally in read(stream)), f"the end of {stream} has arrived")
+    count_down(lambda: sum(abs(published - tally.last) for tally in read(stream)), f"the end of {stream} has arrived")
     tallies = read(stream)
     expected = published * len(tallies)
     lost, disorder = expected - sum(tally.count for tally in tallies), sum(tally.disorder for tally in tallies)
@@ -89,20 +108,30 @@ def check_migration(cleanup, program, entities, rate):
     def read(stream):
         return first.tallies(f"entities {stream} {entities}")
 
+    def await_streams():
+        for publisher, stream in publishers.items():
+            await_flow(publisher, read, stream)
+
+    def has_entities(host):
+        for publisher, stream in publishers.items():
+            publisher(f"credit {stream} {CREDIT}")
+        return int(host("owned") or 0) > 0
+
     hosts = [add_host("host-0")]
     publishers = {first: "join-and-leave", client: "join-and-leave-from-client"}
     for publisher, stream in publishers.items():
         probe(publisher, read, rate)
         publisher(f"publish {stream} {rate}")
     for name in ("host-1", "host-2", "host-3"):
+        await_streams()
         hosts.append(add_host(name))
-        wait_until(lambda: int(hosts[-1]("owned") or 0) > 0, f"{name} has entities")
+        wait_until(lambda: has_entities(hosts[-1]), f"{name} has entities")
         if len(hosts) > 2:
             hosts.pop(0)("stop")
     for publisher, stream in publishers.items():
         finish(publisher, read, stream)
     first(f"publish crash {rate}")
-    await_flow(read, "crash")
+    await_flow(first, read, "crash")
     hosts.pop(0).process.kill()
     finish(first, read, "crash", may_lose=True)
 
@@ -122,8 +151,9 @@ def check_gateway(cleanup, program, rate):
     for name in ("member-1", "member-2"):
         members.append(Node(cleanup, program, name, [publisher]))
         wait_until(lambda: name in client("members").split(), f"the client knows {name}")
+        await_flow(publisher, read, "gateway-killed")
         members.pop(0).process.kill()
-        await_flow(read, "gateway-killed")
+        await_flow(publisher, read, "gateway-killed")
     finish(publisher, read, "gateway-killed", may_lose=True)
 
 
@@ -152,7 +182,7 @@ def main():
     parser.add_argument("program", help="topic_node")
     parser.add_argument("--old", help="topic_node, built against 7245f65 or another version of CAF")
     parser.add_argument("--entities", type=int, default=20)
-    parser.add_argument("--rate", type=int, default=10, help="messages a second of each publisher")
+    parser.add_argument("--rate", type=int, default=10, help="most messages a second of each publisher")
     arguments = parser.parse_args()
     if arguments.old:
         with contextlib.ExitStack() as cleanup:
