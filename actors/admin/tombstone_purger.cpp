@@ -72,10 +72,11 @@ expected<void> tombstone_purger::start(const cluster& node, const entity_types& 
     if (is_purging(purge))
       return fail(errc::invalid_state,
                   "this node is still purging " + in_quotes(name) + "; try again later");
-  const auto region = types.find(type);
+  const auto known = types.find(type);
+  const auto region = known ? known->retain() : nullptr;
   if (!region || !types.hosting_manager(type))
     return refuse_unhosted_purge(node, type);
-  const std::shared_ptr<transactional_store> store{region, region->store().transactional()};
+  std::shared_ptr<transactional_store> store{region, region->store().transactional()};
   if (!store)
     return fail(errc::invalid_argument,
                 "a purge needs a transactional_store for the type " + in_quotes(type));
@@ -86,8 +87,10 @@ expected<void> tombstone_purger::start(const cluster& node, const entity_types& 
                     + in_quotes(type) + "; pass a longer one");
   if (auto allowed = require_hosts_with_erasure(node); !allowed)
     return allowed;
-  auto run = [this, store, name = type, period = grace.value_or(default_grace)] {
-    return erase_and_purge(*store, name, period, is_cancelled_);
+  auto run = [this, store = std::move(store), name = type,
+              period = grace.value_or(default_grace)]() mutable {
+    // The future keeps this function after the purge.
+    return erase_and_purge(*std::exchange(store, nullptr), name, period, is_cancelled_);
   };
   if (const auto thrown = thrown_by([&] {
         purges_.insert_or_assign(type, std::async(std::launch::async, std::move(run)).share());

@@ -44,13 +44,15 @@ public:
       : compat::mailboxless_actor(cfg), region_(std::move(region)) {}
 
   void on_enqueue(caf::mailbox_element_ptr element, compat::execution_unit* ctx) override {
-    region_->receive(std::move(element), ctx);
+    region_->current().receive(std::move(element), ctx);
   }
   [[nodiscard]] std::set<std::string> message_types() const override {
-    return region_->type().interface;
+    return region_->current().type().interface;
   }
   [[nodiscard]] const char* name() const override { return "caf_gossip.region_proxy"; }
-  [[nodiscard]] const std::shared_ptr<shard_region>& region() const { return region_; }
+  [[nodiscard]] std::shared_ptr<shard_region> region() const {
+    return region_->current().shared_from_this();
+  }
 
 private:
   const std::shared_ptr<shard_region> region_;
@@ -102,6 +104,32 @@ expected<void> check_against_hosts(caf::actor_system& sys, actor_directory& dire
   });
 }
 
+/// Until this node hosts the type, its typed handles may name different parts of the interface.
+expected<void> admit_handle(entity_types::entry& known, const actor_interface& wanted) {
+  if (known.is_hosted || known.promised.empty() || wanted.empty())
+    return check_interface(known.region->name(), known.promised, wanted);
+  known.promised.insert(wanted.begin(), wanted.end());
+  return {};
+}
+
+/// The handles that were taken before must work with the factory.
+expected<void> admit_factory(const entity_types::entry& known, const entity_kind_type& type) {
+  const auto& name = known.region->name();
+  if (known.is_hosted)
+    return fail(errc::already_started, "this node already has the entity type " + in_quotes(name));
+  const auto mismatch = [&](const std::string& text) {
+    return fail(errc::wrong_interface, "the factory of the entity type " + in_quotes(name)
+                                           + " does not fit an earlier handle: " + text);
+  };
+  if (const auto& key_type = known.region->type().key_type;
+      !key_types_match(key_type, type.key_type))
+    return mismatch("it has the key type " + type.key_type + ", not " + key_type);
+  if (const auto fits = check_interface(name, type.interface, known.promised);
+      !fits && !known.promised.empty())
+    return mismatch(fits.error().text);
+  return {};
+}
+
 std::optional<host_profile> profile_of(const shard_region& region, const entity_options& options) {
   if (!region.type().make)
     return std::nullopt;
@@ -141,32 +169,53 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
   if (keeps_json)
     if (const auto ready = detail::json_projection::prepare(name, options.store.get()); !ready)
       return tl::unexpected<error>{ready.error()};
-  const std::lock_guard guard{mutex_};
+  std::unique_lock guard{mutex_};
+  std::optional<entry> sender;
   if (const auto known = types_.find(name); known != types_.end()) {
-    if (type.make)
-      return fail(errc::already_started,
-                  "this node already has the entity type " + in_quotes(name));
-    return check_interface(name, known->second.region->type().interface, type.interface).map([&] {
-      return known->second.proxy;
-    });
+    if (!type.make)
+      return admit_handle(known->second, type.interface).map([&] { return known->second.proxy; });
+    if (const auto admitted = admit_factory(known->second, type); !admitted)
+      return tl::unexpected<error>{admitted.error()};
+    sender = known->second;
   }
   const auto region =
       std::make_shared<shard_region>(sys, name, std::move(type), options, host_wakeups_);
   if (keeps_json)
     region->storage().keep_json(options.store);
   caf::actor_config cfg;
-  auto proxy = caf::make_actor<region_proxy, caf::strong_actor_ptr>(sys.next_actor_id(), sys.node(),
-                                                                    &sys, cfg, region);
+  auto proxy = sender ? sender->proxy
+                      : caf::make_actor<region_proxy, caf::strong_actor_ptr>(
+                          sys.next_actor_id(), sys.node(), &sys, cfg, region);
   const auto manager = sys.spawn<region_manager, caf::hidden + caf::lazy_init>(
       region, proxy, profile_of(*region, options), store_check_of(region, options));
   module.add(manager);
-  region->open({proxy, manager},
-               region->config().has_store() ? executor_for(sys, options.store) : nullptr);
-  // So `owner` knows the hosts at once.
-  region->refresh(current_entity_view(cluster::of(sys), *module.directory(), name), nullptr);
-  types_.emplace(name, entry{region, proxy, manager});
+  const entry added{region, proxy, manager, region->type().interface,
+                    region->type().make != nullptr};
+  auto executor = region->config().has_store() ? executor_for(sys, options.store) : nullptr;
+  if (sender) {
+    replace(guard, *sender, added, std::move(executor));
+  } else {
+    region->open({proxy, manager}, std::move(executor), nullptr);
+    // So `owner` knows the hosts at once.
+    region->refresh(current_entity_view(cluster::of(sys), *module.directory(), name), nullptr);
+    types_.emplace(name, added);
+  }
   compat::tell(manager, caf::tick_atom{});
   return proxy;
+}
+
+void entity_types::replace(std::unique_lock<std::mutex>& guard, const entry& sender,
+                           const entry& hosted, std::shared_ptr<store_executor> executor) {
+  const auto& name = hosted.region->name();
+  types_.at(name) = {sender.region, sender.proxy, sender.manager, hosted.promised, true};
+  guard.unlock(); // The sender's executor may need the lock.
+  sender.region->pause();
+  guard.lock();
+  hosted.region->open({hosted.proxy, hosted.manager}, std::move(executor), sender.region.get());
+  if (!is_cleared_)
+    types_.at(name) = hosted;
+  guard.unlock();
+  compat::send_exit(sender.manager);
 }
 
 std::shared_ptr<store_executor>
@@ -177,7 +226,7 @@ entity_types::executor_for(caf::actor_system& sys, const std::shared_ptr<entity_
   auto& module = *entity_services::of(sys);
   auto executor = std::make_shared<store_executor>(sys, store, module.status()->cluster_name);
   for (auto& worker : executor->start())
-    module.add(std::move(worker));
+    module.add(store_workers_.emplace_back(std::move(worker)));
   if (store_executor::is_shared(*store))
     shared_executors_[store.get()] = executor;
   return executor;
@@ -254,8 +303,20 @@ expected<void> entity_types::finish_leave(compat::execution_unit* ctx) const {
                     "gossip.leave-timeout)");
 }
 
-void entity_types::clear() {
+void entity_types::close() {
   calls_.clear();
+  for (const auto& known : all())
+    compat::send_exit(known.manager);
+  std::unique_lock guard{mutex_};
+  const auto workers = std::exchange(store_workers_, {});
+  shared_executors_.clear();
+  guard.unlock();
+  for (const auto& worker : workers)
+    compat::send_exit(worker);
+}
+
+void entity_types::clear() {
+  close();
   stats_->stop();
   control_.close();
   std::map<std::string, entry> released;

@@ -39,6 +39,10 @@ public:
     caf::strong_actor_ptr proxy;
     /// A `region_manager`.
     caf::actor manager;
+    /// The interface of the factory; without one, the union of those of all handles.
+    actor_interface promised{};
+    /// Set as soon as the replacement of a sending region begins.
+    bool is_hosted = false;
   };
 
   entity_types();
@@ -64,10 +68,16 @@ public:
   /// The time for handing shards over has ended. Errors: invalid_state, with the number of states
   /// of each type that were neither handed over nor saved.
   [[nodiscard]] expected<void> finish_leave(compat::execution_unit* ctx) const;
+  /// Terminates the actors that keep the program's factories, stores and transactions. The regions
+  /// fail the requests that are buffered for entities.
+  void close();
   /// Releases all types when the module stops.
   void clear();
 
 private:
+  /// Unlocks, and lets `hosted` take the place of `sender`.
+  void replace(std::unique_lock<std::mutex>& guard, const entry& sender, const entry& hosted,
+               std::shared_ptr<store_executor> executor);
   /// Starts an executor unless the store has one that its types share.
   [[nodiscard]] std::shared_ptr<store_executor>
   executor_for(caf::actor_system& sys, const std::shared_ptr<entity_store>& store);
@@ -81,6 +91,7 @@ private:
   mutable std::mutex mutex_;
   std::map<std::string, entry> types_;
   std::map<const entity_store*, std::weak_ptr<store_executor>> shared_executors_;
+  std::vector<caf::actor> store_workers_;
   caf::actor inspector_;
   bool is_cleared_ = false;
 };

@@ -364,7 +364,8 @@ void cluster_module::spawn_actors(const config& cfg) {
   if (saved_)
     add(spawn_blocking(system_, state_saver, saved_, view_, stream_, keys_));
   consensus_ = std::make_shared<consensus_registry>(state_);
-  add(caf::actor_cast<caf::actor>(system_.spawn<consensus_actor, caf::hidden>(state_, consensus_)));
+  add_until_finish(
+      caf::actor_cast<caf::actor>(system_.spawn<consensus_actor, caf::hidden>(state_, consensus_)));
   const std::function reload = [network = network_, keys = keys_, weak = std::weak_ptr{wire}] {
     return reload_all_keys(*network, keys.get(), weak.lock().get());
   };
@@ -453,6 +454,7 @@ void cluster_module::leave_and_dismiss() {
   leave();
   watchdog_->enter("waiting for actors to terminate");
   dismiss_users();
+  release_program_objects();
   watchdog_->probe_workers(system_);
 }
 
@@ -464,14 +466,23 @@ void cluster_module::dismiss_users() {
   const auto terminate = terminator_through(stream_, watchdog_);
   for (const auto& subscriber : topics_->subscribers())
     terminate(subscriber);
-  entities_->calls().clear();
-  // Their regions fail the requests that are buffered for entities.
-  for (const auto& type : entities_->all())
-    compat::send_exit(type.manager);
+  entities_->close();
   caf::scoped_actor self{system_, true};
   compat::request(self, stream_, end_limit,
                   directory_call{[] {}}) // It has sent all exit signals then.
       .receive([]() {}, [](const caf::error&) {});
+}
+
+void cluster_module::release_program_objects() {
+  counter_->replace({});
+  std::unique_lock guard{mutex_};
+  const auto holders = std::exchange(added_until_finish_, {});
+  guard.unlock();
+  for (const auto& holder : holders)
+    dismiss(holder);
+  if (auto* const directory = static_cast<class directory_actor*>(
+          caf::actor_cast<caf::abstract_actor*>(directory_actor_)))
+    compat::tell(directory_actor_, directory_call{[directory] { directory->dismiss_spawned(); }});
 }
 
 std::chrono::milliseconds cluster_module::shutdown_limit() const {
@@ -499,6 +510,12 @@ void cluster_module::leave() {
 void cluster_module::add(caf::actor who) {
   const std::lock_guard guard{mutex_};
   added_.push_back(caf::actor_cast<caf::strong_actor_ptr>(std::move(who)));
+}
+
+void cluster_module::add_until_finish(const caf::actor& actor) {
+  add(actor);
+  const std::lock_guard guard{mutex_};
+  added_until_finish_.push_back(caf::actor_cast<caf::strong_actor_ptr>(actor));
 }
 
 std::vector<caf::strong_actor_ptr> cluster_module::actors() const {

@@ -136,6 +136,9 @@ public:
 
   /// Ends an actor with the module.
   void add(caf::actor who) override;
+  /// Like `add`, but `finish` terminates it too. For an actor that keeps objects of the program,
+  /// which may hold actors that `~actor_system` waits for. It must drop them in `on_exit`.
+  void add_until_finish(const caf::actor& actor);
   /// All actors of this library, in the order in which they end.
   [[nodiscard]] std::vector<caf::strong_actor_ptr> actors() const;
 
@@ -152,6 +155,7 @@ private:
   void leave_and_dismiss();
   void leave();
   void dismiss_users();
+  void release_program_objects();
   /// In the order in which they end.
   [[nodiscard]] std::vector<caf::strong_actor_ptr> added_actors() const;
   [[nodiscard]] std::vector<caf::strong_actor_ptr> core_actors() const;
@@ -189,6 +193,7 @@ private:
   expected<admin_endpoint> admin_;
   mutable std::mutex mutex_;
   std::vector<caf::strong_actor_ptr> added_;
+  std::vector<caf::strong_actor_ptr> added_until_finish_;
 };
 
 } // namespace caf_gossip

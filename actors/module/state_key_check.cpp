@@ -70,7 +70,7 @@ expected<void> check_free_keys(cluster_module& owner, const cluster& node,
 
 expected<void> check_keys_for_host(cluster_module& owner, const cluster& node,
                                    const std::string& type, const entity_options& options) {
-  if (owner.entities().find(type))
+  if (owner.entities().hosting_manager(type))
     return {}; // A repeated registration has its own error.
   const auto* store = dynamic_cast<const conditional_store*>(options.store.get());
   const bool marks_write_behind = dynamic_cast<const transactional_store*>(store) != nullptr

@@ -150,6 +150,11 @@ void directory_actor::report_losses() {
   }
 }
 
+void directory_actor::dismiss_spawned() {
+  if (spawner_)
+    spawner_->dismiss_all();
+}
+
 void directory_actor::on_exit() {
   context_.entities->clear();
   context_.directory->remote().clear();

@@ -50,6 +50,8 @@ public:
   directory_actor(caf::actor_config& cfg, directory_context context);
 
   void on_exit() override;
+  /// Terminates the actors that other nodes have spawned here. Only for a `directory_call`.
+  void dismiss_spawned();
 
 protected:
   behavior_type make_behavior() override;

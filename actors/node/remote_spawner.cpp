@@ -10,6 +10,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/exit_reason.hpp>
 
+#include "actors/ending.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/runtime.hpp"
@@ -64,6 +65,15 @@ void remote_spawner::track(const caf::strong_actor_ptr& actor) {
       self->running_.erase(id);
     }
   });
+}
+
+void remote_spawner::dismiss_all() {
+  std::unique_lock guard{mutex_};
+  const auto running = running_;
+  guard.unlock();
+  for (const auto& [id, weak] : running)
+    if (const auto actor = weak.lock())
+      dismiss(actor);
 }
 
 void remote_spawner::terminate_all() {

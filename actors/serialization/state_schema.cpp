@@ -60,6 +60,20 @@ state_schema::state_schema(const state_class& state, const entity_options& optio
       upgrades_(options.upgrades.begin(), options.upgrades.end()),
       downgrade_(options.downgrade) {}
 
+state_schema::step::step(const state_conversion& declared)
+    : conversion(declared),
+      convert_owner(std::make_shared<const function>(std::exchange(conversion.convert, nullptr))),
+      convert(convert_owner),
+      source(*declared.source),
+      target(*declared.target) {}
+
+void state_schema::release_conversions() const {
+  for (const auto& upgrade : upgrades_)
+    upgrade.convert_owner.reset();
+  if (downgrade_)
+    downgrade_->convert_owner.reset();
+}
+
 expected<void> state_schema::check_upgrade(const step& upgrade) const {
   const auto from = upgrade.conversion.from;
   const auto to = upgrade.conversion.to;
@@ -93,7 +107,7 @@ expected<void> state_schema::check_downgrade(const step& downgrade) const {
     return schema_error(downgrade.name() + " needs an upgrade from version "
                         + std::to_string(downgrade.conversion.to) + " that takes its result type");
   for (const auto* next = upgrade_after(downgrade); next != nullptr; next = upgrade_after(*next))
-    if (const auto* in_place = next->conversion.convert.target<detail::in_place_upgrade>();
+    if (const auto* in_place = next->convert_owner->target<detail::in_place_upgrade>();
         in_place != nullptr && in_place->construct == nullptr)
       return schema_error(
           downgrade.name()
@@ -111,8 +125,11 @@ std::string state_schema::step::name() const {
 }
 
 expected<typed_bytes> state_schema::step::apply(void* state) const {
+  const auto callable = convert.lock();
+  if (!callable)
+    return schema_error("this node is terminating");
   return call_conversion(*this, [&] {
-    return conversion.convert(state).and_then(
+    return (*callable)(state).and_then(
         [&](const auto& result) { return target.save_from(conversion.to, result.get()); });
   });
 }
@@ -129,7 +146,8 @@ expected<std::shared_ptr<void>> state_schema::step::read(const typed_bytes& stat
 }
 
 expected<void> state_schema::step::apply_to(void* earlier, void* state) const {
-  if (const auto* in_place = conversion.convert.target<detail::in_place_upgrade>())
+  const auto callable = convert.lock();
+  if (const auto* in_place = callable ? callable->target<detail::in_place_upgrade>() : nullptr)
     return call_conversion(*this, [&] { return in_place->fill(earlier, state); });
   return apply(earlier).and_then([&](const typed_bytes& upgraded) {
     detail::field_pass pass{upgraded.type.version};

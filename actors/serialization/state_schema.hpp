@@ -19,7 +19,7 @@
 
 namespace caf_gossip {
 
-/// Immutable, so any thread may use it. Only `write` throws.
+/// Any thread may use it. Only `write` throws.
 ///
 /// Invariants:
 /// * Each upgrade raises the version, and leads to the present type or to another upgrade.
@@ -38,11 +38,15 @@ public:
   /// `state` is newly constructed. Errors: invalid_argument, with both versions and the remedy.
   [[nodiscard]] expected<void> load(void* state, state_type stored, std::string_view bytes) const;
   [[nodiscard]] const state_format& format() const { return format_; }
+  /// Drops the program's functions, each when its running calls have returned. Later conversions
+  /// fail. Call it once.
+  void release_conversions() const;
 
 private:
   struct step {
-    explicit step(const state_conversion& declared)
-        : conversion(declared), source(*declared.source), target(*declared.target) {}
+    using function = decltype(state_conversion::convert);
+
+    explicit step(const state_conversion& declared);
 
     [[nodiscard]] std::string name() const;
     /// Converts a state, and saves the result.
@@ -52,7 +56,11 @@ private:
     /// Upgrades into an existing state.
     [[nodiscard]] expected<void> apply_to(void* earlier, void* state) const;
 
+    /// Without its function.
     state_conversion conversion;
+    /// Calls go through `convert`, so that another thread may reset the owner.
+    mutable std::shared_ptr<const function> convert_owner;
+    std::weak_ptr<const function> convert;
     state_format source;
     state_format target;
   };

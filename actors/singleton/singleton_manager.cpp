@@ -94,6 +94,10 @@ void singleton_manager::on_exit() {
     compat::send_exit(running_);
   if (running_ && store_) // Nobody renews the lease any more.
     kill_actor();
+  if (running_) // It may refer to the factory's captures.
+    running_->attach_functor(
+        [make = std::make_shared<fenced_singleton_factory>(std::move(make_))] {});
+  make_ = nullptr;
   running_ = nullptr;
   store_.reset();
 }

@@ -68,7 +68,7 @@ private:
   cluster node_;
   const event_stream_actor_handle stream_;
   const std::string name_;
-  const fenced_singleton_factory make_;
+  fenced_singleton_factory make_;
   const publisher publish_;
   const std::weak_ptr<actor_directory> directory_;
   singleton_rule rule_;

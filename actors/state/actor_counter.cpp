@@ -38,7 +38,7 @@ void actor_counter::remove(const std::string& kind) {
 
 void actor_counter::replace(source from) {
   const std::lock_guard guard{mutex_};
-  source_ = std::move(from);
+  source_.swap(from); // Releasing the old one may terminate a counted actor, which takes the lock.
 }
 
 member_heartbeat actor_counter::read() const {

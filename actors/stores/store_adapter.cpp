@@ -21,7 +21,8 @@ std::string describe_store(const conditional_store& store) {
 store_adapter::store_adapter(std::shared_ptr<entity_store> store, std::string type)
     : store_(std::move(store)),
       conditional_(dynamic_cast<conditional_store*>(store_.get())),
-      type_(std::move(type)) {}
+      type_(std::move(type)),
+      identity_(transactional() != nullptr ? conditional_->identity() : "") {}
 
 template <class Call>
 auto store_adapter::call_store(store_call kind, const Call& call) {

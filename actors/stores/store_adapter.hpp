@@ -51,6 +51,11 @@ public:
   }
   [[nodiscard]] store_monitor& monitor() { return monitor_; }
   [[nodiscard]] const std::string& type() const { return type_; }
+  /// Of a transactional store; otherwise empty.
+  [[nodiscard]] const std::string& identity() const { return identity_; }
+
+  /// Drops the store. Only `monitor`, `type` and `identity` may be called from then on.
+  void release() { store_.reset(); }
 
 private:
   template <class Call>
@@ -64,10 +69,11 @@ private:
   [[nodiscard]] std::vector<write_result> write_singly(std::span<const store_write> writes,
                                                        const error& batch_error);
 
-  const std::shared_ptr<entity_store> store_;
+  std::shared_ptr<entity_store> store_;
   /// The same store, or nullptr.
   conditional_store* const conditional_;
   const std::string type_;
+  const std::string identity_;
   /// Where the next `write_singly` begins, so that refused rows cannot block the others for ever.
   std::size_t rotation_ = 0;
   store_monitor monitor_;

@@ -76,9 +76,10 @@ time_point store_executor::now() const {
   return system_.clock().now();
 }
 
-detail::store_client_id store_executor::add(std::weak_ptr<store_client> client) {
+detail::store_client_id store_executor::add(std::shared_ptr<store_client> client) {
   std::unique_lock guard{mutex_};
-  clients_.push_back(std::move(client));
+  if (store_)
+    clients_.push_back(std::move(client));
   const auto id = scheduler_.add_client();
   wake_worker(guard);
   return id;
@@ -152,7 +153,7 @@ void store_executor::call(detail::store_ticket& ticket, std::unique_lock<std::mu
   std::vector<std::shared_ptr<store_client>> clients(is_probe ? clients_.size()
                                                               : ticket.clients.size());
   for (std::size_t index = 0; index < clients.size(); ++index)
-    clients[index] = clients_[is_probe ? index : ticket.clients[index]].lock();
+    clients[index] = clients_[is_probe ? index : ticket.clients[index]];
   wake_worker(guard);
   {
     store_batch_call batch{*store_, ticket, std::move(clients), [&](std::size_t failures) {
@@ -173,12 +174,13 @@ void store_executor::retire(std::size_t worker) {
   std::erase(idle_, worker);
   if (waking_ == worker)
     waking_.reset();
+  if (std::ranges::any_of(workers_, [](const auto& other) { return other.handle != nullptr; }))
+    return wake_worker(guard);
   // Their destructors may send messages.
-  const auto dropped =
-      std::ranges::none_of(workers_, [](const auto& other) { return other.handle != nullptr; })
-          ? std::exchange(jobs_, {})
-          : decltype(jobs_){};
-  wake_worker(guard);
+  const auto store = std::move(store_);
+  const auto clients = std::exchange(clients_, {});
+  const auto jobs = std::exchange(jobs_, {});
+  guard.unlock();
 }
 
 } // namespace caf_gossip

@@ -38,7 +38,8 @@ public:
   /// Returns the workers. They keep this object alive until they get an exit message, and finish
   /// the jobs that were submitted before it.
   [[nodiscard]] std::vector<caf::actor> start();
-  [[nodiscard]] detail::store_client_id add(std::weak_ptr<store_client> client);
+  /// Keeps the client, like the store, until the last worker has terminated.
+  [[nodiscard]] detail::store_client_id add(std::shared_ptr<store_client> client);
   void set_member_count(std::size_t members);
   void offer(detail::store_client_id client, detail::store_lane lane);
   /// Jobs run in order, and never beside a write.
@@ -65,12 +66,12 @@ private:
   void call(detail::store_ticket& ticket, std::unique_lock<std::mutex>& guard);
 
   caf::actor_system& system_;
-  const std::shared_ptr<entity_store> store_;
+  std::shared_ptr<entity_store> store_;
   const std::string cluster_;
 
   std::mutex mutex_;
   detail::store_scheduler scheduler_;
-  std::vector<std::weak_ptr<store_client>> clients_;
+  std::vector<std::shared_ptr<store_client>> clients_;
   std::deque<std::function<void()>> jobs_;
   std::vector<worker_state> workers_;
   /// The last one is woken first, so a light load stays on one thread.

@@ -49,6 +49,19 @@ entity_core::entity_core(entity_config config, partition_policy in_partition, st
   assert(seed != 0);
 }
 
+void entity_core::take_over(entity_core& sender, time_point now) {
+  actions_ = sender.take_actions();
+  // The router needs the owners at once. Whether this node may claim is left to `set_view`.
+  standing_ = sender.standing_;
+  std::erase_if(standing_.living,
+                [this](const placement_member& entry) { return entry.member == standing_.self; });
+  standing_.self.reset();
+  placement_.take_over(sender.placement_);
+  placement_.set_members(standing_.living, standing_.self, standing_.may_run, now);
+  router_.take_over(sender.router_);
+  router_.set_members(standing_.self, standing_.present, now);
+}
+
 // -- members --------------------------------------------------------------------------------------
 
 bool entity_core::keep_view(duration wall_offset, time_point now) {
@@ -356,6 +369,10 @@ entity_stats entity_core::stats() const {
     result.problem = "this node lacks the shared state of a majority; check for blocked members "
                      "and broken links";
   return result;
+}
+
+entity_actions entity_core::take_actions() {
+  return std::exchange(actions_, {});
 }
 
 } // namespace caf_gossip

@@ -68,6 +68,9 @@ public:
   entity_core& operator=(const entity_core&) = delete;
 
   [[nodiscard]] const entity_config& settings() const { return config_; }
+  /// This process begins to host the type. Continues the work of its core `sender`, which has never
+  /// hosted and gets no further input. Must be the first input.
+  void take_over(entity_core& sender, time_point now);
 
   // -- members ------------------------------------------------------------------------------------
 
@@ -200,7 +203,7 @@ public:
     table_.passivate_if_idle(key, now);
   }
   [[nodiscard]] std::size_t pending_actions() const { return actions_.size(); }
-  [[nodiscard]] entity_actions take_actions() { return std::exchange(actions_, {}); }
+  [[nodiscard]] entity_actions take_actions();
 
   /// Returns the member that runs an entity, or will; nullptr without hosts.
   [[nodiscard]] const member_ref* owner(const std::string& key) const {

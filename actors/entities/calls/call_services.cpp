@@ -34,7 +34,7 @@ expected<void> call_services::add(caf::actor_system& sys,
     return fail(errc::already_stopped, "this node is terminating");
   if (transactions_.contains(name))
     return fail(errc::already_started, "this node already has the transaction " + in_quotes(name));
-  auto& coordinator = coordinators_[region.store().transactional()->identity()];
+  auto& coordinator = coordinators_[region.store().identity()];
   if (!coordinator) {
     const auto reader = spawn_storage_worker(sys);
     const auto writer = spawn_storage_worker(sys);
@@ -43,7 +43,8 @@ expected<void> call_services::add(caf::actor_system& sys,
     module.add(reader);
     module.add(writer);
   }
-  const auto entry = transactions_[name] = coordinator_actor::make_entry(coordinator, transaction);
+  transactions_[name] = transaction;
+  const auto entry = coordinator_actor::make_entry(coordinator, transaction);
   guard.unlock();
   auto published =
       module.directory()->publish(transaction_name(name), entry, transaction->definition.interface);

@@ -33,7 +33,7 @@ private:
   caf::actor retrier_;
   /// By the identity of the store.
   std::map<std::string, caf::actor> coordinators_;
-  std::map<std::string, caf::strong_actor_ptr> transactions_;
+  std::map<std::string, std::shared_ptr<const hosted_transaction>> transactions_;
   bool is_cleared_ = false;
 };
 

@@ -10,6 +10,7 @@
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/stores/monitored_call.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
 #include "caf_gossip/transactional_store.hpp"
 
@@ -56,13 +57,16 @@ void coordinator_actor::on_exit() {
 
 caf::strong_actor_ptr
 coordinator_actor::make_entry(const caf::actor& coordinator,
-                              std::shared_ptr<const hosted_transaction> transaction) {
-  const auto receive = [=, hosted = std::move(transaction)](caf::mailbox_element& element) {
+                              std::weak_ptr<const hosted_transaction> transaction) {
+  const auto receive = [=, weak = std::move(transaction)](caf::mailbox_element& element) {
     auto caller = std::make_shared<open_request>(element);
     if (!element.content().match_elements<keyed_request>())
       return caller->fail(to_caf({errc::invalid_argument,
                                   "call a transaction through the handle from `transaction`"}),
                           false);
+    const auto hosted = weak.lock();
+    if (!hosted)
+      return caller->fail(to_caf({errc::already_stopped, "this node is terminating"}), false);
     post<coordinator_actor>(coordinator,
                             [hosted, caller, request = element.content().get_as<keyed_request>(0)](
                                 auto& actor) { actor.submit(hosted, caller, request); });

@@ -19,7 +19,7 @@ public:
 
   /// Returns the actor that takes the `keyed_request`s of one transaction.
   [[nodiscard]] static caf::strong_actor_ptr
-  make_entry(const caf::actor& coordinator, std::shared_ptr<const hosted_transaction> transaction);
+  make_entry(const caf::actor& coordinator, std::weak_ptr<const hosted_transaction> transaction);
 
   void granted(const std::string& type, const std::vector<detail::loan_ref>& loans) {
     core_->granted(type, loans, clock().now());

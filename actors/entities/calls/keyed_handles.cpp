@@ -174,7 +174,7 @@ expected<void> check_participant(shard_region* region, const detail::participant
   if (!region->type().schema->format().has_type_of(state_format{*type.state})
       || region->type().key_type != type.key_type)
     return invalid(" has another state type or id type than its participant");
-  if (region->store().transactional()->identity() != first->store().transactional()->identity())
+  if (region->store().identity() != first->store().identity())
     return invalid(" must use the same database as the other participants");
   return {};
 }
@@ -223,6 +223,9 @@ detail::add_transaction(caf::actor_system& sys, const std::string& name,
     auto* const region = regions.emplace_back(entity_types::region_of(handle)).get();
     if (const auto valid = check_participant(region, type, regions.front().get()); !valid)
       return fail(valid.error().code, "transaction " + in_quotes(name) + ": " + valid.error().text);
+    regions.back() = region->retain();
+    if (!regions.back())
+      return fail(errc::already_stopped, "this node is terminating");
   }
   auto& calls = regions.front()->services().entities().calls();
   const auto hosted = std::make_shared<const hosted_transaction>(

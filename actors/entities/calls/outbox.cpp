@@ -6,6 +6,7 @@
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/serialization/stored_messages.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 
 namespace caf_gossip {
 
@@ -21,7 +22,7 @@ expected<row_id> durable_receiver(shard_region& senders, const detail::durable_s
     const auto database = receivers->storage().inbox_database();
     if (!database)
       return tl::unexpected<error>{database.error()};
-    if (*database != senders.store().transactional()->identity())
+    if (*database != senders.store().identity())
       return fail(errc::invalid_argument, "the entity type " + in_quotes(receivers->name())
                                               + " must use the sender's database");
   }

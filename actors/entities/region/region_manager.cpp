@@ -20,6 +20,7 @@
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/membership/partition_rule.hpp"
 #include "caf_gossip/state/event.hpp"
 #include "seam/sending.hpp"
@@ -58,6 +59,7 @@ void region_manager::on_exit() {
   flush_control({}); // Other regions may rely on the timer of this actor.
   proxy_ = nullptr;
   inspection_.reset();
+  admission_.reset();
   handoff_promises_.clear();
 }
 

@@ -7,6 +7,7 @@
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 #include "seam/runtime.hpp"
 
 namespace caf_gossip {
@@ -20,7 +21,7 @@ region_store::region_store(shard_region& region, const std::shared_ptr<entity_st
 
 void region_store::attach(std::shared_ptr<store_executor> executor) {
   executor_ = std::move(executor);
-  id_ = executor_->add(std::shared_ptr<store_client>{region_.shared_from_this(), this});
+  id_ = executor_->add(std::shared_ptr<store_client>{region_.retain(), this});
 }
 
 void region_store::set_members(const membership_snapshot& membership, bool has_hosts) {
@@ -51,8 +52,7 @@ bool region_store::may_wake() const {
 
 expected<std::string> region_store::inbox_database() {
   if (region_.type().make)
-    return region_.config().require_effects("it").map(
-        [&] { return adapter_.transactional()->identity(); });
+    return region_.config().require_effects("it").map([&] { return adapter_.identity(); });
   const auto now = region_.now();
   std::unique_lock guard{mutex_};
   if (now < inbox_database_until_)

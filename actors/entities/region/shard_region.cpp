@@ -26,6 +26,7 @@
 #include "actors/error.hpp"
 #include "actors/links/remote_proxy.hpp"
 #include "actors/passed_message.hpp"
+#include "actors/serialization/state_schema.hpp"
 #include "actors/spawn_blocking.hpp"
 #include "actors/topics/topic_registry.hpp"
 #include "actors/type_ids.hpp"
@@ -35,6 +36,7 @@
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/entities/entity_envelope.hpp"
@@ -92,6 +94,12 @@ entity_config entity_config_for(const config& node, const std::string& name,
   return result;
 }
 
+entity_kind_type move_factory_to(decltype(entity_kind_type::make)& factory, entity_kind_type type) {
+  if (type.make)
+    factory = std::exchange(type.make, std::cref(factory));
+  return type;
+}
+
 std::uint64_t random_origin() {
   std::random_device device;
   return std::uniform_int_distribution<std::uint64_t>{1}(device);
@@ -137,7 +145,7 @@ shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind
     : system_(sys),
       module_(*entity_services::of(sys)),
       name_(std::move(name)),
-      type_(std::move(type)),
+      type_(move_factory_to(factory_, std::move(type))),
       config_(entity_config_for(*module_.status(), name_, options, type_.make != nullptr)),
       has_virtual_clock_(is_deterministic(sys)),
       subscriptions_(sys, *this),
@@ -151,22 +159,56 @@ shard_region::shard_region(caf::actor_system& sys, std::string name, entity_kind
   core_->set_wakeups_paused(are_wakeups_paused_ || !storage_.may_wake());
 }
 
-void shard_region::open(support_actors actors, std::shared_ptr<store_executor> executor) {
+shard_region::~shard_region() = default;
+
+void shard_region::open(support_actors actors, std::shared_ptr<store_executor> executor,
+                        shard_region* sender) {
   reports_.set_manager(actors.manager);
-  {
-    const std::lock_guard guard{mutex_};
-    routes_ = std::make_shared<const routes>(routes{std::move(actors), {}, {}});
+  auto release = [self = shared_from_this()](shard_region*) mutable {
+    const auto region = std::move(self); // `retained_` keeps this deleter.
+    region->storage().json().reset();
+    region->store().release();
+    if (region->type_.schema)
+      region->type_.schema->release_conversions();
+  };
+  // No other thread knows this region before `attach`.
+  retained_ = retained_until_close_ = std::shared_ptr<shard_region>{this, std::move(release)};
+  routes first{std::move(actors), {}, {}};
+  std::unique_ptr<entity_core> sender_core; // is destroyed without the lock
+  std::unique_lock<std::mutex> sender_guard;
+  if (sender != nullptr) {
+    sender_guard = std::unique_lock{sender->mutex_};
+    sender_core = std::move(sender->core_);
+    if (sender_core) {
+      core_->take_over(*sender_core, now());
+      first.gates = sender->routes_->gates;
+      first.proxies = sender->routes_->proxies;
+    }
   }
+  routes_ = std::make_shared<const routes>(std::move(first));
   if (executor)
     storage_.attach(std::move(executor));
+  if (sender != nullptr) {
+    sender->replacement_ = shared_from_this();
+    sender->is_replaced_ = true;
+    sender->executor_.is_running = false;
+    sender->executor_done_.notify_all();
+  }
+}
+
+void shard_region::pause() {
+  std::unique_lock guard{mutex_};
+  await_executor(guard);
+  executor_.is_running = true;
+  executor_.wants_relief = false;
 }
 
 void shard_region::close() {
   std::unique_lock guard{mutex_};
-  ++executor_.successors;
-  executor_done_.wait(guard, [this] { return !executor_.is_running; });
-  --executor_.successors;
+  await_executor(guard);
   // Their destructors may send messages.
+  const auto retained = std::move(retained_until_close_);
+  const auto factory = std::exchange(factory_, nullptr);
   const auto core = std::move(core_);
   const auto known = std::move(routes_);
   const auto entities = std::move(entities_);
@@ -233,12 +275,15 @@ void shard_region::send(std::string key, caf::mailbox_element_ptr element,
 }
 
 void shard_region::route(entity_message message, bool is_new, compat::execution_unit* ctx) {
-  drive(ctx, [&](entity_core& core, time_point at) {
+  const auto input = [&](entity_core& core, time_point at) {
     if (is_new)
       core.send(std::move(message.header.key), std::move(message.payload), at);
     else
       core.receive(std::exchange(message, {}), at);
-  });
+  };
+  drive(ctx, input);
+  if (message.payload && is_replaced_)
+    replacement_->drive(ctx, input);
   if (message.payload)
     wire().give_up(*for_region(std::move(message)),
                    to_caf({errc::already_stopped, "this program is terminating"}));
@@ -415,14 +460,18 @@ entity_stats shard_region::stats() {
 
 // -- the executor ---------------------------------------------------------------------------------
 
+void shard_region::await_executor(std::unique_lock<std::mutex>& guard) {
+  ++executor_.successors;
+  executor_done_.wait(guard, [this] { return !executor_.is_running; });
+  --executor_.successors;
+}
+
 bool shard_region::become_executor(std::unique_lock<std::mutex>& guard) {
   if (executor_.is_running) {
     const bool needs_help = executor_.wants_relief || core_->pending_actions() > backlog_max;
     if (!needs_help || executing_regions > 0)
       return false;
-    ++executor_.successors;
-    executor_done_.wait(guard, [this] { return !executor_.is_running; });
-    --executor_.successors;
+    await_executor(guard);
   }
   executor_.is_running = core_ != nullptr;
   executor_.wants_relief = false;

@@ -6,7 +6,10 @@
 /// thread, which also bounds the backlog.
 ///
 /// Lock order: `entity_activation::mutex_`, then `mutex_`. Nothing is sent, serialized or spawned
-/// under `mutex_`, and no code of the user runs under it.
+/// under `mutex_`, except that `open` wakes a store worker. No code of the user runs under it.
+///
+/// The type and the settings never change. If a node hosts a type that it has only sent to so far,
+/// a *replacement* takes over the proxy and the pending messages.
 #pragma once
 
 #include <array>
@@ -37,7 +40,12 @@
 #include "actors/messages.hpp"
 #include "actors/serialization/initial_states.hpp"
 #include "caf_gossip/caf_version.hpp"
-#include "caf_gossip/entities/entity_core.hpp"
+#include "caf_gossip/entities/activation/local_keys.hpp"
+#include "caf_gossip/entities/census.hpp"
+#include "caf_gossip/entities/entity_action.hpp"
+#include "caf_gossip/entities/entity_config.hpp"
+#include "caf_gossip/entities/entity_message.hpp"
+#include "caf_gossip/entities/host_wakeups.hpp"
 #include "caf_gossip/entity_options.hpp"
 
 namespace caf_gossip {
@@ -45,6 +53,8 @@ namespace caf_gossip {
 class remoting;
 class entity_services;
 class entity_activation;
+class entity_core;
+struct entity_view;
 
 class shard_region final : public std::enable_shared_from_this<shard_region> {
 public:
@@ -61,10 +71,21 @@ public:
 
   shard_region(caf::actor_system& sys, std::string name, entity_kind_type type,
                const entity_options& options, std::shared_ptr<detail::host_wakeups> host_wakeups);
+  ~shard_region();
 
-  /// Before all other calls. `executor` is null without a store.
-  void open(support_actors actors, std::shared_ptr<store_executor> executor);
-  /// Kills all activations, and drops every reference to this object. Later inputs are ignored.
+  /// Before all other calls. `executor` is null without a store. `sender` is null, or the paused
+  /// region that this one replaces.
+  void open(support_actors actors, std::shared_ptr<store_executor> executor, shard_region* sender);
+  /// Waits for the executor. Actions then accumulate until the `open` of the replacement.
+  void pause();
+  /// Returns the replacement if there is one, and otherwise this region.
+  [[nodiscard]] shard_region& current() { return is_replaced_ ? *replacement_ : *this; }
+  /// Returns a pointer to this region that also keeps the store and the state conversions usable.
+  /// They are released with the last such pointer after `close`; then this returns null. They can
+  /// hold actors that hold the proxy, so they must not live as long as the region.
+  [[nodiscard]] std::shared_ptr<shard_region> retain() const { return retained_.lock(); }
+  /// Kills all activations, and drops the factory and every reference to this object. Later inputs
+  /// are ignored.
   void close();
 
   /// Calls `input(core, now)` under the lock. Call `execute` afterwards, without holding a lock.
@@ -179,9 +200,10 @@ private:
   void execute(std::unique_lock<std::mutex>& guard, compat::execution_unit* ctx);
   /// Returns false if the present executor will execute the caller's actions.
   bool become_executor(std::unique_lock<std::mutex>& guard);
+  void await_executor(std::unique_lock<std::mutex>& guard);
   /// Unlocks.
   void request_timers(std::unique_lock<std::mutex>& guard);
-  /// Passes a message to the core, or rejects it after `close`.
+  /// Passes a message to the core or the replacement, or rejects it after `close`.
   void route(entity_message message, bool is_new, compat::execution_unit* ctx);
   /// Returns the handle of another node's region, if possible without a lock.
   [[nodiscard]] caf::strong_actor_ptr handle_of(const listed_actor& region);
@@ -218,6 +240,8 @@ private:
   caf::actor_system& system_;
   entity_services& module_;
   const std::string name_;
+  /// Only for the executor. `type_.make` refers to it.
+  decltype(entity_kind_type::make) factory_;
   const entity_kind_type type_;
   const entity_config config_;
   const bool has_virtual_clock_;
@@ -231,6 +255,11 @@ private:
   std::atomic<bool> is_admitted_ = false;
   std::atomic<std::size_t> mailbox_memory_ = 0;
   std::atomic<std::uint64_t> shed_ = 0;
+  /// Set once, by `open`.
+  std::weak_ptr<shard_region> retained_;
+  /// Set once, before `is_replaced_`.
+  std::shared_ptr<shard_region> replacement_;
+  std::atomic<bool> is_replaced_ = false;
 
   /// Only for the executor. By activation index.
   std::vector<hosted_entity> entities_;
@@ -244,6 +273,7 @@ private:
   /// Empty after `close`.
   std::unique_ptr<entity_core> core_;
   std::shared_ptr<const routes> routes_;
+  std::shared_ptr<shard_region> retained_until_close_;
   struct {
     bool is_running = false;
     bool wants_relief = false;

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <type_traits>
@@ -126,12 +127,14 @@ public:
     requeue_skipped();
     on_ended(reason);
     Actor::on_cleanup(reason);
+    on_cleaned_up();
   }
 
 protected:
   virtual caf::invoke_message_result take_turn(caf::mailbox_element& element) = 0;
   virtual void on_missed(const caf::mailbox_element& element) = 0;
   virtual void on_ended(const caf::error& reason) = 0;
+  virtual void on_cleaned_up() {}
 
   /// What the entity's flows do in reaction belongs to the same turn.
   caf::invoke_message_result call_handler_for(caf::mailbox_element& element) {
@@ -221,13 +224,16 @@ public:
 
   bool cleanup(caf::error&& reason, caf::execution_unit* ctx) override {
     on_ended(reason);
-    return Actor::cleanup(std::move(reason), ctx);
+    const bool result = Actor::cleanup(std::move(reason), ctx);
+    on_cleaned_up();
+    return result;
   }
 
 protected:
   virtual caf::invoke_message_result take_turn(caf::mailbox_element& element) = 0;
   virtual void on_missed(const caf::mailbox_element& element) = 0;
   virtual void on_ended(const caf::error& reason) = 0;
+  virtual void on_cleaned_up() {}
 
   caf::invoke_message_result call_handler_for(caf::mailbox_element& element) {
     return Actor::consume(element);
@@ -294,7 +300,7 @@ protected:
       return home_->restore(*this);
     });
     if (ready)
-      return make_(this, key_);
+      return (*make_)(this, key_); // NOLINT(bugprone-unchecked-optional-access): not cleaned up yet
     this->quit(to_caf(ready.error()));
 #if CAF_GOSSIP_CAF_1
     return {caf::unsafe_behavior_init, caf::behavior {}}; // The state's own would run otherwise.
@@ -319,6 +325,10 @@ private:
   void on_ended(const caf::error& reason) override {
     home_->ended(*this, reason);
   }
+  /// The factory may hold an actor that holds this one.
+  void on_cleaned_up() override {
+    make_.reset();
+  }
   [[nodiscard]] bool waits_for_answers() const override {
     return !this->awaited_responses_.empty() || !this->multiplexed_responses_.empty();
   }
@@ -332,7 +342,7 @@ private:
     return home_->durability_barrier(this->system());
   }
 
-  Make make_;
+  std::optional<Make> make_;
   Key key_{};
   const std::shared_ptr<entity_home> home_;
 };

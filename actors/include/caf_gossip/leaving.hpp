@@ -18,6 +18,8 @@ namespace caf_gossip {
 /// buffered for a name or an entity fail. Without this object, such actors go on working after
 /// `main`, and the node stays in its cluster as long as one of them does.
 ///
+/// It also releases the program's factories, stores and callbacks, and so the actors they hold.
+///
 /// With `shutdown-timeout`, a stuck handler or store call then ends the process with status 70.
 /// Docs: deployment.md.
 class leave_on_return {

@@ -75,6 +75,9 @@ public:
   /// partition runs, so the owners of a shard form one chain.
   shard_placement(const entity_config& config, entity_actions& actions, bool runs_one_side = false);
 
+  /// Keeps what this member has learned before it became a host. It may be a shard's only witness.
+  void take_over(const shard_placement& sender);
+
   // -- inputs; call `proceed` after them ----------------------------------------------------------
 
   /// `members` are all living members, and include `self` once this node has joined. `may_run` is

@@ -10,6 +10,12 @@
 
 namespace caf_gossip {
 
+void shard_placement::take_over(const shard_placement& sender) {
+  assert(sender.phases_.owned.none() && sender.phases_.claimed.none());
+  assert(shards_.size() == sender.shards_.size());
+  shards_ = sender.shards_;
+}
+
 /// The next hosts on the ring of member hashes. A member of 0.4.0 takes every member for a witness.
 void shard_placement::choose_witnesses() {
   const auto own_hash = view_.self ? detail::member_hash(*view_.self) : 0;

@@ -21,6 +21,17 @@ time_point deadline_of(const entity_message& message) {
 
 } // namespace
 
+void shard_router::take_over(shard_router& previous) {
+  assert(last_number_ == 0);
+  origin_ = previous.origin_;
+  destinations_ = std::exchange(previous.destinations_, {});
+  used_ = std::exchange(previous.used_, {});
+  recalling_ = std::exchange(previous.recalling_, {});
+  buffer_.swap(previous.buffer_);
+  last_number_ = previous.last_number_;
+  awaited_ = previous.awaited_;
+}
+
 void shard_router::send(std::string key, std::unique_ptr<entity_payload> payload, time_point now) {
   const auto deadline = (now + config_.wait).time_since_epoch().count();
   entity_message message{{std::move(key), origin_, ++last_number_, deadline}, std::move(payload)};

@@ -36,6 +36,10 @@ public:
                activation_table& local, entity_actions& actions)
       : origin_(origin), config_(config), placement_(placement), local_(local), actions_(actions) {}
 
+  /// Continues the messages and recalls of `previous`, under its origin. Must be the first call,
+  /// and `set_members` the second.
+  void take_over(shard_router& previous);
+
   void send(std::string key, std::unique_ptr<entity_payload> payload, time_point now);
   [[nodiscard]] bool is_own(const entity_header& header) const { return header.origin == origin_; }
   /// An own message was recalled, or could not be sent.
@@ -70,7 +74,7 @@ private:
   void send_recalls(time_point now);
   void finish_recall(destination& target);
 
-  const std::uint64_t origin_;
+  std::uint64_t origin_;
   const entity_config& config_;
   const shard_placement& placement_;
   activation_table& local_;
