@@ -14,6 +14,7 @@
 #include "seam/errors.hpp"
 #include "seam/sending.hpp"
 #include "tests/integration/host.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -37,7 +38,7 @@ struct migrating_journals {
   caf::actor start(std::optional<host>& node, const std::string& name, const host* seed) {
     node.emplace(options{{"node-id", caf::config_value{name}},
                          {"seeds", seed == nullptr ? list({}) : list({seed->address()})},
-                         {"leave-timeout", span(20s)}},
+                         {"leave-timeout", span(patience)}},
                  true);
     const auto factory = [this](caf::stateful_actor<std::string>* self, int) -> caf::behavior {
       return {[self](const std::string& text) { return compat::state_of(self) += text; },
@@ -47,10 +48,10 @@ struct migrating_journals {
                 block();
               }};
     };
-    const entity_options settings{.wait = 10s, .handoff_timeout = 200ms};
+    const entity_options settings{.wait = patience, .handoff_timeout = 200ms};
     auto handle = node->facade().entities<int>("journal", factory, settings).value();
     BOOST_REQUIRE(node->facade().start().has_value());
-    BOOST_REQUIRE(node->facade().await_joined(30s).has_value());
+    BOOST_REQUIRE(node->facade().await_joined(patience).has_value());
     return handle;
   }
 
@@ -58,7 +59,7 @@ struct migrating_journals {
   [[nodiscard]] std::string append(const caf::actor& handle, const std::string& text) const {
     const caf::scoped_actor self{handle.home_system()};
     std::string result;
-    compat::request(self, handle, 60s, id, text)
+    compat::request(self, handle, patience, id, text)
         .receive(
             [&](std::string& state) { result = std::move(state); },
             [&](const caf::error& reason) { result = compat::render(self->system(), reason); });
@@ -78,7 +79,7 @@ struct migrating_journals {
   void check_migration() {
     const caf::scoped_actor self{first->sys()};
     compat::tell(journals, id, 'b');
-    auto response = compat::request(self, journals, 60s, id, std::string{"c"});
+    auto response = compat::request(self, journals, patience, id, std::string{"c"});
     compat::tell(journals, id, 'd');
     const auto successor = start(second, "second", &*first);
     std::move(response).receive(

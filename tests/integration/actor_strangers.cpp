@@ -24,6 +24,7 @@
 #include "test_seam/middleman.hpp"
 #include "tests/integration/host.hpp"
 #include "tests/support/net/certificates.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -31,7 +32,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::chrono::seconds patience{20};
 const std::string key_of_cluster(64, '7');
 const std::string other_key(64, '8');
 

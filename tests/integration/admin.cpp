@@ -28,6 +28,7 @@
 #include "tests/support/net/http_talk.hpp"
 #include "tests/support/net/key_file.hpp"
 #include "tests/support/net/raw_socket.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -52,7 +53,7 @@ struct administered_node {
 
   explicit administered_node(const std::string& token_file = "") : cfg(token_file) {
     BOOST_REQUIRE(node.start().has_value());
-    BOOST_REQUIRE(node.await_joined(10s).has_value());
+    BOOST_REQUIRE(node.await_joined(patience).has_value());
     BOOST_REQUIRE(node.admin_address().has_value());
   }
 
@@ -252,7 +253,9 @@ BOOST_AUTO_TEST_CASE(finds_what_looks_wrong) {
     return n.ask("GET", "/v1/doctor").body.find("1 messages could not be decoded")
            != std::string::npos;
   }));
-  BOOST_TEST(json::parse(n.ask("GET", "/v1/ping/n1").body)["milliseconds"] > 0.0);
+  // The endpoint gives a ping only 300 ms.
+  BOOST_TEST(eventually(
+      [&] { return json::parse(n.ask("GET", "/v1/ping/n1").body)["milliseconds"] > 0.0; }));
   BOOST_TEST(n.ask("GET", "/v1/ping/nobody").status == 404);
 }
 
@@ -333,11 +336,14 @@ BOOST_AUTO_TEST_CASE(answers_the_command_line) {
   expect("config", 0, "admin-address");
   expect("metrics", 0, "caf_gossip_joined 1");
   expect("doctor", 0, "no problems found");
-  expect("ping n1", 0, "milliseconds");
+  BOOST_TEST(eventually([&] {
+    const auto [exit_code, output] = run("ping n1");
+    return exit_code == 0 && output.find("milliseconds") != std::string::npos;
+  }));
   expect("traffic", 0, "peer  connection  messages_sent");
   expect("monitor", 0, "n1 at 127.0.0.1:");
   expect("events", 0, "n1 is alive");
-  expect("quarantine 10.0.0.1:1 test --seconds 60", 0, "");
+  expect("quarantine 10.0.0.1:1 test --seconds 600", 0, "");
   expect("quarantined", 0, "10.0.0.1:1  test");
   expect("block nobody", 1, "nobody");
   expect("blocked", 0, "id");

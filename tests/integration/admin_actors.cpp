@@ -11,6 +11,7 @@
 #include "tests/integration/host.hpp"
 #include "tests/support/net/eventually.hpp"
 #include "tests/support/net/http_talk.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -45,7 +46,7 @@ BOOST_AUTO_TEST_CASE(are_shown_by_name_also_where_none_can_be_reached) {
                 {"admin-address", caf::config_value{"127.0.0.1:0"}},
                 {"seeds", list({worker.address()})}}};
   BOOST_REQUIRE(watcher.facade().start().has_value());
-  BOOST_REQUIRE(watcher.facade().await_joined(10s).has_value());
+  BOOST_REQUIRE(watcher.facade().await_joined(patience).has_value());
   const auto actors = ask(watcher, "/v1/actors");
   BOOST_REQUIRE(actors.size() == 1U);
   BOOST_TEST(actors[0]["name"] == "sorter");
@@ -72,7 +73,7 @@ BOOST_AUTO_TEST_CASE(traffic_is_counted_for_each_peer) {
   const auto remote = caller.facade().find("adder").value();
   caf::scoped_actor self{caller.sys()};
   for (int i = 0; i < 5; ++i)
-    compat::request(self, remote, 10s, i)
+    compat::request(self, remote, patience, i)
         .receive([](int) {}, [](const caf::error&) { BOOST_FAIL("no response"); });
   // The sender counts a message after it has handed the message to the connection.
   BOOST_TEST(eventually([&] { return ask(worker, "/v1/traffic").at(0)["messages_sent"] == 5; }));

@@ -34,6 +34,7 @@
 #include "tests/support/net/http_talk.hpp"
 #include "tests/support/sqlite_client.hpp"
 #include "tests/support/temporary_folder.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -63,7 +64,9 @@ struct administered_host {
 
   template <class Key>
   caf::actor create(const std::string& type, const std::set<Key>& ids) {
-    auto handle = node.facade().entities<Key>(type, make_booking<Key>, {.store = store}).value();
+    auto handle = node.facade()
+                      .entities<Key>(type, make_booking<Key>, {.wait = patience, .store = store})
+                      .value();
     caf::scoped_actor self{node.sys()};
     for (const auto& id : ids)
       compat::request(self, handle, process_patience, id, 1)
@@ -92,10 +95,10 @@ public:
     const auto make = [shared = shared_](caf::stateful_actor<booking>*, const int&) {
       return caf::behavior{[shared](double) {
         ++shared->begun;
-        eventually([&] { return shared->is_released.load(); }, 2min);
+        eventually([&] { return shared->is_released.load(); }, 1h);
       }};
     };
-    const auto handle = node.facade().entities<int>("stuck", make).value();
+    const auto handle = node.facade().entities<int>("stuck", make, {.wait = patience}).value();
     for (int id = 1; id <= count; ++id) {
       compat::tell(handle, id, 0.5);
       BOOST_REQUIRE(eventually([&] { return shared_->begun == id; }));
@@ -119,11 +122,13 @@ private:
 class operator_console {
 public:
   operator_console(const host& seed, bool with_actors)
-      : process_(CAF_GOSSIP_SERVICE_PROGRAM,
-                 {"--gossip.port=0", "--gossip.admin-address=unix:" + folder_.file("admin"),
-                  "--gossip.seeds=[\"" + seed.address() + "\"]",
-                  std::string{"--gossip.actors-enabled="} + (with_actors ? "true" : "false")}) {
-    run("wait --members 2");
+      : process_(
+          CAF_GOSSIP_SERVICE_PROGRAM,
+          tolerant
+              + words{"--gossip.port=0", "--gossip.admin-address=unix:" + folder_.file("admin"),
+                      "--gossip.seeds=[\"" + seed.address() + "\"]",
+                      std::string{"--gossip.actors-enabled="} + (with_actors ? "true" : "false")}) {
+    run("wait --members 2 --seconds " + std::to_string(patience.count()));
   }
 
   std::string run(const std::string& arguments, int exit_code = 0) {
@@ -379,7 +384,7 @@ BOOST_AUTO_TEST_CASE(that_hold_all_workers_fail_the_probes_and_are_named) {
     BOOST_TEST(http("GET /health/live").status == 200);
     // Only now, because a handler could otherwise run on the reader thread of its connection.
     operator_console console{node, true};
-    BOOST_REQUIRE(eventually([&] { return http("GET /health/live").status == 503; }, 1min));
+    BOOST_REQUIRE(eventually([&] { return http("GET /health/live").status == 503; }, 2 * patience));
     BOOST_TEST(mentions(http("GET /health/ready").body, "all CAF workers"));
     BOOST_TEST(mentions(http("GET /v1/doctor").body, "all CAF workers"));
     const auto metrics = http("GET /metrics").body;

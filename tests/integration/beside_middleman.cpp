@@ -20,8 +20,6 @@ namespace caf_gossip::test {
 
 namespace {
 
-constexpr std::chrono::seconds response_timeout{20};
-
 options member_of(const std::string& cluster_name, const std::string& id) {
   return {{"cluster-name", caf::config_value{cluster_name}}, {"node-id", caf::config_value{id}}};
 }
@@ -35,7 +33,7 @@ template <class Result, class Argument>
 Result response_of(caf::actor_system& sys, const caf::actor& target, const Argument& argument) {
   Result response{};
   const caf::scoped_actor self{sys, true};
-  compat::request(self, target, response_timeout, argument)
+  compat::request(self, target, patience, argument)
       .receive([&](const Result& value) { response = value; },
                [&](const caf::error& reason) { BOOST_ERROR(compat::render(sys, reason)); });
   return response;
@@ -61,7 +59,7 @@ BOOST_AUTO_TEST_CASE(a_gateway_returns_the_responses_of_other_members) {
   BOOST_REQUIRE(backend.facade().start().has_value());
   const auto worker = backend.sys().spawn<caf::hidden>(labeled, "backend");
   BOOST_REQUIRE(backend.facade().publish("worker", worker).has_value());
-  const auto proxy = gateway.facade().await("worker", response_timeout).value();
+  const auto proxy = gateway.facade().await("worker", patience).value();
 
   caf::actor_system_config cfg;
   load_middleman(cfg);
@@ -86,7 +84,7 @@ BOOST_AUTO_TEST_CASE(a_system_ends_while_the_middleman_publishes_actors_of_the_m
        {node.router("worker").value(), node.router("worker", route::idle{}).value(),
         node.entities<std::string>("cart").value()})
     BOOST_TEST(static_cast<bool>(gateway.sys().middleman().publish(actor, 0, "127.0.0.1")));
-  BOOST_TEST(gateway.end() < response_timeout);
+  BOOST_TEST(gateway.end() < patience);
 }
 
 BOOST_AUTO_TEST_CASE(members_of_two_clusters_may_have_the_same_id) {

@@ -46,7 +46,7 @@ struct crashed_node {
 BOOST_AUTO_TEST_SUITE(coming_back)
 
 BOOST_AUTO_TEST_CASE(a_node_restarted_at_once_takes_the_place_of_its_predecessor) {
-  crashed_node crashed{quick + words{"--gossip.suspicion-timeout=60s"}};
+  crashed_node crashed{quick + words{"--gossip.suspicion-timeout=60min"}};
   auto& first = crashed.cluster[0];
   const auto again = crashed.restart(crashed.id, crashed.port, quick);
   again->expect_members({"n01", "n02", "n03"});

@@ -19,6 +19,7 @@
 #include "test_seam/types.hpp"
 #include "tests/demo/node_process.hpp"
 #include "tests/integration/host.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -37,11 +38,11 @@ caf::behavior make_account(caf::stateful_actor<account>* self, int) {
 struct bank : host {
   bank(const entity_options& how, const host* seed)
       : host({{"seeds", seed == nullptr ? list({}) : list({seed->address()})},
-              {"leave-timeout", span(60s)}},
+              {"leave-timeout", span(patience)}},
              true),
         accounts(facade().entities<int>("account", make_account, how).value()) {
     BOOST_REQUIRE(facade().start().has_value());
-    BOOST_REQUIRE(facade().await_joined(30s).has_value());
+    BOOST_REQUIRE(facade().await_joined(patience).has_value());
   }
 
   /// Adds 1 to each of 50 accounts.
@@ -79,7 +80,8 @@ BOOST_FIXTURE_TEST_SUITE(entity_nodes, store_folder)
 
 BOOST_AUTO_TEST_CASE(states_in_sqlite_outlive_the_whole_cluster) {
   const auto how = [this] {
-    return entity_options{.wait = 60s, .store = sqlite_store::open(file).value(), .save_after = 1h};
+    return entity_options{
+        .wait = patience, .store = sqlite_store::open(file).value(), .save_after = 1h};
   };
   for (const int before : {0, 2}) {
     bank first{how(), nullptr};
@@ -113,7 +115,7 @@ BOOST_AUTO_TEST_CASE(sqlite_refuses_what_is_no_database_and_leaves_it_alone) {
 
 #ifdef CAF_GOSSIP_CONTROL_PROGRAM
 BOOST_AUTO_TEST_CASE(are_shown_by_gossipctl_on_a_node_without_actors) {
-  bank first{{.wait = 60s}, nullptr};
+  bank first{{.wait = patience}, nullptr};
   first.expect_totals(1);
   host watcher{
       {{"admin-address", caf::config_value{"127.0.0.1:0"}}, {"seeds", list({first.address()})}}};
@@ -124,7 +126,7 @@ BOOST_AUTO_TEST_CASE(are_shown_by_gossipctl_on_a_node_without_actors) {
   }));
   const examples::node_process control{
       CAF_GOSSIP_CONTROL_PROGRAM, {"-a", watcher.facade().admin_address().value(), "entities"}};
-  BOOST_REQUIRE(control.wait_for_exit(30s) == 0);
+  BOOST_REQUIRE(control.wait_for_exit(patience) == 0);
   const auto row = control.lines().at(1).dump();
   BOOST_TEST(row.find("account  " + first.facade().self().id + "  50       0       4096")
                  != std::string::npos,
@@ -132,9 +134,9 @@ BOOST_AUTO_TEST_CASE(are_shown_by_gossipctl_on_a_node_without_actors) {
 }
 
 BOOST_AUTO_TEST_CASE(a_host_without_the_store_is_named_by_doctor_and_entities) {
-  bank first{{.wait = 60s, .store = sqlite_store::open(file).value()}, nullptr};
+  bank first{{.wait = patience, .store = sqlite_store::open(file).value()}, nullptr};
   first.expect_totals(1);
-  bank second{{.wait = 60s}, &first};
+  bank second{{.wait = patience}, &first};
   second.expect_totals(2);
   host watcher{
       {{"admin-address", caf::config_value{"127.0.0.1:0"}}, {"seeds", list({first.address()})}}};
@@ -146,7 +148,7 @@ BOOST_AUTO_TEST_CASE(a_host_without_the_store_is_named_by_doctor_and_entities) {
   for (const auto* command : {"doctor", "entities"}) {
     const examples::node_process control{CAF_GOSSIP_CONTROL_PROGRAM,
                                          {"-a", watcher.facade().admin_address().value(), command}};
-    BOOST_REQUIRE(control.wait_for_exit(30s).has_value());
+    BOOST_REQUIRE(control.wait_for_exit(patience).has_value());
     const auto output = nlohmann::json(control.lines()).dump();
     BOOST_TEST(output.find("gets no shards: it uses no store") != std::string::npos, output);
   }
@@ -157,9 +159,9 @@ namespace {
 
 /// Stops a node whose one entity cannot be saved, and returns how long that took.
 auto stop_with_an_unsaved_state(std::chrono::seconds shutdown_timeout) {
-  host node{{{"leave-timeout", span(60s)}, {"shutdown-timeout", span(shutdown_timeout)}}, true};
+  host node{{{"leave-timeout", span(1h)}, {"shutdown-timeout", span(shutdown_timeout)}}, true};
   const entity_options how{
-      .wait = 60s, .store = std::make_shared<unwritable_store>(), .save_after = 1h};
+      .wait = patience, .store = std::make_shared<unwritable_store>(), .save_after = 1h};
   const auto accounts = node.facade().entities<int>("account", make_account, how).value();
   BOOST_REQUIRE(node.facade().start().has_value());
   const caf::scoped_actor self{node.sys()};
@@ -177,7 +179,9 @@ auto stop_with_an_unsaved_state(std::chrono::seconds shutdown_timeout) {
 } // namespace
 
 BOOST_AUTO_TEST_CASE(the_shutdown_timeout_names_the_states_that_it_loses) {
-  BOOST_TEST((stop_with_an_unsaved_state(1s) < 10s));
+  stopwatch watch;
+  stop_with_an_unsaved_state(1s);
+  BOOST_TEST(watch.is_within(10s));
 }
 
 BOOST_AUTO_TEST_CASE(stop_waits_for_a_shutdown_of_more_than_30_seconds) {

@@ -65,6 +65,11 @@ std::pair<int, std::string> control(const service& of, const std::string& argume
   return {WEXITSTATUS(::pclose(out)), said};
 }
 
+bool awaits_members(const service& member, int count) {
+  const auto limit = " --seconds " + std::to_string(patience.count());
+  return control(member, "wait --members " + std::to_string(count) + limit).first == 0;
+}
+
 /// Returns a port of this host at which nobody listens while the object exists.
 class free_port {
 public:
@@ -112,14 +117,14 @@ BOOST_AUTO_TEST_CASE(joins_clusters_or_says_why_not) {
   BOOST_TEST(failed.first == 1);
   BOOST_TEST(has(failed.second, "could not join through " + nobody.text()), failed.second);
   BOOST_TEST(control(a, "join " + b.address()).first == 0);
-  BOOST_TEST(control(b, "wait --members 2").first == 0);
+  BOOST_TEST(awaits_members(b, 2));
   BOOST_TEST(control(a, "join " + b.address()).first == 0);
 }
 
 BOOST_AUTO_TEST_CASE(shows_who_is_lost_until_another_one_has_come) {
   const service a{"a", {"--gossip.roles=[\"front\", \"store\"]"}};
   service b{"b", seed(a)};
-  BOOST_TEST(control(a, "wait --members 2").first == 0);
+  BOOST_TEST(awaits_members(a, 2));
   BOOST_TEST(has(control(a, "members").second, "front, store"));
   b.process.signal(SIGKILL);
   BOOST_TEST(eventually([&] { return has(control(a, "members").second, "b   dead"); }));
@@ -130,8 +135,8 @@ BOOST_AUTO_TEST_CASE(shows_who_is_lost_until_another_one_has_come) {
   BOOST_TEST((has(found, "the member is quarantined") && !has(found, "restart or replace it")),
              found);
   const service c{"c", seed(a)};
-  BOOST_TEST(control(a, "wait --members 2").first == 0);
-  BOOST_TEST(control(a, "doctor").second == "no problems found\n");
+  BOOST_TEST(awaits_members(a, 2));
+  BOOST_TEST(eventually([&] { return control(a, "doctor").second == "no problems found\n"; }));
   BOOST_TEST(!has(control(a, "members").second, "dead"));
   // The newcomer may have come for another reason, so the death can still be seen.
   BOOST_TEST(has(control(a, "member b").second, "b is dead"));
@@ -141,7 +146,7 @@ BOOST_AUTO_TEST_CASE(shows_who_is_lost_until_another_one_has_come) {
 BOOST_AUTO_TEST_CASE(forgets_a_dead_member_that_is_given_up) {
   const service a{"a"};
   service b{"b", seed(a)};
-  BOOST_TEST(control(a, "wait --members 2").first == 0);
+  BOOST_TEST(awaits_members(a, 2));
   b.process.signal(SIGKILL);
   BOOST_TEST(eventually([&] { return control(a, "doctor").first == 3; }));
   BOOST_TEST(eventually([&] { return control(a, "down b").first == 0; }));
@@ -155,7 +160,7 @@ BOOST_AUTO_TEST_CASE(one_down_clears_doctor_on_all_nodes) {
   service killed{"killed", seed(a)};
   service frozen{"frozen", seed(a)};
   for (const auto* node : {&a, &b})
-    BOOST_REQUIRE(control(*node, "wait --members 4").first == 0);
+    BOOST_REQUIRE(awaits_members(*node, 4));
   const auto reports = [](const service& node, const std::string& id) {
     return has(control(node, "doctor").second, id + " ");
   };
@@ -173,7 +178,7 @@ BOOST_AUTO_TEST_CASE(one_down_clears_doctor_on_all_nodes) {
 BOOST_AUTO_TEST_CASE(doctor_names_the_node_that_has_taken_the_id) {
   const service a{"a"};
   const service loser{"b", seed(a)};
-  BOOST_REQUIRE(control(loser, "wait --members 2").first == 0);
+  BOOST_REQUIRE(awaits_members(loser, 2));
   const service winner{"b", seed(a)};
   const auto cause = "the node at " + winner.address() + " has taken this node's id 'b'";
   BOOST_TEST(eventually([&] { return has(control(loser, "doctor").second, cause); }));
@@ -192,12 +197,12 @@ BOOST_AUTO_TEST_CASE(a_cloned_state_dir_stops_with_the_cause_and_restarts_with_a
   };
   const auto options = clone("first");
   const service loser{"", options};
-  BOOST_REQUIRE(control(loser, "wait --members 2").first == 0);
+  BOOST_REQUIRE(awaits_members(loser, 2));
   const service winner{"", clone("second")};
   BOOST_REQUIRE(loser.process.wait_for_exit(process_patience).value_or(-1) == 1);
   BOOST_TEST(has(loser.process.errors(), "its own gossip.state-dir"), loser.process.errors());
   const service restarted{"", options};
-  BOOST_TEST(control(winner, "wait --members 3").first == 0);
+  BOOST_TEST(awaits_members(winner, 3));
 }
 
 BOOST_AUTO_TEST_CASE(prints_json_and_times_for_their_readers) {

@@ -3,11 +3,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <filesystem>
 #include <fstream>
+#include <iostream>
 #include <iterator>
 #include <map>
+#include <sstream>
 #include <string>
 
 #include <boost/test/unit_test.hpp>
@@ -32,6 +35,20 @@ words as_json() {
 std::string read_file(const std::string& path) {
   std::ifstream in{path};
   return {std::istreambuf_iterator<char>{in}, {}};
+}
+
+/// Maps the id of each child process to the letter of its state.
+std::map<int, char> children_of(int pid) {
+  std::map<int, char> children;
+  for (const auto& entry : std::filesystem::directory_iterator{"/proc"}) {
+    std::string status; // "pid (name) state parent ..."
+    std::getline(std::ifstream{entry.path() / "stat"}, status);
+    std::istringstream fields{status.substr(status.rfind(')') + 1)};
+    char state = 0;
+    if (int parent = 0; fields >> state >> parent && parent == pid)
+      children[std::stoi(status)] = state;
+  }
+  return children;
 }
 
 struct with_folder {
@@ -148,9 +165,10 @@ BOOST_AUTO_TEST_CASE(lets_its_hook_finish_before_it_ends) {
   node_process service{
       CAF_GOSSIP_SERVICE_PROGRAM,
       as_json()
-          + words{"--gossipd.hook=tee -a " + file
-                  + " | grep -q '\"event\":\"stopped\"' || exit 0; sleep 0.2; echo finished >>"
-                  + file}};
+          + words{"--gossipd.hook-timeout=60min",
+                  "--gossipd.hook=tee -a " + file
+                      + " | grep -q '\"event\":\"stopped\"' || exit 0; sleep 0.2; echo finished >>"
+                      + file}};
   BOOST_TEST(
       eventually([&] { return read_file(file).find("\"event\":\"alive\"") != std::string::npos; }));
   service.signal(SIGTERM);
@@ -191,13 +209,19 @@ BOOST_AUTO_TEST_CASE(names_the_signal_that_has_ended_its_hook) {
 
 // In a container it is process 1, which gets the children of processes that have ended.
 BOOST_AUTO_TEST_CASE(leaves_no_zombies_as_process_1) {
-  if (std::system("unshare --pid --fork true 2>/dev/null") != 0) {
-    BOOST_TEST_MESSAGE("this user may not make a namespace of processes");
+  const auto can_run = [](const words& prefix) {
+    return node_process{"/usr/bin/env", prefix + words{"true"}}.wait_for_exit(patience) == 0;
+  };
+  words unshare{"unshare", "--pid", "--fork", "--kill-child"};
+  if (!can_run(unshare))
+    unshare.emplace_back("--map-root-user");
+  if (!can_run(unshare)) {
+    std::cout << "skipped: gossipd as process 1 needs unshare, and root or user namespaces\n";
     return;
   }
   const node_process service{
-      "/usr/bin/unshare",
-      words{"--pid", "--fork", "--kill-child", CAF_GOSSIP_SERVICE_PROGRAM} + as_json()
+      "/usr/bin/env",
+      unshare + words{CAF_GOSSIP_SERVICE_PROGRAM} + as_json()
           + words{"--gossipd.hook-timeout=50ms", "--gossipd.hook=sleep 9 & sleep 9 & sleep 9"}};
   // The children of the first run are zombies by now, if nobody has asked for them.
   const std::string killed = "killed after";
@@ -205,9 +229,12 @@ BOOST_AUTO_TEST_CASE(leaves_no_zombies_as_process_1) {
     const auto said = service.errors();
     return said.find(killed, said.find(killed) + 1) < said.size();
   }));
-  const auto has_zombies =
-      "ps -o stat= --ppid $(ps -o pid= --ppid " + std::to_string(service.pid()) + ") | grep -q Z";
-  BOOST_TEST(eventually([&] { return std::system(has_zombies.c_str()) != 0; }));
+  const auto started = children_of(service.pid());
+  BOOST_REQUIRE(started.size() == 1U);
+  BOOST_TEST(eventually([&] {
+    return std::ranges::none_of(children_of(started.begin()->first),
+                                [](const auto& child) { return child.second == 'Z'; });
+  }));
 }
 
 BOOST_AUTO_TEST_CASE(ends_in_order_when_the_reader_of_its_log_is_gone) {

@@ -354,8 +354,7 @@ BOOST_AUTO_TEST_CASE(entities_with_backlogs_share_the_workers) {
       finished += count == backlog ? 1 : 0;
     }};
   };
-  const auto busy =
-      node.facade().entities<int>("busy", factory, {.wait = std::chrono::minutes{1}}).value();
+  const auto busy = node.facade().entities<int>("busy", factory, {.wait = patience}).value();
   for (int message = 0; message < entities * backlog; ++message)
     compat::tell(busy, message / backlog, 0);
   BOOST_TEST(eventually([&] { return finished == entities; }));

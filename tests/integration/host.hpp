@@ -52,6 +52,9 @@ public:
     put(cfg_.content, "gossip.actors-dispatch", "inline");
     put(cfg_.content, "gossip.interval", caf::timespan{50ms});
     put(cfg_.content, "gossip.leave-timeout", caf::timespan{500ms});
+    // A slow node is neither suspected nor blocked.
+    put(cfg_.content, "gossip.probe-timeout", caf::timespan{backstop(5s)});
+    put(cfg_.content, "gossip.heartbeat-expiration", caf::timespan{1h});
     for (const auto& [name, value] : settings)
       put(cfg_.content, "gossip." + name, value);
     sys_ = std::make_unique<caf::actor_system>(cfg_);

@@ -2,27 +2,10 @@
 // tests/CMakeLists.txt.
 #include <iostream>
 
-#include <netinet/in.h>
-#include <sys/socket.h>
-#include <unistd.h>
-
 #include "tests/integration/nodes.hpp"
+#include "tests/support/net/raw_socket.hpp"
 
 using namespace caf_gossip::test;
-
-namespace {
-
-bool has_ipv6_loopback() {
-  const auto fd = ::socket(AF_INET6, SOCK_STREAM, 0);
-  sockaddr_in6 name{};
-  name.sin6_family = AF_INET6;
-  name.sin6_addr = in6addr_loopback;
-  const auto bound = ::bind(fd, reinterpret_cast<const sockaddr*>(&name), sizeof name) == 0;
-  ::close(fd);
-  return bound;
-}
-
-} // namespace
 
 BOOST_AUTO_TEST_SUITE(ipv6)
 

@@ -26,6 +26,7 @@
 #include "test_seam/middleman.hpp"
 #include "test_seam/subscriptions.hpp"
 #include "tests/integration/host.hpp"
+#include "tests/support/net/raw_socket.hpp"
 
 namespace {
 
@@ -38,6 +39,12 @@ std::vector<std::string> ids_of(const std::vector<member_ref>& members) {
   for (const auto& who : members)
     result.push_back(who.id);
   return result;
+}
+
+bool ends_promptly(host& node) {
+  stopwatch watch;
+  node.end();
+  return watch.is_within(10s);
 }
 
 /// Sixty runs of `cycle` leave no more descriptors and threads than the one before them.
@@ -74,7 +81,7 @@ BOOST_AUTO_TEST_CASE(a_node_lives_while_the_application_keeps_all_threads_busy) 
   BOOST_TEST(busy.facade().await_joined(patience).has_value());
   BOOST_TEST(busy.facade().set("k", 1).has_value());
   BOOST_TEST(busy.facade().await_converged(patience).has_value());
-  BOOST_TEST(other.facade().members().size() == 2U);
+  BOOST_TEST(eventually([&] { return other.facade().members().size() == 2; }));
   end.set_value();
 }
 
@@ -218,6 +225,7 @@ BOOST_AUTO_TEST_CASE(a_gossiper_can_be_had_from_another_system) {
 
 // S2.9.4: whatever the network is like, the end of the system comes.
 BOOST_AUTO_TEST_CASE(a_system_ends_in_time) {
+  const full_listener silent;
   const std::vector<options> all_kinds{
       {},
       {{"autostart", caf::config_value{true}}},
@@ -225,17 +233,17 @@ BOOST_AUTO_TEST_CASE(a_system_ends_in_time) {
       // Nobody listens at the seed; a name that does not resolve; a host that does not answer.
       {{"autostart", caf::config_value{true}}, {"seeds", list({"127.0.0.1:1"})}},
       {{"autostart", caf::config_value{true}}, {"seeds", list({"no-such-host.invalid:1"})}},
-      {{"autostart", caf::config_value{true}}, {"seeds", list({"192.0.2.1:9"})}},
+      {{"autostart", caf::config_value{true}}, {"seeds", list({to_string(silent.bound())})}},
       {{"autostart", caf::config_value{true}}, {"fan-out", caf::config_value{0}}},
   };
   for (const auto& settings : all_kinds) {
     host one{settings};
-    BOOST_TEST(one.end() < 10s);
+    BOOST_TEST(ends_promptly(one));
   }
   for (const auto& settings : all_kinds) {
     host one{settings};
     (void)one.facade().await_joined(100ms);
-    BOOST_TEST(one.end() < 10s);
+    BOOST_TEST(ends_promptly(one));
   }
 }
 
@@ -256,12 +264,12 @@ BOOST_AUTO_TEST_CASE(a_system_that_ends_announces_its_leave) {
         }};
       },
       stays.facade());
-  host goes{{{"seeds", list({stays.address()})}}};
+  host goes{{{"seeds", list({stays.address()})}, {"leave-timeout", span(1h)}}};
   BOOST_REQUIRE(goes.facade().start().has_value());
   BOOST_REQUIRE(goes.facade().await_joined(patience).has_value());
   // Who comes and goes within one window of the topology is never announced.
   BOOST_REQUIRE(eventually([&] { return stays.facade().members().size() == 2; }));
-  BOOST_TEST(goes.end() < 10s);
+  BOOST_TEST(ends_promptly(goes));
   BOOST_TEST(eventually([&] { return left > 0; }));
   BOOST_TEST(left == 1);
   BOOST_TEST(dead == 0);

@@ -6,6 +6,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "tests/integration/host.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -41,7 +42,7 @@ BOOST_AUTO_TEST_CASE(a_name_belongs_to_the_node_that_had_it_first) {
   {
     host b{node("b", "b", seeds)};
     BOOST_REQUIRE(b.facade().start().has_value());
-    BOOST_TEST(b.facade().await_joined(10s).has_value());
+    BOOST_TEST(b.facade().await_joined(patience).has_value());
     BOOST_REQUIRE(b.facade().set("greeting", std::string{"hello"}).has_value());
     BOOST_TEST(eventually([&] {
       const auto all = a.facade().get_state("greeting");
@@ -50,13 +51,15 @@ BOOST_AUTO_TEST_CASE(a_name_belongs_to_the_node_that_had_it_first) {
     host impostor{node("b", "another", seeds)};
     (void)impostor.facade().start();
     BOOST_TEST(!impostor.facade().await_joined(1s).has_value());
-    BOOST_TEST(impostor.facade().await_joined(0s).error().text.find("gossip.security-trust")
-               != std::string::npos);
-    BOOST_TEST(a.facade().members().size() == 2U);
+    BOOST_TEST(eventually([&] {
+      return impostor.facade().await_joined(0s).error().text.find("gossip.security-trust")
+             != std::string::npos;
+    }));
+    BOOST_TEST(eventually([&] { return a.facade().members().size() == 2U; }));
   }
   host b{node("b", "b", seeds)};
   BOOST_REQUIRE(b.facade().start().has_value());
-  BOOST_TEST(b.facade().await_joined(10s).has_value(), "it has kept its key");
+  BOOST_TEST(b.facade().await_joined(patience).has_value(), "it has kept its key");
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -14,6 +14,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "tests/demo/node_process.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -23,28 +24,24 @@ using words = std::vector<std::string>;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-/// Far more than anything here takes, for slow and busy machines.
-inline constexpr seconds process_patience{30};
-
-/// Faults are found within about three seconds, yet a busy machine does not look like one.
-inline const words quick{"--gossip.heartbeat-interval=100ms", "--gossip.suspicion-timeout=1s",
-                         "--gossip.quarantine-ttl=60s"};
+inline const seconds process_patience = patience;
 
 inline words operator+(words left, const words& right) {
   left.insert(left.end(), right.begin(), right.end());
   return left;
 }
 
-/// Nanoseconds since 1970, as the nodes print them.
-inline std::int64_t time_now() {
-  return std::chrono::duration_cast<std::chrono::nanoseconds>(
-             std::chrono::system_clock::now().time_since_epoch())
-      .count();
-}
+/// A slow node is neither suspected nor blocked. A killed process is still found at once, because
+/// its connections close. Every `node` starts with these options.
+inline const words tolerant{"--gossip.probe-timeout=" + std::to_string(backstop(seconds{5}).count())
+                                + "s",
+                            "--gossip.heartbeat-expiration=60min"};
 
-inline long long ms_between(std::int64_t begin, std::int64_t end) {
-  return (end - begin) / 1'000'000;
-}
+/// Short timers once a member is suspected, and a quarantine that outlasts the test.
+inline const words quick =
+    tolerant
+    + words{"--gossip.heartbeat-interval=100ms", "--gossip.suspicion-timeout=1s",
+            "--gossip.quarantine-ttl=10min"};
 
 // -- what a line says ---------------------------------------------------------------------------
 
@@ -77,7 +74,7 @@ public:
   node(std::string id, const words& seeds, const words& options = {})
       : id_(std::move(id)),
         process_(CAF_GOSSIP_NODE_PROGRAM,
-                 words{"--gossip.node-id=" + id_, "--gossip.seeds=" + line(seeds).dump()}
+                 words{"--gossip.node-id=" + id_, "--gossip.seeds=" + line(seeds).dump()} + tolerant
                      + options) {}
 
   const std::string& id() const { return id_; }
@@ -123,25 +120,22 @@ public:
     return result;
   }
 
-  /// Returns how many milliseconds quitting took; throws unless the node ended with 0.
-  long long quit() {
-    const auto begin = time_now();
+  /// Throws unless the node ended with 0.
+  void quit() {
     process_.send("quit");
-    return ended_with_0(begin);
+    ended_with_0();
   }
 
   /// The same after SIGTERM.
-  long long terminate() {
-    const auto begin = time_now();
+  void terminate() {
     process_.signal(SIGTERM);
-    return ended_with_0(begin);
+    ended_with_0();
   }
 
 private:
-  long long ended_with_0(std::int64_t begin) {
+  void ended_with_0() {
     if (process_.wait_for_exit(process_patience) != 0)
       throw std::runtime_error{id_ + " did not end with 0. " + process_.errors()};
-    return ms_between(begin, time_now());
   }
 
   std::string id_;
@@ -151,8 +145,6 @@ private:
 /// Some nodes that joined through the first one.
 struct nodes {
   std::vector<std::unique_ptr<node>> all;
-  /// When the last process had been started.
-  std::int64_t started_at = 0;
 
   nodes(std::size_t count, const words& options) {
     for (std::size_t i = 1; i <= count; ++i) {
@@ -161,7 +153,6 @@ struct nodes {
       const words seeds = all.empty() ? words{} : words{all.front()->address()};
       all.push_back(std::make_unique<node>(id, seeds, options));
     }
-    started_at = time_now();
   }
 
   node& operator[](std::size_t index) { return *all[index]; }
@@ -173,13 +164,10 @@ struct nodes {
     return result;
   }
 
-  /// Waits until every node lists every node. Returns the milliseconds from the last start to the
-  /// last node's list.
-  long long come_together() {
-    std::int64_t last = started_at;
+  /// Waits until every node lists every node.
+  void come_together() {
     for (const auto& one : all)
-      last = std::max(last, one->expect_members(ids()).at("t").get<std::int64_t>());
-    return ms_between(started_at, last);
+      one->expect_members(ids());
   }
 
   /// Takes a node out of the list without ending it.

@@ -1,30 +1,49 @@
 /// Clusters of processes: coming together, crashing, leaving.
 #include <csignal>
 
+#include "caf_gossip/base/config/config.hpp"
 #include "tests/integration/nodes.hpp"
 
 using namespace caf_gossip::test;
+
+namespace {
+
+/// That the default timers suspect no healthy member is a promise about real time.
+nodes form_cluster(std::size_t count) {
+  const auto probe_timeout = caf_gossip::config{}.probe_timeout;
+  const words defaults{"--gossip.probe-timeout=" + std::to_string(probe_timeout.count()) + "ms"};
+  stopwatch watch;
+  nodes cluster{count, checks_timing() ? defaults : words{}};
+  cluster.come_together();
+  BOOST_TEST(watch.is_within(seconds{10}));
+  if (!watch.has_stalled(probe_timeout))
+    cluster.expect_no_suspicion();
+  return cluster;
+}
+
+bool quits_promptly(node& member) {
+  stopwatch watch;
+  member.quit();
+  return watch.is_within(seconds{10});
+}
+
+/// A leave ends only when the peers have acknowledged it.
+const words full_leave{"--gossip.leave-timeout=60min"};
+
+} // namespace
 
 BOOST_AUTO_TEST_SUITE(processes)
 
 // S1.4.3, S4.19: the views of all members are equal.
 BOOST_AUTO_TEST_CASE(five_come_together) {
-  nodes cluster{5, {}};
-  const auto took = cluster.come_together();
-  BOOST_TEST_MESSAGE("5 processes: all see all " << took << " ms after the last start");
-  BOOST_TEST(took < 10'000);
+  auto cluster = form_cluster(5);
   const auto hash = cluster[0].expect_members(cluster.ids()).at("hash");
   for (const auto& one : cluster.all)
     BOOST_TEST(one->expect_members(cluster.ids()).at("hash") == hash);
-  cluster.expect_no_suspicion();
 }
 
 BOOST_AUTO_TEST_CASE(sixteen_come_together_and_stop_promptly) {
-  nodes cluster{16, {}};
-  const auto took = cluster.come_together();
-  BOOST_TEST_MESSAGE("16 processes: all see all " << took << " ms after the last start");
-  BOOST_TEST(took < 10'000);
-  cluster.expect_no_suspicion();
+  auto cluster = form_cluster(16);
   for (const auto& one : cluster.all)
     one->process().send("quit");
   for (const auto& one : cluster.all)
@@ -36,25 +55,21 @@ BOOST_AUTO_TEST_CASE(all_others_call_a_killed_member_dead_and_nobody_else) {
   nodes cluster{5, quick};
   cluster.come_together();
   const auto victim = cluster.take(1);
-  const auto killed_at = time_now();
+  stopwatch watch;
   victim->process().signal(SIGKILL);
-  std::int64_t last = 0;
   for (const auto& one : cluster.all) {
-    const auto dead = one->expect("dead", victim->id());
-    last = std::max(last, dead.at("t").get<std::int64_t>());
+    one->expect("dead", victim->id());
     one->expect("quarantined", victim->id());
     const auto after = one->expect_loss("dead", victim->id(), cluster.ids());
     BOOST_TEST(after.at("left").empty());
   }
-  BOOST_TEST_MESSAGE("4 survivors know it " << ms_between(killed_at, last) << " ms after the kill");
-  // Pause 1.5 s, some heartbeats of 100 ms and a suspicion of 1 s, and much for a busy machine.
-  BOOST_TEST(ms_between(killed_at, last) < 15'000);
+  BOOST_TEST(watch.is_within(seconds{15}));
   cluster.expect_no_suspicion(victim->id());
 }
 
 // S2.9.1, S2.9.2
 BOOST_AUTO_TEST_CASE(a_member_that_leaves_is_reported_as_left_and_never_as_dead) {
-  nodes cluster{4, quick};
+  nodes cluster{4, quick + full_leave};
   cluster.come_together();
   const auto leaver = cluster.take(2);
   leaver->process().send("leave");
@@ -73,7 +88,7 @@ BOOST_AUTO_TEST_CASE(a_member_that_leaves_is_reported_as_left_and_never_as_dead)
 }
 
 BOOST_AUTO_TEST_CASE(a_member_that_gets_sigterm_leaves_gracefully) {
-  nodes cluster{3, quick};
+  nodes cluster{3, quick + full_leave};
   cluster.come_together();
   const auto leaver = cluster.take(2);
   leaver->terminate();
@@ -87,12 +102,9 @@ BOOST_AUTO_TEST_CASE(a_member_that_gets_sigterm_leaves_gracefully) {
 
 // S2.9.1: the leave ends when the others have it, not when its time is over.
 BOOST_AUTO_TEST_CASE(stopping_is_prompt) {
-  const words slow{"--gossip.leave-timeout=25s"};
-  nodes cluster{3, slow};
+  nodes cluster{3, full_leave};
   cluster.come_together();
-  const auto took = cluster[1].quit();
-  BOOST_TEST_MESSAGE("leaving and ending took " << took << " ms");
-  BOOST_TEST(took < 10'000);
+  BOOST_TEST(quits_promptly(cluster[1]));
 }
 
 // S2.9.1
@@ -100,24 +112,21 @@ BOOST_AUTO_TEST_CASE(a_frozen_peer_cannot_hold_up_a_stop) {
   nodes cluster{2, {"--gossip.leave-timeout=500ms"}};
   cluster.come_together();
   cluster[1].process().signal(SIGSTOP);
-  const auto took = cluster[0].quit();
-  BOOST_TEST_MESSAGE("leaving a frozen peer took " << took << " ms");
-  BOOST_TEST(took < 10'000);
+  BOOST_TEST(quits_promptly(cluster[0]));
 }
 
 BOOST_AUTO_TEST_CASE(the_shutdown_timeout_bounds_all_waits_for_a_frozen_peer) {
   nodes cluster{2,
-                {"--gossip.shutdown-timeout=1s", "--gossip.leave-timeout=25s",
-                 "--gossip.request-timeout=25s", "--gossip.heartbeat-interval=30s"}};
+                {"--gossip.shutdown-timeout=1s", "--gossip.leave-timeout=60min",
+                 "--gossip.request-timeout=60min", "--gossip.heartbeat-interval=60min"}};
   cluster.come_together();
   cluster[1].process().signal(SIGSTOP);
-  const auto took = cluster[0].quit();
-  BOOST_TEST_MESSAGE("leaving a frozen peer took " << took << " ms");
-  BOOST_TEST(took < 10'000);
+  BOOST_TEST(quits_promptly(cluster[0]));
 }
 
 BOOST_AUTO_TEST_CASE(a_paused_member_is_suspected_and_refutes) {
-  nodes cluster{3, quick + words{"--gossip.suspicion-timeout=60s"}};
+  nodes cluster{3,
+                quick + words{"--gossip.probe-timeout=200ms", "--gossip.suspicion-timeout=60min"}};
   cluster.come_together();
   auto& paused = cluster[2];
   paused.process().signal(SIGSTOP);
@@ -132,11 +141,11 @@ BOOST_AUTO_TEST_CASE(a_paused_member_is_suspected_and_refutes) {
 BOOST_AUTO_TEST_CASE(members_join_and_leave_again_and_again) {
   const auto* wanted = std::getenv("CAF_GOSSIP_REPEAT");
   const auto repetitions = wanted == nullptr ? 5 : std::stoi(wanted);
-  node first{"n01", {}, quick};
+  node first{"n01", {}, quick + full_leave};
   const words both{"n01", "n02"};
   for (auto i = 0; i < repetitions; ++i) {
     const auto mark = first.process().line_count();
-    node second{"n02", {first.address()}, quick};
+    node second{"n02", {first.address()}, quick + full_leave};
     second.expect_members(both);
     first.expect_members(both, mark);
     const auto before_leave = first.process().line_count();

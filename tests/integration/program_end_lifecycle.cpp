@@ -270,7 +270,7 @@ BOOST_AUTO_TEST_CASE(an_actor_that_has_run_on_a_reader_thread_keeps_its_unit_aft
 }
 
 BOOST_AUTO_TEST_CASE(a_leave_that_has_begun_is_finished_when_main_returns) {
-  host one{{}, true};
+  host one{{{"leave-timeout", span(patience)}}, true};
   auto node = one.facade();
   const auto slow_to_end = [](caf::event_based_actor* self, int pause_ms) -> caf::behavior {
     compat::set_exit_handler(*self, [=](caf::scheduled_actor*, caf::exit_msg&) {

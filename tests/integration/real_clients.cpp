@@ -52,7 +52,9 @@ BOOST_AUTO_TEST_CASE(lose_no_request_while_all_members_are_replaced) {
   std::atomic<int> answered = 0;
   std::vector<std::string> failures;
   std::jthread load{
-      [&, doubles = front->facade().router("double").value()](const std::stop_token& end) {
+      [&, doubles =
+              front->facade().router("double", route::round_robin{}, {.wait = patience}).value()](
+          const std::stop_token& end) {
         caf::scoped_actor self{front->sys()};
         while (!end.stop_requested())
           compat::request(self, doubles, patience, 1)

@@ -21,6 +21,7 @@
 #include "test_seam/subscriptions.hpp"
 #include "test_seam/types.hpp"
 #include "tests/integration/host.hpp"
+#include "tests/support/timing.hpp"
 
 /// A message type that one node does not know.
 struct only_here {
@@ -34,8 +35,6 @@ namespace {
 
 using namespace caf_gossip;
 using namespace caf_gossip::test;
-
-constexpr std::chrono::seconds patience{20};
 
 using adder = caf::typed_actor<compat::signature<int, int>>;
 

@@ -20,8 +20,6 @@ namespace {
 using namespace caf_gossip;
 using namespace caf_gossip::test;
 
-/// Far more than anything here takes.
-constexpr std::chrono::seconds generous{60};
 constexpr int workers = 4;
 constexpr int restarts = 20;
 
@@ -45,7 +43,7 @@ class clients {
 public:
   clients(host& on, int count, const routing_policy& how = {})
       : counted_(std::make_shared<tally>()) {
-    const auto router = on.facade().router("worker", how).value();
+    const auto router = on.facade().router("worker", how, {.wait = patience}).value();
     counted_->running = count;
     for (int i = 0; i < count; ++i)
       on.sys().spawn<caf::hidden>(ask, router, counted_);
@@ -100,9 +98,9 @@ struct member {
 
 member start(const std::string& id, const std::string& seed = {}) {
   options with{{"node-id", caf::config_value{id}},
-               {"leave-timeout", span(generous)},
+               {"leave-timeout", span(patience)},
                // However slow this machine is, nobody looks dead.
-               {"suspicion-timeout", span(generous)}};
+               {"suspicion-timeout", span(patience)}};
   if (!seed.empty())
     with.emplace_back("seeds", list({seed}));
   member result{std::make_unique<host>(with, true), nullptr};
@@ -111,7 +109,7 @@ member start(const std::string& id, const std::string& seed = {}) {
     BOOST_REQUIRE(
         node.publish("worker", result.node->sys().spawn<caf::hidden>(work, 2ms)).has_value());
   BOOST_REQUIRE(node.start().has_value());
-  const auto joined = node.await_joined(generous);
+  const auto joined = node.await_joined(patience);
   BOOST_REQUIRE_MESSAGE(joined, (joined ? "" : joined.error().text));
   if (!seed.empty())
     result.asking = std::make_unique<clients>(*result.node, 2);
@@ -141,7 +139,7 @@ BOOST_AUTO_TEST_CASE(fails_no_request) {
     auto& next = all[static_cast<std::size_t>(i % workers)];
     // Half of the nodes leave while they have clients, the others when their actor system ends.
     if (i % 2 == 0)
-      BOOST_TEST(next.node->facade().stop(generous).has_value());
+      BOOST_TEST(next.node->facade().stop(patience).has_value());
     next.asking->end();
     BOOST_TEST(next.asking->failed() == 0);
     next.node.reset();

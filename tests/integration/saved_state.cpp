@@ -2,6 +2,7 @@
 #include <csignal>
 #include <filesystem>
 #include <fstream>
+#include <iostream>
 #include <set>
 #include <sstream>
 
@@ -90,7 +91,7 @@ BOOST_AUTO_TEST_CASE(a_node_keeps_the_name_that_it_was_given_by_chance) {
 // As an image does that was made after its first start.
 BOOST_AUTO_TEST_CASE(hosts_with_a_copied_folder_form_a_cluster) {
   if (caf_gossip::net::this_machine().empty()) {
-    BOOST_TEST_MESSAGE("this host has no /etc/machine-id, so it cannot notice a copy");
+    std::cout << "skipped: noticing a copied state directory needs /etc/machine-id\n";
     return;
   }
   const state_folder_of_test folder;

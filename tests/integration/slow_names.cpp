@@ -20,6 +20,9 @@ struct fixture {
 
   [[nodiscard]] std::unique_ptr<host> start(const std::string& id, options with) const {
     with.emplace_back("node-id", caf::config_value{id});
+    // The lookup timeout derives from the probe timeout.
+    with.emplace_back("probe-timeout", span(200ms));
+    with.emplace_back("suspicion-timeout", span(1h));
     auto result = std::make_unique<host>(with, false, nullptr, [this](const config& cfg) {
       auto network = network_settings(cfg);
       network.look_up = names.look_up();

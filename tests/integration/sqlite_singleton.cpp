@@ -30,7 +30,7 @@ caf::behavior idle_holder(caf::event_based_actor*, int) {
 /// Each candidate is a cluster of its own, as in a partition, so only the lease keeps them apart.
 struct lease_candidate : host {
   lease_candidate(const std::string& file, const std::shared_ptr<lease_holders>& holders)
-      : host({{"seeds", list({})}}, true) {
+      : host({{"seeds", list({})}, {"leave-timeout", span(patience)}}, true) {
     const auto make = [holders](caf::actor_system& system, fencing_token token) {
       if (++holders->running > 1)
         holders->have_overlapped = true;
@@ -46,8 +46,6 @@ struct lease_candidate : host {
   }
 };
 
-constexpr std::chrono::seconds lease_patience{30};
-
 } // namespace
 
 BOOST_AUTO_TEST_SUITE(sqlite_singleton)
@@ -57,21 +55,20 @@ BOOST_AUTO_TEST_CASE(has_one_holder_and_stops_while_the_database_is_locked) {
   const auto file = folder.file("leases.db");
   const auto holders = std::make_shared<lease_holders>();
   const lease_candidate first{file, holders};
-  BOOST_REQUIRE(eventually([&] { return holders->token != 0; }, lease_patience));
+  BOOST_REQUIRE(eventually([&] { return holders->token != 0; }));
   const fencing_token first_token = holders->token;
 
   sqlite3* locker = nullptr;
   BOOST_REQUIRE(sqlite3_open(file.c_str(), &locker) == SQLITE_OK);
-  sqlite3_busy_timeout(locker, 10'000);
+  sqlite3_busy_timeout(locker, static_cast<int>(patience / 1ms));
   const lease_candidate second{file, holders};
   BOOST_TEST(sqlite3_exec(locker, "BEGIN IMMEDIATE", nullptr, nullptr, nullptr) == SQLITE_OK);
-  BOOST_TEST(eventually([&] { return holders->running == 0; }, lease_patience));
+  BOOST_TEST(eventually([&] { return holders->running == 0; }));
   sqlite3_close(locker);
-  BOOST_TEST(eventually([&] { return holders->running == 1; }, lease_patience));
+  BOOST_TEST(eventually([&] { return holders->running == 1; }));
 
   BOOST_TEST(first.facade().stop().has_value());
-  BOOST_TEST(eventually([&] { return holders->running == 1 && holders->token > first_token; },
-                        lease_patience));
+  BOOST_TEST(eventually([&] { return holders->running == 1 && holders->token > first_token; }));
   BOOST_TEST(second.facade().stop().has_value());
   BOOST_TEST(!holders->have_overlapped);
 }

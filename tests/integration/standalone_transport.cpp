@@ -1,8 +1,6 @@
 // Transport actors on real sockets, without a node and through the installed headers.
-#include <chrono>
 #include <cstdint>
 #include <string>
-#include <thread>
 #include <type_traits>
 #include <utility>
 
@@ -13,6 +11,7 @@
 
 #include "caf_gossip/transport_actor.hpp"
 #include "seam/sending.hpp"
+#include "tests/support/net/eventually.hpp"
 #include "tests/support/net/frames.hpp"
 
 namespace caf_gossip::test {
@@ -20,8 +19,6 @@ namespace caf_gossip::test {
 namespace {
 
 struct two_transports {
-  static constexpr std::chrono::seconds patience{60};
-
   template <class T = void, class Request>
   expected<T> ask(const transport_handle& transport, Request request) {
     expected<T> result;
@@ -57,18 +54,8 @@ struct two_transports {
     return result;
   }
 
-  template <class Condition>
-  static bool eventually(const Condition& holds) {
-    for (const auto end = std::chrono::steady_clock::now() + patience; !holds();) {
-      if (std::chrono::steady_clock::now() > end)
-        return false;
-      std::this_thread::sleep_for(std::chrono::milliseconds{2});
-    }
-    return true;
-  }
-
   static net::transport_config with_small_queue() {
-    net::transport_config result;
+    auto result = patient_config();
     result.inbound_frames_max = 8;
     return result;
   }
@@ -77,7 +64,7 @@ struct two_transports {
   caf::actor_system sys{cfg};
   caf::scoped_actor self{sys};
   caf::scoped_actor subscriber{sys};
-  transport_handle first = spawn_transport(sys);
+  transport_handle first = spawn_transport(sys, patient_config());
   transport_handle second = spawn_transport(sys, with_small_queue());
   authority first_address = ask<authority>(first, bind_transport{any_port}).value();
   authority second_address = ask<authority>(second, bind_transport{any_port}).value();

@@ -23,7 +23,8 @@ byte_buffer bytes(const std::string& text) {
 
 /// Two nodes that know each other.
 struct pair_of_hosts {
-  host first{{{"node-id", caf::config_value{"a"}}}};
+  // The request timeout also limits the wait for the state's lock.
+  host first{{{"node-id", caf::config_value{"a"}}, {"request-timeout", span(patience)}}};
   std::unique_ptr<host> second;
 
   pair_of_hosts() {

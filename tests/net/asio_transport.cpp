@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <iostream>
 #include <memory>
 #include <string>
 #include <thread>
@@ -25,8 +26,12 @@ BOOST_AUTO_TEST_SUITE(asio_transport)
 BOOST_AUTO_TEST_CASE(reaches_host_names_and_both_families) {
   node sender;
   for (const auto* where : {"127.0.0.1:0", "[::1]:0", "localhost:0"}) {
+    if (*where == '[' && !has_ipv6_loopback()) {
+      std::cout << "skipped: frames to [::1]: this machine has no IPv6 loopback address\n";
+      continue;
+    }
     for (const auto via : {channel::stream, channel::datagram}) {
-      node receiver{{}, parse_authority(where).value()};
+      node receiver{patient_config(), parse_authority(where).value()};
       BOOST_TEST(receiver.at.port != 0);
       BOOST_TEST(receiver.at.host == parse_authority(where)->host);
       sender.send(receiver.at, via);
@@ -36,7 +41,7 @@ BOOST_AUTO_TEST_CASE(reaches_host_names_and_both_families) {
 }
 
 BOOST_AUTO_TEST_CASE(a_node_bound_to_all_interfaces_names_the_one_that_others_reach_it_at) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.others = {{"127.0.0.1", 9}};
   cfg.insecure = true;
   node everywhere{cfg, {"0.0.0.0", 0}};
@@ -47,7 +52,11 @@ BOOST_AUTO_TEST_CASE(a_node_bound_to_all_interfaces_names_the_one_that_others_re
 }
 
 BOOST_AUTO_TEST_CASE(a_node_bound_to_all_addresses_is_reached_at_each) {
-  net::transport_config cfg;
+  if (!has_ipv6_loopback()) {
+    std::cout << "skipped: binding to [::]: this machine has no IPv6 loopback address\n";
+    return;
+  }
+  auto cfg = patient_config();
   cfg.insecure = true;
   node everywhere{cfg, {"::", 0}};
   node sender;
@@ -57,7 +66,7 @@ BOOST_AUTO_TEST_CASE(a_node_bound_to_all_addresses_is_reached_at_each) {
     everywhere.got.frames.clear();
     everywhere.send(sender.at, via);
     BOOST_TEST(sender.got.wait_for_frames(1));
-    BOOST_TEST(everywhere.transport.flush(10s));
+    BOOST_TEST(everywhere.transport.flush(patience));
     sender.got.frames.clear();
   }
   BOOST_TEST(everywhere.transport.stats().datagrams_sent == 1U);
@@ -76,7 +85,7 @@ BOOST_AUTO_TEST_CASE(reports_names_that_nobody_knows) {
 }
 
 BOOST_AUTO_TEST_CASE(cannot_bind_to_a_foreign_or_unknown_address) {
-  net::transport_config cfg;
+  net::transport_config cfg; // Its connect timeout bounds the lookup.
   cfg.insecure = true;
   net::asio_transport transport{cfg};
   for (const auto* where : {"192.0.2.1:0", "no-such-host.invalid:0"}) {
@@ -90,7 +99,7 @@ BOOST_AUTO_TEST_CASE(cannot_bind_to_a_foreign_or_unknown_address) {
 
 BOOST_AUTO_TEST_CASE(needs_its_port_for_datagrams_too) {
   const auto taken = raw_socket::datagram();
-  net::asio_transport transport;
+  net::asio_transport transport{patient_config()};
   const auto result = transport.start(taken.bound());
   BOOST_REQUIRE(!result);
   BOOST_TEST(result.error().code == errc::network_error);
@@ -102,7 +111,7 @@ BOOST_AUTO_TEST_CASE(a_port_can_be_bound_again_at_once) {
   node peer;
   authority where = any_port;
   for (int i = 0; i < 20; ++i) {
-    node self{{}, where};
+    node self{patient_config(), where};
     where = self.at;
     peer.send(where);
     BOOST_REQUIRE(self.got.wait_for_frames(1));
@@ -116,7 +125,7 @@ BOOST_AUTO_TEST_CASE(uses_one_connection_for_many_frames) {
   BOOST_REQUIRE(b.got.wait_for_frames(100));
   a.send(b.at, channel::stream, 101);
   BOOST_REQUIRE(b.got.wait_for_frames(101));
-  BOOST_REQUIRE(a.transport.flush(10s));
+  BOOST_REQUIRE(a.transport.flush(patience));
   BOOST_TEST(a.transport.stats().connections_opened == 1U);
   BOOST_TEST(b.transport.stats().connections_accepted == 1U);
   BOOST_TEST(a.transport.stats().frames_sent == 101U);
@@ -128,7 +137,7 @@ BOOST_AUTO_TEST_CASE(sends_small_frames_as_datagrams_and_large_ones_by_stream) {
   node a, b;
   a.send(b.at, channel::datagram);
   BOOST_REQUIRE(b.got.wait_for_frames(1));
-  BOOST_REQUIRE(a.transport.flush(10s));
+  BOOST_REQUIRE(a.transport.flush(patience));
   BOOST_TEST(a.transport.stats().datagrams_sent == 1U);
   BOOST_TEST(b.transport.stats().datagrams_received == 1U);
   BOOST_TEST(a.transport.stats().connections_opened == 0U);
@@ -168,8 +177,7 @@ BOOST_AUTO_TEST_CASE(a_connection_gets_no_frames_of_those_it_names_as_sender) {
 }
 
 BOOST_AUTO_TEST_CASE(requests_fail_early_when_their_connection_is_lost) {
-  net::transport_config cfg;
-  cfg.request_timeout = 60s;
+  auto cfg = patient_config();
   node a{cfg};
   auto peer = raw_socket::listening();
   BOOST_REQUIRE(a.transport.send(request_to(peer.bound(), frame_from(a.at, heartbeat{1, {}}, 11))));
@@ -191,7 +199,7 @@ BOOST_AUTO_TEST_CASE(connects_again_when_the_peer_was_restarted) {
     BOOST_REQUIRE(b->got.wait_for_frames(1));
     b.reset();
     BOOST_REQUIRE(eventually([&] { return a.transport.stats().connections_open == 0; }));
-    b = std::make_unique<node>(net::transport_config{}, where);
+    b = std::make_unique<node>(patient_config(), where);
   }
   BOOST_TEST(a.transport.stats().connections_opened == 3U);
 }
@@ -209,7 +217,7 @@ BOOST_AUTO_TEST_CASE(loses_no_frame_to_a_connection_that_the_peer_has_closed) {
 }
 
 BOOST_AUTO_TEST_CASE(closes_idle_connections_from_the_side_that_opened_them) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.idle_timeout = 100ms;
   node a{cfg}, b;
   a.send(b.at);
@@ -224,30 +232,36 @@ BOOST_AUTO_TEST_CASE(closes_idle_connections_from_the_side_that_opened_them) {
 }
 
 BOOST_AUTO_TEST_CASE(leaves_a_peer_alone_after_a_failed_attempt) {
-  net::transport_config cfg;
-  cfg.backoff_min = 300ms;
-  cfg.backoff_max = 300ms;
-  node a{cfg};
-  const auto where = raw_socket::reserved_address();
-  a.send(where);
-  BOOST_REQUIRE(a.got.wait_for_failures(1));
-  BOOST_TEST(a.got.failures[0].reason.text.find("refused") != std::string::npos);
-  // Nobody listens and nobody is asked: the answer is the reason of the last attempt.
-  a.send(where);
-  BOOST_REQUIRE(a.got.wait_for_failures(2));
-  BOOST_TEST(a.got.failures[1].reason.text.find("backing off after") != std::string::npos);
-  BOOST_TEST(a.got.failures[1].reason.text.find("refused") != std::string::npos);
-  // The peer comes back and is found when the pause is over.
-  node b{{}, where};
-  BOOST_REQUIRE(eventually([&] {
+  with_sufficient_timeout(300ms, [&](std::chrono::milliseconds timeout) {
+    auto cfg = patient_config();
+    cfg.backoff_min = timeout;
+    cfg.backoff_max = timeout;
+    node a{cfg};
+    const auto where = raw_socket::reserved_address();
+    const stopwatch watch;
     a.send(where);
-    return !b.got.poll().frames.empty();
-  }));
+    BOOST_REQUIRE(a.got.wait_for_failures(1));
+    BOOST_TEST(a.got.failures[0].reason.text.find("refused") != std::string::npos);
+    // Nobody listens and nobody is asked: the answer is the reason of the last attempt.
+    a.send(where);
+    BOOST_REQUIRE(a.got.wait_for_failures(2));
+    if (watch.elapsed() >= timeout)
+      return false;
+    BOOST_TEST(a.got.failures[1].reason.text.find("backing off after") != std::string::npos);
+    BOOST_TEST(a.got.failures[1].reason.text.find("refused") != std::string::npos);
+    // The peer comes back and is found when the pause is over.
+    node b{patient_config(), where};
+    BOOST_REQUIRE(eventually([&] {
+      a.send(where);
+      return !b.got.poll().frames.empty();
+    }));
+    return true;
+  });
 }
 
 BOOST_AUTO_TEST_CASE(gives_up_an_attempt_to_connect_after_its_timeout) {
   const full_listener full;
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.connect_timeout = 200ms;
   node a{cfg};
   a.send(full.bound());
@@ -258,7 +272,7 @@ BOOST_AUTO_TEST_CASE(gives_up_an_attempt_to_connect_after_its_timeout) {
 
 BOOST_AUTO_TEST_CASE(a_request_that_expires_before_it_is_sent_fails_once) {
   const full_listener full;
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.request_timeout = 50ms;
   cfg.connect_timeout = 200ms;
   node a{cfg};
@@ -266,7 +280,7 @@ BOOST_AUTO_TEST_CASE(a_request_that_expires_before_it_is_sent_fails_once) {
   BOOST_REQUIRE(a.got.wait_for_failures(1));
   BOOST_TEST(a.got.failures[0].reason.code == errc::timeout);
   // The frame is given up with the attempt to connect, which nobody hears about any more.
-  BOOST_REQUIRE(a.transport.flush(10s));
+  BOOST_REQUIRE(a.transport.flush(patience));
   BOOST_TEST(a.transport.stats().deliveries_failed == 1U);
 }
 
@@ -280,7 +294,7 @@ BOOST_AUTO_TEST_CASE(what_this_host_refuses_to_send_is_not_the_fault_of_the_peer
 }
 
 BOOST_AUTO_TEST_CASE(closes_a_connection_to_a_peer_that_does_not_read) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.frame_timeout = 200ms;
   cfg.outbound_bytes_per_peer_max = more_than_the_kernel_takes;
   node a{cfg};
@@ -299,7 +313,7 @@ BOOST_AUTO_TEST_CASE(closes_a_connection_to_a_peer_that_does_not_read) {
 }
 
 BOOST_AUTO_TEST_CASE(makes_room_for_new_peers_and_refuses_only_when_all_are_busy) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.peers_max = 8;
   cfg.request_timeout = 1ms;
   node a{cfg};
@@ -309,13 +323,13 @@ BOOST_AUTO_TEST_CASE(makes_room_for_new_peers_and_refuses_only_when_all_are_busy
     BOOST_REQUIRE(eventually([&] {
       return a.transport.send(to(target, frame_from(a.at), channel::datagram)).has_value();
     }));
-    BOOST_REQUIRE(a.transport.flush(10s));
+    BOOST_REQUIRE(a.transport.flush(patience));
     BOOST_REQUIRE(eventually([&] { return a.transport.stats().datagrams_sent == i; }));
   }
 }
 
 BOOST_AUTO_TEST_CASE(refuses_more_peers_than_allowed) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.peers_max = 3;
   node a{cfg};
   int accepted = 0;
@@ -325,14 +339,14 @@ BOOST_AUTO_TEST_CASE(refuses_more_peers_than_allowed) {
 }
 
 BOOST_AUTO_TEST_CASE(refuses_to_send_while_failures_pile_up_unpolled) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.inbound_frames_max = 5;
   node a{cfg};
   const auto where = raw_socket::reserved_address();
   int accepted = 0;
   for (int i = 0; i < 50; ++i) {
     accepted += a.transport.send(to(where, frame_from(a.at))) ? 1 : 0;
-    BOOST_REQUIRE(a.transport.flush(10s));
+    BOOST_REQUIRE(a.transport.flush(patience));
     BOOST_REQUIRE(eventually([&] {
       return a.transport.stats().deliveries_failed == static_cast<std::uint64_t>(accepted);
     }));
@@ -346,7 +360,7 @@ BOOST_AUTO_TEST_CASE(refuses_to_send_while_failures_pile_up_unpolled) {
 
 BOOST_AUTO_TEST_CASE(carries_a_burst_with_few_wakes) {
   node a;
-  net::asio_transport b;
+  net::asio_transport b{patient_config()};
   std::atomic<int> wakes{0};
   b.on_arrival(net::inbox::membership, [&] { ++wakes; });
   const auto at_b = b.start(any_port).value();

@@ -85,7 +85,7 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(keeps_the_order_of_each_sender, World, worlds) {
 // S1.1.2
 BOOST_AUTO_TEST_CASE_TEMPLATE(refuses_at_once_what_cannot_be_sent, World, worlds) {
   World world;
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.frame_bytes_max = 4096;
   const auto node = world.make(cfg);
   const auto refused = [&](const net::outbound& what, const std::string& reason) {
@@ -110,26 +110,22 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(refuses_at_once_what_cannot_be_sent, World, worlds
 // S1.1.2
 BOOST_AUTO_TEST_CASE_TEMPLATE(refuses_without_blocking_when_the_queue_is_full, World, worlds) {
   World world;
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.outbound_frames_per_peer_max = 32;
   const auto node = world.make(cfg);
   const auto self = node->start(any_port).value();
   const auto target = world.stalled();
   const auto frame = large_frame_from(self, 200'000);
   expected<void> result;
-  auto slowest = 0ms;
   for (int i = 0; i < 1000 && result; ++i) {
-    const auto before = std::chrono::steady_clock::now();
+    stopwatch watch;
     result = node->send(to(target, frame));
-    slowest = std::max(slowest, std::chrono::duration_cast<std::chrono::milliseconds>(
-                                    std::chrono::steady_clock::now() - before));
+    BOOST_TEST(watch.is_within(100ms));
   }
   BOOST_REQUIRE(!result);
   BOOST_TEST(result.error().code == errc::limit_reached);
   BOOST_TEST(result.error().text.find("32") != std::string::npos, result.error().text);
   BOOST_TEST(result.error().text.find(to_string(target)) != std::string::npos);
-  // 10 ms is the promise; sanitizers and a busy machine get ten times as much.
-  BOOST_TEST(slowest.count() < 100);
   BOOST_TEST(!node->flush(1ms));
   // Others are not affected.
   const auto other = world.make();
@@ -156,13 +152,13 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(reports_every_frame_that_could_not_be_delivered, W
   }
   BOOST_TEST(got.poll().failures.size() == 10U);
   BOOST_TEST(nodes.a->stats().deliveries_failed == 10U);
-  BOOST_TEST(nodes.a->flush(10s));
+  BOOST_TEST(nodes.a->flush(patience));
 }
 
 // Names of clusters are checked on both ways; a joiner learns why it is refused.
 BOOST_AUTO_TEST_CASE_TEMPLATE(refuses_other_clusters_and_tells_them_why, World, worlds) {
   World world;
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.cluster_name = "other";
   const auto a = world.make();
   const auto b = world.make(cfg);
@@ -187,20 +183,22 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(refuses_other_clusters_and_tells_them_why, World, 
 
 BOOST_AUTO_TEST_CASE_TEMPLATE(sends_few_refusals_and_never_answers_one, World, worlds) {
   World world;
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.cluster_name = "other";
   cfg.rejects_per_second_max = 2;
   const auto a = world.make();
   const auto b = world.make(cfg);
   const auto at_a = a->start(any_port).value();
   const auto at_b = b->start(any_port).value();
+  const auto begin = world.now();
   for (int i = 0; i < 100; ++i)
     BOOST_REQUIRE(a->send(to(at_b, frame_from(at_a))));
   BOOST_REQUIRE(world.until([&] { return b->stats().wrong_cluster == 100; }));
   // They answer no request of ours, so they are counted and go no further.
   BOOST_REQUIRE(world.until([&] { return a->stats().wrong_cluster >= b->stats().rejects_sent; }));
   BOOST_TEST(b->stats().rejects_sent >= 1U);
-  BOOST_TEST(b->stats().rejects_sent <= 10U);
+  const auto windows = static_cast<std::uint64_t>((world.now() - begin) / 1s + 2);
+  BOOST_TEST(b->stats().rejects_sent <= 2 * windows);
   BOOST_TEST(a->stats().rejects_sent == 0U);
   BOOST_TEST(a->poll().empty());
 }
@@ -244,7 +242,7 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(works_again_after_a_stop, World, worlds) {
 // S1.1.4: between two events no thread of the transport does anything.
 BOOST_AUTO_TEST_CASE(does_not_spin_while_nothing_happens) {
   asio_world world;
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.request_timeout = 300ms;
   const auto node = world.make(cfg);
   std::promise<void> timed_out;
@@ -310,7 +308,7 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(keeps_everything_else_for_poll_when_deltas_are_pol
 
 BOOST_AUTO_TEST_CASE_TEMPLATE(drops_the_newest_and_counts_when_nobody_polls, World, worlds) {
   World world;
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.inbound_frames_max = 10;
   const auto a = world.make();
   const auto b = world.make(cfg);
@@ -330,7 +328,7 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(drops_the_newest_and_counts_when_nobody_polls, Wor
 
 BOOST_AUTO_TEST_CASE_TEMPLATE(fails_a_request_whose_answer_has_no_room, World, worlds) {
   World world;
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.inbound_frames_max = 10;
   const auto a = world.make(cfg);
   const auto b = world.make();

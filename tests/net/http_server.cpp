@@ -42,10 +42,15 @@ http_response follow(const http_request& what) {
   return {200, "text/plain", "", [] { return std::optional<std::string>{"x"}; }};
 }
 
+net::http_limits without_deadline(net::http_limits limits) {
+  limits.deadline = std::chrono::hours{1};
+  return limits;
+}
+
 struct running_server {
   explicit running_server(net::http_server::handler answer, const net::http_limits& limits = {},
                           net::http_server::condition is_urgent = {})
-      : server(std::move(answer), limits, std::move(is_urgent)),
+      : server(std::move(answer), without_deadline(limits), std::move(is_urgent)),
         port(server.start("127.0.0.1:0").map(port_of).value()) {}
 
   net::http_server server;

@@ -15,6 +15,7 @@
 #include "caf_gossip/net/asio_transport.hpp"
 #include "tests/support/net/eventually.hpp"
 #include "tests/support/net/frames.hpp"
+#include "tests/support/net/name_server.hpp"
 #include "tests/support/net/raw_socket.hpp"
 
 using namespace caf_gossip;
@@ -37,12 +38,11 @@ std::size_t threads() {
   return entries_of("/proc/self/task");
 }
 
-/// How long a stop took.
-std::chrono::milliseconds stop(net::transport& which) {
-  const auto begin = std::chrono::steady_clock::now();
-  which.stop();
-  return std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now()
-                                                               - begin);
+/// With `patient_config()`, a stop that waited for a timer would not return.
+bool stops_promptly(net::transport& transport) {
+  stopwatch watch;
+  transport.stop();
+  return watch.is_within(1s);
 }
 
 } // namespace
@@ -50,9 +50,9 @@ std::chrono::milliseconds stop(net::transport& which) {
 BOOST_AUTO_TEST_SUITE(lifecycle)
 
 BOOST_AUTO_TEST_CASE(leaves_nothing_behind_in_two_hundred_cycles) {
-  net::asio_transport peer;
+  net::asio_transport peer{patient_config()};
   const auto at_peer = peer.start(any_port).value();
-  net::asio_transport transport;
+  net::asio_transport transport{patient_config()};
   collector got{peer};
   const auto cycle = [&] {
     const auto self = transport.start(any_port).value();
@@ -73,9 +73,9 @@ BOOST_AUTO_TEST_CASE(leaves_nothing_behind_in_two_hundred_cycles) {
 }
 
 BOOST_AUTO_TEST_CASE(a_failed_start_leaves_nothing_behind) {
-  net::asio_transport peer;
+  net::asio_transport peer{patient_config()};
   const auto at_peer = peer.start(any_port).value();
-  net::asio_transport transport;
+  net::asio_transport transport{patient_config()};
   const auto descriptors = open_descriptors();
   const auto tasks = threads();
   for (int i = 0; i < 20; ++i)
@@ -85,7 +85,7 @@ BOOST_AUTO_TEST_CASE(a_failed_start_leaves_nothing_behind) {
 }
 
 BOOST_AUTO_TEST_CASE(calls_in_the_background_keep_their_order_and_nothing_else) {
-  net::asio_transport transport;
+  net::asio_transport transport{patient_config()};
   const auto step = std::make_shared<std::atomic<int>>(0);
   transport.start_in_background(
       any_port, [step](const auto& bound) { *step = bound && *step == 0 ? 1 : -1; });
@@ -95,7 +95,7 @@ BOOST_AUTO_TEST_CASE(calls_in_the_background_keep_their_order_and_nothing_else) 
 }
 
 BOOST_AUTO_TEST_CASE(may_be_stopped_before_it_was_started_and_twice) {
-  net::asio_transport transport;
+  net::asio_transport transport{patient_config()};
   transport.stop();
   BOOST_REQUIRE(transport.start(any_port));
   transport.stop();
@@ -104,7 +104,7 @@ BOOST_AUTO_TEST_CASE(may_be_stopped_before_it_was_started_and_twice) {
 }
 
 BOOST_AUTO_TEST_CASE(does_not_start_twice) {
-  net::asio_transport transport;
+  net::asio_transport transport{patient_config()};
   const auto self = transport.start(any_port).value();
   const auto second = transport.start(any_port);
   BOOST_REQUIRE(!second);
@@ -116,76 +116,78 @@ BOOST_AUTO_TEST_CASE(does_not_start_twice) {
 
 BOOST_AUTO_TEST_CASE(stops_at_once_while_connecting_to_a_black_hole) {
   const full_listener full;
-  net::transport_config cfg;
-  cfg.connect_timeout = 60s;
+  auto cfg = patient_config();
   net::asio_transport transport{cfg};
   const auto self = transport.start(any_port).value();
   for (int i = 0; i < 10; ++i)
     BOOST_REQUIRE(transport.send(to(full.bound(), frame_from(self))));
   BOOST_TEST(!transport.flush(50ms));
-  BOOST_TEST(stop(transport).count() < 1000);
+  BOOST_TEST(stops_promptly(transport));
   BOOST_TEST(transport.stats().discarded_at_stop == 10U);
   BOOST_TEST(transport.poll().empty());
 }
 
 BOOST_AUTO_TEST_CASE(stops_at_once_with_a_peer_that_does_not_read) {
   auto peer = raw_socket::listening();
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.outbound_bytes_per_peer_max = more_than_the_kernel_takes;
   net::asio_transport transport{cfg};
   const auto self = transport.start(any_port).value();
   for (int i = 0; i < 40; ++i)
     BOOST_REQUIRE(transport.send(to(peer.bound(), large_frame_from(self, 500'000))));
   BOOST_REQUIRE(eventually([&] { return transport.stats().frames_sent > 0; }));
-  BOOST_TEST(stop(transport).count() < 1000);
+  BOOST_TEST(stops_promptly(transport));
 }
 
-// Depends on no name server: whether the look-up is still running or has failed, stop is prompt.
 BOOST_AUTO_TEST_CASE(stops_at_once_while_resolving) {
-  net::asio_transport transport;
+  const name_server names;
+  auto cfg = patient_config();
+  cfg.look_up = names.look_up();
+  cfg.lookup_timeout = 1h;
+  net::asio_transport transport{cfg};
   const auto self = transport.start(any_port).value();
   for (std::uint16_t port = 1; port <= 10; ++port)
-    BOOST_REQUIRE(transport.send(to({"no-such-host.invalid", port}, frame_from(self))));
-  BOOST_TEST(stop(transport).count() < 1000);
+    BOOST_REQUIRE(transport.send(to({"slow", port}, frame_from(self))));
+  BOOST_REQUIRE(eventually([&] { return names.asked("slow") == 1; }));
+  BOOST_TEST(stops_promptly(transport));
 }
 
 BOOST_AUTO_TEST_CASE(ends_requests_with_the_stop_and_starts_without_them) {
   auto peer = raw_socket::listening();
-  net::transport_config cfg;
-  cfg.request_timeout = 60s;
+  auto cfg = patient_config();
   cfg.requests_max = 1;
   net::asio_transport transport{cfg};
   for (int i = 1; i <= 3; ++i) {
     const auto self = transport.start(any_port).value();
     BOOST_REQUIRE(transport.send(request_to(peer.bound(), frame_from(self, heartbeat{1, {}}, 1))));
-    BOOST_TEST(transport.flush(10s));
-    BOOST_TEST(stop(transport).count() < 1000);
+    BOOST_TEST(transport.flush(patience));
+    BOOST_TEST(stops_promptly(transport));
     BOOST_TEST(transport.poll().empty());
     BOOST_TEST(transport.stats().discarded_at_stop == static_cast<std::uint64_t>(i));
   }
 }
 
 BOOST_AUTO_TEST_CASE(flush_writes_the_last_word_before_the_stop) {
-  net::asio_transport peer;
+  net::asio_transport peer{patient_config()};
   const auto at_peer = peer.start(any_port).value();
   collector got{peer};
   for (std::size_t i = 1; i <= 20; ++i) {
-    net::asio_transport transport;
+    net::asio_transport transport{patient_config()};
     const auto self = transport.start(any_port).value();
     BOOST_REQUIRE(transport.send(to(at_peer, frame_from(self))));
-    BOOST_REQUIRE(transport.flush(10s));
+    BOOST_REQUIRE(transport.flush(patience));
     transport.stop();
     BOOST_REQUIRE(got.wait_for_frames(i));
   }
 }
 
 BOOST_AUTO_TEST_CASE(wakes_nobody_after_the_stop) {
-  net::asio_transport peer;
+  net::asio_transport peer{patient_config()};
   const auto at_peer = peer.start(any_port).value();
   for (int i = 0; i < 20; ++i) {
     const auto alive = std::make_shared<std::atomic<bool>>(true);
     std::atomic<int> too_late{0};
-    net::asio_transport transport;
+    net::asio_transport transport{patient_config()};
     transport.on_arrival(net::inbox::membership, [&] { too_late += *alive ? 0 : 1; });
     const auto self = transport.start(any_port).value();
     for (int k = 0; k < 20; ++k)
@@ -194,15 +196,15 @@ BOOST_AUTO_TEST_CASE(wakes_nobody_after_the_stop) {
     *alive = false;
     static_cast<void>(transport.poll());
     BOOST_TEST(too_late == 0);
-    peer.flush(10s);
+    peer.flush(patience);
     static_cast<void>(peer.poll());
   }
 }
 
 BOOST_AUTO_TEST_CASE(survives_sends_polls_and_stops_from_many_threads) {
-  net::asio_transport peer;
+  net::asio_transport peer{patient_config()};
   const auto at_peer = peer.start(any_port).value();
-  net::asio_transport transport;
+  net::asio_transport transport{patient_config()};
   std::atomic<bool> done{false};
   std::atomic<int> accepted{0};
   std::vector<std::thread> others;
@@ -242,7 +244,7 @@ BOOST_AUTO_TEST_CASE(survives_sends_polls_and_stops_from_many_threads) {
   for (auto& item : others)
     item.join();
   BOOST_TEST(starts > 0);
-  BOOST_TEST(stop(transport).count() < 1000);
+  BOOST_TEST(stops_promptly(transport));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "actors/lines/readable_value.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -17,8 +18,6 @@ using nlohmann::json;
 namespace {
 
 using lines::value_to_json;
-
-constexpr std::chrono::seconds await_limit{10};
 
 /// The words of a line; the last one is the rest of the line.
 using words = std::array<std::string, 3>;
@@ -79,7 +78,7 @@ bool anybody_has(const cluster& node, const std::string& key, const byte_buffer&
 expected<json> await_value(cluster& node, const words& args) {
   const auto value = to_bytes(args[1]);
   const auto has_it = [&](const cluster& now) { return anybody_has(now, args[0], value); };
-  return done(node.await_state(has_it, await_limit), "await");
+  return done(node.await_state(has_it, test::patience), "await");
 }
 
 expected<json> show_map_entry(cluster& node, const words& args) {

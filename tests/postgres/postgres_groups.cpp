@@ -14,6 +14,7 @@
 #include "tests/support/postgres/primary_server.hpp"
 #include "tests/support/postgres/servers.hpp"
 #include "tests/support/postgres/tcp_relay.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -22,7 +23,7 @@ namespace {
 using namespace std::chrono_literals;
 
 conformance::group_probe open_probe(const std::string& target) {
-  return {{as_conditional(postgres_store::open(target, {60s})), "user", 60s}};
+  return {{as_conditional(postgres_store::open(target, {patience})), "user", patience}};
 }
 
 struct open_store : primary_server {

@@ -9,6 +9,7 @@
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/json_checks.hpp"
 #include "tests/support/postgres/primary_server.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -16,7 +17,7 @@ namespace {
 
 struct json_database : primary_server {
   [[nodiscard]] expected<std::shared_ptr<entity_store>> open(const std::string& more = "") const {
-    return postgres_store::open(server.connection_string(more), {std::chrono::seconds{60}});
+    return postgres_store::open(server.connection_string(more), {patience});
   }
 
   [[nodiscard]] std::string preparation_error(const std::string& more) const {

@@ -20,6 +20,7 @@
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/postgres/servers.hpp"
 #include "tests/support/temporary_folder.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -29,7 +30,7 @@ using namespace std::chrono_literals;
 
 /// The long timeout keeps a busy machine from failing a call.
 auto try_open(const std::string& target, std::size_t connections_max = 4) {
-  return caf_gossip::postgres_store::open(target, {60s, connections_max});
+  return caf_gossip::postgres_store::open(target, {patience, connections_max});
 }
 
 struct running_server {
@@ -63,6 +64,7 @@ struct running_server {
         [&] { return try_open(target); },
         {.open_other = [&] { return try_open(server.connection_string("dbname=other")); },
          .refused_state = "no",
+         .patience = patience,
          .checks_groups = checks_groups});
     for (const auto& failure : failures)
       BOOST_ERROR(failure);
@@ -175,7 +177,7 @@ CREATE ROLE guest LOGIN; GRANT SELECT ON caf_gossip_meta TO guest)");
 BOOST_AUTO_TEST_CASE(prepares_statements_on_a_direct_connection_unless_told_not_to) {
   const auto preparing = open();
   const auto plain = as_conditional(caf_gossip::postgres_store::open(
-      server.connection_string(), {.timeout = 60s, .prepare_statements = false}));
+      server.connection_string(), {.timeout = patience, .prepare_statements = false}));
   on_write("RAISE '% prepared', (SELECT count(*) FROM pg_prepared_statements)");
   for (int round = 0; round < 2; ++round) {
     BOOST_TEST(mentions(write_row(*preparing, {"a", "1", no_row, 10}).reason, ": 1 prepared"));
@@ -372,7 +374,7 @@ BOOST_AUTO_TEST_CASE(polls_and_claims_that_overlap_keep_one_connection) {
   // Counts the rounds in a row after which the same session is the only one.
   int rounds = 0;
   std::string previous;
-  for (const auto end = std::chrono::steady_clock::now() + 60s;
+  for (const auto end = std::chrono::steady_clock::now() + patience;
        rounds < 10 && std::chrono::steady_clock::now() < end; std::this_thread::sleep_for(100ms)) {
     conformance::in_parallel(2, [&](std::size_t caller) {
       return caller == 0 ? value_or_throw(store->load_wakeups("user", {})).size()

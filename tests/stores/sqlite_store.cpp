@@ -17,6 +17,7 @@
 #include "caf_gossip/store_conformance.hpp"
 #include "tests/support/batching_checks.hpp"
 #include "tests/support/conditional_stores.hpp"
+#include "tests/support/net/eventually.hpp"
 #include "tests/support/sqlite_client.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -72,6 +73,7 @@ BOOST_AUTO_TEST_CASE(conforms_in_each_encoding) {
         check_store_conformance([&] { return store_type::open(file); },
                                 {.open_other = [&] { return store_type::open(path); },
                                  .refused_state = "no",
+                                 .patience = patience,
                                  .checks_groups = true});
     for (const auto& failure : failures)
       BOOST_ERROR(encoding << ": " << failure);
@@ -188,13 +190,16 @@ BOOST_AUTO_TEST_CASE(a_locked_file_makes_writes_unknown_and_still_opens_and_load
   sqlite_client sql{path};
   sql.run("BEGIN IMMEDIATE");
   const store_write write{"a", "1", no_row, 10};
-  const auto start = std::chrono::steady_clock::now();
-  for (const auto& result :
-       conformance::in_parallel(8, [&](auto) { return write_row(*store, write); })) {
-    BOOST_CHECK(result.status == write_status::unknown);
-    BOOST_TEST(result.reason == "SQLite file " + path + ": database is locked");
-  }
-  BOOST_CHECK(std::chrono::steady_clock::now() - start < 10s); // Not 8 times 2 s.
+  // Timeouts that added up would take 8 times 2 s in every round.
+  BOOST_TEST(eventually([&] {
+    const stopwatch watch;
+    for (const auto& result :
+         conformance::in_parallel(8, [&](auto) { return write_row(*store, write); })) {
+      BOOST_CHECK(result.status == write_status::unknown);
+      BOOST_TEST(result.reason == "SQLite file " + path + ": database is locked");
+    }
+    return watch.elapsed() < 10s;
+  }));
   BOOST_CHECK(load_row(*open(), "a") == stored_state{});
   sql.run("COMMIT");
   BOOST_CHECK(write_row(*store, write).status == write_status::done);
@@ -257,7 +262,7 @@ BOOST_AUTO_TEST_CASE(refuses_a_newer_format) {
 }
 
 BOOST_AUTO_TEST_CASE(raises_the_fencing_token_after_a_restore_and_beyond_the_clock) {
-  const conformance::store_probe probe{open(), "user", 60s};
+  const conformance::store_probe probe{open(), "user", patience};
   sqlite_client admin{path};
   auto token = probe.acquire("x", "a", 1h);
   for (const auto* change :
@@ -273,7 +278,7 @@ BOOST_AUTO_TEST_CASE(raises_the_fencing_token_after_a_restore_and_beyond_the_clo
 BOOST_AUTO_TEST_CASE(keeps_the_log_small_beside_other_writers) {
   const auto keeps_log = open();
   conformance::in_parallel(3, [&](auto writer) {
-    const conformance::store_probe probe{open(), "user", 60s};
+    const conformance::store_probe probe{open(), "user", patience};
     for (write_tag tag = 0; tag < 150; ++tag)
       (void)probe.write({{std::to_string(writer),
                           std::string(200'000, static_cast<char>('a' + tag % 2)), tag, tag + 1}});

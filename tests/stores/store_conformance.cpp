@@ -22,6 +22,7 @@
 #include "caf_gossip/sqlite_store.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/temporary_folder.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -283,7 +284,7 @@ std::vector<std::string> failures_with(defect flaw, const std::string& only) {
   return check_store_conformance(opener("first"),
                                  {.open_other = opener("other"),
                                   .refused_state = "no",
-                                  .patience = flaw == defect::never_expires ? 100ms : 10s,
+                                  .patience = flaw == defect::never_expires ? 100ms : patience,
                                   .only = only});
 }
 
@@ -364,7 +365,7 @@ BOOST_AUTO_TEST_CASE(finds_each_defect_of_groups) {
               as_conditional(sqlite_store::open(folder.file("db"))), planted.second);
         },
         {.refused_state = "no",
-         .patience = planted.first == "receipt expiry" ? 300ms : 10s,
+         .patience = planted.first == "receipt expiry" ? 300ms : patience,
          .only = planted.first,
          .checks_groups = true});
     BOOST_TEST_REQUIRE(failures.size() == 1U, planted.first << " misses its defect");

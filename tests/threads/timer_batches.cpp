@@ -9,6 +9,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "actors/timers/timer_loop.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -41,7 +42,7 @@ struct running_loop {
   }
 
   [[nodiscard]] bool handles(std::size_t count) const {
-    for (int attempt = 0; attempt < 20'000 && events < count; ++attempt)
+    for (const stopwatch watch; events < count && watch.elapsed() < patience;)
       std::this_thread::sleep_for(1ms);
     return events == count;
   }

@@ -18,6 +18,7 @@
 #include "tests/support/postgres/servers.hpp"
 #include "tests/support/sqlite_client.hpp"
 #include "tests/support/temporary_folder.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -82,7 +83,7 @@ struct two_stores {
   }
 
   [[nodiscard]] auto open_target() const {
-    return postgres_store::open(server.connection_string(), {60s});
+    return postgres_store::open(server.connection_string(), {patience});
   }
 
   [[nodiscard]] auto target() const {

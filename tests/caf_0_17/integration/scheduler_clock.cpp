@@ -41,13 +41,19 @@ BOOST_AUTO_TEST_CASE(sends_no_timeout_after_a_remote_response) {
   BOOST_REQUIRE(client.facade().start().has_value());
   BOOST_REQUIRE(server.facade().publish("echo", server.sys().spawn<caf::hidden>(echo, 0)));
   const auto target = client.facade().await("echo", patience).value();
-  BOOST_TEST(eventually([&] { // On a busy machine the timeout may come first.
+  with_sufficient_timeout(100ms, [&](std::chrono::milliseconds timeout) {
+    const stopwatch watch;
     const caf::scoped_actor self{client.sys()};
     int response = 0;
-    self->request(target, 100ms, 7).receive([&](int x) { response = x; }, [](const caf::error&) {});
-    std::this_thread::sleep_for(300ms);
-    return response == 7 && self->mailbox().empty();
-  }));
+    self->request(target, timeout, 7)
+        .receive([&](int x) { response = x; }, [](const caf::error&) {});
+    if (watch.elapsed() >= timeout / 2)
+      return false;
+    std::this_thread::sleep_for(timeout + 200ms);
+    BOOST_TEST(response == 7);
+    BOOST_TEST(self->mailbox().empty());
+    return true;
+  });
 }
 
 BOOST_AUTO_TEST_CASE(releases_many_requesters_when_the_system_ends) {

@@ -52,7 +52,7 @@ private:
 BOOST_AUTO_TEST_SUITE(caf_main_cluster)
 
 BOOST_AUTO_TEST_CASE(programs_join_by_their_configuration_files_and_share_an_entity) {
-  cart_program first{"gossip {\n  node-id = \"first\"\n  leave-timeout = 20s\n}\n"};
+  cart_program first{"gossip {\n  node-id = \"first\"\n  leave-timeout = 60min\n}\n"};
   const auto seed = first.expect("joined");
   BOOST_TEST(seed.at("member") == "first");
   BOOST_TEST(first.add(2) == 2);

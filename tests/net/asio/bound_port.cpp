@@ -19,7 +19,7 @@ namespace {
 
 /// A transport for which each name stands for the same addresses.
 net::transport_config with_names_at(std::vector<std::string> all) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.look_up = [all = std::move(all)](const std::string&) -> expected<std::vector<std::string>> {
     return all;
   };
@@ -39,7 +39,7 @@ BOOST_AUTO_TEST_CASE(a_node_listens_at_all_addresses_of_its_name) {
   const auto at = node.start({"name", 0}).value();
   BOOST_TEST(at.host == "name");
   collector got{node};
-  net::asio_transport sender;
+  net::asio_transport sender{patient_config()};
   const auto from = sender.start(any_port).value();
   std::size_t sent = 0;
   for (const auto& host : all)

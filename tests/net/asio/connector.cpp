@@ -13,11 +13,13 @@
 #include <sstream>
 #include <string>
 #include <system_error>
+#include <thread>
 #include <utility>
 
 #include "caf_gossip/net/asio/sockets.hpp"
 #include "tests/support/net/no_descriptors.hpp"
 #include "tests/support/net/raw_socket.hpp"
+#include "tests/support/timing.hpp"
 
 using namespace caf_gossip;
 using namespace caf_gossip::test;
@@ -122,12 +124,11 @@ BOOST_AUTO_TEST_CASE(a_silent_address_is_called_three_times) {
 BOOST_AUTO_TEST_CASE(the_calls_are_made_also_when_this_thread_comes_back_late) {
   full_listener full;
   caller host{"127.0.0.1"};
-  const auto back = std::chrono::steady_clock::now() + 400ms; // twice as long as there is
+  bool is_late = false;
   host.on_turn = [&] {
-    if (std::chrono::steady_clock::now() >= back)
+    if (std::exchange(is_late, true))
       return;
-    while (std::chrono::steady_clock::now() < back) {
-    }
+    std::this_thread::sleep_for(400ms); // twice the limit
     full.make_room();
   };
   BOOST_TEST(host.outcome(full.bound().port) == "connected");
@@ -136,8 +137,8 @@ BOOST_AUTO_TEST_CASE(the_calls_are_made_also_when_this_thread_comes_back_late) {
 BOOST_AUTO_TEST_CASE(a_refusal_is_no_reason_to_wait_before_the_next_address) {
   auto peer = raw_socket::listening();
   const auto port = peer.bound().port;
-  caller host{"127.0.0.2 127.0.0.1", 60s};
-  host.after(5s, [&] { peer.close(); });
+  caller host{"127.0.0.2 127.0.0.1", 1h};
+  host.after(patience, [&] { peer.close(); });
   BOOST_TEST(host.outcome(port) == "connected");
 }
 

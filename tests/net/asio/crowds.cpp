@@ -17,7 +17,7 @@ using namespace std::chrono_literals;
 BOOST_AUTO_TEST_SUITE(crowds)
 
 BOOST_AUTO_TEST_CASE(a_full_house_makes_room_from_those_that_never_sent_a_frame) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.connections_max = 4;
   attacked_transport node{cfg};
   std::vector<raw_socket> proven;
@@ -44,7 +44,7 @@ BOOST_AUTO_TEST_CASE(a_full_house_makes_room_from_those_that_never_sent_a_frame)
 }
 
 BOOST_AUTO_TEST_CASE(one_host_cannot_push_out_the_connections_of_others) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.connections_max = 4;
   attacked_transport node{cfg};
   auto first = raw_socket::connected_from(2, node.at);
@@ -60,7 +60,7 @@ BOOST_AUTO_TEST_CASE(one_host_cannot_push_out_the_connections_of_others) {
 
 // Frames can be had by recording them, so a valid one does not earn a place for ever.
 BOOST_AUTO_TEST_CASE(an_address_with_very_many_connections_makes_room_for_others) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.connections_max = 16;
   attacked_transport node{cfg};
   std::vector<raw_socket> crowd;
@@ -80,7 +80,7 @@ BOOST_AUTO_TEST_CASE(an_address_with_very_many_connections_makes_room_for_others
 }
 
 BOOST_AUTO_TEST_CASE(ten_thousand_idle_connections_do_not_stop_the_service) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.connections_max = 256;
   attacked_transport node{cfg};
   auto member = node.connect();
@@ -112,7 +112,7 @@ BOOST_AUTO_TEST_CASE(ten_thousand_idle_connections_do_not_stop_the_service) {
 
 // One member has sent a whole frame before, so it keeps its half one.
 BOOST_AUTO_TEST_CASE(unfinished_frames_of_all_connections_are_bounded_together) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.partial_bytes_max = std::size_t{4} << 20U;
   attacked_transport node{cfg};
   const auto data = encoded(large_frame_from(stranger, 900'000));

@@ -43,13 +43,13 @@ struct memory_fixture {
 
 struct fixture {
   fixture() {
-    cfg.lookup_timeout = 60s;
+    cfg.lookup_timeout = 1h;
     cfg.look_up = names.look_up();
   }
 
   name_server names;
-  net::transport_config cfg;
-  net::asio_transport peer;
+  net::transport_config cfg = patient_config();
+  net::asio_transport peer{patient_config()};
   std::uint16_t port = peer.start(any_port)->port;
   collector heard{peer};
 
@@ -144,7 +144,6 @@ BOOST_FIXTURE_TEST_SUITE(slow_names, fixture)
 
 // The time to connect begins when the address is known.
 BOOST_AUTO_TEST_CASE(a_slow_name_leaves_all_the_time_to_connect) {
-  cfg.request_timeout = 60s;
   cfg.probe_timeout = 100ms;
   asker self{cfg};
   BOOST_REQUIRE(self.ask({"slow", port}));
@@ -167,7 +166,10 @@ BOOST_AUTO_TEST_CASE(an_answer_that_comes_too_late_for_one_is_there_for_the_next
   BOOST_REQUIRE(eventually([&] { return names.answered("slow") == 1; }));
   // The transport takes the answer before it says that nobody listens here.
   BOOST_TEST((self.failure_of({"127.0.0.2", port}).code == errc::connection_refused));
-  BOOST_TEST(eventually([&] { return self.ask(slow) && !heard.poll().frames.empty(); }));
+  BOOST_TEST(eventually([&] {
+    self.ask(slow);
+    return !heard.poll().frames.empty();
+  }));
   BOOST_TEST(names.asked("slow") == 1);
   BOOST_TEST(self.transport.stats().lookups == 1U);
 }
@@ -201,7 +203,10 @@ BOOST_AUTO_TEST_CASE(an_address_that_does_not_answer_is_looked_up_again) {
   const authority moved{"moved", port};
   BOOST_TEST((self.failure_of(moved).code == errc::connection_refused));
   names.answer("moved", {"127.0.0.1"});
-  BOOST_TEST(eventually([&] { return self.ask(moved) && !heard.poll().frames.empty(); }));
+  BOOST_TEST(eventually([&] {
+    self.ask(moved);
+    return !heard.poll().frames.empty();
+  }));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -133,26 +133,26 @@ BOOST_AUTO_TEST_CASE(a_connection_that_ends_within_a_frame_is_counted) {
 }
 
 BOOST_AUTO_TEST_CASE(half_a_frame_and_silence_is_closed_after_the_frame_timeout) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.frame_timeout = 200ms;
   attacked_transport node{cfg};
-  auto client = node.connect();
   // It has proved itself before, so it is only the half frame that it is closed for.
-  BOOST_REQUIRE(client.send(good_frame()));
-  BOOST_REQUIRE(node.got.wait_for_frames(1));
+  auto client = node.connect_and_deliver(1);
+  const auto timeouts = node.transport.stats().connections_timed_out;
   node.got.frames.clear();
   const auto data = good_frame();
   const auto begin = std::chrono::steady_clock::now();
   BOOST_REQUIRE(client.send(std::span{data}.first(30)));
   BOOST_TEST(client.closed_by_peer());
   BOOST_TEST(std::chrono::steady_clock::now() - begin >= 200ms);
-  BOOST_TEST(eventually([&] { return node.transport.stats().connections_timed_out == 1; }));
+  BOOST_TEST(
+      eventually([&] { return node.transport.stats().connections_timed_out == timeouts + 1; }));
   BOOST_TEST(node.errors(decode_error::truncated) == 1U);
   node.check_service();
 }
 
 BOOST_AUTO_TEST_CASE(a_frame_that_trickles_in_is_closed_after_the_frame_timeout) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.frame_timeout = 200ms;
   attacked_transport node{cfg};
   auto client = node.connect();
@@ -169,7 +169,7 @@ BOOST_AUTO_TEST_CASE(a_frame_that_trickles_in_is_closed_after_the_frame_timeout)
 }
 
 BOOST_AUTO_TEST_CASE(a_connection_without_any_frame_is_closed_after_the_frame_timeout) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.frame_timeout = 200ms;
   attacked_transport node{cfg};
   auto client = node.connect();
@@ -207,16 +207,17 @@ BOOST_AUTO_TEST_CASE(another_cluster_is_told_so_on_the_same_connection) {
 }
 
 BOOST_AUTO_TEST_CASE(a_flood_of_another_cluster_is_answered_a_few_times) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.rejects_per_second_max = 3;
   attacked_transport node{cfg};
   auto client = node.connect();
+  const stopwatch watch;
   for (std::uint64_t i = 1; i <= 300; ++i)
     BOOST_REQUIRE(client.send(from_other_cluster(i)));
   BOOST_TEST(eventually([&] { return node.transport.stats().wrong_cluster == 300; }));
   const auto answered = node.transport.stats().rejects_sent;
   BOOST_TEST(answered >= 3U);
-  BOOST_TEST(answered <= 30U);
+  BOOST_TEST(answered <= 3 * static_cast<std::uint64_t>(watch.elapsed() / 1s + 2));
   node.check_service();
 }
 

@@ -17,20 +17,14 @@ using namespace std::chrono_literals;
 
 namespace {
 
-net::transport_config patient() {
-  net::transport_config cfg;
-  cfg.request_timeout = 60s;
-  cfg.probe_timeout = 60s;
-  return cfg;
-}
-
 net::outbound probe(const authority& target, const authority& self, std::uint64_t correlation = 5) {
   return request_to(target, frame_from(self, ping{0, {}}, correlation), channel::new_stream);
 }
 
 template <class World>
 struct prober {
-  explicit prober(net::transport_config cfg = patient()) : node(world.make(std::move(cfg))) {}
+  explicit prober(net::transport_config cfg = patient_config())
+      : node(world.make(std::move(cfg))) {}
 
   /// Sends one probe and returns how it failed.
   net::delivery_failed failure_of_probe(const authority& target) {
@@ -76,7 +70,7 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(a_host_without_listener_refuses_at_once, World, wo
 }
 
 BOOST_AUTO_TEST_CASE_TEMPLATE(a_listener_without_answer_is_a_timeout, World, worlds) {
-  auto cfg = patient();
+  auto cfg = patient_config();
   cfg.request_timeout = 200ms;
   cfg.probe_timeout = 100ms;
   prober<World> self{cfg};
@@ -87,7 +81,7 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(a_listener_without_answer_is_a_timeout, World, wor
 }
 
 BOOST_AUTO_TEST_CASE_TEMPLATE(a_silent_host_is_unreachable_after_the_probe_timeout, World, worlds) {
-  auto cfg = patient();
+  auto cfg = patient_config();
   cfg.probe_timeout = 100ms;
   prober<World> self{cfg};
   const auto begin = self.world.now();
@@ -98,14 +92,14 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(a_silent_host_is_unreachable_after_the_probe_timeo
 }
 
 BOOST_AUTO_TEST_CASE_TEMPLATE(an_expired_request_ends_the_attempt_to_connect, World, worlds) {
-  auto cfg = patient();
+  auto cfg = patient_config();
   cfg.request_timeout = 100ms;
   cfg.probes_max = 1;
   prober<World> self{cfg};
   const auto target = self.world.unreachable(self.at);
   BOOST_TEST(self.failure_of_probe(target).reason.code == errc::timeout);
   BOOST_TEST(self.failure_of_probe(target).reason.code == errc::timeout, "the place was free");
-  BOOST_TEST(self.node->flush(10s));
+  BOOST_TEST(self.node->flush(patience));
   BOOST_TEST(self.node->stats().deliveries_failed == 2U);
 }
 
@@ -138,7 +132,7 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(no_more_are_under_way_than_allowed, World, worlds)
 
 // Each prober has one short limit at most, so that no other outcome can come first.
 BOOST_AUTO_TEST_CASE_TEMPLATE(every_failure_makes_room_for_the_next, World, worlds) {
-  auto cfg = patient();
+  auto cfg = patient_config();
   cfg.probes_max = 1;
   auto short_request = cfg;
   short_request.request_timeout = 200ms;
@@ -158,7 +152,7 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(every_failure_makes_room_for_the_next, World, worl
 }
 
 BOOST_AUTO_TEST_CASE_TEMPLATE(an_answer_makes_room_for_the_next, World, worlds) {
-  auto cfg = patient();
+  auto cfg = patient_config();
   cfg.probes_max = 1;
   prober<World> self{cfg};
   const auto peer = self.world.make();
@@ -175,7 +169,7 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(an_answer_makes_room_for_the_next, World, worlds) 
 
 BOOST_AUTO_TEST_CASE_TEMPLATE(a_stop_ends_probes_of_every_kind_and_frees_their_places, World,
                               worlds) {
-  auto cfg = patient();
+  auto cfg = patient_config();
   cfg.probes_max = 3;
   prober<World> self{cfg};
   const auto silent = self.world.silent();
@@ -185,9 +179,9 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(a_stop_ends_probes_of_every_kind_and_frees_their_p
     BOOST_REQUIRE(self.node->send(probe(unreachable, self.at)));
     BOOST_REQUIRE(self.node->send(to(unreachable, frame_from(self.at), channel::new_stream)));
     BOOST_REQUIRE(eventually([&] { return self.node->stats().frames_sent == i; }));
-    const auto begin = std::chrono::steady_clock::now();
+    stopwatch watch;
     self.node->stop();
-    BOOST_TEST(std::chrono::steady_clock::now() - begin < 1s);
+    BOOST_TEST(watch.is_within(1s));
     BOOST_TEST(self.node->stats().discarded_at_stop == 3 * i);
     BOOST_TEST(self.node->poll().empty());
     // Under the same address, so that the network in memory still cuts it off.
@@ -196,7 +190,7 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(a_stop_ends_probes_of_every_kind_and_frees_their_p
 }
 
 BOOST_AUTO_TEST_CASE_TEMPLATE(a_frame_that_wants_no_answer_is_only_carried, World, worlds) {
-  auto cfg = patient();
+  auto cfg = patient_config();
   cfg.probes_max = 1;
   prober<World> self{cfg};
   const auto peer = self.world.make();
@@ -257,8 +251,8 @@ BOOST_AUTO_TEST_CASE(a_stream_that_breaks_before_the_answer_is_no_refusal) {
 }
 
 BOOST_AUTO_TEST_CASE(a_refused_probe_starts_no_back_off_and_heeds_none) {
-  auto cfg = patient();
-  cfg.backoff_min = cfg.backoff_max = 60s;
+  auto cfg = patient_config();
+  cfg.backoff_min = cfg.backoff_max = 1h;
   prober<asio_world> self{cfg};
   const auto where = self.world.unbound();
   BOOST_TEST(self.failure_of_probe(where).reason.code == errc::connection_refused);
@@ -266,7 +260,7 @@ BOOST_AUTO_TEST_CASE(a_refused_probe_starts_no_back_off_and_heeds_none) {
   BOOST_REQUIRE(self.node->send(to(where, frame_from(self.at))));
   BOOST_REQUIRE(self.got.wait_for_failures(2));
   BOOST_TEST(self.got.failures[1].reason.text.find("backing off") == std::string::npos);
-  net::asio_transport peer;
+  net::asio_transport peer{patient_config()};
   BOOST_REQUIRE(peer.start(where));
   BOOST_REQUIRE(self.node->send(probe(where, self.at)));
   collector got{peer};
@@ -274,9 +268,8 @@ BOOST_AUTO_TEST_CASE(a_refused_probe_starts_no_back_off_and_heeds_none) {
 }
 
 BOOST_AUTO_TEST_CASE(waits_for_no_other_frame_and_fails_none) {
-  auto cfg = patient();
+  auto cfg = patient_config();
   cfg.probe_timeout = 100ms;
-  cfg.connect_timeout = 60s;
   cfg.outbound_frames_per_peer_max = 1;
   prober<asio_world> self{cfg};
   const auto target = self.world.unreachable(self.at);
@@ -289,7 +282,7 @@ BOOST_AUTO_TEST_CASE(waits_for_no_other_frame_and_fails_none) {
 
 // Whatever the name server does: it does not know the name, or does not answer in time.
 BOOST_AUTO_TEST_CASE(a_name_that_nobody_knows_is_unreachable) {
-  auto cfg = patient();
+  auto cfg = patient_config();
   cfg.probe_timeout = 500ms;
   prober<asio_world> self{cfg};
   BOOST_TEST(
@@ -317,7 +310,7 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(tells_when_the_stream_to_a_watched_peer_ends, Worl
 
 BOOST_AUTO_TEST_CASE(keeps_the_stream_to_a_watched_peer_open_while_nothing_is_sent) {
   asio_world world;
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.idle_timeout = 50ms;
   cfg.connect_timeout = 50ms;
   const auto a = world.make(cfg);
@@ -344,7 +337,7 @@ BOOST_AUTO_TEST_CASE(keeps_the_stream_to_a_watched_peer_open_while_nothing_is_se
 // An accepted connection stays open while it is idle, until its place is needed.
 BOOST_AUTO_TEST_CASE(an_idle_connection_makes_room_for_a_new_one) {
   asio_world world;
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.connections_max = 1;
   cfg.idle_timeout = 50ms;
   const auto b = world.make(cfg);

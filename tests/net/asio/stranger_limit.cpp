@@ -70,10 +70,9 @@ BOOST_AUTO_TEST_CASE(its_tables_are_bounded) {
 
 BOOST_AUTO_TEST_CASE(a_stranger_is_cut_off_and_members_are_not) {
   const key_file keys;
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.keyring_file = keys.path();
   cfg.stranger_bytes_per_second_max = 10'000;
-  cfg.frame_timeout = 1h;
   attacked_transport node{cfg};
   // The header of a sealed frame that is not too long; the rest never comes.
   wire::bytes endless(20'000, 0);
@@ -104,7 +103,7 @@ BOOST_AUTO_TEST_CASE(a_stranger_is_cut_off_and_members_are_not) {
 // It may be a recording of what members have said to each other.
 BOOST_AUTO_TEST_CASE(a_frame_that_does_not_name_this_run_of_the_node_makes_nobody_a_member) {
   const key_file keys;
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.keyring_file = keys.path();
   cfg.stranger_bytes_per_second_max = 10'000;
   attacked_transport node{cfg};

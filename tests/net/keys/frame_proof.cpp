@@ -19,7 +19,7 @@ const statement hello{"hello"};
 /// A node with a key of its own. It says `name`, whatever its key says.
 struct node {
   node(const node_id& name, std::uint8_t secret, const node_keys::options& how = {},
-       const net::transport_config& cfg = {})
+       const net::transport_config& cfg = patient_config())
       : transport(cfg),
         keys(std::make_shared<node_keys>(name, "caf-gossip", node_keys::secret{secret}, how)),
         id(name) {

@@ -16,7 +16,7 @@ using namespace std::chrono_literals;
 namespace {
 
 net::transport_config with_keys(const key_file& file) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.keyring_file = file.path();
   return cfg;
 }
@@ -123,7 +123,7 @@ BOOST_AUTO_TEST_CASE(a_foreign_protocol_or_version_gets_no_answer_from_a_node_wi
   auto datagrams = raw_socket::datagram();
   datagrams.send_to(newer, self.at);
   self.expect_service(keys);
-  BOOST_TEST(datagrams.receive(0).empty());
+  BOOST_TEST(datagrams.receive(0ms).empty());
   BOOST_TEST(self.transport.stats().rejects_sent == 0U);
 }
 
@@ -139,7 +139,7 @@ BOOST_AUTO_TEST_CASE(a_frame_that_fits_a_datagram_still_does_so_when_it_is_seale
 }
 
 BOOST_AUTO_TEST_CASE(without_keys_only_loopback_is_listened_on) {
-  net::asio_transport plain;
+  net::asio_transport plain{patient_config()};
   for (const auto* host : {"0.0.0.0", "::"}) {
     const auto bound = plain.start({host, 0});
     BOOST_REQUIRE(!bound);

@@ -1,5 +1,6 @@
 // Letters over a socket: their order, their bounds, and streams that lie.
 #include "caf_gossip/net/links/link.hpp"
+#include "tests/support/timing.hpp"
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -18,8 +19,6 @@ namespace caf_gossip::test {
 namespace {
 
 using namespace std::chrono_literals;
-
-constexpr std::chrono::seconds patience{20};
 
 struct received {
   std::uint64_t sender = 0;

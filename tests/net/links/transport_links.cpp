@@ -67,9 +67,11 @@ struct counting_reader final : net::letter_reader {
 
 struct endpoint {
   explicit endpoint(const node_id& id, net::letter_config cfg = {},
-                    const net::certificate_files& certificates = {})
+                    const net::certificate_files& certificates = {},
+                    std::chrono::seconds connect_timeout = patience)
       : self{id, 1, {}} {
-    net::transport_config transport_cfg;
+    auto transport_cfg = patient_config();
+    transport_cfg.connect_timeout = connect_timeout;
     transport_cfg.certificates = certificates;
     network = std::make_shared<net::asio_transport>(transport_cfg);
     cfg.cluster_name = transport_cfg.cluster_name;
@@ -171,7 +173,7 @@ private:
   wire::bytes copy(raw_socket& from, raw_socket& to) const {
     wire::bytes recorded;
     while (!is_stopped_) {
-      const auto part = from.receive(10);
+      const auto part = from.receive(std::chrono::milliseconds{10});
       recorded.insert(recorded.end(), part.begin(), part.end());
       to.send(part);
     }
@@ -320,8 +322,8 @@ BOOST_AUTO_TEST_CASE(leave_little_data_to_the_kernel_where_nothing_can_overtake)
 
 // With TCP_USER_TIMEOUT, the kernel closes an idle connection after one lost keepalive probe.
 BOOST_AUTO_TEST_CASE(have_a_user_timeout_only_while_they_send_as_do_streams_of_frames) {
-  const endpoint client{"client"};
-  const endpoint server{"server"};
+  const endpoint client{"client", {}, {}, std::chrono::seconds{2}};
+  const endpoint server{"server", {}, {}, std::chrono::seconds{2}};
   const auto stream = client.connect(server.self);
   const auto send_frame = [&] {
     wire::frame frame;
@@ -330,17 +332,17 @@ BOOST_AUTO_TEST_CASE(have_a_user_timeout_only_while_they_send_as_do_streams_of_f
     frame.body = membership_payload{heartbeat{1}};
     BOOST_REQUIRE(client.network->send({server.self.address, frame, channel::stream}).has_value());
   };
-  const auto become = [&](const std::multiset<int>& wanted) {
-    return eventually([&] {
-      const auto timeouts = tcp_options(server.self.address.port, TCP_USER_TIMEOUT);
-      return std::multiset<int>{timeouts.begin(), timeouts.end()} == wanted;
-    });
+  const auto timeouts = [&] {
+    const auto values = tcp_options(server.self.address.port, TCP_USER_TIMEOUT);
+    return std::multiset<int>{values.begin(), values.end()};
   };
   send_frame();
-  BOOST_REQUIRE(become({0, 0, 0, 0}));
-  send_frame();
-  post(*stream, 1);
-  BOOST_TEST(become({0, 0, 2000, 10'000}));
+  BOOST_REQUIRE(eventually([&] { return timeouts() == std::multiset{0, 0, 0, 0}; }));
+  BOOST_TEST(eventually([&] {
+    send_frame();
+    post(*stream, 1);
+    return client.network->flush(patience) && timeouts() == std::multiset{0, 0, 2000, 10'000};
+  }));
 }
 
 BOOST_AUTO_TEST_SUITE_END()

@@ -110,7 +110,7 @@ struct two_nodes {
   /// Without `has_readers`, only the membership reads.
   explicit two_nodes(bool has_readers = true,
                      std::chrono::milliseconds request_timeout = patience) {
-    net::transport_config cfg;
+    auto cfg = patient_config();
     cfg.request_timeout = request_timeout;
     here = world.make(cfg);
     if (has_readers)
@@ -340,9 +340,7 @@ BOOST_AUTO_TEST_CASE(failures_that_nobody_polls_stop_the_state_first) {
 }
 
 BOOST_AUTO_TEST_CASE(the_membership_overtakes_state_that_waits_for_a_peer) {
-  net::transport_config cfg;
-  // Either of them ends a connection that nobody reads while the queue is filled.
-  cfg.connect_timeout = cfg.frame_timeout = patience;
+  auto cfg = patient_config();
   cfg.outbound_frames_per_peer_max = 32;
   cfg.outbound_bytes_per_peer_max = more_than_the_kernel_takes;
   net::asio_transport sut{cfg};
@@ -362,7 +360,7 @@ BOOST_AUTO_TEST_CASE(the_membership_overtakes_state_that_waits_for_a_peer) {
   // What was overtaken is whole.
   for (; left > 0; --left)
     BOOST_REQUIRE(number_in(peer.receive_frame()) == 0U);
-  BOOST_TEST(sut.flush(std::chrono::seconds{10}));
+  BOOST_TEST(sut.flush(patience));
   BOOST_TEST(sut.poll().empty());
 }
 

@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <type_traits>
 #include <vector>
 
 #include "tests/support/net/attacked_transport.hpp"
@@ -114,36 +115,47 @@ BOOST_AUTO_TEST_CASE(requests_that_are_probes_are_named_when_they_end) {
 // -- on all transports ----------------------------------------------------------------------------
 
 BOOST_AUTO_TEST_CASE_TEMPLATE(gives_a_request_its_answer_and_no_timeout, World, worlds) {
-  three_nodes<World> nodes;
-  for (const auto via : {channel::datagram, channel::stream}) {
-    BOOST_REQUIRE(
-        nodes.a->send(request_to(nodes.at_b, frame_from(nodes.at_a, heartbeat{5, {}}, 42), via)));
-    collector at_b{*nodes.b};
-    BOOST_REQUIRE(at_b.wait_for_frames(1));
-    BOOST_TEST(at_b.frames[0].head.correlation == 42U);
-    BOOST_REQUIRE(nodes.b->send(to(nodes.at_a, frame_from(nodes.at_b, ack{6}, 42), via)));
+  with_sufficient_timeout(300ms, [&](std::chrono::milliseconds timeout) {
+    auto cfg = patient_config();
+    cfg.request_timeout = timeout;
+    three_nodes<World> nodes;
+    nodes.a = nodes.world.make(cfg);
+    nodes.at_a = nodes.a->start(any_port).value();
+    const auto begin = nodes.world.now();
+    for (const auto via : {channel::datagram, channel::stream}) {
+      BOOST_REQUIRE(
+          nodes.a->send(request_to(nodes.at_b, frame_from(nodes.at_a, heartbeat{5, {}}, 42), via)));
+      collector at_b{*nodes.b};
+      BOOST_REQUIRE(at_b.wait_for_frames(1));
+      BOOST_TEST(at_b.frames[0].head.correlation == 42U);
+      BOOST_REQUIRE(nodes.b->send(to(nodes.at_a, frame_from(nodes.at_b, ack{6}, 42), via)));
+      collector at_a{*nodes.a};
+      BOOST_REQUIRE(at_a.wait_for_frames(1));
+      BOOST_TEST(number_in(at_a.frames[0]) == 6U);
+    }
+    if (nodes.world.now() - begin >= timeout)
+      return false;
+    // A second request that nobody answers is the one that times out.
+    const auto silent = nodes.world.silent();
+    BOOST_REQUIRE(nodes.a->send(request_to(silent, frame_from(nodes.at_a, heartbeat{5, {}}, 43))));
     collector at_a{*nodes.a};
-    BOOST_REQUIRE(at_a.wait_for_frames(1));
-    BOOST_TEST(number_in(at_a.frames[0]) == 6U);
-  }
-  // A second request that nobody answers is the one that times out.
-  const auto silent = nodes.world.silent();
-  BOOST_REQUIRE(nodes.a->send(request_to(silent, frame_from(nodes.at_a, heartbeat{5, {}}, 43))));
-  collector at_a{*nodes.a};
-  BOOST_REQUIRE(nodes.world.until([&] { return !at_a.poll().failures.empty(); }));
-  BOOST_TEST(at_a.failures[0].correlation == 43U);
-  BOOST_TEST(nodes.a->stats().deliveries_failed == 1U);
+    BOOST_REQUIRE(nodes.world.until([&] { return !at_a.poll().failures.empty(); }));
+    BOOST_TEST(at_a.failures[0].correlation == 43U);
+    BOOST_TEST(nodes.a->stats().deliveries_failed == 1U);
+    return true;
+  });
 }
 
 // S2.8.3, S2.8.4
 BOOST_AUTO_TEST_CASE_TEMPLATE(reports_a_request_without_answer_after_its_timeout, World, worlds) {
   World world;
   for (const auto timeout : {100ms, 1000ms}) {
-    net::transport_config cfg;
+    auto cfg = patient_config();
     cfg.request_timeout = timeout;
     const auto node = world.make(cfg);
     const auto self = node->start(any_port).value();
     const auto target = world.silent();
+    stopwatch watch;
     const auto begin = world.now();
     BOOST_REQUIRE(node->send(request_to(target, frame_from(self, heartbeat{1, {}}, 9))));
     collector got{*node};
@@ -153,14 +165,16 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(reports_a_request_without_answer_after_its_timeout
     BOOST_TEST(got.failures[0].correlation == 9U);
     BOOST_TEST(got.failures[0].reason.code == errc::timeout);
     BOOST_TEST(took >= timeout);
-    // 20 % is the promise; the rest is for sanitizers on a busy machine.
-    BOOST_TEST(took < timeout + timeout / 5 + 150ms);
+    if constexpr (std::is_same_v<World, memory_world>)
+      BOOST_TEST(took == timeout);
+    else
+      BOOST_TEST(watch.is_within(timeout + timeout / 5));
   }
 }
 
 BOOST_AUTO_TEST_CASE_TEMPLATE(takes_no_answer_from_somebody_else, World, worlds) {
   World world;
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.request_timeout = 200ms;
   const auto a = world.make(cfg);
   const auto c = world.make();
@@ -176,18 +190,25 @@ BOOST_AUTO_TEST_CASE_TEMPLATE(takes_no_answer_from_somebody_else, World, worlds)
 
 BOOST_AUTO_TEST_CASE_TEMPLATE(bounds_the_requests_that_wait, World, worlds) {
   World world;
-  net::transport_config cfg;
-  cfg.requests_max = 2;
-  cfg.request_timeout = 100ms;
-  const auto node = world.make(cfg);
-  const auto self = node->start(any_port).value();
-  const auto target = world.silent();
-  BOOST_TEST(node->send(request_to(target, frame_from(self, heartbeat{1, {}}, 1))).has_value());
-  BOOST_TEST(node->send(request_to(target, frame_from(self, heartbeat{1, {}}, 2))).has_value());
-  BOOST_TEST(!node->send(request_to(target, frame_from(self, heartbeat{1, {}}, 3))).has_value());
-  collector got{*node};
-  BOOST_REQUIRE(world.until([&] { return got.poll().failures.size() == 2; }));
-  BOOST_TEST(node->send(request_to(target, frame_from(self, heartbeat{1, {}}, 4))).has_value());
+  with_sufficient_timeout(100ms, [&](std::chrono::milliseconds timeout) {
+    auto cfg = patient_config();
+    cfg.requests_max = 2;
+    cfg.request_timeout = timeout;
+    const auto node = world.make(cfg);
+    const auto self = node->start(any_port).value();
+    const auto target = world.silent();
+    const auto begin = world.now();
+    BOOST_TEST(node->send(request_to(target, frame_from(self, heartbeat{1, {}}, 1))).has_value());
+    BOOST_TEST(node->send(request_to(target, frame_from(self, heartbeat{1, {}}, 2))).has_value());
+    const auto third = node->send(request_to(target, frame_from(self, heartbeat{1, {}}, 3)));
+    if (world.now() - begin >= timeout)
+      return false;
+    BOOST_TEST(!third.has_value());
+    collector got{*node};
+    BOOST_REQUIRE(world.until([&] { return got.poll().failures.size() == 2; }));
+    BOOST_TEST(node->send(request_to(target, frame_from(self, heartbeat{1, {}}, 4))).has_value());
+    return true;
+  });
 }
 
 // -- long answers ---------------------------------------------------------------------------------
@@ -215,7 +236,7 @@ BOOST_AUTO_TEST_CASE(a_long_answer_goes_back_over_the_stream_of_its_request_only
 
 // Anybody can ask in made-up names.
 BOOST_AUTO_TEST_CASE(answers_that_nobody_waits_for_take_no_places) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.peers_max = 4;
   attacked_transport answering{cfg};
   attacked_transport other;

@@ -23,7 +23,7 @@ struct fixture {
   caf_gossip::authority at = server->start(any_port).value();
 
   static std::unique_ptr<net::transport> make(const net::certificate_files& files) {
-    net::transport_config cfg;
+    auto cfg = patient_config();
     cfg.certificates = files;
     return std::make_unique<net::asio_transport>(cfg);
   }
@@ -243,7 +243,7 @@ BOOST_AUTO_TEST_CASE(files_of_other_forms_are_refused_with_the_cause) {
 
 // Each one takes a signature of this node.
 BOOST_AUTO_TEST_CASE(handshakes_count_as_bytes_of_a_stranger) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.certificates = authority.issue("strict");
   cfg.stranger_bytes_per_second_max = 30'000;
   net::asio_transport strict{cfg};
@@ -254,7 +254,7 @@ BOOST_AUTO_TEST_CASE(handshakes_count_as_bytes_of_a_stranger) {
 
 // A handshake that never ends must not hold a place for ever.
 BOOST_AUTO_TEST_CASE(a_stranger_that_says_nothing_is_closed) {
-  net::transport_config cfg;
+  auto cfg = patient_config();
   cfg.certificates = authority.issue("strict");
   cfg.frame_timeout = std::chrono::milliseconds{50};
   net::asio_transport strict{cfg};

@@ -29,7 +29,8 @@ inline wire::bytes good_frame(std::uint64_t number = 1) {
 }
 
 struct asio_node {
-  explicit asio_node(net::transport_config cfg = {}, const authority& where = any_port)
+  explicit asio_node(net::transport_config cfg = patient_config(),
+                     const authority& where = any_port)
       : transport(std::move(cfg)), at(transport.start(where).value()) {}
 
   void send(const authority& target, channel via = channel::stream, std::uint64_t number = 1) {
@@ -42,7 +43,8 @@ struct asio_node {
 };
 
 struct attacked_transport : asio_node {
-  explicit attacked_transport(net::transport_config cfg = {}) : asio_node(std::move(cfg)) {}
+  explicit attacked_transport(net::transport_config cfg = patient_config())
+      : asio_node(std::move(cfg)) {}
 
   raw_socket connect() const { return raw_socket::connected_to(at); }
 
@@ -54,11 +56,28 @@ struct attacked_transport : asio_node {
     return eventually([&] { return errors(which) == times; });
   }
 
+  /// Connects again if a short frame timeout expires before the frame is sent.
+  raw_socket connect_and_deliver(std::uint64_t number) {
+    auto timeouts = transport.stats().connections_timed_out;
+    auto client = connect();
+    client.send(good_frame(number));
+    BOOST_REQUIRE(eventually([&] {
+      if (!got.poll().frames.empty())
+        return true;
+      if (const auto now = transport.stats().connections_timed_out;
+          now > timeouts && client.closed_by_peer({})) {
+        timeouts = now;
+        client = connect();
+        client.send(good_frame(number));
+      }
+      return false;
+    }));
+    return client;
+  }
+
   /// A frame over a new connection and one by datagram still get through, and nothing else does.
   void check_service() {
-    auto other = connect();
-    BOOST_REQUIRE(other.send(good_frame(1000)));
-    BOOST_REQUIRE(got.wait_for_frames(1));
+    const auto other = connect_and_deliver(1000);
     BOOST_TEST(number_in(got.frames.front()) == 1000U);
     raw_socket::datagram().send_to(good_frame(1001), at);
     BOOST_REQUIRE(got.wait_for_frames(2));

@@ -7,11 +7,18 @@
 #include <vector>
 
 #include "caf_gossip/net/transport.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
-/// Long enough for a sanitizer on a busy machine; a passing test never waits so long.
-inline constexpr std::chrono::seconds patience{20};
+/// No timer of the transport expires during a test, so a test shortens only those that it checks.
+/// The lookup timeout stays, because it bounds the wait for the machine's name server.
+inline net::transport_config patient_config() {
+  net::transport_config cfg;
+  cfg.request_timeout = cfg.connect_timeout = cfg.probe_timeout = std::chrono::hours{1};
+  cfg.frame_timeout = cfg.idle_timeout = std::chrono::hours{1};
+  return cfg;
+}
 
 /// Returns true as soon as `holds` does, false when `limit` is over.
 template <class Predicate>

@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <chrono>
 #include <cstdint>
 #include <span>
 #include <stdexcept>
@@ -16,6 +17,7 @@
 
 #include "caf_gossip/base/authority.hpp"
 #include "caf_gossip/wire/codec.hpp"
+#include "tests/support/timing.hpp"
 
 namespace caf_gossip::test {
 
@@ -122,9 +124,9 @@ public:
   }
 
   /// Returns what comes next, empty when the other side has closed or nothing comes.
-  std::vector<std::uint8_t> receive(int patience_ms = 20000) {
+  std::vector<std::uint8_t> receive(std::chrono::milliseconds limit = patience) {
     std::vector<std::uint8_t> result(65536);
-    const auto size = readable(patience_ms) ? ::recv(fd_, result.data(), result.size(), 0) : 0;
+    const auto size = readable(limit) ? ::recv(fd_, result.data(), result.size(), 0) : 0;
     result.resize(size > 0 ? static_cast<std::size_t>(size) : 0);
     return result;
   }
@@ -148,9 +150,9 @@ public:
   }
 
   /// Waits until the other side closes, and reads away what comes before.
-  bool closed_by_peer(int patience_ms = 20000) {
+  bool closed_by_peer(std::chrono::milliseconds limit = patience) {
     std::uint8_t waste[4096];
-    while (readable(patience_ms))
+    while (readable(limit))
       if (::recv(fd_, waste, sizeof waste, 0) <= 0)
         return true;
     return false;
@@ -174,14 +176,25 @@ private:
       throw std::runtime_error{"cannot bind"};
   }
 
-  [[nodiscard]] bool readable(int patience_ms = 20000) const {
+  [[nodiscard]] bool readable(std::chrono::milliseconds limit = patience) const {
     pollfd item{fd_, POLLIN, 0};
-    return ::poll(&item, 1, patience_ms) > 0;
+    return ::poll(&item, 1, static_cast<int>(limit.count())) > 0;
   }
 
   int fd_ = -1;
   std::vector<std::uint8_t> pending_;
 };
+
+inline bool has_ipv6_loopback() {
+  const int descriptor = ::socket(AF_INET6, SOCK_STREAM, 0);
+  sockaddr_in6 name{};
+  name.sin6_family = AF_INET6;
+  name.sin6_addr = in6addr_loopback;
+  const bool is_bound =
+      ::bind(descriptor, reinterpret_cast<const sockaddr*>(&name), sizeof name) == 0;
+  ::close(descriptor);
+  return is_bound;
+}
 
 /// A listener whose queue is full: the kernel drops further attempts to connect, so the host looks
 /// dead.

@@ -18,7 +18,7 @@ namespace caf_gossip::test {
 
 class memory_world {
 public:
-  std::unique_ptr<net::transport> make(net::transport_config cfg = {}) {
+  std::unique_ptr<net::transport> make(net::transport_config cfg = patient_config()) {
     return std::make_unique<net::memory_transport>(network_, std::move(cfg));
   }
 
@@ -64,7 +64,7 @@ private:
 
 class asio_world {
 public:
-  std::unique_ptr<net::transport> make(net::transport_config cfg = {}) {
+  std::unique_ptr<net::transport> make(net::transport_config cfg = patient_config()) {
     return std::make_unique<net::asio_transport>(std::move(cfg));
   }
 
@@ -92,7 +92,7 @@ private:
 /// The same with keys: whatever holds for plain frames holds for sealed ones.
 class sealed_world : public asio_world {
 public:
-  std::unique_ptr<net::transport> make(net::transport_config cfg = {}) {
+  std::unique_ptr<net::transport> make(net::transport_config cfg = patient_config()) {
     cfg.keyring_file = keys_.path();
     cfg.stranger_bytes_per_second_max = 0; // the frames of these tests name no receiver
     return asio_world::make(std::move(cfg));
@@ -105,7 +105,7 @@ private:
 /// The same over TLS.
 class certified_world : public sealed_world {
 public:
-  std::unique_ptr<net::transport> make(net::transport_config cfg = {}) {
+  std::unique_ptr<net::transport> make(net::transport_config cfg = patient_config()) {
     static const certificate_authority authority;
     static const auto files = authority.issue("node", "IP:127.0.0.1,DNS:node-a.example.org");
     cfg.certificates = files;

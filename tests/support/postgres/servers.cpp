@@ -10,6 +10,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstdlib>
+#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <memory>
@@ -29,22 +30,32 @@ namespace {
 /// The user and group `nobody`. Both servers refuse to run as root.
 constexpr uid_t unprivileged_id = 65534;
 
-std::string postgres_program(const std::string& name) {
-  if (const char* directory = std::getenv("CAF_GOSSIP_POSTGRES_BIN"))
-    return directory + ("/" + name);
-  std::string newest;
-  std::error_code ignored;
-  for (const auto& version : std::filesystem::directory_iterator{"/usr/lib/postgresql", ignored})
-    if (std::filesystem::exists(version.path() / "bin/postgres"))
-      newest = std::max(newest, version.path().string());
-  if (newest.empty())
-    throw std::runtime_error{"the PostgreSQL server is not installed; run scripts/bootstrap"};
-  return newest + "/bin/" + name;
+/// Searches `PATH`, and then the directories that only root has in it.
+std::filesystem::path find_program(const std::string& name) {
+  const char* path = std::getenv("PATH");
+  std::istringstream directories{std::string{path == nullptr ? "" : path}
+                                 + ":/usr/local/sbin:/usr/sbin"};
+  for (std::string directory; std::getline(directories, directory, ':');)
+    if (const auto program = std::filesystem::path{directory} / name;
+        ::access(program.c_str(), X_OK) == 0)
+      return std::filesystem::canonical(program);
+  throw std::runtime_error{name + " is not in PATH; docs/installing.md names its package"};
 }
 
-template <class Condition>
-bool becomes_true(const Condition& condition) {
-  return eventually(condition, std::chrono::seconds{60});
+std::string postgres_program(const std::string& name) {
+  if (const char* directory = std::getenv("CAF_GOSSIP_POSTGRES_BIN");
+      directory != nullptr && *directory != 0)
+    return std::filesystem::absolute(directory) / name;
+  // Debian's packages and the RPMs of postgresql.org keep the server out of PATH.
+  std::filesystem::path newest;
+  std::error_code ignored;
+  for (const auto* parent : {"/usr/lib/postgresql", "/usr"})
+    for (const auto& version : std::filesystem::directory_iterator{parent, ignored})
+      if (const auto server = version.path() / "bin/postgres";
+          std::filesystem::exists(server, ignored)
+          && ::strverscmp(server.c_str(), newest.c_str()) > 0)
+        newest = server;
+  return (newest.empty() ? find_program("postgres") : newest).replace_filename(name);
 }
 
 } // namespace
@@ -119,7 +130,7 @@ void server_process::run(const std::vector<std::string>& command) const {
 
 void server_process::start(const std::vector<std::string>& command, PGPing awaited) {
   pid_ = spawn(command);
-  const bool has_settled = becomes_true([&] {
+  const bool has_settled = eventually([&] {
     if (::waitpid(pid_, nullptr, WNOHANG) != 0)
       pid_ = 0;
     return pid_ == 0 || PQping(connection_string().c_str()) == awaited;
@@ -159,12 +170,13 @@ void postgres_server::start(PGPing awaited) {
 
 void postgres_server::restart_as_standby(bool is_hot) {
   stop();
-  run({"/bin/touch", "data/standby.signal"});
+  run({"/bin/sh", "-c", ": >data/standby.signal"});
   start(is_hot ? PQPING_OK : PQPING_REJECT);
 }
 
 void postgres_server::promote() const {
-  run({postgres_program("pg_ctl"), "promote", "--pgdata=data"});
+  run({postgres_program("pg_ctl"), "promote", "--pgdata=data",
+       "--timeout=" + std::to_string(patience.count())});
 }
 
 void postgres_server::freeze() {
@@ -184,7 +196,7 @@ void postgres_server::thaw() {
 }
 
 void postgres_server::await(const std::string& query) const {
-  if (!becomes_true([&] { return sql(query) == "t"; }))
+  if (!eventually([&] { return sql(query) == "t"; }))
     throw std::runtime_error{"never became true: " + query};
 }
 
@@ -207,7 +219,7 @@ pgbouncer::pgbouncer(const postgres_server& server, bool has_tls) {
            + (has_tls ? "pkt_buf = 16384\nclient_tls_sslmode = require\nclient_tls_key_file = "
                         "key\nclient_tls_cert_file = certificate\n"
                       : "")});
-  start({"/usr/sbin/pgbouncer", "pgbouncer.ini"});
+  start({find_program("pgbouncer"), "pgbouncer.ini"});
 }
 
 } // namespace caf_gossip::test

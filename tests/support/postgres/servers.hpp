@@ -52,8 +52,8 @@ private:
   int reservation_ = -1;
 };
 
-/// Uses the programs in the environment's `CAF_GOSSIP_POSTGRES_BIN`, or else Debian's. The role
-/// `app` needs a password; all other roles are trusted.
+/// Uses the programs in the environment's `CAF_GOSSIP_POSTGRES_BIN`, or else the newest installed
+/// version, or else those in `PATH`. The role `app` needs a password; all other roles are trusted.
 class postgres_server : public server_process {
 public:
   /// Starts a new cluster, or a streaming standby of `primary`.
