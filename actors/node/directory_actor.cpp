@@ -140,8 +140,11 @@ void directory_actor::observe_topics(const actor_directory::executor& post) {
   topics->observe([post] { post([] {}); });
 }
 
-/// The first ones at once, and then once a second.
+/// The first ones at once, and then once a second. While the program terminates, the log's writer
+/// may be gone, so the module reports the rest.
 void directory_actor::report_losses() {
+  if (context_.directory->is_closed())
+    return;
   if (auto what = context_.directory->wire()->losses().take()) {
     context_.directory->print_loss(*what);
     context_.directory->report("messages of actors", std::move(*what));
