@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Runs an example as a cluster whose nodes join, leave and are killed, and checks the result.
+"""Runs an example as a cluster whose nodes join, leave and are killed, and prints each result beside the
+expected one.
 
 usage: driver.py PROGRAM [OPTION...]    The program's name selects the scenario. Each node gets the options.
 """
@@ -8,13 +9,12 @@ import collections
 import concurrent.futures
 import contextlib
 import http.client
-import json
 import pathlib
 import shutil
 import sys
 import time
 
-from processes import TIMEOUT, Cluster, Failure, check
+from processes import TIMEOUT, Cluster, Failure, check, show
 
 EXAMPLES = pathlib.Path(__file__).resolve().parents[2] / "examples"
 
@@ -22,9 +22,9 @@ EXAMPLES = pathlib.Path(__file__).resolve().parents[2] / "examples"
 def least_loaded(cluster):
     nodes = [cluster.start(f"--jobs={jobs}", f"--gossip.node-id=node-{number}")
              for number, jobs in enumerate((7, 2, 5), 1)]
-    for node in nodes:
-        print(picked := node.expect("picked .*")[0])
-        check(picked, "picked node-2")
+    print("node-1 has 7 jobs, node-2 has 2, and node-3 has 5.")
+    for number, node in enumerate(nodes, 1):
+        show(f"least loaded node, as node-{number} sees it", node.expect("picked (.*)")[1], "node-2")
 
 
 def worker_pool(cluster):
@@ -32,7 +32,10 @@ def worker_pool(cluster):
     workers = [cluster.start("--worker", f"--gossip.node-id=worker-{number}") for number in (1, 2, 3)]
     client.run_rounds(1)
     client.run_rounds(2, meanwhile=workers[1].kill)
-    client.finish(r"(worker-\d handled \d+ requests\n){3}\d+ requests failed fast and were retried")
+    with client.summary(r"worker-\d handled (\d+) requests\n" * 3 + r"(\d+) requests failed fast.*") as numbers:
+        *handled, retries = numbers
+        print(f"worker-2 was killed under load. Requests per worker: {handled}; retries: {retries}.")
+        show("requests with a response", sum(handled), 300)
     workers[0].leave()
 
 
@@ -44,8 +47,9 @@ def sessions(cluster):
     users.run_rounds(5, meanwhile=hosts[0].leave)
     users.run_rounds(5)
     users.run_rounds(5, meanwhile=hosts[1].kill)
-    print("3 nodes joined, one left, and one was killed")
-    users.finish("3000 clicks of 100 users: 0 wrong totals")
+    print("100 users clicked while three nodes joined, one left, and one was killed.")
+    with users.summary(r"(\d+) clicks of 100 users: (\d+) wrong totals") as (clicks, wrong):
+        show("clicks that returned the user's correct total", clicks - wrong, 3000)
 
 
 def device_twins(cluster):
@@ -53,8 +57,9 @@ def device_twins(cluster):
     for change in (cluster.start, leaving.leave, killed.kill):
         fleet.run_rounds(1)
         change()
-    print("one node joined, one left, and one was killed")
-    fleet.finish(r"(\d+) of \1 alarms fired")
+    print("Devices fell silent while one node joined, one left, and one was killed.")
+    with fleet.summary(r"(\d+) of (\d+) alarms fired") as (fired, devices):
+        show("devices with exactly one alarm", fired, devices)
 
 
 def bank(cluster):
@@ -72,8 +77,10 @@ def bank(cluster):
         host.kill()  # Now only the database has the accounts.
     for _ in range(3):
         cluster.start()
-    print("8 hosts were killed")
-    tellers.finish("1000 transfers, 40 expired orders: the total is 2000")
+    print("20 accounts began with 100 each. Five hosts were killed under load, and then all hosts.")
+    with tellers.summary(r"(\d+) transfers, 40 expired orders: the total is (-?\d+)") as (transfers, total):
+        show("acknowledged transfers", transfers, 1000)
+        show("money in all accounts, after 40 orders expired", total, 2000)
 
 
 def call(node, method, path, body, key):
@@ -84,18 +91,23 @@ def call(node, method, path, body, key):
     return response
 
 
-def show_call(node, method, path, body=None, key=None):
-    status, result = call(node, method, path, body, key or path)
-    print(" ".join(filter(None, [method, path, body and json.dumps(body), key and f"(Idempotency-Key: {key})"])))
-    print(f"    {status} {json.dumps(result)}")
-    return status, result
+def prepare(node, path, body):
+    check(call(node, "POST", path, body, key=path)[0], 200)
+
+
+def show_post(node, path, body, key, expected):
+    """Shows the HTTP status with the order's status, and returns the whole response."""
+    status, result = call(node, "POST", path, body, key)
+    show(f"POST {path} (Idempotency-Key: {key})", f"{status} {result.get('status', 'refused')}", expected)
+    return result
 
 
 def await_stock(node, product, count):
     deadline = time.monotonic() + TIMEOUT
-    while node.http("GET", f"/stock/{product}")[1].get("available") != count and time.monotonic() < deadline:
+    path = f"/stock/{product}"
+    while (available := node.http("GET", path)[1].get("available")) != count and time.monotonic() < deadline:
         time.sleep(0.2)
-    check(show_call(node, "GET", f"/stock/{product}")[1].get("available"), count)
+    show(f"{product}s in stock", available, count)
 
 
 def sell_out(survivor, victim):
@@ -111,13 +123,15 @@ def sell_out(survivor, victim):
         status = post(f"/orders/{user}", {"user": user, "products": ["lamp"]})
         return post(f"/orders/{user}/payment") if status == 200 else status
 
+    print("40 customers compete for 30 lamps while their node is killed.")
     check(post("/stock/lamp", {"count": 30, "price": 900}), 200)
     with concurrent.futures.ThreadPoolExecutor(8) as pool:
         purchases = [pool.submit(buy, f"user-{number}") for number in range(40)]
         purchases[9].result()
         victim.kill()
-    check(collections.Counter(purchase.result() for purchase in purchases), {200: 30, 409: 10})
-    print("-- 40 customers competed for 30 lamps while their node was killed: 30 paid, 10 were refused")
+    statuses = collections.Counter(purchase.result() for purchase in purchases)
+    show("customers who paid", statuses[200], 30)
+    show("customers who were refused", statuses[409], 10)
     await_stock(survivor, "lamp", 0)
 
 
@@ -125,30 +139,31 @@ def shop(cluster):
     cluster.command.append("--http-port=0")
     # The lowest node id coordinates the transactions, so both kills hit a coordinator.
     survivor, second, first = (cluster.start(f"--gossip.node-id={name}") for name in "cba")
-    show_call(first, "POST", "/stock/book", {"count": 5, "price": 1200})
-    show_call(first, "POST", "/carts/anna", {"product": "book", "count": 2})
-    checkout = ("POST", "/orders/1", {"user": "anna", "products": ["book"]}, "7f3a")
-    reserved = 200, {"status": "reserved", "user": "anna", "items": {"book": 2}, "total": 2400}
-    check(show_call(first, *checkout), reserved)
-    print("-- That node is killed. The same request to another node gets the same response")
+    print("Anna orders 2 of 5 books at 1200 each.")
+    prepare(first, "/stock/book", {"count": 5, "price": 1200})
+    prepare(first, "/carts/anna", {"product": "book", "count": 2})
+    checkout = ("/orders/1", {"user": "anna", "products": ["book"]}, "7f3a", "200 reserved")
+    reserved = {"status": "reserved", "user": "anna", "items": {"book": 2}, "total": 2400}
+    check(show_post(first, *checkout), reserved)
+    print("That node is killed. She repeats the request at another node, and it takes effect only once.")
     first.kill()
-    check(show_call(second, *checkout), reserved)
-    check(show_call(second, "POST", "/orders/1/payment")[1].get("status"), "paid")
+    check(show_post(second, *checkout), reserved)
+    show("amount paid", show_post(second, "/orders/1/payment", None, "91c4", "200 paid").get("total"), 2400)
     await_stock(second, "book", 3)
     sell_out(survivor, second)
 
-    print("-- A reservation of 2 s expires, although the only node is killed and restarted")
+    print("Ben reserves the last 3 books for 2 s. That expires, although the only node is killed and restarted.")
     survivor.leave()
     cluster.seeds = []
     cluster.command.append("--reservation-seconds=2")
     node = cluster.start()
-    show_call(node, "POST", "/carts/ben", {"product": "book", "count": 3})
-    check(show_call(node, "POST", "/orders/2", {"user": "ben", "products": ["book"]})[0], 200)
+    prepare(node, "/carts/ben", {"product": "book", "count": 3})
+    show_post(node, "/orders/2", {"user": "ben", "products": ["book"]}, "c05e", "200 reserved")
     node.kill()
     cluster.seeds = []
     node = cluster.start()
     await_stock(node, "book", 3)
-    check(show_call(node, "POST", "/orders/2/payment"), (409, {"error": "the reservation has expired"}))
+    check(show_post(node, "/orders/2/payment", None, "d2b8", "409 refused"), {"error": "the reservation has expired"})
 
 
 def observables(cluster):
@@ -156,7 +171,8 @@ def observables(cluster):
     first = cluster.start()
     first.expect("observing")
     cluster.start()
-    first.finish("anna has paid 350")
+    with first.summary(r"anna has paid (\d+)") as (amount,):
+        show("payment that the first node observed", amount, 350)
 
 
 def main(program="", *options):
@@ -166,6 +182,7 @@ def main(program="", *options):
     if name not in scenarios:
         sys.exit(f"{__doc__}\nPROGRAM is the path of one of: {', '.join(scenarios)}")
     scheduler = [] if name == "observables" else ["--scheduler.policy=sharing"]  # It has a configuration file.
+    sys.stdout.reconfigure(line_buffering=True)
     try:
         with Cluster(program, *scheduler, *options) as cluster:
             scenarios[name](cluster)

@@ -4,12 +4,21 @@ import contextlib
 import http.client
 import json
 import os
+import pathlib
 import re
 import subprocess
+import sys
 import tempfile
 import threading
 
-TIMEOUT = 120  # seconds
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+from timing import backstop  # noqa: E402
+
+TIMEOUT = backstop(120)  # seconds without progress
+# A slow node must not be declared dead or cut its handoff short. A killed node refuses connections, so its
+# death needs none of these timers.
+PATIENT_TIMERS = [f"--gossip.{name}={min(round(TIMEOUT / 2), 3600)}s"
+                  for name in ("suspicion-timeout", "suspicion-timeout-min", "leave-timeout")]
 
 
 class Failure(Exception):
@@ -19,6 +28,13 @@ class Failure(Exception):
 def check(actual, expected):
     if actual != expected:
         raise Failure(f"expected {expected!r}, got {actual!r}")
+
+
+def show(label, actual, expected):
+    """Prints a result beside the expected value, and fails if they differ."""
+    print(f"  {label:<54} {actual!s:<14} expected {expected!s:<14} {'ok' if actual == expected else 'FAILED'}")
+    if actual != expected:
+        raise Failure(f"{label}: expected {expected!r}, got {actual!r}")
 
 
 class Node:
@@ -41,12 +57,12 @@ class Node:
                     self.changed.notify_all()
 
     def expect(self, pattern):
-        """Waits for a match in the node's output, including its past output."""
+        """Waits for a match in the node's output, including its past output. Each line counts as progress."""
         with self.changed:
-            self.changed.wait_for(lambda: re.search(pattern, self.output) or not self.is_open, TIMEOUT)
-            if match := re.search(pattern, self.output):
-                return match
-            raise Failure(f"expected the output {pattern!r}, got:\n{self.output}")
+            while not (match := re.search(pattern, self.output)):
+                if not self.is_open or not self.changed.wait(TIMEOUT):
+                    raise Failure(f"expected the output {pattern!r}, got:\n{self.output}")
+            return match
 
     def run_rounds(self, count, meanwhile=lambda: None):
         self.process.stdin.write("\n" * count)
@@ -54,10 +70,11 @@ class Node:
         meanwhile()
         self.expect(f"round {self.rounds} done")
 
-    def finish(self, summary):
-        """Closes the node's input, and prints its summary."""
+    @contextlib.contextmanager
+    def summary(self, pattern):
+        """Closes the node's input, yields the numbers that the pattern captures, and then checks the exit code."""
         self.process.stdin.close()
-        print(self.expect(summary + "\n")[0], end="")
+        yield [int(number) for number in self.expect(pattern + "\n").groups()]
         check(self.process.wait(TIMEOUT), 0)
 
     def leave(self):
@@ -87,7 +104,7 @@ class Cluster(contextlib.ExitStack):
 
     def __init__(self, program, *options):
         super().__init__()
-        self.command = [os.path.abspath(program), *options]
+        self.command = [os.path.abspath(program), *PATIENT_TIMERS, *options]
         self.directory = self.enter_context(tempfile.TemporaryDirectory())
         self.seeds = []
 

@@ -3,21 +3,20 @@
 ///
 /// Usage: two_nodes [--human] [--second-program=PATH]
 ///
-/// Checks each step within a deadline and returns 0 when all held. Says with --human what happens.
+/// Returns 0 if all checks hold. --human prints each result beside the expected one.
 /// --second-program runs another program in place of the second node.
 #include <chrono>
 #include <csignal>
 #include <exception>
 #include <iomanip>
 #include <iostream>
-#include <mutex>
-#include <sstream>
 #include <stdexcept>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "tests/demo/node_process.hpp"
+#include "tests/support/timing.hpp"
 
 using namespace caf_gossip::examples;
 using line = node_process::line;
@@ -25,7 +24,7 @@ using words = std::vector<std::string>;
 
 namespace {
 
-constexpr std::chrono::seconds deadline{15};
+const auto deadline = caf_gossip::test::patience;
 
 struct options {
   bool human = false;
@@ -48,54 +47,41 @@ void check(bool held, const std::string& what) {
     throw std::runtime_error{"check failed: " + what};
 }
 
-/// Tells a person what nodes say, as it happens. Thread-safe; must outlive the nodes that it
-/// listens to. Says nothing unless it is `audible`.
-class narrator {
-public:
-  explicit narrator(bool audible) : audible_(audible) {}
+void announce(const options& opts, const std::string& text) {
+  if (opts.human)
+    std::cout << text << std::endl;
+}
 
-  /// Announces what is done next.
-  void announce(const std::string& what) { say("\n           " + what); }
+/// Prints a result beside the expected value, in the columns of driver.py. Throws if they differ.
+void show(const options& opts, const std::string& label, const std::string& actual,
+          const std::string& expected) {
+  if (opts.human)
+    std::cout << "  " << std::left << std::setw(54) << label << ' ' << std::setw(14) << actual
+              << " expected " << std::setw(14) << expected
+              << (actual == expected ? " ok" : " FAILED") << std::endl;
+  check(actual == expected, label + ": expected " + expected + ", got " + actual);
+}
 
-  /// Returns a listener that prints the sentences of the node `name`.
-  node_process::listener voice_of(const std::string& name) {
-    return [this, name](const line& said) {
-      using namespace std::chrono;
-      const auto since = duration_cast<milliseconds>(steady_clock::now() - begin_).count();
-      std::ostringstream text;
-      text << std::setw(6) << since << " ms  " << std::left << std::setw(7) << name << ' '
-           << said.value("text", "");
-      if (said.contains("text"))
-        say(text.str());
-    };
-  }
+std::string comma_separated(const line& names) {
+  std::string result;
+  for (const auto& name : names)
+    result += (result.empty() ? "" : ", ") + name.get<std::string>();
+  return result;
+}
 
-private:
-  void say(const std::string& what) {
-    const std::lock_guard lock{mutex_};
-    if (audible_)
-      std::cout << what << std::endl;
-  }
-
-  const bool audible_;
-  const std::chrono::steady_clock::time_point begin_ = std::chrono::steady_clock::now();
-  std::mutex mutex_;
-};
-
-/// One of the two actors of the play.
 struct node {
   std::string name;
   node_process process;
 
-  node(const options& opts, narrator& told, const words& seeds, const std::string& id)
+  node(const options& opts, const words& seeds, const std::string& id)
       : name(id),
         process(id == "first" ? opts.first_program : opts.second_program,
-                // Shorter times than the defaults, so that nobody has to wait for long.
+                // A slow node must not be declared dead. A killed one refuses connections.
                 {"--gossip.node-id=" + id, "--gossip.port=0", "--gossip.admin-address=127.0.0.1:0",
                  "--gossip.log-format=json", "--gossip.seeds=" + line(seeds).dump(),
-                 "--gossip.heartbeat-interval=100ms", "--gossip.phi-acceptable-pause=600ms",
-                 "--gossip.suspicion-timeout=1s", "--gossip.quarantine-ttl=2s"},
-                told.voice_of(id)) {}
+                 "--gossip.heartbeat-interval=100ms", "--gossip.suspicion-timeout=1h",
+                 "--gossip.suspicion-timeout-min=1h", "--gossip.leave-timeout=1h",
+                 "--gossip.leaving-timeout=1h", "--gossip.quarantine-ttl=1s"}) {}
 
   /// Waits until the node says something.
   line expect(const node_process::condition& fits, const std::string& what, std::size_t from = 0) {
@@ -125,55 +111,62 @@ struct node {
 };
 
 /// Waits until both list both. `mark` counts the lines of the first before the second started.
-void come_together(node& first, node& second, std::size_t mark) {
+void come_together(const options& opts, node& first, node& second, std::size_t mark) {
   second.expect(is("started"), "start");
   const auto there = second.expect(lists({"first", "second"}), "list both nodes");
   const auto here = first.expect(lists({"first", "second"}), "list both nodes", mark);
+  show(opts, "members, as the first node sees them", comma_separated(here.at("members")),
+       "first, second");
+  show(opts, "members, as the second node sees them", comma_separated(there.at("members")),
+       "first, second");
   check(here.at("hash") == there.at("hash"), "both nodes have the same view of the cluster");
 }
 
 /// Returns the number of topology updates seen.
 std::size_t play(const options& opts) {
-  narrator told{opts.human};
-  told.announce("The first node starts. It has no seeds, so it forms a new cluster.");
-  node first{opts, told, {}, "first"};
+  node first{opts, {}, "first"};
   const words seeds{first.expect(is("started"), "start").at("address")};
   first.expect(lists({"first"}), "form the cluster");
 
-  told.announce("A second node joins through the first.");
+  announce(opts, "The first node forms a cluster, and a second node joins.");
   std::size_t updates = 0;
   auto mark = first.process.line_count();
   {
-    node second{opts, told, seeds, "second"};
-    come_together(first, second, mark);
+    node second{opts, seeds, "second"};
+    come_together(opts, first, second, mark);
 
-    told.announce("The second node leaves gracefully.");
+    announce(opts, "The second node leaves gracefully.");
     mark = first.process.line_count();
     second.quit();
     const auto after = first.expect(lists({"first"}), "list only itself", mark);
-    check(after.at("left") == words{"second"}, "the second node is reported as left");
+    show(opts, "reported as left", comma_separated(after.at("left")), "second");
     second.expect(is("stopped"), "report that it has stopped");
-    check(first.count(is("dead")) == 0, "no member is declared dead");
+    show(opts, "members declared dead", std::to_string(first.count(is("dead"))), "0");
     updates += second.count(is("topology"));
   }
 
   mark = first.process.line_count();
-  told.announce("The second node rejoins as a new process ...");
+  announce(opts, "The second node rejoins as a new process.");
   {
-    node second{opts, told, seeds, "second"};
-    come_together(first, second, mark);
+    node second{opts, seeds, "second"};
+    come_together(opts, first, second, mark);
 
-    told.announce("... and is killed with SIGKILL, so the failure detector has to notice.");
+    announce(opts,
+             "The second node is killed with SIGKILL, so the failure detector has to notice.");
     mark = first.process.line_count();
+    const auto killed_at = std::chrono::steady_clock::now();
     second.process.signal(SIGKILL);
     first.expect(is("suspect"), "suspect the second node", mark);
-    first.expect(is("dead"), "declare the second node dead", mark);
+    const auto death = first.expect(is("dead"), "declare the second node dead", mark);
+    const auto elapsed =
+        (std::chrono::steady_clock::now() - killed_at) / std::chrono::milliseconds{1};
+    show(opts, "declared dead, after " + std::to_string(elapsed) + " ms", death.value("member", ""),
+         "second");
     first.expect(is("quarantined"), "quarantine the second node", mark);
     first.expect(is("quarantine_cleared"), "lift the quarantine", mark);
     updates += second.count(is("topology"));
   }
 
-  told.announce("The first node stops as well.");
   first.quit();
   return updates + first.count(is("topology"));
 }
@@ -202,7 +195,8 @@ int main(int argc, char** argv) {
   try {
     const auto updates = play(opts);
     check(updates > 0, "there was a topology update");
-    std::cout << (opts.human ? "\n" : "") << "ok: " << updates << " topology updates seen\n";
+    if (!opts.human)
+      std::cout << "ok: " << updates << " topology updates seen\n";
     return 0;
   } catch (const std::exception& what) {
     std::cerr << "two_nodes: " << what.what() << '\n';
