@@ -4,6 +4,11 @@ set(version_header "${CMAKE_CURRENT_SOURCE_DIR}/actors/include/caf_gossip/versio
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${version_header}")
 file(STRINGS "${version_header}" version_line REGEX "^#define CAF_GOSSIP_VERSION_STRING ")
 string(REGEX MATCH "[0-9]+\\.[0-9]+\\.[0-9]+" version "${version_line}")
+
+option(CAF_GOSSIP_PREFER_LLVM "Use clang++ and lld if they are installed and no compiler is named" OFF)
+if(CAF_GOSSIP_PREFER_LLVM AND NOT CMAKE_CXX_COMPILER AND "$ENV{CXX}" STREQUAL "")
+  find_program(CMAKE_CXX_COMPILER NAMES clang++ g++ c++ REQUIRED)
+endif()
 project(caf_gossip VERSION ${version} LANGUAGES CXX
         DESCRIPTION "Cluster module for the C++ Actor Framework")
 
@@ -12,9 +17,11 @@ if(PROJECT_IS_TOP_LEVEL)
   option(BUILD_SHARED_LIBS "Build shared libraries instead of archives" OFF)
 endif()
 option(CAF_GOSSIP_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
+option(CAF_GOSSIP_PACKAGE_TESTS "Add the slow tests that compile programs against an installation" ON)
 option(CAF_GOSSIP_EXAMPLES "Build the examples" ${PROJECT_IS_TOP_LEVEL})
 option(CAF_GOSSIP_BENCHMARKS "Build the benchmarks" OFF)
 option(CAF_GOSSIP_TOOLS "Build the tools" ${PROJECT_IS_TOP_LEVEL})
+option(CAF_GOSSIP_SIMULATOR "Build gossip_sim with the tools" ON)
 option(CAF_GOSSIP_INSTALL "Install what is built" ${PROJECT_IS_TOP_LEVEL})
 option(CAF_GOSSIP_WERROR "Treat warnings as errors" OFF)
 option(CAF_GOSSIP_FUZZ "Build the programs of the fuzzer; needs clang++" OFF)
@@ -23,21 +30,12 @@ set(CAF_GOSSIP_REQUIRE_CAF "" CACHE STRING "Refuse another CAF than this: 1 or 0
 set(CAF_GOSSIP_FIRST_TYPE_ID 4096 CACHE STRING "The first of the 256 type ids of CAF that this library takes")
 set(CAF_GOSSIP_SANITIZE "" CACHE STRING "Sanitizers for all targets: address,undefined or thread")
 
-# Several sources at once take a third of the time. The presets say so too, or otherwise.
-if(NOT DEFINED CMAKE_UNITY_BUILD)
-  set(CMAKE_UNITY_BUILD ON)
-  set(CMAKE_UNITY_BUILD_BATCH_SIZE 16)
-endif()
-
-# All at once take less still, but on one core, and again after each change. See CONTRIBUTING.md.
-if(DEFINED ENV{CAF_GOSSIP_MERGE_ALL} OR EXISTS "${PROJECT_BINARY_DIR}/merge-all")
-  set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
-endif()
-
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(GNUInstallDirs)
 # Versioned, so that the folder actors/ cannot clash with anything in /usr/include.
 set(CAF_GOSSIP_INCLUDEDIR "${CMAKE_INSTALL_INCLUDEDIR}/caf_gossip-${PROJECT_VERSION_MAJOR}")
+include(CafGossipDependencies)
+include(CafGossipBuildTime)
 include(CafGossipTarget)
 if(NOT CAF_GOSSIP_CORE_ONLY)
   include(CafGossipCaf)
@@ -49,6 +47,7 @@ endif()
 
 if(CAF_GOSSIP_TESTS)
   enable_testing()
+  include(CafGossipTests)
 endif()
 
 add_subdirectory(caf_gossip)
@@ -58,7 +57,7 @@ endif()
 if(CAF_GOSSIP_EXAMPLES AND NOT CAF_GOSSIP_CORE_ONLY)
   add_subdirectory(examples)
 endif()
-if(CAF_GOSSIP_TESTS OR CAF_GOSSIP_TOOLS)
+if(CAF_GOSSIP_TESTS OR (CAF_GOSSIP_TOOLS AND CAF_GOSSIP_SIMULATOR))
   add_subdirectory(simulator)
 endif()
 if(CAF_GOSSIP_TESTS)

@@ -1,7 +1,6 @@
-find_package(nlohmann_json 3 REQUIRED)
-
 caf_gossip_layer(actors FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}"
                  EXCEPT "${CMAKE_CURRENT_SOURCE_DIR}/stores/postgres"
+                        "${CMAKE_CURRENT_SOURCE_DIR}/stores/sqlite"
                         "${CMAKE_CURRENT_SOURCE_DIR}/test_kit"
                         "${CMAKE_CURRENT_SOURCE_DIR}/${CAF_GOSSIP_OTHER_SEAM}")
 # What differs between the versions of CAF, included as "seam/...".
@@ -16,8 +15,15 @@ target_link_libraries(caf_gossip_actors PUBLIC caf_gossip_net CAF::core
 # Turns a message type of ours without an id into a compile error. Not for users: CAF 0.17 lets them
 # do without ids.
 target_compile_definitions(caf_gossip_actors PRIVATE CAF_ENABLE_TYPE_ID_CHECKS)
-# Most of this layer is CAF's templates, which take long to compile with sanitizers.
-caf_gossip_sanitize_fast(caf_gossip_actors)
+caf_gossip_unity_groups(
+  caf_gossip_actors
+  "entities/(activation|admission|calls)/|stores/"
+  "entities/"
+  "admin/|lines/|log/|saved_state/|security/|seeds/"
+  "(caf_[0-9_]+/)?(links|routing|topics|serialization|directory|clients|entities)/"
+  "(caf_[0-9_]+/)?module/")
+caf_gossip_precompile(caf_gossip_actors actors)
+caf_gossip_shared_precompiled(programs caf_gossip_actors)
 
 # Only a program that calls wait_for_signal may link its handler for process 1.
 set_source_files_properties(leaving.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
@@ -34,7 +40,7 @@ add_custom_command(
 add_custom_target(caf_gossip_page DEPENDS "${page}")
 add_dependencies(caf_gossip_actors caf_gossip_page)
 target_sources(caf_gossip_actors PRIVATE "${page}")
-set_source_files_properties("${page}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties("${page}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
 
 # For programs that use CAF's middleman besides, and for those of earlier versions.
 if(TARGET CAF::io)
@@ -45,12 +51,21 @@ if(TARGET CAF::io)
   set_property(GLOBAL APPEND PROPERTY CAF_GOSSIP_LAYERS remote)
 endif()
 
-# The test kit is always an archive, so that no library that a service loads needs SQLite.
+# The SQLite store and the test kit are always archives, so that only programs that use them need SQLite.
 find_package(SQLite3)
 if(SQLite3_FOUND)
+  caf_gossip_layer(sqlite STATIC FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}/stores/sqlite")
+  target_include_directories(caf_gossip_sqlite SYSTEM PRIVATE ${SQLite3_INCLUDE_DIRS})
+  # A program names only caf_gossip::actors and its own SQLite.
+  target_link_libraries(caf_gossip_sqlite PUBLIC caf_gossip_actors)
+  target_link_libraries(caf_gossip_actors INTERFACE caf_gossip_sqlite)
+
   caf_gossip_layer(test_kit STATIC FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}/test_kit")
   target_link_libraries(caf_gossip_test_kit PUBLIC caf_gossip_actors SQLite::SQLite3)
-  caf_gossip_sanitize_fast(caf_gossip_test_kit)
+  caf_gossip_compile_fast(caf_gossip_test_kit)
+  caf_gossip_use_precompiled(caf_gossip_test_kit programs)
+else()
+  message(NOTICE "SQLite 3 (libsqlite3-dev) was not found: leaving out sqlite_store and the test kit")
 endif()
 
 # postgres_store is a library of its own, so that only its users need libpq.

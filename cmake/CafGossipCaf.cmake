@@ -1,7 +1,6 @@
-# Finds CAF, refuses an unsupported version, and selects the folders of version-specific code.
+# Refuses an unsupported version of CAF, and selects the folders of version-specific code.
 
-find_package(CAF REQUIRED)
-
+message(STATUS "Found CAF ${CAF_VERSION}")
 set(select_caf "Select another installation with -DCMAKE_PREFIX_PATH=<prefix> in a new build directory.")
 if(CAF_DEVELOPMENT_BRANCH)
   message(FATAL_ERROR "Found CAF's development branch, which calls itself ${CAF_VERSION} but has another API; "

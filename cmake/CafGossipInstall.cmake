@@ -17,7 +17,7 @@ else()
     list(REMOVE_ITEM public caf_gossip/remote.hpp)
   endif()
   if(NOT "test_kit" IN_LIST CAF_GOSSIP_LAYERS)
-    list(REMOVE_ITEM public caf_gossip/test_kit.hpp caf_gossip/test_response.hpp)
+    list(REMOVE_ITEM public caf_gossip/test_kit.hpp caf_gossip/test_response.hpp caf_gossip/sqlite_store.hpp)
   endif()
   list(APPEND public caf_gossip/wire/codec.hpp caf_gossip/net/asio_transport.hpp
        caf_gossip/net/memory_transport.hpp)
@@ -39,6 +39,14 @@ set(CAF_GOSSIP_ROOTS \"${PROJECT_SOURCE_DIR}/actors/include;${PROJECT_SOURCE_DIR
 set(CAF_GOSSIP_INCLUDEDIR \"${CAF_GOSSIP_INCLUDEDIR}\")" COMPONENT development)
 install(SCRIPT "${CMAKE_CURRENT_LIST_DIR}/CafGossipInstallHeaders.cmake" COMPONENT development)
 
+# This archive and the actors name each other, so they share an export set.
+set(CAF_GOSSIP_SQLITE_LIBS "")
+if("sqlite" IN_LIST CAF_GOSSIP_LAYERS)
+  list(REMOVE_ITEM CAF_GOSSIP_LAYERS sqlite)
+  set(CAF_GOSSIP_SQLITE_LIBS " -lcaf_gossip_sqlite")
+  install(TARGETS caf_gossip_sqlite EXPORT caf_gossip_actors
+          ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT development)
+endif()
 foreach(layer IN LISTS CAF_GOSSIP_LAYERS)
   # What needs libpq goes into packages of its own.
   set(group "")

@@ -1,10 +1,5 @@
 # Flags that every target of this project shares, and the one way to declare a layer.
 
-find_program(CCACHE_PROGRAM ccache)
-if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  set(CMAKE_CXX_COMPILER_LAUNCHER "${CCACHE_PROGRAM}")
-endif()
-
 if(PROJECT_IS_TOP_LEVEL)
   set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 endif()
@@ -60,19 +55,6 @@ function(caf_gossip_options target)
       # Asio uses fences, which g++ warns are invisible to the thread sanitizer.
       target_compile_options(${target} PRIVATE -Wno-tsan)
     endif()
-  endif()
-endfunction()
-
-# caf_gossip_compile_fast(<target>): without optimization the compiler takes less than half the time.
-# This is for code that only checks or calls what others do.
-function(caf_gossip_compile_fast target)
-  target_compile_options(${target} PRIVATE -O0)
-endfunction()
-
-# caf_gossip_sanitize_fast(<target>): the same, but only in builds with sanitizers, which take longest.
-function(caf_gossip_sanitize_fast target)
-  if(CAF_GOSSIP_SANITIZE)
-    caf_gossip_compile_fast(${target})
   endif()
 endfunction()
 

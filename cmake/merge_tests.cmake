@@ -1,7 +1,9 @@
 # Writes one source file that holds the text of several test files, so that the compiler reads their
 # headers and instantiates their templates only once.
 #
-#   cmake -P cmake/merge_tests.cmake <output> <test file>...    from the root of the repository
+#   cmake -DOUTPUT=<file> -DBODIES=<test files> -DINCLUDES=<test files> -P cmake/merge_tests.cmake
+#
+# Run it from the root of the repository. The output has the #include lines of INCLUDES, and the text of BODIES.
 #
 # Test files may use the same names, so each file gets a namespace of its own:
 # - A file that opens caf_gossip::test opens caf_gossip::test::<file> instead.
@@ -9,14 +11,13 @@
 # All headers come first, because they must not end up inside of these namespaces. The first one lets
 # Boost.Test show any value.
 
-math(EXPR last "${CMAKE_ARGC} - 1")
-set(output "${CMAKE_ARGV3}")
 set(headers "#include \"tests/support/shown_values.hpp\"")
 set(bodies "")
-foreach(index RANGE 4 ${last})
-  set(file "${CMAKE_ARGV${index}}")
+foreach(file IN LISTS INCLUDES)
   file(STRINGS "${file}" includes REGEX "^#include [<\"]")
   list(APPEND headers ${includes})
+endforeach()
+foreach(file IN LISTS BODIES)
   file(READ "${file}" text)
   cmake_path(GET file STEM name)
   cmake_path(RELATIVE_PATH file BASE_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}")
@@ -32,4 +33,4 @@ foreach(index RANGE 4 ${last})
 endforeach()
 list(REMOVE_DUPLICATES headers)
 list(JOIN headers "\n" headers)
-file(WRITE "${output}" "${headers}\n${bodies}")
+file(WRITE "${OUTPUT}" "${headers}\n${bodies}")

@@ -1,15 +1,10 @@
 # The demo's driver, which starts and kills the processes of the examples.
-find_package(nlohmann_json 3 REQUIRED)
-find_package(Threads REQUIRED)
 
 # The integration tests and benchmarks use it too.
 add_library(caf_gossip_example_support STATIC node_process.cpp)
 target_link_libraries(caf_gossip_example_support
                       PUBLIC caf_gossip_core nlohmann_json::nlohmann_json Threads::Threads)
 caf_gossip_options(caf_gossip_example_support)
-if(CAF_GOSSIP_SANITIZE)
-  caf_gossip_compile_fast(caf_gossip_example_support)
-endif()
 
 if(CAF_GOSSIP_TOOLS)
   add_executable(two_nodes two_nodes.cpp)
@@ -17,7 +12,6 @@ if(CAF_GOSSIP_TOOLS)
   target_compile_definitions(two_nodes PRIVATE GOSSIPD="$<TARGET_FILE:gossipd>")
   add_dependencies(two_nodes gossipd)
   caf_gossip_options(two_nodes)
-  caf_gossip_sanitize_fast(two_nodes)
 endif()
 
 if(CAF_GOSSIP_TESTS AND CAF_GOSSIP_TOOLS)
@@ -35,27 +29,22 @@ if(CAF_GOSSIP_TESTS AND CAF_GOSSIP_TOOLS)
            COMMAND sh -c "${without_second}" $<TARGET_FILE:two_nodes> /no/such/program
                    "cannot start /no/such/program: No such file or directory")
   set_tests_properties(examples.two_nodes examples.two_nodes_when_the_second_ends_early
-                       examples.two_nodes_when_the_second_is_missing PROPERTIES LABELS integration TIMEOUT 120)
+                       examples.two_nodes_when_the_second_is_missing PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT})
 endif()
 
 if(CAF_GOSSIP_TESTS)
-  function(caf_gossip_example_test name)
-    add_test(NAME examples.${name} COMMAND ${ARGN})
-    set_tests_properties(examples.${name} PROPERTIES LABELS integration TIMEOUT 300)
-  endfunction()
-
   set(driver "${CMAKE_CURRENT_SOURCE_DIR}/driver.py")
-  caf_gossip_example_test(without_caf without_caf)
-  caf_gossip_example_test(shop_input "${CMAKE_CURRENT_SOURCE_DIR}/shop_input_test.py" $<TARGET_FILE:shop>)
+  caf_gossip_test(examples.without_caf integration without_caf)
+  caf_gossip_test(examples.shop_input integration "${CMAKE_CURRENT_SOURCE_DIR}/shop_input_test.py" $<TARGET_FILE:shop>)
   foreach(example IN ITEMS bank device_twins least_loaded observables sessions shop worker_pool)
     if(TARGET ${example})
-      caf_gossip_example_test(${example} "${driver}" $<TARGET_FILE:${example}>)
+      caf_gossip_test(examples.${example} integration "${driver}" $<TARGET_FILE:${example}>)
     endif()
   endforeach()
   if(TARGET caf_gossip_postgres)
     foreach(example IN ITEMS bank shop)
-      caf_gossip_example_test(${example}_on_postgres "${PROJECT_SOURCE_DIR}/tests/support/postgres_server.py"
-                              "${driver}" $<TARGET_FILE:${example}> --postgres={})
+      caf_gossip_test(examples.${example}_on_postgres integration "${PROJECT_SOURCE_DIR}/tests/support/postgres_server.py"
+                      "${driver}" $<TARGET_FILE:${example}> --postgres={})
     endforeach()
   endif()
 endif()

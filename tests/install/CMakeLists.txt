@@ -10,7 +10,6 @@ endif()
 
 # Each example builds when it is copied.
 if(CAF_GOSSIP_INSTALL AND NOT CAF_GOSSIP_CORE_ONLY)
-  find_package(Python3 REQUIRED COMPONENTS Interpreter)
   file(GLOB examples CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/examples/*/main.cpp"
        "${PROJECT_SOURCE_DIR}/examples/${CAF_GOSSIP_SEAM}/*/main.cpp")
   list(TRANSFORM examples REPLACE "/main.cpp$" "")
@@ -18,17 +17,15 @@ if(CAF_GOSSIP_INSTALL AND NOT CAF_GOSSIP_CORE_ONLY)
   if(NOT TARGET caf_gossip_postgres)
     list(FILTER examples EXCLUDE REGEX "/counter_service$")
   endif()
+  if(NOT CAF_GOSSIP_PACKAGE_TESTS)
+    list(FILTER examples INCLUDE REGEX "/bank$")
+  endif()
   add_test(NAME install.examples
            COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_examples.py" "${PROJECT_BINARY_DIR}"
                    ${examples} "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_DIR=${caf_dir}"
                    "-DCMAKE_CXX_FLAGS=${flags} -Werror=deprecated-declarations"
                    "-DCMAKE_EXE_LINKER_FLAGS=${CMAKE_EXE_LINKER_FLAGS}")
-  set_tests_properties(install.examples PROPERTIES LABELS integration TIMEOUT 1200 COST 1000)
-endif()
-
-# The examples and the integration tests show the same calls under the sanitizers.
-if(CAF_GOSSIP_SANITIZE)
-  return()
+  set_tests_properties(install.examples PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT} COST 1000)
 endif()
 
 find_program(PKG_CONFIG_PROGRAM NAMES pkg-config)
@@ -58,8 +55,17 @@ function(caf_gossip_install_test folder)
       "-DCONFIGURE_ARGS=${arg_CONFIGURE_ARGS}" -P
       "${CMAKE_CURRENT_SOURCE_DIR}/check_install.cmake")
   # They take longest, so they start first.
-  set_tests_properties(install.${consumer} PROPERTIES LABELS integration TIMEOUT 600 COST 1000)
+  set_tests_properties(install.${consumer} PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT} COST 1000)
 endfunction()
+
+if(CAF_GOSSIP_INSTALL AND NOT CAF_GOSSIP_CORE_ONLY AND NOT CAF_GOSSIP_SANITIZE)
+  caf_gossip_install_test(sqlite_consumer PKG_CONFIG "caf_gossip sqlite3" sqlite_consumer/main.cpp)
+endif()
+
+# The rest checks how programs compile and link. The examples and the integration tests run the same calls.
+if(CAF_GOSSIP_SANITIZE OR NOT CAF_GOSSIP_PACKAGE_TESTS)
+  return()
+endif()
 
 # S1.5.2: a core that was installed, alone or with the rest, is usable where CAF is not.
 if(CAF_GOSSIP_CORE_ONLY)
@@ -95,22 +101,21 @@ else()
         --build-target caf_gossip_wire --build-target caf_gossip_net --build-options -Werror=dev
         "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" "-DCAF_GOSSIP_SOURCE_DIR=${PROJECT_SOURCE_DIR}"
         "-DCAF_DIR=${caf_dir}" "-DCMAKE_CXX_FLAGS=-Wall -Wextra -Wconversion -Wold-style-cast -Wshadow -Werror")
-    set_tests_properties(install.subproject PROPERTIES LABELS integration TIMEOUT 600 COST 1000)
+    set_tests_properties(install.subproject PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT} COST 1000)
   endif()
   # Every C++ snippet of README.md and docs/, as a reader would try it.
-  find_package(Python3 REQUIRED COMPONENTS Interpreter)
   add_test(NAME install.snippets
            COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_snippets.py"
                    "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}"
                    "${CMAKE_CURRENT_BINARY_DIR}/snippets" "${CMAKE_CXX_COMPILER}" "${flags}"
                    "${CAF_GOSSIP_SEAM}" "${caf_dir}")
-  set_tests_properties(install.snippets PROPERTIES LABELS integration TIMEOUT 900 COST 1000)
+  set_tests_properties(install.snippets PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT} COST 1000)
   # The commands of docs/tutorial.md, with this build in place of its installation step.
   if(CAF_GOSSIP_TOOLS)
     add_test(NAME install.tutorial
              COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_tutorial.py"
                      "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}" "${flags}" "${caf_dir}")
-    set_tests_properties(install.tutorial PROPERTIES LABELS integration TIMEOUT 600 SKIP_RETURN_CODE 77)
+    set_tests_properties(install.tutorial PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT} SKIP_RETURN_CODE 77)
   endif()
   # What the compiler says to wrong uses of entities.
   add_test(NAME install.diagnostics
@@ -127,5 +132,5 @@ else()
            COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_caf_selection.py"
                    "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}" "${CAF_VERSION}")
   set_tests_properties(install.diagnostics install.preset install.caf_selection
-                       PROPERTIES LABELS integration TIMEOUT 600)
+                       PROPERTIES LABELS integration TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT})
 endif()

@@ -14,6 +14,6 @@ with tempfile.TemporaryDirectory() as build:
 
 files = [Path(command["file"]) for command in commands]
 directories = {file.relative_to(source).parts[0] for file in files if file.is_relative_to(source)}
-assert directories == {"caf_gossip", "actors", "simulator", "tools"}, directories
+assert directories == {"caf_gossip", "actors", "tools"}, directories
 strict = [command["file"] for command in commands if "-Werror" in command["command"]]
 assert not strict, strict

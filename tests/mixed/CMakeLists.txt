@@ -2,8 +2,7 @@
 add_executable(peer_node peer_node.cpp)
 target_link_libraries(peer_node PRIVATE caf_gossip_test_seam)
 caf_gossip_options(peer_node)
-caf_gossip_sanitize_fast(peer_node)
+caf_gossip_use_precompiled(peer_node programs)
 
-add_test(NAME integration.peers COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/peers_test.py"
-                                        "$<TARGET_FILE:peer_node>")
-set_tests_properties(integration.peers PROPERTIES LABELS integration TIMEOUT 300)
+caf_gossip_test(integration.peers integration "${CMAKE_CURRENT_SOURCE_DIR}/peers_test.py"
+                "$<TARGET_FILE:peer_node>")

@@ -2,8 +2,7 @@
 add_executable(topic_node topic_node.cpp)
 target_link_libraries(topic_node PRIVATE caf_gossip_test_seam)
 caf_gossip_options(topic_node)
-caf_gossip_sanitize_fast(topic_node)
+caf_gossip_use_precompiled(topic_node programs)
 
-add_test(NAME integration.topics COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/topics_test.py"
-                                         "$<TARGET_FILE:topic_node>")
-set_tests_properties(integration.topics PROPERTIES LABELS integration TIMEOUT 600 RUN_SERIAL ON)
+caf_gossip_test(integration.topics integration "${CMAKE_CURRENT_SOURCE_DIR}/topics_test.py"
+                "$<TARGET_FILE:topic_node>")

@@ -1,8 +1,6 @@
 # What the wire tests need beyond their sources: the generated tables to craft frames, bodies of a
 # newer version, and the proof that schemas only grow.
 
-find_package(FlatBuffers 2.0 CONFIG REQUIRED)
-
 set(schemas "${PROJECT_SOURCE_DIR}/schemas")
 set(newer_bodies "${CMAKE_CURRENT_BINARY_DIR}/newer")
 
@@ -36,9 +34,9 @@ add_custom_command(
   DEPENDS "${newer_schema}" newer_delta.json newer_payload.json VERBATIM)
 add_custom_target(wire_newer_bodies DEPENDS "${newer_bodies}/newer_delta.bin"
                                             "${newer_bodies}/newer_payload.bin")
-add_dependencies(test_wire wire_newer_bodies)
-target_compile_definitions(test_wire PRIVATE CAF_GOSSIP_NEWER_BODIES="${newer_bodies}")
-target_include_directories(test_wire SYSTEM PRIVATE "${PROJECT_BINARY_DIR}/caf_gossip/generated")
+add_dependencies(test_wire_settings wire_newer_bodies)
+target_compile_definitions(test_wire_settings INTERFACE CAF_GOSSIP_NEWER_BODIES="${newer_bodies}")
+target_include_directories(test_wire_settings SYSTEM INTERFACE "${PROJECT_BINARY_DIR}/caf_gossip/generated")
 
 # caf_gossip_conforms(<older> <newer>): a reader of either schema understands bytes of the other.
 function(caf_gossip_conforms older newer)

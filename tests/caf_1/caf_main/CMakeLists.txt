@@ -3,6 +3,5 @@ add_executable(caf_main_node caf_main_node.cpp)
 target_link_libraries(caf_main_node PRIVATE caf_gossip_actors)
 caf_gossip_options(caf_main_node)
 caf_gossip_compile_fast(caf_main_node)
-add_test(NAME actors.caf_main COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/caf_main_test.sh"
-                                      "$<TARGET_FILE:caf_main_node>")
-set_tests_properties(actors.caf_main PROPERTIES LABELS actors TIMEOUT 120)
+caf_gossip_test(actors.caf_main actors bash "${CMAKE_CURRENT_SOURCE_DIR}/caf_main_test.sh"
+                "$<TARGET_FILE:caf_main_node>")

@@ -1,4 +1,4 @@
-# Compiles the manual's programs for CAF 1.x. Without sanitizers, the test install.snippets also runs them.
+# Compiles the manual's programs for CAF 1.x. The test install.snippets also runs them.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 file(GLOB pages CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/README.md" "${PROJECT_SOURCE_DIR}/docs/*.md"
      "${PROJECT_SOURCE_DIR}/examples/caf_1/manual/*.cpp")

@@ -1,0 +1,52 @@
+# Finds the required libraries, and names all missing ones in one error.
+
+set(missing_dependencies "")
+
+# caf_gossip_require(<description> <argument of find_package>...)
+macro(caf_gossip_require description package)
+  find_package(${package} ${ARGN} QUIET)
+  if(NOT ${package}_FOUND)
+    list(APPEND missing_dependencies "${description}")
+  endif()
+endmacro()
+
+caf_gossip_require("tl::expected (libexpected-dev)" tl-expected CONFIG)
+find_path(XXHASH_INCLUDE_DIR NAMES xxhash.h)
+if(NOT XXHASH_INCLUDE_DIR)
+  list(APPEND missing_dependencies "xxHash (libxxhash-dev)")
+endif()
+if(CAF_GOSSIP_TESTS)
+  caf_gossip_require("Boost.Test 1.74 or later (libboost-test-dev)" Boost 1.74 CONFIG COMPONENTS unit_test_framework)
+endif()
+
+if(NOT CAF_GOSSIP_CORE_ONLY)
+  caf_gossip_require("CAF 1.x from 1.1 on, or 0.17.6 (libcaf-dev)" CAF)
+  caf_gossip_require("Boost 1.74 or later (libboost-dev)" Boost 1.74 CONFIG)
+  caf_gossip_require("FlatBuffers 2.0 or later (libflatbuffers-dev, flatbuffers-compiler)" FlatBuffers 2.0 CONFIG)
+  caf_gossip_require("OpenSSL 3.0 or later (libssl-dev)" OpenSSL 3.0)
+  caf_gossip_require("nlohmann/json 3 (nlohmann-json3-dev)" nlohmann_json 3)
+  caf_gossip_require("POSIX threads (libc6-dev)" Threads)
+  find_path(SODIUM_INCLUDE_DIR NAMES sodium.h)
+  find_library(SODIUM_LIBRARY NAMES sodium)
+  if(NOT SODIUM_INCLUDE_DIR OR NOT SODIUM_LIBRARY)
+    list(APPEND missing_dependencies "libsodium (libsodium-dev)")
+  endif()
+  if(CAF_GOSSIP_TOOLS)
+    caf_gossip_require("CLI11 (libcli11-dev)" CLI11)
+  endif()
+  if(CAF_GOSSIP_TESTS OR CAF_GOSSIP_EXAMPLES)
+    caf_gossip_require("SQLite 3 (libsqlite3-dev)" SQLite3)
+  endif()
+  if(CAF_GOSSIP_TESTS)
+    caf_gossip_require("Python 3 (python3)" Python3 COMPONENTS Interpreter)
+  endif()
+endif()
+mark_as_advanced(XXHASH_INCLUDE_DIR SODIUM_INCLUDE_DIR SODIUM_LIBRARY)
+
+if(missing_dependencies)
+  list(JOIN missing_dependencies "\n  " missing_dependencies)
+  message(FATAL_ERROR "These dependencies were not found (Debian's package names in parentheses):\n"
+                      "  ${missing_dependencies}\n"
+                      "Install them, or name their prefix with -DCMAKE_PREFIX_PATH=<prefix>. "
+                      "docs/installing.md has the package names of other distributions.")
+endif()

@@ -1,0 +1,62 @@
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
+add_executable(gossip_sim ${sources})
+set_target_properties(gossip_sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tools")
+target_link_libraries(gossip_sim PRIVATE caf_gossip_simulator caf_gossip_wire)
+target_compile_definitions(
+  gossip_sim
+  PRIVATE CAF_GOSSIP_PLOT_SCRIPT="${CMAKE_CURRENT_SOURCE_DIR}/output/plot.gp")
+caf_gossip_options(gossip_sim)
+if(CAF_GOSSIP_TESTS AND CAF_GOSSIP_CORE_FLAGS)
+  caf_gossip_prefer_code_of(gossip_sim PRIVATE caf_gossip_core caf_gossip_simulator caf_gossip_wire)
+endif()
+
+if(CAF_GOSSIP_TESTS)
+  # caf_gossip_scenario(<name>[.<variant>] <option>...): a scenario in which all invariants must hold.
+  function(caf_gossip_scenario name)
+    string(REGEX REPLACE "[.].*" "" scenario ${name})
+    caf_gossip_test(gossip_sim.${name} simulation gossip_sim --scenario ${scenario} ${ARGN})
+  endfunction()
+  if(DEFINED ENV{CAF_GOSSIP_ALL_ROUNDS})
+    caf_gossip_scenario(chaos --seeds 20)
+  else()
+    caf_gossip_scenario(chaos --seeds 3)
+  endif()
+  caf_gossip_scenario(partition --nodes 20 --minutes 2 --seeds 3)
+  caf_gossip_scenario(flapping --nodes 20 --seeds 3)
+  caf_gossip_scenario(links --nodes 20 --minutes 2 --seeds 3 --without-state)
+  caf_gossip_scenario(restart --seeds 3 --expect "back after 2000 ms<=100")
+  caf_gossip_scenario(pause --seeds 3 --expect "back after a pause of 10 s<=500")
+  caf_gossip_scenario(survivors --seeds 50 --expect "whole after the last start<=5000")
+  caf_gossip_scenario(form --seeds 100 --expect "one cluster after<=10000")
+  caf_gossip_scenario(clocks --seeds 10)
+  caf_gossip_scenario(entities --seeds 10)
+  caf_gossip_scenario(entities.hosts --nodes 15 --seeds 2)
+  caf_gossip_scenario(entities.types --types 4 --seed 22 --seeds 2)
+  # A shard's use is known only from a grant; members without a seat join a minority;
+  # inherited messages wait at a member whose view does not name the new owner.
+  caf_gossip_scenario(entities.hearsay --seed 115)
+  caf_gossip_scenario(entities.seatless --seed 180)
+  caf_gossip_scenario(entities.redirect --seed 1960)
+  caf_gossip_scenario(
+    placement --nodes 10 --expect "start messages<=1700" --expect "start bytes<=700000"
+    --expect "first request messages<=8" --expect "join messages<=450" --expect "kill messages<=550"
+    --expect "kill bytes<=240000" --expect "leave messages<=550")
+  caf_gossip_scenario(placement.types --nodes 10 --types 10 --expect "start bytes<=800000" --expect "kill messages<=550")
+  caf_gossip_scenario(
+    placement.write_through --nodes 10 --write-through --expect "start messages<=1400"
+    --expect "first request messages<=0" --expect "join messages<=400" --expect "kill messages<=350")
+  caf_gossip_scenario(
+    placement.deputies --nodes 30 --write-through --expect "start messages<=6000"
+    --expect "first request messages<=0" --expect "join messages<=600" --expect "kill messages<=900")
+  # So many hosts postpone the claims of a join for seconds, which must not count for the next step.
+  caf_gossip_scenario(placement.settling --nodes 100 --write-through --expect "join messages<=1000"
+                      --expect "kill messages<=800")
+  set(zone_bounds --expect "cross-zone bytes of 100 B ratio<=0.25" --expect "idle cross-zone bytes ratio<=1"
+                  --expect "time to all confirmations ratio<=1")
+  caf_gossip_scenario(zones --seeds 3 ${zone_bounds})
+  caf_gossip_scenario(regions --seeds 3 --set profile=wan ${zone_bounds})
+  caf_gossip_scenario(unstable --nodes 20 --minutes 2 --seeds 2 --without-state)
+
+  caf_gossip_test(gossip_sim.output simulation Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check_output.py"
+                  $<TARGET_FILE:gossip_sim> "${CMAKE_CURRENT_BINARY_DIR}/gossip_sim_output")
+endif()
