@@ -27,6 +27,7 @@ jobs:
     env:
       FULL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
       CCACHE_DIR: /ccache
+      XDG_CACHE_HOME: /ccache/xdg # for scripts/lint
       LANG: C.UTF-8
     steps:
       - name: Install what the actions need
@@ -35,6 +36,8 @@ jobs:
         with:
           fetch-depth: 0 # Some checks compare this tree with released commits.
           persist-credentials: false
+      - name: Create the machine id that a test reads
+        run: tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id
       - name: Trust the checkout
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/cache@v4
@@ -42,7 +45,7 @@ jobs:
           path: /ccache
           key: ccache-${{ github.run_id }}
           restore-keys: ccache-
-      - name: Install micromamba for the deployment checks
+      - name: Install micromamba for the steps deployment and newest
         if: env.FULL == 'true'
         uses: mamba-org/setup-micromamba@v2
         with:
