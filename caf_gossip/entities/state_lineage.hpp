@@ -50,19 +50,10 @@ struct state_lineage {
   [[nodiscard]] write_tag origin() const { return (earlier.empty() ? own : earlier.front()).first; }
 
   /// Is the state with this tag this state or one of its ancestors?
-  [[nodiscard]] bool descends_from(write_tag ancestor) const {
-    return ancestor == stored || own.contains(ancestor)
-           || std::ranges::any_of(earlier,
-                                  [&](const tag_range& range) { return range.contains(ancestor); });
-  }
+  [[nodiscard]] bool descends_from(write_tag ancestor) const;
 
   /// Records the first change by a new owner.
-  void branch(write_tag first) {
-    if (earlier.size() >= earlier_max)
-      earlier.erase(earlier.begin() + 1); // The first range has the origin.
-    earlier.push_back(own);
-    own = {first, first};
-  }
+  void branch(write_tag first);
 
   friend bool operator==(const state_lineage&, const state_lineage&) = default;
 };

@@ -131,18 +131,9 @@ struct state_findings {
 };
 
 /// Tells whether the lists are within their bounds and in order.
-[[nodiscard]] inline bool is_valid(const state_question& what) {
-  return what.ranges.size() <= state_question::ranges_max
-         && what.scope.size() <= state_question::ranges_max
-         && what.entries.size() <= state_question::entries_max && are_in_order(what.ranges)
-         && are_in_order(what.scope)
-         && std::ranges::is_sorted(what.entries, {}, &entry_digest::place);
-}
+[[nodiscard]] bool is_valid(const state_question& what);
 
-[[nodiscard]] inline bool is_valid(const state_findings& what) {
-  return what.different.size() <= 2 * state_question::ranges_max
-         && what.wanted.size() <= state_question::entries_max && are_in_order(what.different);
-}
+[[nodiscard]] bool is_valid(const state_findings& what);
 
 /// A place in the state of the node that answers, whose entries are in the order of their owners
 /// and keys. This order is the same everywhere, so that another node can go on from there.
@@ -160,10 +151,7 @@ struct state_position {
 };
 
 /// Tells whether owner and key are within their bounds.
-[[nodiscard]] inline bool is_valid(const state_position& what) {
-  return what.key.size() <= key_bytes_max
-         && (what.owner.empty() ? what.key.empty() : is_valid_node_id(what.owner));
-}
+[[nodiscard]] bool is_valid(const state_position& what);
 
 /// Says what the entries in a response are: a part of the state of all members.
 struct state_page {

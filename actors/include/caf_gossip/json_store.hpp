@@ -35,32 +35,17 @@ using json_renderer = std::function<json_row(const std::string& key, std::string
 class json_renderers {
 public:
   /// `renderer` must live until `remove`. Nodes that share a store object each add their own.
-  void add(const std::string& type, const json_renderer& renderer) {
-    const std::lock_guard guard{mutex_};
-    renderers_.emplace(type, &renderer);
-  }
+  void add(const std::string& type, const json_renderer& renderer);
 
   /// Waits for running calls.
-  void remove(const json_renderer& renderer) {
-    const std::lock_guard guard{mutex_};
-    std::erase_if(renderers_, [&](const auto& entry) { return entry.second == &renderer; });
-  }
+  void remove(const json_renderer& renderer);
 
-  void swap(json_renderers& other) noexcept {
-    const std::scoped_lock guard{mutex_, other.mutex_};
-    renderers_.swap(other.renderers_);
-  }
+  void swap(json_renderers& other) noexcept;
 
   /// Returns nothing for a deletion, and for a type without a renderer. It runs code of the
   /// program, so the caller must hold no lock.
   [[nodiscard]] std::optional<json_row> render(std::string_view type,
-                                               const store_write& write) const {
-    const std::shared_lock guard{mutex_};
-    const auto found = renderers_.find(type);
-    if (found == renderers_.end() || write.state.empty())
-      return std::nullopt;
-    return (*found->second)(write.key, write.state);
-  }
+                                               const store_write& write) const;
 
 private:
   mutable std::shared_mutex mutex_;

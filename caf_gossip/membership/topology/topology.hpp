@@ -44,23 +44,12 @@ public:
   void start() { started_ = true; }
 
   /// Forgets everything and accepts no updates.
-  void stop() { *this = cluster_view{}; }
+  void stop();
 
   /// Applies an update. Returns whether it changed anything: an update equal in content to the last
   /// one is accepted without effect. Errors: invalid_topology (contradiction, or not started); the
   /// view is unchanged.
-  expected<bool> apply(const topology& update, unix_time observed_at) {
-    if (!started_)
-      return fail(errc::invalid_topology, "the view is not started");
-    if (auto valid = validate(update); !valid)
-      return fail(valid.error().code, valid.error().text);
-    if (applied_ > 0 && update == current_)
-      return false;
-    current_ = update;
-    observed_at_ = observed_at;
-    ++applied_;
-    return true;
-  }
+  expected<bool> apply(const topology& update, unix_time observed_at);
 
   [[nodiscard]] bool started() const { return started_; }
   [[nodiscard]] const topology& current() const { return current_; }
