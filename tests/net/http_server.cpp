@@ -165,7 +165,8 @@ BOOST_AUTO_TEST_CASE(keeps_places_for_short_requests) {
   }
   const auto refused = talk_to(to.port, get + last);
   BOOST_TEST(refused.status == 503);
-  BOOST_TEST(refused.head.find("Retry-After: 10") != std::string::npos, refused.head);
+  BOOST_TEST(refused.head.find("Retry-After: 3600") != std::string::npos, refused.head);
+  static_assert(net::http_limits{}.deadline == std::chrono::seconds{10}); // Its default.
   BOOST_TEST(refused.body.find("2 event streams are already open") != std::string::npos);
   BOOST_TEST(to.server.refused() == 1U);
   BOOST_TEST(talk_to(to.port, "GET /short HTTP/1.1\r\nHost: h\r\n" + last).body == "short");
