@@ -140,12 +140,12 @@ unsigned status_of(errc code) {
   }
 }
 
-http_response refusal(const error& why) {
+http_response error_response(const error& why) {
   return problem(status_of(why.code), to_string(why));
 }
 
 http_response done(const expected<void>& result) {
-  return result ? http_response{204, "application/json", ""} : refusal(result.error());
+  return result ? http_response{204, "application/json", ""} : error_response(result.error());
 }
 
 member_labels labels_of(const record& member) {
@@ -337,7 +337,7 @@ http_response ping(admin_context& at, const admin_request& what) {
     if (member.rec.id == what.name) {
       const auto time = net::connect_time(member.rec.address, limit);
       if (!time)
-        return refusal(time.error());
+        return error_response(time.error());
       return json_answer(
           {{"id", what.name},
            {"address", to_string(member.rec.address)},
@@ -390,7 +390,7 @@ http_response remove_state(admin_context& at, const admin_request& what) {
 
 http_response entities(admin_context& at, const admin_request&) {
   const auto hosts = at.node.entities_of();
-  return hosts ? json_answer(entity_hosts_json(*hosts)) : refusal(hosts.error());
+  return hosts ? json_answer(entity_hosts_json(*hosts)) : error_response(hosts.error());
 }
 
 http_response entity_ids(admin_context& at, const admin_request& request) {
@@ -400,7 +400,7 @@ http_response entity_ids(admin_context& at, const admin_request& request) {
     return wrong_limit(list_entities::page_size_max);
   query.page_size = *limit;
   const auto page = at.node.list_entities(std::move(query));
-  return page ? json_answer(entity_page_json(*page)) : refusal(page.error());
+  return page ? json_answer(entity_page_json(*page)) : error_response(page.error());
 }
 
 http_response show_entity(admin_context& at, const admin_request& request) {
@@ -408,7 +408,7 @@ http_response show_entity(admin_context& at, const admin_request& request) {
   const auto deadline = std::chrono::steady_clock::now() + default_inspection_timeout;
   const auto info = at.node.describe_entity({entity});
   if (!info)
-    return refusal(info.error());
+    return error_response(info.error());
   const auto time_left =
       std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
   const auto state =
@@ -435,7 +435,7 @@ http_response start_purge(admin_context& at, const admin_request& request) {
     return problem(400, "a purge enables erasure, which cannot be undone and rules out a rollback "
                         "to 0.4.0; confirm with --irreversible (HTTP: ?irreversible=true)");
   if (const auto started = at.purger->start(at.node, *at.entities, request.name, grace); !started)
-    return refusal(started.error());
+    return error_response(started.error());
   auto response = json_answer({{"status", "running"}});
   response.status = 202;
   return response;
@@ -444,7 +444,7 @@ http_response start_purge(admin_context& at, const admin_request& request) {
 http_response show_purge(admin_context& at, const admin_request& request) {
   const auto outcome = at.purger->outcome(request.name);
   if (!outcome)
-    return refusal(outcome.error());
+    return error_response(outcome.error());
   const auto& result = *outcome;
   if (!result)
     return json_answer({{"status", "running"}});
@@ -458,12 +458,12 @@ http_response top(admin_context& at, const admin_request& request) {
     return wrong_limit(report_request::ranked_max);
   const auto reports =
       survey_hosts(at.sys, report_request{query_or_body(request.request, "type"), *limit, 0});
-  return reports ? json_answer(top_json(*reports, *limit)) : refusal(reports.error());
+  return reports ? json_answer(top_json(*reports, *limit)) : error_response(reports.error());
 }
 
 http_response parked(admin_context& at, const admin_request&) {
   const auto reports = survey_hosts(at.sys, report_request{"", 0, report_request::parked_max});
-  return reports ? json_answer(parked_json(*reports)) : refusal(reports.error());
+  return reports ? json_answer(parked_json(*reports)) : error_response(reports.error());
 }
 
 /// A forgotten id must not resume all entities, because they may crash their hosts again.
@@ -475,10 +475,10 @@ http_response resume_parked(admin_context& at, const admin_request& request) {
     command.id.reset();
   const auto counts = survey_hosts(at.sys, command);
   if (!counts)
-    return refusal(counts.error());
+    return error_response(counts.error());
   for (const auto& [host, failure] : counts->missing)
     if (failure.code == errc::invalid_argument)
-      return refusal(failure);
+      return error_response(failure);
   return json_answer(resumed_json(*counts));
 }
 
@@ -494,12 +494,12 @@ http_response resume_wakeups(admin_context& at, const admin_request& request) {
 
 http_response share_answer(admin_context& at, const node_id& host, const share_request& request) {
   const auto status = request_on_host(at.sys, host, request);
-  return status ? json_answer(host_status_json(host, *status)) : refusal(status.error());
+  return status ? json_answer(host_status_json(host, *status)) : error_response(status.error());
 }
 
 http_response list_hosts(admin_context& at, const admin_request&) {
   const auto hosts = survey_host_status(at.sys);
-  return hosts ? json_answer(host_status_json(*hosts)) : refusal(hosts.error());
+  return hosts ? json_answer(host_status_json(*hosts)) : error_response(hosts.error());
 }
 
 http_response show_host(admin_context& at, const admin_request& request) {
@@ -570,7 +570,7 @@ http_response unblock(admin_context& at, const admin_request& what) {
 http_response quarantine(admin_context& at, const admin_request&) {
   const auto all = at.node.quarantined();
   if (!all)
-    return refusal(all.error());
+    return error_response(all.error());
   json result = json::array();
   for (const auto& one : *all)
     result.push_back({{"id", one.id},
@@ -647,7 +647,7 @@ http_response down(admin_context& at, const admin_request& what) {
 /// Does not wait for the end, because others want answers meanwhile.
 http_response leave(admin_context& at, const admin_request&) {
   if (at.node.snapshot()->mode == node_mode::stopped)
-    return refusal(error{errc::not_started, "this node is not running"});
+    return error_response(error{errc::not_started, "this node is not running"});
   compat::tell(at.node.gossiper(), stop_gossip{});
   return {202, "application/json", ""};
 }
@@ -660,7 +660,7 @@ http_response reload_keys(admin_context& at, const admin_request&) {
 
 http_response settings(admin_context& at, const admin_request&) {
   const auto now = at.node.settings();
-  return now ? json_answer(json(now->values)) : refusal(now.error());
+  return now ? json_answer(json(now->values)) : error_response(now.error());
 }
 
 http_response change_setting(admin_context& at, const admin_request& what) {
