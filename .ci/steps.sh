@@ -3,13 +3,13 @@
 
 quick_steps=(bootstrap lint decoders test format scripts layers seam links recipes declarations api-docs)
 slow_steps=(sanitize release chaos entities effects install deployment soak includes core-only purity
-            tests-by-g++ tsan tsan-actors debian-13 newest-gcc newest-clang timing durability reminders)
+            tests-by-g++ tsan tsan-actors debian-13 newest-gcc newest-clang timing starvation durability reminders)
 
 jobs=$(scripts/jobs)
 export CCACHE_DIR="${CCACHE_DIR:-${XDG_CACHE_HOME:-${HOME:-$root/build}/.cache}/ccache}"
 export UBSAN_OPTIONS="print_stacktrace=1:${UBSAN_OPTIONS:-}"
 # The linter gets the CPU time that waiting tests leave, if the memory suffices for both.
-if (($(scripts/jobs 9000) == jobs)); then
+if ((jobs > 1 && $(CAF_GOSSIP_JOBS='' scripts/jobs 9000) >= jobs)); then
   background_steps=(lint)
 fi
 
@@ -70,8 +70,8 @@ step_test() { test_preset dev; }
 step_sanitize() { test_preset sanitize; }
 
 step_decoders() {
-  build decoders test_wire test_fuzz
-  run_tests decoders -R '^(wire|fuzz)\.'
+  build decoders test_wire test_fuzz test_net
+  run_tests decoders -R '^(wire|fuzz|net)\.'
 }
 
 # g++ sees the tests in the steps core-only and tests-by-g++.
@@ -120,7 +120,12 @@ step_deployment() {
 
 step_timing() {
   build release timing_tests
-  run_tests release -L '^timing$'
+  run_tests release -L '^timing$' -E wide_transactions
+}
+
+step_starvation() {
+  build release durability_node
+  run_tests release -R '^timing\.wide_transactions$'
 }
 
 # Faults on real processes: each fault under each split-brain strategy.

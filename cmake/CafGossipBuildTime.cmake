@@ -8,11 +8,13 @@ if(NOT CAF_GOSSIP_GROUPS_PER_UNIT MATCHES "^[1-9][0-9]*$")
   message(FATAL_ERROR "CAF_GOSSIP_GROUPS_PER_UNIT is '${CAF_GOSSIP_GROUPS_PER_UNIT}'; expected a positive integer.")
 endif()
 
-# A target without groups is one unit.
 if(NOT DEFINED CMAKE_UNITY_BUILD)
   set(CMAKE_UNITY_BUILD ON)
 endif()
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
+# A target without groups is one unit. A batch size from the user takes the place of the groups.
+if(NOT CMAKE_UNITY_BUILD_BATCH_SIZE)
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
+endif()
 
 # CMake would mark precompiled headers as system headers, and so hide the warnings about ours.
 set(CMAKE_PCH_PROLOGUE "")
@@ -67,6 +69,9 @@ endfunction()
 
 # caf_gossip_unity_groups(<target> <group>...): splits the target into units.
 function(caf_gossip_unity_groups target)
+  if(CMAKE_UNITY_BUILD_BATCH_SIZE)
+    return()
+  endif()
   set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
   get_target_property(sources ${target} SOURCES)
   list(FILTER sources INCLUDE REGEX "\\.cpp$")

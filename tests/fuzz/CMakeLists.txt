@@ -8,6 +8,7 @@ target_link_libraries(caf_gossip_fuzz_targets PUBLIC caf_gossip_actors caf_gossi
 caf_gossip_options(caf_gossip_fuzz_targets)
 
 if(CAF_GOSSIP_FUZZ)
+  target_compile_options(caf_gossip_fuzz_targets PRIVATE ${CAF_GOSSIP_CORE_FLAGS})
   # Each target has a folder with its corpus.
   file(GLOB targets RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}/corpus" CONFIGURE_DEPENDS corpus/*)
   foreach(target IN LISTS targets)

@@ -41,6 +41,9 @@ class Ci(CheckoutTest):
         self.assertEqual(self.steps_run("--full"), ["second"])
         self.steps_run(FAIL_BESIDE="1", status=1)
 
+    def test_skip_fails_its_step(self):
+        self.steps_run(FAULT="echo skipped: no server", status=1)
+
     def test_resumes_after_an_interruption(self):
         self.assertEqual(self.steps_run(FAULT=INTERRUPT, status=130), ["first"])
         self.assertEqual(self.steps_run(), ["second"])
