@@ -50,11 +50,14 @@ void prepare_writes(const conformance::store_probe& probe) {
   }));
 }
 
+/// Times a call that can be faster than `timeout` only if it does not wait for that timeout. On a
+/// slow machine false proves nothing, so the test starts over with a new store.
 template <class Call>
-auto time_of(const Call& call) {
-  const auto start = std::chrono::steady_clock::now();
+bool avoids_timeout(std::chrono::seconds timeout, const Call& call) {
+  stopwatch watch;
   call();
-  return std::chrono::steady_clock::now() - start;
+  BOOST_CHECK(watch.is_within(timeout));
+  return watch.elapsed() < timeout;
 }
 
 } // namespace
@@ -143,7 +146,7 @@ BOOST_AUTO_TEST_CASE(returned_rows_do_not_count_if_the_session_dies_before_the_c
 
 BOOST_AUTO_TEST_CASE(locked_rows_fail_alone_and_delay_only_the_first_batch) {
   const pgbouncer pooler{server};
-  for (const auto& target : {server.connection_string(), pooler.connection_string()}) {
+  const auto second_batch_is_prompt = [&](const std::string& target) {
     const auto probe = open_probe(target, 6s);
     server.sql("TRUNCATE caf_gossip_states");
     (void)probe.write({first_write, {"b", "1", no_row, 10}, {"c", "1", no_row, 10}});
@@ -159,11 +162,13 @@ BOOST_AUTO_TEST_CASE(locked_rows_fail_alone_and_delay_only_the_first_batch) {
       BOOST_TEST(mentions(results[0].reason, "lock timeout"), results[0].reason);
     };
     write_batch();
-    // A batch that waits for the locks can never be faster than their timeout.
-    BOOST_CHECK(eventually([&] { return time_of(write_batch) < 2s; }));
+    const bool is_prompt = avoids_timeout(2s, write_batch);
     session.reset();
     BOOST_CHECK(probe.status_of(second_write) == write_status::done);
-  }
+    return is_prompt;
+  };
+  for (const auto& target : {server.connection_string(), pooler.connection_string()})
+    BOOST_CHECK(eventually([&] { return second_batch_is_prompt(target); }));
 }
 
 BOOST_AUTO_TEST_CASE(a_table_lock_leaves_no_waiting_session) {
@@ -330,13 +335,11 @@ BOOST_AUTO_TEST_CASE(commits_wait_for_the_standby_although_the_session_default_i
 
 BOOST_AUTO_TEST_CASE(a_silent_first_host_delays_only_the_first_connection) {
   const tcp_relay black_hole{""};
-  const auto store = as_conditional(postgres_store::open(listed_after(black_hole.port()), {8s}));
-  // Trying the silent host first would take 4 s after every restart.
   BOOST_CHECK(eventually([&] {
+    const auto store = as_conditional(postgres_store::open(listed_after(black_hole.port()), {8s}));
     server.stop();
     server.start();
-    const stopwatch watch;
-    return store->load("user", "a") && watch.elapsed() < 4s;
+    return avoids_timeout(4s, [&] { load_row(*store, "a"); });
   }));
 }
 

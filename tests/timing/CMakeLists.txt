@@ -15,7 +15,7 @@ caf_gossip_timing_test(faults "${PROJECT_SOURCE_DIR}/tests/faults/faults_test.py
                        Faults.test_host_that_nobody_hears Faults.test_loss_of_30_percent Faults.test_clock_that_jumps)
 if(TARGET test_postgres)
   add_dependencies(timing_tests test_postgres)
-  caf_gossip_timing_test(postgres test_postgres --run_test=postgres_faults/*_by_its_deadline*)
+  caf_gossip_timing_test(postgres test_postgres --run_test=postgres_faults/*_by_its_deadline*,*_only_the_first_*)
   caf_gossip_timing_test(wide_transactions "${PROJECT_SOURCE_DIR}/tests/durability/transaction_test.py"
                          $<TARGET_FILE:durability_node> wide --rate 20)
 endif()
