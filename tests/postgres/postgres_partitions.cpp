@@ -73,7 +73,9 @@ BOOST_AUTO_TEST_CASE(a_group_removes_only_its_own_messages_and_items) {
   auto change = users.change("a");
   change.consumed.insert(users.inbox("a").at(0).id);
   change.items["state"] = std::nullopt;
+  change.row.shard = 7;
   users.apply(change);
+  BOOST_TEST(server.sql("SELECT shard FROM user_states") == "7");
   BOOST_TEST((users.inbox("a").empty() && users.entity("a").items.empty()));
   BOOST_TEST(others.has_effects("a"));
 }

@@ -29,8 +29,9 @@ namespace {
 // 2. `written` locks and writes the rows in the order of all writers, if their tags are still those
 //    of the snapshot. Each effect on an entity changes its tag, so all conditions then still hold.
 //    A repetition takes the weakest row lock instead, so that its commit waits for the standby.
-// 3. `verified` aborts the statement by a failing cast if a row was not written. `xmax` is 0 after
-//    an insert, which only a first write may be.
+// 3. `verified` aborts the statement by a failing cast if a row was not written. Only a first write
+//    may insert. Other writes propose the complement of their shard, which only an update reverts.
+//    (`xmax` would tell too, but a partitioned table cannot return it.)
 // 4. The effects follow. A receipt that the snapshot lacks may have just been deleted, so its
 //    expiry is compared with a later time than the snapshot's. `put` reads `erased`, because
 //    their order is otherwise unspecified. An effect without its row aborts the statement too.
@@ -81,16 +82,18 @@ repeated AS MATERIALIZED (
 written AS (
   INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at
     )" CAF_GOSSIP_AND_JSON_COLUMNS R"()
-  SELECT type, key_hash, )" CAF_GOSSIP_STORED_KEY R"(, shard, tag, stored_tag, state,
+  SELECT type, key_hash, )" CAF_GOSSIP_STORED_KEY R"(,
+         CASE stored_tag WHEN 0 THEN shard ELSE ~shard END, tag, stored_tag, state,
          nullif(wake_at, 9223372036854775807) )" CAF_GOSSIP_AND_JSON_VALUES R"(
   FROM changes w
   WHERE (TABLE settings) AND (SELECT by_group FROM verdicts)[group_number] = 0
   ON CONFLICT (type, key_hash) DO UPDATE
-  SET shard = excluded.shard, tag = excluded.tag, previous_tag = excluded.previous_tag
+  SET shard = greatest(excluded.shard, ~excluded.shard), tag = excluded.tag,
+      previous_tag = excluded.previous_tag
       )" CAF_GOSSIP_AND_SET_JSON R"(,
       state = excluded.state, wake_at = excluded.wake_at, )" CAF_GOSSIP_SET_KEY R"(
   WHERE s.tag = excluded.previous_tag
-  RETURNING s.xmax <> 0 OR s.previous_tag = 0 AS is_applied),
+  RETURNING s.shard >= 0 AS is_applied),
 verified AS MATERIALIZED (
   SELECT )" CAF_GOSSIP_ABORT_IF_MISSING("") R"(
   FROM (SELECT count(*) - (SELECT count(*) FROM written WHERE is_applied) AS missing FROM changes

@@ -6,10 +6,11 @@
 #define CAF_GOSSIP_ROW_ADDRESS "tableoid AS table_id, ctid AS row_id"
 
 // Whether the current row's address is in `rows`, a materialized CTE with an optional WHERE clause.
-// The first condition forces a TID scan. `IS TRUE` keeps the second from becoming a join, and the
-// planner takes the arrays to be small, so it is a hash lookup whatever the statistics.
+// The first condition forces a TID scan. Only rows from several partitions need the lookup of
+// pairs. The planner takes their arrays to be small, so it hashes them whatever the statistics.
 // clang-format off
 #define CAF_GOSSIP_ADDRESS_IN(rows) \
-  "ctid = ANY (ARRAY(SELECT row_id FROM " rows ")) AND ((tableoid, ctid) IN (" \
-  "SELECT unnest(array_agg(table_id)), unnest(array_agg(row_id)) FROM " rows ")) IS TRUE"
+  "ctid = ANY (ARRAY(SELECT row_id FROM " rows ")) AND coalesce(" \
+  "tableoid = (SELECT min(table_id) FROM " rows " HAVING min(table_id) = max(table_id)), " \
+  "(tableoid, ctid) IN (SELECT unnest(array_agg(table_id)), unnest(array_agg(row_id)) FROM " rows "))"
 // clang-format on
