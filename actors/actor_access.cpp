@@ -196,6 +196,8 @@ expected<caf::actor> actor_access::add_singleton(const std::string& name,
       .map([&](caf::actor proxy) {
         if (options.needs_majority)
           compat::tell(owner()->membership(), enable_voting{});
+        owner()->directory()->local().reserve_key(std::string{singleton_prefix} + name);
+        owner()->directory()->local().reserve_key(name);
         const auto publish_instance = [node = cluster::of(system()), name,
                                        published](const caf::actor& instance) mutable {
           return node.publish_actor(name, caf::actor_cast<caf::strong_actor_ptr>(instance),

@@ -38,8 +38,9 @@ public:
   using executor = local_registry::executor;
   /// Terminates an actor because the program does. Any thread may call it.
   using terminator = std::function<void(const caf::strong_actor_ptr&)>;
-  /// Prints a line to standard error if the node has no log. Any thread may call it.
-  using loss_printer = std::function<void(const std::string&)>;
+  /// Prints a line to standard error if the node has no log. After `close`, the log's writer may be
+  /// gone, so it also writes to the log. Any thread may call it.
+  using loss_printer = std::function<void(const std::string& text, bool is_closed)>;
 
   /// Without `wire` all calls of users return `disabled`.
   actor_directory(const config& cfg, std::shared_ptr<shared_gossiper> state,
@@ -90,7 +91,7 @@ public:
   /// at a limited rate.
   void report_loss(std::string subject, std::string reason);
   /// The caller limits the rate.
-  void print_loss(const std::string& text) const { print_(text); }
+  void print_loss(const std::string& text) const { print_(text, is_closed_); }
 
   [[nodiscard]] bool is_client() const { return is_client_; }
   /// Has this node begun to drain? Its actors keep running.

@@ -61,12 +61,37 @@ expected<void> local_registry::publish(const std::string& name, const caf::stron
   }
   const auto listed = make_listed(name, self_, entry.id, interface, actor, nullptr);
   assert(!published_.contains(key));
-  published_bytes_ += state_bytes_of(entry);
+  count_added(entry);
   published_.emplace(key, publication{std::move(entry), listed});
   guard.unlock();
   index_->add(listed);
   watch_exit(actor);
   return {};
+}
+
+void local_registry::count_added(const published_actor& entry) {
+  published_bytes_ += state_bytes_of(entry);
+  if (const auto found = reserved_names_.find(entry.name); found != reserved_names_.end())
+    reserved_keys_ -= found->second++ == 0 ? 1U : 0U;
+}
+
+void local_registry::count_removed(const published_actor& entry) {
+  published_bytes_ -= state_bytes_of(entry);
+  if (const auto found = reserved_names_.find(entry.name); found != reserved_names_.end())
+    reserved_keys_ += --found->second == 0 ? 1U : 0U;
+}
+
+void local_registry::reserve_key(const std::string& name) {
+  const std::lock_guard guard{mutex_};
+  const auto actors = static_cast<std::size_t>(std::ranges::count_if(
+      published_, [&](const auto& item) { return item.second.entry.name == name; }));
+  if (reserved_names_.emplace(name, actors).second && actors == 0)
+    ++reserved_keys_;
+}
+
+std::size_t local_registry::reserved_keys() const {
+  const std::lock_guard guard{mutex_};
+  return reserved_keys_;
 }
 
 expected<void> local_registry::check_free_key(const std::string& name,
@@ -81,6 +106,9 @@ expected<void> local_registry::check_capacity(const published_actor& entry, bool
     return core.require_running() ? std::optional{core.own_keys()} : std::nullopt;
   });
   std::unique_lock guard{mutex_};
+  if (const auto found = reserved_names_.find(entry.name);
+      found != reserved_names_.end() && found->second == 0)
+    return {};
   const auto names = keys_.size() + (has_gate_ ? 0 : 1) - (is_in_keys ? 1 : 0);
   const auto bytes = published_bytes_ + state_bytes_of(entry)
                      + (has_gate_ ? 0 : state_bytes_of({gate_name, 0, {}}));
@@ -140,7 +168,7 @@ expected<void> local_registry::withdraw(std::string_view name, const caf::strong
                 "this node has not published that actor as " + in_quotes(name));
   }
   const auto removed = published_.extract(found);
-  published_bytes_ -= state_bytes_of(removed.mapped().entry);
+  count_removed(removed.mapped().entry);
   keys_.erase(known);
   if (const auto previous = withdrawn_.extract(actor->id()))
     free_keys_.push_back(previous.mapped().first);
@@ -161,7 +189,7 @@ void local_registry::release(const std::string& name, caf::actor_id actor) {
   const auto removed = published_.extract(known->second);
   if (!removed)
     return; // `publish` is writing it.
-  published_bytes_ -= state_bytes_of(removed.mapped().entry);
+  count_removed(removed.mapped().entry);
   keys_.erase(known);
   guard.unlock();
   index_->remove(removed.mapped().listed, actor_down_cause::withdrawn);
@@ -198,7 +226,7 @@ void local_registry::on_actor_exit(caf::actor_id id, const caf::error& reason) {
     name = was_listed ? keys_.erase(name) : std::next(name); // Otherwise `publish` is writing it.
   }
   for (const auto& [key, known] : removed)
-    published_bytes_ -= state_bytes_of(known.entry);
+    count_removed(known.entry);
   if (auto unnamed = withdrawn_.extract(id))
     removed.emplace(unnamed.mapped().first, publication{std::move(unnamed.mapped().second), {}});
   assert(published_.size() <= keys_.size());

@@ -56,6 +56,10 @@ public:
   void run_in(executor post) { post_ = std::move(post); }
   void set_key_claims(key_claims are_claimed) { are_claimed_ = std::move(are_claimed); }
 
+  /// Keeps a key from other names whenever no local actor has this name.
+  void reserve_key(const std::string& name);
+  [[nodiscard]] std::size_t reserved_keys() const;
+
   /// Checks that a later `publish` of `name` would find a key that is neither used nor claimed.
   /// Errors: limit_reached.
   [[nodiscard]] expected<void> check_free_key(const std::string& name,
@@ -102,7 +106,9 @@ private:
   expected<void> write(const std::string& key, const published_actor& entry);
   void watch_exit(const caf::strong_actor_ptr& actor);
   void on_actor_exit(caf::actor_id id, const caf::error& reason);
-  /// The caller holds the lock.
+  /// The caller of these three holds the lock. The first two follow each change of `published_`.
+  void count_added(const published_actor& entry);
+  void count_removed(const published_actor& entry);
   [[nodiscard]] std::string take_key(std::string_view name);
 
   const std::shared_ptr<name_index> index_;
@@ -120,6 +126,9 @@ private:
   std::map<std::string, publication> published_;
   /// An upper bound of what `published_` takes in the state.
   std::size_t published_bytes_ = 0;
+  /// The names of `reserve_key`, each with the number of its actors, and how many have none.
+  std::map<std::string, std::size_t> reserved_names_;
+  std::size_t reserved_keys_ = 0;
   /// The directory actor may publish the gate after the first names of the program.
   bool has_gate_ = false;
   std::map<std::pair<caf::actor_id, std::string>, std::string> keys_;

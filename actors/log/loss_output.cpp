@@ -6,16 +6,12 @@
 
 namespace caf_gossip::detail {
 
-void print_loss(const std::string& node_id, const std::string& text) {
-  line_output::open("stderr")->write("caf_gossip: node " + in_quotes(node_id) + ": "
-                                     + without_controls(text));
-}
-
-void write_final_loss(const config& cfg, const std::string& text) {
+void write_loss(const config& cfg, const std::string& text) {
   if (auto log = line_output::open(cfg.log_file, cfg.log_format == "json"))
     write_log_line(*log, "input_refused", text);
   else
-    print_loss(cfg.node_id, text);
+    line_output::open("stderr")->write("caf_gossip: node " + in_quotes(cfg.node_id) + ": "
+                                       + without_controls(text));
 }
 
 } // namespace caf_gossip::detail

@@ -7,10 +7,7 @@
 
 namespace caf_gossip::detail {
 
-/// Writes a line to standard error. It does not wait for a full pipe.
-void print_loss(const std::string& node_id, const std::string& text);
-
-/// For a node whose actors have terminated. Writes to its log, or else to standard error.
-void write_final_loss(const config& cfg, const std::string& text);
+/// Writes a line to the node's log, or else to standard error. It does not wait for a full pipe.
+void write_loss(const config& cfg, const std::string& text);
 
 } // namespace caf_gossip::detail

@@ -342,9 +342,9 @@ void cluster_module::spawn_actors(const config& cfg) {
     wire =
         std::make_shared<remoting>(system_, factory_.make_letters(node), cfg.network_bytes_max / 4,
                                    cfg.clients_max, cfg.node_id, cfg.actors_message_bytes_max);
-  const auto print = [id = cfg.node_id, has_log = !cfg.log_file.empty()](const std::string& text) {
-    if (!has_log)
-      detail::print_loss(id, text);
+  const auto print = [cfg](const std::string& text, bool is_closed) {
+    if (is_closed || cfg.log_file.empty())
+      detail::write_loss(cfg, text);
   };
   directory_ =
       std::make_shared<actor_directory>(cfg, state_, wire, terminator_through(stream_, watchdog_),
@@ -437,7 +437,7 @@ void cluster_module::stop() {
       thread->stop();
   if (directory_ && directory_->wire())
     if (const auto unreported = directory_->wire()->losses().take())
-      detail::write_final_loss(*settings_, *unreported);
+      detail::write_loss(*settings_, *unreported);
   topics_->detach();
   compat::set_module_address(system_, nullptr);
   watchdog_->enter("waiting for a handler or a store call to return");

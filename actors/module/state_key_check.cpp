@@ -38,8 +38,12 @@ std::size_t unpublished_host_keys(const cluster& node, const std::string& type,
          + (marks_write_behind ? count_if_missing(node, write_behind_key, type) : 0);
 }
 
+std::size_t reserved_keys(cluster_module& owner) {
+  return owner.topics()->reserved_relays() + owner.directory()->local().reserved_keys();
+}
+
 std::size_t unpublished_keys(cluster_module& owner, const cluster& node) {
-  auto count = owner.topics()->reserved_relays();
+  auto count = reserved_keys(owner);
   for (const auto& known : owner.entities().all())
     if (const auto& type = known.region->config(); known.region->type().make)
       count += unpublished_host_keys(node, type.type, type.store == store_kind::conditional,
@@ -96,7 +100,7 @@ bool are_free_keys_claimed(caf::actor_system& sys, std::size_t free_keys) {
       std::ranges::count_if(owner->entities().all(), [](const auto& known) {
         return known.region->type().make != nullptr;
       }));
-  if (free_keys > hosted * keys_per_type_max + owner->topics()->reserved_relays())
+  if (free_keys > hosted * keys_per_type_max + reserved_keys(*owner))
     return false;
   const auto node = cluster::of(sys);
   const auto claimed =

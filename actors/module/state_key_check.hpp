@@ -1,8 +1,8 @@
 /// Refuses a registration whose state keys would not fit into `gossip.state-keys-max`.
 ///
 /// Keys are published after the call has returned, or when the node has joined, so the checks also
-/// count those that entity types, actor names and subscriptions have yet to publish. Writes of the
-/// shared state do not respect these claims.
+/// count those that entity types, singletons, actor names and subscriptions have yet to publish.
+/// Writes of the shared state do not respect these claims.
 #pragma once
 
 #include <cstddef>

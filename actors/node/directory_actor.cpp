@@ -140,14 +140,12 @@ void directory_actor::observe_topics(const actor_directory::executor& post) {
   topics->observe([post] { post([] {}); });
 }
 
-/// The first ones at once, and then once a second. While the program terminates, the log's writer
-/// may be gone, so the module reports the rest.
+/// The first ones at once, and then once a second.
 void directory_actor::report_losses() {
-  if (context_.directory->is_closed())
-    return;
   if (auto what = context_.directory->wire()->losses().take()) {
     context_.directory->print_loss(*what);
-    context_.directory->report("messages of actors", std::move(*what));
+    if (!context_.directory->is_closed())
+      context_.directory->report("messages of actors", std::move(*what));
     compat::send_after(this, this, std::chrono::seconds{1},
                        directory_call{[this] { report_losses(); }});
   }

@@ -43,23 +43,34 @@ caf::error router_has_ended() {
   return caf::make_error(caf::sec::request_receiver_down, "the router has terminated");
 }
 
+void reject_after_end(const caf::mailbox_element& message,
+                      const std::weak_ptr<actor_directory>& directory) {
+  if (const auto alive = directory.lock())
+    alive->wire()->give_up(message, router_has_ended());
+  else
+    turn_back(message, router_has_ended());
+}
+
 /// Brings any message to the queue as it is: CAF would take some for its own, and drop answers that
 /// it does not expect.
 class job_envelope {
 public:
-  explicit job_envelope(caf::mailbox_element_ptr inside) : inside_(std::move(inside)) {}
+  /// If nobody opens it, the node of `directory` reports the loss.
+  job_envelope(caf::mailbox_element_ptr inside, std::weak_ptr<actor_directory> directory)
+      : inside_(std::move(inside)), directory_(std::move(directory)) {}
   ~job_envelope() {
     if (inside_)
-      turn_back(*inside_, router_has_ended());
+      reject_after_end(*inside_, directory_);
   }
   job_envelope(const job_envelope&) = delete;
   job_envelope& operator=(const job_envelope&) = delete;
 
   template <class Kind>
-  static caf::mailbox_element_ptr wrap(Kind kind, caf::mailbox_element_ptr inside) {
-    return compat::make_element(
-        nullptr, caf::make_message_id(),
-        caf::make_message(kind, local_box{std::make_shared<job_envelope>(std::move(inside))}));
+  static caf::mailbox_element_ptr wrap(Kind kind, caf::mailbox_element_ptr inside,
+                                       const std::weak_ptr<actor_directory>& directory = {}) {
+    return compat::make_element(nullptr, caf::make_message_id(),
+                                caf::make_message(kind, local_box{std::make_shared<job_envelope>(
+                                                            std::move(inside), directory)}));
   }
   static caf::mailbox_element_ptr open(const local_box& box) {
     return std::move(static_cast<job_envelope*>(box.value.get())->inside_);
@@ -67,6 +78,7 @@ public:
 
 private:
   caf::mailbox_element_ptr inside_;
+  const std::weak_ptr<actor_directory> directory_;
 };
 
 class job_queue final : public compat::intercepting<caf::event_based_actor> {
@@ -400,12 +412,9 @@ public:
   void on_enqueue(caf::mailbox_element_ptr what, compat::execution_unit* ctx) override {
     if (handle_system_message(*what, ctx, false))
       return;
-    if (has_ended(*this)) {
-      const auto directory = directory_.lock();
-      return directory ? directory->wire()->give_up(*what, router_has_ended())
-                       : turn_back(*what, router_has_ended());
-    }
-    queue_->enqueue(job_envelope::wrap(caf::put_atom{}, std::move(what)), ctx);
+    if (has_ended(*this))
+      return reject_after_end(*what, directory_);
+    queue_->enqueue(job_envelope::wrap(caf::put_atom{}, std::move(what), directory_), ctx);
   }
 
   /// A closed directory has terminated the queue. The last handle may then be the one in CAF's

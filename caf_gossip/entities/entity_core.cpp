@@ -354,6 +354,10 @@ bool entity_core::needs_successor() const {
                                  [](const entity_states* states) { return states->empty(); });
 }
 
+std::size_t entity_core::buffered_one_way() const {
+  return router_.buffered_one_way() + table_.buffered_one_way();
+}
+
 entity_stats entity_core::stats() const {
   entity_stats result;
   result.waiting = router_.buffered();

@@ -225,6 +225,8 @@ public:
     return table_.list_keys(first, after, limit);
   }
   [[nodiscard]] entity_stats stats() const;
+  /// The buffered messages whose senders expect no response.
+  [[nodiscard]] std::size_t buffered_one_way() const;
   /// Returns an entity whose row keeps failing while at most a few others do; otherwise nullptr.
   [[nodiscard]] const std::string* failing_row() const { return storage_.failing_row(); }
 

@@ -132,6 +132,25 @@ BOOST_AUTO_TEST_CASE(keep_the_state_keys_of_a_host_from_names_and_topics) {
   kill(world, actor);
 }
 
+BOOST_AUTO_TEST_CASE(keep_the_state_keys_of_a_standby_singleton_from_topics) {
+  counting_actor counter;
+  for (auto* node : nodes) {
+    BOOST_REQUIRE(node->facade().singleton("leader", [](caf::actor_system& sys) {
+      return spawn_role(sys, [](caf::event_based_actor*) { return make_echo(nullptr, ""); });
+    }));
+    world.advance(5s);
+  }
+  auto actor = counter.in(*nodes[1]);
+  int accepted = 0;
+  for (int topic = 0; topic < 20; ++topic)
+    accepted += facade(1).topic(std::to_string(topic))->subscribe(actor) ? 1 : 0;
+  BOOST_TEST(accepted == 17);
+  const auto stopped = nodes[0]->stop();
+  world.advance(10s);
+  BOOST_TEST(facade(1).find("leader").has_value());
+  kill(world, actor);
+}
+
 BOOST_AUTO_TEST_CASE(print_a_singleton_whose_state_keys_were_taken_after_its_registration) {
   const captured_stderr output;
   BOOST_REQUIRE(facade(1).singleton("leader", [](caf::actor_system&) { return caf::actor{}; }));

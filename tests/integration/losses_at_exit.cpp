@@ -4,6 +4,7 @@
 #include <boost/test/unit_test.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
+#include <caf/scoped_actor.hpp>
 
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities.hpp"
@@ -53,8 +54,12 @@ BOOST_AUTO_TEST_CASE(include_the_first_loss_of_a_node_with_a_log) {
   BOOST_TEST(errors.find("a message was lost: hostless") != std::string::npos, errors);
 }
 
-BOOST_AUTO_TEST_CASE(are_not_reported_without_a_message) {
-  BOOST_TEST(errors_of_program("", [](const caf::actor&) {}) == "");
+BOOST_AUTO_TEST_CASE(do_not_include_requests) {
+  const auto errors = errors_of_program("", [](const caf::actor& handle) {
+    const caf::scoped_actor self{handle.home_system()};
+    (void)compat::request(self, handle, caf::infinite, 1, 1);
+  });
+  BOOST_TEST(errors == "");
 }
 
 BOOST_AUTO_TEST_SUITE_END()

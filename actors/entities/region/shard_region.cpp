@@ -213,7 +213,7 @@ void shard_region::close() {
   const auto known = std::move(routes_);
   const auto entities = std::move(entities_);
   guard.unlock();
-  if (const auto buffered = core ? core->stats().waiting : 0; buffered > 0)
+  if (const auto buffered = core ? core->buffered_one_way() : 0; buffered > 0)
     wire().losses().add(name_ + ": still buffered when this program terminated", buffered);
   reports_.set_manager({});
   subscriptions_.close();

@@ -101,6 +101,14 @@ std::optional<error> activation_table::overflow_of(shard_id shard, std::size_t b
                    + (cause.empty() ? "" : with_cause(errc::store_unavailable, ": " + cause))};
 }
 
+std::size_t activation_table::buffered_one_way() const {
+  std::size_t count = 0;
+  for (const auto& shard : shards_)
+    for (const auto& entry : shard.messages)
+      count += entry.message.payload->is_request() ? 0U : 1U;
+  return count;
+}
+
 bool activation_table::accepts_work(shard_id shard, time_point now) {
   return placement_.is_running(shard) && shards_[shard].is_local
          && (placement_.announce_use(shard, now)

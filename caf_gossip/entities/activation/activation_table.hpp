@@ -153,6 +153,8 @@ public:
   [[nodiscard]] std::size_t buffered() const;
   /// Activations without a state in their shard's content.
   [[nodiscard]] std::size_t unrecorded() const { return counters_.unrecorded; }
+  /// The buffered messages whose senders expect no response.
+  [[nodiscard]] std::size_t buffered_one_way() const;
   [[nodiscard]] local_keys list_keys(shard_id first, const std::optional<std::string>& after,
                                      std::size_t limit) const;
   void add_to(entity_stats& stats) const;

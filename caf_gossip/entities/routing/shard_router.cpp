@@ -74,6 +74,11 @@ void shard_router::buffer(entity_message message) {
   buffer_.emplace(number, std::move(message));
 }
 
+std::size_t shard_router::buffered_one_way() const {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      buffer_, [](const auto& item) { return !item.second.payload->is_request(); }));
+}
+
 void shard_router::requeue(entity_message message, time_point now) {
   const auto shard = shard_of(message.header.key, config_.shards);
   // The connection has learned before this class that the owner is leaving.

@@ -54,6 +54,8 @@ public:
   void tick(time_point now);
   [[nodiscard]] time_point next_deadline() const;
   [[nodiscard]] std::size_t buffered() const { return buffer_.size(); }
+  /// The buffered messages whose senders expect no response.
+  [[nodiscard]] std::size_t buffered_one_way() const;
   [[nodiscard]] bool is_empty() const;
 
 private:

@@ -13,6 +13,7 @@ struct unsendable {};
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(unsendable)
 CAF_GOSSIP_TEST_TYPE("unsendable_job", unsendable)
+#include "tests/support/captured_stderr.hpp"
 
 namespace caf_gossip::test {
 
@@ -249,6 +250,16 @@ BOOST_AUTO_TEST_CASE(fails_its_jobs_when_the_program_ends) {
   BOOST_TEST(fate[1] == "unknown");
   for (const int job : {2, 3, 4})
     BOOST_TEST(fate[job] == "not delivered");
+}
+
+BOOST_AUTO_TEST_CASE(prints_the_one_way_jobs_that_come_after_the_program_has_ended) {
+  const auto sut = router(route::idle{});
+  nodes[0]->owner().directory()->close({});
+  world.settle();
+  const captured_stderr output;
+  compat::tell(sut, 1);
+  world.settle();
+  BOOST_TEST(output.text().find("a message was lost") != std::string::npos);
 }
 
 BOOST_AUTO_TEST_SUITE_END()
