@@ -124,8 +124,7 @@ expected<void> admit_factory(const entity_types::entry& known, const entity_kind
   if (const auto& key_type = known.region->type().key_type;
       !key_types_match(key_type, type.key_type))
     return mismatch("it has the key type " + type.key_type + ", not " + key_type);
-  if (const auto fits = check_interface(name, type.interface, known.promised);
-      !fits && !known.promised.empty())
+  if (const auto fits = check_interface(name, type.interface, known.promised); !fits)
     return mismatch(fits.error().text);
   return {};
 }

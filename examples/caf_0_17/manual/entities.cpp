@@ -9,6 +9,7 @@
 #include <caf/stateful_actor.hpp>
 #include <caf_gossip/cluster.hpp>
 #include <caf_gossip/entities.hpp>
+#include <caf_gossip/leaving.hpp>
 
 using namespace std::chrono_literals;
 
@@ -29,6 +30,7 @@ int main() {
   caf::actor_system_config cfg;
   caf_gossip::load(cfg);
   caf::actor_system sys{cfg};
+  const caf_gossip::leave_on_return leaving{sys};
   auto cluster = caf_gossip::cluster::of(sys);
   // This node hosts its share of the users.
   const auto users = cluster.entities<std::string>("user", make_session);

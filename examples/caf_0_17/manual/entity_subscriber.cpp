@@ -9,6 +9,7 @@
 #include <caf/stateful_actor.hpp>
 #include <caf_gossip/cluster.hpp>
 #include <caf_gossip/entities.hpp>
+#include <caf_gossip/leaving.hpp>
 
 struct cart {
   int price = 0;
@@ -33,6 +34,7 @@ int main() {
   caf::actor_system_config cfg;
   caf_gossip::load(cfg);
   caf::actor_system sys{cfg};
+  const caf_gossip::leave_on_return leaving{sys};
   auto cluster = caf_gossip::cluster::of(sys);
   const auto carts = cluster.entities<std::string>("cart", make_cart);
   if (!carts || !cluster.start())

@@ -8,6 +8,7 @@
 #include <caf/stateful_actor.hpp>
 #include <caf_gossip/cluster.hpp>
 #include <caf_gossip/entities.hpp>
+#include <caf_gossip/leaving.hpp>
 #include <caf_gossip/sqlite_store.hpp>
 #include <caf_gossip/transaction.hpp>
 
@@ -35,6 +36,7 @@ int main() {
   caf::actor_system_config cfg;
   caf_gossip::load(cfg);
   caf::actor_system sys{cfg};
+  const caf_gossip::leave_on_return leaving{sys};
   auto node = caf_gossip::cluster::of(sys);
   const auto store = caf_gossip::sqlite_store::open("accounts.db").value();
   const auto accounts = node.entities<int>("account", make_account, {.store = store}).value();

@@ -9,6 +9,7 @@
 #include <caf/scoped_actor.hpp>
 #include <caf_gossip/cluster.hpp>
 #include <caf_gossip/entities.hpp>
+#include <caf_gossip/leaving.hpp>
 #include <caf_gossip/std_optional.hpp>
 
 using namespace std::chrono_literals;
@@ -34,6 +35,7 @@ int main() {
   cfg.add_message_type<order>("order");
   caf_gossip::load(cfg);
   caf::actor_system sys{cfg};
+  const caf_gossip::leave_on_return leaving{sys};
   auto cluster = caf_gossip::cluster::of(sys);
   const auto carts = cluster.entities<std::string>("cart", make_cart);
   if (!carts || !cluster.start())

@@ -9,6 +9,7 @@
 #include <caf/stateful_actor.hpp>
 #include <caf_gossip/cluster.hpp>
 #include <caf_gossip/entities.hpp>
+#include <caf_gossip/leaving.hpp>
 #include <caf_gossip/sqlite_store.hpp>
 
 using namespace std::chrono_literals;
@@ -41,6 +42,7 @@ int main() {
   caf::actor_system_config cfg;
   caf_gossip::load(cfg);
   caf::actor_system sys{cfg};
+  const caf_gossip::leave_on_return leaving{sys};
   auto cluster = caf_gossip::cluster::of(sys);
   const auto accounts = cluster.entities<std::string>("account", make_account, {.store = *store});
   if (!accounts || !cluster.start())

@@ -132,10 +132,15 @@ BOOST_AUTO_TEST_CASE(happens_once_and_must_fit_the_handles) {
     const auto hosted = facade(0).entities<int>(type, make_meter);
     return hosted ? errc::none : hosted.error().code;
   };
-  BOOST_TEST(host_meters("account") == errc::none);
-  BOOST_TEST(host_meters("account") == errc::already_started);
-  BOOST_REQUIRE(facade(0).entities<std::string>("named"));
-  BOOST_TEST(host_meters("named") == errc::wrong_interface);
+  BOOST_REQUIRE((facade(0).entities<int, adder>("meter")));
+  BOOST_TEST(host_meters("meter") == errc::none);
+  BOOST_TEST(host_meters("meter") == errc::already_started);
+  // An untyped handle and a typed factory conflict in either order.
+  BOOST_TEST(!facade(0).entities<int>("meter").has_value());
+  BOOST_TEST(host_meters("account") == errc::wrong_interface);
+  BOOST_REQUIRE((facade(0).entities<std::string>("named")));
+  const auto make_untyped = [](ledger_actor*, int) { return caf::behavior{}; };
+  BOOST_TEST(mentions(error_text(facade(0).entities<int>("named", make_untyped)), "key type"));
   BOOST_REQUIRE((facade(0).entities<int, adder>("wider")));
   BOOST_REQUIRE((facade(0).entities<int, caf::typed_actor<signature_of<int, double>>>("wider")));
   BOOST_TEST(host_meters("wider") == errc::wrong_interface);
