@@ -23,7 +23,7 @@ PRIMARY, STANDBY = 7, 8
 PORT = 7946
 APPEND, THROW, READ = None, "throw", 0  # APPEND and THROW stand for a unique number
 PATIENCE = backstop(90)  # without progress
-WAKE_UP = backstop(2)  # seconds in which a singleton may still run after its process was frozen
+WAKE_UP = 2  # seconds in which a singleton may still run after its process was frozen
 
 
 class Failure(Exception):
@@ -98,7 +98,7 @@ class Cluster(contextlib.ExitStack):
         self.bootstrap = Bootstrap()
         self.timed_types = []  # see alarms.py
         self.on_ledger_result = None  # see ledgers.py
-        self.firings = {}  # by (type, key): how many seconds late the reminder has fired
+        self.firings = {}  # by (type, key): when the reminder has fired, and how many seconds late
         self.last_firing = 0
         self.last_active = {}  # by (type, key): when a remembered entity has last reported
         self.nodes = {}
@@ -211,7 +211,7 @@ class Cluster(contextlib.ExitStack):
         elif event["event"] == "lease":
             self.lease_ticks[event["name"]].append(LeaseTick(event["time"] / 1e9, node.name, event["token"]))
         elif event["event"] == "fired":
-            self.firings[event["type"], event["key"]] = event["late"] / 1e9
+            self.firings[event["type"], event["key"]] = event["time"] / 1e9, event["late"] / 1e9
             self.last_firing = event["time"] / 1e9
         elif event["event"] == "active":
             self.last_active[event["type"], event["key"]] = event["time"] / 1e9

@@ -15,6 +15,12 @@ LEFT, RIGHT = CLIENTS
 FAILOVER_TIME = 10  # seconds after which a broken link must not fail requests any more
 
 
+def timed(fault):
+    """Marks a fault whose subject is a time limit. A timing run has no other cluster meanwhile."""
+    fault.is_timed = True
+    return fault
+
+
 def between(side, other_side):
     """The routes in both directions."""
     return [*itertools.product(side, other_side), *itertools.product(other_side, side)]
@@ -125,6 +131,7 @@ def await_requests_since(run, begin):
     return requests
 
 
+@timed
 def partial_partition(run, routes):
     """Every pair of hosts is connected directly or through a third one, so all keys must stay available."""
     run.network.block(routes)
@@ -138,7 +145,7 @@ def partial_partition(run, routes):
     run.notes.append(f"last failed request began after {max((r.begin - begin for r in failed), default=0):.1f} s")
     if late:
         run.report_miss(f"{len(late)} requests failed more than {FAILOVER_TIME} s after the link broke: {late[0]}",
-                        FAILOVER_TIME, begin)
+                        max(request.begin for request in late) - begin - FAILOVER_TIME, begin)
     run.network.block()
 
 

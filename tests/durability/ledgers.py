@@ -17,6 +17,8 @@ from workload import SWEEP_IN_FLIGHT, SWEEP_RETRY, Workload
 LISTS, DELETED_LISTS = range(10, 20), range(20, 24)
 ALL_KEYS = (*ACCOUNTS, *LISTS, *DELETED_LISTS)
 AUDIT = [Step(key, "read") for key in ACCOUNTS]
+AUDIT_LOAD = 40  # acknowledgments on each store, for which the load continues during the last audit
+AUDIT_MAX = 45  # seconds; less than PATIENCE
 REPEATED_SHARE = 0.3  # of the operations with a chosen key; a second node sends them at the same time
 ORDINARY_SHARE = 0.2  # requests to the lists of workload.py, for each operation
 
@@ -96,9 +98,10 @@ class LedgerWorkload(Workload):
         attempt.outcome = DECLINED if "insufficient funds" in attempt.reason else event["event"]
         attempt.end = event["time"] / 1e9  # last, because the main thread polls it
 
-    def repeat(self, operations):
+    def repeat(self, operations, on_poll=lambda: None):
         """Sends these operations with chosen keys until each has a new response."""
         def remaining():
+            on_poll()
             waiting[:] = [operation for operation in waiting if operation.attempts[-1].outcome not in (OK, DECLINED)]
             for operation in waiting:
                 if time.monotonic() > operation.attempts[-1].end + SWEEP_RETRY:
@@ -140,9 +143,7 @@ class LedgerScenario(Scenario):
         self.cluster.await_members()
         self.workload.perform([Step(LISTS[0], "bounce", -1, LISTS[1])], [Step(DELETED_LISTS[0], "delete")])
         self.workload.await_acknowledgments(1)
-        if not IS_TIMING_RUN:
-            self.workload.stop()  # On a slow machine any load can starve the audit; see the scenario `wide`.
-        self.workload.perform(AUDIT)
+        self.audit_under_load()
         self.workload.stop()
         self.workload.resolve()
         for store in self.plan.types:
@@ -156,6 +157,20 @@ class LedgerScenario(Scenario):
                      + self.workload.sweep(CLIENTS[:1], is_append=False)
                      + self.workload.sweep_deleted(CLIENTS[1], READ)):
             read.is_final = True
+
+    def audit_under_load(self):
+        """On a slow machine any load can starve the audit, so the load ends if the audit takes too long."""
+        workload, begin = self.workload, time.monotonic()
+        goals = {store: workload.acknowledged(store) + AUDIT_LOAD for store in self.plan.types}
+
+        def limit_load():
+            if workload.is_running() and time.monotonic() > begin + AUDIT_MAX:
+                self.report_miss(f"the audit had no result in {AUDIT_MAX} s under load", AUDIT_MAX, begin)
+                workload.stop()
+            elif not IS_TIMING_RUN and all(workload.acknowledged(store) >= goal for store, goal in goals.items()):
+                workload.stop()
+
+        workload.repeat([workload.add(store, CHOSEN, AUDIT) for store in self.plan.types], limit_load)
 
     def inbox_size(self, store):
         query = "SELECT count(*) FROM caf_gossip_inbox"

@@ -2,10 +2,10 @@
 """Runs many entities with a reminder each, while hosts come and go and in a quiet cluster. Docs: fault-test.md."""
 
 import functools
+import math
 import os
 import pathlib
 import sys
-import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 from alarms import REMINDER_TYPES
@@ -14,6 +14,7 @@ from faults import kill_all, kill_one
 from namespaces import require_virtual_hosts
 from runner import argument_parser, can_use_postgres, report, run_all
 from scenario import Plan
+from timing import longest_stall
 
 PUNCTUAL = 0.1  # seconds
 
@@ -34,17 +35,19 @@ def quiet(run, count, required):
     run.workload.stop()
     run.alarms.read_all()
     earlier = {request.key for request in run.cluster.requests.values() if request.type.endswith("-alarms")}
-    first_due = time.monotonic() + 10
     run.alarms.set_many(count, 10, 20)
     run.alarms.read_all()
-    delays = sorted(late for (_, key), late in run.cluster.firings.copy().items() if key not in earlier)
+    firings = [firing for (_, key), firing in run.cluster.firings.copy().items() if key not in earlier]
+    delays = sorted(late for _, late in firings)
     share = sum(late <= PUNCTUAL for late in delays) / count
     run.notes.append(f"{share:.2%} of {count} fired within {PUNCTUAL * 1000:.0f} ms")
     if delays:
         run.notes.append(f"median {delays[len(delays) // 2] * 1000:.1f} ms, maximum {delays[-1] * 1000:.1f} ms")
     if share < required:
+        # A stall explains only the delays of the reminders that were due meanwhile.
+        excused = sum(late - longest_stall(fired - late, fired) <= PUNCTUAL for fired, late in firings) / count
         run.report_miss(f"too many reminders were late; expected {required:.0%} within {PUNCTUAL * 1000:.0f} ms",
-                        PUNCTUAL, first_due, run.cluster.last_firing)
+                        0 if excused >= required else math.inf, run.begin)
 
 
 def main():

@@ -11,6 +11,7 @@ from namespaces import require_virtual_hosts
 from postgres_server import missing_postgres
 from scenario import run_scenario
 from skipping import skip_part
+from timing import IS_TIMING_RUN
 
 
 def argument_parser(description):
@@ -28,7 +29,20 @@ def can_use_postgres(is_built_in=True):
 
 
 def run_all(plans, jobs):
-    """Yields the results as they become available."""
+    """Yields the results as they become available. Only a cluster that runs alone fails for being slow."""
+    plans = list(plans)
+    alone = [plan for plan in plans if IS_TIMING_RUN and (plan.is_timed() or min(jobs, len(plans)) == 1)]
+    for result in run_in_processes([plan for plan in plans if plan not in alone], jobs):
+        if result.misses and result.is_correct():
+            print(f"{result.plan.name} will be measured alone: {result.misses[0]}", flush=True)
+            shutil.rmtree(result.directory)
+            alone.append(result.plan)
+        else:
+            yield result
+    yield from run_in_processes(alone, 1)
+
+
+def run_in_processes(plans, jobs):
     context = multiprocessing.get_context("spawn")  # a forked process would reuse the names of the namespaces
     pool = concurrent.futures.ProcessPoolExecutor(jobs, context)
     try:
@@ -71,7 +85,7 @@ def report(result, passed):
     for name, found in (result.findings | result.alarm_findings).items() if not passed else ():
         for violation, examples in found.violations().items():
             print(f"  {name}: {len(examples)} {violation}, first: {examples[0]}")
-    for problem in result.problems:
+    for problem in result.problems + result.misses:
         print(f"  {problem}")
     if passed:
         shutil.rmtree(result.directory, ignore_errors=True)

@@ -35,6 +35,9 @@ class Plan:
     bootstrap: Bootstrap = Bootstrap()
     scenario: type | None = None  # a subclass of Scenario
 
+    def is_timed(self):
+        return getattr(getattr(self.fault, "func", self.fault), "is_timed", False)
+
 
 @dataclasses.dataclass
 class Result:
@@ -45,8 +48,12 @@ class Result:
     problems: list  # all but the violations in the findings
     notes: list
     directory: pathlib.Path  # has the logs and the history; removed if nothing was found
+    misses: list  # of promises about real time
 
     def is_clean(self):
+        return self.is_correct() and not self.misses
+
+    def is_correct(self):
         return not self.problems and not any(findings.violations()
                                              for findings in (self.findings | self.alarm_findings).values())
 
@@ -67,7 +74,7 @@ class Scenario:
         self.durable_since = -math.inf
         self.is_quiet = False
         self.reported_losses = set()
-        self.problems, self.notes = [], []
+        self.problems, self.misses, self.notes = [], [], []
         self.begin = time.monotonic()
 
     @property
@@ -78,14 +85,15 @@ class Scenario:
         """Returns when every key has acknowledged an append from this client."""
         self.workload.sweep([client], is_append=True, types=types)
 
-    def report_miss(self, description, bound, begin, end=math.inf):
+    def report_miss(self, description, excess, begin, end=math.inf):
         """For a promise about real time; see `miss_counts`."""
-        if miss_counts(f"{self.plan.name}: {description}", bound, begin, end):
-            self.problems.append(description)
+        if miss_counts(f"{self.plan.name}: {description}", excess, begin, end):
+            self.misses.append(description)
 
     def check_share(self, acknowledged, sent, description):
         if acknowledged < ACKNOWLEDGED_MIN * sent:
-            self.report_miss(f"only {acknowledged} of {sent} {description}", time.monotonic() - self.begin, self.begin)
+            outage = (ACKNOWLEDGED_MIN - acknowledged / sent) * (time.monotonic() - self.begin)
+            self.report_miss(f"only {acknowledged} of {sent} {description}", outage, self.begin)
 
     def load_and_inject_fault(self):
         self.workload.start()
@@ -204,7 +212,7 @@ def run_scenario(plan):
     except (Failure, RuntimeError, subprocess.SubprocessError) as failure:
         scenario.problems.append(str(failure))
     result = Result(plan, time.monotonic() - begin, findings, alarm_findings, scenario.problems, scenario.notes,
-                    directory)
+                    directory, scenario.misses)
     if result.is_clean():
         shutil.rmtree(directory)
     else:

@@ -16,7 +16,7 @@ import time
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 from cluster import CLIENTS, HOSTS, PATIENCE, Bootstrap, Failure  # noqa: E402
 from durability_test import STRATEGIES  # noqa: E402
-from faults import BOOTSTRAPS, DATABASE_FAULTS, FAULTS, database_failover  # noqa: E402
+from faults import BOOTSTRAPS, DATABASE_FAULTS, FAULTS, database_failover, timed  # noqa: E402
 from ledger_history import CHOSEN, NO_KEY, Step  # noqa: E402
 from ledgers import AUDIT, LISTS, LedgerScenario  # noqa: E402
 from namespaces import require_virtual_hosts  # noqa: E402
@@ -37,6 +37,7 @@ def short(run):
     run.cluster.start(COORDINATOR)
 
 
+@timed
 def kill_coordinator(run):
     """Measures from the kill to the response to a transaction over all accounts, on the slower store."""
     delays = []
@@ -46,7 +47,7 @@ def kill_coordinator(run):
         delays.append(max(audit.attempts[-1].end for audit in run.workload.perform(AUDIT)) - begin)
         if delays[-1] > RESUME_MAX:
             run.report_miss(f"transactions resumed after {delays[-1]:.2f} s; expected at most {RESUME_MAX} s",
-                            RESUME_MAX, begin)
+                            delays[-1] - RESUME_MAX, begin)
         run.cluster.start(COORDINATOR)
         run.cluster.await_members()
         time.sleep(3)
@@ -74,6 +75,7 @@ def completes_while_busy(run, store):
     return has_completed
 
 
+@timed
 def wide(run):
     run.restarts_at_end = False
     run.workload.stop()
@@ -161,11 +163,9 @@ def main():
              for name in (SCENARIOS if arguments.all else arguments.scenarios or SELECTION)
              if "postgres" in stores or SCENARIOS[name] not in DATABASE_FAULTS]
     begin, passed = time.monotonic(), 0
-    timed = [plan for plan in plans if plan.fault is kill_coordinator]
-    for group in (timed, [plan for plan in plans if plan not in timed]):
-        for result in run_all(group, arguments.jobs):
-            report(result, result.is_clean())
-            passed += result.is_clean()
+    for result in run_all(plans, arguments.jobs):
+        report(result, result.is_clean())
+        passed += result.is_clean()
     print(f"{passed} of {len(plans)} runs passed in {time.monotonic() - begin:.0f} s")
     return 0 if plans and passed == len(plans) else 1
 

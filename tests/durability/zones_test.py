@@ -31,7 +31,7 @@ from credentials import security_options
 from gossipd import Connection
 from history import OK, check_lists
 from namespaces import require_virtual_hosts
-from timing import Progress, miss_counts
+from timing import IS_TIMING_RUN, Progress, miss_counts
 from workload import Workload
 from zoned_network import ZonedNetwork
 
@@ -139,9 +139,10 @@ def measure_traffic(cluster, updates):
             begin = time.monotonic()
             cluster.idle_for(UPDATE_WINDOW)
             if missing := [host for host in cluster.hosts if value not in cluster.http(host, path)]:
-                if miss_counts(miss := f"nodes {missing} lack an update after {UPDATE_WINDOW} s", UPDATE_WINDOW, begin):
-                    raise Failure(miss)
                 cluster.wait("the update arrives", lambda: all(value in cluster.http(host, path) for host in missing))
+                miss = f"nodes {missing} lack an update after {UPDATE_WINDOW} s"
+                if miss_counts(miss, time.monotonic() - begin - UPDATE_WINDOW, begin):
+                    raise Failure(miss)
 
     cluster.idle_for(2 * UPDATE_WINDOW)
     idle_bytes, idle_seconds = bytes_and_seconds(lambda: cluster.idle_for(updates * UPDATE_WINDOW))
@@ -246,7 +247,7 @@ def parse_arguments():
     parser.add_argument("program", type=os.path.abspath, help="the path of durability_node")
     parser.add_argument("--layout", action="append", choices=LAYOUTS, help="only this layout")
     parser.add_argument("--check", action="append", choices=CHECKS, help="only this check")
-    parser.add_argument("--jobs", type=int, default=2, help="clusters at a time")
+    parser.add_argument("--jobs", type=int, default=1 if IS_TIMING_RUN else 2, help="clusters at a time")
     parser.add_argument("--quiet-seconds", type=int, default=600, help="duration of the check 'quiet'")
     parser.add_argument("--updates", type=int, default=10, help="of each size, in the check 'traffic'")
     parser.add_argument("--rate", type=float, default=80, help="most writes per second, in the check 'kill'")

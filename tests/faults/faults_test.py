@@ -134,10 +134,11 @@ class Faults(unittest.TestCase):
             self.write()
             for index in range(4):
                 self.network.filter(index)
+            repaired = time.monotonic()
             seconds = self.settle()
             print(f"back {seconds:.1f} s after the network")
             miss = f"back after {seconds:.1f} s; expected less than {RETURN_MAX} s"
-            self.assertFalse(seconds >= RETURN_MAX and miss_counts(miss, RETURN_MAX, self.begin), miss)
+            self.assertFalse(seconds >= RETURN_MAX and miss_counts(miss, seconds - RETURN_MAX, repaired), miss)
 
     @without_deaths
     def test_loss_of_30_percent(self):

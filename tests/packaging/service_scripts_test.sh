@@ -4,11 +4,13 @@
 set -euo pipefail
 scripts=$(cd "$(dirname "$0")/../../packaging/debian" && pwd)
 if [[ ${1:-} != inside ]]; then
-  if ! failure=$(unshare --map-root-user --mount true 2>&1); then
-    echo "skipped: ${0##*/}: it needs unshare (Debian package util-linux) and user namespaces; $failure"
+  namespaces=(--mount)
+  unshare --mount true 2>/dev/null || namespaces+=(--map-root-user)
+  if ! failure=$(unshare "${namespaces[@]}" true 2>&1); then
+    echo "skipped: ${0##*/}: it needs unshare (Debian package util-linux), and root or user namespaces; $failure"
     exit 77
   fi
-  exec unshare --map-root-user --mount "$0" inside
+  exec unshare "${namespaces[@]}" "$0" inside
 fi
 for folder in /run /var/lib /var/log; do mount -t tmpfs none "$folder"; done
 mkdir -p /run/systemd/system /run/programs /var/lib/gossipd /var/log/gossipd

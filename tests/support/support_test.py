@@ -30,14 +30,15 @@ class Timing(unittest.TestCase):
                 self.assertEqual(progress.has_stopped(remaining), has_stopped, now)
 
     def test_a_miss_counts_only_in_a_timing_run_without_stalls(self):
-        for is_timing_run, stalls, counts in ((False, [], False), (True, [], True), (True, [(11, 12)], False),
-                                              (True, [(11, 11.1)], True), (True, [(1, 9), (21, 29)], True)):
+        for is_timing_run, stalls, counts in ((False, [], False), (True, [], True), (True, [(11, 14)], False),
+                                              (True, [(11, 12.5), (13, 14.5)], True),
+                                              (True, [(1, 9), (21, 29)], True)):
             with mock.patch.multiple(timing, IS_TIMING_RUN=is_timing_run, _stalls=stalls), mock.patch("sys.stdout"):
                 self.assertEqual(timing.miss_counts("late", 2, 10, 20), counts, stalls)
 
     def test_the_probe_notices_a_stall(self):
         code = ("import os, timing\n"
-                "while timing.miss_counts('late', 1, 0):\n"
+                "while timing.miss_counts('late', 0.2, 0):\n"
                 "    os.system('kill -STOP $PPID; sleep 0.3; kill -CONT $PPID')")
         self.assertRegex(run_python(code, CAF_GOSSIP_TIMING="1")[1], "^inconclusive: late")
 

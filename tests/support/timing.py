@@ -6,7 +6,6 @@ import time
 IS_TIMING_RUN = os.environ.get("CAF_GOSSIP_TIMING") == "1"
 PROBE_INTERVAL = 0.01  # seconds
 STALL_MIN = 0.05  # seconds that the probe must be late; less is ordinary scheduling
-STALLED_SHARE = 0.1  # of a promised time; stalls that add up to less do not excuse a miss
 
 
 def backstop(seconds):
@@ -56,16 +55,19 @@ def _probe():
         time.sleep(PROBE_INTERVAL)
 
 
-def miss_counts(description, bound, begin, end=float("inf")):
-    """Returns whether a missed promise of `bound` seconds, measured from `begin` to `end`, fails the test.
+def longest_stall(begin, end):
+    return max([0, *(min(end, stall_end) - max(begin, stall_begin) for stall_begin, stall_end in _stalls)])
 
-    It does only with CAF_GOSSIP_TIMING=1, and unless the machine has stalled. Otherwise the miss is printed."""
+
+def miss_counts(description, excess, begin, end=float("inf")):
+    """Returns whether a promise that was missed by `excess` seconds fails the test. Prints the miss if not.
+
+    It does with CAF_GOSSIP_TIMING=1, unless a single stall between `begin` and `end` has lasted longer than that."""
     if not IS_TIMING_RUN:
         print(f"not asserted without CAF_GOSSIP_TIMING=1: {description}", flush=True)
         return False
     time.sleep(STALL_MIN)  # for the probe to record a stall that has just ended
-    stalled = sum(max(0, min(end, stall_end) - max(begin, stall_begin)) for stall_begin, stall_end in _stalls)
-    if stalled >= STALLED_SHARE * bound:
+    if (stalled := longest_stall(begin, end)) > excess:
         print(f"inconclusive: {description}, but the machine stalled for {stalled:.2f} s", flush=True)
         return False
     return True
