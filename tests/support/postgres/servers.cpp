@@ -49,10 +49,10 @@ std::string postgres_program(const std::string& name) {
   // Debian's packages and the RPMs of postgresql.org keep the server out of PATH.
   std::filesystem::path newest;
   std::error_code ignored;
-  for (const auto* parent : {"/usr/lib/postgresql", "/usr"})
-    for (const auto& version : std::filesystem::directory_iterator{parent, ignored})
+  for (const std::filesystem::path prefix : {"/usr/lib/postgresql/", "/usr/pgsql-"})
+    for (const auto& version : std::filesystem::directory_iterator{prefix.parent_path(), ignored})
       if (const auto server = version.path() / "bin/postgres";
-          std::filesystem::exists(server, ignored)
+          server.native().starts_with(prefix.native()) && std::filesystem::exists(server, ignored)
           && ::strverscmp(server.c_str(), newest.c_str()) > 0)
         newest = server;
   return (newest.empty() ? find_program("postgres") : newest).replace_filename(name);
