@@ -27,6 +27,11 @@ if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   endif()
 endif()
 
+# Transparent huge pages for the heap save clang a tenth of its time. A glibc before 2.35 ignores this.
+if(CAF_GOSSIP_PREFER_LLVM)
+  list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1)
+endif()
+
 if(CAF_GOSSIP_COMPILE_TIMES)
   find_program(CAF_GOSSIP_TIME_PROGRAM time REQUIRED)
   list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER "${CAF_GOSSIP_TIME_PROGRAM}" --quiet --append

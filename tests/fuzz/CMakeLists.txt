@@ -3,8 +3,21 @@
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 list(FILTER sources EXCLUDE REGEX "/(fuzzer|replay)\\.cpp$")
 add_library(caf_gossip_fuzz_targets STATIC ${sources})
-target_link_libraries(caf_gossip_fuzz_targets PUBLIC caf_gossip_actors caf_gossip_simulator
-                                              PRIVATE caf_gossip_test_seam nlohmann_json::nlohmann_json)
+target_link_libraries(caf_gossip_fuzz_targets PUBLIC caf_gossip_simulator PRIVATE nlohmann_json::nlohmann_json)
+option(CAF_GOSSIP_DECODERS_ONLY "Compile only the decoders of the actor library for the fuzz targets" OFF)
+if(CAF_GOSSIP_DECODERS_ONLY AND NOT CAF_GOSSIP_CAF_1)
+  # The whole library takes five CPU minutes with sanitizers. The linker names a source that is missing here.
+  set(decoders caf_0_17/links/handle_probe caf_0_17/messages caf_0_17/node_ids caf_0_17/runtime error
+               links/exposed_actors saved_state/saved_node serialization/content serialization/node_identity)
+  list(TRANSFORM decoders REPLACE ".+" "${PROJECT_SOURCE_DIR}/actors/\\0.cpp")
+  target_sources(caf_gossip_fuzz_targets PRIVATE ${decoders})
+  target_include_directories(caf_gossip_fuzz_targets
+                             PRIVATE $<TARGET_PROPERTY:caf_gossip_test_seam,INTERFACE_INCLUDE_DIRECTORIES>)
+  target_compile_definitions(caf_gossip_fuzz_targets PRIVATE ${CAF_GOSSIP_CAF_DEFINITIONS})
+  target_link_libraries(caf_gossip_fuzz_targets PUBLIC caf_gossip_net CAF::core)
+else()
+  target_link_libraries(caf_gossip_fuzz_targets PUBLIC caf_gossip_actors PRIVATE caf_gossip_test_seam)
+endif()
 caf_gossip_options(caf_gossip_fuzz_targets)
 
 if(CAF_GOSSIP_FUZZ)
