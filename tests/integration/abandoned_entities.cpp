@@ -48,7 +48,8 @@ struct migrating_journals {
                 block();
               }};
     };
-    const entity_options settings{.wait = patience, .handoff_timeout = 200ms};
+    // The handoff takes a tenth of `wait`.
+    const entity_options settings{.wait = backstop(10s), .handoff_timeout = 200ms};
     auto handle = node->facade().entities<int>("journal", factory, settings).value();
     BOOST_REQUIRE(node->facade().start().has_value());
     BOOST_REQUIRE(node->facade().await_joined(patience).has_value());
