@@ -7,9 +7,10 @@ target_link_libraries(caf_gossip_fuzz_targets PUBLIC caf_gossip_simulator PRIVAT
 option(CAF_GOSSIP_DECODERS_ONLY "Compile only the decoders of the actor library for the fuzz targets" OFF)
 if(CAF_GOSSIP_DECODERS_ONLY AND NOT CAF_GOSSIP_CAF_1)
   # The whole library takes five CPU minutes with sanitizers. The linker names a source that is missing here.
-  set(decoders caf_0_17/links/handle_probe caf_0_17/messages caf_0_17/node_ids caf_0_17/runtime error
+  set(decoders caf_0_17/links/* caf_0_17/messages caf_0_17/node_ids caf_0_17/runtime error
                links/exposed_actors saved_state/saved_node serialization/content serialization/node_identity)
   list(TRANSFORM decoders REPLACE ".+" "${PROJECT_SOURCE_DIR}/actors/\\0.cpp")
+  file(GLOB decoders ${decoders})
   target_sources(caf_gossip_fuzz_targets PRIVATE ${decoders})
   target_include_directories(caf_gossip_fuzz_targets
                              PRIVATE $<TARGET_PROPERTY:caf_gossip_test_seam,INTERFACE_INCLUDE_DIRECTORIES>)

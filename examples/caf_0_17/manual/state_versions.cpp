@@ -7,6 +7,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf_gossip/cluster.hpp>
 #include <caf_gossip/entities.hpp>
+#include <caf_gossip/leaving.hpp>
 
 struct account_v0 {
   std::int32_t euros = 0;
@@ -45,6 +46,7 @@ int main() {
   caf::actor_system_config cfg;
   caf_gossip::load(cfg);
   caf::actor_system sys{cfg};
+  const caf_gossip::leave_on_return leaving{sys};
   auto cluster = caf_gossip::cluster::of(sys);
   const auto accounts = cluster.entities<std::string>(
       "account", make_account,

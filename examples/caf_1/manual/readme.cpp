@@ -6,6 +6,7 @@
 #include <caf/scoped_actor.hpp>
 #include <caf_gossip/cluster.hpp>
 #include <caf_gossip/entities.hpp>
+#include <caf_gossip/leaving.hpp>
 #include <caf_gossip/sqlite_store.hpp>
 
 caf::behavior account(caf::stateful_actor<int>* self, const std::string& /*id*/) {
@@ -13,6 +14,7 @@ caf::behavior account(caf::stateful_actor<int>* self, const std::string& /*id*/)
 }
 
 int caf_main(caf::actor_system& sys) {
+  const caf_gossip::leave_on_return leaving{sys};
   auto cluster = caf_gossip::cluster::of(sys);
   const auto store = caf_gossip::sqlite_store::open("bank.db").value();
   const auto accounts = cluster.entities<std::string>("account", account, {.store = store});
