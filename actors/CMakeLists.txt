@@ -52,7 +52,6 @@ if(TARGET CAF::io)
 endif()
 
 # The SQLite store and the test kit are always archives, so that only programs that use them need SQLite.
-find_package(SQLite3)
 if(SQLite3_FOUND)
   caf_gossip_layer(sqlite STATIC FOLDERS "${CMAKE_CURRENT_SOURCE_DIR}/stores/sqlite")
   target_include_directories(caf_gossip_sqlite SYSTEM PRIVATE ${SQLite3_INCLUDE_DIRS})

@@ -11,6 +11,10 @@ function(caf_gossip_test name labels)
   cmake_parse_arguments(PARSE_ARGV 2 arg "" "" "")
   add_test(NAME ${name} COMMAND ${arg_UNPARSED_ARGUMENTS})
   set_tests_properties(${name} PROPERTIES LABELS "${labels}" TIMEOUT ${CAF_GOSSIP_TEST_TIMEOUT} SKIP_RETURN_CODE 77)
+  # These take long and mostly wait. They start first, so that the others fill the CPUs until the end.
+  if(name MATCHES "^(durability|evolution|postgres|examples)\\.|^integration\\.(page|faults|topics|program_end)$")
+    set_tests_properties(${name} PROPERTIES COST 100)
+  endif()
 endfunction()
 
 # caf_gossip_skipped_test(<name> <reason>): stands for tests that this build lacks, so that a run reports them.
