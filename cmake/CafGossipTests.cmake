@@ -74,6 +74,8 @@ function(caf_gossip_tests name)
 
   list(TRANSFORM arg_FOLDERS REPLACE ".+" "${CMAKE_CURRENT_SOURCE_DIR}/\\0/*.cpp")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${arg_FOLDERS})
+  # A group of tests takes as much of the compiler's memory as two groups of a library.
+  math(EXPR CAF_GOSSIP_GROUPS_PER_UNIT "(${CAF_GOSSIP_GROUPS_PER_UNIT} + 1) / 2")
   set(units "")
   foreach(source IN LISTS sources)
     caf_gossip_unit_of(unit "${source}" ${arg_GROUPS})
