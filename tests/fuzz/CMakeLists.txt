@@ -8,7 +8,8 @@ option(CAF_GOSSIP_DECODERS_ONLY "Compile only the decoders of the actor library 
 if(CAF_GOSSIP_DECODERS_ONLY AND NOT CAF_GOSSIP_CAF_1)
   # The whole library takes five CPU minutes with sanitizers. The linker names a source that is missing here.
   set(decoders caf_0_17/links/* caf_0_17/messages caf_0_17/node_ids caf_0_17/runtime error
-               links/exposed_actors saved_state/saved_node serialization/content serialization/node_identity)
+               links/exposed_actors saved_state/saved_node serialization/content serialization/long_double_text
+               serialization/message_types serialization/node_identity)
   list(TRANSFORM decoders REPLACE ".+" "${PROJECT_SOURCE_DIR}/actors/\\0.cpp")
   file(GLOB decoders ${decoders})
   target_sources(caf_gossip_fuzz_targets PRIVATE ${decoders})
