@@ -52,7 +52,12 @@ BOOST_AUTO_TEST_CASE(a_broken_promise_fails_only_a_timing_run) {
 }
 
 BOOST_AUTO_TEST_CASE(a_timeout_grows_until_it_suffices_or_exceeds_the_backstop) {
-  BOOST_CHECK_NO_THROW(with_sufficient_timeout(1ms, [](auto timeout) { return timeout == 8ms; }));
+  std::string attempts;
+  with_sufficient_timeout(1ms, [&](auto timeout) {
+    attempts += std::to_string(timeout.count()) + ' ';
+    return timeout >= 8ms;
+  });
+  BOOST_TEST(attempts == "1 2 4 8 ");
   BOOST_CHECK_THROW(with_sufficient_timeout(1ms, [](auto) { return false; }), std::runtime_error);
 }
 
