@@ -65,13 +65,14 @@ expected<saved_value> state_format::save(void* state, detail::field_pass* pass) 
   return saved;
 }
 
-expected<typed_bytes> state_format::save_from(std::uint32_t version, void* state) const {
+expected<typed_bytes> state_format::save_from(std::uint32_t version, void* state,
+                                              empty_bytes meaning) const {
   for (detail::field_pass pass{version, version};;) {
     auto saved = save(state, &pass);
     if (!saved)
       return tl::unexpected<error>{saved.error()};
-    // No bytes would stand for a deleted entity.
-    const auto needed = saved->bytes.empty() ? pass.highest_omitted : pass.highest_changed;
+    const bool looks_deleted = saved->bytes.empty() && meaning == empty_bytes::are_a_deletion;
+    const auto needed = looks_deleted ? pass.highest_omitted : pass.highest_changed;
     if (needed <= pass.version)
       return typed_bytes{{pass.version, saved->fingerprint}, std::move(saved->bytes)};
     pass = {needed, version};

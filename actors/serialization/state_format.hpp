@@ -12,6 +12,9 @@
 
 namespace caf_gossip {
 
+/// What it means that a type has written nothing.
+enum class empty_bytes : std::uint8_t { are_a_deletion, are_a_value };
+
 /// Immutable, so any thread may use it. Only `write` throws. All errors are invalid_argument.
 /// A `pass` selects the fields of one version; without it, the bytes have all fields.
 class state_format {
@@ -29,7 +32,9 @@ public:
   }
   [[nodiscard]] expected<saved_value> save(void* state, detail::field_pass* pass = nullptr) const;
   /// Saves in the lowest version from `version` on that omits only fields with their defaults.
-  [[nodiscard]] expected<typed_bytes> save_from(std::uint32_t version, void* state) const;
+  [[nodiscard]] expected<typed_bytes>
+  save_from(std::uint32_t version, void* state,
+            empty_bytes meaning = empty_bytes::are_a_deletion) const;
   /// `state` is newly constructed. After an error its value is unspecified.
   [[nodiscard]] expected<void> load(void* state, std::string_view bytes, std::uint64_t fingerprint,
                                     detail::field_pass* pass = nullptr) const;

@@ -163,12 +163,17 @@ const state_schema::step* state_schema::upgrade_after(const step& previous) cons
   return next == upgrades_.end() ? nullptr : &*next;
 }
 
-expected<const state_schema::step*> state_schema::first_upgrade(const typed_bytes& state) const {
-  const auto version = state.type.version;
+std::uint32_t state_schema::upgraded_from(std::uint32_t version) const {
   std::uint32_t from = 0;
   for (const auto& candidate : upgrades_)
     if (candidate.conversion.from <= version)
       from = std::max(from, candidate.conversion.from);
+  return from;
+}
+
+expected<const state_schema::step*> state_schema::first_upgrade(const typed_bytes& state) const {
+  const auto version = state.type.version;
+  const auto from = upgraded_from(version);
   std::vector<const step*> fitting;
   for (const auto& candidate : upgrades_)
     if (candidate.conversion.from == from)
@@ -215,18 +220,39 @@ bool state_schema::are_equal(const typed_bytes& converted, const typed_bytes& or
          && format_.are_equal(converted.bytes, original.bytes, &pass);
 }
 
-expected<typed_bytes> state_schema::save(void* state) const {
-  auto present = format_.save_from(version_, state);
+expected<typed_bytes> state_schema::save(void* state, empty_bytes meaning) const {
+  auto present = format_.save_from(version_, state, meaning);
   if (!present || !downgrade_)
     return present;
-  // No bytes would stand for a deleted entity.
   if (auto earlier = downgrade_->apply(state);
-      earlier && !earlier->bytes.empty()
+      earlier && (!earlier->bytes.empty() || meaning == empty_bytes::are_a_value)
       && earlier->type.version < upgrade_after(*downgrade_)->conversion.to)
     if (const auto restored = apply_upgrades(*upgrade_after(*downgrade_), *earlier);
         restored && are_equal(*restored, *present))
       return earlier;
   return present;
+}
+
+std::vector<std::uint32_t> state_schema::fitting_versions(
+    std::uint32_t assumed,
+    const std::function<bool(const state_format&, detail::field_pass&)>& load) const {
+  std::vector<std::uint32_t> versions;
+  // All versions from a pass's `highest_present` up to its own give the same result.
+  const auto search = [&](const state_format& format, std::uint32_t lowest, std::uint32_t highest) {
+    for (detail::field_pass pass{highest};; pass = {pass.highest_present - 1}) {
+      if (load(format, pass))
+        versions.push_back(std::max(pass.highest_present, lowest));
+      if (pass.highest_present <= lowest)
+        return;
+    }
+  };
+  if (assumed >= version_)
+    search(format_, version_, UINT32_MAX);
+  else
+    for (const auto& upgrade : upgrades_)
+      if (upgrade.conversion.from == upgraded_from(assumed))
+        search(upgrade.source, upgrade.conversion.from, upgrade.conversion.to - 1);
+  return versions;
 }
 
 expected<void> state_schema::load_present(void* state, state_type stored,

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -34,9 +35,15 @@ public:
 
   caf::error write(caf::serializer& sink, void* state) const { return format_.write(sink, state); }
   /// Errors: invalid_argument.
-  [[nodiscard]] expected<typed_bytes> save(void* state) const;
+  [[nodiscard]] expected<typed_bytes> save(void* state,
+                                           empty_bytes meaning = empty_bytes::are_a_deletion) const;
   /// `state` is newly constructed. Errors: invalid_argument, with both versions and the remedy.
   [[nodiscard]] expected<void> load(void* state, state_type stored, std::string_view bytes) const;
+  /// For bytes without a version: returns the versions in which `load` succeeds, among those that
+  /// differ from `assumed` only by added fields.
+  [[nodiscard]] std::vector<std::uint32_t>
+  fitting_versions(std::uint32_t assumed,
+                   const std::function<bool(const state_format&, detail::field_pass&)>& load) const;
   [[nodiscard]] const state_format& format() const { return format_; }
   /// Drops the program's functions, each when its running calls have returned. Later conversions
   /// fail. Call it once.
@@ -71,6 +78,8 @@ private:
   [[nodiscard]] expected<void> check_downgrade(const step& downgrade) const;
   /// Returns the upgrade that takes the result of `previous`, or null.
   [[nodiscard]] const step* upgrade_after(const step& previous) const;
+  /// The highest version up to `version` that an upgrade takes, or 0.
+  [[nodiscard]] std::uint32_t upgraded_from(std::uint32_t version) const;
   [[nodiscard]] expected<const step*> first_upgrade(const typed_bytes& state) const;
   /// Returns the state in the present type, or puts it into `destination` unless that is null.
   [[nodiscard]] expected<typed_bytes> apply_upgrades(const step& first, typed_bytes state,

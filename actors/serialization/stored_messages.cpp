@@ -13,7 +13,8 @@ namespace caf_gossip {
 
 namespace {
 
-// The first byte. The values of an error are its code, its category and its context.
+// The first byte; other lower-case letters are reserved for later formats.
+// The values of an error are its code, its category and its context.
 constexpr char values_prefix = 'v';
 constexpr char error_prefix = 'e';
 constexpr char returned_prefix = 'r';
@@ -27,11 +28,18 @@ expected<std::string> encode_as(char kind, caf::actor_system& sys, const caf::me
   return bytes.map([kind](const std::string& encoded) { return kind + encoded; });
 }
 
+expected<std::string_view> bytes_after_prefix(std::string_view bytes) {
+  if (bytes.empty() || bytes.front() < 'a' || bytes.front() > 'z')
+    return fail(errc::invalid_argument, "its message is corrupt");
+  if (bytes.find_first_of(std::string{values_prefix, error_prefix, returned_prefix}) != 0)
+    return fail(errc::wrong_interface, "it has an unknown format; upgrade caf_gossip");
+  return bytes.substr(1);
+}
+
 expected<caf::message> decode_after_prefix(caf::actor_system& sys, std::string_view bytes,
                                            std::size_t skipped = 0) {
-  if (bytes.find_first_of(std::string{values_prefix, error_prefix, returned_prefix}) != 0)
-    return fail(errc::invalid_argument, "it has an unknown format; upgrade caf_gossip");
-  return decode_reminder_message(sys, bytes.substr(1), skipped);
+  return bytes_after_prefix(bytes).and_then(
+      [&](std::string_view values) { return load_stored_values(sys, values, skipped); });
 }
 
 } // namespace
@@ -81,6 +89,16 @@ expected<caf::message> decode_durable(caf::actor_system& sys, std::string_view p
   return decode_after_prefix(sys, payload).map([](const caf::message& content) {
     return compat::concat_copies(caf::make_message(returned_message{}), content);
   });
+}
+
+expected<std::vector<std::string>> durable_type_names(std::string_view payload) {
+  return bytes_after_prefix(payload).and_then(
+      [](std::string_view values) { return reminder_type_names(values, 1); });
+}
+
+expected<std::string> durable_to_json(caf::actor_system& sys, std::string_view payload) {
+  return bytes_after_prefix(payload).and_then(
+      [&](std::string_view values) { return reminder_to_json(sys, values, 1); });
 }
 
 bool is_returned(std::string_view payload) {

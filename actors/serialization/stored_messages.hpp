@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <caf/fwd.hpp>
 #include <caf/message.hpp>
@@ -26,8 +27,13 @@ inline constexpr std::size_t stored_message_bytes_max = std::size_t{4} << 20U;
 /// `content` starts with the receiver's id. Errors: as `encode_response`.
 [[nodiscard]] expected<std::string> encode_durable(caf::actor_system& sys,
                                                    const caf::message& content);
-/// Returns what the handler gets.
+/// Returns what the handler gets. Errors: wrong_interface if another release may be able to read
+/// the message, and invalid_argument if it is corrupt.
 [[nodiscard]] expected<caf::message> decode_durable(caf::actor_system& sys,
+                                                    std::string_view payload);
+/// Both are as for reminders, and leave out the receiver's id.
+[[nodiscard]] expected<std::vector<std::string>> durable_type_names(std::string_view payload);
+[[nodiscard]] expected<std::string> durable_to_json(caf::actor_system& sys,
                                                     std::string_view payload);
 [[nodiscard]] bool is_returned(std::string_view payload);
 [[nodiscard]] std::string as_returned(std::string payload);

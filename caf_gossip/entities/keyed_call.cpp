@@ -1,5 +1,6 @@
 #include "caf_gossip/entities/keyed_call.hpp"
 
+#include <algorithm>
 #include <cstddef>
 
 namespace caf_gossip::detail {
@@ -8,6 +9,18 @@ namespace {
 
 constexpr std::size_t request_hash_bytes = sizeof(std::uint64_t);
 
+/// It precedes the response. 0.5.0 writes '=', and reads any byte.
+char generation_byte(const keyed_call& call) {
+  return static_cast<char>('=' + call.generation);
+}
+
+bool has_request_hash(const keyed_call& call, std::string_view receipt) {
+  const auto matches = [&](std::uint64_t hash) {
+    return receipt.starts_with(encode_receipt({"", hash}, std::nullopt));
+  };
+  return matches(call.request_hash) || std::ranges::any_of(call.equivalent_hashes, matches);
+}
+
 } // namespace
 
 std::string encode_receipt(const keyed_call& call, std::optional<std::string_view> response) {
@@ -15,14 +28,22 @@ std::string encode_receipt(const keyed_call& call, std::optional<std::string_vie
   for (std::size_t index = 0; index < request_hash_bytes; ++index)
     receipt.push_back(static_cast<char>(call.request_hash >> (8 * index)));
   if (response)
-    receipt.append("=").append(*response);
+    receipt.append(1, generation_byte(call)).append(*response);
   return receipt;
 }
 
 expected<std::string> read_receipt(const keyed_call& call, std::string_view receipt) {
-  if (!receipt.starts_with(encode_receipt(call, std::nullopt)))
-    return fail(errc::invalid_argument,
-                "the idempotency key was used for a different request; use one key per request");
+  const bool has_other_generation =
+      receipt.size() > request_hash_bytes && receipt[request_hash_bytes] != generation_byte(call);
+  const bool is_key_enough =
+      call.has_upgrades && (has_other_generation || receipt.size() == request_hash_bytes);
+  if (!is_key_enough && !has_request_hash(call, receipt))
+    return has_other_generation
+               ? fail(errc::invalid_state,
+                      "the outcome is unknown: a release with other message versions has used the "
+                      "idempotency key, for this request or a different request")
+               : fail(errc::invalid_argument, "the idempotency key was used for a different "
+                                              "request; use one key per request");
   if (receipt.size() == request_hash_bytes)
     return fail(errc::invalid_state,
                 "the outcome is unknown: the handler has run and returned a promise, but its "

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/store_records.hpp"
@@ -18,6 +19,12 @@ struct keyed_call {
   wake_time expires_at = 0;
   /// It is a retry, or its caller has chosen the key. Otherwise only its commit checks the receipt.
   bool needs_lookup = false;
+  /// Differs between releases that declare other versions of their message types.
+  std::uint8_t generation = 0;
+  /// The request cannot be compared with a receipt of another generation, so its key decides alone.
+  bool has_upgrades = false;
+  /// Of the same request, as other releases encode it.
+  std::vector<std::uint64_t> equivalent_hashes{};
 };
 
 /// Without a response the receipt says that the handler has returned a promise.
@@ -25,7 +32,7 @@ struct keyed_call {
                                          std::optional<std::string_view> response);
 
 /// Returns the stored response. No retry can change an error: invalid_argument for the receipt of
-/// another request, and invalid_state for a receipt without a response.
+/// another request, and invalid_state for a receipt that has no response or cannot be compared.
 [[nodiscard]] expected<std::string> read_receipt(const keyed_call& call, std::string_view receipt);
 
 /// The store would refuse an expired receipt. Errors: invalid_argument.

@@ -8,6 +8,7 @@
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/serialization/reminder_codec.hpp"
+#include "actors/serialization/request_hashes.hpp"
 #include "actors/serialization/state_codec.hpp"
 #include "actors/serialization/state_schema.hpp"
 #include "actors/serialization/stored_messages.hpp"
@@ -110,7 +111,7 @@ expected<void> transaction_request::decode(const keyed_request& request) {
     if (const auto limit = region->config().request_age_max)
       age_max = std::min(*limit, age_max.value_or(*limit));
   arrival_ = transaction_->regions.front()->now();
-  key = request.call();
+  key = with_equivalent_hashes(system(), request.call(), request.message);
   key.id = 't' + transaction_->name + '\0' + key.id;
   return detail::check_expiry(key, transaction_->regions.front()->time_of_day()
                                        / std::chrono::milliseconds{1});

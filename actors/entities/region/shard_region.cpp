@@ -26,6 +26,7 @@
 #include "actors/error.hpp"
 #include "actors/links/remote_proxy.hpp"
 #include "actors/passed_message.hpp"
+#include "actors/serialization/request_hashes.hpp"
 #include "actors/serialization/state_schema.hpp"
 #include "actors/spawn_blocking.hpp"
 #include "actors/topics/topic_registry.hpp"
@@ -109,11 +110,15 @@ caf::mailbox_element_ptr for_region(entity_message message) {
   return entity_envelope::address(entity_envelope::addressee::region, std::move(message));
 }
 
-std::unique_ptr<entity_payload> make_envelope(caf::mailbox_element_ptr element, bool may_be_seen) {
+std::unique_ptr<entity_payload> make_envelope(caf::actor_system& sys,
+                                              caf::mailbox_element_ptr element, bool may_be_seen) {
   std::shared_ptr<const detail::keyed_call> call;
   if (const auto& content = element->content();
-      content.size() == 2 && content.match_element<keyed_request>(1))
-    call = std::make_shared<detail::keyed_call>(content.get_as<keyed_request>(1).call());
+      content.size() == 2 && content.match_element<keyed_request>(1)) {
+    const auto& request = content.get_as<keyed_request>(1);
+    call = std::make_shared<detail::keyed_call>(
+        with_equivalent_hashes(sys, request.call(), request.message));
+  }
   auto envelope = std::make_unique<entity_envelope>(std::move(element), may_be_seen);
   envelope->call = std::move(call);
   return envelope;
@@ -261,7 +266,7 @@ void shard_region::receive(caf::mailbox_element_ptr element, compat::execution_u
   if (has_header && entity_envelope::in(*element) != nullptr) // It could not be sent.
     message = entity_envelope::unwrap(std::move(element));
   else
-    message.payload = make_envelope(std::move(element), message.header.may_be_seen);
+    message.payload = make_envelope(system_, std::move(element), message.header.may_be_seen);
   // A tool that knows an id only as bytes sends a header without an origin or a number.
   const bool is_new = message.header.origin == 0 && !message.header.is_inherited();
   route(std::move(message), is_new, ctx);
@@ -270,8 +275,8 @@ void shard_region::receive(caf::mailbox_element_ptr element, compat::execution_u
 void shard_region::send(std::string key, caf::mailbox_element_ptr element,
                         compat::execution_unit* ctx) {
   const bool is_seen = may_be_seen(*element);
-  route({{std::move(key), 0, 0, 0, is_seen}, make_envelope(std::move(element), is_seen)}, true,
-        ctx);
+  route({{std::move(key), 0, 0, 0, is_seen}, make_envelope(system_, std::move(element), is_seen)},
+        true, ctx);
 }
 
 void shard_region::route(entity_message message, bool is_new, compat::execution_unit* ctx) {

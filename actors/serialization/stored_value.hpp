@@ -1,0 +1,45 @@
+/// One value of a stored message, in any version of its type. Docs: stores.md.
+///
+/// A value's *label* is the registered name of its type. It may end in "+version=N", which 0.5.0
+/// takes for an unregistered type. Without that suffix the reader infers the added fields from the
+/// bytes and the fingerprint. An undeclared type is written with all its fields, as 0.5.0 expects.
+///
+/// Invariant: a value has no suffix only if its writer infers the right version from it.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include <caf/fwd.hpp>
+#include <caf/message.hpp>
+
+#include "caf_gossip/base/errc.hpp"
+
+namespace caf_gossip {
+
+/// The label, the fingerprint and the bytes.
+using stored_value = std::tuple<std::string, std::uint64_t, std::string>;
+
+/// Errors: invalid_argument, for an unregistered type, an actor handle or a nested message.
+[[nodiscard]] expected<stored_value>
+save_message_value(caf::actor_system& sys, const caf::message& values, std::size_t index);
+
+/// Returns a message of one value. Errors: wrong_interface if another release may be able to read
+/// the value, and invalid_argument if it is corrupt.
+[[nodiscard]] expected<caf::message> load_message_value(caf::actor_system& sys,
+                                                        const stored_value& stored);
+
+struct value_encodings {
+  /// Not empty. Receipts use the first.
+  std::vector<stored_value> known;
+  /// Earlier releases may have had encodings that this release cannot produce.
+  bool has_upgrades = false;
+};
+
+/// Returns what this release and earlier releases write for the same value.
+[[nodiscard]] value_encodings encodings_of(caf::actor_system& sys, const stored_value& stored);
+
+} // namespace caf_gossip
