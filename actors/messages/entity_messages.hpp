@@ -74,8 +74,11 @@ inline constexpr std::string_view required_profile_key = "caf.required";
 inline constexpr std::string_view candidate_profile_key = "caf.pending";
 /// A host with write-behind and a `transactional_store` says here that it reads no inboxes.
 inline constexpr std::string_view write_behind_key = "caf.behind";
-static_assert(std::max({write_behind_key.size(), entity_stats_key.size(), host_profile_key.size(),
-                        required_profile_key.size(), candidate_profile_key.size()})
+/// The hosts of a renamed type publish its first name, for hosts that skip the check of the store.
+inline constexpr std::string_view original_name_key = "caf.renamed";
+static_assert(std::max({original_name_key.size(), write_behind_key.size(), entity_stats_key.size(),
+                        host_profile_key.size(), required_profile_key.size(),
+                        candidate_profile_key.size()})
                   <= 12,
               "the longest type name must fit behind each key");
 

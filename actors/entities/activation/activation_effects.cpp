@@ -65,7 +65,7 @@ expected<std::string> entity_activation::idempotency_key() const {
   if (invocation_ == nullptr || (!invocation_->keyed && !is_durable_turn()))
     return fail(errc::invalid_state,
                 "only the handler of a keyed request or a durable message has an idempotency key");
-  auto source = region_->name() + '\0' + std::to_string(key_.size()) + ' ' + key_;
+  auto source = region_->original_name() + '\0' + std::to_string(key_.size()) + ' ' + key_;
   if (invocation_->keyed) {
     source += invocation_->keyed->id;
   } else {

@@ -100,6 +100,11 @@ expected<void> entity_activation::restore(entity_body& body) {
 expected<void> entity_activation::load(entity_body& body, const entity_record& record) {
   auto& self = body.as_actor();
   const auto& type = region_->type();
+  // The item with a map's key type stays until the entity is deleted.
+  if (record.items_version != 0 && turn_.items() != nullptr && turn_.items()->all().empty())
+    return fail(errc::invalid_argument,
+                "the state is kept, but its maps are missing from the store; restore their rows, "
+                "or copy it with them; `gossip_store rename` renames a type");
   if ((!type.is_portable || type.may_use_last_message) && record.state.empty())
     return {};
   const bool may_be_message =

@@ -43,9 +43,11 @@ bool host_admission::update(entity_view& view, const caf::strong_actor_ptr& regi
     if (std::exchange(is_published_, false))
       (void)directory_.withdraw(name, region);
   } else if (view.is_joined && (is_published_ || (is_complete && fits_store(view, manager)))) {
-    const auto published = publish_profile(host_profile_key, profile_).and_then([&] {
-      return directory_.publish(name, region, interface_);
-    });
+    expected<void> published;
+    if (original_name_ != type_)
+      published = publish(original_name_key, {original_name_.begin(), original_name_.end()});
+    published = published.and_then([&] { return publish_profile(host_profile_key, profile_); })
+                    .and_then([&] { return directory_.publish(name, region, interface_); });
     is_published_ |= published.has_value();
     problem_ = is_published_ ? "" : "this host cannot publish itself: " + published.error().text;
   }
@@ -136,10 +138,19 @@ bool host_admission::compare_profiles(entity_view& view) {
 /// same profile has done this check already, so a database that is away does not delay a handoff.
 bool host_admission::fits_store(const entity_view& view, caf::event_based_actor& manager) {
   const auto agrees = [&](const placement_member& entry) { return is_comparable(entry, view); };
-  if (!store_check_ || std::ranges::any_of(view.reachable, agrees))
+  if (!store_check_)
     return true;
+  if (const auto host = std::ranges::find_if(view.reachable, agrees);
+      host != view.reachable.end()) {
+    if (const auto name = state_.read([&](const gossiper& core) {
+          return core.map_entry_of(host->member.id, original_name_key, type_);
+        }))
+      original_name_.assign(name->begin(), name->end());
+    return true;
+  }
   auto status = store_check_->poll(manager);
   problem_ = std::move(status.problem);
+  original_name_ = status.original_name.value_or(original_name_);
   return status.is_verified;
 }
 
@@ -154,11 +165,14 @@ void host_admission::follow_reference(const profiled_host& reference) {
 }
 
 expected<void> host_admission::publish_profile(std::string_view key, const host_profile& profile) {
-  return to_bytes(profile).and_then([&](byte_buffer&& bytes) -> expected<void> {
-    if (node_.get_map_state(key, type_).value_or(std::nullopt) == bytes)
-      return {};
-    return node_.set_map_state(key, type_, std::move(bytes));
-  });
+  return to_bytes(profile).and_then(
+      [&](byte_buffer&& bytes) { return publish(key, std::move(bytes)); });
+}
+
+expected<void> host_admission::publish(std::string_view key, byte_buffer bytes) {
+  if (node_.get_map_state(key, type_).value_or(std::nullopt) == bytes)
+    return {};
+  return node_.set_map_state(key, type_, std::move(bytes));
 }
 
 bool is_misconfigured(const cluster& node, const std::string& type, bool has_store) {

@@ -53,6 +53,9 @@ public:
   /// Why this node hosts no shards; empty if it does, or will.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 
+  /// See `shard_region::original_name`.
+  [[nodiscard]] const std::string& original_name() const { return original_name_; }
+
   /// Is another member about to become a host that can take this host's states?
   [[nodiscard]] bool expects_successor() const;
 
@@ -67,6 +70,7 @@ private:
   /// Only the agreement of another host ends an exclusion.
   void follow_reference(const profiled_host& reference);
   [[nodiscard]] expected<void> publish_profile(std::string_view key, const host_profile& profile);
+  [[nodiscard]] expected<void> publish(std::string_view key, byte_buffer bytes);
 
   cluster node_;
   shared_gossiper& state_;
@@ -82,6 +86,7 @@ private:
   bool is_excluded_ = false;
   std::string unfit_reason_;
   std::string problem_;
+  std::string original_name_ = type_;
 };
 
 /// Do the other hosts exclude this node for its settings? A host without a store that has made way

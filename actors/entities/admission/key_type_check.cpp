@@ -11,9 +11,11 @@
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
 
+#include "actors/stores/renamed_types.hpp"
 #include "actors/stores/store_adapter.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/entities/placement/host_profile.hpp"
 #include "seam/sending.hpp"
 
@@ -54,6 +56,10 @@ expected<void> verify_key_type(conditional_store& store, const host_key_type& ho
         return recorded ? expected<std::string>{*recorded} : record_if_keys_parse(store, host);
       })
       .and_then([&](const std::string& recorded) -> expected<void> {
+        if (recorded.starts_with(detail::renamed_prefix))
+          return fail(errc::wrong_interface,
+                      "this host gets no shards: in " + printable(store.description())
+                          + ", its entity type was " + printable(recorded) + "; use that name");
         if (!key_types_match(recorded, host.key_type))
           return other_key_type(store, host, "the key type " + printable(recorded));
         return {};
@@ -81,12 +87,20 @@ key_type_check::status key_type_check::poll(caf::event_based_actor& manager) {
 }
 
 void key_type_check::run(const caf::actor& manager) {
-  expected<void> verified;
-  if (const auto thrown = thrown_by([&] { verified = verify_key_type(*store_, host_); }))
+  const auto load_original_name = [&]() -> expected<std::optional<std::string>> {
+    if (dynamic_cast<detail::batching_store*>(store_.get())
+        == nullptr) // It may refuse such a name.
+      return std::nullopt;
+    return store_->load_key_type(detail::original_name_row(host_.entity_type));
+  };
+  expected<std::optional<std::string>> verified;
+  if (const auto thrown = thrown_by(
+          [&] { verified = verify_key_type(*store_, host_).and_then(load_original_name); }))
     verified = fail(errc::invalid_state, "the store has thrown: " + *thrown);
   auto& clock = manager->home_system().clock();
   const auto next_attempt = verified ? never : clock.now() + retry_interval;
-  status result{verified.has_value(), verified ? "" : verified.error().text};
+  status result{verified.has_value(), verified ? "" : verified.error().text,
+                verified.value_or(std::nullopt)};
   if (!verified && verified.error().code != errc::wrong_interface)
     result.problem = "this host gets no shards until it can read the key type from "
                      + printable(describe_store(*store_)) + ": " + result.problem;

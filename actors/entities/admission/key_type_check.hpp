@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 
 #include <caf/actor.hpp>
@@ -43,6 +44,8 @@ public:
     bool is_verified = false;
     /// Empty before the first result.
     std::string problem;
+    /// Only for a renamed type.
+    std::optional<std::string> original_name{};
   };
 
   /// Queues a job on a thread that may block.

@@ -198,6 +198,7 @@ void region_manager::refresh() {
     const auto previous_problem = admission_->problem();
     if (!admission_->update(view, proxy_, is_leaving(), *this))
       refresh_after(admission_poll);
+    region_->set_original_name(admission_->original_name());
     if (const auto& problem = admission_->problem();
         !problem.empty() && problem != previous_problem)
       region_->reports().warn(problem);

@@ -245,6 +245,16 @@ caf::strong_actor_ptr shard_region::proxy() {
   return routes_ ? routes_->own.proxy : nullptr;
 }
 
+std::string shard_region::original_name() {
+  const std::lock_guard guard{mutex_};
+  return original_name_;
+}
+
+void shard_region::set_original_name(const std::string& name) {
+  const std::lock_guard guard{mutex_};
+  original_name_ = name;
+}
+
 node_id shard_region::own_id() const {
   return module_.status()->node_id;
 }

@@ -172,6 +172,10 @@ public:
   [[nodiscard]] entity_services& services() const { return module_; }
   [[nodiscard]] remoting& wire() const;
   [[nodiscard]] const std::string& name() const { return name_; }
+  /// The name before any `gossip_store rename`, from which idempotency keys derive. It is set
+  /// before this host gets shards.
+  [[nodiscard]] std::string original_name();
+  void set_original_name(const std::string& name);
   [[nodiscard]] const entity_kind_type& type() const { return type_; }
   [[nodiscard]] const entity_config& config() const { return config_; }
 
@@ -283,6 +287,7 @@ private:
   bool are_stats_current_ = true;
   /// CAF's timers cannot be cancelled.
   std::set<time_point> timers_;
+  std::string original_name_ = name_;
 };
 
 } // namespace caf_gossip
