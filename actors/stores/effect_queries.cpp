@@ -1,7 +1,6 @@
 #include "actors/stores/effect_queries.hpp"
 
 #include <cstddef>
-#include <string>
 #include <utility>
 
 #include "actors/stores/monitored_call.hpp"
@@ -27,15 +26,14 @@ public:
         })
         .and_then([this] {
           return read(&effect_query::inboxes, &effect_rows::inboxes,
-                      [this](const auto& inboxes) { return store_.load_inboxes(inboxes, {}); });
+                      [this](const auto& inboxes) { return store_.read_inboxes(inboxes, {}); });
         })
-        .and_then([this] { return list_receivers(); })
-        .and_then([this] {
-          return read(&effect_query::counted, &effect_rows::counted,
-                      [this](const auto& receivers) { return store_.count_messages(receivers); });
-        })
-        .and_then([this] { return delete_expired_receipts(); })
-        .map([this] { return std::move(rows_); });
+        .and_then([this] { return scan_receivers(); })
+        .map([this] {
+          count_inboxes();
+          delete_expired_receipts();
+          return std::move(rows_);
+        });
   }
 
 private:
@@ -60,37 +58,40 @@ private:
     });
   }
 
-  expected<void> list_receivers() {
+  expected<void> scan_receivers() {
     std::vector<receiver_query> scans;
     for (const auto& query : queries_)
       if (query.receivers)
         scans.push_back(*query.receivers);
     if (scans.empty())
       return {};
-    const auto pages = with_count(store_.list_receivers(scans), scans.size());
-    if (!pages)
-      return tl::unexpected<error>{pages.error()};
-    std::vector<row_id> receivers;
-    for (std::size_t scan = 0; scan < scans.size(); ++scan)
-      for (const auto& key : (*pages)[scan])
-        receivers.push_back({scans[scan].type, key});
-    if (receivers.empty())
-      return {};
-    return with_count(store_.count_messages(receivers), receivers.size())
-        .map([&](const std::vector<inbox_size>& sizes) {
-          for (std::size_t query = 0, scan = 0, next = 0; query < queries_.size(); ++query)
+    return with_count(store_.scan_receivers(scans), scans.size())
+        .map([&](std::vector<receiver_page> pages) {
+          for (std::size_t query = 0, next = 0; query < queries_.size(); ++query)
             if (queries_[query].receivers)
-              for (const auto& key : (*pages)[scan++])
-                rows_[query].receivers.emplace_back(key, sizes[next++]);
+              rows_[query].receivers = std::move(pages[next++]);
         });
   }
 
-  expected<void> delete_expired_receipts() {
+  void count_inboxes() {
+    const auto counted =
+        read(&effect_query::counted, &effect_rows::counted,
+             [this](const auto& inboxes) { return store_.count_inboxes(inboxes); });
+    for (std::size_t query = 0; !counted && query < queries_.size(); ++query)
+      if (!queries_[query].counted.empty())
+        rows_[query].count_failure = counted.error();
+  }
+
+  /// One deletion serves all types.
+  void delete_expired_receipts() {
     for (std::size_t query = 0; query < queries_.size(); ++query)
-      if (queries_[query].deletes_expired_receipts)
-        return store_.delete_expired_receipts(effect_query::expired_receipts_max)
-            .map([&](std::size_t count) { rows_[query].deleted_receipts = count; });
-    return {};
+      if (queries_[query].deletes_expired_receipts) {
+        if (const auto deleted = store_.delete_expired_receipts(queries_[query].expiry_limit))
+          rows_[query].deleted_receipts = *deleted;
+        else
+          rows_[query].expiry_failure = deleted.error();
+        return;
+      }
   }
 
   transactional_store& store_;

@@ -87,6 +87,17 @@ public:
   expected<std::vector<inbox_size>> count_messages(std::span<const row_id> receivers) override {
     return is_down() ? outage() : store_->count_messages(receivers);
   }
+  expected<std::vector<inbox_page>> read_inboxes(std::span<const inbox_query> queries,
+                                                 inbox_limits limits) override {
+    return is_down() ? outage() : store_->read_inboxes(queries, limits);
+  }
+  expected<std::vector<inbox_count>> count_inboxes(std::span<const count_query> queries) override {
+    return is_down() ? outage() : store_->count_inboxes(queries);
+  }
+  expected<std::vector<receiver_page>>
+  scan_receivers(std::span<const receiver_query> queries) override {
+    return is_down() ? outage() : store_->scan_receivers(queries);
+  }
   expected<void> mark_messages(std::span<const mark_change> changes) override {
     return is_down() ? outage() : store_->mark_messages(changes);
   }

@@ -65,11 +65,27 @@ enum class message_mark : std::uint8_t {
   parked = 3,
 };
 
+/// The failed attempts to handle a message.
+struct message_failure {
+  /// The library's stores cut a longer text.
+  static constexpr std::size_t text_bytes_max = 512;
+
+  std::uint32_t attempts = 0;
+  /// An empty text keeps the last error.
+  std::string text{};
+  /// What hosts have concluded from the attempts. Opaque to the store.
+  std::int64_t evidence = 0;
+
+  friend bool operator==(const message_failure&, const message_failure&) = default;
+};
+
 struct mark_change {
   row_id receiver;
-  /// Nothing selects all parked messages of the receiver.
+  /// Nothing selects all parked messages of the receiver, and resets attempts and evidence.
   std::optional<inbox_id> id{};
   message_mark mark = message_mark::none;
+  /// Is stored with the message `id`. A store may ignore it.
+  std::optional<message_failure> failure{};
 };
 
 struct inbox_message {
@@ -77,8 +93,18 @@ struct inbox_message {
   row_id sender;
   std::string payload;
   message_mark mark = message_mark::none;
+  /// Milliseconds since the Unix epoch, by the database's clock; 0 if unknown. Not compared.
+  std::int64_t sent_at = 0;
+  /// From the last `mark_change::failure`.
+  std::uint32_t attempts = 0;
+  std::string last_error{};
+  std::int64_t evidence = 0;
 
-  friend bool operator==(const inbox_message&, const inbox_message&) = default;
+  friend bool operator==(const inbox_message& left, const inbox_message& right) {
+    return left.id == right.id && left.sender == right.sender && left.payload == right.payload
+           && left.mark == right.mark && left.attempts == right.attempts
+           && left.last_error == right.last_error && left.evidence == right.evidence;
+  }
 };
 
 /// A write with its effects. The write changes the tag, so the tag fences the entity's receipts,
@@ -111,10 +137,51 @@ struct stored_entity {
   friend bool operator==(const stored_entity&, const stored_entity&) = default;
 };
 
+/// A position up to which no further message can commit. Only the store knows such positions,
+/// because a message can commit after one with a higher position. Its holder may lower it.
+struct inbox_cursor {
+  std::int64_t position = 0;
+  /// A store ignores a cursor from another history, such as before a failover or a restore.
+  std::uint64_t history = 0;
+
+  friend bool operator==(const inbox_cursor&, const inbox_cursor&) = default;
+};
+
+/// Bounds what is read of each inbox.
+struct inbox_limits {
+  std::size_t messages = 256;
+  /// Of the payloads. The first message may exceed it.
+  std::size_t bytes = std::size_t{256} << 10U;
+};
+
 struct inbox_query {
   row_id receiver;
-  /// Their messages are left out, and do not count for the limits.
+  /// Their messages are left out, and do not count for the `inbox_limits`.
   std::vector<row_id> skipped_senders{};
+
+  // Only for `read_inboxes`.
+
+  /// The store may leave out the messages up to here.
+  inbox_cursor after{};
+  /// Returns parked messages too, without their payloads.
+  bool with_parked = false;
+  /// How many messages the store examines, including those that it leaves out. At least 1.
+  std::size_t rows_max = 256;
+  /// Replaces the limits of the call. Not even the first message may exceed these.
+  std::optional<inbox_limits> limits{};
+};
+
+struct inbox_page {
+  /// By position.
+  std::vector<inbox_message> messages{};
+  /// All messages up to here were examined. It lags behind while earlier commits are running.
+  inbox_cursor next{};
+  /// A limit has ended the page, which may even be empty.
+  bool has_more = false;
+  /// The size of the next payload, if the limit on bytes has ended the page.
+  std::size_t next_bytes = 0;
+  /// The store keeps `mark_change::failure`.
+  bool has_details = false;
 };
 
 struct inbox_size {
@@ -125,11 +192,20 @@ struct inbox_size {
   friend bool operator==(const inbox_size&, const inbox_size&) = default;
 };
 
-/// Bounds what is read of each inbox.
-struct inbox_limits {
-  std::size_t messages = 256;
-  /// Of the payloads. The first message may exceed it.
-  std::size_t bytes = std::size_t{256} << 10U;
+/// Selects the first `rows_max` messages behind the position `after`.
+struct count_query {
+  row_id receiver;
+  std::int64_t after = 0;
+  /// At least 1.
+  std::size_t rows_max = 1024;
+};
+
+struct inbox_count {
+  inbox_size size{};
+  /// The earliest known `sent_at` of the waiting messages among them, or 0.
+  std::int64_t oldest_sent_at = 0;
+  /// Set if the count has stopped at `rows_max`: the `after` that continues it.
+  std::optional<std::int64_t> resume_after{};
 };
 
 /// Selects one page of the entities whose inbox is not empty, in any order that is the same for all
@@ -140,6 +216,22 @@ struct receiver_query {
   /// The last key of the previous page.
   std::optional<std::string> after_key{};
   std::size_t limit = 1024;
+  /// Only for `scan_receivers`: the type has no message up to here.
+  inbox_cursor floor{};
+};
+
+struct found_receiver {
+  std::string key;
+  /// The first message of its inbox is known to be parked.
+  bool is_first_parked = false;
+};
+
+struct receiver_page {
+  std::vector<found_receiver> receivers{};
+  /// The `after_key` of the next page, unless this is the last. Any page may be empty.
+  std::optional<std::string> resume_after{};
+  /// No key in the range of this page, of any shard, has a message up to here.
+  inbox_cursor floor{};
 };
 
 } // namespace caf_gossip

@@ -2,16 +2,17 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
-#include <string>
-#include <utility>
 #include <vector>
 
+#include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
 
 namespace caf_gossip::detail {
 
-/// The shell executes the parts in this order, and stops at the first failure.
+/// The shell executes the parts in this order, and stops at the first failure. Only counts and the
+/// expiry fail by themselves.
 struct effect_query {
   static constexpr std::size_t expired_receipts_max = 4096;
 
@@ -19,18 +20,28 @@ struct effect_query {
   std::vector<mark_change> marks{};
   /// With the default `inbox_limits`.
   std::vector<inbox_query> inboxes{};
-  /// Lists one page of receivers, and counts their messages.
   std::optional<receiver_query> receivers{};
-  std::vector<row_id> counted{};
+  std::vector<count_query> counted{};
   bool deletes_expired_receipts = false;
+  std::size_t expiry_limit = expired_receipts_max;
 };
 
 struct effect_rows {
   std::vector<std::optional<stored_receipt>> receipts{};
-  std::vector<std::vector<inbox_message>> inboxes{};
-  std::vector<std::pair<std::string, inbox_size>> receivers{};
-  std::vector<inbox_size> counted{};
+  std::vector<inbox_page> inboxes{};
+  receiver_page receivers{};
+  /// Empty after a `count_failure`.
+  std::vector<inbox_count> counted{};
   std::size_t deleted_receipts = 0;
+  std::optional<error> count_failure{};
+  std::optional<error> expiry_failure{};
+
+  [[nodiscard]] bool has_failure() const { return count_failure || expiry_failure; }
 };
+
+/// Compares send times, of which 0 is unknown.
+[[nodiscard]] constexpr bool is_sent_earlier(std::int64_t sent_at, std::int64_t other) {
+  return sent_at != 0 && (other == 0 || sent_at < other);
+}
 
 } // namespace caf_gossip::detail

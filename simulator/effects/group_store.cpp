@@ -158,20 +158,24 @@ expected<detail::effect_rows> group_store::look_up(const detail::effect_query& q
     mark(change);
   if (happens(100))
     return fail(errc::timeout, "no response");
-  for (const auto& [receiver, skipped] : query.inboxes) {
-    auto& page = rows.inboxes.emplace_back();
-    for (const auto& [id, message] : inboxes_[receiver])
+  for (const auto& inbox : query.inboxes) {
+    auto& page = rows.inboxes.emplace_back().messages;
+    for (const auto& [id, message] : inboxes_[inbox.receiver])
       if (message.mark != message_mark::parked && page.size() < inbox_limits{}.messages
-          && std::ranges::count(skipped, message.sender) == 0)
+          && std::ranges::count(inbox.skipped_senders, message.sender) == 0)
         page.push_back(message);
   }
   if (const auto& scan = query.receivers)
     for (const auto& [receiver, messages] : inboxes_)
       if (!messages.empty() && receiver.type == scan->type && scan->shards[inbox_shards_[receiver]]
-          && receiver.key > scan->after_key && rows.receivers.size() < scan->limit)
-        rows.receivers.emplace_back(receiver.key, count(receiver));
-  for (const auto& receiver : query.counted)
-    rows.counted.push_back(count(receiver));
+          && receiver.key > scan->after_key && !rows.receivers.resume_after) {
+        rows.receivers.receivers.push_back(
+            {receiver.key, messages.begin()->second.mark == message_mark::parked});
+        if (rows.receivers.receivers.size() >= scan->limit)
+          rows.receivers.resume_after = receiver.key;
+      }
+  for (const auto& inbox : query.counted)
+    rows.counted.push_back({count(inbox.receiver)});
   if (query.deletes_expired_receipts)
     rows.deleted_receipts = std::erase_if(
         receipts, [now = clock_()](const auto& item) { return item.second.expires_at <= now; });

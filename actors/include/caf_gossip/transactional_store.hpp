@@ -51,8 +51,7 @@ public:
   /// `commit`, so a late duplicate cannot add a deleted receipt again.
   virtual expected<std::size_t> delete_expired_receipts(std::size_t limit) = 0;
 
-  /// Returns the first messages of each inbox that are not parked, by position. There is no cursor,
-  /// because a message can commit after another sender's message with a higher position.
+  /// Returns the first messages of each inbox that are not parked, by position.
   virtual expected<std::vector<std::vector<inbox_message>>>
   load_inboxes(std::span<const inbox_query> queries, inbox_limits limits) = 0;
 
@@ -86,6 +85,20 @@ public:
   purge_tombstones(const std::string& type, [[maybe_unused]] std::chrono::milliseconds grace) {
     return fail(errc::invalid_argument, description() + " cannot purge the tombstones of " + type);
   }
+
+  // The library reads inboxes with these calls, each of which examines a bounded number of rows.
+  // The defaults use the calls above, and are correct but not bounded.
+
+  /// Returns one page of each inbox. The default cannot show parked messages: for `with_parked` it
+  /// returns nothing while the inbox has any, so that no message overtakes them.
+  virtual expected<std::vector<inbox_page>> read_inboxes(std::span<const inbox_query> queries,
+                                                         inbox_limits limits);
+
+  virtual expected<std::vector<inbox_count>> count_inboxes(std::span<const count_query> queries);
+
+  /// Like `list_receivers`, but the receivers of other shards count for the limit too.
+  virtual expected<std::vector<receiver_page>>
+  scan_receivers(std::span<const receiver_query> queries);
 };
 
 } // namespace caf_gossip

@@ -41,10 +41,8 @@ detail::receipt_table::step activation_table::admit_call(shard_id shard, entity_
 
 expected<void> activation_table::admit_durable(const std::string& sender,
                                                const row_id& receiver) const {
-  if (backlog_.is_full(receiver))
-    return fail(errc::limit_reached, "the inbox of the receiver of type " + in_quotes(receiver.type)
-                                         + " is full; inbox_max is "
-                                         + std::to_string(config_.inbox_max));
+  if (auto admitted = backlog_.admit(receiver); !admitted)
+    return admitted;
   return storage_.admit_effects(shard_of(sender, config_.shards), sender);
 }
 
@@ -231,12 +229,9 @@ void activation_table::queried(detail::store_lane lane, expected<detail::effect_
       deliver_buffered(shard, now);
     return inboxes_.finish(rows, now);
   }
-  if (rows)
-    for (const auto& [key, size] : rows->receivers)
-      if (size.waiting > 0)
-        note_inbox(key);
-  scanner_.finish(rows, now);
-  backlog_.finish(rows);
+  for (const auto& key : scanner_.finish(rows, now))
+    note_inbox(key);
+  backlog_.finish(rows, now);
 }
 
 } // namespace caf_gossip

@@ -1,34 +1,31 @@
-/// Finds the durable messages whose hints were lost, measures the backlog of the running shards,
-/// and deletes expired receipts.
+/// Finds the durable messages whose hints were lost, has the backlog of the running shards
+/// measured, and deletes expired receipts.
 ///
-/// A *scan* reads all pages of one query. Each shard is scanned when it has started to run. The
-/// interval doubles while nothing happens, so programs without durable messages pay little.
+/// A *scan* lists all receivers, page by page. Each shard is scanned when it has started to run.
+/// The interval doubles while nothing happens, so programs without durable messages pay little.
+///
+/// Invariants:
+/// * The scan goes before the measurement, and its queries do not count for it.
+/// * A failure keeps the place of its job, and pauses only that job.
+/// * No message of the type is at or below `floor_`.
 #pragma once
 
 #include <chrono>
 #include <cstddef>
-#include <map>
+#include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/effect_query.hpp"
+#include "caf_gossip/entities/effects/backlog_meter.hpp"
+#include "caf_gossip/entities/effects/page_budget.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/entities/shard.hpp"
 
 namespace caf_gossip::detail {
-
-struct inbox_backlog {
-  /// Further entities with parked messages are listed when these have been resumed.
-  static constexpr std::size_t listed_max = 10'000;
-
-  inbox_size total{};
-  /// The entity with the most waiting messages, and their number.
-  std::string longest_key{};
-  std::size_t longest = 0;
-  std::map<std::string, std::size_t> parked{};
-};
 
 class inbox_scanner {
 public:
@@ -42,31 +39,82 @@ public:
   void release(shard_id shard);
   /// Messages flow, or a member may have crashed between a commit and its hints.
   void expect_messages(time_point now);
-  /// Its messages may have crashed its previous owner.
-  [[nodiscard]] bool is_unscanned(shard_id shard) const { return unscanned_[shard]; }
+  /// An operator has changed messages. Scans and measures soon, however long that took last time.
+  void refresh(time_point now);
+  /// Backpressure: a held scan keeps its place. Measuring and expiry continue.
+  void hold(bool is_held) { is_held_ = is_held; }
+  /// Its messages may have crashed its previous owner. It stays true until the `fill` or
+  /// `expect_messages` after its scan, so it covers the keys that `finish` returns.
+  [[nodiscard]] bool is_unscanned(shard_id shard) const {
+    return unscanned_[shard] || just_scanned_[shard];
+  }
 
   [[nodiscard]] time_point next_deadline() const;
   void fill(effect_query& query, time_point now);
-  void finish(const expected<effect_rows>& rows, time_point now);
+  /// Returns the entities that may have a message to run.
+  [[nodiscard]] std::vector<std::string> finish(const expected<effect_rows>& rows, time_point now);
 
-  /// Of the last complete scan.
-  [[nodiscard]] const inbox_backlog& backlog() const { return backlog_; }
-  void forget_parked(const std::string& key) { backlog_.parked.erase(key); }
+  [[nodiscard]] const inbox_backlog& backlog() const { return meter_.backlog(); }
+  void forget_parked(const std::string& key) { meter_.forget_parked(key); }
 
 private:
+  enum class step : std::uint8_t { none, scan, list, count };
+
+  /// The timing of scans, measurements or expiry.
+  struct job {
+    /// It has a query to make, once `paused_until` has passed.
+    bool is_active = false;
+    time_point paused_until{};
+    /// It does not begin again before.
+    time_point rests_until{};
+    /// The time and number of its successful queries since it began.
+    duration busy{};
+    unsigned queries = 0;
+    std::string failure{};
+
+    [[nodiscard]] time_point due() const { return is_active ? paused_until : never; }
+    void record(const std::optional<error>& cause, time_point sent_at, time_point now);
+    void complete(time_point now);
+  };
+
+  struct scan_state {
+    /// These have been running since it began.
+    shard_set shards{};
+    std::optional<std::string> after_key{};
+    /// The lowest floor of its pages.
+    inbox_cursor floor{};
+    bool is_empty = true;
+  };
+
+  [[nodiscard]] time_point next_begin() const;
+  void begin_jobs(time_point now);
+  void plan_tick(time_point now);
+  std::vector<std::string> finish_listing(bool is_scan, const expected<effect_rows>& rows,
+                                          time_point now);
+  std::vector<std::string> finish_scan_page(const receiver_page& page, time_point now);
+  void complete_scan(time_point now);
+  void finish_expiry(const expected<effect_rows>& rows, time_point now);
+
   const entity_config& config_;
   shard_set running_;
   shard_set unscanned_;
-  /// The next page of the present scan.
-  std::optional<receiver_query> scan_;
-  time_point scan_started_{};
-  time_point next_scan_ = never;
-  /// Scans take at most a fifth of the time, and pause after a failure.
-  time_point paused_until_{};
+  shard_set just_scanned_;
+  /// When the jobs that have rested begin.
+  time_point next_tick_ = never;
   duration interval_ = interval_min;
-  bool has_expired_receipts_ = false;
-  inbox_backlog backlog_;
-  inbox_backlog counting_;
+  job scanning_;
+  job measuring_;
+  job expiring_;
+  scan_state scan_;
+  inbox_cursor floor_;
+  bool is_held_ = false;
+  backlog_meter meter_;
+  page_budget list_budget_;
+  page_budget expiry_budget_;
+  // The query in flight.
+  step step_ = step::none;
+  std::size_t expiry_limit_ = 0;
+  time_point sent_at_{};
 };
 
 } // namespace caf_gossip::detail

@@ -111,7 +111,7 @@ void inbox_table::finish(expected<effect_rows>& rows, time_point now) {
       continue;
     target->second.has_more |= !rows;
     if (rows)
-      begin_round(target, std::move(rows->inboxes[index]), now);
+      begin_round(target, std::move(rows->inboxes[index].messages), now);
     else
       continue_round(target, now);
   }

@@ -42,11 +42,11 @@ struct one_inbox {
           if (change.id.value_or(message.id) == message.id)
             message.mark = change.mark;
       expected<detail::effect_rows> rows;
-      for (const auto& [receiver, skipped] : query.inboxes) {
-        auto& page = rows->inboxes.emplace_back();
+      for (const auto& inbox : query.inboxes) {
+        auto& page = rows->inboxes.emplace_back().messages;
         for (const auto& message : stored)
           if (message.mark != message_mark::parked
-              && !std::ranges::binary_search(skipped, message.sender))
+              && !std::ranges::binary_search(inbox.skipped_senders, message.sender))
             page.push_back(message);
       }
       count += query.inboxes.size();

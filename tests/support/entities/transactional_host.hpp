@@ -33,7 +33,7 @@ struct transactional_host : core_cluster {
     for (const auto& change : query.marks)
       stored_message.mark = change.mark;
     detail::effect_rows rows;
-    rows.inboxes.resize(query.inboxes.size(), {stored_message});
+    rows.inboxes.resize(query.inboxes.size(), {{stored_message}});
     return rows;
   }
 
