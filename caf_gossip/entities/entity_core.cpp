@@ -42,9 +42,9 @@ entity_core::entity_core(entity_config config, partition_policy in_partition, st
       placement_(config_, actions_, in_partition == partition_policy::majority),
       gate_(config_, actions_),
       storage_(config_, placement_, gate_, actions_),
-      table_(config_, placement_, storage_, gate_, actions_, seed,
-             given_or_new(std::move(host_wakeups))),
-      router_(seed, config_, placement_, table_, actions_),
+      host_(config_, placement_, storage_, gate_, actions_, seed,
+            given_or_new(std::move(host_wakeups))),
+      router_(seed, config_, placement_, host_, actions_),
       partition_rule_(in_partition) {
   assert(seed != 0);
 }
@@ -65,8 +65,8 @@ void entity_core::take_over(entity_core& sender, time_point now) {
 // -- members --------------------------------------------------------------------------------------
 
 bool entity_core::keep_view(duration wall_offset, time_point now) {
-  table_.set_clock(wall_offset, now);
-  table_.crash_evidence().set_time(now);
+  host_.wakeups().set_clock(wall_offset, now);
+  host_.inboxes().crash_evidence().set_time(now);
   return now < next_poll_;
 }
 
@@ -110,12 +110,12 @@ void entity_core::set_view(const entity_view& view, time_point now) {
     return;
   const auto previous = std::exchange(standing_, std::move(next));
   if (previous.self != standing_.self)
-    table_.hurry_at(never, never);
+    host_.table().hurry_at(never, never);
   if (previous.may_run != standing_.may_run)
     actions_.emplace_back(entity_action::report_side{standing_.may_run});
   if (previous.may_run != standing_.may_run || previous.living != standing_.living)
     placement_.set_members(standing_.living, standing_.self, standing_.may_run, now);
-  table_.rescan(now);
+  host_.rescan(now);
   last_progress_ = now;
   router_.set_members(standing_.self, standing_.present, now);
   settle(now);
@@ -154,7 +154,7 @@ void entity_core::receive(const member_ref& from, shard_message message, time_po
   if (const auto* claim = std::get_if<shard_claim>(&message))
     for (const auto& claimed : claim->shards)
       if (claimed.won_by != 0)
-        table_.redirect_inherited(claimed.shard, from, claimed.version.epoch);
+        host_.buffer().redirect_inherited(claimed.shard, from, claimed.version.epoch);
   placement_.receive(from, std::move(message));
   settle(now);
 }
@@ -164,7 +164,7 @@ std::size_t entity_core::finish_leave() {
   if (!config_.has_store() && !placement_.has_peers() && !has_blocked_peer_ && standing_.may_run)
     return 0;
   const auto remaining = placement_.states_not_handed_over();
-  std::size_t count = config_.tracks_changes() ? 0 : table_.unrecorded();
+  std::size_t count = config_.tracks_changes() ? 0 : host_.table().unrecorded();
   for (const auto* states : remaining)
     for (const auto& [key, state] : *states)
       count += state.lineage.is_acknowledged || !state.lineage.has_write_in_doubt ? 1 : 0;
@@ -177,7 +177,7 @@ std::size_t entity_core::finish_leave() {
 
 void entity_core::send(std::string key, std::unique_ptr<entity_payload> payload, time_point now) {
   if (!standing_.may_run)
-    return table_.reject({{std::move(key), 0, 0, 0}, std::move(payload)}, stopped_error());
+    return host_.buffer().reject({{std::move(key), 0, 0, 0}, std::move(payload)}, stopped_error());
   router_.send(std::move(key), std::move(payload), now);
   settle(now);
 }
@@ -186,20 +186,20 @@ void entity_core::receive(entity_message message, time_point now) {
   if (router_.is_own(message.header))
     router_.requeue(std::move(message), now);
   else if (standing_.may_run)
-    table_.receive(std::move(message), now);
+    host_.receive(std::move(message), now);
   else
-    table_.reject(std::move(message), stopped_error());
+    host_.buffer().reject(std::move(message), stopped_error());
   settle(now);
 }
 
 std::optional<std::vector<entity_message>> entity_core::recall(const message_recall& request) {
-  if (request.shards.empty() && table_.has_messages_before(request))
+  if (request.shards.empty() && host_.buffer().has_messages_before(request))
     return std::nullopt;
-  return table_.recall(request);
+  return host_.buffer().recall(request);
 }
 
 void entity_core::recall_acknowledged(std::uint64_t number, time_point now) {
-  if (!table_.inherited_received(number, now))
+  if (!host_.inherited_received(number, now))
     router_.recall_acknowledged(number, now);
   settle(now);
 }
@@ -207,54 +207,54 @@ void entity_core::recall_acknowledged(std::uint64_t number, time_point now) {
 // -- activations ----------------------------------------------------------------------------------
 
 void entity_core::commit(const std::string& key, turn_result& result, time_point now) {
-  table_.commit(key, result, now);
+  host_.commit(key, result, now);
   settle(now);
 }
 
 void entity_core::wakeup_started(const std::string& key, time_point now) {
-  table_.wakeup_started(key, now);
+  host_.wakeups().wakeup_started(key, now);
   settle(now);
 }
 
 std::size_t entity_core::resume_parked(const std::optional<std::string>& key, time_point now) {
-  const auto count = table_.resume_parked(key, now);
+  const auto count = host_.resume_parked(key, now);
   settle(now);
   return count;
 }
 
 bool entity_core::cancel_passivation(const std::string& key, time_point now) {
-  const bool is_cancelled = table_.cancel_passivation(key, now);
+  const bool is_cancelled = host_.cancel_passivation(key, now);
   settle(now);
   return is_cancelled;
 }
 
 void entity_core::reaped(const std::string& key, std::vector<entity_message> unread,
                          time_point now) {
-  table_.reaped(key, std::move(unread), now);
+  host_.reaped(key, std::move(unread), now);
   settle(now);
 }
 
 // -- durable messages and loans -------------------------------------------------------------------
 
 void entity_core::note_sent(std::vector<row_id> receivers, time_point now) {
-  table_.note_sent(std::move(receivers));
+  host_.inboxes().note_sent(std::move(receivers));
   settle(now);
 }
 
 void entity_core::notify_owners(detail::entity_notice notice, time_point now) {
-  table_.notify_owners(std::move(notice));
+  host_.loans().notify_owners(std::move(notice));
   settle(now);
 }
 
 void entity_core::receive(const member_ref& from, const detail::entity_notice& notice,
                           time_point now) {
   placement_.note_demand();
-  table_.receive(from, notice, now);
+  host_.receive(from, notice, now);
   settle(now);
 }
 
 bool entity_core::suspended(const std::string& key, time_point now) {
-  const bool is_wanted = table_.suspended(key, now);
+  const bool is_wanted = host_.loans().suspended(key, now);
   settle(now);
   return is_wanted;
 }
@@ -272,25 +272,25 @@ void entity_core::loaded(detail::store_lane lane, std::vector<expected<stored_st
                          time_point now, detail::loaded_items items) {
   auto progress = storage_.loaded(lane, std::move(rows), now);
   progress.items = std::move(items);
-  table_.apply(std::move(progress), now);
+  host_.apply(std::move(progress), now);
   settle(now);
 }
 
 void entity_core::checked(detail::store_lane lane, const expected<std::vector<write_tag>>& tags,
                           time_point now) {
-  table_.apply(storage_.checked(lane, tags, now), now);
+  host_.apply(storage_.checked(lane, tags, now), now);
   settle(now);
 }
 
 void entity_core::written(detail::store_lane lane, const std::vector<write_result>& results,
                           time_point now) {
-  table_.apply(storage_.written(lane, results, now), now);
+  host_.apply(storage_.written(lane, results, now), now);
   settle(now);
 }
 
 void entity_core::queried(detail::store_lane lane, expected<detail::effect_rows> rows,
                           time_point now) {
-  table_.queried(lane, std::move(rows), now);
+  host_.queried(lane, std::move(rows), now);
   settle(now);
 }
 
@@ -300,7 +300,7 @@ void entity_core::unfenced(const expected<void>& result, time_point now) {
 }
 
 void entity_core::polled(const expected<std::vector<wakeup>>& rows, time_point now) {
-  table_.polled(rows, now);
+  host_.wakeups().polled(rows, now);
   settle(now);
 }
 
@@ -308,33 +308,32 @@ void entity_core::polled(const expected<std::vector<wakeup>>& rows, time_point n
 
 void entity_core::tick(time_point now) {
   placement_.tick(now);
-  table_.tick(now);
+  host_.tick(now);
   router_.tick(now);
   settle(now);
 }
 
 void entity_core::settle(time_point now) {
-  table_.proceed(now);
+  host_.proceed(now);
   for (auto shards = placement_.proceed(now); !shards.empty(); shards = placement_.proceed(now)) {
     for (const auto shard : shards)
-      if (table_.update_shard(shard, now))
+      if (host_.update_shard(shard, now))
         last_progress_ = now;
-    table_.proceed(now);
+    host_.proceed(now);
   }
   last_input_ = now;
   storage_.unfence(placement_.take_unfence_requests());
   storage_.dispatch(now);
-  table_.poll(now);
-  table_.dispatch_effects(now);
+  host_.dispatch(now);
 }
 
 time_point entity_core::next_deadline() const {
-  return std::min({placement_.next_deadline(), table_.next_deadline(), storage_.next_deadline(),
+  return std::min({placement_.next_deadline(), host_.next_deadline(), storage_.next_deadline(),
                    router_.next_deadline(), next_poll_});
 }
 
 time_point entity_core::next_work() const {
-  return std::min({placement_.next_deadline(), table_.next_work(), storage_.next_deadline(),
+  return std::min({placement_.next_deadline(), host_.next_work(), storage_.next_deadline(),
                    router_.next_deadline()});
 }
 
@@ -344,8 +343,8 @@ error entity_core::stopped_error() const {
 }
 
 bool entity_core::is_empty() const {
-  return placement_.is_empty() && table_.buffered() == 0 && !table_.is_writing_marks()
-         && (router_.is_empty() || !placement_.has_hosts());
+  return placement_.is_empty() && host_.buffer().buffered() == 0
+         && !host_.inboxes().is_writing_marks() && (router_.is_empty() || !placement_.has_hosts());
 }
 
 bool entity_core::needs_successor() const {
@@ -355,14 +354,14 @@ bool entity_core::needs_successor() const {
 }
 
 std::size_t entity_core::buffered_one_way() const {
-  return router_.buffered_one_way() + table_.buffered_one_way();
+  return router_.buffered_one_way() + host_.buffer().buffered_one_way();
 }
 
 entity_stats entity_core::stats() const {
   entity_stats result;
   result.waiting = router_.buffered();
   placement_.add_to(result);
-  table_.add_to(result);
+  host_.add_to(result);
   result.has_run = standing_.may_run && (has_run_ || placement_.runs_any());
   if (last_input_ > last_progress_ + config_.wait)
     result.stalled_shards = result.coming.size() + result.going.size();

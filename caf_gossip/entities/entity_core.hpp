@@ -15,7 +15,7 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
-#include "caf_gossip/entities/activation/activation_table.hpp"
+#include "caf_gossip/entities/activation/shard_host.hpp"
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
@@ -90,13 +90,13 @@ public:
   }
   void observe(const member_status_changed& change) {
     partition_rule_.observe(change);
-    table_.crash_evidence().observe(change);
+    host_.inboxes().crash_evidence().observe(change);
   }
   void receive(const member_ref& from, shard_message message, time_point now);
   /// This node leaves, and has `limit` for that. Activations and responses get the first half. An
   /// activation that does not react is abandoned after three quarters.
   void begin_leave(duration limit, time_point now) {
-    table_.hurry_at(now + limit / 2, now + limit / 4 * 3);
+    host_.table().hurry_at(now + limit / 2, now + limit / 4 * 3);
   }
   /// The time for the leave is over. Returns how many states are neither handed over nor saved.
   /// Without a successor, the store gets them for a last attempt.
@@ -117,7 +117,7 @@ public:
   void await_delivery(time_point now) { router_.await_delivery(now); }
   /// The shell cannot deliver a message.
   void reject(entity_message message, error reason) {
-    table_.reject(std::move(message), std::move(reason));
+    host_.buffer().reject(std::move(message), std::move(reason));
   }
 
   // -- activations, from `activate` until `reaped` ------------------------------------------------
@@ -126,44 +126,46 @@ public:
   /// the settings demand. Takes the record and the outputs out of `result`.
   void commit(const std::string& key, turn_result& result, time_point now);
   /// The activation takes no further message, and has half of `wait` to terminate.
-  void retire(const std::string& key, time_point now) { table_.retire(key, now); }
+  void retire(const std::string& key, time_point now) { host_.retire(key, now); }
   /// Could the shard still migrate if the entity's record had this many bytes?
   [[nodiscard]] bool fits_into_shard(const std::string& key, std::size_t bytes) {
-    return table_.fits_into_shard(key, bytes);
+    return host_.table().fits_into_shard(key, bytes);
   }
   /// An earlier reminder of the entity may stay due, and must not delay the one at this time.
-  void expect_reminder(const std::string& key, wake_time due) { table_.expect_reminder(key, due); }
+  void expect_reminder(const std::string& key, wake_time due) {
+    host_.wakeups().expect_reminder(key, due);
+  }
   /// An activation with a pending wakeup has got a worker.
   void wakeup_started(const std::string& key, time_point now);
   /// The activation is not idle, or cannot give up its state. Returns false if it has to terminate
   /// all the same.
   [[nodiscard]] bool cancel_passivation(const std::string& key, time_point now);
   /// A `reap` action follows.
-  void terminated(const std::string& key) { table_.terminated(key); }
+  void terminated(const std::string& key) { host_.table().terminated(key); }
   /// The successor gets the unread messages.
   void reaped(const std::string& key, std::vector<entity_message> unread, time_point now);
 
   // -- wakeups ------------------------------------------------------------------------------------
 
-  void set_wakeups_paused(bool is_paused) { table_.set_wakeups_paused(is_paused); }
+  void set_wakeups_paused(bool is_paused) { host_.set_wakeups_paused(is_paused); }
   /// Without a key, all parked entities. Returns how many.
   std::size_t resume_parked(const std::optional<std::string>& key, time_point now);
-  [[nodiscard]] std::vector<parked_entity> parked() const { return table_.parked(); }
+  [[nodiscard]] std::vector<parked_entity> parked() const { return host_.parked(); }
 
   // -- durable messages and loans -----------------------------------------------------------------
 
   /// May an entity of this type send another durable message? Errors: limit_reached.
   [[nodiscard]] expected<void> admit_durable(const std::string& sender,
                                              const row_id& receiver) const {
-    return table_.admit_durable(sender, receiver);
+    return host_.inboxes().admit_durable(sender, receiver);
   }
   /// A transaction has committed messages of entities of this type.
   void note_sent(std::vector<row_id> receivers, time_point now);
   /// Before `reaped`: a successor would do no better, so a durable message has failed.
   void failed_to_start(const std::string& key, const error& reason, time_point now) {
-    table_.failed_to_start(key, reason, now);
+    host_.inboxes().failed_to_start(key, reason, now);
   }
-  [[nodiscard]] const detail::inbox_backlog& backlog() const { return table_.backlog(); }
+  [[nodiscard]] const detail::inbox_backlog& backlog() const { return host_.inboxes().backlog(); }
   /// Sends each part of the notice to the owner of its entity.
   void notify_owners(detail::entity_notice notice, time_point now);
   void receive(const member_ref& from, const detail::entity_notice& notice, time_point now);
@@ -183,7 +185,7 @@ public:
   void written(detail::store_lane lane, const std::vector<write_result>& results, time_point now);
   /// After an `offer` of the lanes `lookup` and `scan`. `queried` must follow.
   [[nodiscard]] detail::effect_query take_query(detail::store_lane lane, time_point now) {
-    return table_.take_query(lane, now);
+    return host_.inboxes().take_query(lane, now);
   }
   void queried(detail::store_lane lane, expected<detail::effect_rows> rows, time_point now);
   void unfenced(const expected<void>& result, time_point now);
@@ -196,11 +198,11 @@ public:
   /// The same without the periodic polls of the store, the clock and the membership.
   [[nodiscard]] time_point next_work() const;
   [[nodiscard]] bool has_activation(const std::string& key) const {
-    return table_.has_activation(key);
+    return host_.table().contains(key);
   }
   /// As if `idle` had passed for this entity, which need not be active.
   void passivate_if_idle(const std::string& key, time_point now) {
-    table_.passivate_if_idle(key, now);
+    host_.passivate_if_idle(key, now);
   }
   [[nodiscard]] std::size_t pending_actions() const { return actions_.size(); }
   [[nodiscard]] entity_actions take_actions();
@@ -222,7 +224,7 @@ public:
   /// store these are only the ids with unsaved states.
   [[nodiscard]] local_keys list_keys(shard_id first, const std::optional<std::string>& after,
                                      std::size_t limit) const {
-    return table_.list_keys(first, after, limit);
+    return host_.table().list_keys(first, after, limit);
   }
   [[nodiscard]] entity_stats stats() const;
   /// The buffered messages whose senders expect no response.
@@ -253,7 +255,7 @@ private:
   shard_placement placement_;
   output_gate gate_;
   storage_queue storage_;
-  activation_table table_;
+  detail::shard_host host_;
   shard_router router_;
   partition_rule partition_rule_;
   detail::founder_gate founder_gate_;

@@ -328,7 +328,7 @@ BOOST_AUTO_TEST_CASE(remembers_the_recalls_of_so_many_origins) {
   const message_recall first{7, 5, {shard_of("anna", cfg.shards)}};
   (void)core('a').recall(first);
   core('a').receive({{"anna", first.origin, 6}, std::make_unique<text_payload>("1")}, now);
-  for (std::uint64_t other = 1; other < activation_table::origins_max; ++other)
+  for (std::uint64_t other = 1; other < detail::message_buffer::origins_max; ++other)
     (void)core('a').recall({first.origin + other, 1, first.shards});
   BOOST_TEST(core('a').recall(first)->empty());
   (void)core('a').recall({1, 1, first.shards});

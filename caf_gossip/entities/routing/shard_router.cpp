@@ -66,7 +66,7 @@ void shard_router::route_buffered(time_point now) {
 
 void shard_router::buffer(entity_message message) {
   if (buffer_.size() >= config_.buffered_max)
-    return local_.reject(
+    return local_.buffer().reject(
         std::move(message),
         {errc::limit_reached, std::to_string(config_.buffered_max)
                                   + " messages are already buffered for migrating entities"});
@@ -106,7 +106,7 @@ void shard_router::set_members(const std::optional<member_ref>& self,
       }
     });
     if (member == self_)
-      for (auto& message : local_.recall(recall_for(target)))
+      for (auto& message : local_.buffer().recall(recall_for(target)))
         buffer(std::move(message));
     if (member == self_ || !present.contains(member))
       finish_recall(target);
@@ -171,7 +171,7 @@ void shard_router::finish_recall(destination& target) {
 
 void shard_router::tick(time_point now) {
   while (!buffer_.empty() && deadline_of(buffer_.begin()->second) <= now)
-    local_.reject(
+    local_.buffer().reject(
         std::move(buffer_.extract(buffer_.begin()).mapped()),
         {errc::timeout, placement_.has_hosts()
                             ? "the entity's last owner does not respond"

@@ -20,7 +20,7 @@
 
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/base/time.hpp"
-#include "caf_gossip/entities/activation/activation_table.hpp"
+#include "caf_gossip/entities/activation/shard_host.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
@@ -33,7 +33,7 @@ class shard_router {
 public:
   /// No other process has the same `origin`. All references must outlive this object.
   shard_router(std::uint64_t origin, const entity_config& config, const shard_placement& placement,
-               activation_table& local, entity_actions& actions)
+               detail::shard_host& local, entity_actions& actions)
       : origin_(origin), config_(config), placement_(placement), local_(local), actions_(actions) {}
 
   /// Continues the messages and recalls of `previous`, under its origin. Must be the first call,
@@ -79,7 +79,7 @@ private:
   std::uint64_t origin_;
   const entity_config& config_;
   const shard_placement& placement_;
-  activation_table& local_;
+  detail::shard_host& local_;
   entity_actions& actions_;
   std::optional<member_ref> self_;
   std::map<member_ref, destination> destinations_;

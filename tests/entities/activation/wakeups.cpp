@@ -64,11 +64,11 @@ BOOST_AUTO_TEST_CASE(are_read_from_the_store_only_shortly_before_their_time) {
 
 BOOST_AUTO_TEST_CASE(fire_once_from_a_backlog_that_exceeds_all_limits) {
   cfg.running_max = 500;
-  const auto count = activation_table::prefetched_max + 3 * wakeup_poller::page_rows;
+  const auto count = detail::wakeup_driver::prefetched_max + 3 * wakeup_poller::page_rows;
   for (std::size_t id = 0; id < count; ++id)
     write_row(std::to_string(id), {{}, false, {{"r", wall() - 60'000}}});
   show("a");
-  BOOST_TEST(polled_rows == activation_table::prefetched_max);
+  BOOST_TEST(polled_rows == detail::wakeup_driver::prefetched_max);
   pass(25ms);
   BOOST_TEST(core('a').stats().overdue_reminders > 0U);
   pass(8s);

@@ -1,20 +1,17 @@
-// How `activation_table` lends entities to transactions.
+#include "caf_gossip/entities/activation/loan_table.hpp"
+
 #include <algorithm>
 #include <cassert>
 #include <chrono>
-#include <map>
+#include <functional>
 #include <memory>
-#include <optional>
-#include <string>
 #include <utility>
 
-#include "caf_gossip/entities/activation/activation_table.hpp"
-
-namespace caf_gossip {
+namespace caf_gossip::detail {
 
 namespace {
 
-using loan_stage = detail::entity_loan::stage;
+using loan_stage = entity_loan::stage;
 
 constexpr std::chrono::milliseconds loan_poll{20};
 /// Grants wait up to this long for further suspensions, so that one notice has them all.
@@ -24,47 +21,82 @@ constexpr std::chrono::milliseconds grant_gathering{2};
 constexpr std::chrono::milliseconds inbox_share{5};
 constexpr std::chrono::milliseconds wakeup_share{500};
 
-bool yields_to_suspect(const detail::entity_loan& loan, const std::string& key,
-                       detail::inbox_table& inboxes, time_point now) {
+bool yields_to_suspect(const entity_loan& loan, const std::string& key, inbox_table& inboxes,
+                       time_point now) {
   return loan.is == loan_stage::requested && now < loan.since + wakeup_share
          && inboxes.try_isolate(key, now);
 }
 
 } // namespace
 
-bool activation_table::lends_while_draining(shard_id shard) const {
-  return placement_.is_draining(shard) && !placement_.is_revoked(shard)
-         && !shards_[shard].activations.empty();
+// -- notices --------------------------------------------------------------------------------------
+
+void loan_table::notify_owners(entity_notice notice) {
+  const auto route = [&](auto field, const auto& key_of) {
+    for (auto& item : notice.*field)
+      if (const auto* owner = placement_.has_hosts()
+                                  ? placement_.owner(shard_of(key_of(item), config_.shards))
+                                  : placement_.own_member())
+        (notices_[*owner].*field).push_back(std::move(item));
+  };
+  route(&entity_notice::hinted, std::identity{});
+  route(&entity_notice::released, std::mem_fn(&loan_ref::key));
+  route(&entity_notice::borrowed, std::mem_fn(&loan_ref::key));
 }
 
-void activation_table::relay_loans(const member_ref& borrower,
-                                   const detail::entity_notice& notice) {
-  std::map<member_ref, detail::entity_notice> relayed;
-  for (const auto field : {&detail::entity_notice::released, &detail::entity_notice::borrowed})
+void loan_table::receive(const member_ref& from, const entity_notice& notice, time_point now) {
+  for (const auto& loan : notice.released)
+    release_loan(loan, now);
+  for (const auto& loan : notice.borrowed)
+    borrow(notice.relayed_for.empty() ? from : member_ref{notice.relayed_for, 0, {}}, loan, now);
+  if (notice.relayed_for.empty())
+    relay_loans(from, notice);
+}
+
+void loan_table::dispatch(time_point now) {
+  if (now >= grants_due_)
+    fresh_suspensions_ = 0;
+  for (; fresh_suspensions_ == 0 && !grants_.empty(); grants_.erase(grants_.begin()))
+    notices_[grants_.begin()->first].granted = std::move(grants_.begin()->second);
+  for (; !notices_.empty(); notices_.erase(notices_.begin())) {
+    auto& [member, notice] = *notices_.begin();
+    actions_.emplace_back(
+        entity_action::notify{member, std::make_unique<entity_notice>(std::move(notice))});
+  }
+}
+
+// -- loans ----------------------------------------------------------------------------------------
+
+bool loan_table::lends_while_draining(shard_id shard) const {
+  return placement_.is_draining(shard) && !placement_.is_revoked(shard)
+         && !table_.activations(shard).empty();
+}
+
+void loan_table::relay_loans(const member_ref& borrower, const entity_notice& notice) {
+  std::map<member_ref, entity_notice> relayed;
+  for (const auto field : {&entity_notice::released, &entity_notice::borrowed})
     for (const auto& loan : notice.*field)
       if (const auto* previous = placement_.awaited_member(shard_of(loan.key, config_.shards)))
         (relayed[*previous].*field).push_back(loan);
   for (auto& [member, loans] : relayed) {
     loans.relayed_for = borrower.id;
     actions_.emplace_back(
-        entity_action::notify{member, std::make_unique<detail::entity_notice>(std::move(loans))});
+        entity_action::notify{member, std::make_unique<entity_notice>(std::move(loans))});
   }
 }
 
-void activation_table::borrow(const member_ref& borrower, const detail::loan_ref& wanted,
-                              time_point now) {
+void loan_table::borrow(const member_ref& borrower, const loan_ref& wanted, time_point now) {
   const auto shard = shard_of(wanted.key, config_.shards);
   // The last host leaves, and its remaining activations may need a participant without an owner.
-  if (hurry_at_ != never && !placement_.has_hosts() && size() > 0 && !shards_[shard].is_local)
+  if (table_.hurry_time() != never && !placement_.has_hosts() && table_.size() > 0
+      && !table_.is_local(shard))
     return grants_[borrower].push_back(wanted);
   if (config_.stale_reads
-      || (loans_.size() >= detail::entity_loan::count_max && !loans_.contains(wanted.key))
-      || (!accepts_work(shard, now) && !lends_while_draining(shard)))
+      || (loans_.size() >= entity_loan::count_max && !loans_.contains(wanted.key))
+      || (!table_.accepts_work(shard, now) && !lends_while_draining(shard)))
     return;
-  const detail::entity_loan::request request{borrower, wanted.number,
-                                             now + detail::entity_loan::term};
-  auto& loan =
-      loans_.try_emplace(wanted.key, detail::entity_loan{shard, request, now}).first->second;
+  const entity_loan::request request{borrower, wanted.number, now + entity_loan::term};
+  auto& loan = loans_.try_emplace(wanted.key, entity_loan{shard, request, now}).first->second;
   next_loan_poll_ = std::min<time_point>(next_loan_poll_, now + loan_poll);
   if (loan.is != loan_stage::reloading && loan.current.number == wanted.number) {
     loan.current = request;
@@ -76,7 +108,7 @@ void activation_table::borrow(const member_ref& borrower, const detail::loan_ref
   advance_loan(wanted.key, now);
 }
 
-void activation_table::release_loan(const detail::loan_ref& released, time_point now) {
+void loan_table::release_loan(const loan_ref& released, time_point now) {
   const auto found = loans_.find(released.key);
   if (found == loans_.end())
     return;
@@ -88,7 +120,7 @@ void activation_table::release_loan(const detail::loan_ref& released, time_point
   advance_loan(released.key, now);
 }
 
-void activation_table::advance_loans(time_point now) {
+void loan_table::advance_loans(time_point now) {
   const bool polls = now >= next_loan_poll_;
   if (polls)
     next_loan_poll_ = loans_.empty() ? never : now + loan_poll;
@@ -101,13 +133,13 @@ void activation_table::advance_loans(time_point now) {
       advance_loan(std::string{entry->first}, now);
 }
 
-void activation_table::advance_loan(const std::string& key, time_point now) {
+void loan_table::advance_loan(const std::string& key, time_point now) {
   const auto found = loans_.find(key);
   if (found == loans_.end())
     return;
   auto& loan = found->second;
   const auto shard = loan.shard;
-  const auto& activations = shards_[shard].activations;
+  const auto& activations = table_.activations(shard);
   const auto active = activations.find(key);
   auto* const target = active != activations.end() ? &*active->second : nullptr;
   const bool is_suspended = target != nullptr && target->suspension == suspension_state::suspended;
@@ -132,7 +164,7 @@ void activation_table::advance_loan(const std::string& key, time_point now) {
     }
   } else if (loan.is == loan_stage::reloading && is_suspended) {
     if (now >= loan.since + config_.wait) // Its messages now fail as during any other outage.
-      fence(key, now);
+      table_.fence(key, now);
   } else if (loan.is == loan_stage::reloading && loan.next) {
     loan = {shard, *loan.next, now};
     advance_loan(key, now);
@@ -141,7 +173,7 @@ void activation_table::advance_loan(const std::string& key, time_point now) {
   }
 }
 
-void activation_table::request_suspension(activation& target, duration waited, time_point now) {
+void loan_table::request_suspension(activation& target, duration waited, time_point now) {
   if (target.suspension != suspension_state::none)
     return;
   // An activation that is still not passivated waits for a response, perhaps of this transaction.
@@ -149,7 +181,8 @@ void activation_table::request_suspension(activation& target, duration waited, t
       target.is >= phase::evicting && target.is <= phase::finishing && waited >= loan_poll;
   if ((target.is != phase::active && !is_lingering)
       || (waited < inbox_share && inboxes_.is_running(target.key))
-      || (waited < wakeup_share && !guard_.is_paused() && awaits_wakeup(target))) {
+      || (waited < wakeup_share && !wakeups_.guard().is_paused()
+          && wakeups_.awaits_wakeup(target))) {
     blocked_loans_.insert(target.key);
     if (waited < inbox_share)
       next_loan_poll_ = std::min<time_point>(next_loan_poll_, now + inbox_share);
@@ -161,8 +194,8 @@ void activation_table::request_suspension(activation& target, duration waited, t
   actions_.emplace_back(entity_action::suspend{target.key, target.index});
 }
 
-bool activation_table::suspended(const std::string& key, time_point now) {
-  auto& target = *find(key);
+bool loan_table::suspended(const std::string& key, time_point now) {
+  auto& target = *table_.find(key);
   assert(target.suspension == suspension_state::requested);
   fresh_suspensions_ -= fresh_suspensions_ > 0 ? 1U : 0U;
   const auto loan = loans_.find(key);
@@ -173,23 +206,33 @@ bool activation_table::suspended(const std::string& key, time_point now) {
   return is_wanted;
 }
 
-void activation_table::resume_after_loan(const std::string& key, std::optional<std::string> record,
-                                         time_point now) {
-  auto& target = *find(key);
+void loan_table::resume_after_loan(const std::string& key, std::optional<std::string> record,
+                                   time_point now) {
+  auto& target = *table_.find(key);
   assert(target.suspension == suspension_state::suspended);
   if (target.is_fenced || target.is == phase::terminated)
     return;
   if (record) {
-    const auto shard = shard_of(key, config_.shards);
-    guard_.reloaded(key, *record);
-    set_bytes(target, record->size());
-    if (placement_.is_running(shard))
-      wakeups_.record({shard, key}, wake_times_of(*record), wall(now));
+    wakeups_.reloaded(key, *record, now);
+    table_.set_bytes(target, record->size());
   }
   target.suspension = suspension_state::none;
   actions_.emplace_back(entity_action::resume{key, std::move(record), target.index});
-  queue_wakeup(target);
+  wakeups_.queue_wakeup(target);
   advance_loan(key, now);
 }
 
-} // namespace caf_gossip
+void loan_table::release(shard_id shard) {
+  std::erase_if(loans_, [&](const auto& loan) { return loan.second.shard == shard; });
+}
+
+bool loan_table::is_lent(const std::string& key) const {
+  const auto loan = loans_.find(key);
+  return loan != loans_.end() && loan->second.is != loan_stage::requested;
+}
+
+time_point loan_table::next_deadline() const {
+  return std::min(next_loan_poll_, grants_.empty() ? never : grants_due_);
+}
+
+} // namespace caf_gossip::detail

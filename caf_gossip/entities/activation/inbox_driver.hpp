@@ -1,0 +1,107 @@
+/// Connects the receipts, the inboxes, their scanner and the backlog guard to the store's query
+/// lanes, and delivers durable messages to activations.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/base/random.hpp"
+#include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/activation/activation_table.hpp"
+#include "caf_gossip/entities/activation/crash_guard.hpp"
+#include "caf_gossip/entities/census.hpp"
+#include "caf_gossip/entities/effects/backlog_guard.hpp"
+#include "caf_gossip/entities/effects/inbox_scanner.hpp"
+#include "caf_gossip/entities/effects/inbox_table.hpp"
+#include "caf_gossip/entities/effects/receipt_table.hpp"
+#include "caf_gossip/entities/entity_action.hpp"
+#include "caf_gossip/entities/entity_config.hpp"
+#include "caf_gossip/entities/host_wakeups.hpp"
+#include "caf_gossip/entities/placement/shard_placement.hpp"
+#include "caf_gossip/entities/storage/outage_backoff.hpp"
+#include "caf_gossip/entities/storage/storage_queue.hpp"
+
+namespace caf_gossip::detail {
+
+class inbox_driver {
+public:
+  /// All references must outlive this object.
+  inbox_driver(const entity_config& config, shard_placement& placement, storage_queue& storage,
+               entity_actions& actions, activation_table& table, random_source& random,
+               const crash_guard& guard, const std::shared_ptr<host_wakeups>& host,
+               inbox_table::blocked_predicate is_lent);
+
+  [[nodiscard]] receipt_table& receipts() { return receipts_; }
+  [[nodiscard]] inbox_table& inboxes() { return inboxes_; }
+  [[nodiscard]] expected<void> admit_durable(const std::string& sender,
+                                             const row_id& receiver) const;
+  void note_sent(std::vector<row_id> receivers);
+  void failed_to_start(const std::string& key, const error& reason, time_point now) {
+    inboxes_.handled(key, reason, now);
+  }
+  [[nodiscard]] const inbox_backlog& backlog() const { return scanner_.backlog(); }
+  [[nodiscard]] inbox_evidence& crash_evidence() { return inboxes_.evidence(); }
+  /// A leave waits for this, because a mark that stays looks like a crash.
+  [[nodiscard]] bool is_writing_marks() const {
+    return inboxes_.has_unwritten_marks() && !lookups_.is_failing;
+  }
+  std::size_t resume_messages(const std::optional<std::string>& key, time_point now);
+  [[nodiscard]] std::vector<parked_entity> parked_messages() const;
+
+  void hinted(const std::vector<std::string>& keys, time_point now);
+  void rescan(time_point now) { scanner_.expect_messages(now); }
+  void adopt(shard_id shard, time_point now) { scanner_.adopt(shard, now); }
+  void drain(shard_id shard) { scanner_.release(shard); }
+  void release(shard_id shard) { inboxes_.release(shard); }
+  /// Takes the receivers out of `progress`.
+  void apply(storage_progress& progress, time_point now);
+
+  /// After each input: the first delivers the messages that can run, and the second offers the
+  /// lanes.
+  void deliver_durable(time_point now);
+  void dispatch(time_point now);
+  [[nodiscard]] effect_query take_query(store_lane lane, time_point now);
+  /// Returns the shards whose keyed requests have a new verdict.
+  [[nodiscard]] std::set<shard_id> queried(store_lane lane, expected<effect_rows>& rows,
+                                           time_point now);
+
+  [[nodiscard]] time_point next_deadline() const;
+  [[nodiscard]] time_point next_work() const;
+
+private:
+  using phase = activation_phase;
+
+  struct query_lane {
+    /// It is offered, or in flight.
+    bool is_busy = false;
+    bool is_failing = false;
+    outage_backoff backoff;
+  };
+
+  void note_inbox(const std::string& key);
+  /// A durable message would have to wait for more than the entity's activation or mailbox.
+  [[nodiscard]] bool is_blocked(const std::string& key);
+  void deliver_durable(const std::string& key, time_point now);
+  [[nodiscard]] time_point query_due(store_lane lane) const;
+
+  const entity_config& config_;
+  shard_placement& placement_;
+  storage_queue& storage_;
+  entity_actions& actions_;
+  activation_table& table_;
+  random_source& random_;
+  const crash_guard& guard_;
+  receipt_table receipts_{config_};
+  inbox_table inboxes_;
+  inbox_scanner scanner_{config_};
+  backlog_guard backlog_{config_.inbox_max};
+  query_lane lookups_;
+  query_lane scans_;
+};
+
+} // namespace caf_gossip::detail
