@@ -93,15 +93,14 @@ void storage_queue::drop_state_with_effects(row_entry& entry) {
 
 bool storage_queue::try_lend(shard_id shard, const std::string& key) {
   auto& target = entry_of(shard, key).second;
-  target.is_lent = target.in_flight == operation::none && target.queued == operation::none
-                   && target.write_due == never;
-  return target.is_lent;
+  target.use.set_lent(target.in_flight == operation::none && target.queued == operation::none
+                      && target.write_due == never);
+  return target.use.is_lent();
 }
 
 void storage_queue::end_loan(shard_id shard, const std::string& key, bool reloads, time_point now) {
   auto& entry = entry_of(shard, key);
-  entry.second.is_lent = false;
-  entry.second.wants_reload = reloads;
+  entry.second.use.end_loan(reloads);
   reschedule(entry, now);
 }
 

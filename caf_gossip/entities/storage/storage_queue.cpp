@@ -55,24 +55,24 @@ bool storage_queue::verifies_reads() const {
 std::optional<std::string> storage_queue::activate(shard_id shard, const std::string& key,
                                                    time_point now) {
   auto& entry = entry_of(shard, key);
-  assert(!entry.second.is_active);
-  entry.second.is_active = true;
   if (config_.store == store_kind::conditional && !verifies_reads())
     next_sweep_ = std::min<time_point>(next_sweep_, now + sweep_interval);
   // An unacknowledged state may be in conflict with the store. The load follows its write.
   if (const auto* state = placement_.find_state(shard, key);
       state != nullptr && (!config_.is_write_through() || state->lineage.is_acknowledged)
-      && !entry.second.has_effects())
+      && !entry.second.has_effects()) {
+    entry.second.use.activate(false);
     return state->bytes;
-  entry.second.wants_load = true;
+  }
+  entry.second.use.activate(true);
   reschedule(entry, now);
   return std::nullopt;
 }
 
 void storage_queue::deactivate(shard_id shard, const std::string& key, time_point now) {
   auto& entry = entry_of(shard, key);
-  entry.second.is_active = entry.second.wants_load = entry.second.wants_check = false;
-  entry.second.wants_reload = false;
+  entry.second.use.deactivate();
+  entry.second.wants_check = false;
   reschedule(entry, now);
 }
 
@@ -82,8 +82,7 @@ write_tag storage_queue::stored_tag(shard_id shard, const std::string& key) cons
 
 void storage_queue::changed(shard_id shard, const std::string& key, time_point now) {
   auto& entry = entry_of(shard, key);
-  assert(entry.second.is_active && !entry.second.wants_load);
-  assert(!entry.second.is_lent && !entry.second.wants_reload);
+  assert(entry.second.use.may_change());
   if (flush_at_ <= now)
     flush_at_ = now + config_.save_after.value_or(duration{});
   entry.second.write_due =
@@ -95,7 +94,7 @@ void storage_queue::respond(shard_id shard, const std::string& key,
                             std::unique_ptr<entity_payload> payload, time_point now) {
   auto& entry = entry_of(shard, key);
   auto& target = entry.second;
-  assert(target.is_active);
+  assert(target.use.has_activation());
   gate_.hold(shard, target.responses, target.operations + 1, std::move(payload), now);
   if (target.write_due != never)
     target.write_due = std::min(target.write_due, now);
@@ -110,8 +109,8 @@ void storage_queue::flush(shard_id shard, const std::string& key, time_point now
 
 void storage_queue::verify(shard_id shard, const std::string& key, time_point now) {
   auto& entry = entry_of(shard, key);
-  assert(entry.second.is_active && !entry.second.wants_load);
-  entry.second.wants_check |= !entry.second.is_lent && !entry.second.wants_reload;
+  assert(entry.second.use.has_state());
+  entry.second.wants_check |= entry.second.use.may_change();
   reschedule(entry, now);
 }
 
@@ -119,19 +118,19 @@ void storage_queue::verify(shard_id shard, const std::string& key, time_point no
 
 void storage_queue::reschedule(row_entry& entry, time_point now) {
   auto& [key, target] = entry;
-  if (target.is_lent
+  if (target.use.is_lent()
       || (target.in_flight != operation::none && target.in_flight != operation::check))
     return;
   const bool is_saved = target.write_due == never;
   assert(is_saved == (placement_.find_state(target.shard, key) == nullptr));
   if (is_saved && !verifies_reads())
     release_responses(target, output_gate::all);
-  auto next = target.wants_load || target.wants_reload ? operation::load : operation::none;
+  auto next = target.use.needs_load() ? operation::load : operation::none;
   if (target.in_flight == operation::check) // A sweep must not delay the reads above.
     return;
-  if (!is_saved && !target.has_conflict)
+  if (!is_saved && !target.save.has_conflict())
     next = operation::write;
-  else if (target.has_conflict || target.wants_check || !target.responses.empty())
+  else if (target.save.has_conflict() || target.wants_check || !target.responses.empty())
     next = operation::check;
   if (placement_.is_revoked(target.shard)) // The successor decides about these states.
     next = operation::none;
@@ -142,7 +141,7 @@ void storage_queue::reschedule(row_entry& entry, time_point now) {
   target.queued = next;
   if (next != operation::none) {
     target.position = schedule_of(next, target).emplace(due, &entry);
-  } else if (!target.is_active && is_saved && target.responses.empty()) {
+  } else if (!target.use.has_activation() && is_saved && target.responses.empty()) {
     if (config_.store == store_kind::conditional)
       shards_[target.shard].passivated.add(key, target.history);
     shards_[target.shard].rows.erase(std::string{key});
@@ -193,7 +192,7 @@ bool storage_queue::prepare_handoff(shard_id shard, time_point draining_since, b
       queue_of(operation::write).error.empty() && !is_slow && now < draining_since + handoff_grace;
   for (const auto& [key, target] : rows) {
     const bool is_writing = target.in_flight == operation::write;
-    const bool is_unsaved = is_writing || (target.write_due <= now && !target.is_refused);
+    const bool is_unsaved = is_writing || (target.write_due <= now && !target.save.is_refused());
     if (is_unsaved && (is_worth_waiting || !placement_.has_hosts()))
       return false;
     // Its changes would be dropped, and some may come from one-way messages.
@@ -302,7 +301,7 @@ void storage_queue::sweep(time_point now) {
   const auto& checks = lane_of(operation::check, false).waiting;
   for (; swept_shards_ < shards_.size() && checks.size() < batch_keys_max; ++swept_shards_)
     for (auto& [key, target] : shards_[swept_shards_].rows)
-      if (target.is_active && !target.wants_load && target.write_due == never)
+      if (target.use.has_state() && target.write_due == never)
         verify(target.shard, key, now);
   swept_shards_ %= shards_.size();
   next_sweep_ = now + (swept_shards_ == 0 ? sweep_interval : sweep_batch_gap);
@@ -334,8 +333,8 @@ detail::batch_part storage_queue::take_rows(detail::store_lane lane, detail::bat
     if (kind != operation::write) {
       part.keys.push_back(entry.first);
       if (kind == operation::load)
-        part.needs_items.push_back(entry.second.wants_load && config_.has_effects());
-      entry.second.is_reloading = entry.second.wants_reload;
+        part.needs_items.push_back(entry.second.use.is_loading() && config_.has_effects());
+      entry.second.is_reload_in_flight = entry.second.use.is_reloading();
       begin_operation(entry);
     } else if (entry.second.has_effects()) {
       take_group(entry, part, now);
@@ -464,15 +463,16 @@ storage_progress storage_queue::loaded(detail::store_lane lane,
       lane, now, error_of, [&](row_entry& entry, std::size_t index, storage_progress& progress) {
         auto& result = rows[index];
         // The error of an unconditional store may concern this key alone, so it is not retried.
-        if (!(entry.second.is_reloading ? entry.second.wants_reload : entry.second.wants_load)
+        if (!(entry.second.is_reload_in_flight ? entry.second.use.is_reloading()
+                                               : entry.second.use.is_loading())
             || (!result && config_.store == store_kind::conditional))
           return;
-        entry.second.wants_load = false;
+        entry.second.use.finish_load();
         const auto previous = std::exchange(entry.second.stored, result ? result->tag : no_row);
         entry.second.is_stored_empty = result && result->state.empty();
         if (config_.store == store_kind::conditional && entry.second.history.observe(result->tag))
           rolled_back_.push_back(entry.second.shard);
-        if (std::exchange(entry.second.wants_reload, false))
+        if (entry.second.is_reload_in_flight)
           return progress.reloaded.push_back(
               {entry.first,
                result->tag == previous ? std::nullopt : std::optional{std::move(result->state)}});
@@ -498,7 +498,7 @@ void storage_queue::on_tag(row_entry& entry, write_tag tag, storage_progress& pr
                            time_point now) {
   auto& [key, target] = entry;
   auto* state = placement_.find_state(target.shard, key);
-  const bool had_conflict = std::exchange(target.has_conflict, false);
+  const bool had_conflict = target.save.resolve();
   target.wants_check = false;
   const bool is_rollback = target.history.observe(tag);
   // A purge has changed only the tag. An unsaved state keeps its expected tag for the store to
@@ -549,7 +549,8 @@ storage_progress storage_queue::written(detail::store_lane lane,
                           return on_saved(entry, progress, now);
                         if (status == write_status::refused)
                           return on_refused(entry, reason, progress, now);
-                        entry.second.has_conflict = status == write_status::conflict;
+                        if (status == write_status::conflict)
+                          entry.second.save.conflict();
                         entry.second.write_due = std::min(entry.second.write_due, now);
                       });
 }
@@ -561,7 +562,7 @@ void storage_queue::on_saved(row_entry& entry, storage_progress& progress, time_
   target.history.observe(target.writing);
   target.is_stored_empty = target.is_writing_empty;
   lineage.earlier.clear();
-  target.is_refused = false;
+  target.save.accept();
   if (target.sealed)
     on_group_saved(entry, progress);
   release_responses(target, target.covered);
@@ -588,7 +589,7 @@ void storage_queue::on_refused(row_entry& entry, const std::string& reason,
                                                                 : errc::invalid_argument,
                       config_.store_name + " has refused the entity's state: " + reason};
   const bool is_acknowledged = placement_.find_state(target.shard, key)->lineage.is_acknowledged;
-  if (!std::exchange(target.is_refused, is_acknowledged))
+  if (target.save.refuse(is_acknowledged))
     actions_.emplace_back(entity_action::warn{
         failure.text + (is_acknowledged ? "; the state stays in memory" : ""), key});
   if (!is_acknowledged)
@@ -610,7 +611,7 @@ void storage_queue::discard(row_entry& entry, const error& failure, storage_prog
     placement_.erase_state(target.shard, key);
     progress.erased.push_back(key);
   }
-  if (target.is_active && !target.wants_load)
+  if (target.use.has_state())
     progress.fenced.push_back(key);
 }
 

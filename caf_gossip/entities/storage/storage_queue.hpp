@@ -39,6 +39,7 @@
 #include "caf_gossip/entities/placement/shard_placement.hpp"
 #include "caf_gossip/entities/shard.hpp"
 #include "caf_gossip/entities/storage/batch_limit.hpp"
+#include "caf_gossip/entities/storage/row_state.hpp"
 #include "caf_gossip/entities/storage/tag_order.hpp"
 #include "caf_gossip/entities/store_batch.hpp"
 #include "caf_gossip/entities/store_records.hpp"
@@ -172,16 +173,11 @@ private:
 
   struct row {
     shard_id shard = 0;
-    bool is_active = false;
-    bool wants_load = false;
+    detail::row_use use{};
+    detail::row_save save{};
     bool wants_check = false;
-    bool is_lent = false;
-    bool wants_reload = false;
     /// The load in flight lacks the items, so no new activation can use it.
-    bool is_reloading = false;
-    /// The last write had a conflict, and the row's tag has to be read.
-    bool has_conflict = false;
-    bool is_refused = false;
+    bool is_reload_in_flight = false;
     /// An attempt of `sealed` may have landed.
     bool is_group_in_doubt = false;
     /// The last operation has failed. It selects the lane, so it changes only outside a queue.
