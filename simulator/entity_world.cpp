@@ -768,12 +768,12 @@ private:
     const auto call = self.calls->start(world_.now());
     if (!call)
       return false;
-    const duration limit =
-        first_attempts_of(call->ticket.lane) == detail::store_lane::write ? 5ms : 2ms;
+    const duration limit = first_attempts_of(call->lane) == detail::store_lane::write ? 5ms : 2ms;
     const auto verdict = server.admit(*call, world_.random().below(2) == 0, world_.now());
     if (verdict.commits_at != never && cfg_.store == store_kind::conditional)
-      for (const auto& batch : call->parts)
-        stores[batch.client].commit_at(verdict.commits_at, batch.rows.writes);
+      for (const auto& exchange : call->exchanges)
+        if (const auto* batch = std::get_if<detail::write_request>(&exchange.request))
+          stores[exchange.client].commit_at(verdict.commits_at, batch->writes);
     later(self.number, up_to(limit) + verdict.takes, [=, this](const part& caller) {
       if (verdict.fails)
         scheduled_store::time_out(*call);

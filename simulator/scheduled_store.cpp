@@ -1,7 +1,7 @@
 #include "simulator/scheduled_store.hpp"
 
-#include <algorithm>
 #include <utility>
+#include <variant>
 
 namespace caf_gossip::test {
 
@@ -24,11 +24,59 @@ private:
   static tl::unexpected<error> failure() { return fail(errc::timeout, "timed out"); }
 };
 
+struct request_executor {
+  detail::store_reply operator()(const detail::load_request& request) const {
+    detail::load_reply reply{database.load(request.keys)};
+    for (std::size_t index = 0; index < reply.rows.size(); ++index)
+      if (const auto& row = reply.rows[index];
+          request.needs_items[index] && row && detail::has_items(row->state))
+        reply.items[request.keys[index]] = database.items(request.keys[index]);
+    return reply;
+  }
+  detail::store_reply operator()(const detail::check_request& request) const {
+    return detail::check_reply{database.check(request.keys)};
+  }
+  detail::store_reply operator()(const detail::write_request& request) const {
+    detail::write_reply reply{database.write(request.writes)};
+    for (const auto& group : request.groups)
+      reply.results.push_back(database.commit(group));
+    return reply;
+  }
+  detail::store_reply operator()(const detail::poll_request& request) const {
+    return detail::poll_reply{database.poll(*request.query)};
+  }
+  detail::store_reply operator()(const detail::effect_query& query) const {
+    return detail::effect_reply{database.look_up(query)};
+  }
+  detail::store_reply operator()(const detail::round_request& request) const {
+    return detail::round_reply{database.load_round(request)};
+  }
+  detail::store_reply operator()(const detail::probe_request&) const {
+    return detail::probe_reply{};
+  }
+
+  row_database& database;
+};
+
 } // namespace
 
 detail::store_client_id scheduled_store::add(entity_core& core, row_database& database) {
   clients_.push_back({&core, &database});
   return scheduler_.add_client();
+}
+
+detail::store_client_id scheduled_store::add(detail::transaction_coordinator& coordinator,
+                                             row_database& database) {
+  clients_.push_back({nullptr, &database, &coordinator});
+  return scheduler_.add_coordinator();
+}
+
+void scheduled_store::offer(detail::store_client_id client, detail::coordinator_actions& actions,
+                            time_point now) {
+  if (actions.commit)
+    scheduler_.submit(client, detail::store_lane::commit, std::move(*actions.commit), now);
+  if (actions.round)
+    scheduler_.submit(client, detail::store_lane::round, std::move(*actions.round), now);
 }
 
 void scheduled_store::offer(detail::store_client_id client, const entity_action::offer& action,
@@ -38,89 +86,41 @@ void scheduled_store::offer(detail::store_client_id client, const entity_action:
 
 void scheduled_store::offer(detail::store_client_id client, const entity_action::poll& action,
                             time_point now) {
-  clients_[client].query = action.query;
-  scheduler_.offer(client, detail::store_lane::poll, now);
+  scheduler_.submit(client, detail::store_lane::poll, detail::poll_request{action.query}, now);
 }
 
 std::shared_ptr<scheduled_store::call> scheduled_store::start(time_point now) {
   while (auto ticket = scheduler_.start(now)) {
-    auto next = std::make_shared<call>(call{std::move(*ticket)});
-    const auto lane = next->ticket.lane;
-    next->ticket.fill([&](detail::store_client_id client, detail::batch_size room) {
-      call::part part{client, {{}, {}, {1, 0}}};
-      if (lane == detail::store_lane::poll)
-        part.query = std::move(clients_[client].query);
-      else if (has_query(lane))
-        part.lookup = clients_[client].core->take_query(lane, now);
-      else
-        part.rows = clients_[client].core->take_rows(lane, room, now);
-      const auto size = part.rows.size;
-      if (size.rows > 0)
-        next->parts.push_back(std::move(part));
-      return size;
+    ticket->take_requests([&](detail::store_client_id client, detail::batch_size room) {
+      return clients_[client].core->take_request(ticket->lane, room, now);
     });
-    if (!next->parts.empty())
-      return next;
-    finish(*next, now);
+    if (!ticket->exchanges.empty())
+      return std::make_shared<call>(std::move(*ticket));
+    finish(*ticket, now);
   }
   return nullptr;
 }
 
 void scheduled_store::execute(call& running) {
-  for (auto& part : running.parts)
-    execute(running, part, *clients_[part.client].database);
+  for (auto& [client, request, reply] : running.exchanges)
+    reply = std::visit(request_executor{*clients_[client].database}, request);
 }
 
 void scheduled_store::time_out(call& running) {
   silent_database silent;
-  running.failures = 0;
-  for (auto& part : running.parts)
-    execute(running, part, silent);
-}
-
-void scheduled_store::execute(call& running, call::part& part, row_database& database) {
-  using detail::store_lane;
-  const auto lane = running.ticket.lane;
-  if (lane == store_lane::poll) {
-    const auto page = database.poll(*part.query);
-    running.failures += page ? 0U : 1U;
-    part.deliver = [page](entity_core& core, time_point now) { core.polled(page, now); };
-  } else if (has_query(lane)) {
-    const auto rows = database.look_up(part.lookup);
-    running.failures += rows ? 0U : 1U;
-    part.deliver = [=](entity_core& core, time_point now) { core.queried(lane, rows, now); };
-  } else if (first_attempts_of(lane) == store_lane::load) {
-    const auto rows = database.load(part.rows.keys);
-    for (const auto& row : rows) {
-      running.failures += row ? 0U : 1U;
-      running.ticket.size.bytes += row ? row->state.size() : 0;
-    }
-    detail::loaded_items items;
-    for (std::size_t index = 0; index < rows.size(); ++index)
-      if (part.rows.needs_items[index] && rows[index] && detail::has_items(rows[index]->state))
-        items[part.rows.keys[index]] = database.items(part.rows.keys[index]);
-    part.deliver = [=](entity_core& core, time_point now) { core.loaded(lane, rows, now, items); };
-  } else if (first_attempts_of(lane) == store_lane::check) {
-    const auto tags = database.check(part.rows.keys);
-    running.failures += tags ? 0 : part.rows.keys.size();
-    part.deliver = [=](entity_core& core, time_point now) { core.checked(lane, tags, now); };
-  } else {
-    std::vector<write_result> of_groups;
-    of_groups.reserve(part.rows.groups.size());
-    for (const auto& [index, group] : part.rows.groups)
-      of_groups.push_back(database.commit(group));
-    const auto results = part.rows.merge_results(database.write(part.rows.writes), of_groups);
-    running.failures += static_cast<std::size_t>(
-        std::ranges::count(results, write_status::unknown, &write_result::status));
-    part.deliver = [=](entity_core& core, time_point now) { core.written(lane, results, now); };
-  }
+  for (auto& [client, request, reply] : running.exchanges)
+    reply = std::visit(request_executor{silent}, request);
 }
 
 void scheduled_store::finish(call& running, time_point now) {
-  scheduler_.note_outcome(running.ticket, running.failures, now);
-  for (const auto& part : running.parts)
-    part.deliver(*clients_[part.client].core, now);
-  scheduler_.finish(running.ticket);
+  scheduler_.note_replies(running, now);
+  for (auto& [client, request, reply] : running.exchanges) {
+    if (auto* core = clients_[client].core)
+      core->on_reply(running.lane, std::move(reply), now);
+    else
+      clients_[client].coordinator->on_reply(std::move(reply), now);
+  }
+  scheduler_.finish(running);
 }
 
 } // namespace caf_gossip::test

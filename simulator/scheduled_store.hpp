@@ -1,13 +1,13 @@
-/// The shell of a `store_scheduler` in virtual time, for the entity types of one simulated host.
+/// The shell of a `store_scheduler` in virtual time, for the clients of one simulated host.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "caf_gossip/entities/calls/transaction_coordinator.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/storage/store_scheduler.hpp"
 
@@ -24,10 +24,14 @@ public:
   [[nodiscard]] virtual std::vector<write_result> write(const std::vector<store_write>& writes) = 0;
   [[nodiscard]] virtual expected<std::vector<wakeup>> poll(const wakeup_query& query) = 0;
 
-  /// Only a transactional store overrides these three.
+  /// Only a transactional store overrides these four.
   [[nodiscard]] virtual write_result commit(const commit_group&) { return {}; }
   [[nodiscard]] virtual detail::item_map items(const std::string& /*key*/) { return {}; }
   [[nodiscard]] virtual expected<detail::effect_rows> look_up(const detail::effect_query&) {
+    return fail(errc::timeout, "timed out");
+  }
+  [[nodiscard]] virtual expected<detail::transaction_rows>
+  load_round(const detail::round_request&) {
     return fail(errc::timeout, "timed out");
   }
 
@@ -38,20 +42,7 @@ protected:
 class scheduled_store {
 public:
   /// One call in flight. Pass it to `execute` or `time_out`, and then to `finish`.
-  struct call {
-    struct part {
-      detail::store_client_id client = 0;
-      detail::batch_part rows{};
-      std::shared_ptr<const wakeup_query> query{};
-      detail::effect_query lookup{};
-      /// Passes the results to the core.
-      std::function<void(entity_core&, time_point)> deliver{};
-    };
-
-    detail::store_ticket ticket;
-    std::vector<part> parts{};
-    std::size_t failures = 0;
-  };
+  using call = detail::store_ticket;
 
   scheduled_store(detail::store_scheduler::options settings, std::uint64_t seed)
       : scheduler_(settings, seed) {}
@@ -59,6 +50,9 @@ public:
   void set_member_count(std::size_t members) { scheduler_.set_member_count(members); }
   /// Both must outlive this object.
   detail::store_client_id add(entity_core& core, row_database& database);
+  detail::store_client_id add(detail::transaction_coordinator& coordinator, row_database& database);
+  /// Takes the requests out of `actions`.
+  void offer(detail::store_client_id client, detail::coordinator_actions& actions, time_point now);
   void offer(detail::store_client_id client, const entity_action::offer& action, time_point now);
   void offer(detail::store_client_id client, const entity_action::poll& action, time_point now);
 
@@ -74,10 +68,9 @@ private:
   struct client_state {
     entity_core* core = nullptr;
     row_database* database = nullptr;
-    std::shared_ptr<const wakeup_query> query{};
+    /// Instead of `core`.
+    detail::transaction_coordinator* coordinator = nullptr;
   };
-
-  static void execute(call& running, call::part& part, row_database& database);
 
   detail::store_scheduler scheduler_;
   std::vector<client_state> clients_;

@@ -1,6 +1,9 @@
 #include "simulator/store_server.hpp"
 
 #include <algorithm>
+#include <string>
+#include <variant>
+#include <vector>
 
 namespace caf_gossip::test {
 
@@ -11,12 +14,21 @@ store_server::verdict store_server::admit(const scheduled_store::call& call, boo
   duration work = call_time;
   bool is_locked = false;
   bool is_damaged = false;
-  for (const auto& part : call.parts) {
-    for (const auto& key : part.rows.keys) {
+  const auto read = [&](const std::vector<std::string>& keys) {
+    for (const auto& key : keys) {
       work += row_time;
       is_damaged |= key == damaged_row;
     }
-    for (const auto& write : part.rows.writes) {
+  };
+  for (const auto& exchange : call.exchanges) {
+    if (const auto* load = std::get_if<detail::load_request>(&exchange.request))
+      read(load->keys);
+    if (const auto* check = std::get_if<detail::check_request>(&exchange.request))
+      read(check->keys);
+    const auto* batch = std::get_if<detail::write_request>(&exchange.request);
+    if (batch == nullptr)
+      continue;
+    for (const auto& write : batch->writes) {
       work += write_time;
       is_damaged |= write.key == damaged_row;
       is_locked |= write.key == locked_row;

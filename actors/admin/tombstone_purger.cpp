@@ -8,6 +8,7 @@
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/entities/region/shard_region.hpp"
+#include "actors/stores/store_backend.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/batching_store.hpp"
@@ -53,7 +54,7 @@ expected<purge_result> erase_and_purge(transactional_store& store, const std::st
                                        std::chrono::seconds grace,
                                        const std::atomic<bool>& is_cancelled) {
   const auto purge = [&] {
-    auto* built_in = dynamic_cast<batching_store*>(&store);
+    auto* built_in = store_traits::of(&store).batching;
     return built_in != nullptr ? built_in->purge_until_cancelled(type, grace, is_cancelled)
                                : store.purge_tombstones(type, grace);
   };

@@ -84,7 +84,7 @@ expected<void> check_entity_options(const config& node, const std::string& name,
   if (type.make && !type.is_portable && (options.copies > 0 || options.store))
     return invalid("`copies` and `store` need a state that has an `inspect`");
   if (type.make && options.remember && options.store
-      && dynamic_cast<const conditional_store*>(options.store.get()) == nullptr)
+      && store_traits::of(options.store.get()).conditional == nullptr)
     return invalid("`remember` needs no store, or one that derives from conditional_store");
   return {};
 }
@@ -132,7 +132,7 @@ expected<void> admit_factory(const entity_types::entry& known, const entity_kind
 std::optional<host_profile> profile_of(const shard_region& region, const entity_options& options) {
   if (!region.type().make)
     return std::nullopt;
-  const auto* conditional = dynamic_cast<const conditional_store*>(options.store.get());
+  const auto* conditional = store_traits::of(options.store.get()).conditional;
   return host_profile{region.type().key_type, region.config().store,
                       conditional != nullptr ? conditional->identity() : "",
                       printable(region.config().store_name)};
@@ -140,7 +140,7 @@ std::optional<host_profile> profile_of(const shard_region& region, const entity_
 
 std::shared_ptr<key_type_check> store_check_of(const std::shared_ptr<shard_region>& region,
                                                const entity_options& options) {
-  auto store = std::dynamic_pointer_cast<conditional_store>(options.store);
+  auto store = conditional_store_of(options.store);
   const auto& type = region->type();
   if (!store || !type.make)
     return nullptr;
@@ -190,7 +190,8 @@ expected<caf::strong_actor_ptr> entity_types::add(caf::actor_system& sys, const 
   module.add(manager);
   const entry added{region, proxy, manager, region->type().interface,
                     region->type().make != nullptr};
-  auto executor = region->config().has_store() ? executor_for(sys, options.store) : nullptr;
+  auto executor =
+      region->config().has_store() ? executor_for(sys, region->store(), false) : nullptr;
   if (sender) {
     replace(guard, *sender, added, std::move(executor));
   } else {
@@ -217,17 +218,26 @@ void entity_types::replace(std::unique_lock<std::mutex>& guard, const entry& sen
   compat::send_exit(sender.manager);
 }
 
-std::shared_ptr<store_executor>
-entity_types::executor_for(caf::actor_system& sys, const std::shared_ptr<entity_store>& store) {
-  if (const auto known = shared_executors_.find(store.get()); known != shared_executors_.end())
+std::shared_ptr<store_executor> entity_types::transaction_executor(shard_region& region) {
+  const std::lock_guard guard{mutex_};
+  return executor_for(region.system(), region.store(), true);
+}
+
+std::shared_ptr<store_executor> entity_types::executor_for(caf::actor_system& sys,
+                                                           const store_adapter& store,
+                                                           bool is_for_transactions) {
+  const bool is_shared = is_for_transactions || store.traits().batching != nullptr;
+  const auto* const key = store.traits().conditional;
+  if (const auto known = shared_executors_.find(key); is_shared && known != shared_executors_.end())
     if (auto executor = known->second.lock())
       return executor;
   auto& module = *entity_services::of(sys);
-  auto executor = std::make_shared<store_executor>(sys, store, module.status()->cluster_name);
+  auto executor =
+      std::make_shared<store_executor>(sys, store.backend(), is_for_transactions ? 2U : 1U);
   for (auto& worker : executor->start())
     module.add(store_workers_.emplace_back(std::move(worker)));
-  if (store_executor::is_shared(*store))
-    shared_executors_[store.get()] = executor;
+  if (is_shared)
+    shared_executors_[key] = executor;
   return executor;
 }
 

@@ -24,6 +24,8 @@ namespace caf_gossip {
 
 class cluster;
 class shard_region;
+class conditional_store;
+class store_adapter;
 class store_executor;
 
 namespace detail {
@@ -55,6 +57,8 @@ public:
   /// Returns nullptr unless `add` has returned the handle.
   [[nodiscard]] static std::shared_ptr<shard_region> region_of(const caf::strong_actor_ptr& handle);
   [[nodiscard]] call_services& calls() { return calls_; }
+  /// The region must be retained.
+  [[nodiscard]] std::shared_ptr<store_executor> transaction_executor(shard_region& region);
   [[nodiscard]] detail::stats_collector& stats() const { return *stats_; }
   [[nodiscard]] detail::own_share& share() { return share_; }
   [[nodiscard]] detail::control_channel& control() { return control_; }
@@ -78,9 +82,9 @@ private:
   /// Unlocks, and lets `hosted` take the place of `sender`.
   void replace(std::unique_lock<std::mutex>& guard, const entry& sender, const entry& hosted,
                std::shared_ptr<store_executor> executor);
-  /// Starts an executor unless the store has one that its types share.
+  /// Starts an executor unless the store has one to share.
   [[nodiscard]] std::shared_ptr<store_executor>
-  executor_for(caf::actor_system& sys, const std::shared_ptr<entity_store>& store);
+  executor_for(caf::actor_system& sys, const store_adapter& store, bool is_for_transactions);
 
   const std::shared_ptr<detail::host_wakeups> host_wakeups_ =
       std::make_shared<detail::host_wakeups>();
@@ -90,7 +94,7 @@ private:
   detail::control_channel control_;
   mutable std::mutex mutex_;
   std::map<std::string, entry> types_;
-  std::map<const entity_store*, std::weak_ptr<store_executor>> shared_executors_;
+  std::map<const conditional_store*, std::weak_ptr<store_executor>> shared_executors_;
   std::vector<caf::actor> store_workers_;
   caf::actor inspector_;
   bool is_cleared_ = false;

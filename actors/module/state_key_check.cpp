@@ -12,6 +12,7 @@
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/messages/entity_messages.hpp"
 #include "actors/module/module.hpp"
+#include "actors/stores/store_backend.hpp"
 #include "actors/topics/topic_registry.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
@@ -28,13 +29,13 @@ std::size_t count_if_missing(const cluster& node, std::string_view key, std::str
 }
 
 std::size_t unpublished_host_keys(const cluster& node, const std::string& type,
-                                  bool has_conditional_store, bool marks_write_behind) {
+                                  bool hconditional_store_of_store, bool marks_write_behind) {
   constexpr std::size_t profile_and_region = 2;
   const auto stats = count_if_missing(node, entity_stats_key, type);
   if (!awaits_admission(node, type))
     return stats;
   return stats + profile_and_region
-         + (has_conditional_store ? count_if_missing(node, candidate_profile_key, type) : 0)
+         + (hconditional_store_of_store ? count_if_missing(node, candidate_profile_key, type) : 0)
          + (marks_write_behind ? count_if_missing(node, write_behind_key, type) : 0);
 }
 
@@ -76,12 +77,13 @@ expected<void> check_keys_for_host(cluster_module& owner, const cluster& node,
                                    const std::string& type, const entity_options& options) {
   if (owner.entities().hosting_manager(type))
     return {}; // A repeated registration has its own error.
-  const auto* store = dynamic_cast<const conditional_store*>(options.store.get());
-  const bool marks_write_behind = dynamic_cast<const transactional_store*>(store) != nullptr
-                                  && options.save_after != entity_options::write_through;
-  return check_free_keys(owner, node, "the entity type " + in_quotes(type),
-                         unpublished_host_keys(node, type, store != nullptr, marks_write_behind)
-                             + count_if_missing(node, entity_reports_key, entity_report_format));
+  const auto store = store_traits::of(options.store.get());
+  const bool marks_write_behind =
+      store.transactional != nullptr && options.save_after != entity_options::write_through;
+  return check_free_keys(
+      owner, node, "the entity type " + in_quotes(type),
+      unpublished_host_keys(node, type, store.conditional != nullptr, marks_write_behind)
+          + count_if_missing(node, entity_reports_key, entity_report_format));
 }
 
 expected<void> check_keys_for_singleton(cluster_module& owner, const cluster& node,

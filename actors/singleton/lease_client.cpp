@@ -8,7 +8,7 @@
 
 #include "actors/messages.hpp"
 #include "actors/stores/storage_worker.hpp"
-#include "actors/stores/store_adapter.hpp"
+#include "actors/stores/store_backend.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "seam/sending.hpp"

@@ -11,6 +11,7 @@
 #include "actors/directory/published_actor.hpp"
 #include "actors/directory/state_gaps.hpp"
 #include "actors/messages.hpp"
+#include "actors/stores/store_backend.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
@@ -46,7 +47,7 @@ expected<void> check_lease_options(const singleton_options& options, bool needs_
         "a singleton whose factory takes a fencing token requires singleton_options::store");
   if (!options.store)
     return {};
-  if (!std::dynamic_pointer_cast<conditional_store>(options.store))
+  if (!conditional_store_of(options.store))
     return fail(errc::invalid_argument,
                 "singleton_options::store cannot hold a lease; expected a conditional_store, such "
                 "as sqlite_store or postgres_store");
@@ -73,7 +74,7 @@ singleton_manager::singleton_manager(caf::actor_config& cfg, std::string name,
       rule_(how.settle, policy_of(settings, how.needs_majority)),
       lease_duration_(how.lease_duration),
       lease_(how.store ? how.lease_duration : lease_rule::duration_min) {
-  if (auto store = std::dynamic_pointer_cast<conditional_store>(how.store))
+  if (auto store = conditional_store_of(how.store))
     store_ = std::make_unique<lease_client>(system(), std::move(store), name_, node_.self().id,
                                             lease_duration_);
   compat::set_down_handler(*this, [this](caf::scheduled_actor*, const caf::down_msg& what) {

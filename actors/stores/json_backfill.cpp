@@ -5,13 +5,14 @@
 #include <utility>
 
 #include "actors/serialization/json_builder.hpp"
+#include "actors/stores/store_backend.hpp"
 
 namespace caf_gossip::detail {
 
 json_backfill::json_backfill(conditional_store& store, std::string type,
                              const json_renderer& renderer, std::int64_t format_max)
     : store_(store),
-      json_(dynamic_cast<json_store&>(store)),
+      json_(*store_traits::of(&store).json),
       type_(std::move(type)),
       renderer_(renderer),
       sought_format_(format_max) {}

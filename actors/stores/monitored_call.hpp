@@ -14,7 +14,6 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/entities/store_records.hpp"
-#include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip {
 
@@ -65,13 +64,6 @@ result_for_each(expected<std::vector<write_result>> results, std::size_t count) 
   if (!results)
     return {count, {write_status::unknown, results.error().text}};
   return std::move(*results);
-}
-
-[[nodiscard]] inline std::vector<write_result>
-monitored_commit(std::span<store_monitor* const> monitors, transactional_store& store,
-                 std::span<const commit_group> groups) {
-  const auto commit = [&] { return with_count<write_result>(store.commit(groups), groups.size()); };
-  return result_for_each(monitored_call(monitors, store_call::write, commit), groups.size());
 }
 
 } // namespace caf_gossip

@@ -8,9 +8,7 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/spawn_blocking.hpp"
-#include "actors/stores/store_batch_call.hpp"
 #include "actors/type_ids.hpp"
-#include "caf_gossip/conditional_store.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/sending.hpp"
 
@@ -39,29 +37,28 @@ private:
   const std::size_t index_;
 };
 
-std::size_t calls_max_of(const entity_store& store) {
-  constexpr std::size_t lanes_at_once = 6; // Loads, checks, writes, a retry, a poll and a probe.
-  const auto* batching = dynamic_cast<const detail::batching_store*>(&store);
-  return batching == nullptr ? 1 : std::min(batching->concurrent_calls_max(), lanes_at_once);
+std::size_t calls_max_of(const store_traits& store, std::size_t threads) {
+  // Loads, checks, writes, a retry, a poll, a probe, and the two lanes of transactions.
+  constexpr std::size_t lanes_at_once = 8;
+  return store.batching == nullptr
+             ? threads
+             : std::min(store.batching->concurrent_calls_max(), lanes_at_once);
 }
 
 } // namespace
 
-store_executor::store_executor(caf::actor_system& sys, std::shared_ptr<entity_store> store,
-                               std::string cluster)
+store_executor::store_executor(caf::actor_system& sys, std::shared_ptr<store_backend> backend,
+                               std::size_t threads)
     : system_(sys),
-      store_(std::move(store)),
-      cluster_(std::move(cluster)),
-      scheduler_({calls_max_of(*store_), dynamic_cast<conditional_store*>(store_.get()) != nullptr,
-                  is_shared(*store_) ? std::optional<duration>{probe_interval} : std::nullopt},
+      backend_(std::move(backend)),
+      threads_(calls_max_of(backend_->traits(), threads)),
+      scheduler_({threads_, backend_->traits().conditional != nullptr,
+                  backend_->traits().batching != nullptr ? std::optional<duration>{probe_interval}
+                                                         : std::nullopt},
                  std::random_device{}()) {}
 
-bool store_executor::is_shared(const entity_store& store) {
-  return dynamic_cast<const detail::batching_store*>(&store) != nullptr;
-}
-
 std::vector<caf::actor> store_executor::start() {
-  std::vector<caf::actor> handles(calls_max_of(*store_));
+  std::vector<caf::actor> handles(threads_);
   for (std::size_t index = 0; index < handles.size(); ++index)
     handles[index] = spawn_blocking<store_worker>(system_, shared_from_this(), index);
   const std::lock_guard guard{mutex_};
@@ -76,10 +73,24 @@ time_point store_executor::now() const {
   return system_.clock().now();
 }
 
-detail::store_client_id store_executor::add(std::shared_ptr<store_client> client) {
+void store_executor::append(client_state client) {
+  if (!backend_)
+    return;
+  auto clients = std::make_shared<client_list>(*clients_);
+  clients->push_back(std::move(client));
+  clients_ = std::move(clients);
+}
+
+detail::store_client_id
+store_executor::add_coordinator(const std::shared_ptr<store_client>& client) {
+  const std::lock_guard guard{mutex_};
+  append({client});
+  return scheduler_.add_coordinator();
+}
+
+detail::store_client_id store_executor::add(const std::shared_ptr<offering_client>& client) {
   std::unique_lock guard{mutex_};
-  if (store_)
-    clients_.push_back(std::move(client));
+  append({client, client.get()});
   const auto id = scheduler_.add_client();
   wake_worker(guard);
   return id;
@@ -93,6 +104,13 @@ void store_executor::set_member_count(std::size_t members) {
 void store_executor::offer(detail::store_client_id client, detail::store_lane lane) {
   std::unique_lock guard{mutex_};
   scheduler_.offer(client, lane, now());
+  wake_worker(guard);
+}
+
+void store_executor::submit(detail::store_client_id client, detail::store_lane lane,
+                            detail::store_request request) {
+  std::unique_lock guard{mutex_};
+  scheduler_.submit(client, lane, std::move(request), now());
   wake_worker(guard);
 }
 
@@ -149,23 +167,39 @@ void store_executor::call(detail::store_ticket& ticket, std::unique_lock<std::mu
     std::exchange(job, nullptr)();
     return guard.lock();
   }
-  const bool is_probe = ticket.lane == detail::store_lane::probe;
-  std::vector<std::shared_ptr<store_client>> clients(is_probe ? clients_.size()
-                                                              : ticket.clients.size());
-  for (std::size_t index = 0; index < clients.size(); ++index)
-    clients[index] = clients_[is_probe ? index : ticket.clients[index]];
+  const auto clients = clients_;
   wake_worker(guard);
-  {
-    store_batch_call batch{*store_, ticket, std::move(clients), [&](std::size_t failures) {
-                             const std::lock_guard outcome_guard{mutex_};
-                             scheduler_.note_outcome(ticket, failures, now());
-                           }};
-    if (is_probe)
-      batch.probe(cluster_);
-    else
-      batch.run();
-  }
+  exchange(ticket, *clients);
+  ticket.exchanges.clear(); // Freeing a batch takes too long for the lock.
   guard.lock();
+}
+
+void store_executor::exchange(detail::store_ticket& ticket, const client_list& clients) {
+  const auto take = [&](detail::store_client_id client, detail::batch_size room) {
+    return clients[client].type->take_request(ticket.lane, room);
+  };
+  ticket.take_requests(take);
+  if (ticket.lane == detail::store_lane::probe)
+    for (detail::store_client_id client = 0; client < clients.size(); ++client)
+      if (clients[client].type != nullptr)
+        ticket.exchanges.push_back({client, take(client, ticket.limit)});
+  if (ticket.exchanges.empty())
+    return;
+  std::vector<typed_request> parts;
+  parts.reserve(ticket.exchanges.size());
+  for (auto& part : ticket.exchanges) {
+    auto& adapter = clients[part.client].client->adapter();
+    parts.push_back({adapter.type(), adapter.monitor(), part.request});
+  }
+  auto replies = backend_->execute(ticket.lane, parts);
+  for (std::size_t index = 0; index < replies.size(); ++index)
+    ticket.exchanges[index].reply = std::move(replies[index]);
+  {
+    const std::lock_guard guard{mutex_};
+    scheduler_.note_replies(ticket, now());
+  }
+  for (auto& part : ticket.exchanges)
+    clients[part.client].client->on_reply(ticket.lane, part);
 }
 
 void store_executor::retire(std::size_t worker) {
@@ -177,7 +211,7 @@ void store_executor::retire(std::size_t worker) {
   if (std::ranges::any_of(workers_, [](const auto& other) { return other.handle != nullptr; }))
     return wake_worker(guard);
   // Their destructors may send messages.
-  const auto store = std::move(store_);
+  const auto backend = std::move(backend_);
   const auto clients = std::exchange(clients_, {});
   const auto jobs = std::exchange(jobs_, {});
   guard.unlock();

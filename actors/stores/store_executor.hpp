@@ -1,7 +1,8 @@
 /// The shell of a `store_scheduler`: makes the calls to one store, on threads that may block.
 ///
-/// All types with the same built-in store share one executor. A type with a store of the program
-/// has its own, with one thread, as the contract of `entity_store` says.
+/// All types with the same built-in store share one executor, which also serves their transactions.
+/// A type with a store of the program has its own, with one thread, as the contract of
+/// `entity_store` says. The transactions on such a store have a further executor.
 ///
 /// Thread-safe. `mutex_` is a leaf; no store and no client is called under it.
 #pragma once
@@ -13,16 +14,15 @@
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <string>
 #include <vector>
 
 #include <caf/actor.hpp>
 #include <caf/fwd.hpp>
 
+#include "actors/stores/store_backend.hpp"
 #include "actors/stores/store_client.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/storage/store_scheduler.hpp"
-#include "caf_gossip/entity_store.hpp"
 
 namespace caf_gossip {
 
@@ -31,17 +31,21 @@ public:
   /// Between the claims of a built-in store.
   static constexpr std::chrono::seconds probe_interval{5};
 
-  store_executor(caf::actor_system& sys, std::shared_ptr<entity_store> store, std::string cluster);
-
-  [[nodiscard]] static bool is_shared(const entity_store& store);
+  /// `threads` applies to a store of the program. A built-in store says how many it can use.
+  store_executor(caf::actor_system& sys, std::shared_ptr<store_backend> backend,
+                 std::size_t threads);
 
   /// Returns the workers. They keep this object alive until they get an exit message, and finish
   /// the jobs that were submitted before it.
   [[nodiscard]] std::vector<caf::actor> start();
-  /// Keeps the client, like the store, until the last worker has terminated.
-  [[nodiscard]] detail::store_client_id add(std::shared_ptr<store_client> client);
+  /// Both keep the client, like the store, until the last worker has terminated.
+  [[nodiscard]] detail::store_client_id add(const std::shared_ptr<offering_client>& client);
+  [[nodiscard]] detail::store_client_id
+  add_coordinator(const std::shared_ptr<store_client>& client);
   void set_member_count(std::size_t members);
   void offer(detail::store_client_id client, detail::store_lane lane);
+  void submit(detail::store_client_id client, detail::store_lane lane,
+              detail::store_request request);
   /// Jobs run in order, and never beside a write.
   void submit(detail::store_client_id client, std::function<void()> job);
 
@@ -58,20 +62,32 @@ private:
     time_point timer = never;
   };
 
+  struct client_state {
+    std::shared_ptr<store_client> client;
+    /// The same client; null for a coordinator.
+    offering_client* type = nullptr;
+  };
+  using client_list = std::vector<client_state>;
+
+  void append(client_state client);
   [[nodiscard]] time_point now() const;
   [[nodiscard]] bool has_timer_for(time_point deadline) const;
   /// Unlocks, and wakes an idle worker unless one will start the next call in time.
   void wake_worker(std::unique_lock<std::mutex>& guard);
   /// Unlocks meanwhile.
   void call(detail::store_ticket& ticket, std::unique_lock<std::mutex>& guard);
+  /// Takes the requests, executes them, and delivers the replies. `mutex_` must not be held.
+  void exchange(detail::store_ticket& ticket, const client_list& clients);
 
   caf::actor_system& system_;
-  std::shared_ptr<entity_store> store_;
-  const std::string cluster_;
+  /// Null after the last worker.
+  std::shared_ptr<store_backend> backend_;
+  const std::size_t threads_;
 
   std::mutex mutex_;
   detail::store_scheduler scheduler_;
-  std::vector<std::shared_ptr<store_client>> clients_;
+  /// Copied on write, so that a call needs no lock for it.
+  std::shared_ptr<const client_list> clients_ = std::make_shared<client_list>();
   std::deque<std::function<void()>> jobs_;
   std::vector<worker_state> workers_;
   /// The last one is woken first, so a light load stays on one thread.

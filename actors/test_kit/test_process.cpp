@@ -11,6 +11,7 @@
 #include <caf/settings.hpp>
 
 #include "actors/module/module.hpp"
+#include "actors/stores/monitored_call.hpp"
 #include "actors/stores/store_adapter.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/test_response.hpp"
@@ -38,8 +39,10 @@ time_point next_stored_reminder(shard_region& region) {
     return never;
   constexpr milliseconds horizon = std::chrono::years{1};
   const auto now = std::chrono::floor<milliseconds>(region.time_of_day()).count();
-  const auto rows =
-      region.store().poll({shard_set{}.set(), now + 1, now + horizon.count(), std::nullopt, 1});
+  const auto rows = monitored_call({}, store_call::wakeups, [&] {
+    return region.store().traits().conditional->load_wakeups(
+        region.name(), {shard_set{}.set(), now + 1, now + horizon.count(), std::nullopt, 1});
+  });
   return region.now()
          + (rows && !rows->empty() ? milliseconds{rows->front().wake_at - now} : horizon);
 }

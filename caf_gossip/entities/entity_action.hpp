@@ -181,8 +181,7 @@ struct respond {
   time_point held_since = never;
 };
 
-/// Rows wait in this lane. Call `take_rows` or `take_query` once, when the store's scheduler says
-/// so.
+/// Rows wait in this lane. Call `take_request` once, when the store's scheduler says so.
 struct offer {
   detail::store_lane lane = detail::store_lane::load;
 };
@@ -192,7 +191,7 @@ struct write_finally {
   std::vector<store_write> writes;
 };
 
-/// Call `polled`. The query is too large for this variant.
+/// Submit it as a `poll_request`. The query is too large for this variant.
 struct poll {
   std::shared_ptr<const wakeup_query> query;
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 #include <chrono>
+#include <variant>
 
 namespace caf_gossip {
 
@@ -261,46 +262,27 @@ bool entity_core::suspended(const std::string& key, time_point now) {
 
 // -- the store ------------------------------------------------------------------------------------
 
-detail::batch_part entity_core::take_rows(detail::store_lane lane, detail::batch_size room,
-                                          time_point now) {
-  auto part = storage_.take_rows(lane, room, now);
+detail::store_request entity_core::take_request(detail::store_lane lane, detail::batch_size room,
+                                                time_point now) {
+  if (has_query(lane))
+    return host_.take_query(lane, now);
+  auto request = storage_.take_request(lane, room, now);
   storage_.dispatch(now);
-  return part;
+  return request;
 }
 
-void entity_core::loaded(detail::store_lane lane, std::vector<expected<stored_state>> rows,
-                         time_point now, detail::loaded_items items) {
-  auto progress = storage_.loaded(lane, std::move(rows), now);
-  progress.items = std::move(items);
-  host_.apply(std::move(progress), now);
-  settle(now);
-}
-
-void entity_core::checked(detail::store_lane lane, const expected<std::vector<write_tag>>& tags,
-                          time_point now) {
-  host_.apply(storage_.checked(lane, tags, now), now);
-  settle(now);
-}
-
-void entity_core::written(detail::store_lane lane, const std::vector<write_result>& results,
-                          time_point now) {
-  host_.apply(storage_.written(lane, results, now), now);
-  settle(now);
-}
-
-void entity_core::queried(detail::store_lane lane, expected<detail::effect_rows> rows,
-                          time_point now) {
-  host_.queried(lane, std::move(rows), now);
+void entity_core::on_reply(detail::store_lane lane, detail::store_reply reply, time_point now) {
+  if (has_rows(lane))
+    host_.apply(storage_.on_reply(lane, std::move(reply), now), now);
+  else if (has_query(lane))
+    host_.queried(lane, std::get<detail::effect_reply>(std::move(reply)).rows, now);
+  else
+    host_.polled(std::get<detail::poll_reply>(reply).rows, now);
   settle(now);
 }
 
 void entity_core::unfenced(const expected<void>& result, time_point now) {
   storage_.unfenced(result, now);
-  settle(now);
-}
-
-void entity_core::polled(const expected<std::vector<wakeup>>& rows, time_point now) {
-  host_.wakeups().polled(rows, now);
   settle(now);
 }
 

@@ -27,6 +27,7 @@
 #include "caf_gossip/entities/shard_message.hpp"
 #include "caf_gossip/entities/storage/storage_queue.hpp"
 #include "caf_gossip/entities/store_batch.hpp"
+#include "caf_gossip/entities/store_port.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entities/turn/output_gate.hpp"
 #include "caf_gossip/membership/event.hpp"
@@ -174,22 +175,11 @@ public:
 
   // -- the store ----------------------------------------------------------------------------------
 
-  /// After `offer`. Unless the result is empty, one of the next three calls must follow, with one
-  /// result for each row.
-  [[nodiscard]] detail::batch_part take_rows(detail::store_lane lane, detail::batch_size room,
-                                             time_point now);
-  void loaded(detail::store_lane lane, std::vector<expected<stored_state>> rows, time_point now,
-              detail::loaded_items items = {});
-  void checked(detail::store_lane lane, const expected<std::vector<write_tag>>& tags,
-               time_point now);
-  void written(detail::store_lane lane, const std::vector<write_result>& results, time_point now);
-  /// After an `offer` of the lanes `lookup` and `scan`. `queried` must follow.
-  [[nodiscard]] detail::effect_query take_query(detail::store_lane lane, time_point now) {
-    return host_.inboxes().take_query(lane, now);
-  }
-  void queried(detail::store_lane lane, expected<detail::effect_rows> rows, time_point now);
+  /// After `offer`. Unless the request has no rows, `on_reply` must follow.
+  [[nodiscard]] detail::store_request take_request(detail::store_lane lane, detail::batch_size room,
+                                                   time_point now);
+  void on_reply(detail::store_lane lane, detail::store_reply reply, time_point now);
   void unfenced(const expected<void>& result, time_point now);
-  void polled(const expected<std::vector<wakeup>>& rows, time_point now);
 
   // -- time, actions and queries ------------------------------------------------------------------
 

@@ -4,13 +4,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <span>
 #include <string>
-#include <utility>
-#include <vector>
 
-#include "caf_gossip/entities/commit_group.hpp"
-#include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entities/turn_effects.hpp"
 
 namespace caf_gossip::detail {
@@ -33,11 +28,14 @@ enum class store_lane : std::uint8_t {
   /// An `effect_query` that requests wait for, and one in the background.
   lookup,
   scan,
+  /// The reads and the writes of a transaction coordinator, which sizes and retries them itself.
+  round,
+  commit,
 };
 
 inline constexpr std::size_t row_operation_count = 3;
 inline constexpr std::size_t row_lane_count = 2 * row_operation_count;
-inline constexpr std::size_t store_lane_count = 11;
+inline constexpr std::size_t store_lane_count = 13;
 
 [[nodiscard]] constexpr std::size_t index_of(store_lane lane) {
   return static_cast<std::size_t>(lane);
@@ -47,6 +45,9 @@ inline constexpr std::size_t store_lane_count = 11;
 }
 [[nodiscard]] constexpr bool has_query(store_lane lane) {
   return lane == store_lane::lookup || lane == store_lane::scan;
+}
+[[nodiscard]] constexpr bool has_transactions(store_lane lane) {
+  return lane == store_lane::round || lane == store_lane::commit;
 }
 [[nodiscard]] constexpr bool is_retry(store_lane lane) {
   return has_rows(lane) && index_of(lane) >= row_operation_count;
@@ -65,30 +66,6 @@ struct batch_size {
 
   [[nodiscard]] bool reaches(batch_size limit) const {
     return rows >= limit.rows || bytes >= limit.bytes;
-  }
-};
-
-/// The rows of one entity type in a batch: the keys to read, or the writes.
-struct batch_part {
-  std::vector<std::string> keys;
-  std::vector<store_write> writes;
-  batch_size size;
-  /// The writes with effects, each with the index of its result. `writes` get the other results.
-  std::vector<std::pair<std::size_t, commit_group>> groups{};
-  /// For each key of a load: it needs the items too, if its record says that it has some.
-  std::vector<bool> needs_items{};
-
-  /// Returns one result for each row.
-  [[nodiscard]] std::vector<write_result>
-  merge_results(std::span<const write_result> of_writes,
-                std::span<const write_result> of_groups) const {
-    std::vector<write_result> results;
-    results.reserve(size.rows);
-    for (std::size_t row = 0, group = 0; row < size.rows; ++row)
-      results.push_back(group < groups.size() && groups[group].first == row
-                            ? of_groups[group++]
-                            : of_writes[row - group]);
-    return results;
   }
 };
 

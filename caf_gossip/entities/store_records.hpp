@@ -34,6 +34,19 @@ inline constexpr write_tag first_epoch_tag = write_tag{0xE} << 60U;
   return tag >> 32U == first_epoch_tag >> 32U;
 }
 
+/// Which cluster fires the reminders of an entity type.
+struct type_claim {
+  /// The cluster whose claim has not expired.
+  std::string holder;
+  /// The cluster that was last refused, if that was within its term and it is not `holder`;
+  /// otherwise empty. A refused cluster finds its own name here.
+  std::string rival;
+  /// Bytes that change with each renewal of the holder's claim.
+  std::string expiry{};
+
+  friend bool operator==(const type_claim&, const type_claim&) = default;
+};
+
 } // namespace detail
 
 /// Returns the tag of a row that was written without a condition. It follows from the state, so an

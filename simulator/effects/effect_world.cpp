@@ -31,6 +31,7 @@ entity_hosts::process& effect_world::launch(host number, std::uint64_t) {
     added.client = self.calls.add(added.core, store.table_of(type));
     self.cores.push_back(&added.core);
   }
+  self.coordinator_client = self.calls.add(self.coordinator, store.table_of(types.front()));
   return self;
 }
 
@@ -50,12 +51,7 @@ time_point effect_world::run_actions(host number) {
       for (auto& action : item.second.core.take_actions())
         std::visit([&](auto& alternative) { execute(item.second, alternative); }, action);
     while (const auto running = self.calls.start(world_.now()))
-      call_store(
-          self,
-          [&self, running](bool is_reachable) {
-            is_reachable ? self.calls.execute(*running) : scheduled_store::time_out(*running);
-          },
-          [this, &self, running] { self.calls.finish(*running, world_.now()); });
+      run_call(self, running);
   } while (std::ranges::any_of(self.cores, &entity_core::pending_actions));
   auto next = std::min(self.calls.next_deadline(), self.coordinator.next_deadline());
   for (const auto* core : self.cores)
@@ -99,6 +95,20 @@ void effect_world::call_store(account_host& self, std::function<void(bool)> act,
                });
 }
 
+void effect_world::run_call(account_host& self,
+                            const std::shared_ptr<scheduled_store::call>& running) {
+  const auto act = [&self, running](bool is_reachable) {
+    is_reachable ? self.calls.execute(*running) : scheduled_store::time_out(*running);
+  };
+  const auto finish = [this, &self, running] { self.calls.finish(*running, world_.now()); };
+  if (running->lane != detail::store_lane::commit || !happens(200))
+    return call_store(self, act, finish);
+  // The store repeats the call after it has reconnected.
+  call_store(self, act, [=, this, &self] {
+    wires_.later(self.number, up_to(1s), [=, this, &self] { call_store(self, act, finish); });
+  });
+}
+
 // -- transactions ---------------------------------------------------------------------------------
 
 void effect_world::run_coordinator(account_host& self) {
@@ -110,43 +120,7 @@ void effect_world::run_coordinator(account_host& self) {
   for (const auto& result : actions.responses)
     reply(self.number, static_cast<account_transaction&>(*result.call).request, result.response,
           result.is_in_doubt, result.is_final);
-  if (!actions.rows.empty() || !actions.receipts.empty())
-    load_round(self, actions);
-  if (!actions.groups.empty())
-    commit_round(self, std::move(actions.groups));
-}
-
-void effect_world::load_round(account_host& self, detail::coordinator_actions& actions) {
-  const auto result =
-      std::make_shared<expected<detail::transaction_rows>>(fail(errc::timeout, "no response"));
-  auto load = [this, result, rows = std::move(actions.rows),
-               receipts = std::move(actions.receipts)](bool is_reachable) {
-    const auto found = store.look_up({receipts});
-    if (!is_reachable || !found)
-      return;
-    *result = detail::transaction_rows{{}, found->receipts};
-    for (const auto& row : rows)
-      (*result)->rows.push_back(store.load(row));
-  };
-  call_store(self, std::move(load),
-             [&self, result] { self.coordinator.loaded(std::move(*result)); });
-}
-
-void effect_world::commit_round(account_host& self, std::vector<commit_group> groups) {
-  const auto results = std::make_shared<std::vector<write_result>>(groups.size());
-  const auto commit = [this, results, groups = std::move(groups)](bool is_reachable) {
-    for (std::size_t index = 0; is_reachable && index < groups.size(); ++index)
-      (*results)[index] = store.commit(groups[index]);
-  };
-  const auto finish = [this, &self, results] {
-    self.coordinator.committed(*results, world_.now());
-  };
-  if (!happens(200))
-    return call_store(self, commit, finish);
-  // The store repeats the call after it has reconnected.
-  call_store(self, commit, [=, this, &self] {
-    wires_.later(self.number, up_to(1s), [=, this, &self] { call_store(self, commit, finish); });
-  });
+  self.calls.offer(self.coordinator_client, actions, world_.now());
 }
 
 // -- activations ----------------------------------------------------------------------------------

@@ -70,6 +70,7 @@ private:
     std::map<std::string, region> regions;
     scheduled_store calls;
     detail::transaction_coordinator coordinator;
+    detail::store_client_id coordinator_client = 0;
     /// It cannot reach the store until then.
     time_point outage_until{};
   };
@@ -104,9 +105,8 @@ private:
   void transmit(const region& from, host to, const entity_message& message);
   /// `act` gets whether the store is reachable.
   void call_store(account_host& self, std::function<void(bool)> act, connections::action finish);
+  void run_call(account_host& self, const std::shared_ptr<scheduled_store::call>& running);
   void run_coordinator(account_host& self);
-  void load_round(account_host& self, detail::coordinator_actions& actions);
-  void commit_round(account_host& self, std::vector<commit_group> groups);
   /// Returns the activation, which will look at its inputs.
   account_actor& schedule(region& self, const std::string& key);
   void work(region& self, const std::string& key);

@@ -62,6 +62,14 @@ private:
     expected<detail::effect_rows> look_up(const detail::effect_query& query) override {
       return store_.look_up(query);
     }
+    expected<detail::transaction_rows> load_round(const detail::round_request& request) override {
+      return store_.look_up({request.receipts}).map([&](const detail::effect_rows& found) {
+        detail::transaction_rows loaded{{}, found.receipts};
+        for (const auto& row : request.rows)
+          loaded.rows.push_back(store_.load(row));
+        return loaded;
+      });
+    }
 
   private:
     group_store& store_;

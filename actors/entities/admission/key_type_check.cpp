@@ -12,7 +12,7 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/stores/renamed_types.hpp"
-#include "actors/stores/store_adapter.hpp"
+#include "actors/stores/store_backend.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/batching_store.hpp"

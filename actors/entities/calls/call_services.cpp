@@ -7,8 +7,8 @@
 #include "actors/entities/calls/call_retrier.hpp"
 #include "actors/entities/calls/coordinator_actor.hpp"
 #include "actors/entities/entity_services.hpp"
+#include "actors/entities/entity_types.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/stores/storage_worker.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip {
@@ -36,13 +36,13 @@ expected<void> call_services::add(caf::actor_system& sys,
     return fail(errc::already_started, "this node already has the transaction " + in_quotes(name));
   auto& coordinator = coordinators_[region.store().identity()];
   if (!coordinator) {
-    const auto reader = spawn_storage_worker(sys);
-    const auto writer = spawn_storage_worker(sys);
-    coordinator = sys.spawn<coordinator_actor, caf::hidden>(reader, writer);
+    coordinator = sys.spawn<coordinator_actor, caf::hidden>();
     module.add(coordinator);
-    module.add(reader);
-    module.add(writer);
   }
+  for (const auto& participant : transaction->regions)
+    service_actor::post<coordinator_actor>(
+        coordinator, [participant, executor = module.entities().transaction_executor(*participant)](
+                         auto& actor) { actor.add_type(participant, executor); });
   transactions_[name] = transaction;
   const auto entry = coordinator_actor::make_entry(coordinator, transaction);
   guard.unlock();

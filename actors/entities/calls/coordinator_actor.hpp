@@ -1,4 +1,5 @@
-/// The shell of a `transaction_coordinator`. It runs the functions; its workers call the store.
+/// The shell of a `transaction_coordinator`. It runs the functions, and is a client of the store's
+/// executor.
 #pragma once
 
 #include <map>
@@ -8,19 +9,22 @@
 
 #include "actors/entities/calls/service_actor.hpp"
 #include "actors/entities/calls/transaction_request.hpp"
+#include "actors/stores/store_executor.hpp"
 #include "caf_gossip/entities/calls/transaction_coordinator.hpp"
 
 namespace caf_gossip {
 
 class coordinator_actor final : public service_actor {
 public:
-  /// Both workers are from `spawn_storage_worker`.
-  coordinator_actor(caf::actor_config& cfg, caf::actor reader, caf::actor writer);
+  explicit coordinator_actor(caf::actor_config& cfg);
 
   /// Returns the actor that takes the `keyed_request`s of one transaction.
   [[nodiscard]] static caf::strong_actor_ptr
   make_entry(const caf::actor& coordinator, std::weak_ptr<const hosted_transaction> transaction);
 
+  /// Precedes the calls with participants of this type.
+  void add_type(const std::shared_ptr<shard_region>& region,
+                const std::shared_ptr<store_executor>& executor);
   void granted(const std::string& type, const std::vector<detail::loan_ref>& loans) {
     core_->granted(type, loans, clock().now());
   }
@@ -29,18 +33,24 @@ public:
   [[nodiscard]] const char* name() const override { return "caf_gossip.transaction_coordinator"; }
 
 private:
+  class reply_port;
+
+  struct hosted_type {
+    std::shared_ptr<shard_region> region;
+    std::shared_ptr<store_executor> executor;
+    detail::store_client_id client = 0;
+  };
+
   time_point proceed(time_point now) override;
   void submit(const std::shared_ptr<const hosted_transaction>& transaction,
               std::shared_ptr<open_request> caller, const keyed_request& request);
-  void load(std::vector<row_id> entities, std::vector<receipt_key> receipts);
-  void commit(std::vector<commit_group> groups);
+  /// A request uses the store and the monitor of its first entity.
+  void call_store(detail::coordinator_actions& actions);
   void complete(detail::transaction_response& outcome);
 
-  caf::actor reader_;
-  caf::actor writer_;
   /// Null after `on_exit`.
   std::unique_ptr<detail::transaction_coordinator> core_;
-  std::map<std::string, std::shared_ptr<shard_region>> regions_;
+  std::map<std::string, hosted_type> types_;
 };
 
 } // namespace caf_gossip

@@ -15,6 +15,7 @@
 #include "actors/serialization/added_fields.hpp"
 #include "actors/serialization/json_builder.hpp"
 #include "actors/serialization/json_writer.hpp"
+#include "actors/stores/store_backend.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "seam/sending.hpp"
@@ -58,7 +59,7 @@ json_renderer make_json_renderer(shard_region& region) {
 
 expected<void> json_projection::prepare(const std::string& type, entity_store* store) {
   const auto prefix = "entity type " + in_quotes(type) + ": `store_json`";
-  auto* const target = dynamic_cast<json_store*>(store);
+  auto* const target = store_traits::of(store).json;
   if (target == nullptr)
     return fail(errc::invalid_argument, prefix + " needs a sqlite_store or a postgres_store");
   return target->prepare_json().map_error([&](const error& cause) {
@@ -69,9 +70,9 @@ expected<void> json_projection::prepare(const std::string& type, entity_store* s
 json_projection::json_projection(shard_region& region, std::shared_ptr<entity_store> store)
     : region_(region),
       store_(std::move(store)),
-      renderers_(dynamic_cast<json_store&>(*store_).renderers()),
+      renderers_(region.store().traits().json->renderers()),
       renderer_(make_json_renderer(region)),
-      backfill_(dynamic_cast<conditional_store&>(*store_), region.name(), renderer_,
+      backfill_(*region.store().traits().conditional, region.name(), renderer_,
                 json_format_of(highest_field_version())) {
   renderers_.add(region.name(), renderer_);
 }

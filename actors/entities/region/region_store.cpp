@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <utility>
+#include <variant>
 
 #include "actors/entities/admission/host_admission.hpp"
 #include "actors/entities/region/shard_region.hpp"
@@ -15,13 +16,13 @@ namespace caf_gossip {
 region_store::region_store(shard_region& region, const std::shared_ptr<entity_store>& store,
                            std::string cluster)
     : region_(region),
+      cluster_(std::move(cluster)),
       adapter_(store, region.name()),
-      claim_(std::move(cluster), region.config().has_store() && store_executor::is_shared(*store)) {
-}
+      claim_(cluster_, region.config().has_store() && adapter_.traits().batching != nullptr) {}
 
 void region_store::attach(std::shared_ptr<store_executor> executor) {
   executor_ = std::move(executor);
-  id_ = executor_->add(std::shared_ptr<store_client>{region_.retain(), this});
+  id_ = executor_->add(std::shared_ptr<offering_client>{region_.retain(), this});
 }
 
 void region_store::set_members(const membership_snapshot& membership, bool has_hosts) {
@@ -90,11 +91,7 @@ void region_store::run(entity_action::write_finally& action) {
 }
 
 void region_store::run(const entity_action::poll& action) {
-  {
-    const std::lock_guard guard{mutex_};
-    query_ = action.query;
-  }
-  executor_->offer(id_, detail::store_lane::poll);
+  executor_->submit(id_, detail::store_lane::poll, detail::poll_request{action.query});
 }
 
 void region_store::run(entity_action::unfence& action) {
@@ -106,56 +103,28 @@ void region_store::run(entity_action::unfence& action) {
 
 // -- for the executor -----------------------------------------------------------------------------
 
-detail::batch_part region_store::take_rows(detail::store_lane lane, detail::batch_size room) {
-  detail::batch_part part;
-  finish(0, [&](entity_core& core, time_point now) { part = core.take_rows(lane, room, now); });
-  return part;
+detail::store_request region_store::take_request(detail::store_lane lane, detail::batch_size room) {
+  if (lane == detail::store_lane::probe) {
+    const std::lock_guard guard{mutex_};
+    const bool would_wake = has_hosts_ && !region_.are_wakeups_paused();
+    return detail::probe_request{cluster_, would_wake ? namesakes_.claimant() : ""};
+  }
+  detail::store_request request; // It stays empty if the region has closed.
+  finish(0,
+         [&](entity_core& core, time_point now) { request = core.take_request(lane, room, now); });
+  return request;
 }
 
-void region_store::loaded(detail::store_lane lane, std::vector<expected<stored_state>> rows,
-                          detail::loaded_items items) {
-  finish(rows.size(), [&](entity_core& core, time_point now) {
-    core.loaded(lane, std::move(rows), now, std::move(items));
-  });
+void region_store::on_reply(detail::store_lane lane, detail::store_exchange& exchange) {
+  if (const auto* probe = std::get_if<detail::probe_reply>(&exchange.reply))
+    return probed(probe->claims);
+  finish(summarize(exchange.request, exchange.reply).results,
+         [&](entity_core& core, time_point now) {
+           core.on_reply(lane, std::move(exchange.reply), now);
+         });
 }
 
-detail::effect_query region_store::take_effect_query(detail::store_lane lane) {
-  detail::effect_query query;
-  finish(0, [&](entity_core& core, time_point now) { query = core.take_query(lane, now); });
-  return query;
-}
-
-void region_store::queried(detail::store_lane lane, expected<detail::effect_rows> rows) {
-  finish(rows ? rows->receipts.size() + rows->inboxes.size() : 0,
-         [&](entity_core& core, time_point now) { core.queried(lane, std::move(rows), now); });
-}
-
-void region_store::checked(detail::store_lane lane, const expected<std::vector<write_tag>>& tags) {
-  finish(tags ? tags->size() : 0,
-         [&](entity_core& core, time_point now) { core.checked(lane, tags, now); });
-}
-
-void region_store::written(detail::store_lane lane, const std::vector<write_result>& results) {
-  finish(results.size(),
-         [&](entity_core& core, time_point now) { core.written(lane, results, now); });
-}
-
-std::shared_ptr<const wakeup_query> region_store::take_query() {
-  const std::lock_guard guard{mutex_};
-  return std::exchange(query_, nullptr);
-}
-
-void region_store::polled(const expected<std::vector<wakeup>>& rows) {
-  finish(rows ? rows->size() : 0,
-         [&](entity_core& core, time_point now) { core.polled(rows, now); });
-}
-
-std::string region_store::claimant() const {
-  const std::lock_guard guard{mutex_};
-  return has_hosts_ && !region_.are_wakeups_paused() ? namesakes_.claimant() : "";
-}
-
-void region_store::probed(const expected<cluster_claims>& claims) {
+void region_store::probed(const expected<detail::cluster_claims>& claims) {
   const auto previous_rival = status().rival_cluster;
   std::unique_lock guard{mutex_};
   failure_ = claims ? "" : region_.config().store_failure(claims.error().text);

@@ -24,7 +24,7 @@ namespace caf_gossip {
 class shard_region;
 
 /// A part of its region. Thread-safe after `attach`; `mutex_` is a leaf.
-class region_store final : public store_client {
+class region_store final : public offering_client {
 public:
   /// What the last probes have found.
   struct probe_status {
@@ -59,31 +59,23 @@ public:
   [[nodiscard]] expected<std::string> inbox_database();
 
 private:
-  [[nodiscard]] detail::batch_part take_rows(detail::store_lane lane,
-                                             detail::batch_size room) override;
-  void loaded(detail::store_lane lane, std::vector<expected<stored_state>> rows,
-              detail::loaded_items items) override;
-  [[nodiscard]] detail::effect_query take_effect_query(detail::store_lane lane) override;
-  void queried(detail::store_lane lane, expected<detail::effect_rows> rows) override;
-  void checked(detail::store_lane lane, const expected<std::vector<write_tag>>& tags) override;
-  void written(detail::store_lane lane, const std::vector<write_result>& results) override;
-  [[nodiscard]] std::shared_ptr<const wakeup_query> take_query() override;
-  void polled(const expected<std::vector<wakeup>>& rows) override;
-  [[nodiscard]] std::string claimant() const override;
-  void probed(const expected<cluster_claims>& claims) override;
+  [[nodiscard]] detail::store_request take_request(detail::store_lane lane,
+                                                   detail::batch_size room) override;
+  void on_reply(detail::store_lane lane, detail::store_exchange& exchange) override;
+  void probed(const expected<detail::cluster_claims>& claims);
 
   /// Passes the results for this many rows to the core.
   template <class Input>
   void finish(std::size_t rows, const Input& input);
 
   shard_region& region_;
+  const std::string cluster_;
   store_adapter adapter_;
   std::shared_ptr<store_executor> executor_;
   detail::store_client_id id_ = 0;
   std::optional<detail::json_projection> json_;
 
   mutable std::mutex mutex_;
-  std::shared_ptr<const wakeup_query> query_;
   std::string failure_;
   expected<std::string> inbox_database_;
   time_point inbox_database_until_ = time_point::min();

@@ -82,9 +82,10 @@ entity_config entity_config_for(const config& node, const std::string& name,
     return result;
   if (!options.remember) // An entity that makes room is no longer remembered.
     result.running_bytes_max = options.running_bytes_max;
-  const auto* conditional = dynamic_cast<const conditional_store*>(options.store.get());
+  const auto traits = store_traits::of(options.store.get());
+  const auto* conditional = traits.conditional;
   result.store = conditional != nullptr ? store_kind::conditional : store_kind::unconditional;
-  result.has_groups = dynamic_cast<const transactional_store*>(conditional) != nullptr;
+  result.has_groups = traits.transactional != nullptr;
   result.store_name = conditional != nullptr ? conditional->description() : "the custom store";
   if (options.save_after != entity_options::write_through)
     result.save_after = clamp_limit(options.save_after);

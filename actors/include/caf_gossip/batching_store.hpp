@@ -27,19 +27,6 @@ struct typed_query {
   const wakeup_query* query = nullptr;
 };
 
-/// Which cluster fires the reminders of an entity type.
-struct type_claim {
-  /// The cluster whose claim has not expired.
-  std::string holder;
-  /// The cluster that was last refused, if that was within its term and it is not `holder`;
-  /// otherwise empty. A refused cluster finds its own name here.
-  std::string rival;
-  /// Bytes that change with each renewal of the holder's claim.
-  std::string expiry{};
-
-  friend bool operator==(const type_claim&, const type_claim&) = default;
-};
-
 /// Serves several entity types in one round trip. The types of one call are distinct, and results
 /// are in the order of the arguments. The contract of `conditional_store` applies. Thread-safe.
 class batching_store {

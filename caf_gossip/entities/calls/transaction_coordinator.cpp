@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 #include <iterator>
+#include <variant>
 
 #include "caf_gossip/entities/failure_cause.hpp"
 
@@ -298,15 +299,25 @@ void transaction_coordinator::begin_load() {
   if (std::exchange(missing_, 0) > 0)
     postpone_late();
   loading_.clear();
+  round_request request;
   for (auto held = loans_.begin(); held != loans_.end(); ++held)
     if (held->second.users > 0 && !held->second.row)
-      actions_.rows.push_back(loading_.emplace_back(held)->first);
+      request.rows.push_back(loading_.emplace_back(held)->first);
   for (const auto& entry : round_)
     if (entry.call->key.needs_lookup)
-      actions_.receipts.push_back({entry.call->participants.front(), entry.call->key.id});
+      request.receipts.push_back({entry.call->participants.front(), entry.call->key.id});
   phase_ = round_phase::loading;
-  if (actions_.rows.empty() && actions_.receipts.empty())
+  if (request.rows.empty() && request.receipts.empty())
     run_round({});
+  else
+    actions_.round = std::move(request);
+}
+
+void transaction_coordinator::on_reply(store_reply reply, time_point now) {
+  if (auto* round = std::get_if<round_reply>(&reply))
+    loaded(std::move(round->rows));
+  else
+    committed(std::get<write_reply>(reply).results, now);
 }
 
 void transaction_coordinator::loaded(expected<transaction_rows> rows) {
@@ -365,13 +376,13 @@ transaction_coordinator::run(transaction_list::iterator target) {
 void transaction_coordinator::begin_commit(time_point now) {
   pace_.note_start(now);
   committing_.swap(batched_);
-  actions_.groups = batch_.take_groups(shards_, random_);
+  const auto& groups = actions_.commit.emplace().groups = batch_.take_groups(shards_, random_);
   for (auto& entry : committing_)
     entry.group = batch_.group_of(*entry.call);
   batch_ = {};
-  sent_.assign(actions_.groups.size(), {});
+  sent_.assign(groups.size(), {});
   for (std::size_t group = 0; group < sent_.size(); ++group)
-    for (const auto& change : actions_.groups[group]) {
+    for (const auto& change : groups[group]) {
       auto& held = loans_.at({change.type, change.row.key});
       held.row = stored_state{change.row.state, change.row.tag};
       ++held.commits;

@@ -36,6 +36,7 @@
 #include "caf_gossip/entities/calls/commit_pace.hpp"
 #include "caf_gossip/entities/calls/transaction_batch.hpp"
 #include "caf_gossip/entities/entity_notice.hpp"
+#include "caf_gossip/entities/store_port.hpp"
 
 namespace caf_gossip::detail {
 
@@ -53,19 +54,12 @@ struct transaction_response {
 struct coordinator_actions {
   /// By entity type, for `entity_core::notify_owners`.
   std::map<std::string, entity_notice> notices;
-  /// Unless both are empty, read these sorted rows and then the receipts, and call `loaded`.
-  std::vector<row_id> rows;
-  std::vector<receipt_key> receipts;
-  /// Unless empty, call `committed`.
-  std::vector<commit_group> groups;
+  /// For the store's scheduler, in the lanes of these names. Call `on_reply`.
+  std::optional<round_request> round;
+  std::optional<write_request> commit;
   /// By the type of the sender, for `entity_core::note_sent`.
   std::map<std::string, std::vector<row_id>> receivers;
   std::vector<transaction_response> responses;
-};
-
-struct transaction_rows {
-  std::vector<stored_state> rows;
-  std::vector<std::optional<stored_receipt>> receipts;
 };
 
 class transaction_coordinator {
@@ -89,10 +83,8 @@ public:
 
   void submit(std::unique_ptr<transaction_call> call, time_point now);
   void granted(const std::string& type, const std::vector<loan_ref>& loans, time_point now);
-  /// Runs the functions.
-  void loaded(expected<transaction_rows> rows);
-  /// With one result for each group.
-  void committed(const std::vector<write_result>& results, time_point now);
+  /// A `round_reply` runs the functions.
+  void on_reply(store_reply reply, time_point now);
 
   [[nodiscard]] coordinator_actions proceed(time_point now);
   [[nodiscard]] time_point next_deadline() const;
@@ -146,10 +138,12 @@ private:
   void begin_round(time_point now);
   void postpone_late();
   void begin_load();
+  void loaded(expected<transaction_rows> rows);
   void run_round(std::vector<std::optional<stored_receipt>> receipts);
   /// Returns the next transaction of the round.
   transaction_list::iterator run(transaction_list::iterator target);
   void begin_commit(time_point now);
+  void committed(const std::vector<write_result>& results, time_point now);
   /// Forgets the rows of failed groups, and the open batch if it builds on them.
   void discard_failed_rows(const std::vector<write_result>& results);
   void requeue(transaction_list& list);

@@ -40,7 +40,7 @@ expected<void> storage_queue::admit_effects(shard_id shard, const std::string& k
                          "too many receipts and durable messages wait: " + delay_cause()));
 }
 
-void storage_queue::take_group(row_entry& entry, detail::batch_part& part, time_point now) {
+void storage_queue::take_group(row_entry& entry, detail::write_request& request, time_point now) {
   auto& [key, target] = entry;
   target.is_group_in_doubt = target.sealed != nullptr;
   if (target.sealed) {
@@ -56,10 +56,10 @@ void storage_queue::take_group(row_entry& entry, detail::batch_part& part, time_
     target.sealed_at = target.covered;
   }
   const auto& change = target.sealed->change;
-  part.size.bytes += key.size() + change.row.state.size() + target.sealed->bytes;
+  request.bytes += key.size() + change.row.state.size() + target.sealed->bytes;
   for (const auto& [name, value] : change.items)
-    part.size.bytes += name.size() + (value ? value->size() : 0);
-  part.groups.emplace_back(part.size.rows, commit_group{change});
+    request.bytes += name.size() + (value ? value->size() : 0);
+  request.groups.emplace_back(1, change);
 }
 
 void storage_queue::on_group_saved(row_entry& entry, storage_progress& progress) {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cassert>
+#include <iterator>
+#include <variant>
 
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
@@ -317,8 +319,8 @@ void storage_queue::begin_operation(row_entry& entry) {
   lane_of(target.in_flight, target.has_failed).taken.emplace_back(target.shard, key);
 }
 
-detail::batch_part storage_queue::take_rows(detail::store_lane lane, detail::batch_size room,
-                                            time_point now) {
+detail::store_request storage_queue::take_request(detail::store_lane lane, detail::batch_size room,
+                                                  time_point now) {
   const auto kind = operation_of(lane);
   auto& source = lanes_[index_of(lane)];
   assert(source.is_offered && source.taken.empty());
@@ -327,24 +329,42 @@ detail::batch_part storage_queue::take_rows(detail::store_lane lane, detail::bat
   if (config_.store == store_kind::unconditional)
     room.rows = std::min(room.rows, kind == operation::write ? unconditional_writes_max
                                                              : unconditional_loads_max);
-  detail::batch_part part;
-  while (now >= due(index_of(lane)) && !part.size.reaches(room)) {
+  if (kind == operation::write)
+    return take_writes(lane, room, now);
+  detail::load_request request;
+  while (now >= due(index_of(lane)) && request.keys.size() < room.rows) {
     auto& entry = *source.waiting.begin()->second;
-    if (kind != operation::write) {
-      part.keys.push_back(entry.first);
-      if (kind == operation::load)
-        part.needs_items.push_back(entry.second.use.is_loading() && config_.has_effects());
-      entry.second.is_reload_in_flight = entry.second.use.is_reloading();
-      begin_operation(entry);
-    } else if (entry.second.has_effects()) {
-      take_group(entry, part, now);
-    } else if (auto write = next_write(entry, now)) {
-      part.size.bytes += write->key.size() + write->state.size();
-      part.writes.push_back(std::move(*write));
-    }
-    part.size.rows = source.taken.size();
+    request.keys.push_back(entry.first);
+    if (kind == operation::load)
+      request.needs_items.push_back(entry.second.use.is_loading() && config_.has_effects());
+    entry.second.is_reload_in_flight = entry.second.use.is_reloading();
+    begin_operation(entry);
   }
-  return part;
+  if (kind == operation::check)
+    return detail::check_request{std::move(request.keys)};
+  return request;
+}
+
+detail::write_request storage_queue::take_writes(detail::store_lane lane, detail::batch_size room,
+                                                 time_point now) {
+  auto& source = lanes_[index_of(lane)];
+  detail::write_request request;
+  decltype(source.taken) grouped; // Their results come last.
+  while (
+      now >= due(index_of(lane))
+      && !detail::batch_size{source.taken.size() + grouped.size(), request.bytes}.reaches(room)) {
+    auto& entry = *source.waiting.begin()->second;
+    if (entry.second.has_effects()) {
+      take_group(entry, request, now);
+      grouped.push_back(std::move(source.taken.back()));
+      source.taken.pop_back();
+    } else if (auto write = next_write(entry, now)) {
+      request.bytes += write->key.size() + write->state.size();
+      request.writes.push_back(std::move(*write));
+    }
+  }
+  std::ranges::move(grouped, std::back_inserter(source.taken));
+  return request;
 }
 
 std::optional<store_write> storage_queue::next_write(row_entry& entry, time_point now) {
@@ -388,6 +408,18 @@ std::optional<store_write> storage_queue::next_write(row_entry& entry, time_poin
 }
 
 // -- finishing batches ----------------------------------------------------------------------------
+
+storage_progress storage_queue::on_reply(detail::store_lane lane, detail::store_reply reply,
+                                         time_point now) {
+  if (const auto* write = std::get_if<detail::write_reply>(&reply))
+    return written(lane, write->results, now);
+  if (const auto* check = std::get_if<detail::check_reply>(&reply))
+    return checked(lane, check->tags, now);
+  auto& load = std::get<detail::load_reply>(reply);
+  auto progress = loaded(lane, std::move(load.rows), now);
+  progress.items = std::move(load.items);
+  return progress;
+}
 
 template <class ErrorOf, class Finish>
 storage_progress storage_queue::finish_batch(detail::store_lane lane, time_point now,

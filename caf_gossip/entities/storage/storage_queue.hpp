@@ -42,6 +42,7 @@
 #include "caf_gossip/entities/storage/row_state.hpp"
 #include "caf_gossip/entities/storage/tag_order.hpp"
 #include "caf_gossip/entities/store_batch.hpp"
+#include "caf_gossip/entities/store_port.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 #include "caf_gossip/entities/turn/output_gate.hpp"
 
@@ -139,15 +140,10 @@ public:
   /// Offers the lanes that have rows which are due.
   void dispatch(time_point now);
   /// Starts the operations of an offered lane's rows, until they reach `room`.
-  [[nodiscard]] detail::batch_part take_rows(detail::store_lane lane, detail::batch_size room,
-                                             time_point now);
-  /// Each finishes the rows that were taken from the lane, with one result for each.
-  [[nodiscard]] storage_progress loaded(detail::store_lane lane,
-                                        std::vector<expected<stored_state>> rows, time_point now);
-  [[nodiscard]] storage_progress
-  checked(detail::store_lane lane, const expected<std::vector<write_tag>>& tags, time_point now);
-  [[nodiscard]] storage_progress written(detail::store_lane lane,
-                                         const std::vector<write_result>& results, time_point now);
+  [[nodiscard]] detail::store_request take_request(detail::store_lane lane, detail::batch_size room,
+                                                   time_point now);
+  [[nodiscard]] storage_progress on_reply(detail::store_lane lane, detail::store_reply reply,
+                                          time_point now);
   void unfenced(const expected<void>& result, time_point now);
 
   // -- queries ------------------------------------------------------------------------------------
@@ -258,9 +254,18 @@ private:
                          const std::optional<error>& failure = {});
 
   void sweep(time_point now);
+  [[nodiscard]] detail::write_request take_writes(detail::store_lane lane, detail::batch_size room,
+                                                  time_point now);
   /// Returns nothing while the state waits for its replicas.
   [[nodiscard]] std::optional<store_write> next_write(row_entry& entry, time_point now);
   void begin_operation(row_entry& entry);
+  /// Each finishes the rows that were taken from the lane, with one result for each.
+  [[nodiscard]] storage_progress loaded(detail::store_lane lane,
+                                        std::vector<expected<stored_state>> rows, time_point now);
+  [[nodiscard]] storage_progress
+  checked(detail::store_lane lane, const expected<std::vector<write_tag>>& tags, time_point now);
+  [[nodiscard]] storage_progress written(detail::store_lane lane,
+                                         const std::vector<write_result>& results, time_point now);
   /// Ends the batch, and calls `finish(entry, index, progress)` for the rows that still exist.
   /// `error_of(index)` is empty unless that row has failed.
   template <class ErrorOf, class Finish>
@@ -274,7 +279,7 @@ private:
   void discard(row_entry& entry, const error& failure, storage_progress& progress);
 
   // storage_effects.cpp
-  void take_group(row_entry& entry, detail::batch_part& part, time_point now);
+  void take_group(row_entry& entry, detail::write_request& request, time_point now);
   void on_group_saved(row_entry& entry, storage_progress& progress);
   void drop_effects(row& target);
   void drop_state_with_effects(row_entry& entry);

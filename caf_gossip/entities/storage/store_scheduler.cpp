@@ -25,6 +25,7 @@ store_scheduler::store_scheduler(options settings, std::uint64_t seed)
 store_client_id store_scheduler::add_client() {
   if (options_.probe_interval)
     next_probe_ = {};
+  ++types_;
   return clients_++;
 }
 
@@ -34,6 +35,13 @@ void store_scheduler::offer(store_client_id client, store_lane lane, time_point 
   if (target.clients.empty())
     target.first_offer = now;
   target.clients.push_back(client);
+}
+
+void store_scheduler::submit(store_client_id client, store_lane lane, store_request request,
+                             time_point now) {
+  assert(!state_of(lane).submitted.contains(client));
+  state_of(lane).submitted.emplace(client, std::move(request));
+  offer(client, lane, now);
 }
 
 bool store_scheduler::is_writing() const {
@@ -73,7 +81,7 @@ time_point store_scheduler::periodic_due(store_lane lane) const {
   const auto& source = state_of(lane);
   if (source.clients.empty())
     return never;
-  if (source.clients.size() >= clients_)
+  if (source.clients.size() >= types_)
     return periodic_pause_end_;
   return std::max<time_point>(periodic_pause_end_,
                               source.first_offer + (is_large_ ? long_gathering : poll_gathering));
@@ -108,6 +116,7 @@ std::optional<store_ticket> store_scheduler::start(time_point now) {
     const auto end = lane == store_lane::job ? source.clients.begin() + 1 : source.clients.end();
     store_ticket ticket{lane, {source.clients.begin(), end}, source.limit.value(), now};
     source.clients.erase(source.clients.begin(), end);
+    ticket.submitted.swap(source.submitted);
     return ticket;
   }
   return std::nullopt;
@@ -118,6 +127,7 @@ void store_scheduler::finish(const store_ticket& ticket) {
   assert(source.is_in_flight && calls_ > 0 && ticket.served <= ticket.clients.size());
   source.is_in_flight = false;
   --calls_;
+  source.submitted.insert(ticket.submitted.begin(), ticket.submitted.end());
   source.clients.insert(source.clients.begin(),
                         ticket.clients.begin() + static_cast<std::ptrdiff_t>(ticket.served),
                         ticket.clients.end());
@@ -125,10 +135,21 @@ void store_scheduler::finish(const store_ticket& ticket) {
     is_turn_of_jobs_ = ticket.lane != store_lane::job;
 }
 
+void store_scheduler::note_replies(store_ticket& ticket, time_point now) {
+  std::size_t failures = 0;
+  for (const auto& exchange : ticket.exchanges) {
+    const auto summary = summarize(exchange.request, exchange.reply);
+    failures += summary.failures;
+    ticket.size.bytes += summary.loaded_bytes;
+  }
+  // A failed scan needs no probe, because a role may lack only its tables.
+  note_outcome(ticket, ticket.lane == store_lane::scan ? 0 : failures, now);
+}
+
 void store_scheduler::note_outcome(const store_ticket& ticket, std::size_t failures,
                                    time_point now) {
   assert(state_of(ticket.lane).is_in_flight);
-  if (!options_.is_conditional)
+  if (!options_.is_conditional || has_transactions(ticket.lane))
     return;
   if (ticket.lane == store_lane::probe) {
     last_probe_ = now;

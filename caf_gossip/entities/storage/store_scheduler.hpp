@@ -1,4 +1,5 @@
-/// Decides which call a host makes next to one store, for all entity types that use the store.
+/// Decides which call a host makes next to one store, for all its *clients*: the entity types that
+/// use the store, and their transaction coordinator.
 ///
 /// A type *offers* a lane when it has work in it. The shell takes a ticket, fills it with the rows
 /// of the types that it names, makes one call, and returns the ticket. Rows are taken as late as
@@ -22,7 +23,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "caf_gossip/base/random.hpp"
@@ -30,21 +33,32 @@
 #include "caf_gossip/entities/storage/batch_limit.hpp"
 #include "caf_gossip/entities/storage/outage_backoff.hpp"
 #include "caf_gossip/entities/store_batch.hpp"
+#include "caf_gossip/entities/store_port.hpp"
 
 namespace caf_gossip::detail {
 
-/// The entity types of a store count from 0.
+/// The clients of a store count from 0.
 using store_client_id = std::uint32_t;
+
+/// One client's part of a call.
+struct store_exchange {
+  store_client_id client = 0;
+  store_request request;
+  store_reply reply{};
+};
 
 struct store_ticket {
   store_lane lane = store_lane::load;
   std::vector<store_client_id> clients;
   batch_size limit;
   time_point started{};
-  /// The shell adds the bytes that a load has returned.
+  /// `note_replies` adds the bytes that a load has returned.
   batch_size size{};
   /// The clients that `fill` has asked. The others keep their turn.
   std::size_t served = 0;
+  /// The requests that clients have submitted in advance.
+  std::map<store_client_id, store_request> submitted{};
+  std::vector<store_exchange> exchanges{};
 
   /// Calls `take(client, room)`, which returns a `batch_size`, until the batch is full.
   template <class Take>
@@ -54,6 +68,19 @@ struct store_ticket {
           take(clients[served++], batch_size{limit.rows - size.rows, limit.bytes - size.bytes});
       size = {size.rows + taken.rows, size.bytes + taken.bytes};
     }
+  }
+
+  /// Fills `exchanges`. `take(client, room)` returns the request of a client that has only offered.
+  template <class Take>
+  void take_requests(const Take& take) {
+    fill([&](store_client_id client, batch_size room) {
+      const auto given = submitted.extract(client);
+      store_request request = given ? std::move(given.mapped()) : take(client, room);
+      const auto taken = size_of(request);
+      if (taken.rows > 0)
+        exchanges.push_back({client, std::move(request)});
+      return taken;
+    });
   }
 };
 
@@ -83,16 +110,22 @@ public:
 
   store_scheduler(options settings, std::uint64_t seed);
 
+  /// Adds an entity type.
   [[nodiscard]] store_client_id add_client();
+  /// Adds a client that uses only the lanes of transactions.
+  [[nodiscard]] store_client_id add_coordinator() { return clients_++; }
   void set_member_count(std::size_t members) { is_large_ = members >= many_members; }
   /// Once until a ticket has served the client. In the lane `job`, once for each job.
   void offer(store_client_id client, store_lane lane, time_point now);
+  /// Like `offer`, for a request that is already complete.
+  void submit(store_client_id client, store_lane lane, store_request request, time_point now);
   /// Returns the next call, if one may start. A probe names no clients.
   [[nodiscard]] std::optional<store_ticket> start(time_point now);
-  /// Before the types get the results, from which their next offers follow. `failures` counts rows.
-  /// A poll or probe that has failed counts as one row.
+  /// Before the clients get the replies of `ticket.exchanges`, from which their next offers follow.
+  void note_replies(store_ticket& ticket, time_point now);
+  /// The same for a ticket without exchanges. `failures` counts rows, as `size_of` does.
   void note_outcome(const store_ticket& ticket, std::size_t failures, time_point now);
-  /// After the types have got the results.
+  /// After the clients have got the replies.
   void finish(const store_ticket& ticket);
   /// When `start` returns a ticket, unless another call of this class comes first.
   [[nodiscard]] time_point next_deadline() const;
@@ -100,6 +133,7 @@ public:
 private:
   struct lane_state {
     std::deque<store_client_id> clients;
+    std::map<store_client_id, store_request> submitted;
     time_point first_offer{};
     time_point last_start{};
     batch_limit limit;
@@ -120,6 +154,7 @@ private:
   const options options_;
   std::array<lane_state, store_lane_count> lanes_;
   store_client_id clients_ = 0;
+  std::size_t types_ = 0;
   std::size_t calls_ = 0;
   /// The lane that was served last.
   std::size_t turn_ = 0;

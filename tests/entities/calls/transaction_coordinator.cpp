@@ -55,19 +55,22 @@ struct coordinated {
         grants.emplace(now + grant_delay + extra_delays[loan.key], loan);
       for (const auto& result : actions.responses)
         results[result.call->key.id] = result.response;
-      if (!actions.rows.empty() || !actions.receipts.empty())
-        coordinator.loaded(detail::transaction_rows{{rounds.emplace_back(actions.rows.size()), row},
-                                                    {actions.receipts.size(), std::nullopt}});
-      if (!actions.groups.empty())
-        commit_end = now + group_time * static_cast<int>(actions.groups.size());
+      if (actions.round)
+        coordinator.on_reply(detail::round_reply{detail::transaction_rows{
+                                 {rounds.emplace_back(actions.round->rows.size()), row},
+                                 {actions.round->receipts.size(), std::nullopt}}},
+                             now);
+      const auto groups = std::move(actions.commit).value_or(detail::write_request{}).groups;
+      if (!groups.empty())
+        commit_end = now + group_time * static_cast<int>(groups.size());
       releases += actions.notices["t"].released.size();
-      for (const auto& group : actions.groups)
+      for (const auto& group : groups)
         writes.push_back(group.front().row);
-      for (const auto& group : actions.groups)
+      for (const auto& group : groups)
         outcomes.push_back({group.front().added_receipts.contains("bad") ? write_status::refused
                                                                          : write_status::done});
       if (!outcomes.empty() && !holds_commits && now >= commit_end)
-        coordinator.committed(std::exchange(outcomes, {}), now);
+        coordinator.on_reply(detail::write_reply{std::exchange(outcomes, {})}, now);
     }
   }
 

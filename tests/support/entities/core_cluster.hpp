@@ -406,7 +406,9 @@ private:
     return rows;
   }
   /// It is never held back, so that tests can count the other calls.
-  void execute(char at, entity_action::poll& action) { core(at).polled(poll(*action.query), now); }
+  void execute(char at, entity_action::poll& action) {
+    core(at).on_reply(detail::store_lane::poll, detail::poll_reply{poll(*action.query)}, now);
+  }
   void execute(char at, entity_action::unfence& action) {
     call_store(at, [=, this] {
       unfenced[at].insert(action.shards.begin(), action.shards.end());
