@@ -265,7 +265,7 @@ bool entity_core::suspended(const std::string& key, time_point now) {
 detail::store_request entity_core::take_request(detail::store_lane lane, detail::batch_size room,
                                                 time_point now) {
   if (has_query(lane))
-    return host_.take_query(lane, now);
+    return host_.inboxes().take_query(lane, now);
   auto request = storage_.take_request(lane, room, now);
   storage_.dispatch(now);
   return request;
@@ -277,7 +277,7 @@ void entity_core::on_reply(detail::store_lane lane, detail::store_reply reply, t
   else if (has_query(lane))
     host_.queried(lane, std::get<detail::effect_reply>(std::move(reply)).rows, now);
   else
-    host_.polled(std::get<detail::poll_reply>(reply).rows, now);
+    host_.wakeups().polled(std::get<detail::poll_reply>(reply).rows, now);
   settle(now);
 }
 
