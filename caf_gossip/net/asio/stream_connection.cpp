@@ -29,6 +29,12 @@ constexpr std::size_t gather_max = 64;
 /// Time for a peer to read the last frames before a gentle close.
 constexpr std::chrono::seconds linger{1};
 
+/// A proxy may acknowledge bytes that it never forwards. A connection counts as stuck if nothing
+/// arrives for so long after a request: 10 s by default.
+duration stuck_timeout(const transport_config& cfg) {
+  return 2 * std::max(cfg.frame_timeout, cfg.request_timeout);
+}
+
 asio::ip::address source_of(const stream_connection::socket& connected) {
   failure_code ignored;
   return connected.remote_endpoint(ignored).address();
@@ -177,6 +183,7 @@ void stream_connection::on_bytes(std::span<const std::uint8_t> data) {
   if (is_closing() || !events_.on_bytes(*this, data.size()))
     return;
   last_traffic_ = now();
+  stuck_at_ = never;
   reader_.append(data);
   bool completed = false;
   for (;;) {
@@ -281,6 +288,10 @@ void stream_connection::on_written(std::size_t bytes) {
   while (!queue_.empty() && written_ >= queue_.front().data.size()) {
     written_ -= queue_.front().data.size();
     has_carried_ = true;
+    if (queue_.front().expects_reply && stuck_at_ == never) {
+      stuck_at_ = last_traffic_ + stuck_timeout(cfg_);
+      watch();
+    }
     events_.on_written(*this, queue_.front());
     queue_.pop();
   }
@@ -317,7 +328,7 @@ time_point stream_connection::deadline() const {
     result = std::min(result, last_progress_ + cfg_.frame_timeout);
   if (is_closing())
     result = std::min(result, closing_since_ + linger);
-  return result;
+  return std::min(result, stuck_at_);
 }
 
 // The timer is only set back when the deadline has come nearer; when it has moved away, which is
@@ -357,6 +368,8 @@ void stream_connection::on_watch() {
     events_.on_broken(*this, wire::decode_error::truncated);
   if (is_closing())
     close(closing_reason_);
+  else if (now() >= stuck_at_)
+    close("the connection is stuck: no request gets a response", true);
   else
     close(silent ? "no progress within the frame timeout" : "idle", silent);
   events_.on_turn_done();

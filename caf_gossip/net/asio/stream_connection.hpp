@@ -167,6 +167,8 @@ private:
   time_point last_traffic_;
   time_point partial_since_ = never;
   time_point last_progress_;
+  /// Set by a request, and reset by any received byte.
+  time_point stuck_at_ = never;
   time_point closing_since_ = never;
 };
 

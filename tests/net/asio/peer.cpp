@@ -375,4 +375,19 @@ BOOST_AUTO_TEST_CASE(a_back_off_doubles_up_to_its_maximum_and_starts_again) {
   BOOST_TEST(!pause.pauses(begin + 126ms));
 }
 
+BOOST_AUTO_TEST_CASE(a_connection_without_any_response_is_replaced) {
+  auto cfg = patient_config();
+  cfg.frame_timeout = cfg.request_timeout = 100ms;
+  cfg.idle_timeout = 1h;
+  net::asio_transport node{cfg};
+  const auto self = node.start(any_port).value();
+  auto listener = raw_socket::listening();
+  for (const std::uint64_t correlation : {1U, 2U}) {
+    BOOST_REQUIRE(node.send(
+        request_to(listener.bound(), frame_from(self, ping{}, correlation), channel::stream)));
+    BOOST_REQUIRE(listener.accept().closed_by_peer());
+  }
+  BOOST_TEST(eventually([&] { return node.stats().connections_timed_out == 2; }));
+}
+
 BOOST_AUTO_TEST_SUITE_END()
