@@ -30,6 +30,11 @@ public:
     return true;
   }
 
+  [[nodiscard]] bool empty() const {
+    const std::lock_guard guard{mutex_};
+    return pending_.empty();
+  }
+
   template <class Send>
   void send_all(const Send& send) {
     const std::lock_guard order{send_mutex_};
@@ -48,7 +53,7 @@ private:
   const std::size_t size_max_;
   /// A failed send closes the connection, which may end a linked actor in the same thread.
   std::recursive_mutex send_mutex_;
-  std::mutex mutex_;
+  mutable std::mutex mutex_;
   std::map<std::pair<std::uint64_t, std::uint64_t>, bool> pending_;
 };
 

@@ -16,6 +16,7 @@
 #include "actors/ending.hpp"
 #include "actors/error.hpp"
 #include "actors/links/flush_soon.hpp"
+#include "actors/links/relay/relay_frame.hpp"
 #include "actors/links/relay/relay_router.hpp"
 #include "actors/links/relay/relayed_stream.hpp"
 #include "actors/links/remote_proxy.hpp"
@@ -187,11 +188,8 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
   const auto sent =
       stream ? stream->send(envelope, content)
              : tl::unexpected<error>{error{errc::send_failed, "the connection is closed"}};
-  if (sent) {
-    ++wire_->counters().messages_sent;
-    ++counters_.messages_sent;
-    counters_.bytes_sent += content_bytes;
-  }
+  if (sent)
+    count_sent(*stream, content_bytes);
   if (sent && *sent)
     flush_soon(stream, sys, is_own_unit ? ctx : nullptr);
   // The end of the connection may have failed the request before.
@@ -202,6 +200,19 @@ void peer_connection::transmit(std::uint64_t target, const caf::mailbox_element&
     reject(target, message, to_caf(sent.error()));
   if (content.capacity() <= kept_bytes_max)
     kept = std::move(content);
+}
+
+/// Members of 0.5.0 do not ping their clients. A client therefore puts pings between its messages,
+/// so that a backlog on a slow network does not look like silence.
+void peer_connection::count_sent(net::letter_stream& stream, std::size_t content_bytes) {
+  constexpr std::uint64_t messages_per_ping = 1024;
+  constexpr std::uint64_t bytes_per_ping = std::uint64_t{64} << 10U;
+  ++wire_->counters().messages_sent;
+  const auto messages = ++counters_.messages_sent;
+  const auto bytes = counters_.bytes_sent += content_bytes;
+  if ((messages % messages_per_ping == 0 || bytes % bytes_per_ping < content_bytes)
+      && !wire_->relays().is_enabled() && understands_pings())
+    send_frame(stream, {relay_frame_type::ping});
 }
 
 /// The response to a delegated request of another member goes there directly, unless a local stage
@@ -470,7 +481,7 @@ void peer_connection::on_connected(const std::shared_ptr<net::letter_stream>& st
   if (usage_.current_stage() == idle_stage::close_requested)
     late_streams_.insert(stream.get());
   if (is_direct(*stream))
-    on_bytes_received();
+    silent_ticks_ = 0;
   guard.unlock();
   if (role == connection_role::refused)
     stream->close("the member is gone");
@@ -500,6 +511,7 @@ void peer_connection::on_connection_lost(const net::letter_stream* broken) {
   if (usage_.current_stage() == idle_stage::close_accepted)
     return close_idle(guard);
   usage_ = {};
+  stuck_ = {};
   const auto streams = std::exchange(streams_, {});
   auto loss = lifecycle_.on_connection_lost();
   backoff_.on_connection_lost(wire_->system().clock().now());
@@ -559,6 +571,7 @@ void peer_connection::close() {
     return;
   auto messages = lifecycle_.close();
   usage_ = {};
+  stuck_ = {};
   const auto streams = std::exchange(streams_, {});
   guard.unlock();
   wire_->exposed().unwatch(node_);
@@ -699,9 +712,10 @@ void peer_connection::add_proxy() {
 }
 
 bool peer_connection::is_monitored() const {
-  return std::ranges::any_of(wire_->proxies().all_of(node_), [](const auto& proxy) {
-    return remote_proxy::of(proxy).is_monitored();
-  });
+  return !link_updates_.empty()
+         || std::ranges::any_of(wire_->proxies().all_of(node_), [](const auto& proxy) {
+              return remote_proxy::of(proxy).is_monitored();
+            });
 }
 
 /// An actor that has exited normally may have delegated a request, so that stays in flight.

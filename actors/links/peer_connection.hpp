@@ -25,6 +25,7 @@
 #include "actors/links/link_updates.hpp"
 #include "actors/links/reconnect_backoff.hpp"
 #include "actors/links/remoting_counters.hpp"
+#include "actors/links/stuck_detector.hpp"
 #include "caf_gossip/actor_directory.hpp"
 #include "caf_gossip/base/member_ref.hpp"
 #include "caf_gossip/caf_version.hpp"
@@ -133,7 +134,7 @@ public:
 
   /// Is there a connection, or a buffered message?
   [[nodiscard]] bool is_in_use() const;
-  /// Has any proxy monitors or links?
+  /// Has any proxy monitors or links, or is a link yet to be sent?
   [[nodiscard]] bool is_monitored() const;
   /// Has an actor ever sent a message to the peer?
   [[nodiscard]] bool has_sent() const;
@@ -157,12 +158,14 @@ public:
   void enable_relaying(const member_ref& member, bool may_idle);
   /// Returns the member if it understands relay frames. No other node may be sent any.
   [[nodiscard]] std::optional<member_ref> relay_identity() const;
-  /// `silent_ticks` counts the calls of `tick` since bytes last arrived on a direct stream, as long
-  /// as the peer owes a heartbeat or a pong.
-  void on_bytes_received() { silent_ticks_.store(0, std::memory_order_relaxed); }
+  /// `silent_ticks` counts the calls of `count_silence` since bytes last arrived on a direct
+  /// stream, as long as the peer owes a heartbeat or a pong.
+  void on_bytes_received(const net::letter_stream* stream);
+  void count_silence();
   /// Something other than heartbeats travels on the connection, or is about to.
   void on_use() { is_used_.store(true, std::memory_order_relaxed); }
-  /// Also starts to close an idle connection. `is_host`: this node hosts entities.
+  /// Counts the silence, and starts to close an idle connection. `is_host`: this node hosts
+  /// entities.
   void tick(bool is_host);
   /// If so, `defer_ping` may replace `tick`.
   [[nodiscard]] bool needs_first_ping();
@@ -173,6 +176,14 @@ public:
   /// Handles a frame without a circuit. `from` is a direct or a relayed stream.
   void on_connection_frame(const relay_frame& frame, net::letter_stream& from);
   [[nodiscard]] unsigned silent_ticks() const { return silent_ticks_; }
+  /// A client shows that by its first ping.
+  [[nodiscard]] bool understands_pings() const;
+  /// Calls `access` under the lock.
+  template <class Access>
+  auto with_stuck_detector(const Access& access) {
+    const std::lock_guard guard{mutex_};
+    return access(stuck_);
+  }
 
 private:
   struct buffered_message {
@@ -195,6 +206,7 @@ private:
   /// `stream` is that of the decision: on a later one, the message would be out of order.
   void transmit(std::uint64_t target, const caf::mailbox_element& message,
                 compat::execution_unit* ctx, const std::shared_ptr<net::letter_stream>& stream);
+  void count_sent(net::letter_stream& stream, std::size_t content_bytes);
   /// Returns the id that the message travels with.
   expected<caf::message_id> track_request(std::uint64_t target,
                                           const caf::mailbox_element& message);
@@ -232,6 +244,8 @@ private:
   link_updates link_updates_{proxies_max};
   std::atomic<unsigned> silent_ticks_{0};
   std::atomic<bool> is_used_{false};
+  /// True at least while `stuck_` awaits bytes. It saves the readers the lock.
+  std::atomic<bool> awaits_bytes_{false};
   std::atomic<std::uint64_t> transmissions_ended_{0};
   std::atomic<std::size_t> in_flight_{0};
   std::atomic<std::size_t> proxies_{0};
@@ -240,6 +254,7 @@ private:
   mutable std::mutex mutex_;
   lifecycle lifecycle_;
   detail::connection_usage usage_;
+  detail::stuck_detector stuck_;
   bool may_idle_ = false;
   /// A sender transmits without the lock, and may be preempted for any time.
   std::uint64_t transmissions_begun_ = 0;

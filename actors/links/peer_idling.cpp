@@ -1,4 +1,4 @@
-// The part of `peer_connection` that carries out the decisions of `connection_usage`.
+// The part of `peer_connection` that carries out the decisions of `connection_usage`, and pings.
 #include <algorithm>
 #include <cassert>
 #include <utility>
@@ -34,12 +34,31 @@ bool peer_connection::pause_if_unused() {
          && proxies_ < unconnected_proxies_max && !is_handing_over && lifecycle_.pause();
 }
 
-void peer_connection::tick(bool is_host) {
-  std::unique_lock guard{mutex_};
+void peer_connection::on_bytes_received(const net::letter_stream* stream) {
+  silent_ticks_.store(0, std::memory_order_relaxed);
+  if (!awaits_bytes_)
+    return;
+  const std::lock_guard guard{mutex_};
+  stuck_.on_bytes(stream);
+  awaits_bytes_ = stuck_.awaits_bytes();
+}
+
+bool peer_connection::understands_pings() const {
+  const std::lock_guard guard{mutex_};
+  return may_idle_;
+}
+
+void peer_connection::count_silence() {
+  const std::lock_guard guard{mutex_};
   if (may_idle_ && !usage().awaits_peer())
     silent_ticks_ = 0;
   else
     ++silent_ticks_;
+}
+
+void peer_connection::tick(bool is_host) {
+  count_silence();
+  std::unique_lock guard{mutex_};
   if (!may_idle_ || streams_.empty() || !usage().tick(is_host))
     return;
   guard.unlock();
@@ -55,7 +74,7 @@ void peer_connection::tick(bool is_host) {
 
 bool peer_connection::needs_first_ping() {
   const std::lock_guard guard{mutex_};
-  return may_idle_ && !streams_.empty() && usage().needs_first_ping();
+  return may_idle_ && !streams_.empty() && usage().needs_first_ping() && !stuck_.awaits_bytes();
 }
 
 void peer_connection::send_heartbeats() {
@@ -63,18 +82,22 @@ void peer_connection::send_heartbeats() {
   std::unique_lock guard{mutex_};
   if (!may_idle_)
     frame = {relay_frame_type::heartbeat};
-  else if (usage().awaits_peer())
+  else if (usage().awaits_peer() || stuck_.awaits_bytes())
     frame = {relay_frame_type::ping, 0, usage_.next_ping()};
   const auto streams = streams_;
   // A pong through the relay would hide the silence of a direct connection.
   const bool pings_through_relay = may_idle_ && std::ranges::all_of(streams, is_relayed);
+  for (const auto& stream : streams)
+    if (frame && !is_relayed(stream))
+      stuck_.on_ping(stream.get());
+  awaits_bytes_ = stuck_.awaits_bytes();
   guard.unlock();
   for (const auto& stream : streams) {
     auto* relayed = dynamic_cast<relayed_stream*>(stream.get());
     if (relayed != nullptr)
       relayed->send_heartbeat();
-    if (frame && (relayed == nullptr || pings_through_relay))
-      send_frame(*stream, *frame);
+    if (frame && (relayed == nullptr || pings_through_relay) && !send_frame(*stream, *frame))
+      with_stuck_detector([&](auto& stuck) { stuck.on_ping_refused(stream.get()); });
   }
 }
 
@@ -87,11 +110,19 @@ void peer_connection::on_connection_frame(const relay_frame& frame, net::letter_
   if (streams_.empty() || (frame.type != close_refuse && std::ranges::none_of(streams_, is_source)))
     return;
   const auto first = streams_.front();
-  if (frame.type == ping) {
+  if (frame.type == heartbeat) {
+    stuck_.on_reported_silence(frame.value);
+    on_use(); // Only a pong revokes the report.
+  } else if (frame.type == ping) {
+    const bool is_first_of_client = !may_idle_ && wire_->is_client(*this);
+    may_idle_ = may_idle_ || is_first_of_client;
     guard.unlock();
+    if (is_first_of_client)
+      wire_->changed();
     send_frame(from, {pong, 0, frame.value});
   } else if (frame.type == pong) {
     usage().on_pong(frame.value);
+    stuck_.on_reported_silence(0);
   } else if (frame.type == close_request) {
     const bool accepts = usage().on_close_request([&] { return !is_needed && pause_if_unused(); });
     guard.unlock();
@@ -111,6 +142,7 @@ void peer_connection::close_idle(std::unique_lock<std::mutex>& guard) {
     (late_streams_.contains(stream.get()) ? streams_ : idle_streams).push_back(std::move(stream));
   const bool has_accepted = usage_.current_stage() == idle_stage::close_accepted;
   const bool must_reopen = std::exchange(usage(), {}).must_reopen();
+  stuck_ = {};
   const auto successor = streams_.empty() ? nullptr : streams_.front();
   auto closed = successor ? lifecycle::connection_loss{} : lifecycle_.on_connection_lost();
   guard.unlock();

@@ -1,19 +1,30 @@
 #include "actors/links/remote_proxy.hpp"
 
 #include <cassert>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
 #include <caf/actor_cast.hpp>
+#include <caf/default_attachable.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/system_messages.hpp>
 
 #include "actors/ending.hpp"
+#include "actors/links/observer_of.hpp"
 #include "actors/links/peer_connection.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
 #include "caf_gossip/caf_version.hpp"
 
 namespace caf_gossip {
+
+namespace {
+
+caf::default_attachable::observe_token link_token(caf::actor_addr observer) {
+  return {std::move(observer), caf::default_attachable::link};
+}
+
+} // namespace
 
 remote_proxy::remote_proxy(caf::actor_config& cfg, std::shared_ptr<peer_connection> peer)
     : proxy_base(cfg), peer_(std::move(peer)) {
@@ -49,6 +60,8 @@ bool remote_proxy::absorb_link_exit(const caf::mailbox_element& message) {
   if (const auto local = caf::actor_cast<caf::strong_actor_ptr>(source);
       !source || (local && !has_ended(*local->get())))
     return false;
+  if (message.sender) // Otherwise CAF may hold the lock of this proxy.
+    detach(link_token(source));
   const std::lock_guard guard{own_mutex_};
   return linked_.erase(source.id()) > 0 && message.sender;
 }
@@ -87,6 +100,47 @@ void remote_proxy::renew_links() {
   for (const auto& [local_id, local] : linked_)
     if (held.emplace_back(local.lock()))
       peer_->update_link(id(), held.back(), true);
+}
+
+void remote_proxy::on_remote_link(const caf::abstract_actor& local) {
+  attach(caf::default_attachable::make_link(address(), local.address()));
+}
+
+void remote_proxy::on_remote_unlink(caf::abstract_actor& local) {
+  detach(link_token(local.address()));
+  // If `local` is terminating, `absorb_link_exit` still needs the entry.
+  if (local.detach(link_token(address())) == 0)
+    return;
+  const std::lock_guard guard{own_mutex_};
+  linked_.erase(local.id());
+}
+
+std::size_t remote_proxy::release_ended_observers() {
+  // Both are released without the lock.
+  std::vector<caf::strong_actor_ptr> observers;
+  std::vector<caf::attachable_ptr> released;
+  std::unordered_set<const caf::actor_control_block*> linked;
+  const auto is_obsolete = [&](caf::attachable& attached) {
+    const auto* observer = detail::observer_of(attached);
+    if (observer == nullptr)
+      return false;
+    const auto& actor = observers.emplace_back(caf::actor_cast<caf::strong_actor_ptr>(*observer));
+    return !actor || has_ended(*actor->get())
+           || (attached.matches(link_token(*observer)) && !linked.insert(actor.get()).second);
+  };
+  return exclusive_critical_section([&] {
+    std::size_t remaining = 0;
+    for (auto* position = &attachables_head_; *position;) {
+      if (is_obsolete(**position)) {
+        released.push_back(std::move(*position));
+        *position = std::move(released.back()->next);
+      } else {
+        position = &(*position)->next;
+        ++remaining;
+      }
+    }
+    return remaining;
+  });
 }
 
 bool remote_proxy::is_monitored() {

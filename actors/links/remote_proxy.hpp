@@ -2,6 +2,7 @@
 #pragma once
 
 #include <atomic>
+#include <cstddef>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -42,6 +43,12 @@ public:
   bool remove_backlink(caf::abstract_actor* local) override;
   /// Queues all links again, because an earlier connection may have lost them.
   void renew_links();
+  /// The remote actor has linked or unlinked. Each new connection repeats its links.
+  void on_remote_link(const caf::abstract_actor& local);
+  void on_remote_unlink(caf::abstract_actor& local);
+  /// Removes the monitors and links of terminated actors, whose memory CAF would keep for as long
+  /// as this proxy lives, and repeated links. Returns how many attachables remain.
+  std::size_t release_ended_observers();
 
   void kill_proxy(compat::execution_unit* ctx, caf::error reason) override;
   /// The connection has broken, and the exit reason may have been lost with it.

@@ -5,7 +5,6 @@
 #include <vector>
 
 #include <caf/actor_config.hpp>
-#include <caf/default_attachable.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/make_actor.hpp>
 #include <caf/sec.hpp>
@@ -44,7 +43,7 @@ public:
   }
   std::unique_ptr<net::letter_work> on_turn_done() override {
     routes_ = {};
-    link_->on_bytes_received();
+    link_->on_bytes_received(stream_);
     if (has_traffic_ || !has_heartbeat_) // A piece of a long message is neither.
       link_->on_use();
     has_traffic_ = has_heartbeat_ = false;
@@ -215,9 +214,24 @@ void remoting::connect(const std::shared_ptr<peer_connection>& link) const {
     connect_(link);
 }
 
+time_point remoting::sweep_observers(time_point now) {
+  // A visit takes about 0.1 us, so sweeps take about a thousandth of this thread's time.
+  constexpr std::chrono::microseconds pause_per_visit{100};
+  if (now < next_sweep_)
+    return next_sweep_;
+  std::size_t visits = 0;
+  for (const auto& peer : peers())
+    if (peer->is_connected() || peer->is_connecting()) // An observer causes a connection.
+      for (const auto& proxy : proxies_.all_of(peer->node()))
+        visits += 1 + remote_proxy::of(proxy).release_ended_observers();
+  next_sweep_ = now + poll_interval + pause_per_visit * static_cast<std::int64_t>(visits);
+  return visits == 0 ? never : next_sweep_;
+}
+
 time_point remoting::poll(time_point now) {
+  const auto next_sweep = sweep_observers(now);
   if (!compat::needs_polling)
-    return never;
+    return next_sweep;
   if (now < next_poll_)
     return next_poll_;
   for (const auto& peer : peers())
@@ -341,12 +355,10 @@ void remoting::change_link(const wire::letter& what, const caf::node_id& from) {
   const auto other = proxies_.find_or_create(from, what.sender);
   if (!target || !other)
     return;
-  const auto linked = target->get()->address();
   if (what.kind == wire::letter_kind::link)
-    other->get()->attach(caf::default_attachable::make_link(other->get()->address(), linked));
+    remote_proxy::of(other).on_remote_link(*target->get());
   else
-    other->get()->detach(
-        caf::default_attachable::observe_token{linked, caf::default_attachable::link});
+    remote_proxy::of(other).on_remote_unlink(*target->get());
 }
 
 } // namespace caf_gossip

@@ -68,8 +68,9 @@ public:
   void start(connector connect, std::function<expected<void>(const net::caller&)> may_come);
   /// Ends all connections, which come back if somebody needs them.
   void connect_again();
-  /// Does what CAF 1.x gives no occasion for: connects to the nodes of newly monitored proxies, and
-  /// frees the messages that have been read. Returns when to call it again. For one thread.
+  /// Does what CAF gives no occasion for: frees the monitors and links of terminated actors. With
+  /// CAF 1.x it also connects to the nodes of newly monitored proxies, and frees the messages that
+  /// have been read. Returns when to call it again. For one thread.
   [[nodiscard]] time_point poll(time_point now);
   static constexpr std::chrono::seconds poll_interval{1};
   /// Ends all connections, handles and threads.
@@ -88,6 +89,10 @@ public:
   /// comes about.
   void call(const member_ref& whom, const std::shared_ptr<peer_connection>& link,
             std::function<void(const error&)> failed);
+  /// See `letter_network::probe`.
+  void probe(const member_ref& member, net::letter_network::probed done) {
+    network_->probe(member, std::move(done));
+  }
 
   [[nodiscard]] std::vector<std::shared_ptr<peer_connection>> peers() const { return peers_.all(); }
   void changed() const { changed_(); }
@@ -137,6 +142,8 @@ private:
   void take_note(const wire::letter& what, const std::shared_ptr<peer_connection>& from);
   void take_losses(const wire::letter& what, peer_connection& peer);
 
+  /// Returns when to call it again.
+  time_point sweep_observers(time_point now);
   caf::error reason_in(const wire::letter& end);
   void watch(std::uint64_t whom, const std::shared_ptr<peer_connection>& from);
   void change_link(const wire::letter& what, const caf::node_id& from);
@@ -155,6 +162,7 @@ private:
   const message_codec codec_;
   const message_receiver receiver_;
   time_point next_poll_{};
+  time_point next_sweep_{};
   connector connect_;
   note_reader read_note_ = [](const auto&, const auto&) {};
   std::function<void()> changed_ = [] {};

@@ -293,17 +293,26 @@ void directory_actor::start_relaying(const actor_directory::executor& post) {
   wire->relays().start({is_enabled, context_.cfg.actors_message_bytes_max,
                         [view = context_.view] { return view->summary().self; }, admit, dial,
                         [post] { post([] {}); }});
-  if (!is_enabled)
-    return;
-  const auto call = [this](const std::shared_ptr<peer_connection>& link) {
-    if (const auto member = member_at(*link); member && !context_.directory->is_leaving())
+  const auto member_of = [this](const peer_connection& peer) {
+    return context_.directory->is_leaving() ? std::nullopt : member_at(peer);
+  };
+  const auto on_stuck = [this](const peer_connection& peer) {
+    context_.directory->report_loss(
+        "connection to " + peer.peer_id(),
+        "closed as stuck, so its messages in transit are lost; the member responds on new "
+        "connections, so check the proxies and firewalls between the nodes");
+  };
+  const auto call = [this, member_of](const std::shared_ptr<peer_connection>& link) {
+    if (const auto member = member_of(*link))
       context_.directory->wire()->call(*member, link, [](const error&) {});
   };
   const auto on_leaving = [this](const std::shared_ptr<peer_connection>& link) {
     context_.directory->remote().drain(link->node(), actor_down_cause::withdrawn, {});
   };
-  routes_.emplace(wire, dials_, call, on_leaving,
-                  [this] { return !context_.entities->stats().local().empty(); });
+  routes_.emplace(
+      wire, dials_, call, on_leaving,
+      [this] { return !context_.entities->stats().local().empty(); },
+      detail::connection_watchdog{wire, {is_client(context_.cfg), member_of, on_stuck}});
 }
 
 time_point directory_actor::start_dials() {

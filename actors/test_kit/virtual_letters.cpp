@@ -65,6 +65,7 @@ public:
   }
 
   void flush() override {}
+  void jam() { is_broken_ = true; }
 
   void close(const std::string& why) override {
     if (const auto other = std::exchange(other_, {}).lock(); other && !drops_to(*other))
@@ -128,6 +129,13 @@ void virtual_wires::cut(const caf::node_id& one, const caf::node_id& other) {
   });
 }
 
+void virtual_wires::jam(const caf::node_id& from, const caf::node_id& to) {
+  for (const auto& ends : streams)
+    if (ends.between == std::pair{from, to} || ends.between == std::pair{to, from})
+      if (const auto stream = (ends.between.first == from ? ends.calling : ends.called).lock())
+        stream->jam();
+}
+
 virtual_letters::virtual_letters(std::shared_ptr<virtual_wires> wires, const letters_context& with)
     : wires_(std::move(wires)),
       system_(with.system),
@@ -150,14 +158,29 @@ void virtual_letters::stop() {
     wires_->cut(node_, node);
 }
 
+bool virtual_letters::reaches(const caf::node_id& node) const {
+  return !wires_->unreachable.contains(node) && wires_->systems.contains(node)
+         && !wires_->black_holes.contains({node_, node})
+         && !wires_->black_holes.contains({node, node_});
+}
+
+void virtual_letters::probe(const member_ref& to, probed done) {
+  const auto is_frozen = [this](const caf::node_id& node) {
+    return wires_->silent.contains(node)
+           || (wires_->stalled.contains(node) && !wires_->busy.contains(node));
+  };
+  const auto node = caf_node_of(to.id);
+  if (!reaches(node) || is_frozen(node) || is_frozen(node_))
+    return done(fail(errc::unreachable, "cut by the test"));
+  done({});
+}
+
 void virtual_letters::connect(const member_ref& to, std::shared_ptr<net::letter_reader> reader,
                               opened done) {
   const auto node = caf_node_of(to.id);
-  const auto found = wires_->systems.find(node);
-  if (wires_->unreachable.contains(node) || found == wires_->systems.end()
-      || wires_->black_holes.contains({node_, node}) || wires_->black_holes.contains({node, node_}))
+  if (!reaches(node))
     return done(fail(errc::unreachable, "cut by the test"));
-  auto& other = *found->second;
+  auto& other = *wires_->systems.at(node);
   if (auto allowed = other.host_.may_come({self_(), is_client_}); !allowed)
     return done(tl::unexpected<error>{allowed.error()});
   const auto here = std::make_shared<virtual_stream>(system_, *wires_);

@@ -34,6 +34,8 @@ struct virtual_wires {
   std::set<std::pair<caf::node_id, caf::node_id>> black_holes;
   /// Systems that read nothing before `go_on`.
   std::set<caf::node_id> stalled;
+  /// Stalled systems that still respond to probes, because only their readers are held up.
+  std::set<caf::node_id> busy;
   /// How many were sent.
   std::size_t letters = 0;
   /// What is given to `letter_stream::later` waits for `go_on`.
@@ -51,6 +53,8 @@ struct virtual_wires {
 
   /// Ends a connection as if it had broken.
   void cut(const caf::node_id& one, const caf::node_id& other);
+  /// The open connections drop everything in this direction from now on. New connections work.
+  void jam(const caf::node_id& from, const caf::node_id& to);
 
   struct pair_of_streams {
     std::pair<caf::node_id, caf::node_id> between;
@@ -67,10 +71,13 @@ public:
 
   void connect(const member_ref& to, std::shared_ptr<net::letter_reader> reader,
                opened done) override;
+  void probe(const member_ref& to, probed done) override;
   void accept(host how) override { host_ = std::move(how); }
   void stop() override;
 
 private:
+  [[nodiscard]] bool reaches(const caf::node_id& node) const;
+
   const std::shared_ptr<virtual_wires> wires_;
   caf::actor_system& system_;
   const caf::node_id node_;

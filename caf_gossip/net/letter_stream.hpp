@@ -73,6 +73,7 @@ struct caller {
 class letter_network {
 public:
   using opened = std::function<void(expected<std::shared_ptr<letter_stream>>)>;
+  using probed = std::function<void(const expected<void>&)>;
 
   /// What happens when another node has called.
   struct host {
@@ -90,6 +91,9 @@ public:
   /// says.
   virtual void connect(const member_ref& to, std::shared_ptr<letter_reader> reader,
                        opened done) = 0;
+  /// Checks that a member responds on a new TCP connection, without any effect on its streams.
+  /// `done` is called on any thread. Errors: those of `delivery_failed`.
+  virtual void probe(const member_ref& to, probed done) = 0;
   /// Before the first stream.
   virtual void accept(host how) = 0;
   /// Ends everything, and all threads. No call may follow.

@@ -25,7 +25,8 @@ inline constexpr std::size_t relay_window_payloads = 16;
 inline constexpr std::size_t relay_tag_bytes = net::end_to_end_session::tag_bytes;
 
 enum class relay_frame_type : std::uint8_t {
-  /// With circuit 0 it belongs to the direct connection. Value: 1 in a reply, else 0.
+  /// With circuit 0 it belongs to the direct connection. Value: 1 in a reply; to a client, the
+  /// ticks for which it has been silent; else 0.
   heartbeat = 0,
   /// Origin to relay, and relay to target. Value: the proposed payload size.
   open = 1,

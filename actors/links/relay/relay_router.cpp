@@ -195,7 +195,7 @@ void relay_router::receive(const wire::letter& msg, const link_ptr& from,
     if (!direct)
       return;
     if (frame.circuit == 0) {
-      if (frame.type != relay_frame_type::heartbeat)
+      if (frame.type != relay_frame_type::heartbeat || frame.value > 1)
         from->on_connection_frame(frame, *direct);
       else if (!cfg_.is_enabled && frame.value == 0)
         send_frame(*direct, {relay_frame_type::heartbeat, 0, 1});

@@ -91,6 +91,8 @@ public:
   /// The member `relay` leaves. The connections through it keep `token` until they have moved.
   void on_relay_leaving(const peer_connection& relay, const std::shared_ptr<void>& token);
 
+  /// False on a client.
+  [[nodiscard]] bool is_enabled() const { return cfg_.is_enabled; }
   [[nodiscard]] std::vector<stream_ptr> streams() const;
   /// How many relayed connections have become active at this node.
   [[nodiscard]] std::uint64_t opened() const { return opened_; }

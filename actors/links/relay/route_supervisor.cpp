@@ -21,7 +21,8 @@ bool is_relay_leaving(const relayed_stream& stream) {
 }
 
 bool needs_supervision(const std::shared_ptr<peer_connection>& link) {
-  return (link->is_connected() || link->is_connecting()) && link->relay_identity();
+  return (link->is_connected() || link->is_connecting())
+         && (link->relay_identity() || link->understands_pings());
 }
 
 } // namespace
@@ -37,7 +38,10 @@ time_point route_supervisor::poll(time_point now) {
     std::erase_if(peers_, [this](const auto& item) {
       return wire_->find_peer(item.first->node()) != item.first;
     });
-    tick_all(links, streams, now - next_tick_);
+    const auto budget = search_budget_.tick(links.size(), now - next_tick_);
+    if (wire_->relays().is_enabled())
+      tick_all(links, streams, budget);
+    watchdog_.tick(links, budget);
   }
   // A node without connections needs no timer.
   const bool is_busy =
@@ -113,10 +117,10 @@ void route_supervisor::advance(const link_ptr& link, const stream_list& streams)
 }
 
 void route_supervisor::tick_all(const std::vector<link_ptr>& links,
-                                std::map<link_ptr, stream_list>& streams, duration lateness) {
+                                std::map<link_ptr, stream_list>& streams, std::size_t budget) {
   std::vector<detail::ping_candidate<link_ptr>> candidates;
   for (const auto& link : links)
-    if (!streams.contains(link) && link->needs_first_ping())
+    if (!streams.contains(link) && link->needs_first_ping() && link->relay_identity())
       candidates.push_back({link, link->is_stalled(), peer_of(link).deferred_ticks});
   std::set<link_ptr> deferred;
   for (const auto& candidate : detail::pings_to_defer(std::move(candidates))) {
@@ -132,7 +136,6 @@ void route_supervisor::tick_all(const std::vector<link_ptr>& links,
   std::ranges::stable_sort(searching, std::greater{}, [this](const link_ptr& link) {
     return peer_of(link).deferred_searches;
   });
-  auto budget = search_budget_.tick(links.size(), lateness);
   for (const auto& link : searching) {
     const auto current = routes_of(*link, streams[link]);
     const auto last_relay = link->is_connecting() ? ask_last_relay(link, current) : nullptr;

@@ -1,8 +1,9 @@
 /// Keeps a working route to each connected member: sends heartbeats, opens relayed connections, and
 /// moves traffic back to the direct connection. It carries out what `route_planner` decides.
 ///
-/// It belongs to the directory actor and has no lock. It handles only members that understand relay
-/// frames (`peer_connection::relay_identity`).
+/// It belongs to the directory actor and has no lock. It plans routes only between members that
+/// understand relay frames (`peer_connection::relay_identity`). Its ticks also drive the
+/// `connection_watchdog`.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +12,7 @@
 #include <memory>
 #include <vector>
 
+#include "actors/links/connection_watchdog.hpp"
 #include "actors/links/dial_queue.hpp"
 #include "actors/links/peer_connection.hpp"
 #include "actors/links/relay/relayed_stream.hpp"
@@ -29,12 +31,14 @@ public:
   /// `call` makes one attempt at a direct connection. `on_leaving` gets a member that has refused a
   /// relayed connection because it leaves. `is_host` says whether this node hosts entities.
   route_supervisor(std::shared_ptr<remoting> wire, const detail::dial_queue<link_ptr>& dials,
-                   link_handler call, link_handler on_leaving, std::function<bool()> is_host)
+                   link_handler call, link_handler on_leaving, std::function<bool()> is_host,
+                   detail::connection_watchdog watchdog)
       : wire_(std::move(wire)),
         dials_(dials),
         call_(std::move(call)),
         on_leaving_(std::move(on_leaving)),
-        is_host_(std::move(is_host)) {}
+        is_host_(std::move(is_host)),
+        watchdog_(std::move(watchdog)) {}
 
   /// Call it whenever a connection has changed, and at the time that it returns.
   [[nodiscard]] time_point poll(time_point now);
@@ -74,7 +78,7 @@ private:
   /// Does what needs no tick: commits and hands over.
   void advance(const link_ptr& link, const stream_list& streams);
   void tick_all(const std::vector<link_ptr>& links, std::map<link_ptr, stream_list>& streams,
-                duration lateness);
+                std::size_t budget);
   /// Returns whether the member needs a round of the search for a relay.
   bool tick(const link_ptr& link, const stream_list& streams, bool is_host);
   /// Reopens a relayed connection that has closed for being idle. Messages wait for that, so it
@@ -90,6 +94,7 @@ private:
   const link_handler call_;
   const link_handler on_leaving_;
   const std::function<bool()> is_host_;
+  detail::connection_watchdog watchdog_;
   /// At most one entry for each member. A tick removes those that are gone.
   std::map<link_ptr, peer> peers_;
   detail::search_budget search_budget_;

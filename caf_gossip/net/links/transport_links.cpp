@@ -40,6 +40,7 @@ public:
 
   void accept(host how) override { host_ = std::move(how); }
   void connect(const member_ref& to, std::shared_ptr<letter_reader> reader, opened done) override;
+  void probe(const member_ref& to, probed done) override;
   void stop() override;
 
 private:
@@ -80,6 +81,8 @@ private:
   secret_numbers numbers_;
   std::map<std::uint64_t, opening> called_;
   std::map<std::uint64_t, opening> accepted_;
+  /// The transport limits their number.
+  std::map<std::uint64_t, std::pair<node_id, probed>> probes_;
   std::shared_ptr<flush_timer> timer_;
 };
 
@@ -104,6 +107,7 @@ void transport_links::stop() {
   readers_.join([this] {
     called_.clear();
     accepted_.clear();
+    probes_.clear();
     readers_.close_all("this node is terminating");
   });
   if (timer_)
@@ -146,7 +150,22 @@ void transport_links::connect(const member_ref& to, std::shared_ptr<letter_reade
   });
 }
 
+/// Members of all releases respond to this request, also to clients.
+void transport_links::probe(const member_ref& to, probed done) {
+  readers_.post([this, to, done = std::move(done)] {
+    const auto correlation = numbers_.next() | 1U; // not 0
+    probes_[correlation] = {to.id, done};
+    const membership_payload request = roster_request::for_no_record();
+    const auto sent = network_->send({to.address, frame_for(to, correlation, request),
+                                      channel::new_stream, true, inbox::links, to.id});
+    if (!sent)
+      fail_call(correlation, sent.error());
+  });
+}
+
 void transport_links::fail_call(std::uint64_t correlation, const error& why) {
+  if (const auto pending = probes_.extract(correlation))
+    pending.mapped().second(tl::unexpected<error>{why});
   if (const auto call = called_.extract(correlation))
     call.mapped().done(tl::unexpected<error>{why});
 }
@@ -168,11 +187,16 @@ void transport_links::receive(wire::frame what) {
   const auto correlation = what.head.correlation;
   const auto call = called_.find(correlation);
   const auto& sender = what.head.sender;
-  if (call != called_.end() && !sender.id.empty() && sender.id != call->second.other.who.id)
+  const auto pending = probes_.find(correlation);
+  const auto is_other = [&](const node_id& id) { return !sender.id.empty() && sender.id != id; };
+  if ((call != called_.end() && is_other(call->second.other.who.id))
+      || (pending != probes_.end() && is_other(pending->second.first)))
     return fail_call(correlation, {errc::unknown_authority,
                                    "a different member responded at that address: " + sender.id});
   if (const auto* no = std::get_if<wire::reject>(&what.body))
     return fail_call(correlation, {no->reason, no->text});
+  if (pending != probes_.end())
+    return probes_.extract(pending).mapped().second({});
   const auto* hello = std::get_if<wire::link_hello>(&what.body);
   if (hello == nullptr)
     return;

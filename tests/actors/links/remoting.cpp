@@ -16,6 +16,7 @@ namespace {
 
 struct no_network final : net::letter_network {
   void connect(const member_ref&, std::shared_ptr<net::letter_reader>, opened) override {}
+  void probe(const member_ref&, probed) override {}
   void accept(host) override {}
   void stop() override {}
 };

@@ -345,6 +345,32 @@ BOOST_AUTO_TEST_CASE(have_a_user_timeout_only_while_they_send_as_do_streams_of_f
   }));
 }
 
+BOOST_AUTO_TEST_CASE(probe_a_member_without_opening_an_actor_connection) {
+  const endpoint client{"a"};
+  const endpoint server{"b"};
+  const auto probe = [&](const member_ref& member) {
+    const auto promise = std::make_shared<std::promise<errc>>();
+    auto result = promise->get_future();
+    client.connections->probe(member, [promise](const expected<void>& outcome) {
+      promise->set_value(outcome ? errc::none : outcome.error().code);
+    });
+    BOOST_REQUIRE(eventually([&] {
+      for (const auto& item : server.network->poll(net::inbox::membership)) {
+        auto response = std::get<wire::frame>(item);
+        response.head.sender = server.self;
+        response.body = membership_payload{roster_response{}};
+        BOOST_REQUIRE(server.network->send({client.self.address, response, channel::same_stream}));
+      }
+      return result.wait_for(std::chrono::seconds{0}) == std::future_status::ready;
+    }));
+    return result.get();
+  };
+  BOOST_TEST((probe(server.self) == errc::none));
+  BOOST_TEST((probe({"c", 1, server.self.address}) == errc::unknown_authority));
+  BOOST_TEST((probe({"b", 1, raw_socket::reserved_address()}) == errc::connection_refused));
+  BOOST_TEST(!server.accepted);
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
