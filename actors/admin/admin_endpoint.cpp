@@ -17,6 +17,7 @@
 #include <nlohmann/json.hpp>
 
 #include "actors/admin/diagnosis.hpp"
+#include "actors/admin/dial_check.hpp"
 #include "actors/admin/doctor_window.hpp"
 #include "actors/admin/down_notices.hpp"
 #include "actors/admin/entity_json.hpp"
@@ -79,6 +80,8 @@ struct admin_context {
   const std::shared_ptr<label_history> labels = std::make_shared<label_history>();
   const std::shared_ptr<detail::tombstone_purger> purger =
       std::make_shared<detail::tombstone_purger>();
+  const std::shared_ptr<detail::dial_check> dials =
+      std::make_shared<detail::dial_check>(std::bind_front(&remoting::probe, wire));
   /// When `doctor` was asked last.
   doctor_baseline last_counted = {};
   doctor_window polled_counters = {};
@@ -318,6 +321,10 @@ http_response doctor(admin_context& at, const admin_request& request) {
     findings.push_back(std::move(*shortage));
   for (auto& found : detail::share_findings(at.sys))
     findings.push_back(std::move(found));
+  if (at.wire)
+    for (auto& found :
+         at.dials->run(*at.node.snapshot(), is_poll, std::chrono::steady_clock::now()))
+      findings.push_back(std::move(found));
   if (at.canary->are_workers_stuck())
     findings.insert(findings.begin(), stuck_workers_finding());
   json result = json::array();
