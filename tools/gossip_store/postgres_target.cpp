@@ -8,8 +8,8 @@
 
 #include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/connection_string.hpp"
-#include "actors/stores/postgres/erasure_sql.hpp"
 #include "actors/stores/postgres/schema.hpp"
+#include "actors/stores/postgres/sql_builder.hpp"
 #include "caf_gossip/postgres_store.hpp"
 
 namespace caf_gossip::tools {
@@ -27,7 +27,7 @@ constexpr std::chrono::hours table_scan_timeout{1};
 
 constexpr const char* copy_settings_sql =
     "SELECT set_config('synchronous_commit', 'on', true), set_config('lock_timeout', '10s', true), "
-    "set_config('statement_timeout', '0', true), " CAF_GOSSIP_KNOWS_ERASURE;
+    "set_config('statement_timeout', '0', true), ${knows_erasure}";
 
 constexpr const char* create_checkpoint_sql = R"(
 CREATE TABLE IF NOT EXISTS caf_gossip_copy (
@@ -66,7 +66,7 @@ UPDATE caf_gossip_meta SET format = abs(format) WHERE EXISTS (TABLE claimed) RET
   "WITH claimed AS (UPDATE caf_gossip_copy SET copied = copied + $3::bigint WHERE digest = " \
   "$1::bigint AND copied = $2::bigint RETURNING 1), inserted AS (" insert ") TABLE claimed"
 
-/// In the order of `row_kind`. erasure_sql.hpp describes the rows of epochs and erased keys.
+/// In the order of `row_kind`. sql_fragments.hpp describes the rows of epochs and erased keys.
 constexpr std::array append_sql{
 CAF_GOSSIP_BATCH(
   "INSERT INTO caf_gossip_key_types (type, key_type) "
@@ -78,7 +78,7 @@ CAF_GOSSIP_BATCH(
   "ON CONFLICT (name) DO UPDATE SET token = greatest(l.token, excluded.token)"),
 CAF_GOSSIP_BATCH(
   "INSERT INTO caf_gossip_states (type, key_hash, key, shard, tag, previous_tag, state) "
-  "SELECT type, '', '', 0, " CAF_GOSSIP_EPOCH_0 " + epoch, purged_at, '' "
+  "SELECT type, '', '', 0, ${epoch_0} + epoch, purged_at, '' "
   "FROM claimed, unnest($4::bytea[], $5::bigint[], $6::bigint[]) r(type, epoch, purged_at)"),
 CAF_GOSSIP_BATCH(
   "INSERT INTO caf_gossip_states (type, key_hash, key, shard, tag, previous_tag, state, wake_at) "
@@ -88,7 +88,7 @@ CAF_GOSSIP_BATCH(
 CAF_GOSSIP_BATCH(
   "INSERT INTO caf_gossip_states (type, key_hash, key, shard, tag, previous_tag, state) "
   "SELECT type, key_hash, '', 0, tag, "
-  "CASE stamp WHEN 0 THEN 0 ELSE (" CAF_GOSSIP_EPOCH_0 " + stamp) # 4294967296 END, '' "
+  "CASE stamp WHEN 0 THEN 0 ELSE (${epoch_0} + stamp) # 4294967296 END, '' "
   "FROM claimed, unnest($4::bytea[], $5::bytea[], $6::bigint[], $7::bigint[]) "
   "r(type, key_hash, tag, stamp)"),
 CAF_GOSSIP_BATCH(
@@ -146,7 +146,7 @@ postgres::result<postgres::row_set>
 postgres_target::execute(const postgres::statement& request,
                          postgres::deadline_clock::duration timeout) {
   auto deadline = postgres::deadline_clock::now() + timeout;
-  return database_->execute(request, deadline, copy_settings_sql);
+  return database_->execute(request, deadline, postgres::build_sql({copy_settings_sql}));
 }
 
 bool postgres_target::has_rows(const char* sql) {
@@ -194,7 +194,7 @@ void postgres_target::append(const copy_checkpoint& previous, std::span<const co
   const auto& first = batch.front();
   const auto kind = static_cast<std::size_t>(first.kind);
   postgres::statement request{
-      append_sql[kind],
+      postgres::build_sql({append_sql[kind]}),
       {binary_bigint(previous.digest), binary_bigint(previous.rows), binary_bigint(batch.size())}};
   for (std::size_t column = 0; column < first.strings.size(); ++column)
     request.parameters.push_back(postgres::binary_array(

@@ -10,7 +10,6 @@
 
 #include "actors/stores/postgres/commit_statement.hpp"
 #include "actors/stores/postgres/connection.hpp"
-#include "actors/stores/postgres/json_sql.hpp"
 #include "caf_gossip/json_store.hpp"
 
 namespace caf_gossip::postgres {
@@ -55,8 +54,8 @@ void append_rows(const commit_group* group, std::vector<typed_write>& rows) {
 result<row_set> execute_units(pool& connections, std::span<const typed_write> writes,
                               std::span<const detail::json_row> json,
                               deadline_clock::time_point& deadline) {
-  return connections.execute(with_json(write_statement(writes, connections.limits()), json),
-                             access::write, deadline);
+  return connections.execute(write_statement(writes, connections.limits(), json), access::write,
+                             deadline);
 }
 
 /// The next attempt sees the winner of a race, so a group loses at most one to a writer, and rarely
@@ -65,7 +64,7 @@ result<row_set> execute_units(pool& connections, std::span<const typed_write> wr
 result<row_set> execute_units(pool& connections, std::span<const commit_group* const> groups,
                               std::span<const detail::json_row> json,
                               deadline_clock::time_point& deadline) {
-  const auto request = with_json(commit_statement(groups, connections.limits()), json);
+  const auto request = commit_statement(groups, connections.limits(), json);
   for (int races = 0; races < 3;) {
     auto rows = connections.execute(request, access::write, deadline);
     if (rows || !is_lost_race(rows.error()))
@@ -136,7 +135,7 @@ private:
     return std::vector<write_result>{{write_status::unknown, pool_.to_error(results.error()).text}};
   }
 
-  /// Returns the argument of `with_json`. The backfill completes a group with too much JSON.
+  /// Returns the argument of `append_json`. The backfill completes a group with too much JSON.
   result<std::vector<detail::json_row>> render(std::span<const Unit> part) {
     std::vector<typed_write> rows;
     for (const auto& unit : part)

@@ -8,21 +8,12 @@
 #include <vector>
 
 #include "actors/stores/postgres/binary_format.hpp"
-#include "actors/stores/postgres/erasure_sql.hpp"
-#include "actors/stores/postgres/json_sql.hpp"
-#include "actors/stores/postgres/row_address_sql.hpp"
-#include "actors/stores/postgres/write_settings.hpp"
+#include "actors/stores/postgres/sql_builder.hpp"
 #include "caf_gossip/group_support.hpp"
 
 namespace caf_gossip::postgres {
 
 namespace {
-
-// It occurs as a value in the server's error message, so it is the same in all languages.
-#define CAF_GOSSIP_LOST_RACE "caf_gossip repeats this statement; rows changed concurrently: "
-#define CAF_GOSSIP_ABORT_IF_MISSING(detail)                                                        \
-  "(CASE missing WHEN 0 THEN 'true' ELSE '" CAF_GOSSIP_LOST_RACE "' || missing" detail             \
-  " END)::boolean"
 
 // 1. `verdicts` checks all conditions in the snapshot, without locks. A group's verdict is 0 to
 //    apply it, 1 for a conflict, and 2 for a repetition.
@@ -39,21 +30,21 @@ namespace {
 //
 // Correlated subqueries force index lookups, whatever the statistics. The client computes the
 // hashes, because the server's `sha256` sets up an OpenSSL context for each call.
-constexpr const char* commit_sql = R"(
+constexpr sql_template commit_sql{R"(
 WITH changes AS MATERIALIZED (
   SELECT *, coalesce((SELECT s.tag FROM caf_gossip_states s
                       WHERE s.type = c.type AND s.key_hash = c.key_hash), 0) AS stored_tag
   FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[], $7::bigint[],
-              $8::bytea[], $11::bigint[], $12::bytea[] )" CAF_GOSSIP_AND_JSON_GROUP_ARRAYS R"()
+              $8::bytea[], $11::bigint[], $12::bytea[] ${if_json:, $24::bytea[], $25::bytea[], $26::bytea[], $27::bigint[]})
     AS c(type, key, shard, tag, expected, wake_at, state, group_number, key_hash
-         )" CAF_GOSSIP_AND_JSON_INPUTS R"()),
+         ${if_json:, ${json_inputs}})),
 effects AS MATERIALIZED (
   SELECT *
   FROM unnest($13::bigint[], $14::bytea[], $15::bytea[], $16::bytea[], $17::bytea[], $18::bytea[],
               $19::bigint[], $20::bigint[], $21::bytea[], $22::bytea[], $23::bytea[])
     AS e(group_number, kind, type, key, name, value, number, tag, sender_type, key_hash, name_hash)
   LEFT JOIN LATERAL (
-    SELECT )" CAF_GOSSIP_ROW_ADDRESS R"( FROM caf_gossip_inbox i
+    SELECT ${row_address} FROM caf_gossip_inbox i
     WHERE kind = 'consume'
       AND (i.type, i.key_hash, i.position, i.sender_tag) = (e.type, e.key_hash, e.number, e.tag)
     LIMIT 1) message ON true),
@@ -61,8 +52,8 @@ verdicts AS MATERIALIZED (
   SELECT array_agg(verdict ORDER BY group_number) AS by_group FROM (
     SELECT group_number, max(verdict) AS verdict FROM (
       SELECT group_number, CASE WHEN stored_tag = tag THEN 2 WHEN CASE stored_tag
-        WHEN 0 THEN )" CAF_GOSSIP_MAY_INSERT R"( WHEN expected THEN true
-        ELSE (SELECT )" CAF_GOSSIP_ROW_ACCEPTS("w.expected") R"( FROM caf_gossip_states s
+        WHEN 0 THEN ${may_insert} WHEN expected THEN true
+        ELSE (SELECT ${row_accepts:w.expected} FROM caf_gossip_states s
               WHERE s.type = w.type AND s.key_hash = w.key_hash) END THEN 0 ELSE 1 END AS verdict
       FROM changes w
       UNION ALL
@@ -73,7 +64,7 @@ verdicts AS MATERIALIZED (
         WHEN 'consume' THEN row_id IS NULL END) checks
     GROUP BY group_number) grouped),
 settings AS MATERIALIZED (
-  SELECT )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_ROW_SETTINGS R"(),
+  SELECT ${knows_erasure} AND ${row_settings}),
 repeated AS MATERIALIZED (
   SELECT count(*) FROM changes c, LATERAL (
     SELECT FROM caf_gossip_states s WHERE s.type = c.type AND s.key_hash = c.key_hash
@@ -81,21 +72,21 @@ repeated AS MATERIALIZED (
   WHERE (TABLE settings) AND stored_tag = tag),
 written AS (
   INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at
-    )" CAF_GOSSIP_AND_JSON_COLUMNS R"()
-  SELECT type, key_hash, )" CAF_GOSSIP_STORED_KEY R"(,
+    ${if_json:, ${json_columns}})
+  SELECT type, key_hash, ${stored_key},
          CASE stored_tag WHEN 0 THEN shard ELSE ~shard END, tag, stored_tag, state,
-         nullif(wake_at, 9223372036854775807) )" CAF_GOSSIP_AND_JSON_VALUES R"(
+         nullif(wake_at, 9223372036854775807) ${if_json:, ${json_values:w.tag}}
   FROM changes w
   WHERE (TABLE settings) AND (SELECT by_group FROM verdicts)[group_number] = 0
   ON CONFLICT (type, key_hash) DO UPDATE
   SET shard = greatest(excluded.shard, ~excluded.shard), tag = excluded.tag,
       previous_tag = excluded.previous_tag
-      )" CAF_GOSSIP_AND_SET_JSON R"(,
-      state = excluded.state, wake_at = excluded.wake_at, )" CAF_GOSSIP_SET_KEY R"(
+      ${if_json:, ${set_json}},
+      state = excluded.state, wake_at = excluded.wake_at, ${set_key}
   WHERE s.tag = excluded.previous_tag
   RETURNING s.shard >= 0 AS is_applied),
 verified AS MATERIALIZED (
-  SELECT )" CAF_GOSSIP_ABORT_IF_MISSING("") R"(
+  SELECT ${abort_if_missing}
   FROM (SELECT count(*) - (SELECT count(*) FROM written WHERE is_applied) AS missing FROM changes
         WHERE (SELECT by_group FROM verdicts)[group_number] = 0) counted),
 applied AS MATERIALIZED (
@@ -113,7 +104,7 @@ updated AS (
   ON CONFLICT (type, key_hash, id_hash) DO UPDATE SET value = excluded.value),
 consumed AS (
   DELETE FROM caf_gossip_inbox
-  WHERE )" CAF_GOSSIP_ADDRESS_IN("applied WHERE kind = 'consume'") R"(
+  WHERE ${address_in:applied WHERE kind = 'consume'}
   RETURNING 1),
 sent AS (
   INSERT INTO caf_gossip_inbox (type, key_hash, key, shard, sender_type, sender_key, sender_tag,
@@ -122,16 +113,16 @@ sent AS (
   RETURNING 1),
 obsolete AS MATERIALIZED (
   SELECT item.* FROM applied e, LATERAL (
-    SELECT )" CAF_GOSSIP_ROW_ADDRESS R"( FROM caf_gossip_items i
+    SELECT ${row_address} FROM caf_gossip_items i
     WHERE (i.type, i.key_hash, i.name_hash) = (e.type, e.key_hash, e.name_hash) OFFSET 0) item
   WHERE kind = 'erase'
   UNION ALL
   SELECT item.* FROM applied e, LATERAL (
-    SELECT )" CAF_GOSSIP_ROW_ADDRESS R"( FROM caf_gossip_items i
+    SELECT ${row_address} FROM caf_gossip_items i
     WHERE (i.type, i.key_hash) = (e.type, e.key_hash) OFFSET 0) item
   WHERE kind = 'clear'),
 erased AS (
-  DELETE FROM caf_gossip_items WHERE )" CAF_GOSSIP_ADDRESS_IN("obsolete") R"( RETURNING 1),
+  DELETE FROM caf_gossip_items WHERE ${address_in:obsolete} RETURNING 1),
 put AS (
   INSERT INTO caf_gossip_items (type, key_hash, name_hash, name, value)
   SELECT type, key_hash, name_hash, name, value FROM applied
@@ -143,17 +134,12 @@ marked AS MATERIALIZED (
      <> (SELECT i.ctid FROM caf_gossip_inbox i
          WHERE (i.type, i.key_hash, i.position) = (e.type, e.key_hash, e.number) FOR UPDATE)),
 effects_verified AS MATERIALIZED (
-  SELECT )" CAF_GOSSIP_ABORT_IF_MISSING(" || (TABLE marked)") R"( FROM (
+  SELECT ${abort_if_missing: || (TABLE marked)} FROM (
     SELECT count(*) - (SELECT count(*) FROM (TABLE added UNION ALL TABLE consumed UNION ALL
                                              TABLE sent UNION ALL TABLE put) done) AS missing
     FROM applied WHERE kind IN ('add', 'consume', 'send', 'put')) counted)
 SELECT translate(array_to_string(by_group, ''), '012', '101') AS group_results
-FROM verdicts WHERE (TABLE verified) AND (TABLE effects_verified) AND (TABLE repeated) >= 0)";
-
-constexpr std::string_view lost_race_text = CAF_GOSSIP_LOST_RACE;
-
-#undef CAF_GOSSIP_ABORT_IF_MISSING
-#undef CAF_GOSSIP_LOST_RACE
+FROM verdicts WHERE (TABLE verified) AND (TABLE effects_verified) AND (TABLE repeated) >= 0)"};
 
 /// A row of `effects`. For "send", the entity is the receiver, and `name` is the sender's key.
 struct effect_row {
@@ -201,7 +187,7 @@ void visit_effects(const entity_change& change, const Visit& visit) {
 } // namespace
 
 statement commit_statement(std::span<const commit_group* const> groups,
-                           const session_limits& limits) {
+                           const session_limits& limits, std::span<const detail::json_row> json) {
   using numbered_write = std::pair<typed_write, std::size_t>;
   std::vector<numbered_write> numbered;
   std::vector<effect_row> effects;
@@ -215,7 +201,8 @@ statement commit_statement(std::span<const commit_group* const> groups,
                     [](const numbered_write& write) { return lock_order(write.first); });
   std::vector<typed_write> writes(numbered.size());
   std::ranges::transform(numbered, writes.begin(), &numbered_write::first);
-  statement request{commit_sql, batch_parameters(writes, limits)};
+  statement request{build_sql(commit_sql, {.json = !json.empty()}),
+                    batch_parameters(writes, limits)};
   request.parameters.push_back(binary_array<numbered_write>(numbered, &numbered_write::second));
   request.parameters.push_back(binary_array<typed_write>(
       writes, [](const typed_write& write) { return detail::key_hash(write.row->key); }));
@@ -225,12 +212,12 @@ statement commit_statement(std::span<const commit_group* const> groups,
   append(&effect_row::group_number, &effect_row::kind, &effect_row::type, &effect_row::key,
          &effect_row::name, &effect_row::value, &effect_row::number, &effect_row::sender_tag,
          &effect_row::sender_type, effect_key_hash, effect_name_hash);
-  return request;
+  return append_json(std::move(request), json);
 }
 
 bool is_lost_race(const failure& cause) {
   return cause.kind == failure_kind::data
-         && cause.message.find(lost_race_text) != std::string::npos;
+         && cause.message.find(build_sql({"${lost_race}"})) != std::string::npos;
 }
 
 bool is_lost_to_mark(const failure& cause) {

@@ -60,7 +60,8 @@ using result = tl::expected<T, failure>;
 
 [[nodiscard]] tl::unexpected<failure> connection_failure(std::string message);
 
-/// Parameters are in binary format, and `sql` casts each to its type. `sql` must be a literal.
+/// Parameters are in binary format, and `sql` casts each to its type. `sql` must be a literal, or
+/// come from `build_sql`.
 struct statement {
   const char* sql = nullptr;
   std::vector<std::string> parameters{};

@@ -4,8 +4,7 @@
 #include <vector>
 
 #include "actors/stores/postgres/binary_format.hpp"
-#include "actors/stores/postgres/erasure_sql.hpp"
-#include "actors/stores/postgres/row_address_sql.hpp"
+#include "actors/stores/postgres/sql_builder.hpp"
 
 namespace caf_gossip::postgres {
 
@@ -22,14 +21,14 @@ LEFT JOIN LATERAL (
 ORDER BY k.ordinal)";
 
 // A lost deletion is harmless, so the commit waits for neither the disk nor the standby.
-constexpr const char* expire_receipts_sql = R"(
+constexpr sql_template expire_receipts_sql{R"(
 WITH expired AS MATERIALIZED (
-  SELECT )" CAF_GOSSIP_ROW_ADDRESS R"( FROM caf_gossip_receipts
+  SELECT ${row_address} FROM caf_gossip_receipts
   WHERE expires_at <= floor(extract(epoch FROM statement_timestamp()) * 1000)::bigint
   ORDER BY expires_at LIMIT $1::bigint FOR UPDATE SKIP LOCKED),
 deleted AS (
-  DELETE FROM caf_gossip_receipts WHERE )" CAF_GOSSIP_ADDRESS_IN("expired") R"( RETURNING 1)
-SELECT count(*), set_config('synchronous_commit', 'off', true) FROM deleted)";
+  DELETE FROM caf_gossip_receipts WHERE ${address_in:expired} RETURNING 1)
+SELECT count(*), set_config('synchronous_commit', 'off', true) FROM deleted)"};
 
 static_assert(static_cast<int>(message_mark::parked) == 3, "the statements contain this number");
 
@@ -54,12 +53,12 @@ ORDER BY k.ordinal)";
 
 // It waits for no row, so it cannot deadlock. A mark has to survive only the crash of a host, so
 // the commit waits for neither the disk nor the standby.
-constexpr const char* mark_sql = R"(
+constexpr sql_template mark_sql{R"(
 WITH selected AS MATERIALIZED (
   SELECT m.*, c.mark
   FROM unnest($1::bytea[], $2::bytea[], $3::bigint[], $4::bigint[], $5::bigint[], $6::bigint[])
     AS c(type, key, has_id, position, sender_tag, mark), LATERAL (
-    SELECT )" CAF_GOSSIP_ROW_ADDRESS R"( FROM caf_gossip_inbox
+    SELECT ${row_address} FROM caf_gossip_inbox
     WHERE type = c.type AND key_hash = sha256(c.key) AND position BETWEEN c.position
         AND CASE c.has_id WHEN 1 THEN c.position ELSE 9223372036854775807 END
       AND CASE c.has_id WHEN 1 THEN sender_tag = c.sender_tag ELSE mark = 3 END AND mark <> c.mark
@@ -68,8 +67,8 @@ marked AS (
   UPDATE caf_gossip_inbox
   SET mark = ((SELECT jsonb_object_agg(concat(table_id, row_id), s.mark) FROM selected s)
               -> concat(tableoid, ctid))::smallint
-  WHERE )" CAF_GOSSIP_ADDRESS_IN("selected") R"()
-SELECT set_config('synchronous_commit', 'off', true))";
+  WHERE ${address_in:selected})
+SELECT set_config('synchronous_commit', 'off', true))"};
 
 // The recursion reads one row of each inbox, and ends when the page is full. The empty string sorts
 // before all hashes.
@@ -91,18 +90,18 @@ LEFT JOIN LATERAL (
 ORDER BY q.ordinal, page.key_hash)";
 
 // No item is newer than its entity's row, so the row's `xmin` stands for all.
-constexpr const char* entities_sql = R"(
+constexpr sql_template entities_sql{R"(
 SELECT pg_is_in_recovery(), part.tag, part.state, part.xmin,
        (SELECT pg_snapshot_xmax(pg_current_snapshot())
         WHERE current_setting('synchronous_standby_names') <> ''),
        k.ordinal - 1, part.name
 FROM unnest($1::bytea[], $2::bytea[]) WITH ORDINALITY AS k(type, key, ordinal) LEFT JOIN LATERAL (
-  SELECT )" CAF_GOSSIP_LOADED_TAG R"( AS tag, s.state, s.xmin, NULL AS name
+  SELECT ${loaded_tag} AS tag, s.state, s.xmin, NULL AS name
   FROM (SELECT) AS always
   LEFT JOIN caf_gossip_states s ON s.type = k.type AND s.key_hash = sha256(k.key)
   UNION ALL
   SELECT NULL, value, NULL, name FROM caf_gossip_items
-  WHERE type = k.type AND key_hash = sha256(k.key) OFFSET 0) part ON true)";
+  WHERE type = k.type AND key_hash = sha256(k.key) OFFSET 0) part ON true)"};
 
 constexpr auto receiver_type = [](const auto& item) {
   return std::string_view{item.receiver.type};
@@ -119,7 +118,7 @@ statement receipts_statement(std::span<const receipt_key> keys) {
 }
 
 statement expire_receipts_statement(std::size_t limit) {
-  return {expire_receipts_sql, {binary_bigint(bigint_limit(limit))}};
+  return {build_sql(expire_receipts_sql), {binary_bigint(bigint_limit(limit))}};
 }
 
 statement inboxes_statement(std::span<const inbox_query> queries, inbox_limits limits) {
@@ -148,7 +147,7 @@ statement inbox_sizes_statement(std::span<const row_id> receivers) {
 statement mark_statement(std::span<const mark_change> changes) {
   const auto id_of = [](const mark_change& change) { return change.id.value_or(inbox_id{}); };
   return {
-      mark_sql,
+      build_sql(mark_sql),
       {binary_array(changes, receiver_type), binary_array(changes, receiver_key),
        binary_array(changes, [](const auto& change) { return change.id.has_value(); }),
        binary_array(changes, [&](const auto& change) { return id_of(change).position; }),
@@ -166,7 +165,7 @@ statement receivers_statement(std::span<const receiver_query> queries) {
 }
 
 statement entities_statement(std::span<const row_id> entities) {
-  return {entities_sql,
+  return {build_sql(entities_sql),
           {binary_array(entities, &row_id::type), binary_array(entities, &row_id::key)}};
 }
 

@@ -8,11 +8,9 @@
 #include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/calls.hpp"
 #include "actors/stores/postgres/connection.hpp"
-#include "actors/stores/postgres/erasure_sql.hpp"
 #include "actors/stores/postgres/pool.hpp"
-#include "actors/stores/postgres/row_address_sql.hpp"
 #include "actors/stores/postgres/schema.hpp"
-#include "actors/stores/postgres/write_settings.hpp"
+#include "actors/stores/postgres/sql_builder.hpp"
 #include "caf_gossip/group_support.hpp"
 #include "caf_gossip/postgres_store.hpp"
 
@@ -23,15 +21,15 @@ namespace {
 /// Lets a waiting call take the connection, because the pool is not fair.
 constexpr std::chrono::milliseconds purge_page_pause{2};
 
-constexpr const char* add_epoch_sql = R"(
+constexpr postgres::sql_template add_epoch_sql{R"(
 INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state)
-SELECT $2::bytea, $3::bytea, '', 0, )" CAF_GOSSIP_EPOCH_0 R"(, 0, ''
-WHERE )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_SERIAL_SETTINGS R"(
-ON CONFLICT (type, key_hash) DO UPDATE SET tag = s.tag)";
+SELECT $2::bytea, $3::bytea, '', 0, ${epoch_0}, 0, ''
+WHERE ${knows_erasure} AND ${serial_settings}
+ON CONFLICT (type, key_hash) DO UPDATE SET tag = s.tag)"};
 
 // Writes check the epoch in their snapshots, without a lock. So the epoch advances only when each
 // snapshot contains the last purge. A frozen row can have a negative age.
-constexpr const char* advance_epoch_sql = R"(
+constexpr postgres::sql_template advance_epoch_sql{R"(
 WITH epoch AS MATERIALIZED (
   SELECT tag, age(xmin) AS age FROM caf_gossip_states WHERE type = $2::bytea AND key_hash = ''),
 advanced AS (
@@ -42,41 +40,40 @@ advanced AS (
     AND NOT EXISTS (SELECT FROM pg_stat_activity, epoch
                     WHERE datname = current_database() AND usesysid IS NOT NULL
                       AND pid <> pg_backend_pid() AND epoch.age BETWEEN 0 AND age(backend_xmin))
-    AND )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_SERIAL_SETTINGS R"(
+    AND ${knows_erasure} AND ${serial_settings}
   RETURNING 1)
-SELECT EXISTS (TABLE epoch), EXISTS (TABLE advanced))";
+SELECT EXISTS (TABLE epoch), EXISTS (TABLE advanced))"};
 
 // The lock on the epoch row keeps a stamp ahead of the epoch until its commit. The statement waits
 // for no other row, so it cannot deadlock.
-constexpr const char* purge_page_sql = R"(
+constexpr postgres::sql_template purge_page_sql{R"(
 WITH epoch AS (
   UPDATE caf_gossip_states SET previous_tag = floor(extract(epoch FROM clock_timestamp()) * 1000)
   WHERE type = $2::bytea AND key_hash = ''
-    AND )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_SERIAL_SETTINGS R"(
+    AND ${knows_erasure} AND ${serial_settings}
   RETURNING tag),
 page AS MATERIALIZED (
-  SELECT )" CAF_GOSSIP_ROW_ADDRESS R"(, key_hash FROM caf_gossip_states
+  SELECT ${row_address}, key_hash FROM caf_gossip_states
   WHERE type = $2 AND key_hash > $3::bytea AND EXISTS (TABLE epoch) ORDER BY key_hash LIMIT 1024),
 tombstones AS MATERIALIZED (
-  SELECT )" CAF_GOSSIP_ROW_ADDRESS R"(,
-    CASE WHEN )" CAF_GOSSIP_IS_STAMPED R"( THEN )" CAF_GOSSIP_STAMP
-                                       R"( END AS stamp
+  SELECT ${row_address},
+    CASE WHEN ${is_stamped} THEN ${stamp} END AS stamp
   FROM caf_gossip_states s
-  WHERE )" CAF_GOSSIP_ADDRESS_IN("page") R"( AND NOT is_live AND wake_at IS NULL
+  WHERE ${address_in:page} AND NOT is_live AND wake_at IS NULL
   FOR UPDATE SKIP LOCKED),
 stamped AS (
   UPDATE caf_gossip_states SET key = '', previous_tag = ((TABLE epoch) + 1) # 4294967296
-  WHERE )" CAF_GOSSIP_ADDRESS_IN("tombstones WHERE stamp IS NULL") R"(),
+  WHERE ${address_in:tombstones WHERE stamp IS NULL}),
 deleted AS (
   DELETE FROM caf_gossip_states
-  WHERE )" CAF_GOSSIP_ADDRESS_IN("tombstones WHERE stamp < (TABLE epoch)") R"( RETURNING 1)
-SELECT count(*), (SELECT key_hash FROM page ORDER BY key_hash DESC LIMIT 1) FROM deleted)";
+  WHERE ${address_in:tombstones WHERE stamp < (TABLE epoch)} RETURNING 1)
+SELECT count(*), (SELECT key_hash FROM page ORDER BY key_hash DESC LIMIT 1) FROM deleted)"};
 
-expected<postgres::row_set> run_for_type(postgres::pool& connections, const char* sql,
+expected<postgres::row_set> run_for_type(postgres::pool& connections, postgres::sql_template sql,
                                          const std::string& type, std::string argument) {
   const auto& limits = connections.limits();
   return run_statement(connections,
-                       {sql,
+                       {build_sql(sql),
                         {std::to_string(limits.lock_timeout.count()), type, std::move(argument),
                          postgres::binary_bigint(limits.last_lock)}},
                        postgres::access::write);

@@ -10,10 +10,8 @@
 #include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/calls.hpp"
 #include "actors/stores/postgres/connection.hpp"
-#include "actors/stores/postgres/erasure_sql.hpp"
-#include "actors/stores/postgres/json_sql.hpp"
 #include "actors/stores/postgres/pool.hpp"
-#include "actors/stores/postgres/row_address_sql.hpp"
+#include "actors/stores/postgres/sql_builder.hpp"
 #include "actors/stores/postgres/statements.hpp"
 #include "caf_gossip/json_store.hpp"
 #include "caf_gossip/postgres_store.hpp"
@@ -71,21 +69,21 @@ ORDER BY s.key_hash)";
 
 // It waits for no row, so it cannot deadlock, and for neither the disk nor the standby, so entities
 // wait only briefly. The arrays force a lookup for each row, whatever the statistics.
-constexpr const char* update_json_sql = R"(
+constexpr postgres::sql_template update_json_sql{R"(
 WITH locked AS MATERIALIZED (
   SELECT u.*, r.*
   FROM unnest($2::bytea[], $3::bigint[], $4::bytea[], $5::bytea[], $6::bytea[], $7::bigint[])
-    AS u(key, tag, )" CAF_GOSSIP_JSON_INPUTS R"(), LATERAL (
-    SELECT )" CAF_GOSSIP_ROW_ADDRESS R"( FROM caf_gossip_states
+    AS u(key, tag, ${json_inputs}), LATERAL (
+    SELECT ${row_address} FROM caf_gossip_states
     WHERE type = $1::bytea AND key_hash = sha256(u.key) AND tag = u.tag
       AND (json_tag = tag AND json_format >= new_format) IS NOT TRUE
     FOR NO KEY UPDATE SKIP LOCKED) r
-  WHERE (SELECT )" CAF_GOSSIP_KNOWS_ERASURE R"(
+  WHERE (SELECT ${knows_erasure}
      AND set_config('synchronous_commit', 'off', true) IS NOT NULL))
-UPDATE caf_gossip_states s SET ()" CAF_GOSSIP_JSON_COLUMNS R"() = (
-  SELECT )" CAF_GOSSIP_JSON_VALUES("l.tag") R"( FROM locked l
+UPDATE caf_gossip_states s SET (${json_columns}) = (
+  SELECT ${json_values:l.tag} FROM locked l
   WHERE l.row_id = s.ctid AND l.table_id = s.tableoid)
-WHERE )" CAF_GOSSIP_ADDRESS_IN("locked");
+WHERE ${address_in:locked})"};
 
 expected<bool> has_json_view(postgres::pool& connections) {
   return run_statement(connections, {find_json_sql}, postgres::access::poll)
@@ -140,10 +138,10 @@ expected<void> postgres_store::update_json(const std::string& type,
   std::vector<detail::json_row> rows(updates.size());
   std::ranges::transform(updates, rows.begin(), &json_update::row);
   const auto request =
-      postgres::with_json({update_json_sql,
-                           {type, postgres::binary_array(updates, &json_update::key),
-                            postgres::binary_array(updates, &json_update::tag)}},
-                          rows);
+      postgres::append_json({build_sql(update_json_sql),
+                             {type, postgres::binary_array(updates, &json_update::key),
+                              postgres::binary_array(updates, &json_update::tag)}},
+                            rows);
   auto deadline = postgres::deadline_clock::now() + pool_->timeout();
   const auto done = pool_->execute(request, postgres::access::claim, deadline);
   if (done)

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "actors/stores/postgres/erasure_sql.hpp"
+#include "actors/stores/postgres/sql_builder.hpp"
 
 namespace caf_gossip::postgres {
 
@@ -75,21 +75,21 @@ END $$)";
 // constraint after the data. The commit of the epoch row makes it durable.
 // The guard fails by a cast, because the server logs the whole row if a check is false. Hosts of
 // 0.5.0 look for the guard's name in the error. The owner replaces their guard, which has no cast.
-constexpr const char* add_guard_sql = R"(DO $$
+constexpr sql_template add_guard_sql{R"(DO $$
 DECLARE guard text := (
   SELECT pg_get_constraintdef(oid) FROM pg_constraint
-  WHERE conrelid = 'caf_gossip_states'::regclass AND conname = ')" CAF_GOSSIP_ERASURE_GUARD R"(');
+  WHERE conrelid = 'caf_gossip_states'::regclass AND conname = '${erasure_guard}');
 BEGIN
 PERFORM set_config('synchronous_commit', 'off', true);
 IF guard IS NULL OR guard NOT LIKE '%::boolean%'
    AND (SELECT pg_has_role(relowner, 'USAGE') FROM pg_class
         WHERE oid = 'caf_gossip_states'::regclass) THEN
-  ALTER TABLE caf_gossip_states DROP CONSTRAINT IF EXISTS ")" CAF_GOSSIP_ERASURE_GUARD R"(",
-    ADD CONSTRAINT ")" CAF_GOSSIP_ERASURE_GUARD R"("
+  ALTER TABLE caf_gossip_states DROP CONSTRAINT IF EXISTS "${erasure_guard}",
+    ADD CONSTRAINT "${erasure_guard}"
     CHECK ((CASE current_setting('caf_gossip.knows_erasure', true) WHEN 'on' THEN 'true'
-            ELSE ')" CAF_GOSSIP_ERASURE_GUARD R"(' END)::boolean) NOT VALID;
+            ELSE '${erasure_guard}' END)::boolean) NOT VALID;
 END IF;
-END $$)";
+END $$)"};
 
 } // namespace
 
@@ -125,7 +125,7 @@ result<void> upgrade_tables(connection& database, deadline_clock::time_point& de
 }
 
 statement erasure_guard_statement() {
-  return {add_guard_sql};
+  return {build_sql(add_guard_sql)};
 }
 
 statement group_access_statement() {

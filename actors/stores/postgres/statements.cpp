@@ -9,35 +9,22 @@
 #include <vector>
 
 #include "actors/stores/postgres/binary_format.hpp"
-#include "actors/stores/postgres/erasure_sql.hpp"
-#include "actors/stores/postgres/json_sql.hpp"
-#include "actors/stores/postgres/write_settings.hpp"
+#include "actors/stores/postgres/sql_builder.hpp"
 #include "caf_gossip/group_support.hpp"
 
 namespace caf_gossip::postgres {
 
 namespace {
 
-// From version 14 on, a server can end a statement whose client has gone; the interval is in ms.
-// That never interrupts a commit. Not all platforms accept the setting.
-#define CAF_GOSSIP_CLIENT_CHECK(is_local)                                                          \
-  "CASE WHEN version() LIKE '%linux%' AND "                                                        \
-  "current_setting('client_connection_check_interval', true) = '0' THEN "                          \
-  "set_config('client_connection_check_interval', '250', " is_local ") END"
-
-constexpr const char* local_client_check_sql = CAF_GOSSIP_CLIENT_CHECK("true");
-
 // A pooler invents the process id that it reports at the start. A cached plan outlives the
 // statistics of a small table, so the settings leave the planner only ordered index scans. Their
 // penalties on other plans would trigger JIT compilation.
-constexpr const char* direct_session_sql = R"(
+constexpr sql_template direct_session_sql{R"(
 SELECT set_config('plan_cache_mode', 'force_generic_plan', false), set_config('jit', 'off', false),
        set_config('enable_seqscan', 'off', false), set_config('enable_bitmapscan', 'off', false),
        set_config('enable_sort', 'off', false), set_config('lock_timeout', $1::text, false),
-       )" CAF_GOSSIP_CLIENT_CHECK("false") R"(
-WHERE pg_backend_pid()::text = $2::text)";
-
-#undef CAF_GOSSIP_CLIENT_CHECK
+       ${client_check:false}
+WHERE pg_backend_pid()::text = $2::text)"};
 
 // It changes no data, so its commit waits for neither the disk nor the standby.
 constexpr const char* locked_rows_sql = R"(
@@ -49,15 +36,15 @@ SELECT string_agg(CASE
 FROM unnest($1::bytea[], $2::bytea[]) WITH ORDINALITY AS k(type, key, position))";
 
 // The lateral subquery with LIMIT forces one index lookup for each key, whatever the statistics.
-constexpr const char* load_sql = R"(
-SELECT pg_is_in_recovery(), )" CAF_GOSSIP_LOADED_TAG R"(,
+constexpr sql_template load_sql{R"(
+SELECT pg_is_in_recovery(), ${loaded_tag},
        CASE WHEN $3::boolean THEN s.state END, s.xmin,
        (SELECT pg_snapshot_xmax(pg_current_snapshot())
         WHERE $3 AND current_setting('synchronous_standby_names') <> '')
 FROM unnest($1::bytea[], $2::bytea[]) WITH ORDINALITY AS k(type, hash, position) LEFT JOIN LATERAL (
   SELECT tag, previous_tag, is_live, state, xmin FROM caf_gossip_states
   WHERE type = k.type AND key_hash = k.hash LIMIT 1) s ON true
-ORDER BY k.position)";
+ORDER BY k.position)"};
 
 // Rows of other shards are skipped within the index. The empty string sorts before all hashes.
 constexpr const char* wakeups_sql = R"(
@@ -122,11 +109,11 @@ static_assert(no_wake == 9223372036854775807, "the writes store this number as N
 
 // Only a transaction that has written to the log waits for the standby. The weakest row lock does
 // that, and neither blocks a writer nor fires a trigger. The epoch row stands in for a purged row.
-constexpr const char* barrier_sql = R"(
+constexpr sql_template barrier_sql{R"(
 SELECT pg_snapshot_xmin(pg_current_snapshot()) FROM caf_gossip_states
 WHERE type = $2::bytea AND key_hash IN (sha256($3::bytea), '')
-  AND )" CAF_GOSSIP_SERIAL_SETTINGS R"(
-LIMIT 1 FOR KEY SHARE)";
+  AND ${serial_settings}
+LIMIT 1 FOR KEY SHARE)"};
 
 // All writers lock rows in the order of type and key, so they cannot deadlock. A repeated write
 // updates its row again: its commit then waits for the standby, which the first may not have done.
@@ -134,81 +121,81 @@ LIMIT 1 FOR KEY SHARE)";
 // be sent before the commit, so a frozen or partitioned client would keep the rows locked.
 // A purge can delete a stamped row during the statement, so such a row is checked in the snapshot
 // too. Without erasure, a first write needs no lookup.
-constexpr const char* write_batch_sql = R"(
+constexpr sql_template write_batch_sql{R"(
 WITH has_erasure AS (
   SELECT count((SELECT true FROM caf_gossip_states WHERE type = t.type AND key_hash = '')) > 0
   FROM (SELECT DISTINCT unnest($2::bytea[]) AS type) t),
 done AS (
   INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at
-    )" CAF_GOSSIP_AND_JSON_COLUMNS R"()
-  SELECT w.type, w.key_hash, )" CAF_GOSSIP_STORED_KEY R"(, w.shard, w.tag, w.expected, w.state,
-         nullif(w.wake_at, 9223372036854775807) )" CAF_GOSSIP_AND_JSON_VALUES R"(
+    ${if_json:, ${json_columns}})
+  SELECT w.type, w.key_hash, ${stored_key}, w.shard, w.tag, w.expected, w.state,
+         nullif(w.wake_at, 9223372036854775807) ${if_json:, ${json_values:w.tag}}
   FROM (SELECT *, sha256(key) AS key_hash
         FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[],
-                    $7::bigint[], $8::bytea[] )" CAF_GOSSIP_AND_JSON_ARRAYS R"() WITH ORDINALITY
+                    $7::bigint[], $8::bytea[] ${if_json:, ${json_arrays}}) WITH ORDINALITY
           AS w(type, key, shard, tag, expected, wake_at, state
-               )" CAF_GOSSIP_AND_JSON_INPUTS R"(, position)
+               ${if_json:, ${json_inputs}}, position)
         ORDER BY position OFFSET 0) w
-  WHERE (SELECT )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_ROW_SETTINGS R"()
+  WHERE (SELECT ${knows_erasure} AND ${row_settings})
     AND (w.expected = 0 AND NOT (TABLE has_erasure) OR coalesce(
-    (SELECT NOT )" CAF_GOSSIP_IS_STAMPED R"( OR s.tag = w.tag
-       OR )" CAF_GOSSIP_ROW_ACCEPTS("w.expected") R"(
+    (SELECT NOT ${is_stamped} OR s.tag = w.tag
+       OR ${row_accepts:w.expected}
      FROM caf_gossip_states s WHERE s.type = w.type AND s.key_hash = w.key_hash),
-    )" CAF_GOSSIP_MAY_INSERT R"())
+    ${may_insert}))
   ORDER BY w.position
   ON CONFLICT (type, key_hash) DO UPDATE
   SET shard = excluded.shard, tag = excluded.tag, previous_tag = excluded.previous_tag
-      )" CAF_GOSSIP_AND_SET_JSON R"(,
-      state = excluded.state, wake_at = excluded.wake_at, )" CAF_GOSSIP_SET_KEY R"(
-  WHERE )" CAF_GOSSIP_ROW_ACCEPTS("excluded.previous_tag") R"( OR s.tag = excluded.tag
+      ${if_json:, ${set_json}},
+      state = excluded.state, wake_at = excluded.wake_at, ${set_key}
+  WHERE ${row_accepts:excluded.previous_tag} OR s.tag = excluded.tag
   RETURNING s.type, s.key_hash)
 SELECT CASE WHEN count(*) = cardinality($3::bytea[]) THEN repeat('1', cardinality($3)) ELSE (
   SELECT string_agg(CASE WHEN (type, sha256(key)) IN (TABLE done) THEN '1' ELSE '0' END, ''
                     ORDER BY position)
   FROM unnest($2::bytea[], $3::bytea[]) WITH ORDINALITY AS k(type, key, position)) END
-FROM done)";
+FROM done)"};
 
 // Planning the batch statement takes longer than a commit on a fast disk. These two do the same for
 // a single write that has a state and expects no epoch.
-constexpr const char* update_row_sql = R"(
+constexpr sql_template update_row_sql{R"(
 UPDATE caf_gossip_states
 SET shard = $4::bigint, tag = $5::bigint, previous_tag = $6::bigint, state = $8::bytea
-    )" CAF_GOSSIP_AND_SET_JSON_ROW R"(,
+    ${if_json:, (${json_columns}) = (SELECT ${json_row})},
     wake_at = nullif($7::bigint, 9223372036854775807), key = CASE key WHEN '' THEN $3 ELSE key END
 WHERE type = $2::bytea AND key_hash = sha256($3::bytea) AND (tag = $6 OR tag = $5)
-  AND )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_ROW_SETTINGS " RETURNING '1'";
+  AND ${knows_erasure} AND ${row_settings} RETURNING '1')"};
 
-constexpr const char* insert_row_sql = R"(
+constexpr sql_template insert_row_sql{R"(
 INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at
-    )" CAF_GOSSIP_AND_JSON_COLUMNS R"()
+    ${if_json:, ${json_columns}})
 SELECT $2::bytea, sha256($3::bytea), $3, $4::bigint, $5::bigint, $6::bigint, $8::bytea,
-       nullif($7::bigint, 9223372036854775807) )" CAF_GOSSIP_AND_JSON_ROW R"(
-WHERE )" CAF_GOSSIP_KNOWS_ERASURE R"( AND )" CAF_GOSSIP_ROW_SETTINGS R"(
-  AND ((SELECT )" CAF_GOSSIP_MAY_INSERT R"( FROM (SELECT $2 AS type, $6 AS expected) w)
+       nullif($7::bigint, 9223372036854775807) ${if_json:, ${json_row}}
+WHERE ${knows_erasure} AND ${row_settings}
+  AND ((SELECT ${may_insert} FROM (SELECT $2 AS type, $6 AS expected) w)
        OR (SELECT tag = $5 FROM caf_gossip_states WHERE type = $2 AND key_hash = sha256($3)))
-ON CONFLICT (type, key_hash) DO UPDATE SET tag = s.tag WHERE s.tag = $5 RETURNING '1')";
+ON CONFLICT (type, key_hash) DO UPDATE SET tag = s.tag WHERE s.tag = $5 RETURNING '1')"};
 
-constexpr const char* record_key_type_sql = R"(
+constexpr sql_template record_key_type_sql{R"(
 INSERT INTO caf_gossip_key_types AS k (type, key_type) SELECT $2::bytea, $3::bytea
-WHERE )" CAF_GOSSIP_SERIAL_SETTINGS R"(
-ON CONFLICT (type) DO UPDATE SET key_type = k.key_type RETURNING k.key_type)";
+WHERE ${serial_settings}
+ON CONFLICT (type) DO UPDATE SET key_type = k.key_type RETURNING k.key_type)"};
 
 // A new token is at least the time in microseconds, which a restore does not set back.
-constexpr const char* acquire_sql = R"(
+constexpr sql_template acquire_sql{R"(
 INSERT INTO caf_gossip_leases AS l (name, holder, token, expires)
 SELECT $2::bytea, $3::bytea, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint,
        clock_timestamp() + $5::bigint * interval '1 ms'
-WHERE )" CAF_GOSSIP_SERIAL_SETTINGS R"(
+WHERE ${serial_settings}
 ON CONFLICT (name) DO UPDATE
 SET token = CASE WHEN l.holder = excluded.holder AND l.expires > clock_timestamp() THEN l.token
                  ELSE greatest(l.token + 1, excluded.token) END,
     holder = excluded.holder, expires = clock_timestamp() + $5::bigint * interval '1 ms'
 WHERE l.holder = excluded.holder OR l.expires <= clock_timestamp()
-RETURNING l.token)";
+RETURNING l.token)"};
 
-constexpr const char* release_sql = R"(
+constexpr sql_template release_sql{R"(
 UPDATE caf_gossip_leases SET expires = '-infinity'
-WHERE )" CAF_GOSSIP_SERIAL_SETTINGS " AND name = $2::bytea AND holder = $3::bytea";
+WHERE ${serial_settings} AND name = $2::bytea AND holder = $3::bytea)"};
 
 template <class Field>
 std::string write_array(std::span<const typed_write> writes, Field store_write::*field) {
@@ -239,11 +226,11 @@ session_limits make_session_limits(std::chrono::milliseconds lock_timeout,
 
 std::string limits_preamble(const session_limits& limits) {
   return "SELECT set_config('lock_timeout', '" + timeout_text(limits) + "', true), "
-         + local_client_check_sql;
+         + build_sql({"${client_check:true}"});
 }
 
 statement direct_session_statement(int process_id, const session_limits& limits) {
-  return {direct_session_sql, {timeout_text(limits), std::to_string(process_id)}};
+  return {build_sql(direct_session_sql), {timeout_text(limits), std::to_string(process_id)}};
 }
 
 statement locked_rows_statement(std::span<const typed_write> writes) {
@@ -252,7 +239,7 @@ statement locked_rows_statement(std::span<const typed_write> writes) {
 }
 
 statement load_statement(std::span<const typed_key> keys, bool with_states) {
-  return {load_sql,
+  return {build_sql(load_sql),
           {binary_array(keys, &typed_key::type),
            binary_array(keys, [](const typed_key& key) { return detail::key_hash(*key.row); }),
            binary_boolean(with_states)}};
@@ -273,20 +260,35 @@ std::vector<std::string> batch_parameters(std::span<const typed_write> writes,
   return parameters;
 }
 
-statement write_statement(std::span<const typed_write> writes, const session_limits& limits) {
+statement append_json(statement request, std::span<const detail::json_row> rows) {
+  using detail::json_row;
+  if (rows.empty())
+    return request;
+  for (const auto field : {&json_row::id, &json_row::state, &json_row::problem})
+    request.parameters.push_back(binary_array(rows, field));
+  request.parameters.push_back(binary_array(rows, &json_row::format));
+  return request;
+}
+
+statement write_statement(std::span<const typed_write> writes, const session_limits& limits,
+                          std::span<const detail::json_row> json) {
+  const sql_features features{.json = !json.empty()};
   const auto& write = *writes.front().row;
-  if (writes.size() == 1 && !write.state.empty() && !detail::is_epoch_tag(write.expected_tag))
-    return {write.expected_tag == no_row ? insert_row_sql : update_row_sql,
-            {row_timeout_text(limits), std::string{writes.front().type}, write.key,
-             binary_bigint(write.shard), binary_bigint(write.tag),
-             binary_bigint(write.expected_tag), binary_bigint(write.wake_at), write.state,
-             binary_bigint(limits.first_lock), binary_bigint(limits.last_lock)}};
-  return {write_batch_sql, batch_parameters(writes, limits)};
+  if (writes.size() > 1 || write.state.empty() || detail::is_epoch_tag(write.expected_tag))
+    return append_json({build_sql(write_batch_sql, features), batch_parameters(writes, limits)},
+                       json);
+  return append_json(
+      {build_sql(write.expected_tag == no_row ? insert_row_sql : update_row_sql, features),
+       {row_timeout_text(limits), std::string{writes.front().type}, write.key,
+        binary_bigint(write.shard), binary_bigint(write.tag), binary_bigint(write.expected_tag),
+        binary_bigint(write.wake_at), write.state, binary_bigint(limits.first_lock),
+        binary_bigint(limits.last_lock)}},
+      json);
 }
 
 statement barrier_statement(const typed_key& key, const session_limits& limits) {
   // Writes take the last lock only when all others are in use.
-  return {barrier_sql,
+  return {build_sql(barrier_sql),
           {timeout_text(limits), std::string{key.type}, *key.row, binary_bigint(limits.last_lock)}};
 }
 
@@ -325,20 +327,21 @@ statement load_key_type_statement(const std::string& type) {
 
 statement record_key_type_statement(const std::string& type, const std::string& key_type,
                                     const session_limits& limits) {
-  return {record_key_type_sql,
+  return {build_sql(record_key_type_sql),
           {timeout_text(limits), type, key_type, binary_bigint(limits.last_lock)}};
 }
 
 statement acquire_statement(const std::string& name, const std::string& holder,
                             std::chrono::milliseconds term, const session_limits& limits) {
-  return {acquire_sql,
+  return {build_sql(acquire_sql),
           {timeout_text(limits), name, holder, binary_bigint(limits.last_lock + 1),
            binary_bigint(term.count())}};
 }
 
 statement release_statement(const std::string& name, const std::string& holder,
                             const session_limits& limits) {
-  return {release_sql, {timeout_text(limits), name, holder, binary_bigint(limits.last_lock + 1)}};
+  return {build_sql(release_sql),
+          {timeout_text(limits), name, holder, binary_bigint(limits.last_lock + 1)}};
 }
 
 } // namespace caf_gossip::postgres

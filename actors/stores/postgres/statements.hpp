@@ -15,6 +15,7 @@
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/batching_support.hpp"
 #include "caf_gossip/entities/store_records.hpp"
+#include "caf_gossip/json_store.hpp"
 
 namespace caf_gossip::postgres {
 
@@ -65,10 +66,15 @@ lock_order(const typed_write& write) {
 [[nodiscard]] std::vector<std::string> batch_parameters(std::span<const typed_write> writes,
                                                         const session_limits& limits);
 
+/// Appends four arrays, unless `rows` is empty. It has one entry for each write, in `lock_order`;
+/// an empty entry stores no JSON.
+[[nodiscard]] statement append_json(statement request, std::span<const detail::json_row> rows);
+
 /// `writes` must not be empty, and must be in `lock_order`. Returns one string with '1' for each
 /// write that is done and '0' for each conflict, or no row if all conflict.
 [[nodiscard]] statement write_statement(std::span<const typed_write> writes,
-                                        const session_limits& limits);
+                                        const session_limits& limits,
+                                        std::span<const detail::json_row> json = {});
 
 /// Returns `pg_is_in_recovery()`, the index of the query, the wake time and the key. An empty page
 /// is one row whose last two columns are NULL.

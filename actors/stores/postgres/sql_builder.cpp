@@ -1,0 +1,55 @@
+#include "actors/stores/postgres/sql_builder.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <map>
+#include <mutex>
+#include <string>
+#include <string_view>
+
+#include "actors/stores/postgres/sql_fragments.hpp"
+
+namespace caf_gossip::postgres {
+
+namespace {
+
+std::string_view fragment_text(std::string_view name, sql_features features) {
+  if (name == "if_json")
+    return features.json ? "@" : "";
+  const auto* found = std::ranges::find(sql_fragments, name, &sql_fragment::name);
+  assert(found != sql_fragments.end());
+  return found->text;
+}
+
+/// The last placeholder contains no other.
+std::string expand_placeholders(std::string sql, sql_features features) {
+  for (auto begin = sql.rfind("${"); begin != std::string::npos; begin = sql.rfind("${")) {
+    const auto end = sql.find('}', begin);
+    assert(end != std::string::npos);
+    const auto placeholder = std::string_view{sql}.substr(begin + 2, end - begin - 2);
+    const auto name = placeholder.substr(0, placeholder.find(':'));
+    std::string replacement;
+    for (const char letter : fragment_text(name, features))
+      if (letter == '@')
+        replacement += placeholder.substr(std::min(name.size() + 1, placeholder.size()));
+      else
+        replacement += letter;
+    sql.replace(begin, end + 1 - begin, replacement);
+  }
+  return sql;
+}
+
+} // namespace
+
+const char* build_sql(sql_template source, sql_features features) {
+  static std::mutex mutex;
+  // Never destroyed, because a store's threads can outlive `main`.
+  static auto& built = *new std::map<const char*, std::map<sql_features, std::string>>;
+  const std::lock_guard guard{mutex};
+  auto& sql = built[source.text][features];
+  if (sql.empty())
+    sql = expand_placeholders(source.text, features);
+  return sql.c_str();
+}
+
+} // namespace caf_gossip::postgres

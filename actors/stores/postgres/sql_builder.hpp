@@ -1,0 +1,26 @@
+/// Builds statements from templates and the SQL fragments that they share.
+#pragma once
+
+#include <compare>
+
+namespace caf_gossip::postgres {
+
+/// SQL in which `${name}` or `${name:argument}` stands for a fragment of sql_fragments.hpp.
+/// `${if_json:text}` keeps the text only with that feature. Placeholders may be nested.
+struct sql_template {
+  /// Must be a literal.
+  const char* text = nullptr;
+};
+
+struct sql_features {
+  /// The write stores JSON. Those columns exist only in a database that keeps JSON.
+  bool json = false;
+
+  friend auto operator<=>(const sql_features&, const sql_features&) = default;
+};
+
+/// Thread-safe. Connections know a statement by its address, so equal arguments return the same
+/// address, which stays valid.
+[[nodiscard]] const char* build_sql(sql_template source, sql_features features = {});
+
+} // namespace caf_gossip::postgres

@@ -1,0 +1,2 @@
+UPDATE caf_gossip_leases SET expires = '-infinity'
+WHERE (SELECT pg_advisory_xact_lock($4::bigint) IS NOT NULL WHERE set_config('lock_timeout', $1::text, true) IS NOT NULL AND set_config('synchronous_commit', CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, true) IS NOT NULL AND set_config('client_min_messages', 'warning', true) IS NOT NULL) AND name = $2::bytea AND holder = $3::bytea

@@ -1,0 +1,76 @@
+// The statements as the server gets them. After an intended change:
+//     CAF_GOSSIP_WRITE_GOLDEN=1 ctest -R postgres.sql_builder
+#include "actors/stores/postgres/sql_builder.hpp"
+
+#include <cstdlib>
+#include <fstream>
+#include <iterator>
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "actors/stores/postgres/commit_statement.hpp"
+#include "actors/stores/postgres/effect_statements.hpp"
+#include "actors/stores/postgres/schema.hpp"
+#include "actors/stores/postgres/statements.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+void check_golden(const std::string& name, const postgres::statement& request) {
+  std::istringstream lines{request.sql};
+  std::string text;
+  for (std::string line; std::getline(lines, line);)
+    if (const auto last = line.find_last_not_of(' '); last != std::string::npos)
+      text += line.substr(0, last + 1) + '\n';
+  const auto path = CAF_GOSSIP_SOURCE_DIR "/tests/postgres/golden/" + name + ".sql";
+  if (std::getenv("CAF_GOSSIP_WRITE_GOLDEN") != nullptr)
+    std::ofstream{path} << text;
+  std::ifstream file{path};
+  BOOST_TEST(std::string(std::istreambuf_iterator<char>{file}, {}) == text, path + " differs");
+}
+
+} // namespace
+
+BOOST_AUTO_TEST_SUITE(sql_builder)
+
+BOOST_AUTO_TEST_CASE(each_variant_is_built_once) {
+  const postgres::sql_template source{"a${if_json:, ${epoch_0}}"};
+  const auto* plain = build_sql(source);
+  BOOST_TEST(plain == "a");
+  BOOST_TEST(build_sql(source, {.json = true}) == "a, -2305843009213693952");
+  BOOST_TEST((build_sql(source) == plain));
+}
+
+BOOST_AUTO_TEST_CASE(writes_match_their_golden_files) {
+  const store_write first{"key", "state", no_row, 10};
+  const store_write next{"key", "state", 10, 11};
+  for (const std::string suffix : {"", "_json"}) {
+    const std::vector<detail::json_row> json(suffix.empty() ? 0 : 1);
+    const auto write = [&](const std::vector<postgres::typed_write>& rows) {
+      return postgres::write_statement(rows, {}, json);
+    };
+    check_golden("insert_row" + suffix, write({{"type", &first}}));
+    check_golden("update_row" + suffix, write({{"type", &next}}));
+    check_golden("write_batch" + suffix, write({{"a", &first}, {"b", &next}}));
+    check_golden("commit" + suffix, postgres::commit_statement({}, {}, json));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(other_statements_match_their_golden_files) {
+  const std::string key;
+  check_golden("load", postgres::load_statement({}, true));
+  check_golden("entities", postgres::entities_statement({}));
+  check_golden("barrier", postgres::barrier_statement({"", &key}, {}));
+  check_golden("acquire", postgres::acquire_statement("", "", {}, {}));
+  check_golden("release", postgres::release_statement("", "", {}));
+  check_golden("record_key_type", postgres::record_key_type_statement("", "", {}));
+  check_golden("add_guard", postgres::erasure_guard_statement());
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
