@@ -1,122 +1,17 @@
 // `gossip_store copy`, between a real file and a real server.
-#include <chrono>
-#include <cstdio>
 #include <filesystem>
-#include <memory>
 #include <stdexcept>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include <boost/test/unit_test.hpp>
 
-#include "caf_gossip/entities/entity_record.hpp"
-#include "caf_gossip/postgres_store.hpp"
-#include "caf_gossip/sqlite_store.hpp"
-#include "tests/support/conditional_stores.hpp"
 #include "tests/support/json_checks.hpp"
-#include "tests/support/postgres/servers.hpp"
-#include "tests/support/sqlite_client.hpp"
-#include "tests/support/temporary_folder.hpp"
-#include "tests/support/timing.hpp"
+#include "tests/tools/two_stores.hpp"
 
 namespace caf_gossip::test {
 
-namespace {
-
-using namespace std::chrono_literals;
-
-const row_id anna{"user", std::string{"a\0\xff", 3}};
-const row_id receiver{"order", "never written"};
-constexpr write_tag high_tag = write_tag{0x9} << 60U;
-
-void require_commit(transactional_store& store, const entity_change& change) {
-  BOOST_TEST_REQUIRE(initials({commit_once(store, {change})}) == "d");
-}
-
-/// Writes rows of every kind, and tombstones in each stage of a purge.
-void populate(transactional_store& store) {
-  value_or_throw(store.record_key_type("user", "string"));
-  require_commit(store, {.type = "user",
-                         .row = {anna.key, "state", no_row, high_tag, 7, 1234},
-                         .added_receipts = {{"request", {"response", no_wake}}},
-                         .sent = {{receiver, 7, "parked"}, {receiver, 7, "2"}, {receiver, 7, ""}},
-                         .items = {{"", "key type"}, {std::string(9000, 'n'), ""}}});
-  require_commit(store, {"user", {"deleted", "", no_row, high_tag + 1}});
-  require_commit(
-      store,
-      {"user", {"", encode_record({.type = {.fingerprint = 5}}, "plain"), no_row, high_tag + 2}});
-  const mark_change park{receiver, inbox_id{1, high_tag}, message_mark::parked};
-  BOOST_REQUIRE(store.mark_messages({&park, 1}) && store.enable_erasure("session"));
-  for (const auto* key : {"oldest", "older"})
-    BOOST_REQUIRE(store.remove("session", key) && store.purge_tombstones("session", 0ms));
-  BOOST_REQUIRE(store.remove("session", "newest"));
-}
-
-std::vector<inbox_message> inbox_in(transactional_store& store) {
-  return value_or_throw(store.load_inboxes(std::vector<inbox_query>{{receiver}}, {})).at(0);
-}
-
-/// What a host can read of the rows of `populate`.
-auto contents_of(transactional_store& store) {
-  const std::vector<row_id> ids{anna,
-                                {"user", "deleted"},
-                                {"user", ""},
-                                {"user", "absent"},
-                                {"session", "oldest"},
-                                {"session", "older"},
-                                {"session", "newest"},
-                                {"session", "absent"}};
-  return std::tuple{
-      value_or_throw(store.load_entities(ids)),
-      value_or_throw(store.load_key_type("user")),
-      value_or_throw(store.load_wakeups("user", {.shards = 1U << 7U, .until = 2000, .limit = 9})),
-      value_or_throw(store.load_receipts(std::vector<receipt_key>{{anna, "request"}})),
-      value_or_throw(store.list_receivers(std::vector<receiver_query>{{"order", 1U << 7U}})),
-      value_or_throw(store.count_messages({&receiver, 1})),
-      inbox_in(store)};
-}
-
-struct two_stores {
-  [[nodiscard]] auto source() const {
-    return std::static_pointer_cast<transactional_store>(as_conditional(sqlite_store::open(path)));
-  }
-
-  [[nodiscard]] auto open_target() const {
-    return postgres_store::open(server.connection_string(), {patience});
-  }
-
-  [[nodiscard]] auto target() const {
-    return std::static_pointer_cast<transactional_store>(as_conditional(open_target()));
-  }
-
-  /// Returns nothing after a success, and otherwise the output.
-  [[nodiscard]] std::string copy(const std::string& flags = "") {
-    const auto command = "'" CAF_GOSSIP_STORE "' copy '" + path + "' '" + server.connection_string()
-                         + "' " + flags + " 2>&1";
-    auto* pipe = ::popen(command.c_str(), "r");
-    BOOST_REQUIRE(pipe != nullptr);
-    output = "output: ";
-    for (int byte = std::fgetc(pipe); byte != EOF; byte = std::fgetc(pipe))
-      output += static_cast<char>(byte);
-    return ::pclose(pipe) == 0 ? "" : output;
-  }
-
-  /// Runs a copy that a constraint on `table` interrupts.
-  void copy_while(const std::string& table, const std::string& condition,
-                  const std::string& flags = "--batch-rows 1") {
-    server.sql("ALTER TABLE " + table + " ADD CONSTRAINT interruption CHECK (" + condition + ")");
-    BOOST_TEST(mentions(copy(flags), "interruption"), output);
-    server.sql("ALTER TABLE " + table + " DROP CONSTRAINT interruption");
-  }
-
-  std::string output;
-  temporary_folder folder;
-  std::string path = folder.file("shop.db");
-  postgres_server server;
-};
-
-} // namespace
+using namespace store_tool;
 
 BOOST_FIXTURE_TEST_SUITE(store_copy, two_stores)
 

@@ -12,6 +12,7 @@
 
 #include "tools/gossip_store/copied_row.hpp"
 #include "tools/gossip_store/store_copy.hpp"
+#include "tools/gossip_store/type_rename.hpp"
 
 namespace {
 
@@ -46,6 +47,16 @@ private:
   std::uint64_t first_row_ = 0;
 };
 
+int run_rename(const std::string& store, const caf_gossip::tools::type_names& names) {
+  const auto counts = caf_gossip::tools::rename_type(
+      store, names, [](const std::string& step) { std::cerr << step << '\n'; });
+  for (const auto& [contents, rows] : counts)
+    std::cout << std::setw(10) << rows << ' ' << contents << '\n';
+  std::cout << (counts.empty() ? "an earlier run has renamed the type" : "the type is renamed")
+            << "; start the hosts with the name '" << names.to << "'\n";
+  return 0;
+}
+
 int run_command(int argc, char** argv) {
   namespace tools = caf_gossip::tools;
   std::string path;
@@ -68,6 +79,14 @@ int run_command(int argc, char** argv) {
       ->capture_default_str();
   copy.add_option("--retries", options.retries, "after a lost connection, 2 s apart")
       ->capture_default_str();
+  std::string store;
+  tools::type_names names;
+  auto& rename =
+      *app.add_subcommand("rename", "rename an entity type with all its rows, in one transaction");
+  rename.add_option("STORE", store, "path of an SQLite file, or a PostgreSQL connection string")
+      ->required();
+  rename.add_option("OLD", names.from, "present name of the entity type")->required();
+  rename.add_option("NEW", names.to, "a name that has no rows")->required();
   try {
     app.parse(argc, argv);
   } catch (const CLI::ExtrasError&) { // Its message could quote a password.
@@ -77,6 +96,8 @@ int run_command(int argc, char** argv) {
     return app.exit(failure) == 0 ? 0 : 2;
   }
 
+  if (rename)
+    return run_rename(store, names);
   std::cerr << "counting the rows of the source\n";
   const auto summary = tools::copy_store(path, connection_string, options);
   for (std::size_t kind = 0; kind < tools::row_kind_names.size(); ++kind)

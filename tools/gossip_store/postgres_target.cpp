@@ -1,13 +1,11 @@
 #include "tools/gossip_store/postgres_target.hpp"
 
 #include <array>
-#include <chrono>
 #include <cstddef>
 #include <string_view>
 #include <utility>
 
 #include "actors/stores/postgres/binary_format.hpp"
-#include "actors/stores/postgres/connection_string.hpp"
 #include "actors/stores/postgres/schema.hpp"
 #include "actors/stores/postgres/sql_builder.hpp"
 #include "caf_gossip/postgres_store.hpp"
@@ -15,19 +13,8 @@
 namespace caf_gossip::tools {
 
 using postgres::binary_bigint;
-using postgres::failure_kind;
 
 namespace {
-
-constexpr std::chrono::seconds target_connect_timeout{10};
-/// A batch usually takes less than a second.
-constexpr std::chrono::seconds batch_timeout{60};
-/// For statements that read all rows.
-constexpr std::chrono::hours table_scan_timeout{1};
-
-constexpr const char* copy_settings_sql =
-    "SELECT set_config('synchronous_commit', 'on', true), set_config('lock_timeout', '10s', true), "
-    "set_config('statement_timeout', '0', true), ${knows_erasure}";
 
 constexpr const char* create_checkpoint_sql = R"(
 CREATE TABLE IF NOT EXISTS caf_gossip_copy (
@@ -113,54 +100,14 @@ static_assert(append_sql.size() == row_kind_names.size());
 
 constexpr const char* moved_checkpoint = "another session has moved the checkpoint of the copy";
 
-postgres::connection_string parse_target(const std::string& text) {
-  auto parsed = postgres::connection_string::parse(text);
-  if (!parsed)
-    throw std::runtime_error{parsed.error().text};
-  return std::move(*parsed);
-}
-
 } // namespace
 
 postgres_target::postgres_target(const std::string& connection_string)
-    : connection_string_(connection_string),
-      connector_(parse_target(connection_string), postgres::available_api) {}
-
-void postgres_target::refuse(const std::string& reason) const {
-  throw std::runtime_error{connector_.target().description() + ": " + reason};
-}
-
-template <class T>
-T postgres_target::require(postgres::result<T> outcome, const std::string& context) const {
-  if (outcome)
-    return std::move(*outcome);
-  const auto reason = context + connector_.target().redact(outcome.error().message);
-  const auto kind = outcome.error().kind;
-  if (kind == failure_kind::connection || kind == failure_kind::unavailable
-      || kind == failure_kind::read_only || kind == failure_kind::locked)
-    throw transient_failure{connector_.target().description() + ": " + reason};
-  refuse(reason);
-}
-
-postgres::result<postgres::row_set>
-postgres_target::execute(const postgres::statement& request,
-                         postgres::deadline_clock::duration timeout) {
-  auto deadline = postgres::deadline_clock::now() + timeout;
-  return database_->execute(request, deadline, postgres::build_sql({copy_settings_sql}));
-}
-
-bool postgres_target::has_rows(const char* sql) {
-  auto rows = execute({sql}, batch_timeout);
-  if (!rows && rows.error().kind == failure_kind::outdated_schema)
-    return false;
-  return require(std::move(rows)).size() > 0;
-}
+    : postgres_session(connection_string), connection_string_(connection_string) {}
 
 std::optional<copy_checkpoint> postgres_target::connect() {
   constexpr const char* sql = "SELECT digest, copied, is_complete FROM caf_gossip_copy";
-  database_.reset();
-  database_.emplace(
-      require(connector_.connect(postgres::deadline_clock::now() + target_connect_timeout)));
+  reconnect();
   if (!has_rows(sql))
     return std::nullopt;
   const auto found = require(execute({sql}, batch_timeout));

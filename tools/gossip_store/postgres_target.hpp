@@ -4,12 +4,10 @@
 #include <cstdint>
 #include <optional>
 #include <span>
-#include <stdexcept>
 #include <string>
 
-#include "actors/stores/postgres/connection.hpp"
-#include "actors/stores/postgres/connector.hpp"
 #include "tools/gossip_store/copied_row.hpp"
+#include "tools/gossip_store/postgres_session.hpp"
 
 namespace caf_gossip::tools {
 
@@ -20,14 +18,9 @@ struct copy_checkpoint {
   bool is_complete = false;
 };
 
-/// Connecting again and continuing from the checkpoint may succeed.
-struct transient_failure : std::runtime_error {
-  using std::runtime_error::runtime_error;
-};
-
 /// From `begin` until `complete`, the database has a format that hosts of all releases refuse.
 /// Failures throw `transient_failure` or `std::runtime_error`, without the password.
-class postgres_target {
+class postgres_target : private postgres_session {
 public:
   explicit postgres_target(const std::string& connection_string);
 
@@ -47,18 +40,10 @@ public:
   /// Fails unless the tables have as many rows as the source.
   void complete(const source_summary& source);
 
-  [[noreturn]] void refuse(const std::string& reason) const;
+  using postgres_session::refuse;
 
 private:
-  [[nodiscard]] bool has_rows(const char* sql);
-  postgres::result<postgres::row_set> execute(const postgres::statement& request,
-                                              postgres::deadline_clock::duration timeout);
-  template <class T>
-  T require(postgres::result<T> outcome, const std::string& context = "") const;
-
   const std::string connection_string_;
-  postgres::connector connector_;
-  std::optional<postgres::connection> database_;
 };
 
 } // namespace caf_gossip::tools

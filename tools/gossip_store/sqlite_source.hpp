@@ -9,6 +9,7 @@
 
 #include "actors/stores/sqlite/connection.hpp"
 #include "tools/gossip_store/copied_row.hpp"
+#include "tools/gossip_store/sqlite_file.hpp"
 
 namespace caf_gossip::tools {
 
@@ -17,7 +18,6 @@ class sqlite_source {
 public:
   using row_visitor = std::function<void(copied_row)>;
 
-  /// Fails if another connection has the file open. Migrates an older format, as a host would.
   explicit sqlite_source(std::string path);
 
   /// The order is the same for each call. `visit` may throw.
@@ -32,14 +32,7 @@ private:
   void scan(const char* sql, std::initializer_list<sqlite_impl::parameter> parameters,
             const std::function<void(sqlite_impl::row&)>& visit);
 
-  template <class T>
-  T require(sqlite_impl::result<T> outcome) const;
-  [[noreturn]] void refuse(const std::string& reason) const;
-
-  const std::string path_;
-  sqlite_impl::connection database_;
-  bool is_utf16_ = false;
-  bool has_effects_ = false;
+  sqlite_file file_;
   std::set<std::string> types_;
 };
 
