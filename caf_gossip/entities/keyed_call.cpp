@@ -33,6 +33,9 @@ std::string encode_receipt(const keyed_call& call, std::optional<std::string_vie
 }
 
 expected<std::string> read_receipt(const keyed_call& call, std::string_view receipt) {
+  if (receipt.empty())
+    return fail(errc::invalid_state,
+                "the request has taken effect, but a purge has erased its response");
   const bool has_other_generation =
       receipt.size() > request_hash_bytes && receipt[request_hash_bytes] != generation_byte(call);
   const bool is_key_enough =
