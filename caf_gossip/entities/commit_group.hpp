@@ -124,6 +124,14 @@ struct entity_change {
   bool clears_items = false;
   /// By name. No value erases the item.
   std::map<std::string, std::optional<std::string>> items{};
+  /// About how many items `clears_items` erases, so that a store can allow the time for that.
+  std::size_t cleared_items = 0;
+
+  /// How many receipts, messages and items the store has to write or delete.
+  [[nodiscard]] std::size_t effect_count() const {
+    return added_receipts.size() + updated_receipts.size() + consumed.size() + sent.size()
+           + items.size() + cleared_items;
+  }
 };
 
 /// Commits wholly or not at all.

@@ -63,9 +63,11 @@ inline constexpr std::size_t store_lane_count = 13;
 struct batch_size {
   std::size_t rows = 0;
   std::size_t bytes = 0;
+  /// The rows and their effects.
+  std::size_t work = rows;
 
   [[nodiscard]] bool reaches(batch_size limit) const {
-    return rows >= limit.rows || bytes >= limit.bytes;
+    return rows >= limit.rows || bytes >= limit.bytes || work >= limit.work;
   }
 };
 

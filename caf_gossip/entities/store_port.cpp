@@ -50,7 +50,7 @@ batch_size size_of(const store_request& request) {
   if (const auto* check = std::get_if<check_request>(&request))
     return {check->keys.size(), 0};
   if (const auto* write = std::get_if<write_request>(&request))
-    return {write->writes.size() + write->groups.size(), write->bytes};
+    return write->size();
   return {1, 0};
 }
 

@@ -41,6 +41,13 @@ struct write_request {
   /// The backend may move their contents away.
   std::vector<commit_group> groups{};
   std::size_t bytes = 0;
+  /// The sum of `entity_change::effect_count`.
+  std::size_t effects = 0;
+
+  [[nodiscard]] batch_size size() const {
+    const auto rows = writes.size() + groups.size();
+    return {rows, bytes, rows + effects};
+  }
 };
 
 struct write_reply {

@@ -60,6 +60,7 @@ struct turn_effects {
     if (later.change.clears_items)
       change.items.clear();
     change.clears_items |= later.change.clears_items;
+    change.cleared_items += later.change.cleared_items;
     for (auto& [name, value] : later.change.items)
       change.items.insert_or_assign(name, std::move(value));
     std::ranges::move(later.calls, std::back_inserter(calls));

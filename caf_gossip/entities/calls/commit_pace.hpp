@@ -1,13 +1,14 @@
 /// Sizes the batches of a transaction coordinator by time, and sheds calls that would be too late.
 ///
 /// A call waits in the queue, then for the commit in flight, and then for its own commit. Under
-/// overload each of these gets a quarter of the call's age limit.
+/// overload each of these gets a quarter of the call's age limit, plus the store's latency.
 #pragma once
 
 #include <algorithm>
 #include <cstddef>
 
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/storage/batch_cost.hpp"
 
 namespace caf_gossip::detail {
 
@@ -18,14 +19,13 @@ public:
 
   void note_start(time_point now) { started_at_ = now; }
   void note_success(std::size_t calls, time_point now) {
-    calls_ = calls;
     elapsed_ = now - started_at_;
+    cost_.add(calls, elapsed_);
     succeeded_at_ = now;
   }
 
   [[nodiscard]] std::size_t batch_size_max(duration age_max) const {
-    const auto call_time = std::max(elapsed_ / static_cast<duration::rep>(calls_), duration{1});
-    return std::max(batch_size_min, static_cast<std::size_t>(age_max / 4 / call_time));
+    return std::max(batch_size_min, cost_.size_for(age_max / 4));
   }
   [[nodiscard]] bool is_too_late(duration waited, duration age_max) const {
     return waited + 2 * std::min(elapsed_, age_max / 4) > age_max / 4 * 3;
@@ -37,8 +37,8 @@ private:
   time_point started_at_{};
   time_point succeeded_at_{};
   /// Of the last successful commit.
-  std::size_t calls_ = 1;
   duration elapsed_{};
+  batch_cost cost_;
 };
 
 } // namespace caf_gossip::detail

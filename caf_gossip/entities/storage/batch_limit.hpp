@@ -1,4 +1,4 @@
-/// The size of the next batch for a store, in rows and bytes.
+/// The size of the next batch for a store.
 #pragma once
 
 #include <algorithm>
@@ -6,41 +6,42 @@
 #include <cstddef>
 
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/storage/batch_cost.hpp"
 #include "caf_gossip/entities/store_batch.hpp"
 
 namespace caf_gossip::detail {
 
 /// A failure halves the limit, because the batch may have outlasted its deadline, or may contain a
-/// bad row. A slow batch lowers the limit, and a full batch that is fast raises it.
+/// bad row. Otherwise the limit follows `batch_cost`, by at most a factor of 2 for each batch.
 ///
 /// Invariant: an empty batch never reaches the limit.
 class batch_limit {
 public:
-  static constexpr batch_size largest{1024, std::size_t{8} << 20U};
+  static constexpr batch_size largest{1024, std::size_t{8} << 20U, 32'768};
+  static constexpr batch_size first_write{largest.rows, largest.bytes, 4096};
   /// The size of loaded states is known only afterwards, so loads begin with fewer rows.
   static constexpr batch_size first_load{64, largest.bytes};
   /// What a batch may take beyond the store's round trip. Every row waits for the whole batch.
   static constexpr std::chrono::milliseconds slow_batch{200};
 
-  explicit batch_limit(batch_size initial = largest) : limit_(initial) {}
+  explicit batch_limit(batch_size initial = first_write) : limit_(initial) {}
 
   [[nodiscard]] batch_size value() const { return limit_; }
 
   void failed(batch_size size) {
     limit_ = {std::max<std::size_t>(size.rows / 2, 1),
-              std::clamp(size.bytes / 2, bytes_min, largest.bytes)};
+              std::clamp(size.bytes / 2, bytes_min, largest.bytes),
+              std::clamp<std::size_t>(size.work / 2, 1, limit_.work)};
   }
 
   void succeeded(batch_size size, duration elapsed) {
-    round_trip_ = size.rows == 1 ? elapsed : std::min(round_trip_, elapsed);
-    const auto excess = elapsed - round_trip_;
-    const auto grown = [excess](std::size_t value, std::size_t maximum) {
-      return std::min(2 * excess < slow_batch ? 2 * value : value + value / 8 + 1, maximum);
-    };
-    if (excess > slow_batch)
-      limit_.rows = std::max<std::size_t>(std::min(limit_.rows, size.rows) * 2 / 3, 1);
+    cost_.add(size.work, elapsed);
+    const auto work = cost_.size_for(slow_batch);
+    if (work < size.work)
+      limit_.work = std::min(limit_.work, std::max(work, size.work / 2));
     else if (size.reaches(limit_))
-      limit_ = {grown(limit_.rows, largest.rows), grown(limit_.bytes, largest.bytes)};
+      limit_ = {std::min(2 * limit_.rows, largest.rows), std::min(2 * limit_.bytes, largest.bytes),
+                std::min({2 * limit_.work, work, largest.work})};
     if (size.bytes > largest.bytes)
       limit_.rows = std::clamp<std::size_t>(size.rows * largest.bytes / size.bytes, 1, limit_.rows);
   }
@@ -49,8 +50,7 @@ private:
   static constexpr std::size_t bytes_min = std::size_t{16} << 10U;
 
   batch_size limit_;
-  /// The fastest batch since the last single row.
-  duration round_trip_ = duration::max();
+  batch_cost cost_;
 };
 
 } // namespace caf_gossip::detail

@@ -59,6 +59,7 @@ void storage_queue::take_group(row_entry& entry, detail::write_request& request,
   request.bytes += key.size() + change.row.state.size() + target.sealed->bytes;
   for (const auto& [name, value] : change.items)
     request.bytes += name.size() + (value ? value->size() : 0);
+  request.effects += change.effect_count();
   request.groups.emplace_back(1, change);
 }
 

@@ -350,9 +350,7 @@ detail::write_request storage_queue::take_writes(detail::store_lane lane, detail
   auto& source = lanes_[index_of(lane)];
   detail::write_request request;
   decltype(source.taken) grouped; // Their results come last.
-  while (
-      now >= due(index_of(lane))
-      && !detail::batch_size{source.taken.size() + grouped.size(), request.bytes}.reaches(room)) {
+  while (now >= due(index_of(lane)) && !request.size().reaches(room)) {
     auto& entry = *source.waiting.begin()->second;
     if (entry.second.has_effects()) {
       take_group(entry, request, now);

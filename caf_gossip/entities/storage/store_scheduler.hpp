@@ -18,6 +18,7 @@
 /// Not thread-safe.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstddef>
@@ -64,9 +65,10 @@ struct store_ticket {
   template <class Take>
   void fill(const Take& take) {
     while (served < clients.size() && !size.reaches(limit)) {
-      const batch_size taken =
-          take(clients[served++], batch_size{limit.rows - size.rows, limit.bytes - size.bytes});
-      size = {size.rows + taken.rows, size.bytes + taken.bytes};
+      const auto work = limit.work - size.work;
+      const batch_size room{std::min(limit.rows - size.rows, work), limit.bytes - size.bytes, work};
+      const batch_size taken = take(clients[served++], room);
+      size = {size.rows + taken.rows, size.bytes + taken.bytes, size.work + taken.work};
     }
   }
 

@@ -225,6 +225,8 @@ void entity_turn::commit_deletion(turn_result& result) {
   status_ = status::deleted;
   if (header_.items_version != 0 && config_.has_effects()) {
     effects().change.clears_items = true;
+    effects().change.cleared_items +=
+        effects().change.items.size() + (items_ ? items_->all().size() : 0);
     effects().change.items.clear();
   }
   result.effects = std::move(draft_.effects);
