@@ -114,9 +114,8 @@ public:
       return execute_queries(*store_.transactional,
                              {is_single() ? &first : queries.data(), parts_.size()});
     };
-    if (lane_ == detail::store_lane::scan)
-      monitors_.clear();
-    reply_to_each<detail::effect_reply>(monitored_call(monitors_, store_call::load, execute));
+    const auto kind = lane_ == detail::store_lane::scan ? store_call::scan : store_call::load;
+    reply_to_each<detail::effect_reply>(monitored_call(monitors_, kind, execute));
   }
 
   void operator()(const detail::round_request&) {
@@ -129,7 +128,7 @@ public:
 
   void operator()(const detail::probe_request& first) {
     reply_to_each<detail::probe_reply>(
-        monitored_call({}, store_call::other, [&] { return probe(first.cluster); }));
+        monitored_call(monitors_, store_call::other, [&] { return probe(first.cluster); }));
   }
 
   std::vector<detail::store_reply> replies;

@@ -13,6 +13,7 @@
 #include "actors/stores/store_monitor.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/text/thrown.hpp"
+#include "caf_gossip/entities/effect_query.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 
 namespace caf_gossip {
@@ -24,6 +25,11 @@ template <class Result>
 
 [[nodiscard]] inline bool has_call_failed(const expected<std::vector<write_result>>& results) {
   return !results || std::ranges::count(*results, write_status::unknown, &write_result::status) > 0;
+}
+
+[[nodiscard]] inline bool
+has_call_failed(const expected<std::vector<detail::effect_rows>>& results) {
+  return !results || std::ranges::any_of(*results, &detail::effect_rows::has_failure);
 }
 
 /// Times and counts the call for each monitor, and turns an exception into an error.

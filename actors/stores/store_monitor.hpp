@@ -17,11 +17,11 @@
 
 namespace caf_gossip {
 
-enum class store_call : std::uint8_t { load, check, write, wakeups, list, other };
+enum class store_call : std::uint8_t { load, check, write, wakeups, list, other, scan };
 
 /// By `store_call`.
-inline constexpr std::array<std::string_view, 6> store_call_names{"load",    "check", "write",
-                                                                  "wakeups", "list",  "other"};
+inline constexpr std::array<std::string_view, 7> store_call_names{
+    "load", "check", "write", "wakeups", "list", "other", "scan"};
 
 struct store_metrics {
   static constexpr std::array<double, 14> latency_bounds{

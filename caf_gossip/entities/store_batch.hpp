@@ -20,12 +20,15 @@ enum class store_lane : std::uint8_t {
   load_retry,
   check_retry,
   write_retry,
+  /// All attempts of the groups with so many effects that they would delay the other writes.
+  bulk,
   poll,
   /// Tests whether this host can use the store.
   probe,
   /// Any other call. It does not overlap with a write.
   job,
-  /// An `effect_query` that requests wait for, and one in the background.
+  /// An `effect_query` for receipts, one for inboxes, and one in the background.
+  receipt,
   lookup,
   scan,
   /// The reads and the writes of a transaction coordinator, which sizes and retries them itself.
@@ -34,8 +37,8 @@ enum class store_lane : std::uint8_t {
 };
 
 inline constexpr std::size_t row_operation_count = 3;
-inline constexpr std::size_t row_lane_count = 2 * row_operation_count;
-inline constexpr std::size_t store_lane_count = 13;
+inline constexpr std::size_t row_lane_count = 2 * row_operation_count + 1;
+inline constexpr std::size_t store_lane_count = static_cast<std::size_t>(store_lane::commit) + 1;
 
 [[nodiscard]] constexpr std::size_t index_of(store_lane lane) {
   return static_cast<std::size_t>(lane);
@@ -44,19 +47,23 @@ inline constexpr std::size_t store_lane_count = 13;
   return index_of(lane) < row_lane_count;
 }
 [[nodiscard]] constexpr bool has_query(store_lane lane) {
-  return lane == store_lane::lookup || lane == store_lane::scan;
+  return lane == store_lane::receipt || lane == store_lane::lookup || lane == store_lane::scan;
 }
 [[nodiscard]] constexpr bool has_transactions(store_lane lane) {
   return lane == store_lane::round || lane == store_lane::commit;
 }
 [[nodiscard]] constexpr bool is_retry(store_lane lane) {
-  return has_rows(lane) && index_of(lane) >= row_operation_count;
+  return lane >= store_lane::load_retry && lane <= store_lane::write_retry;
 }
 /// Returns `load`, `check` or `write` for a lane of rows, and any other lane itself.
 [[nodiscard]] constexpr store_lane first_attempts_of(store_lane lane) {
+  if (lane == store_lane::bulk)
+    return store_lane::write;
   return is_retry(lane) ? static_cast<store_lane>(index_of(lane) - row_operation_count) : lane;
 }
 [[nodiscard]] constexpr store_lane retries_of(store_lane lane) {
+  if (lane == store_lane::bulk)
+    return lane;
   return static_cast<store_lane>(index_of(first_attempts_of(lane)) + row_operation_count);
 }
 

@@ -33,7 +33,8 @@ struct reply_summarizer {
   reply_summary operator()(const effect_reply& reply) const {
     if (!reply.rows)
       return {rows};
-    return {0, reply.rows->receipts.size() + reply.rows->inboxes.size()};
+    return {reply.rows->has_failure() ? rows : 0,
+            reply.rows->receipts.size() + reply.rows->inboxes.size()};
   }
   reply_summary operator()(const round_reply& reply) const { return {reply.rows ? 0 : rows}; }
   reply_summary operator()(const probe_reply& reply) const { return {reply.claims ? 0 : rows}; }

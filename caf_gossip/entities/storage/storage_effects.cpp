@@ -25,6 +25,12 @@ void storage_queue::add_effects(shard_id shard, const std::string& key,
     target.effects->append(std::move(*effects));
   else
     target.effects = std::move(effects);
+  if (const auto lane = lane_for(operation::write, target);
+      target.queued == operation::write && lane != target.lane) {
+    auto place = schedule_of(target).extract(target.position);
+    target.lane = lane;
+    target.position = schedule_of(target).insert(std::move(place));
+  }
 }
 
 expected<void> storage_queue::admit_effects(shard_id shard, const std::string& key) const {

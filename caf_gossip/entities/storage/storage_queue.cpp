@@ -35,8 +35,12 @@ storage_queue::storage_queue(const entity_config& config, shard_placement& place
       actions_(actions),
       shards_(config.has_store() ? config.shards : 0) {}
 
-storage_queue::schedule& storage_queue::schedule_of(operation kind, const row& target) {
-  return lane_of(kind, target.has_failed).waiting;
+detail::store_lane storage_queue::lane_for(operation kind, const row& target) {
+  const auto& group = target.sealed ? target.sealed : target.effects;
+  if (kind == operation::write && group && group->change.effect_count() >= bulk_effects)
+    return detail::store_lane::bulk;
+  const auto lane = static_cast<detail::store_lane>(kind);
+  return target.has_failed ? retries_of(lane) : lane;
 }
 
 storage_queue::row_entry& storage_queue::entry_of(shard_id shard, const std::string& key) {
@@ -142,7 +146,8 @@ void storage_queue::reschedule(row_entry& entry, time_point now) {
   dequeue(target);
   target.queued = next;
   if (next != operation::none) {
-    target.position = schedule_of(next, target).emplace(due, &entry);
+    target.lane = lane_for(next, target);
+    target.position = schedule_of(target).emplace(due, &entry);
   } else if (!target.use.has_activation() && is_saved && target.responses.empty()) {
     if (config_.store == store_kind::conditional)
       shards_[target.shard].passivated.add(key, target.history);
@@ -151,8 +156,8 @@ void storage_queue::reschedule(row_entry& entry, time_point now) {
 }
 
 void storage_queue::dequeue(row& target) {
-  if (const auto kind = std::exchange(target.queued, operation::none); kind != operation::none)
-    schedule_of(kind, target).erase(target.position);
+  if (std::exchange(target.queued, operation::none) != operation::none)
+    schedule_of(target).erase(target.position);
 }
 
 void storage_queue::release_responses(row& target, output_gate::position confirmed,
@@ -278,8 +283,7 @@ time_point storage_queue::due(std::size_t lane) const {
   const auto& source = lanes_[lane];
   if (source.is_offered || source.waiting.empty())
     return never;
-  return std::max(source.waiting.begin()->first,
-                  queues_[lane % detail::row_operation_count].paused_until);
+  return std::max(source.waiting.begin()->first, queue_of_lane(lane).paused_until);
 }
 
 void storage_queue::dispatch(time_point now) {
@@ -316,7 +320,7 @@ void storage_queue::begin_operation(row_entry& entry) {
   target.in_flight = target.queued;
   dequeue(target);
   target.covered = ++target.operations;
-  lane_of(target.in_flight, target.has_failed).taken.emplace_back(target.shard, key);
+  lanes_[index_of(target.lane)].taken.emplace_back(target.shard, key);
 }
 
 detail::store_request storage_queue::take_request(detail::store_lane lane, detail::batch_size room,
@@ -383,7 +387,7 @@ std::optional<store_write> storage_queue::next_write(row_entry& entry, time_poin
     }
     const auto delay =
         std::clamp<duration>(now - target.staged_since, staged_poll_min, staged_poll_max);
-    auto& rows = schedule_of(operation::write, target);
+    auto& rows = schedule_of(target);
     rows.erase(target.position);
     target.position = rows.emplace(now + delay, &entry);
     return std::nullopt;
@@ -443,7 +447,7 @@ storage_progress storage_queue::finish_batch(detail::store_lane lane, time_point
     const auto& [shard, key] = keys[index];
     const auto found = shards_[shard].rows.find(key);
     if (found == shards_[shard].rows.end() || found->second.in_flight != kind
-        || found->second.has_failed != is_retry(lane))
+        || found->second.lane != lane)
       continue;
     auto& target = found->second;
     target.in_flight = operation::none;
@@ -479,7 +483,9 @@ void storage_queue::record_error(operation kind, std::string text, time_point no
         + config_.store_failure(text)});
   if (!text.empty() && config_.store == store_kind::unconditional && kind == operation::write)
     failed.paused_until = now + unconditional_store_retry;
-  if (!text.empty() || lane_of(kind, true).empty())
+  if (!text.empty()
+      || (lane_of(kind, true).empty()
+          && (kind != operation::write || failed_bulk_row() == nullptr)))
     failed.error = std::move(text);
 }
 
@@ -670,19 +676,30 @@ time_point storage_queue::next_deadline() const {
 
 std::string storage_queue::problem() const {
   for (std::size_t lane = 0; lane < lanes_.size(); ++lane)
-    if (const auto& failure = queues_[lane % detail::row_operation_count].error;
-        !failure.empty() && !lanes_[lane].empty())
+    if (const auto& failure = queue_of_lane(lane).error; !failure.empty() && !lanes_[lane].empty())
       return config_.store_failure(failure);
   return {};
 }
 
 const std::string* storage_queue::failing_row() const {
   constexpr std::size_t few_rows = 8;
-  for (auto lane = detail::row_operation_count; lane < lanes_.size(); ++lane)
+  for (auto lane = detail::row_operation_count; lane < index_of(detail::store_lane::bulk); ++lane)
     if (const auto& retries = lanes_[lane];
         !retries.empty() && retries.waiting.size() + retries.taken.size() <= few_rows)
       return retries.taken.empty() ? &retries.waiting.begin()->second->first
                                    : &retries.taken.front().second;
+  return failed_bulk_row();
+}
+
+const std::string* storage_queue::failed_bulk_row() const {
+  const auto& bulk = lanes_[index_of(detail::store_lane::bulk)];
+  for (const auto& [shard, key] : bulk.taken)
+    if (const auto found = shards_[shard].rows.find(key);
+        found != shards_[shard].rows.end() && found->second.has_failed)
+      return &key;
+  for (const auto& [due_at, entry] : bulk.waiting)
+    if (entry->second.has_failed)
+      return &entry->first;
   return nullptr;
 }
 

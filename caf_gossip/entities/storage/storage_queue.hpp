@@ -75,6 +75,8 @@ public:
   static constexpr std::size_t batch_keys_max = detail::batch_limit::largest.rows;
   static constexpr std::size_t unconditional_writes_max = 256;
   static constexpr std::size_t unconditional_loads_max = 16;
+  /// A group with this many effects takes the lane `bulk`.
+  static constexpr std::size_t bulk_effects = 4096;
   /// A draining shard waits this long for its writes. Then its states migrate in memory.
   static constexpr std::chrono::milliseconds handoff_grace{250};
   /// A state with a write in doubt stays in memory this long, and is then written again.
@@ -176,7 +178,7 @@ private:
     bool is_reload_in_flight = false;
     /// An attempt of `sealed` may have landed.
     bool is_group_in_doubt = false;
-    /// The last operation has failed. It selects the lane, so it changes only outside a queue.
+    /// The last operation has failed.
     bool has_failed = false;
     /// The log has named this row as the cause.
     bool is_blamed = false;
@@ -185,6 +187,8 @@ private:
     bool is_writing_empty = false;
     operation queued = operation::none;
     operation in_flight = operation::none;
+    /// Of `queued` or `in_flight`.
+    detail::store_lane lane = detail::store_lane::load;
     schedule::iterator position{};
     write_tag stored = no_row;
     write_tag writing = no_row;
@@ -244,8 +248,15 @@ private:
   /// When the lane has to be offered.
   [[nodiscard]] time_point due(std::size_t lane) const;
   [[nodiscard]] queue& queue_of(operation kind) { return queues_[static_cast<std::size_t>(kind)]; }
-  [[nodiscard]] schedule& schedule_of(operation kind, const row& target);
+  [[nodiscard]] schedule& schedule_of(const row& target) {
+    return lanes_[index_of(target.lane)].waiting;
+  }
+  [[nodiscard]] static detail::store_lane lane_for(operation kind, const row& target);
+  [[nodiscard]] const queue& queue_of_lane(std::size_t lane) const {
+    return queues_[index_of(first_attempts_of(static_cast<detail::store_lane>(lane)))];
+  }
   [[nodiscard]] row_entry& entry_of(shard_id shard, const std::string& key);
+  [[nodiscard]] const std::string* failed_bulk_row() const;
   [[nodiscard]] bool verifies_reads() const;
   /// Queues the row's next operation, or erases the row.
   void reschedule(row_entry& entry, time_point now);

@@ -7,11 +7,13 @@ namespace caf_gossip::detail {
 
 namespace {
 
-constexpr std::array<store_lane, 3> periodic_lanes{store_lane::poll, store_lane::probe,
-                                                   store_lane::scan};
-
 bool is_periodic_lane(store_lane lane) {
-  return std::ranges::count(periodic_lanes, lane) > 0;
+  return lane == store_lane::poll || lane == store_lane::probe || lane == store_lane::scan;
+}
+
+/// Jobs depend on the order of plain writes, and the lane `bulk` has only groups.
+bool excludes_jobs(store_lane lane) {
+  return lane == store_lane::write || lane == store_lane::write_retry;
 }
 
 } // namespace
@@ -19,6 +21,10 @@ bool is_periodic_lane(store_lane lane) {
 store_scheduler::store_scheduler(options settings, std::uint64_t seed)
     : options_(settings), random_(seed) {
   assert(settings.calls_max > 0);
+  for (std::size_t index = 0; index < lanes_.size(); ++index) {
+    lanes_[index].lane = static_cast<store_lane>(index % store_lane_count);
+    lanes_[index].is_isolated = index >= store_lane_count;
+  }
   state_of(store_lane::load).limit = batch_limit{batch_limit::first_load};
 }
 
@@ -31,7 +37,7 @@ store_client_id store_scheduler::add_client() {
 
 void store_scheduler::offer(store_client_id client, store_lane lane, time_point now) {
   assert(client < clients_ && lane != store_lane::probe);
-  auto& target = state_of(lane);
+  auto& target = state_for(client, lane);
   if (target.clients.empty())
     target.first_offer = now;
   target.clients.push_back(client);
@@ -39,8 +45,8 @@ void store_scheduler::offer(store_client_id client, store_lane lane, time_point 
 
 void store_scheduler::submit(store_client_id client, store_lane lane, store_request request,
                              time_point now) {
-  assert(!state_of(lane).submitted.contains(client));
-  state_of(lane).submitted.emplace(client, std::move(request));
+  assert(!state_for(client, lane).submitted.contains(client));
+  state_for(client, lane).submitted.emplace(client, std::move(request));
   offer(client, lane, now);
 }
 
@@ -54,84 +60,95 @@ bool store_scheduler::is_retrying() const {
       [this](store_lane lane) { return state_of(lane).is_in_flight; });
 }
 
-time_point store_scheduler::due(store_lane lane) const {
-  const auto& source = state_of(lane);
-  if (source.is_in_flight || calls_ >= options_.calls_max)
+time_point store_scheduler::due(const lane_state& source) const {
+  const auto lane = source.lane;
+  const bool has_work = lane == store_lane::probe ? !source.is_isolated : !source.clients.empty();
+  if (!has_work || source.is_in_flight || calls_ >= options_.calls_max
+      || (source.may_take_long() && long_calls_ > 0 && long_calls_ + 1 >= options_.calls_max))
     return never;
   if (is_periodic_lane(lane))
-    return periodic_due(lane);
-  if (source.clients.empty() || (is_retry(lane) && is_retrying()))
+    return std::max(periodic_due(source),
+                    lane == store_lane::scan ? scan_pause_end_ : time_point{});
+  if (is_retry(lane) && is_retrying())
     return never;
   if (lane == store_lane::job)
     return is_writing() ? never : time_point{};
+  // While a job waits for a retry, which can take long, the first attempts continue.
   if (const auto& jobs = state_of(store_lane::job);
-      first_attempts_of(lane) == store_lane::write
+      excludes_jobs(lane) && !state_of(store_lane::write_retry).is_in_flight
       && (jobs.is_in_flight || (is_turn_of_jobs_ && !jobs.clients.empty())))
     return never;
   return source.backoff.paused_until();
 }
 
-time_point store_scheduler::periodic_due(store_lane lane) const {
-  if (is_large_ && std::ranges::any_of(periodic_lanes, [this](store_lane other) {
-        return state_of(other).is_in_flight;
+time_point store_scheduler::periodic_due(const lane_state& source) const {
+  if (is_large_ && std::ranges::any_of(lanes_, [](const lane_state& other) {
+        return other.is_in_flight && is_periodic_lane(other.lane);
       }))
     return never;
-  if (lane == store_lane::probe)
+  if (source.lane == store_lane::probe)
     return std::max(periodic_pause_end_, next_probe_);
-  const auto& source = state_of(lane);
-  if (source.clients.empty())
-    return never;
-  if (source.clients.size() >= types_)
+  if (source.is_isolated
+      || source.clients.size() + isolated_[index_of(source.lane)].size() >= types_)
     return periodic_pause_end_;
   return std::max<time_point>(periodic_pause_end_,
                               source.first_offer + (is_large_ ? long_gathering : poll_gathering));
 }
 
-bool store_scheduler::must_yield(store_lane lane, time_point now) const {
-  return is_large_ && is_periodic_lane(lane)
-         && std::ranges::any_of(periodic_lanes, [&](store_lane other) {
-              return state_of(other).last_start < state_of(lane).last_start && due(other) <= now;
-            });
+bool store_scheduler::must_yield(const lane_state& source, time_point now) const {
+  const bool is_rationed = is_large_ && is_periodic_lane(source.lane);
+  if (!is_rationed && !source.may_take_long())
+    return false;
+  return std::ranges::any_of(lanes_, [&](const lane_state& other) {
+    const bool competes = (is_rationed && is_periodic_lane(other.lane))
+                          || (source.may_take_long() && other.may_take_long());
+    return competes && other.last_start < source.last_start && due(other) <= now;
+  });
 }
 
 time_point store_scheduler::next_deadline() const {
   auto next = never;
-  for (std::size_t index = 0; index < store_lane_count; ++index)
-    next = std::min(next, due(static_cast<store_lane>(index)));
+  for (const auto& source : lanes_)
+    next = std::min(next, due(source));
   return next;
 }
 
 std::optional<store_ticket> store_scheduler::start(time_point now) {
-  for (std::size_t step = 1; step <= store_lane_count; ++step) {
-    const auto lane = static_cast<store_lane>((turn_ + step) % store_lane_count);
-    if (due(lane) > now || must_yield(lane, now))
+  for (std::size_t step = 1; step <= lanes_.size(); ++step) {
+    const auto index = (turn_ + step) % lanes_.size();
+    auto& source = lanes_[index];
+    if (due(source) > now || must_yield(source, now))
       continue;
-    turn_ = index_of(lane);
-    auto& source = state_of(lane);
+    turn_ = index;
     source.is_in_flight = true;
     source.last_start = now;
     ++calls_;
-    if (lane == store_lane::probe)
+    long_calls_ += source.may_take_long() ? 1U : 0U;
+    if (source.lane == store_lane::probe)
       next_probe_ = never;
-    const auto end = lane == store_lane::job ? source.clients.begin() + 1 : source.clients.end();
-    store_ticket ticket{lane, {source.clients.begin(), end}, source.limit.value(), now};
+    const bool is_single = source.lane == store_lane::job || source.is_isolated;
+    const auto end = is_single ? source.clients.begin() + 1 : source.clients.end();
+    store_ticket ticket{source.lane, {source.clients.begin(), end}, source.limit.value(), now};
     source.clients.erase(source.clients.begin(), end);
-    ticket.submitted.swap(source.submitted);
+    for (const auto client : ticket.clients)
+      ticket.submitted.insert(source.submitted.extract(client));
+    ticket.is_isolated = source.is_isolated;
     return ticket;
   }
   return std::nullopt;
 }
 
 void store_scheduler::finish(const store_ticket& ticket) {
-  auto& source = state_of(ticket.lane);
+  auto& source = state_of(ticket.lane, ticket.is_isolated);
   assert(source.is_in_flight && calls_ > 0 && ticket.served <= ticket.clients.size());
   source.is_in_flight = false;
   --calls_;
+  long_calls_ -= source.may_take_long() ? 1U : 0U;
   source.submitted.insert(ticket.submitted.begin(), ticket.submitted.end());
   source.clients.insert(source.clients.begin(),
                         ticket.clients.begin() + static_cast<std::ptrdiff_t>(ticket.served),
                         ticket.clients.end());
-  if (ticket.lane == store_lane::job || first_attempts_of(ticket.lane) == store_lane::write)
+  if (ticket.lane == store_lane::job || excludes_jobs(ticket.lane))
     is_turn_of_jobs_ = ticket.lane != store_lane::job;
 }
 
@@ -142,13 +159,33 @@ void store_scheduler::note_replies(store_ticket& ticket, time_point now) {
     failures += summary.failures;
     ticket.size.bytes += summary.loaded_bytes;
   }
-  // A failed scan needs no probe, because a role may lack only its tables.
-  note_outcome(ticket, ticket.lane == store_lane::scan ? 0 : failures, now);
+  note_outcome(ticket, failures, now);
+  if (types_ > 1 && (has_query(ticket.lane) || ticket.lane == store_lane::poll))
+    isolate_failures(ticket, now);
+}
+
+void store_scheduler::isolate_failures(store_ticket& ticket, time_point now) {
+  auto& isolated = isolated_[index_of(ticket.lane)];
+  const bool is_shared = ticket.exchanges.size() > 1;
+  for (auto& [client, request, reply] : ticket.exchanges) {
+    if (summarize(request, reply).failures == 0) {
+      isolated.erase(client);
+      continue;
+    }
+    isolated.insert(client);
+    if (is_shared)
+      submit(client, ticket.lane, std::move(request), now);
+  }
+  if (is_shared)
+    std::erase_if(ticket.exchanges,
+                  [&](const store_exchange& part) { return isolated.contains(part.client); });
 }
 
 void store_scheduler::note_outcome(const store_ticket& ticket, std::size_t failures,
                                    time_point now) {
-  assert(state_of(ticket.lane).is_in_flight);
+  auto& source = state_of(ticket.lane, ticket.is_isolated);
+  assert(source.is_in_flight);
+  const auto elapsed = now - ticket.started;
   if (!options_.is_conditional || has_transactions(ticket.lane))
     return;
   if (ticket.lane == store_lane::probe) {
@@ -158,12 +195,21 @@ void store_scheduler::note_outcome(const store_ticket& ticket, std::size_t failu
   }
   if (is_large_ && is_periodic_lane(ticket.lane))
     periodic_pause_end_ =
-        now
-        + std::clamp<duration>(pause_factor * (now - ticket.started - slow_call), {}, pause_max);
-  if (failures > 0 && failures >= ticket.size.rows && !is_retry(ticket.lane))
+        now + std::clamp<duration>(pause_factor * (elapsed - slow_call), {}, pause_max);
+  if (ticket.lane == store_lane::scan && options_.calls_max == 1 && elapsed > slow_call)
+    scan_pause_end_ = now + elapsed;
+  // A failed scan needs no probe, because a role may lack only its tables.
+  if (failures > 0 && failures >= ticket.size.rows && !is_retry(ticket.lane)
+      && ticket.lane != store_lane::scan)
     next_probe_ = std::min<time_point>(next_probe_, last_probe_ + probe_retry);
-  if (has_rows(ticket.lane) && ticket.size.rows > 0)
+  if (ticket.size.rows == 0)
+    return;
+  if (has_rows(ticket.lane))
     adapt(ticket, failures, now);
+  else if (has_query(ticket.lane) && failures == 0) // It limits the types of a call.
+    source.limit.succeeded(ticket.size, elapsed);
+  else if (has_query(ticket.lane))
+    source.limit.failed(ticket.size);
 }
 
 void store_scheduler::adapt(const store_ticket& ticket, std::size_t failures, time_point now) {
@@ -180,7 +226,7 @@ void store_scheduler::adapt(const store_ticket& ticket, std::size_t failures, ti
     source.backoff.failed(now, retry_min, jitter);
   }
   // Further first attempts must not postpone the retries that already wait.
-  if (is_retry(ticket.lane) ? !has_all_failed : retries.clients.empty() && !retries.is_in_flight) {
+  if (&retries == &source ? !has_all_failed : retries.clients.empty() && !retries.is_in_flight) {
     retries.limit = source.limit;
     retries.backoff = {};
     retries.backoff.failed(now, retry_min, jitter);

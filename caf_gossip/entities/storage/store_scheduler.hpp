@@ -8,9 +8,17 @@
 /// The rows of a failed batch come back in a retry lane, whose batches halve with each failure. So
 /// a bad row ends up alone, and its backoff delays no other row.
 ///
+/// A poll or query that fails for several types is repeated for each type alone, before a type
+/// learns of the failure. A type whose own call fails is *isolated* in that lane until a call
+/// succeeds: it has its calls to itself, beside those that the other types share.
+///
 /// Invariants:
-/// * At most `calls_max` tickets are out, at most one of each lane, and at most one retry.
-/// * A job never overlaps with a write, and neither starves the other.
+/// * At most `calls_max` tickets are out: for each lane one shared and one isolated, and in all one
+///   retry of rows.
+/// * Scans, bulk writes and isolated calls leave one call to the other lanes. If there is only one,
+///   slow scans get at most half of the time.
+/// * A job never overlaps with a write of the lanes `write` and `write_retry`, and neither starves
+///   the other.
 /// * The types of a lane take turns.
 /// * In a large cluster, polls, scans and probes take turns too, and pause after a slow one.
 ///   Otherwise these *periodic* calls of all hosts would keep a slow database overloaded.
@@ -26,6 +34,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -60,6 +69,7 @@ struct store_ticket {
   /// The requests that clients have submitted in advance.
   std::map<store_client_id, store_request> submitted{};
   std::vector<store_exchange> exchanges{};
+  bool is_isolated = false;
 
   /// Calls `take(client, room)`, which returns a `batch_size`, until the batch is full.
   template <class Take>
@@ -124,6 +134,7 @@ public:
   /// Returns the next call, if one may start. A probe names no clients.
   [[nodiscard]] std::optional<store_ticket> start(time_point now);
   /// Before the clients get the replies of `ticket.exchanges`, from which their next offers follow.
+  /// Removes the exchanges that will be repeated.
   void note_replies(store_ticket& ticket, time_point now);
   /// The same for a ticket without exchanges. `failures` counts rows, as `size_of` does.
   void note_outcome(const store_ticket& ticket, std::size_t failures, time_point now);
@@ -133,7 +144,10 @@ public:
   [[nodiscard]] time_point next_deadline() const;
 
 private:
+  /// The shared calls of a lane, or its isolated calls.
   struct lane_state {
+    store_lane lane = store_lane::load;
+    bool is_isolated = false;
     std::deque<store_client_id> clients;
     std::map<store_client_id, store_request> submitted;
     time_point first_offer{};
@@ -141,23 +155,37 @@ private:
     batch_limit limit;
     outage_backoff backoff;
     bool is_in_flight = false;
+
+    [[nodiscard]] bool may_take_long() const {
+      return is_isolated || lane == store_lane::scan || lane == store_lane::bulk;
+    }
   };
 
-  [[nodiscard]] lane_state& state_of(store_lane lane) { return lanes_[index_of(lane)]; }
+  [[nodiscard]] lane_state& state_of(store_lane lane, bool is_isolated = false) {
+    return lanes_[index_of(lane) + (is_isolated ? store_lane_count : 0)];
+  }
+  [[nodiscard]] lane_state& state_for(store_client_id client, store_lane lane) {
+    return state_of(lane, isolated_[index_of(lane)].contains(client));
+  }
   [[nodiscard]] const lane_state& state_of(store_lane lane) const { return lanes_[index_of(lane)]; }
-  [[nodiscard]] time_point due(store_lane lane) const;
-  [[nodiscard]] time_point periodic_due(store_lane lane) const;
-  /// Is another periodic lane due that has waited longer?
-  [[nodiscard]] bool must_yield(store_lane lane, time_point now) const;
+  [[nodiscard]] time_point due(const lane_state& source) const;
+  [[nodiscard]] time_point periodic_due(const lane_state& source) const;
+  /// Is another lane due that competes for the same limit, and has waited longer?
+  [[nodiscard]] bool must_yield(const lane_state& source, time_point now) const;
   [[nodiscard]] bool is_writing() const;
   [[nodiscard]] bool is_retrying() const;
+  void isolate_failures(store_ticket& ticket, time_point now);
   void adapt(const store_ticket& ticket, std::size_t failures, time_point now);
 
   const options options_;
-  std::array<lane_state, store_lane_count> lanes_;
+  std::array<lane_state, 2 * store_lane_count> lanes_;
+  /// By lane.
+  std::array<std::set<store_client_id>, store_lane_count> isolated_;
   store_client_id clients_ = 0;
   std::size_t types_ = 0;
   std::size_t calls_ = 0;
+  std::size_t long_calls_ = 0;
+  time_point scan_pause_end_{};
   /// The lane that was served last.
   std::size_t turn_ = 0;
   /// A waiting job keeps further writes from starting.

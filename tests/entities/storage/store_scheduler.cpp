@@ -44,6 +44,27 @@ struct three_types {
     scheduler.finish(ticket);
   }
 
+  detail::store_ticket start_query() {
+    auto ticket = scheduler.start(now).value();
+    ticket.take_requests([this](auto, auto) {
+      ++queries_taken;
+      return detail::effect_query{};
+    });
+    return ticket;
+  }
+  /// Returns the types that get this reply.
+  client_list reply(detail::store_ticket ticket, const expected<detail::effect_rows>& rows = {}) {
+    for (auto& exchange : ticket.exchanges)
+      exchange.reply = detail::effect_reply{rows};
+    scheduler.note_replies(ticket, now);
+    scheduler.finish(ticket);
+    client_list replied;
+    for (const auto& exchange : ticket.exchanges)
+      replied.push_back(exchange.client);
+    return replied;
+  }
+
+  int queries_taken = 0;
   detail::store_scheduler scheduler{{.calls_max = 3}, 1};
   time_point now{1h};
 };
@@ -102,6 +123,71 @@ BOOST_AUTO_TEST_CASE(lets_the_types_take_turns_when_one_fills_the_batch) {
   BOOST_TEST(!scheduler.start(now));
   finish(first);
   BOOST_TEST((start().clients == client_list{1, 2, 0}));
+}
+
+BOOST_AUTO_TEST_CASE(a_failing_query_neither_fails_nor_delays_the_other_types) {
+  const error failure{errc::timeout, "timed out"};
+  offer_all(lane::scan);
+  BOOST_TEST_REQUIRE(reply(start_query(), detail::effect_rows{.count_failure = failure}).empty());
+  BOOST_TEST((reply(start_query()) == client_list{0}));
+  BOOST_TEST((reply(start_query(), tl::unexpected<error>{failure}) == client_list{1}));
+  BOOST_TEST((reply(start_query()) == client_list{2}));
+  BOOST_TEST(queries_taken == 3);
+  scheduler.offer(1, lane::scan, now);
+  const auto hanging = start_query();
+  scheduler.offer(0, lane::scan, now);
+  scheduler.offer(2, lane::scan, now);
+  BOOST_TEST((reply(start_query()) == client_list{0})); // The failure has halved the calls.
+  reply(hanging);
+  scheduler.offer(1, lane::scan, now);
+  now += detail::store_scheduler::poll_gathering;
+  BOOST_TEST((reply(start_query()) == client_list{2, 1}));
+}
+
+BOOST_AUTO_TEST_CASE(long_calls_leave_one_connection_to_the_other_lanes) {
+  scheduler.offer(0, lane::scan, now);
+  now += 1s;
+  reply(start_query(), fail(errc::timeout, "timed out"));
+  offer_all(lane::scan);
+  offer_all(lane::bulk);
+  const std::vector hanging{start(), start()};
+  for (const auto target : {lane::receipt, lane::lookup, lane::write, lane::job}) {
+    BOOST_TEST_REQUIRE(!scheduler.start(now));
+    scheduler.offer(0, target, now);
+    finish(start());
+  }
+  finish(hanging[0]);
+  BOOST_TEST(scheduler.start(now).has_value());
+}
+
+BOOST_AUTO_TEST_CASE(slow_scans_get_half_of_a_single_connection) {
+  detail::store_scheduler serial{{}, 1};
+  serial.offer(serial.add_client(), lane::scan, now);
+  const auto ticket = serial.start(now).value();
+  serial.note_outcome(ticket, 0, now + 2s);
+  serial.finish(ticket);
+  BOOST_TEST((serial.next_deadline() == now + 4s));
+}
+
+BOOST_AUTO_TEST_CASE(a_coordinator_reads_while_it_commits_and_delays_no_poll) {
+  const auto coordinator = scheduler.add_coordinator();
+  scheduler.submit(coordinator, lane::commit, detail::write_request{.groups = {{}, {}}}, now);
+  BOOST_TEST(start_query().size.rows == 2U);
+  scheduler.submit(coordinator, lane::round, detail::round_request{}, now);
+  BOOST_TEST((start_query().lane == lane::round && queries_taken == 0));
+  offer_all(lane::poll);
+  BOOST_TEST(scheduler.start(now).has_value());
+}
+
+BOOST_AUTO_TEST_CASE(a_job_that_waits_for_a_retry_stops_no_first_attempts) {
+  scheduler.offer(0, lane::write_retry, now);
+  const auto retry = start();
+  scheduler.offer(0, lane::job, now);
+  scheduler.offer(0, lane::write, now);
+  finish(start());
+  scheduler.offer(0, lane::write, now);
+  finish(retry);
+  BOOST_TEST((start().lane == lane::job));
 }
 
 BOOST_AUTO_TEST_CASE(gathers_the_polls_of_all_types) {
