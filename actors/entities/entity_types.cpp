@@ -146,7 +146,7 @@ std::shared_ptr<key_type_check> store_check_of(const std::shared_ptr<shard_regio
     return nullptr;
   return std::make_shared<key_type_check>(
       std::move(store), host_key_type{region->name(), type.key_type, type.is_key},
-      [&storage = region->storage()](std::function<void()> job) {
+      region->store().monitor(), [&storage = region->storage()](std::function<void()> job) {
         storage.submit(std::move(job));
       });
 }

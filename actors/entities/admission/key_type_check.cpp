@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <chrono>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -67,8 +68,11 @@ expected<void> verify_key_type(conditional_store& store, const host_key_type& ho
 }
 
 key_type_check::key_type_check(std::shared_ptr<conditional_store> store, host_key_type host,
-                               job_queue submit)
-    : store_(std::move(store)), host_(std::move(host)), submit_(std::move(submit)) {
+                               store_monitor& monitor, job_queue submit)
+    : store_(std::move(store)),
+      host_(std::move(host)),
+      monitor_(monitor),
+      submit_(std::move(submit)) {
   assert(store_ && submit_ && host_.is_key != nullptr);
 }
 
@@ -88,20 +92,23 @@ key_type_check::status key_type_check::poll(caf::event_based_actor& manager) {
 
 void key_type_check::run(const caf::actor& manager) {
   const auto load_original_name = [&]() -> expected<std::optional<std::string>> {
-    if (dynamic_cast<detail::batching_store*>(store_.get())
-        == nullptr) // It may refuse such a name.
+    if (store_traits::of(store_.get()).batching == nullptr) // It may refuse such a name.
       return std::nullopt;
     return store_->load_key_type(detail::original_name_row(host_.entity_type));
   };
   expected<std::optional<std::string>> verified;
+  const auto begun = std::chrono::steady_clock::now();
+  monitor_.begin_call(begun);
   if (const auto thrown = thrown_by(
           [&] { verified = verify_key_type(*store_, host_).and_then(load_original_name); }))
     verified = fail(errc::invalid_state, "the store has thrown: " + *thrown);
+  const bool has_store_failed = !verified && verified.error().code != errc::wrong_interface;
+  monitor_.end_call(store_call::other, has_store_failed, begun, std::chrono::steady_clock::now());
   auto& clock = manager->home_system().clock();
   const auto next_attempt = verified ? never : clock.now() + retry_interval;
   status result{verified.has_value(), verified ? "" : verified.error().text,
                 verified.value_or(std::nullopt)};
-  if (!verified && verified.error().code != errc::wrong_interface)
+  if (has_store_failed)
     result.problem = "this host gets no shards until it can read the key type from "
                      + printable(describe_store(*store_)) + ": " + result.problem;
   {

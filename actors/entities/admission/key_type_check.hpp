@@ -18,6 +18,8 @@
 
 namespace caf_gossip {
 
+class store_monitor;
+
 struct host_key_type {
   std::string entity_type;
   std::string key_type;
@@ -51,7 +53,9 @@ public:
   /// Queues a job on a thread that may block.
   using job_queue = std::function<void(std::function<void()>)>;
 
-  key_type_check(std::shared_ptr<conditional_store> store, host_key_type host, job_queue submit);
+  /// `monitor` must outlive the jobs.
+  key_type_check(std::shared_ptr<conditional_store> store, host_key_type host,
+                 store_monitor& monitor, job_queue submit);
 
   /// Starts a job if one is due. `manager` gets a tick after it, and when the next one is due.
   status poll(caf::event_based_actor& manager);
@@ -61,6 +65,7 @@ private:
 
   const std::shared_ptr<conditional_store> store_;
   const host_key_type host_;
+  store_monitor& monitor_;
   const job_queue submit_;
 
   std::mutex mutex_;

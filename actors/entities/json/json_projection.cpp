@@ -1,5 +1,6 @@
 #include "actors/entities/json/json_projection.hpp"
 
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <string_view>
@@ -15,6 +16,7 @@
 #include "actors/serialization/added_fields.hpp"
 #include "actors/serialization/json_builder.hpp"
 #include "actors/serialization/json_writer.hpp"
+#include "actors/stores/monitored_call.hpp"
 #include "actors/stores/store_backend.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -96,7 +98,8 @@ void json_projection::schedule_backfill(caf::event_based_actor* manager,
 }
 
 std::chrono::milliseconds json_projection::run_step() {
-  const auto pause = backfill_.step();
+  const auto pause = monitored_call(std::array{&region_.store().monitor()}, store_call::other,
+                                    [this] { return backfill_.step(); });
   if (!pause && pause.error().text != failure_)
     region_.reports().warn("the JSON backfill has failed, and will retry: " + pause.error().text);
   failure_ = pause ? "" : pause.error().text;

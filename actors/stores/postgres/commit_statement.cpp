@@ -212,6 +212,11 @@ statement commit_statement(std::span<const commit_group* const> groups,
   append(&effect_row::group_number, &effect_row::kind, &effect_row::type, &effect_row::key,
          &effect_row::name, &effect_row::value, &effect_row::number, &effect_row::sender_tag,
          &effect_row::sender_type, effect_key_hash, effect_name_hash);
+  if (groups.size() == 1) {
+    request.subject = "commit " + std::string{writes.front().type} + '\t' + writes.front().row->key;
+    for (const auto& change : *groups.front())
+      request.rows += 1 + change.effect_count();
+  }
   return append_json(std::move(request), json);
 }
 

@@ -29,7 +29,8 @@ std::chrono::microseconds transfer_time(std::size_t bytes) {
 /// In milliseconds, and 0 after the deadline.
 int time_until(deadline_clock::time_point deadline) {
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - deadline_clock::now());
-  return static_cast<int>(std::max<std::int64_t>(left.count(), 0));
+  return static_cast<int>(
+      std::clamp<std::int64_t>(left.count(), 0, std::numeric_limits<int>::max()));
 }
 
 std::size_t unread_bytes(const PGconn* handle) {
@@ -80,6 +81,14 @@ failure_kind classify(const PGresult* response) {
                                                              : failure_kind::data;
 }
 
+interruption_kind interruption_of(const PGresult* response) {
+  const auto code = error_field(response, PG_DIAG_SQLSTATE);
+  if (code == "57014")
+    return interruption_kind::timeout;
+  // Out of memory, and `temp_file_limit`.
+  return code == "53200" || code == "53400" ? interruption_kind::dropped : interruption_kind::none;
+}
+
 /// libpq reports a failed connection only as text, which has the SQLSTATE if it is verbose.
 tl::unexpected<failure> connect_failure(const PGconn* handle, failure_kind default_kind) {
   std::string message = PQerrorMessage(handle);
@@ -116,7 +125,8 @@ result<row_set> to_row_set(PGresult* response) {
   // The other fields can quote a whole state.
   const auto primary = error_field(response, PG_DIAG_MESSAGE_PRIMARY);
   return tl::unexpected<failure>{failure{
-      classify(response), single_line(primary.empty() ? PQresultErrorMessage(response) : primary)}};
+      classify(response), single_line(primary.empty() ? PQresultErrorMessage(response) : primary),
+      interruption_of(response)}};
 }
 
 #ifdef LIBPQ_HAS_PIPELINING
@@ -187,30 +197,54 @@ result<connection> connection::open(const std::map<std::string, std::string>& pa
 }
 
 result<row_set> connection::execute(const statement& request, deadline_clock::time_point& deadline,
-                                    const char* preamble) {
-  return prepare(request, deadline).and_then([&](const char* name) {
-    const auto await_commit = [&] { return complete(deadline); };
-    if (preamble == nullptr)
-      return send(request, name, deadline).and_then(await_commit);
-    if (api_ == libpq_api::before_14)
-      return execute_in_block(preamble, request, name, deadline);
-#ifdef LIBPQ_HAS_PIPELINING
-    return checked(PQenterPipelineMode(handle_.get()))
-        .and_then([&] { return send({preamble}, nullptr, deadline); })
-        .and_then([&] { return send(request, name, deadline); })
-        .and_then([&] { return checked(PQpipelineSync(handle_.get())); })
-        .or_else([](const failure& cause) -> result<void> {
-          return connection_failure(cause.message); // The pipeline is unfinished.
-        })
-        .and_then(await_commit);
-#else
-    return result<row_set>{connection_failure("this libpq has no pipeline mode")};
-#endif
-  });
+                                    const char* preamble, std::chrono::milliseconds extra_time) {
+  const auto name = prepare(request, deadline);
+  if (!name)
+    return tl::unexpected<failure>{name.error()};
+  std::vector<const char*> preambles;
+  if (preamble != nullptr)
+    preambles.push_back(preamble);
+  std::string server_limit;
+  if (extra_time.count() > 0) {
+    deadline += extra_time;
+    // The margin is for the transfer, which extends the deadline later.
+    server_limit = "SELECT set_config('statement_timeout', '"
+                   + std::to_string(time_until(deadline + extra_time))
+                   + "', true) WHERE current_setting('statement_timeout') <> '0'";
+    preambles.push_back(server_limit.c_str());
+  }
+  auto rows = execute_after(preambles, request, *name, deadline);
+  if (!rows && rows.error().kind == failure_kind::connection)
+    rows.error().interruption =
+        deadline_clock::now() >= deadline ? interruption_kind::timeout : interruption_kind::dropped;
+  return rows;
 }
 
-result<row_set> connection::execute_in_block(const char* preamble, const statement& request,
-                                             const char* name,
+result<row_set> connection::execute_after(const std::vector<const char*>& preambles,
+                                          const statement& request, const char* name,
+                                          deadline_clock::time_point& deadline) {
+  const auto await_commit = [&] { return complete(deadline); };
+  if (preambles.empty())
+    return send(request, name, deadline).and_then(await_commit);
+  if (api_ == libpq_api::before_14)
+    return execute_in_block(preambles, request, name, deadline);
+#ifdef LIBPQ_HAS_PIPELINING
+  auto sent = checked(PQenterPipelineMode(handle_.get()));
+  for (const auto* preamble : preambles)
+    sent = sent.and_then([&] { return send({preamble}, nullptr, deadline); });
+  return sent.and_then([&] { return send(request, name, deadline); })
+      .and_then([&] { return checked(PQpipelineSync(handle_.get())); })
+      .or_else([](const failure& cause) -> result<void> {
+        return connection_failure(cause.message); // The pipeline is unfinished.
+      })
+      .and_then(await_commit);
+#else
+  return result<row_set>{connection_failure("this libpq has no pipeline mode")};
+#endif
+}
+
+result<row_set> connection::execute_in_block(const std::vector<const char*>& preambles,
+                                             const statement& request, const char* name,
                                              deadline_clock::time_point& deadline) {
   const auto run = [&](const std::string& sql, transaction after) {
     return checked(PQsendQuery(handle_.get(), sql.c_str())).and_then([&] {
@@ -219,9 +253,10 @@ result<row_set> connection::execute_in_block(const char* preamble, const stateme
   };
   // Otherwise a client that is frozen or cut off before its COMMIT would keep its locks.
   const auto idle_max = std::max(time_until(deadline), 1);
-  auto rows = run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = "
-                      + std::to_string(idle_max) + "; " + preamble,
-                  transaction::stays_open)
+  auto begin = "BEGIN; SET LOCAL idle_in_transaction_session_timeout = " + std::to_string(idle_max);
+  for (const auto* preamble : preambles)
+    begin.append("; ").append(preamble);
+  auto rows = run(begin, transaction::stays_open)
                   .and_then([&](const row_set&) { return send(request, name, deadline); })
                   .and_then([&] { return complete(deadline, transaction::stays_open); });
   if (!rows && rows.error().kind == failure_kind::connection)

@@ -50,9 +50,19 @@ enum class failure_kind : std::uint8_t {
   unreplicated,
 };
 
+/// Why a running statement has ended early, if its size can be the reason.
+enum class interruption_kind : std::uint8_t {
+  none,
+  /// The deadline, or the server's `statement_timeout`.
+  timeout,
+  /// The server has reached a limit of its resources, or has closed the connection.
+  dropped,
+};
+
 struct failure {
   failure_kind kind = failure_kind::connection;
   std::string message;
+  interruption_kind interruption = interruption_kind::none;
 };
 
 template <class T>
@@ -65,6 +75,9 @@ using result = tl::expected<T, failure>;
 struct statement {
   const char* sql = nullptr;
   std::vector<std::string> parameters{};
+  /// For `long_statements`: names work that cannot be split, and counts its rows if they are known.
+  std::string subject{};
+  std::size_t rows = 0;
 };
 
 /// The rows that a statement returned, in binary format.
@@ -100,16 +113,21 @@ public:
   /// Runs a statement in its own transaction, and returns after the commit. Extends
   /// `deadline` by the time that is allowed for the bytes transferred. A `preamble` is one
   /// statement without parameters, which runs first and in the same transaction.
+  /// `extra_time` extends `deadline` too, and replaces the server's `statement_timeout`.
   result<row_set> execute(const statement& request, deadline_clock::time_point& deadline,
-                          const char* preamble = nullptr);
+                          const char* preamble = nullptr,
+                          std::chrono::milliseconds extra_time = {});
 
 private:
   enum class transaction : std::uint8_t { ends, stays_open };
 
   connection(PGconn* handle, libpq_api api) : handle_(handle, PQfinish), api_(api) {}
 
+  result<row_set> execute_after(const std::vector<const char*>& preambles, const statement& request,
+                                const char* name, deadline_clock::time_point& deadline);
   /// Takes three round trips, where a pipeline takes one.
-  result<row_set> execute_in_block(const char* preamble, const statement& request, const char* name,
+  result<row_set> execute_in_block(const std::vector<const char*>& preambles,
+                                   const statement& request, const char* name,
                                    deadline_clock::time_point& deadline);
   /// Returns the name of the prepared statement, or null behind a pooler.
   result<const char*> prepare(const statement& request, deadline_clock::time_point& deadline);

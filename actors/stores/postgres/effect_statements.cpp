@@ -166,7 +166,8 @@ statement receivers_statement(std::span<const receiver_query> queries) {
 
 statement entities_statement(std::span<const row_id> entities) {
   return {build_sql(entities_sql),
-          {binary_array(entities, &row_id::type), binary_array(entities, &row_id::key)}};
+          {binary_array(entities, &row_id::type), binary_array(entities, &row_id::key)},
+          entities.size() == 1 ? "load " + entities[0].type + '\t' + entities[0].key : ""};
 }
 
 } // namespace caf_gossip::postgres

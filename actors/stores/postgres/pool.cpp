@@ -210,7 +210,8 @@ result<row_set> pool::attempt(std::optional<connection>& database, const stateme
   database.reset();
   if (!active)
     return connection_failure(active.error().message);
-  auto rows = active->execute(request, deadline, active->is_direct() ? nullptr : preamble_.c_str());
+  auto rows = long_statements_.execute(*active, request, deadline,
+                                       active->is_direct() ? nullptr : preamble_.c_str());
   if (rows && (mode == access::read || mode == access::poll)
       && (rows->size() == 0 || rows->number(0, 0) != 0))
     rows = connection_failure("the server is a standby; expected the primary");

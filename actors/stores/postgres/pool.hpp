@@ -15,6 +15,7 @@
 #include "actors/stores/postgres/connection.hpp"
 #include "actors/stores/postgres/connection_string.hpp"
 #include "actors/stores/postgres/connector.hpp"
+#include "actors/stores/postgres/long_statements.hpp"
 #include "actors/stores/postgres/replication_horizon.hpp"
 #include "actors/stores/postgres/statements.hpp"
 #include "caf_gossip/base/errc.hpp"
@@ -111,6 +112,7 @@ private:
   const std::string preamble_;
   connector connector_;
   std::string identity_;
+  long_statements long_statements_{options_.timeout};
   replication_horizon horizon_;
   detail::json_renderers renderers_;
   std::atomic<deadline_clock::time_point> locks_expected_until_{};

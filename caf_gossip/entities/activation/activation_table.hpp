@@ -120,6 +120,9 @@ public:
 
   void start(activation_ref target, std::string state, time_point now,
              std::unique_ptr<item_map> items = nullptr);
+  void prolong_load(activation_ref target, time_point now) {
+    enter(target, activation_phase::loading, now + config_.wait);
+  }
   void fence(const std::string& key, time_point now);
   /// Moves an activation on to a later phase of its passivation, unless it is there already.
   void passivate(activation_ref target, phase next, time_point now);

@@ -385,8 +385,13 @@ void shard_host::tick(time_point now) {
   table_.tick(now);
   if (now >= next_expiry())
     expire(now);
-  while (table_.is_due(phase::loading, now)) // Messages that still wait start another load.
-    remove(table_.find(table_.list_of(phase::loading).front().key), now);
+  while (table_.is_due(phase::loading, now)) {
+    const auto target = table_.find(table_.list_of(phase::loading).front().key);
+    if (storage_.is_loading_items(shard_of(target->key, config_.shards), target->key))
+      table_.prolong_load(target, now);
+    else // Messages that still wait start another load.
+      remove(target, now);
+  }
 }
 
 void shard_host::expire(time_point now) {

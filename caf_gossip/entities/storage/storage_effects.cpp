@@ -98,6 +98,10 @@ void storage_queue::drop_state_with_effects(row_entry& entry) {
   placement_.erase_state(target.shard, key);
 }
 
+bool storage_queue::is_loading_items(shard_id shard, const std::string& key) const {
+  return config_.has_effects() && shards_[shard].rows.at(key).in_flight == operation::load;
+}
+
 bool storage_queue::try_lend(shard_id shard, const std::string& key) {
   auto& target = entry_of(shard, key).second;
   target.use.set_lent(target.in_flight == operation::none && target.queued == operation::none

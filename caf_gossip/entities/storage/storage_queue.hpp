@@ -96,6 +96,8 @@ public:
   [[nodiscard]] std::optional<std::string> activate(shard_id shard, const std::string& key,
                                                     time_point now);
   void deactivate(shard_id shard, const std::string& key, time_point now);
+  /// Is the store reading an active entity that may have maps? That can take longer than `wait`.
+  [[nodiscard]] bool is_loading_items(shard_id shard, const std::string& key) const;
   /// The tag that the store had when an active entity was last loaded or saved.
   [[nodiscard]] write_tag stored_tag(shard_id shard, const std::string& key) const;
   /// The shard's content has a new state of an active entity.

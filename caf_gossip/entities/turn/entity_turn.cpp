@@ -204,6 +204,8 @@ bool entity_turn::may_defer_record() const {
 
 void entity_turn::commit(turn_result& result) {
   result.effects = std::move(draft_.effects);
+  if (items_ && result.effects)
+    items_->compact(result.effects->change);
   if (items_)
     items_->commit();
   if (!keeps_state())

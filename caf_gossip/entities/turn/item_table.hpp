@@ -28,6 +28,17 @@ public:
   void set(const std::string& name, std::optional<std::string> value) {
     undo_.try_emplace(name, replace(name, std::move(value)));
   }
+  /// Rewrites a change that erases most items, so that it clears all and sets the remaining ones.
+  /// A list of the erased names could exceed what a store accepts.
+  void compact(entity_change& change) const {
+    constexpr std::size_t changes_min = 256;
+    if (change.items.size() < changes_min
+        || 2 * bytes_ > change.items.size() * turn_effects::overhead)
+      return;
+    change.clears_items = true;
+    change.cleared_items = change.items.size() + items_.size();
+    change.items = {items_.begin(), items_.end()};
+  }
   void commit() { undo_.clear(); }
   void roll_back() {
     for (auto& [name, value] : std::exchange(undo_, {}))

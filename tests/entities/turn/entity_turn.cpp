@@ -132,6 +132,19 @@ BOOST_AUTO_TEST_CASE(items_change_the_format_of_the_record_and_roll_back_with_th
   BOOST_TEST(*turn.items()->find("a") == "1");
 }
 
+BOOST_AUTO_TEST_CASE(erasing_most_items_clears_all_and_writes_the_rest) {
+  const auto change = [this](int first, int end, const std::optional<std::string>& value) {
+    for (int name = first; name < end; ++name)
+      BOOST_REQUIRE(turn.items() && turn.set_item(std::to_string(name), value));
+    return run(turn_end::returned, "old").effects->change;
+  };
+  BOOST_TEST(change(0, 1000, "v").items.size() == 1000U);
+  BOOST_TEST(!change(0, 300, std::nullopt).clears_items);
+  const auto cleared = change(300, 999, std::nullopt);
+  BOOST_TEST((cleared.clears_items && cleared.cleared_items == 700U));
+  BOOST_TEST((cleared.items == decltype(cleared.items){{"999", "v"}}));
+}
+
 BOOST_AUTO_TEST_CASE(an_activation_that_stops_during_a_loan_commits_nothing) {
   (void)turn.begin_loan();
   auto promised = output();
