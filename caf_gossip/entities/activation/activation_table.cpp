@@ -5,6 +5,7 @@
 #include <chrono>
 #include <utility>
 
+#include "caf_gossip/entities/failure_cause.hpp"
 #include "caf_gossip/entities/state_lineage.hpp"
 
 namespace caf_gossip::detail {
@@ -15,6 +16,74 @@ bool activation_table::accepts_work(shard_id shard, time_point now) {
   return placement_.is_running(shard) && shards_[shard].is_local
          && (placement_.announce_use(shard, now)
              || (config_.replicas > 0 && !config_.wait_for_replicas));
+}
+
+std::variant<activation_ref, blocked_by, error>
+activation_table::acquire(shard_id shard, const std::string& key, work_kind kind, time_point now) {
+  if (!accepts_work(shard, now))
+    return block(shard, key, kind, blocked_by::shard);
+  const auto found = activations(shard).find(key);
+  const bool is_new = found == activations(shard).end();
+  if (const auto kept = counters_.states + counters_.unrecorded;
+      is_new && kind == work_kind::request && kept >= config_.states_max
+      && placement_.find_state(shard, key) == nullptr)
+    return error{errc::limit_reached, "the owner accepts no new entity, because it has "
+                                          + std::to_string(kept) + " states; states_max is "
+                                          + std::to_string(config_.states_max)};
+  if (is_new && !has_room_for(shard, kind, now))
+    return block(shard, key, kind, blocked_by::room);
+  const auto target = is_new ? create(shard, key, now) : found->second;
+  if (is_new && kind >= work_kind::durable)
+    target->reserved_until = now + config_.wait;
+  if (target->is != phase::active)
+    return block(shard, key, kind,
+                 target->is == phase::loading ? blocked_by::load : blocked_by::passivation);
+  if (kind == work_kind::command || kind == work_kind::wakeup)
+    return target;
+  const auto access = filter_->access_to(key);
+  if (access == crash_guard::access::reject)
+    return error{errc::invalid_state, with_cause(errc::entity_failed, std::string{parked_text})};
+  if (access == crash_guard::access::buffer)
+    return block(shard, key, kind, blocked_by::factory);
+  if (kind == work_kind::suspect && target->suspension == suspension_state::suspended)
+    return block(shard, key, kind, blocked_by::loan);
+  return target;
+}
+
+bool activation_table::has_room_for(shard_id shard, work_kind kind, time_point now) {
+  if (kind == work_kind::command)
+    return true;
+  // The load for a request is queued behind those for wakeups. `inbox_table` limits its own loads.
+  if (size() < config_.running_max)
+    return kind != work_kind::wakeup
+           || list_of(phase::loading).size() + filter_->queued_wakeups()
+                  < storage_queue::batch_keys_max;
+  if (const auto& active = list_of(phase::active);
+      kind != work_kind::wakeup || active.empty() || !filter_->awaits_wakeup(active.front()))
+    make_room(shard, now);
+  return false;
+}
+
+/// Requests wait in the buffer. Wakeups wait for room in their schedule, and for a load in their
+/// activation.
+blocked_by activation_table::block(shard_id shard, const std::string& key, work_kind kind,
+                                   blocked_by reason) {
+  if (kind < work_kind::wakeup
+      || (kind == work_kind::wakeup && (reason == blocked_by::room || reason == blocked_by::load)))
+    return reason;
+  if (shards_[shard].blocked.insert(key).second && reason == blocked_by::room)
+    awaiting_room_.push_back(key);
+  return reason;
+}
+
+void activation_table::unblock(shard_id shard, const std::string& key) {
+  if (shards_[shard].blocked.erase(key) > 0)
+    unblocked_.push_back(key);
+}
+
+void activation_table::unblock(shard_id shard) {
+  for (const auto& key : std::exchange(shards_[shard].blocked, {}))
+    unblocked_.push_back(key);
 }
 
 activation_ref activation_table::create(shard_id shard, const std::string& key, time_point now) {
@@ -63,9 +132,9 @@ std::optional<shard_id> activation_table::take_crowded() {
 }
 
 void activation_table::evict_excess_bytes(time_point now) {
-  for (auto& active = edit_list(phase::active); counters_.active_bytes > config_.running_bytes_max
-                                                && active.size() > 1
-                                                && !filter_->awaits_wakeup(active.front());)
+  for (auto& active = edit_list(phase::active);
+       counters_.active_bytes > config_.running_bytes_max && active.size() > 1
+       && now >= active.front().reserved_until && !filter_->awaits_wakeup(active.front());)
     passivate(active.begin(), phase::evicting, now);
 }
 
@@ -88,7 +157,7 @@ void activation_table::start(activation_ref target, std::string state, time_poin
   const bool was_subscribed = filter_->on_start(shard, target->key, state, now);
   actions_.emplace_back(entity_action::activate{target->key, std::move(state), target->index,
                                                 was_subscribed, std::move(items)});
-  on_started(target->key);
+  unblock(shard, target->key);
 }
 
 void activation_table::fence(const std::string& key, time_point now) {
@@ -140,7 +209,12 @@ void activation_table::erase(activation_ref target, time_point now) {
   set_unrecorded(*target, false);
   shards_[shard].activations.erase(target->key);
   free_indexes_.push_back(target->index);
+  unblock(shard, target->key);
   edit_list(target->is).erase(target);
+  // The first takes the place, and the second makes further room.
+  for (const auto enough = unblocked_.size() + 2;
+       !awaiting_room_.empty() && unblocked_.size() < enough; awaiting_room_.pop_front())
+    unblock(shard_of(awaiting_room_.front(), config_.shards), awaiting_room_.front());
 }
 
 void activation_table::tick(time_point now) {
@@ -247,6 +321,7 @@ void activation_table::release(shard_id shard) {
   counters_.states -= placement_.content(shard).states.size();
   shards_[shard].is_local = false;
   shards_[shard].activations.rehash(0);
+  unblock(shard);
 }
 
 void activation_table::hurry_at(time_point when, time_point abandon_at) {

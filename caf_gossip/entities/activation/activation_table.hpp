@@ -13,19 +13,21 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
-#include <functional>
 #include <list>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/activation/crash_guard.hpp"
 #include "caf_gossip/entities/activation/local_keys.hpp"
 #include "caf_gossip/entities/entity_action.hpp"
 #include "caf_gossip/entities/entity_config.hpp"
@@ -69,10 +71,19 @@ struct activation {
   suspension_state suspension = suspension_state::none;
   /// `bytes` includes them.
   std::size_t item_bytes = 0;
+  /// It was loaded for background work that has not come yet. Until then its bytes do not evict it.
+  time_point reserved_until{};
 };
 using activation_list = std::list<activation>;
 
 using activation_ref = activation_list::iterator;
+
+/// A command is a request for the library. A suspect is a durable message whose turn gets a crash
+/// mark. The kinds from `wakeup` on are *background work*, which can wait in the store.
+enum class work_kind : std::uint8_t { command, request, wakeup, durable, suspect };
+
+/// `factory`: the entity's factory is suspected of a crash, and has to run alone first.
+enum class blocked_by : std::uint8_t { shard, room, load, passivation, factory, loan };
 
 /// Sees, and may edit, each record on its way to and from an activation.
 class record_filter {
@@ -85,6 +96,9 @@ public:
                          time_point now) = 0;
   /// Passivating it now would waste its load or its mark.
   [[nodiscard]] virtual bool awaits_wakeup(const activation& target) const = 0;
+  /// The activations that have loaded, and wait for their wakeup.
+  [[nodiscard]] virtual std::size_t queued_wakeups() const = 0;
+  [[nodiscard]] virtual crash_guard::access access_to(const std::string& key) const = 0;
 };
 
 class activation_table {
@@ -107,10 +121,17 @@ public:
         shards_(config.shards) {}
   /// Before the first activation.
   void set_filter(record_filter& filter) { filter_ = &filter; }
-  std::function<void(const std::string& key)> on_started;
 
   [[nodiscard]] bool accepts_work(shard_id shard, time_point now);
-  activation_ref create(shard_id shard, const std::string& key, time_point now);
+  /// Returns the activation that can take this work now; activates the entity and makes room if
+  /// necessary. All precedence between the kinds of work is here.
+  [[nodiscard]] std::variant<activation_ref, blocked_by, error>
+  acquire(shard_id shard, const std::string& key, work_kind kind, time_point now);
+  /// Returns the entities whose blocked background work is worth another `acquire`.
+  [[nodiscard]] std::vector<std::string> take_unblocked() { return std::exchange(unblocked_, {}); }
+  /// Reports a change outside the table.
+  void unblock(shard_id shard, const std::string& key);
+  void unblock(shard_id shard);
   void make_room(shard_id shard, time_point now);
   /// Shards with work that waits until there are fewer activations.
   [[nodiscard]] const std::deque<shard_id>& crowded() const { return crowded_; }
@@ -128,6 +149,7 @@ public:
   void passivate(activation_ref target, phase next, time_point now);
   /// The activation is active, and its idle time starts again.
   void touch(activation_ref target, time_point now) {
+    target->reserved_until = {};
     enter(target, phase::active, now + config_.idle);
   }
   void terminated(const std::string& key);
@@ -181,6 +203,8 @@ public:
 private:
   struct shard_entry {
     activation_map activations;
+    /// The entities whose background work is blocked.
+    std::set<std::string> blocked;
     bool is_local = false;
     /// It is in `crowded_`.
     bool is_crowded = false;
@@ -196,6 +220,9 @@ private:
   [[nodiscard]] activation_list& edit_list(phase which) {
     return lists_[static_cast<std::size_t>(which)];
   }
+  [[nodiscard]] bool has_room_for(shard_id shard, work_kind kind, time_point now);
+  blocked_by block(shard_id shard, const std::string& key, work_kind kind, blocked_by reason);
+  activation_ref create(shard_id shard, const std::string& key, time_point now);
   void enter(activation_ref target, phase next, time_point deadline);
   void set_unrecorded(activation& target, bool is_unrecorded);
 
@@ -209,6 +236,9 @@ private:
   std::array<activation_list, 8> lists_;
   std::vector<activation_index> free_indexes_;
   std::deque<shard_id> crowded_;
+  /// Blocked entities that wait for room, the oldest first.
+  std::deque<std::string> awaiting_room_;
+  std::vector<std::string> unblocked_;
   counters counters_;
   time_point next_expiry_ = never;
   time_point hurry_at_ = never;

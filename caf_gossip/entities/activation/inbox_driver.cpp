@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 #include <utility>
+#include <variant>
 
 #include "caf_gossip/entities/storage/store_scheduler.hpp"
 
@@ -66,19 +67,10 @@ bool inbox_driver::is_blocked(const std::string& key) {
 
 void inbox_driver::deliver_durable(const std::string& key, time_point now) {
   const auto shard = shard_of(key, config_.shards);
-  if (!table_.accepts_work(shard, now))
+  const auto acquired = table_.acquire(shard, key, work_kind::durable, now);
+  if (!std::holds_alternative<activation_ref>(acquired))
     return inboxes_.postpone(key, now);
-  const bool is_new = !table_.activations(shard).contains(key);
-  const bool is_full = table_.size() >= config_.running_max;
-  if (is_new && is_full)
-    table_.make_room(shard, now);
-  if (is_new && (is_full || table_.list_of(phase::loading).size() >= storage_queue::batch_keys_max))
-    return inboxes_.postpone(key, now);
-  const auto target = is_new ? table_.create(shard, key, now) : table_.find(key);
-  if (target->is == phase::loading) // Its start or its end offers the message again.
-    return;
-  if (target->is != phase::active || guard_.access_to(key) != crash_guard::access::deliver)
-    return inboxes_.postpone(key, now);
+  const auto target = std::get<activation_ref>(acquired);
   table_.touch(target, now);
   auto action = inboxes_.begin(key);
   action.index = target->index;

@@ -13,7 +13,10 @@ namespace {
 
 using loan_stage = entity_loan::stage;
 
-constexpr std::chrono::milliseconds loan_poll{20};
+/// A passivation that takes longer is waiting for a response.
+constexpr std::chrono::milliseconds lingering_time{20};
+/// The least time between two passes over all loans.
+constexpr std::chrono::milliseconds expiry_granularity{20};
 /// Grants wait up to this long for further suspensions, so that one notice has them all.
 constexpr std::chrono::milliseconds grant_gathering{2};
 /// Back-to-back loans leave an entity this long for durable messages, and for a guarded wakeup or
@@ -97,7 +100,6 @@ void loan_table::borrow(const member_ref& borrower, const loan_ref& wanted, time
     return;
   const entity_loan::request request{borrower, wanted.number, now + entity_loan::term};
   auto& loan = loans_.try_emplace(wanted.key, entity_loan{shard, request, now}).first->second;
-  next_loan_poll_ = std::min<time_point>(next_loan_poll_, now + loan_poll);
   if (loan.is != loan_stage::reloading && loan.current.number == wanted.number) {
     loan.current = request;
     if (loan.is == loan_stage::granted) // The grant may have been lost.
@@ -121,16 +123,22 @@ void loan_table::release_loan(const loan_ref& released, time_point now) {
 }
 
 void loan_table::advance_loans(time_point now) {
-  const bool polls = now >= next_loan_poll_;
-  if (polls)
-    next_loan_poll_ = loans_.empty() ? never : now + loan_poll;
+  next_blocked_ = never;
   for (const auto& key : std::exchange(blocked_loans_, {}))
     advance_loan(key, now);
-  if (!polls)
+  if (now < next_expiry_)
     return;
+  next_expiry_ = never;
   for (auto next = loans_.begin(); next != loans_.end();)
-    if (const auto entry = next++; now >= entry->second.since + loan_poll)
-      advance_loan(std::string{entry->first}, now);
+    advance_loan(std::string{(next++)->first}, now);
+  next_expiry_ = std::max<time_point>(next_expiry_, now + expiry_granularity);
+}
+
+void loan_table::block(const std::string& key, duration waited, time_point now) {
+  blocked_loans_.insert(key);
+  for (const duration share : {inbox_share, lingering_time, wakeup_share})
+    if (waited < share)
+      next_blocked_ = std::min(next_blocked_, now + share - waited);
 }
 
 void loan_table::advance_loan(const std::string& key, time_point now) {
@@ -151,8 +159,12 @@ void loan_table::advance_loan(const std::string& key, time_point now) {
     loan.since = now;
     storage_.end_loan(shard, key, is_suspended, now);
   }
+  if (const auto due =
+          loan.is == loan_stage::reloading ? loan.since + config_.wait : loan.current.expiry;
+      due > now)
+    next_expiry_ = std::min(next_expiry_, due);
   if (yields_to_suspect(loan, key, inboxes_, now)) {
-    blocked_loans_.insert(key);
+    block(key, now - loan.since, now);
   } else if (loan.is == loan_stage::requested) {
     if (target != nullptr && !is_suspended)
       return request_suspension(*target, now - loan.since, now);
@@ -178,16 +190,11 @@ void loan_table::request_suspension(activation& target, duration waited, time_po
     return;
   // An activation that is still not passivated waits for a response, perhaps of this transaction.
   const bool is_lingering =
-      target.is >= phase::evicting && target.is <= phase::finishing && waited >= loan_poll;
+      target.is >= phase::evicting && target.is <= phase::finishing && waited >= lingering_time;
   if ((target.is != phase::active && !is_lingering)
       || (waited < inbox_share && inboxes_.is_running(target.key))
-      || (waited < wakeup_share && !wakeups_.guard().is_paused()
-          && wakeups_.awaits_wakeup(target))) {
-    blocked_loans_.insert(target.key);
-    if (waited < inbox_share)
-      next_loan_poll_ = std::min<time_point>(next_loan_poll_, now + inbox_share);
-    return;
-  }
+      || (waited < wakeup_share && !wakeups_.guard().is_paused() && wakeups_.awaits_wakeup(target)))
+    return block(target.key, waited, now);
   if (fresh_suspensions_++ == 0)
     grants_due_ = now + grant_gathering;
   target.suspension = suspension_state::requested;
@@ -219,6 +226,7 @@ void loan_table::resume_after_loan(const std::string& key, std::optional<std::st
   target.suspension = suspension_state::none;
   actions_.emplace_back(entity_action::resume{key, std::move(record), target.index});
   wakeups_.queue_wakeup(target);
+  table_.unblock(shard_of(key, config_.shards), key);
   advance_loan(key, now);
 }
 
@@ -232,7 +240,8 @@ bool loan_table::is_lent(const std::string& key) const {
 }
 
 time_point loan_table::next_deadline() const {
-  return std::min(next_loan_poll_, grants_.empty() ? never : grants_due_);
+  return std::min(loans_.empty() ? never : std::min(next_expiry_, next_blocked_),
+                  grants_.empty() ? never : grants_due_);
 }
 
 } // namespace caf_gossip::detail

@@ -59,6 +59,8 @@ private:
   void relay_loans(const member_ref& borrower, const entity_notice& notice);
   void borrow(const member_ref& borrower, const loan_ref& wanted, time_point now);
   void release_loan(const loan_ref& released, time_point now);
+  /// Retries the loan after the store's next result, and when it no longer yields to other work.
+  void block(const std::string& key, duration waited, time_point now);
   void request_suspension(activation& target, duration waited, time_point now);
 
   const entity_config& config_;
@@ -75,7 +77,9 @@ private:
   std::size_t fresh_suspensions_ = 0;
   time_point grants_due_{};
   std::map<member_ref, std::vector<loan_ref>> grants_;
-  time_point next_loan_poll_ = never;
+  /// No loan expires, and no blocked loan stops yielding, before these times.
+  time_point next_expiry_ = never;
+  time_point next_blocked_ = never;
   std::map<member_ref, entity_notice> notices_;
 };
 

@@ -28,8 +28,6 @@ shard_host::shard_host(const entity_config& config, shard_placement& placement,
                [this](const std::string& key) { return loans_.is_lent(key); }),
       loans_(config, placement, storage, actions, table_, wakeups_, inboxes_.inboxes()) {
   table_.set_filter(wakeups_);
-  table_.on_started = [this](const std::string& key) { inboxes_.inboxes().offer_again(key); };
-  wakeups_.on_held = [this](shard_id shard, time_point now) { deliver_buffered(shard, now); };
 }
 
 // -- messages -------------------------------------------------------------------------------------
@@ -59,39 +57,19 @@ void shard_host::receive(entity_message message, time_point now) {
 }
 
 bool shard_host::try_deliver(shard_id shard, entity_message& message, time_point now) {
-  if (!table_.accepts_work(shard, now))
-    return false;
-  if (message.payload->call)
+  if (message.payload->call && table_.accepts_work(shard, now))
     if (const auto next = admit_call(shard, message, now); next != receipt_table::step::run)
       return next != receipt_table::step::wait;
-  const auto& key = message.header.key;
-  const auto found = table_.activations(shard).find(key);
-  const bool is_new = found == table_.activations(shard).end();
   const bool is_command = message.payload->is_command();
-  if (const auto kept = table_.states() + table_.unrecorded();
-      is_new && !is_command && kept >= config_.states_max
-      && placement_.find_state(shard, key) == nullptr) {
-    buffer_.reject(std::move(message),
-                   {errc::limit_reached, "the owner accepts no new entity, because it has "
-                                             + std::to_string(kept) + " states; states_max is "
-                                             + std::to_string(config_.states_max)});
+  auto acquired = table_.acquire(shard, message.header.key,
+                                 is_command ? work_kind::command : work_kind::request, now);
+  if (std::holds_alternative<blocked_by>(acquired))
+    return false;
+  if (auto* refusal = std::get_if<error>(&acquired)) {
+    buffer_.reject(std::move(message), std::move(*refusal));
     return true;
   }
-  if (is_new && !is_command && table_.size() >= config_.running_max) {
-    table_.make_room(shard, now);
-    return false;
-  }
-  const auto target = is_new ? table_.create(shard, key, now) : found->second;
-  if (target->is != phase::active)
-    return false;
-  if (const auto access = wakeups_.guard().access_to(key);
-      access != crash_guard::access::deliver && !is_command) {
-    if (access == crash_guard::access::buffer)
-      return false;
-    buffer_.reject(std::move(message), {errc::invalid_state,
-                                        with_cause(errc::entity_failed, std::string{parked_text})});
-    return true;
-  }
+  const auto target = std::get<activation_ref>(acquired);
   if (!is_command)
     table_.touch(target, now);
   actions_.emplace_back(entity_action::deliver{std::move(message), target->index});
@@ -174,6 +152,8 @@ void shard_host::commit(const std::string& key, turn_result& result, time_point 
   if (wakeup == nullptr)
     return;
   wakeups_.returned(key, *wakeup, has_record, now);
+  table_.unblock(shard, key);
+  loans_.advance_loan(key, now);
   deliver_buffered(shard, now);
 }
 
@@ -238,6 +218,7 @@ void shard_host::apply(storage_progress progress, time_point now) {
     });
     remove(table_.find(key), now);
   }
+  pass_unblocked(now);
   inboxes_.deliver_durable(now);
   loans_.advance_loans(now);
   if (!progress.loaded.empty() && !table_.crowded().empty())
@@ -261,6 +242,8 @@ bool shard_host::cancel_passivation(const std::string& key, time_point now) {
   if (target->is_fenced || !placement_.is_running(shard))
     return false;
   table_.touch(target, now);
+  table_.unblock(shard, key);
+  loans_.advance_loan(key, now);
   deliver_buffered(shard, now);
   if (!table_.crowded().empty() && table_.list_of(phase::active).size() > 1)
     table_.make_room(table_.crowded().front(), now);
@@ -304,6 +287,7 @@ bool shard_host::update_shard(shard_id shard, time_point now) {
     release_replicated(shard, now);
     deliver_buffered(shard, now);
     wakeups_.note_confirmations();
+    table_.unblock(shard);
     return is_new_phase;
   }
   const bool is_revoked = placement_.is_revoked(shard);
@@ -367,8 +351,18 @@ void shard_host::try_handoff(shard_id shard, time_point now) {
 
 // -- time -----------------------------------------------------------------------------------------
 
+void shard_host::pass_unblocked(time_point now) {
+  for (const auto& key : table_.take_unblocked()) {
+    wakeups_.unblock(key, now);
+    inboxes_.inboxes().unblock(key);
+  }
+}
+
 void shard_host::proceed(time_point now) {
+  pass_unblocked(now);
   wakeups_.proceed(now);
+  for (const auto shard : wakeups_.take_held())
+    deliver_buffered(shard, now);
   inboxes_.deliver_durable(now);
   table_.evict_excess_bytes(now);
 }

@@ -104,6 +104,7 @@ private:
   void remove(activation_ref target, time_point now);
   void adopt(shard_id shard, time_point now);
   void try_handoff(shard_id shard, time_point now);
+  void pass_unblocked(time_point now);
   void expire(time_point now);
   /// Releases what is confirmed and fails what can wait no longer. Returns the next deadline.
   time_point expire_responses(shard_id shard, time_point now);

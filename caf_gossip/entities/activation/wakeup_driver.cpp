@@ -4,6 +4,7 @@
 #include <chrono>
 #include <string>
 #include <utility>
+#include <variant>
 
 #include "caf_gossip/entities/entity_record.hpp"
 
@@ -15,12 +16,9 @@ namespace {
 constexpr std::size_t wakeups_per_tick = 1024;
 /// This many wakeups in one tick may find no room. Each has made one activation passivate.
 constexpr std::size_t crowded_wakeups_max = 256;
-/// Wakeups start no further activation while this many are loading or wait for their turn. The load
-/// for a request is queued behind these.
-constexpr std::size_t waking_loads_max = storage_queue::batch_keys_max;
 constexpr std::chrono::milliseconds crowded_wakeup_pause{5};
-/// For an entity that passivates, or whose shard is not announced yet.
-constexpr std::chrono::milliseconds wakeup_poll{20};
+/// For the lock, whose other holders cannot notify this type.
+constexpr std::chrono::milliseconds lock_poll{20};
 /// For a suspect that waits for replicas.
 constexpr std::chrono::milliseconds held_wakeup_poll{250};
 /// A host that restarts more often is in a crash loop.
@@ -143,35 +141,31 @@ bool wakeup_driver::try_wake(shard_id shard, const std::string& key, time_point 
     wakeups_.postpone({shard, key}, no_wake);
     return true;
   }
-  if (!table_.accepts_work(shard, now)) {
-    postpone(wakeup_poll);
-    return true;
-  }
-  const auto found = table_.activations(shard).find(key);
-  const bool is_new = found == table_.activations(shard).end();
-  const bool is_full = table_.size() >= config_.running_max;
-  if (is_new
-      && (is_full
-          || table_.list_of(phase::loading).size() + loaded_for_wakeup_.size()
-                 >= waking_loads_max)) {
-    const auto& active = table_.list_of(phase::active);
-    if (is_full && (active.empty() || !awaits_wakeup(active.front())))
-      table_.make_room(shard, now);
+  const auto acquired = table_.acquire(shard, key, work_kind::wakeup, now);
+  const auto* blocked = std::get_if<blocked_by>(&acquired);
+  if (blocked != nullptr && *blocked == blocked_by::room) {
     postpone(crowded_wakeup_pause);
     return false;
   }
-  const auto target = is_new ? table_.create(shard, key, now) : found->second;
   if (wakeups_.stored({shard, key}) == no_wake) // The record in memory needs no wakeup.
     return true;
-  if (target->is == phase::active) {
-    wake(shard, target, now);
-  } else if (target->is == phase::loading) {
-    target->wants_wake = true;
-    postpone(wakeup_schedule::retry_min);
-  } else {
-    postpone(wakeup_poll);
+  if (blocked == nullptr) {
+    wake(shard, std::get<activation_ref>(acquired), now);
+    return true;
   }
+  if (*blocked == blocked_by::load)
+    table_.find(key)->wants_wake = true;
+  else
+    blocked_.insert(key);
+  postpone(wakeup_schedule::retry_min);
   return true;
+}
+
+void wakeup_driver::unblock(const std::string& key, time_point now) {
+  if (blocked_.erase(key) == 0)
+    return;
+  wakeups_.retry_by({shard_of(key, config_.shards), key}, wall(now));
+  may_wake_more_ = true;
 }
 
 void wakeup_driver::wake(shard_id shard, activation_ref target, time_point now) {
@@ -184,14 +178,14 @@ void wakeup_driver::wake(shard_id shard, activation_ref target, time_point now) 
   target->wants_wake =
       target->suspension == suspension_state::suspended && guard_.is_suspect(target->key);
   if (target->wants_wake)
-    return postpone(wakeup_poll);
+    return postpone(wakeup_schedule::retry_min);
   switch (guard_.admit(shard, target->key, wakeups_.has_due_reminder(id, wall(now)), now)) {
     case verdict::marking:
       return postpone(wakeup_schedule::retry_min);
     case verdict::busy:
-      return postpone(wakeup_poll);
+      return postpone(lock_poll);
     case verdict::held:
-      on_held(shard, now);
+      held_.push_back(shard);
       return postpone(held_wakeup_poll);
     case verdict::parked:
       return wakeups_.postpone(id, no_wake);

@@ -6,7 +6,9 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
@@ -33,7 +35,6 @@ public:
   wakeup_driver(const entity_config& config, shard_placement& placement, storage_queue& storage,
                 entity_actions& actions, activation_table& table,
                 const std::shared_ptr<host_wakeups>& host);
-  std::function<void(shard_id, time_point)> on_held;
 
   /// `offset` is the time of day minus the monotonic time.
   void set_clock(duration wall_offset, time_point now);
@@ -48,6 +49,13 @@ public:
   void on_record(shard_id shard, const std::string& key, std::string& record,
                  time_point now) override;
   [[nodiscard]] bool awaits_wakeup(const activation& target) const override;
+  [[nodiscard]] std::size_t queued_wakeups() const override { return loaded_for_wakeup_.size(); }
+  [[nodiscard]] crash_guard::access access_to(const std::string& key) const override {
+    return guard_.access_to(key);
+  }
+  void unblock(const std::string& key, time_point now);
+  /// Returns the shards whose buffered requests the guard may now reject.
+  [[nodiscard]] std::vector<shard_id> take_held() { return std::exchange(held_, {}); }
   /// The activation has loaded, or is back from a loan.
   void queue_wakeup(const activation& target);
   /// A transaction has changed the record of an active entity.
@@ -108,6 +116,9 @@ private:
   /// Entities that were loaded for a wakeup, and those whose crash marks have become durable.
   std::deque<std::string> loaded_for_wakeup_;
   std::deque<std::string> marked_for_wakeup_;
+  /// Their wakeups are postponed until `unblock`.
+  std::set<std::string> blocked_;
+  std::vector<shard_id> held_;
   /// What `proceed` has to look at.
   bool may_wake_more_ = false;
   bool has_confirmations_ = false;

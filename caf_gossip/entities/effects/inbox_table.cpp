@@ -328,7 +328,7 @@ entity_action::deliver_durable inbox_table::begin(const std::string& key) {
 }
 
 void inbox_table::postpone(const std::string& key, time_point now) {
-  set_timer(find(key), now + inbox_poll);
+  set_timer(find(key), now + retry_min);
 }
 
 void inbox_table::handled(const std::string& key, const std::optional<error>& failure,

@@ -91,6 +91,10 @@ public:
   /// Returns an entity with a message to run. Call `begin` or `postpone`.
   [[nodiscard]] std::optional<std::string> next_ready(time_point now);
   [[nodiscard]] entity_action::deliver_durable begin(const std::string& key);
+  void unblock(const std::string& key) {
+    if (!is_running(key))
+      offer_again(key);
+  }
   void postpone(const std::string& key, time_point now);
   /// The message's turn is over, or the activation cannot start.
   void handled(const std::string& key, const std::optional<error>& failure, time_point now);
