@@ -75,6 +75,8 @@ expected<void> check_entity_options(const config& node, const std::string& name,
                    + " or more");
   if (options.running_max == 0 || options.states_max == 0)
     return invalid("`running_max` and `states_max` must be 1 or more");
+  if (options.message_attempts == 0)
+    return invalid("`message_attempts` must be 1 or more");
   if (options.inbox_max == 0)
     return invalid("`inbox_max` must be 1 or more");
   if (options.mailbox_max == 0 || options.running_bytes_max == 0

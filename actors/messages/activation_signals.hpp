@@ -29,6 +29,8 @@ struct durable_signal {
   bool is_retry = false;
   /// Instead of a message: the `durable_attempt` that another actor has refused.
   caf::strong_actor_ptr refused{};
+  /// Without a message: the suspect may take its next turn.
+  bool is_suspect = false;
 };
 
 struct suspend_signal {};

@@ -103,9 +103,15 @@ struct wake {
 /// Run one turn with `entity_turn::consume`, unless the activation terminates first.
 struct deliver_durable {
   std::string key;
+  /// Null in response to `durable_continues`.
   std::shared_ptr<const inbox_message> message;
   /// Its turn may send to full inboxes. Otherwise two full inboxes could block each other.
   bool is_retry = false;
+  /// The action permits one turn. Call `durable_awaits` while the message waits for a response, and
+  /// `durable_continues` to ask for the next turn.
+  bool is_suspect = false;
+  /// Call `wakeup_started` as soon as the activation has a worker.
+  bool reports_start = false;
   activation_index index = 0;
 };
 

@@ -51,6 +51,9 @@ struct entity_config {
   /// The store is a `transactional_store`.
   bool has_groups = false;
   std::size_t inbox_max = 100'000;
+  std::uint32_t message_attempts = 10;
+  /// `poison_policy::block_sender`.
+  bool blocks_behind_poison = false;
   /// Simulations lower these two, so that five hosts act like many. The first is the number of
   /// members that a host always informs; beyond the second, members batch (`placement_pace`).
   std::size_t witnesses = 3;

@@ -213,7 +213,7 @@ void entity_core::commit(const std::string& key, turn_result& result, time_point
 }
 
 void entity_core::wakeup_started(const std::string& key, time_point now) {
-  host_.wakeups().wakeup_started(key, now);
+  host_.wakeup_started(key, now);
   settle(now);
 }
 
@@ -239,6 +239,26 @@ void entity_core::reaped(const std::string& key, std::vector<entity_message> unr
 
 void entity_core::note_sent(std::vector<row_id> receivers, time_point now) {
   host_.inboxes().note_sent(std::move(receivers));
+  settle(now);
+}
+
+void entity_core::durable_awaits(const std::string& key, time_point now) {
+  host_.inboxes().inboxes().awaits(key);
+  settle(now);
+}
+
+void entity_core::durable_continues(const std::string& key, time_point now) {
+  host_.inboxes().inboxes().continues(key);
+  settle(now);
+}
+
+void entity_core::reread_inbox(const std::optional<std::string>& key, time_point now) {
+  host_.inboxes().reread(key, now);
+  settle(now);
+}
+
+void entity_core::hold_inbox(const std::string& key, time_point until, time_point now) {
+  host_.inboxes().hold(key, until, now);
   settle(now);
 }
 

@@ -136,7 +136,7 @@ public:
   void expect_reminder(const std::string& key, wake_time due) {
     host_.wakeups().expect_reminder(key, due);
   }
-  /// An activation with a pending wakeup has got a worker.
+  /// An activation with a pending wakeup or durable message has got a worker.
   void wakeup_started(const std::string& key, time_point now);
   /// The activation is not idle, or cannot give up its state. Returns false if it has to terminate
   /// all the same.
@@ -167,6 +167,15 @@ public:
     host_.inboxes().failed_to_start(key, reason, now);
   }
   [[nodiscard]] const detail::inbox_backlog& backlog() const { return host_.inboxes().backlog(); }
+  [[nodiscard]] const detail::delivery_report& delivery() const { return host_.inboxes().report(); }
+  /// See `entity_action::deliver_durable::is_suspect`.
+  void durable_awaits(const std::string& key, time_point now);
+  void durable_continues(const std::string& key, time_point now);
+  /// An operator has changed the entity's messages in the store; without a key, those of any
+  /// entity.
+  void reread_inbox(const std::optional<std::string>& key, time_point now);
+  /// No durable message of the entity starts before `until`, or before `reread_inbox` with its key.
+  void hold_inbox(const std::string& key, time_point until, time_point now);
   /// Sends each part of the notice to the owner of its entity.
   void notify_owners(detail::entity_notice notice, time_point now);
   void receive(const member_ref& from, const detail::entity_notice& notice, time_point now);
@@ -217,6 +226,7 @@ public:
     return host_.table().list_keys(first, after, limit);
   }
   [[nodiscard]] entity_stats stats() const;
+  [[nodiscard]] detail::eviction_report evictions() const { return host_.table().evictions(); }
   /// The buffered messages whose senders expect no response.
   [[nodiscard]] std::size_t buffered_one_way() const;
   /// Returns an entity whose row keeps failing while at most a few others do; otherwise nullptr.

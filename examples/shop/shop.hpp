@@ -161,8 +161,9 @@ struct service {
 };
 
 /// Makes this node a host of the shop.
-inline service host(caf_gossip::cluster node, const caf_gossip::entity_options& options,
+inline service host(caf_gossip::cluster node, caf_gossip::entity_options options,
                     std::chrono::seconds reservation) {
+  options.on_poison = caf_gossip::poison_policy::block_sender;
   const auto carts = node.entities<std::string>("cart", make_cart, options).value();
   const auto stocks = node.entities<std::string>("stock", make_stock, options).value();
   const auto orders =

@@ -130,11 +130,11 @@ void send_poison(simulator& nodes, effect_world& all, bool crashes, partition_po
         all.start_again(all.crashed[replaced], nodes.living());
       else
         all.join();
-    return replaced > 3 || all.store.count(receiver) == inbox_size{0, 1};
+    return replaced > 4 || all.store.count(receiver) == inbox_size{0, 1};
   };
   auto& message = all.history.operations[poison];
-  if (!nodes.run_until(is_parked, crashes && !restarts ? 6min : 3min, 100ms) || replaced > 3
-      || (!crashes && always - message.failures != detail::inbox_table::attempts_max))
+  if (!nodes.run_until(is_parked, crashes && !restarts ? 6min : 3min, 100ms) || replaced > 4
+      || (!crashes && always - message.failures != entity_config{}.message_attempts))
     all.history.report(poison, "is poison, and is not parked in time");
   message.kind = credit;
   message.failures = 0;

@@ -12,6 +12,8 @@
 #include "actors/error.hpp"
 #include "actors/serialization/stored_messages.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
+#include "seam/actors.hpp"
 #include "seam/mailbox.hpp"
 
 namespace caf_gossip {
@@ -69,6 +71,77 @@ void entity_activation::retry_durable(const std::string& reason) {
   turn_.fail({errc::entity_failed, "a durable message is retried, because " + reason});
 }
 
+void entity_activation::retry_unknown(const std::string& reason) {
+  durable_->handling.excuse(detail::delay_reason::unknown_message);
+  retry_durable(reason);
+}
+
+bool entity_activation::durable_must_wait(caf::scheduled_actor& self,
+                                          const caf::mailbox_element& element) {
+  if (element.mid.is_response()) {
+    if (!durable_->delivery.is_suspect)
+      return false;
+    if (actor_control::awaits_other(self, element.mid))
+      return true;
+  } else {
+    const auto& signal = element.content().get_as<durable_signal>(0);
+    const bool is_busy = leaves_messages_unread_ || first_message_ != nullptr || !turn_.is_live()
+                         || actor_control::has_called_quit(self)
+                         || actor_control::is_awaiting(self);
+    if (!signal.is_suspect || !signal.message)
+      return is_busy;
+    if (is_busy) {
+      return_permit(self.context());
+      return true;
+    }
+  }
+  if (permit_ == turn_permit::returned) {
+    permit_ = turn_permit::requested;
+    drive(self.context(),
+          [this](entity_core& core, time_point now) { core.durable_continues(key_, now); });
+  }
+  return permit_ != turn_permit::granted;
+}
+
+bool entity_activation::take_permit(caf::scheduled_actor& self,
+                                    const caf::mailbox_element& element) {
+  if (!element.content().match_elements<durable_signal>())
+    return false;
+  if (const auto& signal = element.content().get_as<durable_signal>(0);
+      !signal.is_suspect || signal.message)
+    return false;
+  permit_ = turn_permit::granted;
+  compat::retry_urgent_messages(self);
+  return true;
+}
+
+void entity_activation::return_permit(compat::execution_unit* ctx) {
+  if (permit_ != turn_permit::granted)
+    return;
+  permit_ = turn_permit::returned;
+  drive(ctx, [this](entity_core& core, time_point now) { core.durable_awaits(key_, now); });
+}
+
+void entity_activation::begin_continuation(const caf::scheduled_actor& self,
+                                           const caf::mailbox_element& response) {
+  const auto request = actor_control::number_of(response.mid);
+  durable_->turn = turn_.number();
+  durable_->handling.begin_continuation(request);
+  // A timeout can still arrive after the response.
+  if (!response.content().match_elements<caf::error>()
+      || !actor_control::has_continuation(self,
+                                          [&](std::uint64_t open) { return open == request; }))
+    return;
+  const auto& failure = response.content().get_as<caf::error>(0);
+  const auto code = from_caf(failure).code;
+  if (failure == caf::sec::unexpected_message || code == errc::wrong_interface)
+    durable_->handling.excuse(detail::delay_reason::unknown_message);
+  else if (code != errc::application_error && code != errc::entity_failed
+           && code != errc::invalid_argument
+           && (code != errc::invalid_state || not_delivered(failure)))
+    durable_->handling.excuse(detail::delay_reason::no_response);
+}
+
 /// Otherwise the factory's changes, or the new order of a reloaded hash table, would count as a
 /// change by the message.
 bool entity_activation::commit_baseline(entity_body& body) {
@@ -87,11 +160,15 @@ void entity_activation::on_durable(entity_body& body, caf::mailbox_element& sign
   const auto& delivery = signal.content().get_as<durable_signal>(0);
   if (delivery.refused)
     return return_refused(durable_attempt::from(delivery.refused));
+  if (!delivery.message) // A permit for an attempt that has ended.
+    return;
   passivation_.note_delivery();
   passivation_.note_activity(false);
   durable_ = std::make_unique<unconsumed_message>(
       unconsumed_message{delivery, detail::durable_handling{delivery.message->id}, turn_.number()});
   auto message = decode_durable(self.system(), delivery.message->payload);
+  if (!message && message.error().code == errc::wrong_interface)
+    return retry_unknown(message.error().text);
   if (!message)
     return retry_durable(message.error().text);
   const auto element = compat::make_element(nullptr, caf::make_message_id(), std::move(*message));
@@ -106,12 +183,13 @@ void entity_activation::on_durable(entity_body& body, caf::mailbox_element& sign
   // A skipped message would block the other senders.
   if (std::exchange(call.result, caf::invoke_message_result::consumed)
       != caf::invoke_message_result::consumed)
-    retry_durable("no handler matches it");
+    retry_unknown("no handler matches it");
 }
 
 void entity_activation::return_refused(durable_attempt& attempt) {
   const bool is_open = durable_ && durable_->attempt == attempt.ctrl();
-  const auto& [id, sender, payload, mark] = *attempt.message;
+  const auto& sender = attempt.message->sender;
+  const auto& payload = attempt.message->payload;
   if (!turn_.is_live() || is_lent_ || (!is_open && (!attempt.is_consumed || is_returned(payload))))
     return;
   if (is_open) {
@@ -120,7 +198,7 @@ void entity_activation::return_refused(durable_attempt& attempt) {
   }
   attempt.is_consumed = false;
   if (is_open && attempt.refusal == caf::sec::unexpected_message)
-    retry_durable("no handler matches it");
+    retry_unknown("no handler matches it");
   else if (is_returned(payload))
     retry_durable("it cannot be returned twice: " + from_caf(attempt.refusal).text);
   else if (const auto sent =
@@ -157,6 +235,7 @@ entity_activation::conclude_durable(caf::scheduled_actor& self, const invocation
 
 void entity_activation::finish_durable(caf::scheduled_actor& self,
                                        const unconsumed_message& concluded, bool is_committed) {
+  permit_ = turn_permit::granted;
   if (is_committed)
     durable_attempt::from(concluded.attempt).is_consumed = !concluded.is_refused;
   else // They would change the state beside the next attempt.

@@ -56,6 +56,9 @@ expected<void> entity_activation::send_durable(const detail::durable_send& messa
   auto sent = check_effects_allowed()
                   .and_then([&] { return make_outbox_message(*region_, key_, message, !is_retry); })
                   .and_then([&](outbox_message encoded) { return turn_.send(std::move(encoded)); });
+  // The retry passes a full inbox, and counts if another limit is the cause.
+  if (!sent && is_durable_turn() && !is_retry && sent.error().code == errc::limit_reached)
+    durable_->handling.excuse(detail::delay_reason::inbox_full);
   if (!sent)
     turn_.fail(sent.error());
   return sent;

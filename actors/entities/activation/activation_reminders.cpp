@@ -76,11 +76,15 @@ void entity_activation::announce_next_reminder(compat::execution_unit* ctx) {
 
 void entity_activation::wake(const caf::strong_actor_ptr& actor, entity_action::wake action,
                              compat::execution_unit* ctx) {
+  await_worker(ctx);
+  compat::enqueue(actor, nullptr, caf::make_message_id(),
+                  caf::make_message(wakeup_signal{action.now, std::move(action.postponed)}), ctx);
+}
+
+void entity_activation::await_worker(compat::execution_unit* ctx) {
   awaits_worker_ = true;
   if (handler_thread_ != std::thread::id{}) // It may keep that worker for long.
     note_worker(ctx);
-  compat::enqueue(actor, nullptr, caf::make_message_id(),
-                  caf::make_message(wakeup_signal{action.now, std::move(action.postponed)}), ctx);
 }
 
 void entity_activation::note_worker(compat::execution_unit* ctx) {

@@ -40,6 +40,14 @@ public:
     });
   }
 
+  /// Would CAF skip this response, because the actor awaits another one first?
+  [[nodiscard]] static bool awaits_other(const caf::scheduled_actor& self,
+                                         caf::message_id response) {
+    return is_awaiting(self)
+           && number_of(std::get<0>((self.*&actor_control::awaited_responses_).front()))
+                  != number_of(response);
+  }
+
   /// Also after `quit()`, which CAF would not repeat.
   static void terminate(caf::scheduled_actor& self, caf::error reason) {
     self.unsetf(is_shutting_down_flag);

@@ -142,6 +142,8 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
     terminate(self, self.fail_state());
   else if (is_lent_)
     return consume_while_lent(body, element);
+  else if (permit_ == turn_permit::requested && take_permit(self, element))
+    return caf::invoke_message_result::consumed;
   else if (must_wait(self, element))
     return result;
   else
@@ -162,14 +164,13 @@ caf::invoke_message_result entity_activation::consume(entity_body& body,
   return result;
 }
 
-bool entity_activation::must_wait(const caf::scheduled_actor& self, caf::mailbox_element& element) {
+bool entity_activation::must_wait(caf::scheduled_actor& self, caf::mailbox_element& element) {
   auto* const envelope = entity_envelope::in(element);
   if (envelope == nullptr && element.content().match_elements<suspend_signal>())
     return !may_suspend(self);
   if (envelope == nullptr)
-    return element.content().match_elements<durable_signal>()
-           && (leaves_messages_unread_ || first_message_ != nullptr || !turn_.is_live()
-               || actor_control::has_called_quit(self) || actor_control::is_awaiting(self));
+    return (element.content().match_elements<durable_signal>() || continues_durable(element.mid))
+           && durable_must_wait(self, element);
   const bool is_command = envelope->is_command();
   has_waiting_message_ = actor_control::is_awaiting(self) && (has_waiting_message_ || !is_command);
   if (is_command && has_waiting_message_ && is_deletion(envelope->element()))
@@ -197,10 +198,8 @@ entity_activation::take_turn(entity_body& body, caf::mailbox_element& element, d
   const bool continues = continues_durable(element.mid);
   if ((is_durable || continues) && !commit_baseline(body))
     return caf::invoke_message_result::skipped;
-  if (continues) {
-    durable_->turn = turn_.number();
-    durable_->handling.begin_continuation(actor_control::number_of(element.mid));
-  }
+  if (continues)
+    begin_continuation(self, element);
   const bool may_run = begin_turn(
       !is_durable && !continues && (!element.mid.is_request() || element.sender == self.ctrl()),
       envelope);
@@ -240,6 +239,8 @@ entity_activation::take_turn(entity_body& body, caf::mailbox_element& element, d
   const auto concluded = durable_ ? conclude_durable(self, call) : nullptr;
   if (const bool is_committed = finish_turn(body, call); concluded)
     finish_durable(self, *concluded, is_committed);
+  else if ((is_durable || continues) && durable_ && durable_->delivery.is_suspect)
+    return_permit(self.context());
   if (suspends)
     suspend(body);
   return call.result;

@@ -12,6 +12,7 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -119,6 +120,8 @@ public:
                  compat::execution_unit* ctx);
   void wake(const caf::strong_actor_ptr& actor, entity_action::wake action,
             compat::execution_unit* ctx);
+  /// The core wants `wakeup_started` for the signal that follows.
+  void await_worker(compat::execution_unit* ctx);
   /// See `entity_action::abandon`. Copies of its unread messages migrate, and the actor terminates
   /// when it runs again.
   void abandon(bool is_leaving, compat::execution_unit* ctx);
@@ -175,6 +178,9 @@ private:
     std::map<std::string, unsigned> keyed_calls{};
   };
 
+  /// Whether a suspected durable message may take a turn.
+  enum class turn_permit : std::uint8_t { granted, returned, requested };
+
   class durable_attempt;
   struct unconsumed_message {
     durable_signal delivery;
@@ -187,7 +193,7 @@ private:
 
   // entity_activation.cpp: turns
   [[nodiscard]] expected<void> load(entity_body& body, const entity_record& record);
-  [[nodiscard]] bool must_wait(const caf::scheduled_actor& self, caf::mailbox_element& element);
+  [[nodiscard]] bool must_wait(caf::scheduled_actor& self, caf::mailbox_element& element);
   /// Returns false if the activation was abandoned.
   bool begin_turn(bool is_continuation, entity_envelope* message);
   /// `waited` is the time since a message of the region has arrived on this host.
@@ -242,14 +248,22 @@ private:
   [[nodiscard]] bool is_durable_turn() const {
     return durable_ && durable_->turn == turn_.number();
   }
+  void begin_continuation(const caf::scheduled_actor& self, const caf::mailbox_element& response);
+  /// For a `durable_signal`, or a response that continues the message.
+  [[nodiscard]] bool durable_must_wait(caf::scheduled_actor& self,
+                                       const caf::mailbox_element& element);
+  /// Returns false for any other message.
+  bool take_permit(caf::scheduled_actor& self, const caf::mailbox_element& element);
+  void return_permit(compat::execution_unit* ctx);
   void retry_durable(const std::string& reason);
+  void retry_unknown(const std::string& reason);
   void return_refused(durable_attempt& attempt);
   /// After `prepare`. Returns the message if this turn ends its attempt; then call
   /// `finish_durable`.
   [[nodiscard]] std::unique_ptr<unconsumed_message> conclude_durable(caf::scheduled_actor& self,
                                                                      const invocation& call);
-  static void finish_durable(caf::scheduled_actor& self, const unconsumed_message& concluded,
-                             bool is_committed);
+  void finish_durable(caf::scheduled_actor& self, const unconsumed_message& concluded,
+                      bool is_committed);
 
   // activation_loans.cpp
   [[nodiscard]] bool may_suspend(const caf::scheduled_actor& self) const;
@@ -305,6 +319,7 @@ private:
   bool has_waiting_message_ = false;
   bool has_warned_ = false;
   bool is_lent_ = false;
+  turn_permit permit_ = turn_permit::granted;
   bool is_stopping_ = false;
   /// Since `commit_baseline`, the state was loaded or the factory has run.
   bool needs_baseline_ = true;

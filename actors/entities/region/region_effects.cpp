@@ -41,8 +41,13 @@ void shard_region::run(entity_action::replay& action, const action_context& cont
 }
 
 void shard_region::run(entity_action::deliver_durable& action, const action_context& context) {
-  signal_activation(start(action.index, context.unit).actor,
-                    durable_signal{std::move(action.message), action.is_retry}, context.unit);
+  const auto& entity = start(action.index, context.unit);
+  if (action.reports_start && entity.actor)
+    entity.activation->await_worker(context.unit);
+  signal_activation(
+      entity.actor,
+      durable_signal{std::move(action.message), action.is_retry, nullptr, action.is_suspect},
+      context.unit);
 }
 
 void shard_region::run(entity_action::suspend& action, const action_context& context) {

@@ -73,7 +73,9 @@ entity_config entity_config_for(const config& node, const std::string& name,
                        .mailbox_max = options.mailbox_max,
                        .mailbox_bytes_max = node.network_bytes_max / 4,
                        .type = name,
-                       .inbox_max = options.inbox_max};
+                       .inbox_max = options.inbox_max,
+                       .message_attempts = options.message_attempts,
+                       .blocks_behind_poison = options.on_poison == poison_policy::block_sender};
   if (options.request_age_max.count() > 0)
     result.request_age_max = clamp_limit(options.request_age_max);
   if (is_host)

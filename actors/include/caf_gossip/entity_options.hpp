@@ -29,6 +29,14 @@
 
 namespace caf_gossip {
 
+/// What happens to the later durable messages of a sender whose message is parked.
+enum class poison_policy : std::uint8_t {
+  /// They proceed, out of order.
+  overtake,
+  /// They wait until an operator has retried or discarded the parked message.
+  block_sender,
+};
+
 struct entity_options {
   /// The default of `save_after`. It differs from an explicit second, which selects write-behind,
   /// but by so little that programs can compute with it: `save_after *= 5` is about five seconds.
@@ -86,13 +94,18 @@ struct entity_options {
   /// running. Set it a little below the callers' timeout, which CAF does not reveal. 0 = no limit.
   std::chrono::milliseconds request_age_max{0};
   /// The serialized states of this node's activations. With a store and without `remember`, the
-  /// least recently used entities are passivated to stay below it.
+  /// least recently used entities are passivated to stay below it. One entity with over half of it
+  /// does not count.
   std::size_t running_bytes_max = std::size_t{128} << 20U;
   /// `send_durable` from this type fails while about this many messages wait for the receiver.
   std::size_t inbox_max = 100'000;
   /// The store also keeps each id as text and each state as JSON, for SQL queries on the view
   /// `caf_gossip_json`. Needs a `sqlite_store` or a `postgres_store`. Docs: readable-state.md.
   bool store_json = false;
+  /// A durable message to this type is parked when its handler has failed so often. A missing
+  /// response, or a release that does not know the message, does not count.
+  std::uint32_t message_attempts = 10;
+  poison_policy on_poison = poison_policy::overtake;
 };
 
 /// The last message of an entity that moves or is idle, if it has a handler for it. Where the state

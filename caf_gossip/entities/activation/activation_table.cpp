@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 #include <chrono>
+#include <iterator>
 #include <utility>
 
 #include "caf_gossip/entities/failure_cause.hpp"
@@ -132,10 +133,30 @@ std::optional<shard_id> activation_table::take_crowded() {
 }
 
 void activation_table::evict_excess_bytes(time_point now) {
-  for (auto& active = edit_list(phase::active);
-       counters_.active_bytes > config_.running_bytes_max && active.size() > 1
-       && now >= active.front().reserved_until && !filter_->awaits_wakeup(active.front());)
-    passivate(active.begin(), phase::evicting, now);
+  auto& active = edit_list(phase::active);
+  const auto exempt_bytes = exempt_ != nullptr ? exempt_->bytes : 0;
+  while (counters_.active_bytes - exempt_bytes > config_.running_bytes_max && active.size() > 1) {
+    const auto oldest = std::next(active.begin(), &active.front() == exempt_ ? 1 : 0);
+    if (now < oldest->reserved_until || filter_->awaits_wakeup(*oldest))
+      return;
+    ++evictions_.total;
+    evictions_.premature +=
+        now < oldest->deadline - config_.idle + std::chrono::seconds{1} ? 1U : 0U;
+    passivate(oldest, phase::evicting, now);
+  }
+}
+
+void activation_table::update_exemption(const activation& target) {
+  if (target.is == phase::active && target.bytes > config_.running_bytes_max / 2)
+    exempt_ = &target;
+  else if (exempt_ == &target)
+    exempt_ = nullptr;
+}
+
+eviction_report activation_table::evictions() const {
+  if (exempt_ == nullptr || exempt_->bytes <= config_.running_bytes_max)
+    return evictions_;
+  return {evictions_.total, evictions_.premature, exempt_->key, exempt_->bytes};
 }
 
 // -- phases ---------------------------------------------------------------------------------------
@@ -146,6 +167,7 @@ void activation_table::enter(activation_ref target, phase next, time_point deadl
   counters_.active_bytes += next == phase::active ? target->bytes : 0;
   target->is = next;
   target->deadline = deadline;
+  update_exemption(*target);
 }
 
 void activation_table::start(activation_ref target, std::string state, time_point now,
@@ -293,6 +315,7 @@ void activation_table::set_bytes(activation& target, std::size_t bytes) {
   if (target.is == phase::active)
     counters_.active_bytes += bytes - target.bytes;
   target.bytes = bytes;
+  update_exemption(target);
 }
 
 void activation_table::set_unrecorded(activation& target, bool is_unrecorded) {

@@ -85,6 +85,15 @@ enum class work_kind : std::uint8_t { command, request, wakeup, durable, suspect
 /// `factory`: the entity's factory is suspected of a crash, and has to run alone first.
 enum class blocked_by : std::uint8_t { shard, room, load, passivation, factory, loan };
 
+struct eviction_report {
+  /// Evictions for `running_bytes_max`, and those of them within a second of the entity's last use.
+  std::uint64_t total = 0;
+  std::uint64_t premature = 0;
+  /// An active entity that alone exceeds the limit, unless the bytes are 0.
+  std::string oversized_key{};
+  std::size_t oversized_bytes = 0;
+};
+
 /// Sees, and may edit, each record on its way to and from an activation.
 class record_filter {
 public:
@@ -138,6 +147,7 @@ public:
   /// Returns the first of them, if there is room now.
   [[nodiscard]] std::optional<shard_id> take_crowded();
   void evict_excess_bytes(time_point now);
+  [[nodiscard]] eviction_report evictions() const;
 
   void start(activation_ref target, std::string state, time_point now,
              std::unique_ptr<item_map> items = nullptr);
@@ -224,6 +234,7 @@ private:
   blocked_by block(shard_id shard, const std::string& key, work_kind kind, blocked_by reason);
   activation_ref create(shard_id shard, const std::string& key, time_point now);
   void enter(activation_ref target, phase next, time_point deadline);
+  void update_exemption(const activation& target);
   void set_unrecorded(activation& target, bool is_unrecorded);
 
   const entity_config& config_;
@@ -240,6 +251,10 @@ private:
   std::deque<std::string> awaiting_room_;
   std::vector<std::string> unblocked_;
   counters counters_;
+  /// The active entity with over half of `running_bytes_max` that was used last. It does not count,
+  /// because otherwise it and all others would evict each other.
+  const activation* exempt_ = nullptr;
+  eviction_report evictions_;
   time_point next_expiry_ = never;
   time_point hurry_at_ = never;
   time_point abandon_at_ = never;

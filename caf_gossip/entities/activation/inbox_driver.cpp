@@ -11,20 +11,15 @@ namespace caf_gossip::detail {
 
 inbox_driver::inbox_driver(const entity_config& config, shard_placement& placement,
                            storage_queue& storage, entity_actions& actions, activation_table& table,
-                           random_source& random, const crash_guard& guard,
-                           const std::shared_ptr<host_wakeups>& host,
-                           inbox_table::blocked_predicate is_lent)
+                           random_source& random, const std::shared_ptr<host_wakeups>& host)
     : config_(config),
       placement_(placement),
       storage_(storage),
       actions_(actions),
       table_(table),
       random_(random),
-      guard_(guard),
-      inboxes_(config, actions, {host, &host->lock},
-               [this, is_lent = std::move(is_lent)](const std::string& key) {
-                 return is_lent(key) || is_blocked(key);
-               }) {}
+      window_(host),
+      inboxes_(config, actions, {host, &host->lock}) {}
 
 // -- durable messages -----------------------------------------------------------------------------
 
@@ -48,46 +43,86 @@ void inbox_driver::note_sent(std::vector<row_id> receivers) {
   }
 }
 
-void inbox_driver::note_inbox(const std::string& key) {
-  if (const auto shard = shard_of(key, config_.shards);
-      placement_.is_running(shard) && table_.is_local(shard))
-    inboxes_.note(key, scanner_.is_unscanned(shard));
+bool inbox_driver::runs_here(const std::string& key) const {
+  const auto shard = shard_of(key, config_.shards);
+  return config_.has_effects() && placement_.is_running(shard) && table_.is_local(shard);
 }
 
-bool inbox_driver::is_blocked(const std::string& key) {
-  const auto shard = shard_of(key, config_.shards);
-  if (!placement_.is_running(shard) || guard_.access_to(key) != crash_guard::access::deliver)
-    return true;
-
-  if (!table_.activations(shard).contains(key))
-    return false;
-  const auto target = table_.find(key);
-  return target->is > phase::active || target->suspension == suspension_state::suspended;
+void inbox_driver::note_inbox(const std::string& key, inbox_table::source origin, time_point now) {
+  if (runs_here(key))
+    inboxes_.note(key, origin, scanner_.is_unscanned(shard_of(key, config_.shards)), now);
 }
 
-void inbox_driver::deliver_durable(const std::string& key, time_point now) {
-  const auto shard = shard_of(key, config_.shards);
-  const auto acquired = table_.acquire(shard, key, work_kind::durable, now);
-  if (!std::holds_alternative<activation_ref>(acquired))
-    return inboxes_.postpone(key, now);
+void inbox_driver::deliver(const inbox_table::ready_inbox& inbox, bool is_paced, time_point now) {
+  const auto& key = inbox.key;
+  // A continuation also runs in an activation that is passivating, which waits for it.
+  const auto acquired =
+      inbox.is_continuation
+          ? table_.find(key)
+          : table_.acquire(shard_of(key, config_.shards), key,
+                           inbox.is_suspect ? work_kind::suspect : work_kind::durable, now);
+  if (const auto* refusal = std::get_if<error>(&acquired))
+    return inboxes_.handled(key, *refusal, delay_reason::receiver_unavailable, now);
+  if (const auto* reason = std::get_if<blocked_by>(&acquired))
+    return inboxes_.block(key, *reason == blocked_by::room || *reason == blocked_by::load, now);
+  auto action = inboxes_.begin(key, now);
+  if (!action)
+    return;
   const auto target = std::get<activation_ref>(acquired);
-  table_.touch(target, now);
-  auto action = inboxes_.begin(key);
-  action.index = target->index;
-  actions_.emplace_back(std::move(action));
+  if (!inbox.is_continuation)
+    table_.touch(target, now);
+  if (is_paced)
+    window_.sent(target->index, now);
+  action->reports_start = is_paced;
+  action->index = target->index;
+  actions_.emplace_back(std::move(*action));
 }
 
 void inbox_driver::deliver_durable(time_point now) {
-  if (!inboxes_.empty())
-    while (const auto key = inboxes_.next_ready(now))
-      deliver_durable(*key, now);
+  if (!config_.has_effects())
+    return;
+  if (now >= window_.next_deadline())
+    window_.expire(now);
+  window_.poll_turn(now);
+  for (;;) {
+    while (const auto inbox = inboxes_.next_ready(now))
+      deliver(*inbox, false, now);
+    if (!inboxes_.has_starting() || !window_.try_admit(now))
+      return;
+    if (const auto inbox = inboxes_.next_starting())
+      deliver(*inbox, true, now);
+  }
+}
+
+void inbox_driver::handled(const activation& source, const turn_result& result, time_point now) {
+  started(source, now);
+  if (inboxes_.is_running(source.key))
+    inboxes_.handled(source.key, result.failure, result.delay, now);
+}
+
+void inbox_driver::deactivating(const activation& source, time_point now) {
+  window_.forget(source.index);
+  inboxes_.deactivated(source.key, now);
+}
+
+void inbox_driver::reread(const std::optional<std::string>& key, time_point now) {
+  if (!key)
+    inboxes_.reread_all(now);
+  else if (runs_here(*key))
+    inboxes_.reread(*key, now);
+  scanner_.refresh(now);
+}
+
+void inbox_driver::hold(const std::string& key, time_point until, time_point now) {
+  if (runs_here(key))
+    inboxes_.hold(key, until, now);
 }
 
 std::size_t inbox_driver::resume_messages(const std::optional<std::string>& key, time_point now) {
   std::size_t count = 0;
   for (const auto& entity : parked_messages())
     if (!key || *key == entity.key) {
-      inboxes_.resume(entity.key);
+      inboxes_.resume(entity.key, now);
       scanner_.forget_parked(entity.key);
       scanner_.expect_messages(now);
       ++count;
@@ -108,7 +143,7 @@ void inbox_driver::hinted(const std::vector<std::string>& keys, time_point now) 
   if (!keys.empty())
     scanner_.expect_messages(now);
   for (const auto& key : keys)
-    note_inbox(key);
+    note_inbox(key, inbox_table::source::hint, now);
 }
 
 void inbox_driver::apply(storage_progress& progress, time_point now) {
@@ -132,7 +167,8 @@ time_point inbox_driver::query_due(store_lane lane) const {
 }
 
 time_point inbox_driver::next_work() const {
-  return config_.has_effects() ? std::min(query_due(store_lane::lookup), inboxes_.next_deadline())
+  return config_.has_effects() ? std::min({query_due(store_lane::lookup), inboxes_.next_deadline(),
+                                           window_.next_poll(), window_.next_deadline()})
                                : never;
 }
 
@@ -143,6 +179,7 @@ time_point inbox_driver::next_deadline() const {
 void inbox_driver::dispatch(time_point now) {
   if (!config_.has_effects())
     return;
+  scanner_.hold(inboxes_.is_backlogged());
   for (const auto lane : {store_lane::lookup, store_lane::scan})
     if (now >= query_due(lane)) {
       (lane == store_lane::lookup ? lookups_ : scans_).is_busy = true;
@@ -154,7 +191,7 @@ effect_query inbox_driver::take_query(store_lane lane, time_point now) {
   effect_query query;
   if (lane == store_lane::lookup) {
     receipts_.fill(query);
-    inboxes_.fill(query);
+    inboxes_.fill(query, now);
   } else {
     scanner_.fill(query, now);
     backlog_.fill(query, now);
@@ -178,10 +215,11 @@ std::set<shard_id> inbox_driver::queried(store_lane lane, expected<effect_rows>&
     std::set<shard_id> shards;
     for (const auto& key : receipts_.finish(rows))
       shards.insert(shard_of(key, config_.shards));
+    inboxes_.finish(rows, now);
     return shards;
   }
   for (const auto& key : scanner_.finish(rows, now))
-    note_inbox(key);
+    note_inbox(key, inbox_table::source::scan, now);
   backlog_.finish(rows, now);
   return {};
 }

@@ -13,7 +13,7 @@
 #include "caf_gossip/base/random.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/activation/activation_table.hpp"
-#include "caf_gossip/entities/activation/crash_guard.hpp"
+#include "caf_gossip/entities/activation/wakeup_window.hpp"
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entities/effects/backlog_guard.hpp"
 #include "caf_gossip/entities/effects/inbox_scanner.hpp"
@@ -33,8 +33,7 @@ public:
   /// All references must outlive this object.
   inbox_driver(const entity_config& config, shard_placement& placement, storage_queue& storage,
                entity_actions& actions, activation_table& table, random_source& random,
-               const crash_guard& guard, const std::shared_ptr<host_wakeups>& host,
-               inbox_table::blocked_predicate is_lent);
+               const std::shared_ptr<host_wakeups>& host);
 
   [[nodiscard]] receipt_table& receipts() { return receipts_; }
   [[nodiscard]] inbox_table& inboxes() { return inboxes_; }
@@ -42,8 +41,15 @@ public:
                                              const row_id& receiver) const;
   void note_sent(std::vector<row_id> receivers);
   void failed_to_start(const std::string& key, const error& reason, time_point now) {
-    inboxes_.handled(key, reason, now);
+    if (inboxes_.is_running(key))
+      inboxes_.handled(key, reason, delay_reason::receiver_unavailable, now);
   }
+  void started(const activation& source, time_point now) { window_.started(source.index, now); }
+  void handled(const activation& source, const turn_result& result, time_point now);
+  void deactivating(const activation& source, time_point now);
+  void reread(const std::optional<std::string>& key, time_point now);
+  void hold(const std::string& key, time_point until, time_point now);
+  [[nodiscard]] const delivery_report& report() const { return inboxes_.report(); }
   [[nodiscard]] const inbox_backlog& backlog() const { return scanner_.backlog(); }
   [[nodiscard]] inbox_evidence& crash_evidence() { return inboxes_.evidence(); }
   /// A leave waits for this, because a mark that stays looks like a crash.
@@ -57,7 +63,7 @@ public:
   void rescan(time_point now) { scanner_.expect_messages(now); }
   void adopt(shard_id shard, time_point now) { scanner_.adopt(shard, now); }
   void drain(shard_id shard) { scanner_.release(shard); }
-  void release(shard_id shard) { inboxes_.release(shard); }
+  void release(shard_id shard, time_point now) { inboxes_.release(shard, now); }
   /// Takes the receivers out of `progress`.
   void apply(storage_progress& progress, time_point now);
 
@@ -74,8 +80,6 @@ public:
   [[nodiscard]] time_point next_work() const;
 
 private:
-  using phase = activation_phase;
-
   struct query_lane {
     /// It is offered, or in flight.
     bool is_busy = false;
@@ -83,10 +87,9 @@ private:
     outage_backoff backoff;
   };
 
-  void note_inbox(const std::string& key);
-  /// A durable message would have to wait for more than the entity's activation or mailbox.
-  [[nodiscard]] bool is_blocked(const std::string& key);
-  void deliver_durable(const std::string& key, time_point now);
+  [[nodiscard]] bool runs_here(const std::string& key) const;
+  void note_inbox(const std::string& key, inbox_table::source origin, time_point now);
+  void deliver(const inbox_table::ready_inbox& inbox, bool is_paced, time_point now);
   [[nodiscard]] time_point query_due(store_lane lane) const;
 
   const entity_config& config_;
@@ -95,7 +98,8 @@ private:
   entity_actions& actions_;
   activation_table& table_;
   random_source& random_;
-  const crash_guard& guard_;
+  /// Paces the first messages of the rounds.
+  wakeup_window window_;
   receipt_table receipts_{config_};
   inbox_table inboxes_;
   inbox_scanner scanner_{config_};

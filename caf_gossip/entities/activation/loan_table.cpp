@@ -20,14 +20,14 @@ constexpr std::chrono::milliseconds expiry_granularity{20};
 /// Grants wait up to this long for further suspensions, so that one notice has them all.
 constexpr std::chrono::milliseconds grant_gathering{2};
 /// Back-to-back loans leave an entity this long for durable messages, and for a guarded wakeup or
-/// a message that runs alone.
+/// a suspected message.
 constexpr std::chrono::milliseconds inbox_share{5};
 constexpr std::chrono::milliseconds wakeup_share{500};
 
-bool yields_to_suspect(const entity_loan& loan, const std::string& key, inbox_table& inboxes,
+bool yields_to_suspect(const entity_loan& loan, const std::string& key, const inbox_table& inboxes,
                        time_point now) {
   return loan.is == loan_stage::requested && now < loan.since + wakeup_share
-         && inboxes.try_isolate(key, now);
+         && inboxes.has_suspect(key);
 }
 
 } // namespace
@@ -232,11 +232,6 @@ void loan_table::resume_after_loan(const std::string& key, std::optional<std::st
 
 void loan_table::release(shard_id shard) {
   std::erase_if(loans_, [&](const auto& loan) { return loan.second.shard == shard; });
-}
-
-bool loan_table::is_lent(const std::string& key) const {
-  const auto loan = loans_.find(key);
-  return loan != loans_.end() && loan->second.is != loan_stage::requested;
 }
 
 time_point loan_table::next_deadline() const {

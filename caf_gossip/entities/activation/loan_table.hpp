@@ -28,7 +28,7 @@ public:
   /// All references must outlive this object.
   loan_table(const entity_config& config, shard_placement& placement, storage_queue& storage,
              entity_actions& actions, activation_table& table, wakeup_driver& wakeups,
-             inbox_table& inboxes)
+             const inbox_table& inboxes)
       : config_(config),
         placement_(placement),
         storage_(storage),
@@ -47,7 +47,6 @@ public:
   /// After each input: sends the notices.
   void dispatch(time_point now);
 
-  [[nodiscard]] bool is_lent(const std::string& key) const;
   [[nodiscard]] time_point next_deadline() const;
 
 private:
@@ -69,7 +68,7 @@ private:
   entity_actions& actions_;
   activation_table& table_;
   wakeup_driver& wakeups_;
-  inbox_table& inboxes_;
+  const inbox_table& inboxes_;
   std::unordered_map<std::string, entity_loan> loans_;
   /// Their grants wait for the store, or for other work of the entity.
   std::set<std::string> blocked_loans_;

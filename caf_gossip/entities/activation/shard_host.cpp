@@ -24,8 +24,7 @@ shard_host::shard_host(const entity_config& config, shard_placement& placement,
       table_(config, placement, storage, actions, random_),
       buffer_(config, placement, storage, actions, table_, gate),
       wakeups_(config, placement, storage, actions, table_, host),
-      inboxes_(config, placement, storage, actions, table_, random_, wakeups_.guard(), host,
-               [this](const std::string& key) { return loans_.is_lent(key); }),
+      inboxes_(config, placement, storage, actions, table_, random_, host),
       loans_(config, placement, storage, actions, table_, wakeups_, inboxes_.inboxes()) {
   table_.set_filter(wakeups_);
 }
@@ -145,7 +144,7 @@ void shard_host::commit(const std::string& key, turn_result& result, time_point 
   if (result.effects && !source.is_fenced)
     storage_.add_effects(shard, key, std::move(result.effects));
   if (result.has_durable_message && !source.is_fenced)
-    inboxes_.inboxes().handled(key, result.failure, now);
+    inboxes_.handled(source, result, now);
   for (auto& output : result.outputs)
     respond(shard, source, output, now);
   result.outputs.clear();
@@ -230,8 +229,6 @@ void shard_host::apply(storage_progress progress, time_point now) {
 void shard_host::queried(store_lane lane, expected<effect_rows> rows, time_point now) {
   for (const auto shard : inboxes_.queried(lane, rows, now))
     deliver_buffered(shard, now);
-  if (lane == store_lane::lookup)
-    inboxes_.inboxes().finish(rows, now);
 }
 
 // -- activations ----------------------------------------------------------------------------------
@@ -261,9 +258,9 @@ void shard_host::remove(activation_ref target, time_point now) {
   const auto key = target->key;
   const auto shard = shard_of(key, config_.shards);
   wakeups_.deactivating(shard, *target, now);
+  inboxes_.deactivating(*target, now);
   table_.erase(target, now);
   wakeups_.deactivated(shard, key, now);
-  inboxes_.inboxes().offer_again(key);
   loans_.advance_loan(key, now);
   while (const auto crowded = table_.take_crowded())
     deliver_buffered(*crowded, now);
@@ -341,7 +338,7 @@ void shard_host::try_handoff(shard_id shard, time_point now) {
   table_.release(shard);
   if (config_.has_store())
     storage_.release(shard);
-  inboxes_.release(shard);
+  inboxes_.release(shard, now);
   loans_.release(shard);
   wakeups_.release(shard);
   actions_.emplace_back(entity_action::release_shard{shard, placement_.is_revoked(shard)});

@@ -64,6 +64,10 @@ public:
   [[nodiscard]] bool cancel_passivation(const std::string& key, time_point now);
   void reaped(const std::string& key, std::vector<entity_message> unread, time_point now);
 
+  void wakeup_started(const std::string& key, time_point now) {
+    wakeups_.wakeup_started(key, now);
+    inboxes_.started(*table_.find(key), now);
+  }
   void rescan(time_point now) {
     wakeups_.rescan();
     inboxes_.rescan(now);

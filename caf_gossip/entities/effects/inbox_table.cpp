@@ -2,394 +2,553 @@
 
 #include <algorithm>
 #include <cassert>
-#include <iterator>
-
-#include "caf_gossip/base/text/printable.hpp"
 
 namespace caf_gossip::detail {
 
 namespace {
 
-/// For an entity that cannot be activated yet, or waits for the lock.
-constexpr std::chrono::milliseconds inbox_poll{20};
-/// A previous owner that lives has this long to consume a message, or to remove its mark. The
-/// pause also keeps one burst of unrelated crashes from leaving both marks.
-constexpr std::chrono::seconds mark_grace{2};
+using lock_mode = wakeup_lock::mode;
+
+/// The load and the commit of a round cost about as much as so many messages.
+constexpr std::size_t round_weight = 3;
+/// Most hinted inboxes have one message.
+constexpr std::size_t hinted_page = 4;
+/// A blocked round tries again without a notice, because a request may have taken its place.
+constexpr std::chrono::seconds blocked_retry{1};
+
+lock_mode lock_for(const inbox_round& page) {
+  return page.level() == suspicion::in_turn ? lock_mode::exclusive : lock_mode::shared;
+}
 
 } // namespace
 
-inbox_table::inbox_table(const entity_config& config, entity_actions& actions,
-                         std::shared_ptr<wakeup_lock> lock, blocked_predicate is_blocked)
-    : config_(config),
-      actions_(actions),
-      lock_(lock ? std::move(lock) : std::make_shared<wakeup_lock>()),
-      is_blocked_(std::move(is_blocked)) {}
-
-inbox_table::~inbox_table() {
-  for (auto& [id, source] : inboxes_)
-    if (source.round)
-      unlock(*source.round);
-}
+// -- inboxes --------------------------------------------------------------------------------------
 
 inbox_table::entry inbox_table::find(const std::string& key) {
-  return empty() ? inboxes_.end() : inboxes_.find({shard_of(key, config_.shards), key});
+  return inboxes_.empty() ? inboxes_.end() : inboxes_.find({shard_of(key, config_.shards), key});
 }
 
-void inbox_table::enter(entry target, stage next) {
-  target->second.is = next;
-  if (next == stage::queued || next == stage::ready)
-    (next == stage::queued ? queued_ : ready_).push_back(target->first.second);
+inbox_table::entry inbox_table::find(const std::string& key, stage expected) {
+  const auto target = find(key);
+  return target != inboxes_.end() && target->second.current == expected ? target : inboxes_.end();
 }
 
-void inbox_table::note(const std::string& key, bool is_inherited) {
-  auto target = find(key);
-  if (target == inboxes_.end() && inboxes_.size() >= entities_max)
-    return;
-  if (target == inboxes_.end()) {
-    target = inboxes_.try_emplace({shard_of(key, config_.shards), key}).first;
-    target->second.guarded = is_inherited ? inbox_limits{}.messages : 0;
-  }
-  target->second.has_more = true;
-  if (target->second.is == stage::idle)
-    enter(target, stage::queued);
+inbox_table::entry inbox_table::find_or_add(const std::string& key, source origin,
+                                            bool is_inherited) {
+  const auto [target, is_new] = inboxes_.try_emplace(
+      {shard_of(key, config_.shards), key}, context_.report,
+      std::max(limits_.lagging_senders, 2 * config_.inbox_max),
+      origin == source::hint && !is_inherited ? hinted_page : inbox_round::guarded_page);
+  if (is_new && is_inherited)
+    target->second.guarded = guarded_messages;
+  return target;
 }
 
-void inbox_table::resume(const std::string& key) {
-  marks_[{key, std::nullopt}] = message_mark::none;
-  note(key, true);
+void inbox_table::forget(entry target) {
+  assert(!target->second.round);
+  dequeue(target);
+  set_timer(target, never);
+  inboxes_.erase(target);
 }
 
-void inbox_table::release(shard_id shard) {
+void inbox_table::note(const std::string& key, source origin, bool is_inherited, time_point now) {
+  const auto target = find_or_add(key, origin, is_inherited);
+  auto& state = target->second;
+  state.senders.note();
+  state.is_hinted |= origin == source::hint;
+  if (state.current == stage::idle)
+    plan_round(target, now);
+  else if (state.current == stage::queued && origin == source::hint)
+    prefer(target);
+}
+
+void inbox_table::resume(const std::string& key, time_point now) {
+  context_.marks.add({{config_.type, key}});
+  reread(key, now);
+}
+
+void inbox_table::reread(const std::string& key, time_point now) {
+  const auto target = find_or_add(key, source::scan, true);
+  target->second.senders.clear();
+  target->second.guarded = guarded_messages;
+  target->second.is_hinted = true;
+  hold(key, now, now);
+}
+
+void inbox_table::reread_all(time_point now) {
+  std::vector<std::string> keys;
+  keys.reserve(inboxes_.size());
+  for (const auto& [id, state] : inboxes_)
+    if (state.held_until <= now)
+      keys.push_back(id.second);
+  for (const auto& key : keys)
+    reread(key, now);
+}
+
+void inbox_table::hold(const std::string& key, time_point until, time_point now) {
+  const auto target = find_or_add(key, source::scan, false);
+  target->second.held_until = until;
+  target->second.senders.rewind();
+  dequeue(target);
+  if (target->second.current == stage::idle)
+    plan_round(target, now);
+  else if (target->second.current != stage::reading)
+    cut_round(target, now);
+}
+
+void inbox_table::release(shard_id shard, time_point now) {
   for (auto next = inboxes_.lower_bound({shard, {}});
-       next != inboxes_.end() && next->first.first == shard; next = inboxes_.erase(next)) {
-    set_timer(next, never);
-    if (next->second.round) {
-      next->second.round->has_failures = true;
-      close_round(next);
+       next != inboxes_.end() && next->first.first == shard; forget(next++))
+    if (next->second.round)
+      close_round(next, now);
+}
+
+// -- queues ---------------------------------------------------------------------------------------
+
+void inbox_table::plan_round(entry target, time_point now) {
+  auto& state = target->second;
+  assert(state.current == stage::idle);
+  const auto due = std::max(state.senders.next_read(), state.held_until);
+  if (due == never && state.sizer.has_gaps() && inboxes_.size() < limits_.backlog)
+    return set_timer(target, now + sender_rotation::rewind_interval);
+  if (due == never)
+    return forget(target);
+  if (due > now) {
+    std::size_t delayed = 0;
+    for (const auto& summary : context_.report.delayed)
+      delayed += summary.count;
+    if (state.held_until > now || delayed - state.senders.delayed() < limits_.delayed)
+      return set_timer(target, due);
+    ++context_.report.overflows;
+    return forget(target);
+  }
+  set_timer(target, never);
+  auto& queue = queue_of(state);
+  state.current = stage::queued;
+  state.place = queue.insert(queue.end(), target->first.second);
+  if (state.is_hinted)
+    prefer(target);
+  if (queue.size() > limits_.queued) {
+    ++context_.report.overflows;
+    forget(find(queue.front()));
+  }
+}
+
+inbox_table::key_list& inbox_table::queue_of(const inbox& state) {
+  return state.sizer.next_bytes() > 0 ? oversized_ : queued_;
+}
+
+void inbox_table::dequeue(entry target) {
+  if (auto& state = target->second; state.current == stage::queued) {
+    queue_of(state).erase(state.place);
+    state.current = stage::idle;
+  }
+  if (queued_.empty())
+    hinted_.clear();
+}
+
+void inbox_table::prefer(entry target) {
+  if (&queue_of(target->second) != &queued_)
+    return;
+  hinted_.push_back(target->first.second);
+  if (hinted_.size() > inboxes_per_read)
+    hinted_.pop_front();
+}
+
+/// Rounds that wait for responses keep their activations. Only hints may displace those.
+bool inbox_table::may_read(queue_name name) const {
+  if (is_paused_ || used_.messages >= limits_.messages || used_.unstarted >= limits_.unstarted)
+    return false;
+  if (name == queue_name::hinted)
+    return !hinted_.empty()
+           && used_.rounds - std::min(used_.rounds, limits_.unstarted) < config_.running_max;
+  return used_.rounds < config_.running_max - config_.running_max / 8
+         && (name == queue_name::oldest ? !queued_.empty()
+                                        : !oversized_.empty() && used_.bytes < limits_.bytes);
+}
+
+bool inbox_table::has_lookups() const {
+  return context_.marks.has_queued() || may_read(queue_name::hinted) || may_read(queue_name::oldest)
+         || may_read(queue_name::oversized);
+}
+
+inbox_table::entry inbox_table::next_read() {
+  constexpr int queues = 3;
+  for (int tried = 0; tried < queues; ++tried) {
+    last_queue_ = static_cast<queue_name>((static_cast<int>(last_queue_) + 1) % queues);
+    while (may_read(last_queue_)) {
+      if (last_queue_ != queue_name::hinted)
+        return find((last_queue_ == queue_name::oldest ? queued_ : oversized_).front());
+      const auto target = find(hinted_.back(), stage::queued);
+      hinted_.pop_back();
+      if (target != inboxes_.end() && &queue_of(target->second) == &queued_)
+        return target;
     }
   }
+  return inboxes_.end();
 }
 
 // -- the store ------------------------------------------------------------------------------------
 
-bool inbox_table::may_read() const {
-  return !queued_.empty() && !is_paused_ && rounds_ < rounds_max && page_bytes_ < page_bytes_max;
-}
-
-void inbox_table::fill(effect_query& query) {
-  assert(reading_.empty() && writing_.empty());
-  writing_.swap(marks_);
-  for (const auto& [message, mark] : writing_)
-    query.marks.push_back({{config_.type, message.first}, message.second, mark});
-  for (; may_read() && reading_.size() < inboxes_per_read; queued_.pop_front()) {
-    const auto target = find(queued_.front());
-    if (target == inboxes_.end() || target->second.is != stage::queued)
-      continue;
-    auto& source = target->second;
-    source.is = stage::reading;
-    source.has_more = false;
-    source.round = std::make_unique<round_state>();
-    ++rounds_;
-    query.inboxes.push_back({{config_.type, reading_.emplace_back(queued_.front())}});
-    for (const auto& [sender, failure] : source.failed)
-      if (failure.retry_at)
-        query.inboxes.back().skipped_senders.push_back(sender);
+void inbox_table::fill(effect_query& query, time_point now) {
+  assert(reading_.empty());
+  sent_at_ = now;
+  is_limited_ = false;
+  context_.marks.fill(query, std::min(budget_.rows(), marks_per_query));
+  const auto contenders = std::max<std::size_t>(queued_.size() + oversized_.size(), 1);
+  const auto free_bytes = limits_.bytes - std::min(used_.bytes, limits_.bytes);
+  const inbox_limits share{std::min(budget_.rows(), limits_.messages) / contenders,
+                           std::clamp(free_bytes / 2 / std::min(contenders, inboxes_per_read),
+                                      inbox_round::small_payload, inbox_limits{}.bytes)};
+  for (std::size_t rows = 0; rows < budget_.rows() && reading_.size() < inboxes_per_read;) {
+    const auto target = next_read();
+    if (target == inboxes_.end())
+      break;
+    auto& [id, state] = *target;
+    if (context_.marks.is_queued(id.second))
+      break;
+    dequeue(target);
+    state.current = stage::reading;
+    auto& read =
+        query.inboxes.emplace_back(inbox_query{{config_.type, reading_.emplace_back(id.second)}});
+    read.with_parked = config_.blocks_behind_poison;
+    state.senders.begin_read(read, now);
+    state.sizer.plan(read, state.senders.reads_front(), share,
+                     state.guarded > 0 ? inbox_round::guarded_page : page_sizer::messages_max,
+                     budget_.rows());
+    state.round = std::make_unique<round_state>(round_state{{context_, id.second, state.senders}});
+    state.round->is_urgent = last_queue_ == queue_name::hinted;
+    state.is_hinted &= !state.senders.reads_front();
+    set_usage(*state.round, {1, 1, read.limits->messages + round_weight, read.limits->bytes});
+    rows += read.rows_max;
+    is_limited_ = rows >= budget_.rows() / 2;
   }
 }
 
 void inbox_table::finish(expected<effect_rows>& rows, time_point now) {
-  if (!rows)
-    marks_.merge(writing_);
-  for (const auto& [message, mark] : std::exchange(writing_, {}))
-    if (const auto target = find(message.first);
-        rows && target != inboxes_.end() && target->second.is == stage::marking
-        && target->second.round->page.front().id == message.second)
-      enter(target, stage::ready);
+  if (rows)
+    budget_.succeeded(now - sent_at_, is_limited_);
+  else
+    budget_.failed();
+  for (const auto& key : context_.marks.finish(rows.has_value()))
+    if (const auto target = find(key, stage::marking); target != inboxes_.end())
+      make_ready(target);
+  if (unlocking_ && (!rows || !context_.marks.is_queued(*unlocking_))) {
+    unlocking_.reset();
+    turns_.release(lock_mode::exclusive);
+  }
   for (std::size_t index = 0; index < reading_.size(); ++index) {
-    const auto target = find(reading_[index]);
-    if (target == inboxes_.end() || target->second.is != stage::reading)
-      continue;
-    target->second.has_more |= !rows;
-    if (rows)
-      begin_round(target, std::move(rows->inboxes[index].messages), now);
-    else
+    const auto target = find(reading_[index], stage::reading);
+    if (target != inboxes_.end() && rows) {
+      begin_round(target, std::move(rows->inboxes[index]), now);
+    } else if (target != inboxes_.end()) {
+      target->second.sizer.on_failure();
       continue_round(target, now);
+    }
   }
   reading_.clear();
 }
 
 void inbox_table::committed(const std::string& key, std::size_t messages, time_point now) {
   const auto target = find(key);
-  assert(target != inboxes_.end() && target->second.round->uncommitted >= messages);
-  auto& source = target->second;
-  source.round->uncommitted -= messages;
-  source.guarded -= std::min(source.guarded, messages);
-  source.isolated -= std::min(source.isolated, messages);
-  if (source.is == stage::committing)
+  assert(target != inboxes_.end() && target->second.round);
+  auto& state = target->second;
+  state.round->page.committed(messages);
+  state.guarded -= std::min(state.guarded, messages);
+  state.isolated -= std::min(state.isolated, messages);
+  if (state.current == stage::committing)
     continue_round(target, now);
+  else
+    account(target);
 }
 
 void inbox_table::discarded(const std::string& key, const error* refusal, time_point now) {
   const auto target = find(key);
-  if (target == inboxes_.end() || target->second.is <= stage::reading)
+  if (target == inboxes_.end())
     return;
-  auto& round = *target->second.round;
-  if (refusal != nullptr && round.uncommitted == 1)
-    count_failure(target, *round.last_consumed, refusal->text, now);
-  else if (refusal != nullptr)
-    target->second.isolated = round.uncommitted;
-  round.page.clear();
-  round.uncommitted = 0;
-  round.has_failures = target->second.has_more = true;
+  auto& state = target->second;
+  if (state.current <= stage::reading) // The store may have lost consumptions.
+    return hold(key, state.held_until, now);
+  if (refusal != nullptr && state.round->page.uncommitted() > 1)
+    state.isolated = state.round->page.uncommitted();
+  state.round->page.discarded(refusal, now);
   continue_round(target, now);
 }
 
 // -- rounds ---------------------------------------------------------------------------------------
 
-std::size_t inbox_table::round_size(const inbox& source, const std::vector<inbox_message>& page) {
-  auto size = std::min(page.size(), source.guarded > 0 ? marks_per_round : page.size());
-  for (std::size_t index = 0; index < size; ++index)
-    if (source.isolated > 0 || page[index].mark != message_mark::none)
-      size = std::max<std::size_t>(index, 1);
-  if (source.failed.size() < failing_senders_max)
-    return size;
-  inbox_id last_failed;
-  for (const auto& [sender, failure] : source.failed)
-    last_failed = std::max(last_failed, failure.id);
-  while (size > 0 && page[size - 1].id > last_failed)
-    --size;
-  return size;
-}
-
-void inbox_table::begin_round(entry target, std::vector<inbox_message> page, time_point now) {
-  auto& source = target->second;
-  auto& round = *source.round;
-  std::erase_if(source.failed, [&](const auto& item) {
-    const auto& failure = item.second;
-    return !failure.retry_at && (page.empty() || failure.id < page.back().id)
-           && !std::ranges::binary_search(page, failure.id, {}, &inbox_message::id);
-  });
-  const auto size = round_size(source, page);
-  for (std::size_t index = 0; index < size; ++index) {
-    round.bytes += turn_effects::overhead + page[index].payload.size();
-    round.page.push_back(std::move(page[index]));
-  }
-  page_bytes_ += round.bytes;
-  // A scan finds a large message that did not fit behind a short page.
-  constexpr inbox_limits limits;
-  source.has_more |=
-      size > 0 && (size < page.size() || size >= limits.messages || round.bytes > limits.bytes / 8);
-  if (size > 0 && !judge_mark(target, round.page.front(), now))
-    round.page.clear();
-  if (round.page.empty() || (source.guarded == 0 && round.page.front().mark == message_mark::none))
-    return continue_round(target, now);
-  source.is = stage::locking;
-  try_mark(target, now);
-}
-
-void inbox_table::try_mark(entry target, time_point now) {
-  using mode = wakeup_lock::mode;
-  auto& round = *target->second.round;
-  const bool runs_alone = round.page.front().mark != message_mark::none;
-  if (runs_alone && is_blocked_(target->first.second)) {
-    unlock(round);
-  } else if (const auto wanted = runs_alone ? mode::exclusive : mode::shared;
-             round.lock == mode::none && lock_holders_ < guarded_rounds_max
-             && lock_->try_lock(wanted)) {
-    round.lock = wanted;
-    ++lock_holders_;
-  }
-  if (round.lock == mode::none || (runs_alone && lock_->has_sharers()))
-    return set_timer(target, now + inbox_poll);
-  for (const auto& message : round.page) {
-    round.marked.emplace(message.id, std::min(message.mark, message_mark::suspected));
-    marks_[{target->first.second, message.id}] =
-        runs_alone ? message_mark::isolated : message_mark::suspected;
-  }
-  target->second.is = stage::marking;
-  round.locked_until = now + config_.wait; // A stuck handler must not stop the others.
-  set_timer(target, round.locked_until);
-}
-
-void inbox_table::unlock(round_state& round) {
-  lock_holders_ -= round.lock == wakeup_lock::mode::none ? 0 : 1;
-  lock_->unlock(std::exchange(round.lock, wakeup_lock::mode::none));
-  round.locked_until = never;
-}
-
-void inbox_table::continue_round(entry target, time_point now) {
-  const auto& round = *target->second.round;
-  if (!round.page.empty() || round.uncommitted > 0)
-    return enter(target, round.page.empty() ? stage::committing : stage::ready);
-  close_round(target);
-  plan_round(target, now);
-}
-
-void inbox_table::close_round(entry target) {
-  const auto round = std::move(target->second.round);
-  if (round->has_failures)
-    for (const auto& [id, earlier] : round->marked)
-      marks_[{target->first.second, id}] = earlier;
-  unlock(*round);
-  page_bytes_ -= round->bytes;
-  --rounds_;
-}
-
-void inbox_table::plan_round(entry target, time_point now) {
-  auto& source = target->second;
-  auto next_retry = never;
-  for (auto& [sender, failure] : source.failed) {
-    if (failure.retry_at <= now)
-      failure.retry_at.reset();
-    source.has_more |= !failure.retry_at;
-    next_retry = std::min(next_retry, failure.retry_at.value_or(never));
-  }
-  set_timer(target, source.has_more ? never : next_retry);
-  if (source.has_more || next_retry != never)
-    enter(target, source.has_more ? stage::queued : stage::idle);
-  else
-    inboxes_.erase(target);
-}
-
-// -- failures -------------------------------------------------------------------------------------
-
-bool inbox_table::judge_mark(entry target, const inbox_message& message, time_point now) {
-  using verdict = inbox_evidence::verdict;
-  auto& source = target->second;
-  failed_message waiting{message.id, 0, now + mark_grace};
-  auto found_at = now;
-  if (const auto known = source.failed.find(message.sender);
-      known != source.failed.end() && known->second.id == message.id) {
-    waiting.attempts = known->second.attempts;
-    found_at = std::min(now, std::exchange(known->second.isolated_since, never));
-  }
-  if (message.mark == message_mark::none)
-    return true;
-  source.suspected_since = std::min(source.suspected_since, now);
-  auto next = now < source.suspected_since + mark_grace ? verdict::wait : verdict::run;
-  if (message.mark == message_mark::isolated) {
-    waiting.isolated_since = found_at;
-    next = evidence_.judge(found_at, now);
-  }
-  if (next == verdict::wait)
-    source.failed[message.sender] = waiting;
-  else if (next == verdict::park)
-    park(target, message, "its host has crashed repeatedly while its handler ran");
-  return next == verdict::run;
-}
-
-void inbox_table::count_failure(entry target, const inbox_message& message,
-                                const std::string& reason, time_point now) {
-  auto& failure = target->second.failed[message.sender];
-  const auto earlier = failure.id == message.id ? failure.attempts : 0;
-  failure = {message.id, earlier + 1, now + std::min(retry_min * (1U << earlier), retry_max)};
-  if (failure.attempts >= attempts_max)
-    park(target, message, "it has failed " + std::to_string(attempts_max) + " times: " + reason);
-}
-
-void inbox_table::park(entry target, const inbox_message& message, const std::string& reason) {
-  auto& [id, source] = *target;
-  marks_[{id.second, message.id}] = message_mark::parked;
-  source.round->marked.erase(message.id);
-  source.failed.erase(message.sender);
-  source.has_more = true;
-  actions_.emplace_back(
-      entity_action::warn{"a durable message from an entity of type "
-                              + in_quotes(message.sender.type) + " is parked, because " + reason
-                              + "; fix the handler, and run gossipctl entities resume",
-                          id.second});
-}
-
-// -- activations and time -------------------------------------------------------------------------
-
-std::optional<std::string> inbox_table::next_ready(time_point now) {
-  while (next_deadline() <= now)
-    on_timer(find(timers_.begin()->second), now);
-  while (!ready_.empty()) {
-    const auto target = find(ready_.front());
-    ready_.pop_front();
-    if (target != inboxes_.end() && target->second.is == stage::ready)
-      return target->first.second;
-  }
-  return std::nullopt;
-}
-
-entity_action::deliver_durable inbox_table::begin(const std::string& key) {
-  const auto target = find(key);
-  auto& source = target->second;
-  assert(source.is == stage::ready);
-  source.is = stage::running;
-  set_timer(target, source.round->locked_until);
-  const auto& message = source.round->page.front();
-  const auto failure = source.failed.find(message.sender);
-  return {key, std::make_shared<const inbox_message>(message),
-          failure != source.failed.end() && failure->second.id == message.id
-              && failure->second.attempts > 0};
-}
-
-void inbox_table::postpone(const std::string& key, time_point now) {
-  set_timer(find(key), now + retry_min);
-}
-
-void inbox_table::handled(const std::string& key, const std::optional<error>& failure,
-                          time_point now) {
-  if (!is_running(key))
-    return;
-  const auto target = find(key);
-  auto& round = *target->second.round;
-  auto message = std::move(round.page.front());
-  round.page.pop_front();
-  if (failure) {
-    round.has_failures = true;
-    round.page.remove_if([&](const auto& later) { return later.sender == message.sender; });
-    count_failure(target, message, failure->text, now);
-  } else {
-    ++round.uncommitted;
-    round.last_consumed = std::move(message);
+void inbox_table::begin_round(entry target, inbox_page page, time_point now) {
+  auto& state = target->second;
+  auto& round = *state.round;
+  state.sizer.on_page(page);
+  if (state.sizer.is_exhausted())
+    state.held_until = std::max<time_point>(state.held_until, now + blocked_retry);
+  // The hinted message may be further back.
+  state.is_hinted |= round.is_urgent && page.has_more && page.messages.empty();
+  round.page.load(std::move(page), state.isolated > 0 ? 1 : page_sizer::messages_max,
+                  state.suspected_since, now);
+  round.aside_at = now + config_.wait;
+  if (round.page.level() != suspicion::none) {
+    ++context_.report.suspects;
+  } else if (state.guarded > 0 && round.page.size() > 0) {
+    round.page.guard();
+    state.current = stage::marking;
+    return account(target);
   }
   continue_round(target, now);
 }
 
-void inbox_table::offer_again(const std::string& key) {
-  if (const auto target = find(key);
-      target != inboxes_.end()
-      && (target->second.is == stage::ready || target->second.is == stage::running))
-    enter(target, stage::ready);
+void inbox_table::make_ready(entry target) {
+  const auto& round = *target->second.round;
+  target->second.current = stage::ready;
+  if (round.has_started || round.page.level() != suspicion::none)
+    ready_.push_back(target->first.second);
+  else
+    starting_.insert(round.is_urgent ? starting_.begin() : starting_.end(), target->first.second);
+  account(target);
+}
+
+void inbox_table::continue_round(entry target, time_point now) {
+  auto& state = target->second;
+  if (state.round->page.size() > 0)
+    return make_ready(target);
+  if (state.round->page.uncommitted() > 0) {
+    state.current = stage::committing;
+    state.round->aside_at = now + config_.wait;
+    return account(target);
+  }
+  const bool has_run = state.round->has_started;
+  close_round(target, now);
+  if (has_run && is_backlogged() && !state.is_hinted && state.senders.delayed() == 0
+      && state.isolated == 0 && state.held_until <= now) {
+    context_.report.overflows += state.senders.next_read() == never ? 0U : 1U;
+    return forget(target);
+  }
+  plan_round(target, now);
+}
+
+void inbox_table::cut_round(entry target, time_point now) {
+  auto& round = *target->second.round;
+  round.page.trim(round.is_delivered ? 1 : 0);
+  if (round.is_delivered)
+    account(target);
+  else
+    continue_round(target, now);
+}
+
+void inbox_table::close_round(entry target, time_point now) {
+  auto& state = target->second;
+  state.round->page.close(now);
+  end_turn(target);
+  set_usage(*state.round, {});
+  context_.report.suspects -= state.round->page.level() == suspicion::none ? 0U : 1U;
+  state.round.reset();
+  state.current = stage::idle;
+}
+
+/// The differences may wrap around; the sums do not.
+void inbox_table::set_usage(round_state& round, usage next) {
+  for (const auto field : {&usage::rounds, &usage::unstarted, &usage::messages, &usage::bytes})
+    used_.*field += next.*field - round.used.*field;
+  round.used = next;
+}
+
+void inbox_table::account(entry target) {
+  auto& round = *target->second.round;
+  usage next{.rounds = 1, .bytes = round.page.bytes()};
+  if (round.aside_at != never) {
+    next.unstarted = round.has_started ? 0 : 1;
+    next.messages = round.page.size() + round.page.uncommitted() + round_weight;
+  }
+  set_usage(round, next);
+  if (target->second.current != stage::blocked)
+    set_timer(target, std::min(round.aside_at, round.locked_until));
+}
+
+// -- activations ----------------------------------------------------------------------------------
+
+std::optional<inbox_table::ready_inbox> inbox_table::next_ready(time_point now) {
+  while (!timers_.empty() && timers_.begin()->first <= now)
+    on_timer(find(timers_.begin()->second), now);
+  while (const auto granted = turns_.next_grant(now)) {
+    const auto target = find(granted->key, stage::locking);
+    if (target == inboxes_.end() || lock_for(target->second.round->page) != granted->lock) {
+      turns_.release(granted->lock);
+      continue;
+    }
+    target->second.round->lock = granted->lock;
+    target->second.round->locked_until = now + config_.wait;
+    make_ready(target);
+  }
+  while (!ready_.empty()) {
+    const auto target = find(ready_.front(), stage::ready);
+    ready_.pop_front();
+    if (target != inboxes_.end())
+      return ready_inbox{target->first.second,
+                         target->second.round->page.level() != suspicion::none,
+                         target->second.round->is_delivered};
+  }
+  return std::nullopt;
+}
+
+std::optional<inbox_table::ready_inbox> inbox_table::next_starting() {
+  while (!starting_.empty()) {
+    const auto target = find(starting_.front(), stage::ready);
+    starting_.pop_front();
+    if (target != inboxes_.end() && target->second.round->page.level() == suspicion::none)
+      return ready_inbox{target->first.second};
+  }
+  return std::nullopt;
+}
+
+std::optional<entity_action::deliver_durable> inbox_table::begin(const std::string& key,
+                                                                 time_point now) {
+  const auto target = find(key, stage::ready);
+  assert(target != inboxes_.end());
+  auto& round = *target->second.round;
+  const bool is_suspect = round.page.level() != suspicion::none;
+  std::optional<entity_action::deliver_durable> action;
+  if (!std::exchange(round.has_started, true) && round.aside_at != never)
+    round.aside_at = now + slice;
+  if (is_suspect && round.lock == lock_mode::none) {
+    turns_.request({key, lock_for(round.page)});
+    target->second.current = stage::locking;
+  } else if (is_suspect && !std::exchange(round.is_marked, true)) {
+    round.page.mark_turn(true);
+    target->second.current = stage::marking;
+  } else {
+    target->second.current = stage::running;
+    const auto message = round.page.first();
+    action = {key, std::exchange(round.is_delivered, true) ? nullptr : message,
+              message->attempts > 0, is_suspect};
+  }
+  account(target);
+  return action;
+}
+
+void inbox_table::block(const std::string& key, bool is_activating, time_point now) {
+  const auto target = find(key, stage::ready);
+  assert(target != inboxes_.end());
+  auto& round = *target->second.round;
+  target->second.current = stage::blocked;
+  if (!is_activating)
+    end_turn(target);
+  if (!is_activating && round.aside_at != never)
+    round.aside_at = std::min<time_point>(round.aside_at, now + slice);
+  set_timer(target,
+            std::min<time_point>({round.aside_at, round.locked_until, now + blocked_retry}));
+}
+
+void inbox_table::unblock(const std::string& key) {
+  if (const auto target = find(key, stage::blocked); target != inboxes_.end())
+    make_ready(target);
+}
+
+void inbox_table::handled(const std::string& key, const std::optional<error>& failure,
+                          delay_reason reason, time_point now) {
+  const auto target = find(key);
+  if (target == inboxes_.end() || !target->second.round || target->second.round->page.size() == 0)
+    return;
+  auto& round = *target->second.round;
+  assert(round.is_delivered || failure);
+  round.is_delivered = round.is_marked = false;
+  if (failure)
+    round.page.fail(reason, failure->text, now);
+  else
+    round.page.consume();
+  if (round.lock != lock_mode::exclusive) // That mark is only gone with the commit.
+    end_turn(target);
+  continue_round(target, now);
+}
+
+void inbox_table::awaits(const std::string& key) {
+  if (const auto target = find(key, stage::running); target != inboxes_.end()) {
+    target->second.current = stage::awaiting;
+    end_turn(target);
+    account(target);
+  }
+}
+
+void inbox_table::continues(const std::string& key) {
+  if (const auto target = find(key, stage::awaiting); target != inboxes_.end())
+    make_ready(target);
+}
+
+void inbox_table::deactivated(const std::string& key, time_point now) {
+  if (!is_running(key))
+    return;
+  const auto target = find(key);
+  target->second.round->is_delivered = false;
+  cut_round(target, now);
+}
+
+void inbox_table::end_turn(entry target) {
+  auto& [id, state] = *target;
+  auto& round = *state.round;
+  if (std::exchange(round.is_marked, false) && round.page.size() > 0)
+    round.page.mark_turn(false);
+  round.locked_until = never;
+  if (const auto held = std::exchange(round.lock, lock_mode::none);
+      held == lock_mode::exclusive && context_.marks.is_queued(id.second))
+    unlocking_ = id.second;
+  else
+    turns_.release(held);
 }
 
 bool inbox_table::is_running(const std::string& key) const {
+  if (used_.rounds == 0)
+    return false;
   const auto target = inboxes_.find({shard_of(key, config_.shards), key});
-  return target != inboxes_.end() && target->second.is == stage::running;
+  return target != inboxes_.end() && target->second.round && target->second.round->is_delivered;
 }
 
-bool inbox_table::try_isolate(const std::string& key, time_point now) {
-  const auto target = find(key);
-  if (target == inboxes_.end() || target->second.is < stage::locking
-      || target->second.is > stage::running)
+bool inbox_table::has_suspect(const std::string& key) const {
+  if (context_.report.suspects == 0)
     return false;
-  if (target->second.is == stage::locking)
-    try_mark(target, now);
-  return target->second.round->lock == wakeup_lock::mode::exclusive;
+  const auto target = inboxes_.find({shard_of(key, config_.shards), key});
+  return target != inboxes_.end() && target->second.round
+         && target->second.round->page.level() != suspicion::none
+         && target->second.current <= stage::running;
+}
+
+// -- time -----------------------------------------------------------------------------------------
+
+time_point inbox_table::next_deadline() const {
+  return std::min(timers_.empty() ? never : timers_.begin()->first, turns_.next_poll());
 }
 
 void inbox_table::set_timer(entry target, time_point due) {
-  if (const auto previous = std::exchange(target->second.timer, due); previous != never)
+  const auto previous = std::exchange(target->second.timer, due);
+  if (previous != due && previous != never)
     timers_.erase({previous, target->first.second});
-  if (due != never)
+  if (previous != due && due != never)
     timers_.emplace(due, target->first.second);
 }
 
 void inbox_table::on_timer(entry target, time_point now) {
-  auto& source = target->second;
-  if (source.round && now >= source.round->locked_until)
-    unlock(*source.round);
-  set_timer(target, source.round ? source.round->locked_until : never);
-  if (source.is == stage::idle)
-    plan_round(target, now);
-  else if (source.is == stage::locking)
-    try_mark(target, now);
-  else if (source.is == stage::ready)
-    enter(target, stage::ready);
+  auto& state = target->second;
+  if (!state.round)
+    return state.senders.next_read() == never ? forget(target) : plan_round(target, now);
+  auto& round = *state.round;
+  if (now >= round.locked_until) {
+    // A stuck handler must not stop the others, but keeps its mark, because it may still crash.
+    const bool keeps_mark = state.current == stage::running;
+    round.is_marked &= !keeps_mark;
+    end_turn(target);
+    round.is_marked = keeps_mark;
+  }
+  if (now >= round.aside_at && !round.has_started && state.current <= stage::ready) {
+    round.aside_at = now + config_.wait; // Further rounds would wait for the same store or workers.
+  } else if (now >= round.aside_at) {
+    round.aside_at = never;
+    if (round.is_delivered || (round.page.handled() > 0 && state.current == stage::ready))
+      state.sizer.on_slow_round(round.page.handled());
+    round.page.trim(1);
+  }
+  if (state.current == stage::blocked)
+    make_ready(target);
+  else
+    account(target);
 }
 
 } // namespace caf_gossip::detail

@@ -1,25 +1,28 @@
-/// Decides which durable message an entity handles next, and retries and parks those that fail.
-/// Rules: docs/protocol/exactly-once.md.
+/// Lets the receivers of durable messages take turns, in bounded memory. Rules:
+/// docs/protocol/exactly-once.md.
 ///
 /// A *round* handles one page of an inbox:
 ///
-///     idle -> queued -> reading -> [locking -> marking] -> ready <-> running -> committing
+///     idle -> queued -> reading -> [marking] -> ready <-> running -> committing
 ///
-/// The first messages after an adoption are *guarded*: they get a mark in the store before they
-/// run. A message that is found with a mark runs alone, and `inbox_evidence` judges a second mark.
+/// A ready round is `blocked` while its entity cannot run. Each turn of a suspect goes
+/// `ready -> locking -> ready -> marking -> ready -> running`, and is followed by `awaiting` if the
+/// handler waits for a response.
+///
+/// The rounds share a *window*, which keeps the queues of the store and the workers short. A round
+/// that takes too long is *set aside*: it keeps one message, and leaves the window.
 ///
 /// Invariants:
 /// * An entity has at most one message in its mailbox, so none overtakes a failed message.
-/// * An inbox is read only after the consumptions of the last round are committed or discarded.
-/// * No message runs before an earlier message of its sender, unless that is parked.
-/// * No message gets its second mark while its entity is blocked. An unrelated crash would park it.
+/// * An inbox is read only after the marks and consumptions of its last round are settled.
+/// * A suspect holds no lock, and has no raised mark, while it waits for a response or a loan.
+/// * Forgetting an inbox between rounds is safe, because a scan finds it again.
 #pragma once
 
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
-#include <functional>
 #include <list>
 #include <map>
 #include <memory>
@@ -32,55 +35,68 @@
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/effect_query.hpp"
-#include "caf_gossip/entities/effects/inbox_evidence.hpp"
-#include "caf_gossip/entities/entity_action.hpp"
-#include "caf_gossip/entities/entity_config.hpp"
-#include "caf_gossip/entities/wakeup_lock.hpp"
+#include "caf_gossip/entities/effects/inbox_round.hpp"
+#include "caf_gossip/entities/effects/page_budget.hpp"
+#include "caf_gossip/entities/effects/page_sizer.hpp"
+#include "caf_gossip/entities/effects/suspect_turns.hpp"
 
 namespace caf_gossip::detail {
 
+/// Only tests change these.
+struct delivery_limits {
+  /// From so many queued inboxes on, the scan pauses, and inboxes that have had a round wait for
+  /// it.
+  std::size_t backlog = 16'384;
+  /// Queued inboxes, including the hinted ones. Beyond it the oldest is forgotten.
+  std::size_t queued = 65'536;
+  /// Delayed messages in other inboxes. Beyond it an idle inbox is forgotten with its backoff.
+  std::size_t delayed = 100'000;
+  /// The window: messages that are read and not committed, and rounds that have not started.
+  std::size_t messages = 8192;
+  std::size_t unstarted = 512;
+  /// Of large payloads, also outside the window. One message may exceed it.
+  std::size_t bytes = std::size_t{64} << 20U;
+  /// Of one inbox, unless twice `inbox_max` is more.
+  std::size_t lagging_senders = 250'000;
+};
+
 class inbox_table {
 public:
-  /// Failures that park a message. The delay between them doubles.
-  static constexpr unsigned attempts_max = 10;
-  static constexpr std::chrono::seconds retry_min{1};
-  static constexpr std::chrono::seconds retry_max{30};
-  /// Further entities and senders wait in the store.
-  static constexpr std::size_t entities_max = 100'000;
-  static constexpr std::size_t failing_senders_max = 1024;
-  /// No further inbox is read while the rounds reach one of these.
-  static constexpr std::size_t rounds_max = 4096;
-  static constexpr std::size_t page_bytes_max = std::size_t{64} << 20U;
   static constexpr std::size_t inboxes_per_read = 256;
-  /// After a crash each marked message runs alone, so these two bound the recovery.
-  static constexpr std::size_t marks_per_round = 16;
-  static constexpr std::size_t guarded_rounds_max = 64;
+  static constexpr std::size_t marks_per_query = 1024;
+  /// The first messages of an inbox after an adoption are guarded.
+  static constexpr std::size_t guarded_messages = 256;
+  /// A round may run this long, or wait this long for its entity or the lock.
+  static constexpr std::chrono::milliseconds slice{200};
 
-  /// Whether an entity can run no handler for now, for example during a loan.
-  using blocked_predicate = std::function<bool(const std::string& key)>;
+  /// The latest hints get every second read, so that a backlog does not delay a new message.
+  enum class source : std::uint8_t { hint, scan };
 
   /// The references must outlive this object.
   inbox_table(const entity_config& config, entity_actions& actions,
-              std::shared_ptr<wakeup_lock> lock, blocked_predicate is_blocked);
-  ~inbox_table();
-  inbox_table(const inbox_table&) = delete;
-  inbox_table& operator=(const inbox_table&) = delete;
+              std::shared_ptr<wakeup_lock> lock, delivery_limits limits = {})
+      : config_(config), limits_(limits), context_{config, actions}, turns_(std::move(lock)) {}
 
   /// An entity of a running shard may have messages. `is_inherited`: they may be older than the
   /// shard's adoption.
-  void note(const std::string& key, bool is_inherited);
+  void note(const std::string& key, source origin, bool is_inherited, time_point now);
   /// Gives the entity's parked messages new attempts.
-  void resume(const std::string& key);
+  void resume(const std::string& key, time_point now);
+  /// Forgets the page, the positions and the delays of an inbox, and ends its hold.
+  void reread(const std::string& key, time_point now);
+  void reread_all(time_point now);
+  /// No further message of the entity starts before `until`.
+  void hold(const std::string& key, time_point until, time_point now);
   /// The shard has no activations and no uncommitted effects.
-  void release(shard_id shard);
+  void release(shard_id shard, time_point now);
   void set_paused(bool is_paused) { is_paused_ = is_paused; }
-  [[nodiscard]] inbox_evidence& evidence() { return evidence_; }
+  [[nodiscard]] inbox_evidence& evidence() { return context_.evidence; }
 
   // -- the store ----------------------------------------------------------------------------------
 
-  [[nodiscard]] bool has_lookups() const { return !marks_.empty() || may_read(); }
-  [[nodiscard]] bool has_unwritten_marks() const { return !marks_.empty() || !writing_.empty(); }
-  void fill(effect_query& query);
+  [[nodiscard]] bool has_lookups() const;
+  [[nodiscard]] bool has_unwritten_marks() const { return !context_.marks.empty(); }
+  void fill(effect_query& query, time_point now);
   void finish(expected<effect_rows>& rows, time_point now);
   void committed(const std::string& key, std::size_t messages, time_point now);
   /// The uncommitted consumptions are undone. `refusal` is null after a conflict.
@@ -88,118 +104,157 @@ public:
 
   // -- activations --------------------------------------------------------------------------------
 
-  /// Returns an entity with a message to run. Call `begin` or `postpone`.
-  [[nodiscard]] std::optional<std::string> next_ready(time_point now);
-  [[nodiscard]] entity_action::deliver_durable begin(const std::string& key);
-  void unblock(const std::string& key) {
-    if (!is_running(key))
-      offer_again(key);
-  }
-  void postpone(const std::string& key, time_point now);
-  /// The message's turn is over, or the activation cannot start.
-  void handled(const std::string& key, const std::optional<error>& failure, time_point now);
-  /// An activation has started or ended, so it has no message.
-  void offer_again(const std::string& key);
-  [[nodiscard]] bool is_running(const std::string& key) const;
-  /// Lets a marked message use the gap before a loan. Returns whether it runs alone, now or next.
-  [[nodiscard]] bool try_isolate(const std::string& key, time_point now);
+  struct ready_inbox {
+    std::string key;
+    bool is_suspect = false;
+    /// Its activation has the message, and waits for `begin`.
+    bool is_continuation = false;
+  };
 
-  [[nodiscard]] bool empty() const { return inboxes_.empty(); }
-  [[nodiscard]] time_point next_deadline() const {
-    return timers_.empty() ? never : timers_.begin()->first;
-  }
+  /// Both return an inbox for `begin`, `block` or `handled`. The second has the first messages of
+  /// the rounds without suspects, which the caller paces.
+  [[nodiscard]] std::optional<ready_inbox> next_ready(time_point now);
+  [[nodiscard]] std::optional<ready_inbox> next_starting();
+  [[nodiscard]] bool has_starting() const { return !starting_.empty(); }
+  /// The entity can run. Returns nothing if a suspect needs its lock or its mark first.
+  [[nodiscard]] std::optional<entity_action::deliver_durable> begin(const std::string& key,
+                                                                    time_point now);
+  /// `is_activating`: the entity only waits for its place or its state.
+  void block(const std::string& key, bool is_activating, time_point now);
+  void unblock(const std::string& key);
+  /// The attempt is over. `reason` classifies a failure.
+  void handled(const std::string& key, const std::optional<error>& failure, delay_reason reason,
+               time_point now);
+  /// A suspect waits for a response, and has got it.
+  void awaits(const std::string& key);
+  void continues(const std::string& key);
+  /// The activation has terminated.
+  void deactivated(const std::string& key, time_point now);
+
+  /// Its activation has a message.
+  [[nodiscard]] bool is_running(const std::string& key) const;
+  /// A suspect of the entity runs, or waits for its turn.
+  [[nodiscard]] bool has_suspect(const std::string& key) const;
+  [[nodiscard]] bool is_backlogged() const { return queued_.size() >= limits_.backlog; }
+  [[nodiscard]] std::size_t size() const { return inboxes_.size(); }
+  [[nodiscard]] const delivery_report& report() const { return context_.report; }
+  [[nodiscard]] time_point next_deadline() const;
 
 private:
   enum class stage : std::uint8_t {
     idle,
     queued,
     reading,
-    locking,
     marking,
     ready,
+    blocked,
+    locking,
     running,
+    awaiting,
     committing,
   };
 
-  struct failed_message {
-    inbox_id id{};
-    unsigned attempts = 0;
-    /// Until then its sender is skipped. Nothing: it is due.
-    std::optional<time_point> retry_at{};
-    /// Each read since then has found it marked `isolated`.
-    time_point isolated_since = never;
+  /// What a round takes of the limits.
+  struct usage {
+    std::size_t rounds = 0;
+    std::size_t unstarted = 0;
+    std::size_t messages = 0;
+    std::size_t bytes = 0;
   };
 
   struct round_state {
-    std::list<inbox_message> page{};
-    std::size_t bytes = 0;
-    /// The messages that it has marked, with their earlier marks.
-    std::map<inbox_id, message_mark> marked{};
-    bool has_failures = false;
-    std::size_t uncommitted = 0;
-    std::optional<inbox_message> last_consumed{};
+    inbox_round page;
+    usage used{};
+    /// `never` once it is set aside.
+    time_point aside_at = never;
+    bool has_started = false;
+    /// The activation has the first message.
+    bool is_delivered = false;
+    /// The first message has its raised mark.
+    bool is_marked = false;
+    /// It was read for a hint.
+    bool is_urgent = false;
     wakeup_lock::mode lock = wakeup_lock::mode::none;
     time_point locked_until = never;
   };
 
+  using key_list = std::list<std::string>;
+
   struct inbox {
-    stage is = stage::idle;
+    inbox(delivery_report& report, std::size_t lagging_max, std::size_t page)
+        : senders(report, lagging_max), sizer(page) {}
+
+    sender_rotation senders;
+    page_sizer sizer;
+    stage current = stage::idle;
+    /// Valid while it is queued.
+    key_list::iterator place{};
+    bool is_hinted = false;
     /// Set from `reading` on.
     std::unique_ptr<round_state> round{};
-    bool has_more = false;
     /// How many further messages are guarded, and how many get a commit of their own.
     std::size_t guarded = 0;
     std::size_t isolated = 0;
-    /// By sender.
-    std::map<row_id, failed_message> failed{};
-    /// When the first message with a mark was found.
     time_point suspected_since = never;
+    time_point held_until{};
     time_point timer = never;
   };
   using inbox_map = std::map<std::pair<shard_id, std::string>, inbox>;
   using entry = inbox_map::iterator;
-  /// By entity and message.
-  using mark_map = std::map<std::pair<std::string, std::optional<inbox_id>>, message_mark>;
+
+  enum class queue_name : std::uint8_t { hinted, oldest, oversized };
 
   [[nodiscard]] entry find(const std::string& key);
-  [[nodiscard]] bool may_read() const;
-  void enter(entry target, stage next);
+  /// Returns the end unless the inbox is in this stage.
+  [[nodiscard]] entry find(const std::string& key, stage expected);
+  entry find_or_add(const std::string& key, source origin, bool is_inherited);
+  void forget(entry target);
+
+  /// Queues the next round of an idle inbox, waits for a retry, or forgets the inbox.
+  void plan_round(entry target, time_point now);
+  [[nodiscard]] key_list& queue_of(const inbox& state);
+  void dequeue(entry target);
+  void prefer(entry target);
+  [[nodiscard]] bool may_read(queue_name name) const;
+  [[nodiscard]] entry next_read();
+  void begin_round(entry target, inbox_page page, time_point now);
+  void make_ready(entry target);
+  void continue_round(entry target, time_point now);
+  /// Ends the round as soon as the activation and the store allow.
+  void cut_round(entry target, time_point now);
+  void close_round(entry target, time_point now);
+  void set_usage(round_state& round, usage next);
+  /// After each change of a round: updates its usage and its timer.
+  void account(entry target);
+
+  /// Lowers the suspect's mark if it is raised, and gives up the lock.
+  void end_turn(entry target);
   void set_timer(entry target, time_point due);
   void on_timer(entry target, time_point now);
-  void begin_round(entry target, std::vector<inbox_message> page, time_point now);
-  /// Returns how many messages of the page this round runs.
-  [[nodiscard]] static std::size_t round_size(const inbox& source,
-                                              const std::vector<inbox_message>& page);
-  void try_mark(entry target, time_point now);
-  void unlock(round_state& round);
-  /// Returns whether the message may run. Otherwise its sender waits, or it is parked.
-  [[nodiscard]] bool judge_mark(entry target, const inbox_message& message, time_point now);
-  void count_failure(entry target, const inbox_message& message, const std::string& reason,
-                     time_point now);
-  void park(entry target, const inbox_message& message, const std::string& reason);
-  void continue_round(entry target, time_point now);
-  void close_round(entry target);
-  /// Queues the next round, waits for a retry, or erases the entry.
-  void plan_round(entry target, time_point now);
 
   const entity_config& config_;
-  entity_actions& actions_;
-  const std::shared_ptr<wakeup_lock> lock_;
-  const blocked_predicate is_blocked_;
-  inbox_evidence evidence_;
+  const delivery_limits limits_;
+  round_context context_;
+  suspect_turns turns_;
+  /// The exclusive lock stays until the marks of this entity are written.
+  std::optional<std::string> unlocking_;
   inbox_map inboxes_;
-  /// These may name entities that have left the stage.
-  std::deque<std::string> queued_;
+  /// Each queued inbox is in one of these. In the second, its next message is large.
+  key_list queued_;
+  key_list oversized_;
+  /// These may name inboxes that have left the stage.
+  std::deque<std::string> hinted_;
+  std::deque<std::string> starting_;
   std::deque<std::string> ready_;
+  queue_name last_queue_ = queue_name::oversized;
   std::set<std::pair<time_point, std::string>> timers_;
-  mark_map marks_;
-  /// Of the query in flight.
-  mark_map writing_;
-  std::vector<std::string> reading_;
-  std::size_t rounds_ = 0;
-  std::size_t page_bytes_ = 0;
-  std::size_t lock_holders_ = 0;
+  usage used_;
+  page_budget budget_;
   bool is_paused_ = false;
+  // The query in flight.
+  std::vector<std::string> reading_;
+  time_point sent_at_{};
+  bool is_limited_ = false;
 };
 
 } // namespace caf_gossip::detail

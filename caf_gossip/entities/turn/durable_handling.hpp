@@ -48,12 +48,15 @@ public:
     return calls.count++;
   }
 
+  /// If this attempt fails, the cause is not in the message.
+  void excuse(delay_reason reason) { delay_ = reason; }
+
   /// For a prepared turn of the message. `may_continue`: one of its requests has no response yet.
   /// Returns whether this turn ends the attempt, by its commit or by its failure.
   [[nodiscard]] bool conclude(entity_turn& turn, bool may_continue) const {
     if (may_continue && turn.changes_nothing())
       return false;
-    turn.consume(message_);
+    turn.consume(message_, delay_);
     return true;
   }
 
@@ -71,6 +74,7 @@ private:
   };
 
   inbox_id message_;
+  delay_reason delay_ = delay_reason::handler_failed;
   turn_id turn_ = 0;
   /// By their last request.
   std::map<std::uint64_t, request_range> requests_;

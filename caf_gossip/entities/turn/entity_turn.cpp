@@ -167,6 +167,7 @@ turn_result entity_turn::finish() {
   if (result.next == after_turn::terminate && is_live())
     status_ = status::stopped;
   result.has_durable_message = draft_.has_durable_message;
+  result.delay = draft_.delay;
   assert(!result.has_durable_message || result.effects || result.failure);
   if (draft_.wakeup)
     complete_wakeup(result);
@@ -297,6 +298,7 @@ turn_result entity_turn::close(const error& reason, std::unique_ptr<entity_paylo
     fail(reason);
     roll_back(result);
     result.has_durable_message = draft_.has_durable_message;
+    result.delay = detail::delay_reason::receiver_unavailable;
   }
   result.record = take_unrecorded();
   closed end;

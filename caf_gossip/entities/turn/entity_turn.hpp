@@ -80,7 +80,8 @@ public:
   void add_receipt(std::shared_ptr<const detail::keyed_call> call) {
     effects().add_receipt(std::move(call));
   }
-  void consume(inbox_id message);
+  /// `delay` applies if the turn fails.
+  void consume(inbox_id message, detail::delay_reason delay = detail::delay_reason::handler_failed);
   /// Returns nullptr if the entity has items that were not loaded.
   [[nodiscard]] const detail::item_table* items();
   /// No value erases the item. After an error of these two, call `fail`.
@@ -165,6 +166,7 @@ private:
     bool has_state = false;
     bool is_read_only = false;
     bool has_durable_message = false;
+    detail::delay_reason delay = detail::delay_reason::handler_failed;
     bool is_loan = false;
     std::unique_ptr<detail::turn_effects> effects{};
     std::optional<std::string> record{};

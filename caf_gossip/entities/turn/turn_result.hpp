@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/delay_reason.hpp"
 #include "caf_gossip/entities/entity_message.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
 #include "caf_gossip/entities/turn_effects.hpp"
@@ -87,6 +88,8 @@ struct turn_result {
   std::unique_ptr<detail::turn_effects> effects{};
   /// The turn was for `entity_action::deliver_durable`.
   bool has_durable_message = false;
+  /// Classifies the failure of such a turn.
+  detail::delay_reason delay = detail::delay_reason::handler_failed;
   std::size_t item_bytes = 0;
 };
 

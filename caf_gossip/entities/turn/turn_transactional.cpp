@@ -16,7 +16,8 @@ detail::turn_effects& entity_turn::effects() {
   return *draft_.effects;
 }
 
-void entity_turn::consume(inbox_id message) {
+void entity_turn::consume(inbox_id message, detail::delay_reason delay) {
+  draft_.delay = delay;
   draft_.has_durable_message = true;
   effects().change.consumed.insert(message);
 }

@@ -39,7 +39,9 @@ int main() {
   const caf_gossip::leave_on_return leaving{sys};
   auto node = caf_gossip::cluster::of(sys);
   const auto store = caf_gossip::sqlite_store::open("accounts.db").value();
-  const auto accounts = node.entities<int>("account", make_account, {.store = store}).value();
+  const caf_gossip::entity_options options{.store = store,
+                                           .on_poison = caf_gossip::poison_policy::block_sender};
+  const auto accounts = node.entities<int>("account", make_account, options).value();
   const auto transfer = caf_gossip::transaction(node, "transfer", move_money, accounts, accounts);
   if (const auto started = transfer.and_then([&](auto&) { return node.start(); }); !started)
     return std::cerr << started.error().text << '\n', 1;

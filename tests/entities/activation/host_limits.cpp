@@ -65,7 +65,14 @@ BOOST_AUTO_TEST_CASE(passivates_the_least_recently_used_entities_beyond_the_byte
   send('a', "0", "");
   BOOST_TEST((response.size() == 1000U && running['a'].size() == 10U));
   send('a', "0", std::string(20'000, 'x'));
-  BOOST_TEST(running['a'].size() == 1U, "one entity always fits");
+  for (int key = 1; key <= 20; ++key)
+    send('a', std::to_string(key), "");
+  BOOST_TEST((running['a'].size() == 11U && running['a'].contains("0")),
+             "one large entity always fits");
+  BOOST_TEST(core('a').evictions().oversized_key == "0");
+  send('a', "20", std::string(20'000, 'x'));
+  BOOST_TEST((running['a'].contains("20") && !running['a'].contains("0")));
+  BOOST_TEST(core('a').evictions().premature == 111U);
 }
 
 BOOST_AUTO_TEST_CASE(evicts_another_entity_while_the_first_does_not_react) {

@@ -8,6 +8,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "caf_gossip/entities/effects/message_history.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "tests/actors/entities/calls/bank_nodes.hpp"
 
@@ -94,6 +95,48 @@ BOOST_AUTO_TEST_CASE(an_unhandled_error_of_a_request_retries_the_message) {
   call(accounts, 5, "deny", 0);
   world.advance(2s);
   approve(1);
+  BOOST_TEST(balance(9) == 107);
+}
+
+BOOST_AUTO_TEST_CASE(timeouts_never_park_a_message_but_error_responses_do) {
+  options.message_attempts = 1;
+  await(nodes[1]->stop());
+  add_host();
+  on_payment = [](ledger_actor* self, int, const promise&) {
+    compat::request(self, entities_handle_of(self), 2s, 5, "approve", 0)
+        .then([](int) {}, [](const caf::error&) { throw std::runtime_error{"timed out"}; });
+  };
+  call(accounts, 1, "pay", 7);
+  BOOST_REQUIRE(world.advance_until([&] { return approvals.size() == 3; }));
+  BOOST_TEST(rows("inbox WHERE mark = 0 AND attempts = 2") == 1);
+  call(accounts, 5, "deny", 0);
+  BOOST_TEST(rows("inbox WHERE mark = 3") == 1);
+}
+
+BOOST_AUTO_TEST_CASE(a_suspect_has_the_mark_that_parks_only_during_its_turns) {
+  std::string marks;
+  const auto note_mark = [&] { marks += std::to_string(rows("inbox WHERE mark = 2")); };
+  call(accounts, 1, "pay", 7);
+  await(nodes[1]->stop());
+  const detail::message_history history{.level = detail::suspicion::in_turn};
+  (void)sql("UPDATE caf_gossip_inbox SET mark = 1, evidence = " + std::to_string(history.packed()));
+  on_payment = [&](ledger_actor* self, int amount, const promise&) {
+    note_mark();
+    after_approval(self, [&, self, amount] {
+      note_mark();
+      balance_of(self) += amount;
+    });
+    compat::request(self, entities_handle_of(self), 60s, 5, "approve", 0).await([&](int) {
+      note_mark();
+    });
+  };
+  add_host();
+  world.advance(3s);
+  for (const auto index : {1U, 2U}) {
+    note_mark();
+    approve(index);
+  }
+  BOOST_TEST(marks == "10011");
   BOOST_TEST(balance(9) == 107);
 }
 

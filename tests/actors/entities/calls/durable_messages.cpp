@@ -105,7 +105,30 @@ BOOST_AUTO_TEST_CASE(poison_delays_only_its_sender_and_is_parked) {
   BOOST_TEST(balance(9) == 321);
 }
 
+BOOST_AUTO_TEST_CASE(a_type_chooses_its_attempts_and_keeps_the_order_behind_poison) {
+  options.message_attempts = 2;
+  options.on_poison = poison_policy::block_sender;
+  add_host();
+  call(accounts, 1, "send poison", 1);
+  call(accounts, 1, "send digit", 2);
+  world.advance(2s);
+  BOOST_TEST(rows("inbox WHERE mark = 3 AND attempts = 2") == 1);
+  BOOST_TEST(mentions(sql("SELECT last_error FROM caf_gossip_inbox WHERE mark = 3"), "broken"));
+  is_broken = false;
+  restart(1);
+  call(accounts, 2, "send digit", 3);
+  BOOST_TEST(balance(9) == 3);
+  BOOST_TEST(region(1).resume_parked(std::nullopt, nullptr) == 1U);
+  world.advance(1s);
+  BOOST_TEST(balance(9) == 312);
+  options.message_attempts = 0;
+  const auto make = [](ledger_actor*, int) -> caf::behavior { return {[](int) {}}; };
+  BOOST_TEST(mentions(error_text(facade(1).entities<int>("other", make, options)),
+                      "`message_attempts` must be 1 or more"));
+}
+
 BOOST_AUTO_TEST_CASE(a_message_without_a_handler_or_activation_stays) {
+  options.message_attempts = 1;
   add_host();
   on_command = [](ledger_actor* self, const std::string&, int) {
     send_durable(self, entities_handle_of(self), 1, 0.5);
@@ -121,7 +144,7 @@ BOOST_AUTO_TEST_CASE(a_message_without_a_handler_or_activation_stays) {
   on_activation = nullptr;
   world.advance(2s);
   BOOST_TEST(balance(9) == 7);
-  BOOST_TEST(rows("inbox WHERE position = 1") == 1);
+  BOOST_TEST(rows("inbox WHERE position = 1 AND mark = 0 AND attempts = 3") == 1);
 }
 
 BOOST_AUTO_TEST_CASE(an_unhandled_message_fails_no_open_request) {

@@ -1,0 +1,134 @@
+/// The senders of one inbox take turns, and each keeps its order.
+#include "caf_gossip/entities/effects/sender_rotation.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/base/random.hpp"
+#include "tests/support/entities/inbox_host.hpp"
+
+namespace caf_gossip::test {
+
+BOOST_FIXTURE_TEST_SUITE(sender_rotation, inbox_host)
+
+BOOST_AUTO_TEST_CASE(failing_senders_do_not_delay_a_healthy_one) {
+  for (int sender = 0; sender < 3000; ++sender)
+    add(std::to_string(sender), "U");
+  add("x", "x");
+  BOOST_TEST(delivers('x', 1s));
+  add("y", "y");
+  BOOST_TEST(delivers('y', 50ms));
+  pass(1s);
+  BOOST_TEST(table->report().deferred == 6000U);
+  BOOST_TEST(examined < 12'000U);
+}
+
+BOOST_AUTO_TEST_CASE(a_long_backlog_does_not_delay_another_sender) {
+  for (const bool has_cursor : {true, false}) {
+    has_details = has_cursor;
+    stored.clear();
+    restart();
+    for (int count = 0; count < 10'000; ++count)
+      add("x", "W");
+    add("y", "y");
+    BOOST_TEST(pass(1500ms) == "WyW");
+  }
+}
+
+BOOST_AUTO_TEST_CASE(long_backlogs_alternate_and_each_row_is_read_a_few_times) {
+  for (const auto* sender : {"x", "y", "z"})
+    for (int count = 0; count < 3000; ++count)
+      add(sender, sender);
+  const auto log = pass(2s);
+  BOOST_TEST(log.size() == 9000U);
+  BOOST_TEST(std::ranges::count(log.substr(0, 4500), 'z') >= 1000);
+  BOOST_TEST(examined < 3 * 9000U);
+}
+
+BOOST_AUTO_TEST_CASE(a_running_commit_does_not_hide_a_healthy_sender) {
+  unsettled = ++position;
+  for (int count = 0; count < 20'000; ++count)
+    add("x", "U");
+  add("y", "y");
+  BOOST_TEST(pass(900ms) == "Uy");
+}
+
+BOOST_AUTO_TEST_CASE(a_restored_database_is_read_from_its_start) {
+  position = 100;
+  add("x", "U");
+  pass(100ms);
+  stored.clear();
+  position = 0;
+  ++history;
+  add("x", "1");
+  add("y", "y");
+  position = 200;
+  add("x", "2");
+  BOOST_TEST(pass(2s) == "y12");
+}
+
+BOOST_AUTO_TEST_CASE(a_message_that_is_resumed_without_a_notice_is_found) {
+  add("x", "x").mark = message_mark::parked;
+  add("y", "U");
+  pass(1s);
+  first().mark = message_mark::none;
+  BOOST_TEST(delivers('x', 90s));
+}
+
+BOOST_AUTO_TEST_CASE(lagging_senders_are_limited) {
+  limits.lagging_senders = settings.inbox_max = 2;
+  restart();
+  for (const auto* sender : {"1", "2", "3", "4"})
+    add(sender, "U");
+  pass(100ms);
+  add("x", "x");
+  BOOST_TEST(!delivers('x', 2s));
+  BOOST_TEST(table->report().overflows > 0U);
+  first().payload = "u";
+  BOOST_TEST(delivers('x', 2s));
+}
+
+BOOST_AUTO_TEST_CASE(the_order_holds_with_late_commits_failures_conflicts_and_restarts) {
+  response_time = 80ms;
+  on_commit = [this](const std::string& key, const inbox_message& message) {
+    const auto oldest = std::ranges::find_if(
+        stored[key], [&](const auto& row) { return row.second.sender == message.sender; });
+    BOOST_REQUIRE(oldest != stored[key].end() && oldest->second.id == message.id);
+  };
+  for (unsigned seed = 1; seed <= 12; ++seed) {
+    random_source random{seed};
+    has_details = seed % 4 != 0;
+    decltype(stored)::mapped_type::node_type late;
+    for (int step = 0; step < 200; ++step) {
+      const auto sender = std::to_string(random.below(2 + seed));
+      if (late && late.mapped().sender.key == sender) {
+        stored["a"].insert(std::exchange(late, {}));
+        unsettled.reset();
+      }
+      for (auto left = 1 + random.below(12); left > 0; --left)
+        add(sender, random.below(8) > 0 ? "x" : random.below(4) > 0 ? "W" : "U");
+      if (!late && random.below(8) == 0)
+        late = stored["a"].extract(*(unsettled = position));
+      conflicts = random.below(40) == 0;
+      is_store_down = random.below(20) == 0;
+      history += random.below(50) == 0 ? 1U : 0U;
+      if (has_details && step % 90 == 89)
+        restart();
+      pass(10ms * (1 + random.below(20)));
+      for (auto& [place, message] : stored["a"])
+        if (message.payload == "U" && (step == 199 || random.below(15) == 0))
+          message.payload = "u";
+    }
+    unsettled.reset();
+    conflicts = is_store_down = false;
+    pass(50s);
+    BOOST_TEST(stored["a"].empty(), "seed " << seed);
+  }
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test
