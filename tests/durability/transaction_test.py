@@ -26,7 +26,7 @@ from timing import Progress  # noqa: E402
 
 COORDINATOR = 0  # has the lowest node id
 RESUME_MAX = 2  # seconds
-CRASHES_MAX = 3
+CRASHES_MAX = 4
 WIDE_KEYS = range(100, 140)
 WIDE_MAX = 30  # seconds
 
