@@ -48,6 +48,8 @@ BOOST_AUTO_TEST_CASE(each_variant_is_built_once) {
 BOOST_AUTO_TEST_CASE(writes_match_their_golden_files) {
   const store_write first{"key", "state", no_row, 10};
   const store_write next{"key", "state", 10, 11};
+  const store_write deletion{"key", "", 10, 11};
+  const commit_group sending{{.type = "type", .row = first, .sent = {outbox_message{}}}};
   for (const std::string suffix : {"", "_json"}) {
     const std::vector<detail::json_row> json(suffix.empty() ? 0 : 1);
     const auto write = [&](const std::vector<postgres::typed_write>& rows) {
@@ -55,8 +57,9 @@ BOOST_AUTO_TEST_CASE(writes_match_their_golden_files) {
     };
     check_golden("insert_row" + suffix, write({{"type", &first}}));
     check_golden("update_row" + suffix, write({{"type", &next}}));
+    check_golden("delete_row" + suffix, write({{"type", &deletion}}));
     check_golden("write_batch" + suffix, write({{"a", &first}, {"b", &next}}));
-    check_golden("commit" + suffix, postgres::commit_statement({}, {}, json));
+    check_golden("commit" + suffix, postgres::commit_statement(std::vector{&sending}, {}, json));
   }
 }
 

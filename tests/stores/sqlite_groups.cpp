@@ -8,6 +8,7 @@
 #include "caf_gossip/sqlite_store.hpp"
 #include "caf_gossip/store_conformance.hpp"
 #include "tests/support/conditional_stores.hpp"
+#include "tests/support/inbox_checks.hpp"
 #include "tests/support/sqlite_client.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -68,6 +69,26 @@ BOOST_AUTO_TEST_CASE(migrates_tables_without_marks_and_with_plain_keys) {
     BOOST_TEST((probe.has_effects("a") && probe.has_effects("b")));
   }
   BOOST_TEST(probe.has_effects("c"));
+}
+
+BOOST_AUTO_TEST_CASE(inbox_calls_are_bounded_and_resume) {
+  check_bounded_inbox_calls(probe, [&](const char* statement) { sql.run(statement); });
+}
+
+BOOST_AUTO_TEST_CASE(an_inbox_without_details_is_migrated_and_still_takes_older_inserts) {
+  probe.send("sender", "a", {"1"});
+  const auto cursor = probe.page({{"user", "a"}}).next;
+  sql.run("SELECT 1 FROM sqlite_master");
+  BOOST_REQUIRE(sql.run_script(
+      "ALTER TABLE caf_gossip_inbox DROP sent_at; ALTER TABLE caf_gossip_inbox DROP attempts; "
+      "ALTER TABLE caf_gossip_inbox DROP evidence; ALTER TABLE caf_gossip_inbox DROP last_error"));
+  probe.send("sender", "a", {"2"});
+  sql.run("INSERT INTO caf_gossip_inbox (type, key, shard, sender_type, sender_key, sender_tag, "
+          "mark, payload) VALUES (CAST('user' AS BLOB), x'61', 0, x'', x'', 10, 0, x'33')");
+  const auto messages = probe.page({{"user", "a"}, {}, cursor}).messages;
+  BOOST_TEST_REQUIRE(messages.size() == 3U);
+  BOOST_TEST((messages[0].sent_at == 0 && messages[1].sent_at > 0 && messages[2].sent_at == 0));
+  BOOST_TEST(probe.count_page({{"user", "a"}}).oldest_sent_at == messages[1].sent_at);
 }
 
 BOOST_AUTO_TEST_CASE(a_newer_format_fails_only_groups) {

@@ -355,6 +355,10 @@ BOOST_AUTO_TEST_CASE(finds_each_defect_of_groups) {
          for (auto& message : change.sent)
            message.shard %= 256;
        })},
+      {"inbox pages", altering([](auto& change) { std::ranges::reverse(change.sent); })},
+      {"count pages", repeat_messages},
+      {"concurrent cursor", altering([](auto& change) { change.sent.pop_back(); })},
+      {"receiver pages", altering([](auto& change) { change.sent.resize(2); })},
       {"items", altering([](auto& change) { change.clears_items = false; })},
       {"binary effects", altering([](auto& change) { change.items.erase(""); })}};
   for (const auto& planted : cases) {
@@ -371,6 +375,20 @@ BOOST_AUTO_TEST_CASE(finds_each_defect_of_groups) {
     BOOST_TEST_REQUIRE(failures.size() == 1U, planted.first << " misses its defect");
     BOOST_TEST(mentions(failures[0], " must "), failures[0]);
   }
+}
+
+BOOST_AUTO_TEST_CASE(a_store_without_the_bounded_inbox_calls_passes_their_checks) {
+  const temporary_folder folder;
+  const auto open = [&] {
+    return std::make_shared<faulty_group_store>(
+        as_conditional(sqlite_store::open(folder.file("db"))), altering([](auto&) {}));
+  };
+  for (const auto* check :
+       {"inbox pages", "message details", "count pages", "receiver pages", "concurrent cursor"})
+    BOOST_TEST(
+        check_store_conformance(open, {.patience = patience, .only = check, .checks_groups = true})
+            .empty(),
+        check);
 }
 
 BOOST_AUTO_TEST_CASE(finds_a_lease_that_expires_early) {

@@ -119,6 +119,11 @@ public:
   expected<void> mark_messages(std::span<const mark_change> changes) override;
   expected<std::vector<std::vector<std::string>>>
   list_receivers(std::span<const receiver_query> queries) override;
+  expected<std::vector<inbox_page>> read_inboxes(std::span<const inbox_query> queries,
+                                                 inbox_limits limits) override;
+  expected<std::vector<inbox_count>> count_inboxes(std::span<const count_query> queries) override;
+  expected<std::vector<receiver_page>>
+  scan_receivers(std::span<const receiver_query> queries) override;
   expected<std::vector<stored_entity>> load_entities(std::span<const row_id> entities) override;
 
   expected<void> enable_erasure(const std::string& type) override;

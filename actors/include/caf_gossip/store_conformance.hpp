@@ -17,6 +17,7 @@
 #include "caf_gossip/conformance/group_probe.hpp"
 #include "caf_gossip/conformance/index_checks.hpp"
 #include "caf_gossip/conformance/lease_checks.hpp"
+#include "caf_gossip/conformance/paging_checks.hpp"
 #include "caf_gossip/conformance/row_checks.hpp"
 #include "caf_gossip/conformance/store_probe.hpp"
 #include "caf_gossip/entities/store_records.hpp"
@@ -99,6 +100,11 @@ inline void add_group_checks(const conformance_options& options, std::vector<che
   add("marks", check_marks);
   add("concurrent marks", check_concurrent_marks);
   add("receiver listing", check_receiver_listing);
+  add("inbox pages", check_inbox_pages);
+  add("message details", check_message_details);
+  add("count pages", check_count_pages);
+  add("receiver pages", check_receiver_pages);
+  add("concurrent cursor", check_concurrent_cursor);
   add("items", check_items);
   add("item snapshots", check_item_snapshots);
   add("binary effects", check_binary_effects);

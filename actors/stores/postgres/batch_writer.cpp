@@ -10,6 +10,7 @@
 
 #include "actors/stores/postgres/commit_statement.hpp"
 #include "actors/stores/postgres/connection.hpp"
+#include "actors/stores/postgres/inbox_statements.hpp"
 #include "caf_gossip/json_store.hpp"
 
 namespace caf_gossip::postgres {
@@ -58,6 +59,17 @@ result<row_set> execute_units(pool& connections, std::span<const typed_write> wr
                              deadline);
 }
 
+/// Logical replication copies the messages, but not their sequence.
+result<row_set> repair_sequence(pool& connections, std::span<const commit_group* const> groups,
+                                deadline_clock::time_point& deadline) {
+  std::vector<row_id> receivers;
+  for (const auto* group : groups)
+    for (const auto& change : *group)
+      for (const auto& message : change.sent)
+        receivers.push_back(message.receiver);
+  return connections.execute(repair_sequence_statement(receivers), access::write, deadline);
+}
+
 /// The next attempt sees the winner of a race, so a group loses at most one to a writer, and rarely
 /// one to a purge. Three lost races halve a batch. For a single group they mean that the server
 /// does not write its rows. Races with `mark_messages` do not count, because a mark changes no tag.
@@ -67,6 +79,10 @@ result<row_set> execute_units(pool& connections, std::span<const commit_group* c
   const auto request = commit_statement(groups, connections.limits(), json);
   for (int races = 0; races < 3;) {
     auto rows = connections.execute(request, access::write, deadline);
+    if (!rows && may_be_sequence_behind(rows.error()))
+      rows = repair_sequence(connections, groups, deadline).and_then([&](const row_set&) {
+        return connections.execute(request, access::write, deadline);
+      });
     if (rows || !is_lost_race(rows.error()))
       return rows;
     if (!is_lost_to_mark(rows.error()))

@@ -4,6 +4,8 @@
 #include <optional>
 #include <utility>
 
+#include "actors/stores/postgres/schema.hpp"
+
 namespace caf_gossip::postgres {
 
 namespace {
@@ -26,6 +28,13 @@ expected<row_set> run_statement(pool& connections, const statement& request, acc
   if (!rows)
     return tl::unexpected<error>{(connections.*convert)(rows.error())};
   return std::move(*rows);
+}
+
+expected<row_set> run_alteration(pool& connections, const statement& request) {
+  auto deadline = deadline_clock::now() + connections.timeout() + autovacuum_wait_max;
+  return connections.execute(request, access::write, deadline).map_error([&](const failure& cause) {
+    return connections.to_error(cause);
+  });
 }
 
 expected<row_set>

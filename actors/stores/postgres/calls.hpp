@@ -16,6 +16,9 @@ using error_converter = error (pool::*)(const failure&) const;
 expected<row_set> run_statement(pool& connections, const statement& request, access mode,
                                 error_converter convert = &pool::to_error);
 
+/// Runs a statement that may wait for autovacuum to yield.
+expected<row_set> run_alteration(pool& connections, const statement& request);
+
 /// Runs a read with the columns of `load_statement`, and returns when the standby has the rows.
 /// Otherwise an entity could confirm a change, for example to a repeated request, that a failover
 /// then undoes. `entity_of` returns the entity to which a row belongs.

@@ -27,6 +27,8 @@ namespace {
 //    expiry is compared with a later time than the snapshot's. `put` reads `erased`, because
 //    their order is otherwise unspecified. An effect without its row aborts the statement too.
 //    Only then `marked` runs. It finds the messages that have a newer version than the snapshot's.
+// 5. `sent` aborts if a message would go before one in the snapshot: the sequence has fallen
+// behind.
 //
 // Correlated subqueries force index lookups, whatever the statistics. The client computes the
 // hashes, because the server's `sha256` sets up an OpenSSL context for each call.
@@ -107,10 +109,12 @@ consumed AS (
   WHERE ${address_in:applied WHERE kind = 'consume'}
   RETURNING 1),
 sent AS (
-  INSERT INTO caf_gossip_inbox (type, key_hash, key, shard, sender_type, sender_key, sender_tag,
-                                payload)
+  INSERT INTO caf_gossip_inbox AS m (type, key_hash, key, shard, sender_type, sender_key, sender_tag,
+                                     payload)
   SELECT type, key_hash, key, number, sender_type, name, tag, value FROM applied WHERE kind = 'send'
-  RETURNING 1),
+  RETURNING ${if_sends:(
+    SELECT ('${sequence_behind}' || m.position)::integer FROM caf_gossip_inbox i
+    WHERE (i.type, i.key_hash) = (m.type, m.key_hash) AND i.position > m.position LIMIT 1) +} 1),
 obsolete AS MATERIALIZED (
   SELECT item.* FROM applied e, LATERAL (
     SELECT ${row_address} FROM caf_gossip_items i
@@ -201,7 +205,9 @@ statement commit_statement(std::span<const commit_group* const> groups,
                     [](const numbered_write& write) { return lock_order(write.first); });
   std::vector<typed_write> writes(numbered.size());
   std::ranges::transform(numbered, writes.begin(), &numbered_write::first);
-  statement request{build_sql(commit_sql, {.json = !json.empty()}),
+  const bool sends =
+      std::ranges::any_of(effects, [](const effect_row& row) { return row.kind == "send"; });
+  statement request{build_sql(commit_sql, {.json = !json.empty(), .sends = sends}),
                     batch_parameters(writes, limits)};
   request.parameters.push_back(binary_array<numbered_write>(numbered, &numbered_write::second));
   request.parameters.push_back(binary_array<typed_write>(
@@ -223,6 +229,12 @@ statement commit_statement(std::span<const commit_group* const> groups,
 bool is_lost_race(const failure& cause) {
   return cause.kind == failure_kind::data
          && cause.message.find(build_sql({"${lost_race}"})) != std::string::npos;
+}
+
+bool may_be_sequence_behind(const failure& cause) {
+  return cause.kind == failure_kind::data
+         && (cause.message.find(build_sql({"${sequence_behind}"})) != std::string::npos
+             || cause.message.find("_pkey") != std::string::npos);
 }
 
 bool is_lost_to_mark(const failure& cause) {

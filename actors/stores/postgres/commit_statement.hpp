@@ -20,6 +20,8 @@ namespace caf_gossip::postgres {
 [[nodiscard]] bool is_lost_race(const failure& cause);
 /// For a lost race: the row was a consumed message whose mark has changed.
 [[nodiscard]] bool is_lost_to_mark(const failure& cause);
+/// A new message got a position before that of an earlier message, or a primary key was taken.
+[[nodiscard]] bool may_be_sequence_behind(const failure& cause);
 
 /// The group's share of the statement's parameters.
 [[nodiscard]] std::size_t statement_bytes(const commit_group& group);

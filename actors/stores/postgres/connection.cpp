@@ -202,8 +202,9 @@ result<row_set> connection::execute(const statement& request, deadline_clock::ti
   if (!name)
     return tl::unexpected<failure>{name.error()};
   std::vector<const char*> preambles;
+  // This SET lasts for one transaction, like SET TRANSACTION, but logs no warning in a pipeline.
   if (preamble != nullptr)
-    preambles.push_back(preamble);
+    preambles = {"SET transaction_isolation = 'read committed'", preamble};
   std::string server_limit;
   if (extra_time.count() > 0) {
     deadline += extra_time;

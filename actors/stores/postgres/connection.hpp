@@ -112,7 +112,7 @@ public:
 
   /// Runs a statement in its own transaction, and returns after the commit. Extends
   /// `deadline` by the time that is allowed for the bytes transferred. A `preamble` is one
-  /// statement without parameters, which runs first and in the same transaction.
+  /// statement without parameters, which runs first and in the same transaction, at READ COMMITTED.
   /// `extra_time` extends `deadline` too, and replaces the server's `statement_timeout`.
   result<row_set> execute(const statement& request, deadline_clock::time_point& deadline,
                           const char* preamble = nullptr,

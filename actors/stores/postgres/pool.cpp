@@ -13,6 +13,8 @@ namespace {
 
 /// A migration rewrites the whole table.
 constexpr std::chrono::minutes migration_time{5};
+/// Each attempt during a backup stops the inbox briefly.
+constexpr std::chrono::seconds migration_retry{30};
 /// Several retries of a locked row fit into it.
 constexpr std::chrono::seconds lock_memory{10};
 constexpr std::chrono::milliseconds open_retry{250};
@@ -106,6 +108,15 @@ pool::pool(connection_string target, const postgres_options& options, libpq_api 
 
 void pool::note_locked_rows() {
   locks_expected_until_ = deadline_clock::now() + lock_memory;
+}
+
+bool pool::claim_migration() {
+  const auto now = deadline_clock::now();
+  const std::lock_guard guard{mutex_};
+  if (now < next_migration_)
+    return false;
+  next_migration_ = now + migration_retry;
+  return true;
 }
 
 result<connection> pool::connect_first() {

@@ -15,6 +15,8 @@
 #include "actors/stores/postgres/connection.hpp"
 #include "actors/stores/postgres/connection_string.hpp"
 #include "actors/stores/postgres/connector.hpp"
+#include "actors/stores/postgres/expiry_floor.hpp"
+#include "actors/stores/postgres/inbox_floors.hpp"
 #include "actors/stores/postgres/long_statements.hpp"
 #include "actors/stores/postgres/replication_horizon.hpp"
 #include "actors/stores/postgres/statements.hpp"
@@ -71,8 +73,17 @@ public:
   }
   /// The tables for groups have the expected format. The pool forgets that when it finds a table
   /// or privilege missing, or opens a connection.
-  void note_group_tables() { has_group_tables_ = true; }
+  void note_group_tables(bool has_inbox_details) {
+    has_inbox_details_ = has_inbox_details;
+    has_group_tables_ = true;
+  }
   [[nodiscard]] bool has_group_tables() const { return has_group_tables_; }
+  /// The inbox has the columns that 0.5.0 lacks.
+  [[nodiscard]] bool has_inbox_details() const { return has_inbox_details_; }
+  /// Returns whether the caller should try to add them. That is true twice a minute at most.
+  [[nodiscard]] bool claim_migration();
+  [[nodiscard]] inbox_floors& floors() { return floors_; }
+  [[nodiscard]] expiry_floor& receipt_floor() { return receipt_floor_; }
   [[nodiscard]] const std::string& identity() const { return identity_; }
   [[nodiscard]] std::string description() const { return connector_.target().description(); }
   [[nodiscard]] replication_horizon& horizon() { return horizon_; }
@@ -117,6 +128,9 @@ private:
   detail::json_renderers renderers_;
   std::atomic<deadline_clock::time_point> locks_expected_until_{};
   std::atomic<bool> has_group_tables_ = false;
+  std::atomic<bool> has_inbox_details_ = false;
+  inbox_floors floors_{limits_.first_lock};
+  expiry_floor receipt_floor_;
 
   std::mutex mutex_;
   std::condition_variable released_;
@@ -125,6 +139,7 @@ private:
   std::size_t busy_with_entities_ = 0;
   detail::outage_backoff connect_backoff_;
   std::string connect_error_;
+  deadline_clock::time_point next_migration_{};
   random_source random_{std::random_device{}()};
 };
 

@@ -82,7 +82,7 @@ expected<postgres::row_set> run_for_type(postgres::pool& connections, postgres::
 } // namespace
 
 expected<void> postgres_store::enable_erasure(const std::string& type) {
-  return run_statement(*pool_, postgres::erasure_guard_statement(), postgres::access::write)
+  return run_alteration(*pool_, postgres::erasure_guard_statement())
       .and_then([&](const auto&) { return run_for_type(*pool_, add_epoch_sql, type, ""); })
       .map([](const postgres::row_set&) {});
 }

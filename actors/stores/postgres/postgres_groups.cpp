@@ -1,4 +1,4 @@
-// The calls of `transactional_store`.
+// The calls of `transactional_store` for groups, receipts and items.
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -11,8 +11,8 @@
 #include "actors/stores/postgres/calls.hpp"
 #include "actors/stores/postgres/connection.hpp"
 #include "actors/stores/postgres/effect_statements.hpp"
+#include "actors/stores/postgres/group_tables.hpp"
 #include "actors/stores/postgres/pool.hpp"
-#include "actors/stores/postgres/schema.hpp"
 #include "caf_gossip/group_support.hpp"
 #include "caf_gossip/postgres_store.hpp"
 
@@ -24,55 +24,10 @@ namespace {
 
 constexpr auto group_error = &postgres::pool::to_group_error;
 
-/// Returns whether the tables are usable. Fails if they have an unknown format.
-postgres::result<bool> find_group_tables(postgres::pool& connections, postgres::access mode,
-                                         postgres::deadline_clock::time_point& deadline) {
-  using postgres::failure;
-  if (connections.has_group_tables())
-    return true;
-  const auto found = connections.execute(postgres::group_access_statement(), mode, deadline);
-  if (!found || found->is_null(0, 1))
-    return found.map([](const row_set&) { return false; });
-  if (found->number(0, 1) == 0)
-    return tl::unexpected<failure>{
-        failure{postgres::failure_kind::denied, "permission denied for the tables for groups"}};
-  return connections.execute(postgres::group_format_statement(), mode, deadline)
-      .and_then([&](const row_set& meta) -> postgres::result<bool> {
-        if (const auto format = static_cast<std::int64_t>(meta.number(0, 1));
-            format != detail::group_format)
-          return postgres::connection_failure(detail::group_format_error(format));
-        if (meta.number(0, 2) == 0) // Polls read no marks.
-          return mode == postgres::access::poll;
-        connections.note_group_tables();
-        return true;
-      });
-}
-
-/// For the periodic calls, which create nothing.
-expected<bool> poll_group_tables(postgres::pool& connections) {
-  auto deadline = postgres::deadline_clock::now() + connections.timeout();
-  return find_group_tables(connections, postgres::access::poll, deadline)
-      .map_error([&](const postgres::failure& cause) { return connections.to_group_error(cause); });
-}
-
 } // namespace
 
 expected<void> postgres_store::prepare_groups() {
-  auto deadline = postgres::deadline_clock::now() + pool_->timeout();
-  // Reading first lets a role without the CREATE privilege use existing tables.
-  auto found = find_group_tables(*pool_, postgres::access::read, deadline);
-  if (found && !*found) {
-    const auto created = pool_->execute(postgres::create_group_tables_statement(),
-                                        postgres::access::write, deadline);
-    found = find_group_tables(*pool_, postgres::access::read, deadline);
-    if (!found.value_or(false) && !created)
-      return tl::unexpected<error>{
-          pool_->to_group_error({created.error().kind, "cannot create the tables for groups: "
-                                                           + created.error().message})};
-  }
-  if (!found)
-    return tl::unexpected<error>{pool_->to_group_error(found.error())};
-  return {};
+  return prepare_group_tables(*pool_);
 }
 
 std::vector<write_result> postgres_store::commit(std::span<const commit_group> groups) {
@@ -119,76 +74,13 @@ postgres_store::load_receipts(std::span<const receipt_key> keys) {
 expected<std::size_t> postgres_store::delete_expired_receipts(std::size_t limit) {
   if (const auto found = poll_group_tables(*pool_); !found.value_or(false))
     return found.map([](bool) { return std::size_t{0}; });
-  return run_statement(*pool_, postgres::expire_receipts_statement(limit), postgres::access::claim,
-                       group_error)
-      .map([](const row_set& rows) -> std::size_t { return rows.number(0, 0); });
-}
-
-// A message that the standby lacks is harmless: the commit that consumes it waits for the standby.
-expected<std::vector<std::vector<inbox_message>>>
-postgres_store::load_inboxes(std::span<const inbox_query> queries, inbox_limits limits) {
-  if (queries.empty())
-    return {};
-  return prepare_groups()
-      .and_then([&] {
-        return run_statement(*pool_, postgres::inboxes_statement(queries, limits),
-                             postgres::access::read, group_error);
-      })
-      .map([&](const row_set& rows) {
-        std::vector<std::vector<inbox_message>> inboxes(queries.size());
-        for (std::size_t row = 0; row < rows.size(); ++row)
-          if (!rows.is_null(row, 2))
-            inboxes.at(rows.number(row, 1))
-                .push_back({{static_cast<std::int64_t>(rows.number(row, 2)), rows.number(row, 3)},
-                            {std::string{rows.bytes(row, 4)}, std::string{rows.bytes(row, 5)}},
-                            std::string{rows.bytes(row, 6)},
-                            static_cast<message_mark>(rows.number(row, 7))});
-        return inboxes;
-      });
-}
-
-expected<std::vector<inbox_size>>
-postgres_store::count_messages(std::span<const row_id> receivers) {
-  if (receivers.empty())
-    return {};
-  return prepare_groups()
-      .and_then([&] {
-        return run_statement(*pool_, postgres::inbox_sizes_statement(receivers),
-                             postgres::access::read, group_error);
-      })
-      .map([](const row_set& rows) {
-        std::vector<inbox_size> sizes(rows.size());
-        for (std::size_t row = 0; row < rows.size(); ++row)
-          sizes[row] = {rows.number(row, 1), rows.number(row, 2)};
-        return sizes;
-      });
-}
-
-expected<void> postgres_store::mark_messages(std::span<const mark_change> changes) {
-  if (changes.empty())
-    return {};
-  return prepare_groups()
-      .and_then([&] {
-        return run_statement(*pool_, postgres::mark_statement(changes), postgres::access::write,
-                             group_error);
-      })
-      .map([](const row_set&) {});
-}
-
-expected<std::vector<std::vector<std::string>>>
-postgres_store::list_receivers(std::span<const receiver_query> queries) {
-  if (queries.empty())
-    return {};
-  if (const auto found = poll_group_tables(*pool_); !found.value_or(false))
-    return found.map([&](bool) { return std::vector<std::vector<std::string>>(queries.size()); });
-  return run_statement(*pool_, postgres::receivers_statement(queries), postgres::access::poll,
-                       group_error)
-      .map([&](const row_set& rows) {
-        std::vector<std::vector<std::string>> pages(queries.size());
-        for (std::size_t row = 0; row < rows.size(); ++row)
-          if (!rows.is_null(row, 2))
-            pages.at(rows.number(row, 1)).emplace_back(rows.bytes(row, 2));
-        return pages;
+  const auto floor = pool_->receipt_floor().get(postgres::deadline_clock::now());
+  return run_statement(*pool_, postgres::expire_receipts_statement(limit, floor),
+                       postgres::access::claim, group_error)
+      .map([&](const row_set& rows) -> std::size_t {
+        pool_->receipt_floor().advance(rows.number(0, 0),
+                                       static_cast<std::int64_t>(rows.number(0, 1)));
+        return rows.number(0, 0);
       });
 }
 

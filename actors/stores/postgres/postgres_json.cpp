@@ -28,9 +28,10 @@ SELECT pg_is_in_recovery(), current_setting('server_encoding'),
 
 // Adding these columns reads no row. A writer that keeps no JSON changes `tag` but not `json_tag`,
 // so only its writes run the trigger's function. The view hides stale rows if triggers are off.
-constexpr const char* create_json_sql = R"(DO $$
+constexpr postgres::sql_template create_json_sql{R"(DO $$
 BEGIN
 PERFORM set_config('synchronous_commit', 'off', true);
+${displace_autovacuum:caf_gossip_states};
 PERFORM pg_advisory_xact_lock(x'636166676f737370'::bigint);
 PERFORM set_config('search_path', relnamespace::regnamespace::text, true)
 FROM pg_class WHERE oid = 'caf_gossip_states'::regclass;
@@ -55,7 +56,7 @@ EXECUTE FUNCTION caf_gossip_drop_json();
 CREATE OR REPLACE VIEW caf_gossip_json AS
 SELECT type, json_id AS id, json_state AS state, json_problem AS problem, key
 FROM caf_gossip_states WHERE is_live AND (json_id IS NULL OR (json_tag = tag) IS NOT FALSE);
-END $$)";
+END $$)"};
 
 constexpr const char* list_json_sql = R"(
 SELECT pg_is_in_recovery(), s.key, s.bytes, s.format FROM (SELECT) AS always LEFT JOIN (
@@ -103,7 +104,7 @@ expected<void> postgres_store::prepare_json() {
   // Reading first takes no lock, and needs no privilege.
   if (const auto found = has_json_view(*pool_); found.value_or(true))
     return found.map([](bool) {});
-  const auto created = run_statement(*pool_, {create_json_sql}, postgres::access::write);
+  const auto created = run_alteration(*pool_, {build_sql(create_json_sql)});
   if (created || has_json_view(*pool_).value_or(false))
     return {};
   return fail(errc::invalid_state, "cannot create the view caf_gossip_json, which needs the role "

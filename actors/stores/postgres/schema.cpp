@@ -44,7 +44,7 @@ END $$)";
 // The positions of one sender increase only with CACHE 1. The first commit of a group makes these
 // tables durable, so this commit waits for neither the disk nor the standby.
 // The first tables of format 1 had no marks.
-constexpr const char* create_group_tables_sql = R"(DO $$
+constexpr sql_template create_group_tables_sql{R"(DO $$
 BEGIN
 PERFORM set_config('synchronous_commit', 'off', true);
 PERFORM pg_advisory_xact_lock(x'636166676f737370'::bigint);
@@ -65,11 +65,29 @@ IF NOT EXISTS (TABLE caf_gossip_group_meta) THEN
   CREATE TABLE caf_gossip_items (
     type bytea, key_hash bytea, name_hash bytea, name bytea NOT NULL, value bytea NOT NULL,
     PRIMARY KEY (type, key_hash, name_hash)) WITH (fillfactor = 80);
+  ${add_inbox_details};
 ELSIF NOT EXISTS (SELECT FROM pg_attribute
                   WHERE attrelid = 'caf_gossip_inbox'::regclass AND attname = 'mark') THEN
   ALTER TABLE caf_gossip_inbox ADD COLUMN IF NOT EXISTS mark smallint NOT NULL DEFAULT 0;
 END IF;
-END $$)";
+END $$)"};
+
+// All users of the inbox queue behind the wait for its lock, which a backup holds for long.
+constexpr sql_template add_inbox_details_sql{R"(DO $$
+BEGIN
+PERFORM set_config('synchronous_commit', 'off', true);
+${displace_autovacuum:caf_gossip_inbox};
+PERFORM set_config('lock_timeout', '250', true);
+${add_inbox_details};
+END $$)"};
+
+constexpr const char* group_format_sql = R"(
+SELECT pg_is_in_recovery(), (SELECT max(format) FROM caf_gossip_group_meta),
+       bool_or(attname = 'mark'),
+       count(*) FILTER (WHERE attname IN ('sent_at', 'attempts', 'evidence', 'last_error')) = 4,
+       (SELECT pg_has_role(relowner, 'USAGE') FROM pg_class
+        WHERE oid = to_regclass('caf_gossip_inbox'))
+FROM pg_attribute WHERE attrelid = to_regclass('caf_gossip_inbox'))";
 
 // Its table lock waits for all running writes. NOT VALID reads no row, and makes a restore add the
 // constraint after the data. The commit of the epoch row makes it durable.
@@ -84,6 +102,7 @@ PERFORM set_config('synchronous_commit', 'off', true);
 IF guard IS NULL OR guard NOT LIKE '%::boolean%'
    AND (SELECT pg_has_role(relowner, 'USAGE') FROM pg_class
         WHERE oid = 'caf_gossip_states'::regclass) THEN
+  ${displace_autovacuum:caf_gossip_states};
   ALTER TABLE caf_gossip_states DROP CONSTRAINT IF EXISTS "${erasure_guard}",
     ADD CONSTRAINT "${erasure_guard}"
     CHECK ((CASE current_setting('caf_gossip.knows_erasure', true) WHEN 'on' THEN 'true'
@@ -134,13 +153,15 @@ statement group_access_statement() {
 }
 
 statement group_format_statement() {
-  return {"SELECT pg_is_in_recovery(), max(format), EXISTS (SELECT FROM pg_attribute WHERE "
-          "attrelid = to_regclass('caf_gossip_inbox') AND attname = 'mark') "
-          "FROM caf_gossip_group_meta"};
+  return {group_format_sql};
 }
 
 statement create_group_tables_statement() {
-  return {create_group_tables_sql};
+  return {build_sql(create_group_tables_sql)};
+}
+
+statement add_inbox_details_statement() {
+  return {build_sql(add_inbox_details_sql)};
 }
 
 } // namespace caf_gossip::postgres

@@ -1,11 +1,15 @@
 /// Creates or migrates the tables of `postgres_store`, and reads the identity of the database.
 #pragma once
 
+#include <chrono>
 #include <string>
 
 #include "actors/stores/postgres/connection.hpp"
 
 namespace caf_gossip::postgres {
+
+/// A statement with `displace_autovacuum` needs this much more time.
+inline constexpr std::chrono::seconds autovacuum_wait_max{60};
 
 /// Returns the random id of the database. Fails if the tables have another format; with
 /// `failure_kind::outdated_schema` if `upgrade_tables` can help.
@@ -22,11 +26,15 @@ result<void> upgrade_tables(connection& database, deadline_clock::time_point& de
 /// groups: NULL if they do not exist. Neither case is an error in the server's log.
 [[nodiscard]] statement group_access_statement();
 
-/// Returns `pg_is_in_recovery()`, the format of the tables for groups, and whether the inbox has
-/// marks. Fails with `failure_kind::outdated_schema` if they do not exist.
+/// Returns `pg_is_in_recovery()`, the format of the tables for groups, whether the inbox has marks,
+/// whether it has details, and whether the role may alter it. Fails with
+/// `failure_kind::outdated_schema` if they do not exist.
 [[nodiscard]] statement group_format_statement();
 
 /// Also migrates them. Safe when several nodes run it at once.
 [[nodiscard]] statement create_group_tables_statement();
+
+/// Safe when several nodes run it at once.
+[[nodiscard]] statement add_inbox_details_statement();
 
 } // namespace caf_gossip::postgres

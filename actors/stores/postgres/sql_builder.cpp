@@ -6,6 +6,7 @@
 #include <mutex>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "actors/stores/postgres/sql_fragments.hpp"
 
@@ -14,8 +15,13 @@ namespace caf_gossip::postgres {
 namespace {
 
 std::string_view fragment_text(std::string_view name, sql_features features) {
-  if (name == "if_json")
-    return features.json ? "@" : "";
+  for (const auto& [condition, holds] : {std::pair{"if_json", features.json},
+                                         {"if_details", features.details},
+                                         {"unless_details", !features.details},
+                                         {"if_sends", features.sends},
+                                         {"if_deletes", features.deletes}})
+    if (name == condition)
+      return holds ? "@" : "";
   const auto* found = std::ranges::find(sql_fragments, name, &sql_fragment::name);
   assert(found != sql_fragments.end());
   return found->text;

@@ -6,7 +6,7 @@
 namespace caf_gossip::postgres {
 
 /// SQL in which `${name}` or `${name:argument}` stands for a fragment of sql_fragments.hpp.
-/// `${if_json:text}` keeps the text only with that feature. Placeholders may be nested.
+/// `${if_json:text}` keeps the text only with that feature, and so on. Placeholders may be nested.
 struct sql_template {
   /// Must be a literal.
   const char* text = nullptr;
@@ -15,6 +15,12 @@ struct sql_template {
 struct sql_features {
   /// The write stores JSON. Those columns exist only in a database that keeps JSON.
   bool json = false;
+  /// The inbox has the columns that 0.5.0 lacks.
+  bool details = false;
+  /// The commit inserts messages.
+  bool sends = false;
+  /// The single write deletes its entity.
+  bool deletes = false;
 
   friend auto operator<=>(const sql_features&, const sql_features&) = default;
 };

@@ -24,6 +24,21 @@ inline constexpr auto sql_fragments = std::to_array<sql_fragment>({
     {"client_check",
      "CASE WHEN version() LIKE '%linux%' AND current_setting('client_connection_check_interval', "
      "true) = '0' THEN set_config('client_connection_check_interval', '250', @) END"},
+    // Statistics cannot tell a long inbox or map from a short one, and a cached plan outlives them.
+    // So the planner gets only ordered index scans. The penalties on other plans would trigger JIT
+    // compilation.
+    {"planner_settings",
+     "set_config('jit', 'off', @), set_config('enable_seqscan', 'off', @), "
+     "set_config('enable_bitmapscan', 'off', @), set_config('enable_sort', 'off', @)"},
+    // PL/pgSQL that precedes an ALTER TABLE. Autovacuum yields only to a statement that has waited
+    // for `deadlock_timeout`. The wait for this lock mode blocks neither reads nor writes.
+    {"displace_autovacuum", R"(DECLARE usual_timeout text := current_setting('lock_timeout');
+BEGIN
+  PERFORM set_config('lock_timeout', least(setting::bigint + 2000, 60000)::text, true)
+  FROM pg_settings WHERE name = 'deadlock_timeout';
+  LOCK TABLE @ IN SHARE UPDATE EXCLUSIVE MODE;
+  PERFORM set_config('lock_timeout', usual_timeout, true);
+END)"},
     // Each write has this condition, which the server evaluates before it locks a row. The settings
     // last until the commit. Behind a pooler, session settings belong to other clients. A higher
     // `client_min_messages` would hide the warning of a cancelled commit.
@@ -85,6 +100,47 @@ inline constexpr auto sql_fragments = std::to_array<sql_fragment>({
      "caf_gossip_states p WHERE p.type = w.type AND p.key_hash = '') THEN '' ELSE w.key END"},
     // Does not write a long key again.
     {"set_key", "key = CASE WHEN s.key = '' OR excluded.key = '' THEN excluded.key ELSE s.key END"},
+
+    // -- inboxes ----------------------------------------------------------------------------------
+
+    {"statement_ms", "floor(date_part('epoch', statement_timestamp()) * 1000)::bigint"},
+    {"sent_at", "${if_details:sent_at}${unless_details:0::bigint}"},
+    {"attempts", "${if_details:attempts}${unless_details:0}"},
+    {"evidence", "${if_details:evidence}${unless_details:0::bigint}"},
+    {"last_error", "${if_details:last_error}${unless_details:''::bytea}"},
+    // PL/pgSQL. No default is volatile, so it reads no row; existing messages get the present time.
+    // The sequence tells no more than the table's statistics, which every role can read.
+    {"add_inbox_details", R"(ALTER TABLE caf_gossip_inbox
+  ADD COLUMN IF NOT EXISTS sent_at bigint NOT NULL DEFAULT ${statement_ms},
+  ADD COLUMN IF NOT EXISTS attempts integer NOT NULL DEFAULT 0,
+  ADD COLUMN IF NOT EXISTS evidence bigint NOT NULL DEFAULT 0,
+  ADD COLUMN IF NOT EXISTS last_error bytea NOT NULL DEFAULT '';
+EXECUTE coalesce('GRANT SELECT ON SEQUENCE ' || ${inbox_sequence} || ' TO PUBLIC', ''))"},
+    {"inbox_sequence", "pg_get_serial_sequence('caf_gossip_inbox', 'position')::regclass"},
+    {"sequence_behind",
+     "the sequence of caf_gossip_inbox is behind its messages; grant this role SELECT, UPDATE on "
+     "it, or call setval with the highest position; it is at "},
+    // The last CTE and the first three `inbox_column`s. A restore rewrites the row of the format.
+    {"inbox_origin", R"(origin AS MATERIALIZED (
+  SELECT hashtextextended(concat_ws(' ', date_part('epoch', pg_postmaster_start_time()),
+           pg_relation_filenode('caf_gossip_inbox'), pg_relation_filenode(id),
+           (SELECT xmin FROM caf_gossip_group_meta LIMIT 1)), 0) AS hash,
+         CASE WHEN has_sequence_privilege(id, 'SELECT, USAGE')
+              THEN CASE WHEN (pg_sequence_parameters(id)).cache_size = 1
+                        THEN coalesce(pg_sequence_last_value(id), 0) END END AS drawn
+  FROM (SELECT ${inbox_sequence} AS id OFFSET 0) s)
+SELECT pg_is_in_recovery(), (SELECT hash FROM origin), (SELECT drawn FROM origin))"},
+    // The given columns of the first messages of the inbox `k`, within its part of the ranges in $6
+    // and $7.
+    {"inbox_rows", R"(
+  SELECT part.* FROM generate_series(k.ranges_before + 1, k.last_range) AS r, LATERAL (
+    SELECT @ FROM caf_gossip_inbox
+    WHERE type = k.type AND key_hash = k.key_hash
+      AND position > ($6::bigint[])[r] AND position <= ($7::bigint[])[r]
+    ORDER BY position LIMIT k.rows_max) part
+  LIMIT k.rows_max)"},
+    {"inbox_arrays", "$1::bytea[], $2::bytea[], $3::bigint[], $4::bigint[], $5::bigint[]"},
+    {"inbox_inputs", "type, key_hash, rows_max, ranges_before, last_range"},
 
     // -- JSON -------------------------------------------------------------------------------------
 

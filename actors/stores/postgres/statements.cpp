@@ -16,13 +16,11 @@ namespace caf_gossip::postgres {
 
 namespace {
 
-// A pooler invents the process id that it reports at the start. A cached plan outlives the
-// statistics of a small table, so the settings leave the planner only ordered index scans. Their
-// penalties on other plans would trigger JIT compilation.
+// A pooler invents the process id that it reports at the start.
 constexpr sql_template direct_session_sql{R"(
-SELECT set_config('plan_cache_mode', 'force_generic_plan', false), set_config('jit', 'off', false),
-       set_config('enable_seqscan', 'off', false), set_config('enable_bitmapscan', 'off', false),
-       set_config('enable_sort', 'off', false), set_config('lock_timeout', $1::text, false),
+SELECT set_config('plan_cache_mode', 'force_generic_plan', false), ${planner_settings:false},
+       set_config('default_transaction_isolation', 'read committed', false),
+       set_config('lock_timeout', $1::text, false),
        ${client_check:false}
 WHERE pg_backend_pid()::text = $2::text)"};
 
@@ -156,12 +154,14 @@ SELECT CASE WHEN count(*) = cardinality($3::bytea[]) THEN repeat('1', cardinalit
 FROM done)"};
 
 // Planning the batch statement takes longer than a commit on a fast disk. These two do the same for
-// a single write that has a state and expects no epoch.
+// a single write that expects no epoch, and does not insert a tombstone.
 constexpr sql_template update_row_sql{R"(
 UPDATE caf_gossip_states
 SET shard = $4::bigint, tag = $5::bigint, previous_tag = $6::bigint, state = $8::bytea
     ${if_json:, (${json_columns}) = (SELECT ${json_row})},
-    wake_at = nullif($7::bigint, 9223372036854775807), key = CASE key WHEN '' THEN $3 ELSE key END
+    wake_at = nullif($7::bigint, 9223372036854775807),
+    key = CASE ${if_deletes:WHEN (SELECT true FROM caf_gossip_states
+                     WHERE type = $2 AND key_hash = '') THEN ''} WHEN key = '' THEN $3 ELSE key END
 WHERE type = $2::bytea AND key_hash = sha256($3::bytea) AND (tag = $6 OR tag = $5)
   AND ${knows_erasure} AND ${row_settings} RETURNING '1')"};
 
@@ -171,8 +171,9 @@ INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_ta
 SELECT $2::bytea, sha256($3::bytea), $3, $4::bigint, $5::bigint, $6::bigint, $8::bytea,
        nullif($7::bigint, 9223372036854775807) ${if_json:, ${json_row}}
 WHERE ${knows_erasure} AND ${row_settings}
-  AND ((SELECT ${may_insert} FROM (SELECT $2 AS type, $6 AS expected) w)
-       OR (SELECT tag = $5 FROM caf_gossip_states WHERE type = $2 AND key_hash = sha256($3)))
+  AND (SELECT CASE key_hash WHEN '' THEN tag <= ${epoch_0} + 1 ELSE tag = $5 END
+       FROM caf_gossip_states WHERE type = $2 AND key_hash IN ('', sha256($3))
+       ORDER BY key_hash DESC LIMIT 1) IS NOT FALSE
 ON CONFLICT (type, key_hash) DO UPDATE SET tag = s.tag WHERE s.tag = $5 RETURNING '1')"};
 
 constexpr sql_template record_key_type_sql{R"(
@@ -226,7 +227,7 @@ session_limits make_session_limits(std::chrono::milliseconds lock_timeout,
 
 std::string limits_preamble(const session_limits& limits) {
   return "SELECT set_config('lock_timeout', '" + timeout_text(limits) + "', true), "
-         + build_sql({"${client_check:true}"});
+         + build_sql({"${planner_settings:true}, ${client_check:true}"});
 }
 
 statement direct_session_statement(int process_id, const session_limits& limits) {
@@ -272,11 +273,13 @@ statement append_json(statement request, std::span<const detail::json_row> rows)
 
 statement write_statement(std::span<const typed_write> writes, const session_limits& limits,
                           std::span<const detail::json_row> json) {
-  const sql_features features{.json = !json.empty()};
+  sql_features features{.json = !json.empty()};
   const auto& write = *writes.front().row;
-  if (writes.size() > 1 || write.state.empty() || detail::is_epoch_tag(write.expected_tag))
+  if (writes.size() > 1 || (write.state.empty() && write.expected_tag == no_row)
+      || detail::is_epoch_tag(write.expected_tag))
     return append_json({build_sql(write_batch_sql, features), batch_parameters(writes, limits)},
                        json);
+  features.deletes = write.state.empty() && write.wake_at == no_wake;
   return append_json(
       {build_sql(write.expected_tag == no_row ? insert_row_sql : update_row_sql, features),
        {row_timeout_text(limits), std::string{writes.front().type}, write.key,

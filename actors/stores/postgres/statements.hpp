@@ -37,7 +37,8 @@ struct session_limits {
 [[nodiscard]] session_limits make_session_limits(std::chrono::milliseconds lock_timeout,
                                                  std::size_t entity_calls_max);
 
-/// A preamble that applies the limits before the server parses a statement and locks its table.
+/// A preamble that applies the limits and the planner's settings before the server parses a
+/// statement and locks its table.
 [[nodiscard]] std::string limits_preamble(const session_limits& limits);
 
 /// Applies the limits and the planner's settings to the session, and returns one row, if the

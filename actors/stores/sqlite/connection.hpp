@@ -51,6 +51,10 @@ inline std::string first_key_after(const std::optional<std::string>& key) {
   return key ? *key + '\0' : "";
 }
 
+inline std::int64_t to_limit(std::size_t limit) {
+  return static_cast<std::int64_t>(std::min<std::uint64_t>(limit, INT64_MAX));
+}
+
 /// Not thread-safe. No statement stays active between calls, so locks are held only by `transact`.
 class connection {
 public:

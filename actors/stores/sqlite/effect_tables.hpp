@@ -1,17 +1,13 @@
 /// The receipts, inboxes and items in an SQLite file. Internal to `sqlite_store`.
 #pragma once
 
-#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <limits>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include <sqlite3.h>
 #include <tl/expected.hpp>
@@ -56,7 +52,8 @@ public:
   /// Creates or migrates them. Another process may have done so before.
   result<void> create() {
     return exist().and_then([&](bool is_created) {
-      return is_created ? migrate() : database_.execute_script(create_sql);
+      return is_created ? migrate()
+                        : database_.execute_script(create_sql).and_then([&] { return migrate(); });
     });
   }
 
@@ -103,9 +100,9 @@ public:
                  id.position);
     for (const auto& message : change.sent)
       change_row("INSERT INTO caf_gossip_inbox (type, key, shard, sender_type, sender_key, "
-                 "sender_tag, mark, payload) VALUES (?3, ?4, ?5, ?1, ?2, ?6, 0, ?7)",
+                 "sender_tag, mark, payload, sent_at) VALUES (?3, ?4, ?5, ?1, ?2, ?6, 0, ?7, ?8)",
                  message.receiver.type, message.receiver.key, std::int64_t{message.shard},
-                 static_cast<std::int64_t>(change.row.tag), message.payload);
+                 static_cast<std::int64_t>(change.row.tag), message.payload, now_ms());
     if (detail::clears_items(change))
       run("DELETE FROM caf_gossip_items WHERE type = ?1 AND key = ?2");
     for (const auto& [name, value] : change.items)
@@ -148,71 +145,6 @@ public:
         .map([&] { deleted = static_cast<std::size_t>(database_.changes()); });
   }
 
-  /// `messages` must be empty.
-  result<void> read_inbox(const inbox_query& query, inbox_limits limits,
-                          std::vector<inbox_message>& messages) {
-    if (limits.messages == 0)
-      return {};
-    const std::set<row_id> skipped{query.skipped_senders.begin(), query.skipped_senders.end()};
-    std::size_t bytes = 0;
-    return database_.scan(
-        "SELECT position, sender_tag, sender_type, sender_key, payload, mark FROM caf_gossip_inbox "
-        "WHERE type = ?1 AND key = ?2 AND mark != ?3 ORDER BY position",
-        {query.receiver.type, query.receiver.key, parked}, [&](row&& found) {
-          row_id sender{std::move(found[2].bytes), std::move(found[3].bytes)};
-          if (skipped.contains(sender))
-            return true;
-          bytes += found[4].bytes.size();
-          if (bytes > limits.bytes && !messages.empty())
-            return false;
-          messages.push_back({{found[0].integer, static_cast<write_tag>(found[1].integer)},
-                              std::move(sender),
-                              std::move(found[4].bytes),
-                              static_cast<message_mark>(found[5].integer)});
-          return messages.size() < limits.messages;
-        });
-  }
-
-  result<void> count_messages(const row_id& receiver, inbox_size& size) {
-    return database_
-        .query("SELECT sum(mark != ?3), sum(mark = ?3) FROM caf_gossip_inbox WHERE type = ?1 AND "
-               "key = ?2",
-               {receiver.type, receiver.key, parked})
-        .map([&](const row& sums) {
-          size = {static_cast<std::size_t>(sums[0].integer),
-                  static_cast<std::size_t>(sums[1].integer)};
-        });
-  }
-
-  result<void> mark_messages(const mark_change& change) {
-    const auto& [type, key] = change.receiver;
-    const auto mark = static_cast<std::int64_t>(change.mark);
-    if (!change.id)
-      return database_.execute(
-          "UPDATE caf_gossip_inbox SET mark = ?3 WHERE type = ?1 AND key = ?2 AND mark = ?4",
-          {type, key, mark, parked});
-    return database_.execute(
-        "UPDATE caf_gossip_inbox SET mark = ?3 WHERE type = ?1 AND key = ?2 AND position = ?4 AND "
-        "sender_tag = ?5",
-        {type, key, mark, change.id->position, static_cast<std::int64_t>(change.id->sender_tag)});
-  }
-
-  /// `keys` must be empty. Reads one row of each inbox.
-  result<void> read_receivers(const receiver_query& query, std::vector<std::string>& keys) {
-    for (auto after = query.after_key; keys.size() < query.limit;) {
-      const auto next = database_.query(
-          "SELECT key, shard FROM caf_gossip_inbox WHERE type = ?1 AND key >= ?2 ORDER BY key "
-          "LIMIT 1",
-          {query.type, first_key_after(after)});
-      if (!next || next->empty())
-        return next.map([](const row&) {});
-      after = (*next)[0].bytes;
-      if (query.shards[static_cast<std::size_t>((*next)[1].integer) % query.shards.size()])
-        keys.push_back(*after);
-    }
-    return {};
-  }
-
   result<void> read_items(const row_id& entity, std::map<std::string, std::string>& items) {
     return database_.scan("SELECT name, value FROM caf_gossip_items WHERE type = ?1 AND key = ?2",
                           {entity.type, entity.key}, [&](row&& found) {
@@ -223,8 +155,6 @@ public:
   }
 
 private:
-  static constexpr auto parked = static_cast<std::int64_t>(message_mark::parked);
-
   static constexpr const char* create_sql = R"(
 CREATE TABLE caf_gossip_receipts (
   type BLOB NOT NULL, key_hash BLOB NOT NULL, id BLOB NOT NULL, expires_at INTEGER NOT NULL,
@@ -241,23 +171,37 @@ CREATE TABLE caf_gossip_items (
 CREATE TABLE caf_gossip_group_meta AS SELECT 1 AS format;
 )";
 
-  /// The first tables of format 1 had no marks, and had plain keys in their receipts.
+  /// The first tables of format 1 had no marks, and had plain keys in their receipts. Those of
+  /// 0.5.0 lack the details of messages. Returns the name of a missing column.
   static constexpr const char* outdated_sql = R"(
-SELECT name FROM sqlite_master WHERE (name = 'caf_gossip_inbox' AND NOT instr(sql, 'mark'))
+SELECT CASE WHEN name = 'caf_gossip_receipts' THEN 'key_hash'
+            WHEN instr(sql, 'mark') THEN 'sent_at' ELSE 'mark' END FROM sqlite_master
+WHERE (name = 'caf_gossip_inbox' AND NOT (instr(sql, 'mark') AND instr(sql, 'sent_at')))
   OR (name = 'caf_gossip_receipts' AND NOT instr(sql, 'key_hash')))";
+
+  /// Reads no row. Hosts of 0.5.0 name their columns, so they can still use the table.
+  static constexpr const char* add_details_sql = R"(
+ALTER TABLE caf_gossip_inbox ADD COLUMN sent_at INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE caf_gossip_inbox ADD COLUMN attempts INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE caf_gossip_inbox ADD COLUMN evidence INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE caf_gossip_inbox ADD COLUMN last_error BLOB NOT NULL DEFAULT x'';
+)";
 
   result<void> migrate() {
     for (;;) {
-      const auto table = database_.query(outdated_sql);
-      if (!table || table->empty())
-        return table.map([](const row&) {});
-      if (auto done = (*table)[0].bytes == "caf_gossip_inbox" ? add_marks() : hash_receipt_keys();
-          !done)
+      const auto missing = database_.query(outdated_sql);
+      if (!missing || missing->empty())
+        return missing.map([](const row&) {});
+      if (auto done = add_column((*missing)[0].bytes); !done)
         return done;
     }
   }
 
-  result<void> add_marks() {
+  result<void> add_column(const std::string& name) {
+    if (name == "key_hash")
+      return hash_receipt_keys();
+    if (name == "sent_at")
+      return database_.execute_script(add_details_sql);
     return database_.execute_script(
         "ALTER TABLE caf_gossip_inbox ADD COLUMN mark INTEGER NOT NULL DEFAULT 0");
   }
@@ -279,11 +223,6 @@ SELECT name FROM sqlite_master WHERE (name = 'caf_gossip_inbox' AND NOT instr(sq
   [[nodiscard]] std::int64_t now_ms() const {
     const auto now = database_.time_of_day().time_since_epoch();
     return std::chrono::floor<std::chrono::milliseconds>(now).count();
-  }
-
-  static std::int64_t to_limit(std::size_t limit) {
-    return static_cast<std::int64_t>(
-        std::min<std::uint64_t>(limit, std::numeric_limits<std::int64_t>::max()));
   }
 
   connection& database_;

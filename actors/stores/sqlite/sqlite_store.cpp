@@ -1,12 +1,13 @@
 #include "caf_gossip/sqlite_store.hpp"
 
-#include <algorithm>
 #include <thread>
 #include <utility>
 
+#include "actors/stores/inbox_paging.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/entity_rows.hpp"
 #include "actors/stores/sqlite/fenced_writer.hpp"
+#include "actors/stores/sqlite/inbox_rows.hpp"
 #include "actors/stores/sqlite/json_rows.hpp"
 #include "actors/stores/sqlite/leases.hpp"
 #include "actors/stores/sqlite/path_check.hpp"
@@ -156,44 +157,50 @@ expected<std::size_t> sqlite_store::delete_expired_receipts(std::size_t limit) {
 
 expected<std::vector<std::vector<inbox_message>>>
 sqlite_store::load_inboxes(std::span<const inbox_query> queries, inbox_limits limits) {
-  const auto read = [&](const inbox_query& query, auto& inbox) {
-    return session_->effects().read_inbox(query, limits, inbox);
-  };
-  return session_->read_effects<std::vector<inbox_message>>(queries, read);
+  return detail::load_inboxes_of(*this, queries, limits);
 }
 
 expected<std::vector<inbox_size>> sqlite_store::count_messages(std::span<const row_id> receivers) {
-  return session_->read_effects<inbox_size>(
-      receivers, [&](const row_id& receiver, inbox_size& size) {
-        return session_->effects().count_messages(receiver, size);
-      });
-}
-
-expected<void> sqlite_store::mark_messages(std::span<const mark_change> changes) {
-  if (changes.empty())
-    return {};
-  // A change without an id must not select a message that this call parks.
-  std::vector<mark_change> ordered{changes.begin(), changes.end()};
-  std::partition(ordered.begin(), ordered.end(), [](const auto& change) { return !change.id; });
-  const auto mark = [&](const mark_change& change) {
-    return session_->effects().mark_messages(change);
-  };
-  return prepare_groups().and_then(
-      [&] { return session_->transact_each(begin_write, ordered, mark); });
+  return detail::count_messages_of(*this, receivers);
 }
 
 expected<std::vector<std::vector<std::string>>>
 sqlite_store::list_receivers(std::span<const receiver_query> queries) {
-  std::vector<std::vector<std::string>> pages(queries.size());
-  auto page = pages.begin();
-  const auto read = [&](const receiver_query& query) {
-    return session_->effects().read_receivers(query, *page++);
+  return detail::list_receivers_of(*this, queries);
+}
+
+expected<std::vector<inbox_page>> sqlite_store::read_inboxes(std::span<const inbox_query> queries,
+                                                             inbox_limits limits) {
+  sqlite_impl::inbox_rows rows{session_->database()};
+  return session_->read_effects<inbox_page>(
+      queries, [&](const auto& query, auto& page) { return rows.read(query, limits, page); });
+}
+
+expected<std::vector<inbox_count>>
+sqlite_store::count_inboxes(std::span<const count_query> queries) {
+  sqlite_impl::inbox_rows rows{session_->database()};
+  return session_->read_effects<inbox_count>(
+      queries, [&](const auto& query, auto& count) { return rows.count(query, count); });
+}
+
+expected<std::vector<receiver_page>>
+sqlite_store::scan_receivers(std::span<const receiver_query> queries) {
+  if (const auto found = session_->read_flag([&] { return session_->effects().exist(); });
+      !found.value_or(false))
+    return found.map([&](bool) { return std::vector<receiver_page>(queries.size()); });
+  sqlite_impl::inbox_rows rows{session_->database()};
+  return session_->read_effects<receiver_page>(
+      queries, [&](const auto& query, auto& page) { return rows.scan(query, page); });
+}
+
+expected<void> sqlite_store::mark_messages(std::span<const mark_change> changes) {
+  const auto mark = [&](const detail::ranged_mark& range) {
+    return sqlite_impl::inbox_rows{session_->database()}.mark(range);
   };
-  return session_->read_flag([&] { return session_->effects().exist(); })
-      .and_then([&](bool has_tables) {
-        return has_tables ? session_->transact_each(begin_read, queries, read) : expected<void>{};
-      })
-      .map([&] { return std::move(pages); });
+  return detail::mark_in_pages(*this, changes, [&](std::span<const detail::ranged_mark> marks) {
+    return prepare_groups().and_then(
+        [&] { return session_->transact_each(begin_write, marks, mark); });
+  });
 }
 
 expected<std::vector<stored_entity>> sqlite_store::load_entities(std::span<const row_id> entities) {

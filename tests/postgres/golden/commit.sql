@@ -74,10 +74,12 @@ consumed AS (
   WHERE ctid = ANY (ARRAY(SELECT row_id FROM applied WHERE kind = 'consume')) AND coalesce(tableoid = (SELECT min(table_id) FROM applied WHERE kind = 'consume' HAVING min(table_id) = max(table_id)), (tableoid, ctid) IN (SELECT unnest(array_agg(table_id)), unnest(array_agg(row_id)) FROM applied WHERE kind = 'consume'))
   RETURNING 1),
 sent AS (
-  INSERT INTO caf_gossip_inbox (type, key_hash, key, shard, sender_type, sender_key, sender_tag,
-                                payload)
+  INSERT INTO caf_gossip_inbox AS m (type, key_hash, key, shard, sender_type, sender_key, sender_tag,
+                                     payload)
   SELECT type, key_hash, key, number, sender_type, name, tag, value FROM applied WHERE kind = 'send'
-  RETURNING 1),
+  RETURNING (
+    SELECT ('the sequence of caf_gossip_inbox is behind its messages; grant this role SELECT, UPDATE on it, or call setval with the highest position; it is at ' || m.position)::integer FROM caf_gossip_inbox i
+    WHERE (i.type, i.key_hash) = (m.type, m.key_hash) AND i.position > m.position LIMIT 1) + 1),
 obsolete AS MATERIALIZED (
   SELECT item.* FROM applied e, LATERAL (
     SELECT tableoid AS table_id, ctid AS row_id FROM caf_gossip_items i

@@ -1,6 +1,7 @@
 UPDATE caf_gossip_states
 SET shard = $4::bigint, tag = $5::bigint, previous_tag = $6::bigint, state = $8::bytea
     ,
-    wake_at = nullif($7::bigint, 9223372036854775807), key = CASE key WHEN '' THEN $3 ELSE key END
+    wake_at = nullif($7::bigint, 9223372036854775807),
+    key = CASE  WHEN key = '' THEN $3 ELSE key END
 WHERE type = $2::bytea AND key_hash = sha256($3::bytea) AND (tag = $6 OR tag = $5)
   AND set_config('caf_gossip.knows_erasure', 'on', true) IS NOT NULL AND set_config('lock_timeout', $1::text, true) IS NOT NULL AND set_config('synchronous_commit', CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, true) IS NOT NULL AND set_config('client_min_messages', 'warning', true) IS NOT NULL AND coalesce((SELECT true FROM generate_series($9::bigint, $10::bigint) AS id WHERE pg_try_advisory_xact_lock(id) LIMIT 1), (SELECT pg_advisory_xact_lock($9) IS NOT NULL)) RETURNING '1'

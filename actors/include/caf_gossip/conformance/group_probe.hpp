@@ -1,6 +1,7 @@
 /// The calls that the checks of a `transactional_store` share. Internal to store_conformance.hpp.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <limits>
 #include <optional>
@@ -59,6 +60,14 @@ struct group_probe : store_probe {
     return result;
   }
 
+  void send(const std::string& sender, const std::string& receiver,
+            const std::vector<std::string>& contents) const {
+    auto sending = change(sender);
+    for (const auto& payload : contents)
+      sending.sent.push_back({{type, receiver}, 0, payload});
+    apply(sending);
+  }
+
   /// Whether the entity has exactly the results of one `change_with_effects`.
   [[nodiscard]] bool has_effects(const std::string& key, const std::string& state = "state") const {
     const auto loaded = entity(key);
@@ -106,6 +115,33 @@ struct group_probe : store_probe {
     queries.front().type += "absent";
     return second_of(
         retry("list_receivers", [&] { return transactional().list_receivers(queries); }));
+  }
+
+  [[nodiscard]] inbox_page page(const inbox_query& query) const {
+    const std::vector<inbox_query> queries{{{type, "absent"}}, query};
+    return retry("read_inboxes", [&] { return transactional().read_inboxes(queries, {}); }).at(1);
+  }
+
+  /// Moves the query's cursor over empty pages, and returns the first page with messages.
+  [[nodiscard]] std::vector<inbox_message> next_messages(inbox_query& query) const {
+    for (const auto end = std::chrono::steady_clock::now() + patience;;) {
+      auto found = page(query);
+      if (!found.messages.empty() || !found.has_more)
+        return std::move(found.messages);
+      require(found.next.position > query.after.position || std::chrono::steady_clock::now() < end,
+              "a cursor must advance");
+      query.after = found.next;
+    }
+  }
+
+  [[nodiscard]] inbox_count count_page(const count_query& query) const {
+    const std::vector<count_query> queries{{{type, "absent"}}, query};
+    return retry("count_inboxes", [&] { return transactional().count_inboxes(queries); }).at(1);
+  }
+
+  [[nodiscard]] receiver_page scan_page(const receiver_query& query) const {
+    const std::vector<receiver_query> queries{{type + "absent", query.shards}, query};
+    return retry("scan_receivers", [&] { return transactional().scan_receivers(queries); }).at(1);
   }
 
   /// Each payload is followed by a semicolon.

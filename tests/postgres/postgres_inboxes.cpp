@@ -1,0 +1,240 @@
+// Inboxes on servers as operators run them: with backups, poolers, restores and other defaults.
+#include <string>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/postgres_store.hpp"
+#include "caf_gossip/store_conformance.hpp"
+#include "tests/support/conditional_stores.hpp"
+#include "tests/support/inbox_checks.hpp"
+#include "tests/support/postgres/primary_server.hpp"
+#include "tests/support/postgres/servers.hpp"
+#include "tests/support/timing.hpp"
+
+namespace caf_gossip::test {
+
+namespace {
+
+constexpr const char* drop_details_sql =
+    "ALTER TABLE caf_gossip_inbox DROP sent_at, DROP attempts, DROP evidence, DROP last_error; "
+    "REVOKE ALL ON caf_gossip_inbox_position_seq FROM PUBLIC";
+
+conformance::group_probe connect_probe(const std::string& target) {
+  return {{as_conditional(postgres_store::open(target, {patience})), "user", patience}};
+}
+
+/// Inserts messages for "a" with the columns that 0.5.0 knows.
+std::string insert_sql(int count, const std::string& payload = "old") {
+  return "INSERT INTO caf_gossip_inbox (type, key_hash, key, shard, sender_type, sender_key, "
+         "sender_tag, payload) SELECT 'user', sha256('a'), 'a', 0, 'user', 'sender', 10, '"
+         + payload + "' FROM generate_series(1, " + std::to_string(count) + ")";
+}
+
+struct inbox_server : primary_server {
+  inbox_server() { BOOST_TEST_REQUIRE(error_text(probe.transactional().prepare_groups()) == ""); }
+
+  /// Lets 1 000 messages pass the inbox "a", so that the store knows its floor.
+  void churn() const {
+    server.sql(insert_sql(1000));
+    BOOST_TEST(probe.page({{"user", "a"}}).has_more);
+    server.sql("DELETE FROM caf_gossip_inbox WHERE payload = 'old'");
+    BOOST_TEST(!probe.page({{"user", "a"}}).has_more);
+  }
+
+  [[nodiscard]] conformance::group_probe limited_role() const {
+    server.sql("CREATE ROLE app LOGIN PASSWORD 'secret'; GRANT SELECT, INSERT, UPDATE, DELETE ON "
+               "ALL TABLES IN SCHEMA public TO app");
+    return connect_probe(server.connection_string("user=app password=secret"));
+  }
+
+  /// Includes deleted rows. Ends all sessions, which then report their statistics.
+  [[nodiscard]] int rows_read(const std::string& table) const {
+    server.await(
+        "SELECT count(pg_terminate_backend(pid)) = 0 FROM pg_stat_activity WHERE backend_type = "
+        "'client backend' AND pid <> pg_backend_pid() AND state <> 'idle in transaction'");
+    return std::stoi(server.sql(
+        "SELECT seq_tup_read + (SELECT sum(idx_tup_read) FROM pg_stat_user_indexes i WHERE i.relid "
+        "= t.relid) FROM pg_stat_user_tables t WHERE relname = 'caf_gossip_"
+        + table + "'"));
+  }
+
+  [[nodiscard]] auto begin_backup() const {
+    return begin("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; LOCK caf_gossip_inbox IN ACCESS "
+                 "SHARE MODE; SELECT pg_current_xact_id(), last_value FROM pg_sequences");
+  }
+
+  conformance::group_probe probe = connect_probe(server.connection_string());
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(postgres_inboxes, inbox_server)
+
+BOOST_AUTO_TEST_CASE(calls_are_bounded_and_resume) {
+  check_bounded_inbox_calls(probe, [&](const char* sql) { server.sql(sql); });
+}
+
+BOOST_AUTO_TEST_CASE(behind_a_pooler_few_rows_are_read_with_any_statistics) {
+  const pgbouncer pooler{server};
+  probe = connect_probe(pooler.connection_string());
+  server.sql(insert_sql(5000)
+             + "; INSERT INTO caf_gossip_items SELECT 'user', sha256('a'), int4send(n), '', '' "
+               "FROM generate_series(1, 5000) n");
+  for (const auto* statistics : {"SELECT 1", "ANALYZE"}) {
+    server.sql(statistics);
+    probe.send("sender", "b", {"new"});
+    BOOST_TEST(probe.page({.receiver = {"user", "a"}, .rows_max = 4096, .limits = inbox_limits{10}})
+                   .messages.size()
+               == 10U);
+    BOOST_TEST(probe
+                   .page({.receiver = {"user", "a"},
+                          .skipped_senders = {{"user", "sender"}},
+                          .rows_max = 10})
+                   .has_more);
+    BOOST_TEST(probe.count_page({{"user", "a"}, 0, 10}).size.waiting == 10U);
+    BOOST_TEST(probe.scan_page({"user", 1}).receivers.size() == 2U);
+  }
+  BOOST_TEST(rows_read("inbox") + rows_read("items") < 200);
+}
+
+BOOST_AUTO_TEST_CASE(an_old_snapshot_adds_no_rows_to_reads_counts_scans_and_expiry) {
+  const auto backup = begin_backup();
+  server.sql("INSERT INTO caf_gossip_receipts SELECT '', '', int4send(n), n, '' FROM "
+             "generate_series(1, 2000) n");
+  BOOST_TEST(probe.transactional().delete_expired_receipts(1500).value() == 1500U);
+  BOOST_TEST(probe.transactional().delete_expired_receipts(1500).value() == 500U);
+  churn();
+  server.sql(insert_sql(1, "parked") + "; UPDATE caf_gossip_inbox SET mark = 3");
+  churn();
+  const auto floor = probe.scan_page({"user", 1}).floor;
+  const auto before = rows_read("inbox") + rows_read("receipts");
+  probe.send("sender", "a", {"new"});
+  BOOST_TEST(probe.payloads("a") == "new;");
+  BOOST_TEST((probe.count("a") == inbox_size{1, 1}));
+  BOOST_TEST(probe.scan_page({"user", 1, {}, 10, floor}).receivers.size() == 1U);
+  BOOST_TEST(probe.transactional().delete_expired_receipts(10).value() == 0U);
+  BOOST_TEST(rows_read("inbox") + rows_read("receipts") - before < 100);
+  server.sql("UPDATE caf_gossip_inbox SET mark = 0");
+  BOOST_TEST(probe.payloads("a") == "parked;new;");
+}
+
+BOOST_AUTO_TEST_CASE(no_floor_or_cursor_passes_a_running_commit) {
+  const auto writer = begin(insert_sql(1, "late"));
+  churn();
+  churn();
+  probe.send("other", "a", {"new"});
+  const auto cursor = probe.page({{"user", "a"}}).next;
+  BOOST_TEST(probe.scan_page({"user", 1}).floor.position == 0);
+  PQclear(PQexec(writer.get(), "COMMIT"));
+  BOOST_TEST(probe.page({{"user", "a"}, {}, cursor}).messages.at(0).payload == "late");
+}
+
+BOOST_AUTO_TEST_CASE(a_restore_or_a_lowered_sequence_ends_the_floors) {
+  const std::string rewind =
+      "SELECT setval('caf_gossip_inbox_position_seq', 1); " + insert_sql(1, "restored");
+  const std::string forward = "; SELECT setval('caf_gossip_inbox_position_seq', 50000)";
+  for (const auto& restore : {rewind, "TRUNCATE caf_gossip_inbox; " + rewind + forward,
+                              rewind + forward + "; UPDATE caf_gossip_group_meta SET format = 1"}) {
+    server.sql("DELETE FROM caf_gossip_inbox; SELECT setval('caf_gossip_inbox_position_seq', 1)");
+    probe = connect_probe(server.connection_string());
+    churn();
+    const auto floor = probe.scan_page({"user", 1}).floor;
+    BOOST_TEST(floor.position > 1000);
+    server.sql(restore);
+    BOOST_TEST(probe.payloads("a") == "restored;");
+    BOOST_TEST(probe.scan_page({"user", 1, {}, 10, floor}).receivers.size() == 1U);
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_failover_to_a_lagging_standby_ends_the_floors) {
+  postgres_server standby{&server};
+  standby.stop();
+  probe = connect_probe(listed_after(standby.port()));
+  churn();
+  server.stop();
+  standby.start();
+  standby.promote();
+  standby.sql(insert_sql(1, "first") + ";" + insert_sql(2000));
+  BOOST_TEST(probe.payloads("a", {1, 100}) == "first;");
+}
+
+BOOST_AUTO_TEST_CASE(a_sender_or_a_reader_repairs_a_sequence_that_fell_behind) {
+  const auto rewind = [&](const std::string& next) {
+    server.sql("ALTER SEQUENCE caf_gossip_inbox_position_seq RESTART " + next);
+  };
+  probe.send("sender", "a", {"1", "2"});
+  rewind("1"); // This position is taken.
+  probe.send("sender", "a", {"3"});
+  rewind("100");
+  probe.send("sender", "a", {"4", "5"});
+  rewind("100");
+  BOOST_TEST(probe.payloads("a") == "1;2;3;4;5;");
+  server.sql(insert_sql(1, "6"));
+  BOOST_TEST(probe.payloads("a") == "1;2;3;4;5;6;");
+  rewind("100");
+  const auto limited = limited_role();
+  const auto result = commit_once(*limited.store, {limited.change_with_effects("a")});
+  BOOST_TEST((result.status == write_status::refused && mentions(result.reason, "setval")),
+             result.reason);
+  BOOST_TEST(limited.payloads("a") == "1;2;3;4;5;6;");
+}
+
+BOOST_AUTO_TEST_CASE(old_tables_work_until_their_owner_gets_the_lock_and_are_not_rewritten) {
+  server.sql(drop_details_sql);
+  server.sql(insert_sql(1));
+  const auto* const file_sql = "SELECT pg_relation_filenode('caf_gossip_inbox')";
+  const auto file = server.sql(file_sql);
+  auto limited = limited_role();
+  BOOST_TEST(!limited.page({{"user", "a"}}).has_details);
+  for (const auto check : {conformance::check_inbox_pages, conformance::check_message_details,
+                           conformance::check_marks, conformance::check_count_pages}) {
+    limited = limited.other_type();
+    check(limited, limited);
+  }
+  const auto backup = begin_backup();
+  auto page = connect_probe(server.connection_string()).page({{"user", "a"}});
+  BOOST_TEST((!page.has_details && page.messages.size() == 1U));
+  PQclear(PQexec(backup.get(), "COMMIT"));
+  page = connect_probe(server.connection_string()).page({{"user", "a"}});
+  BOOST_TEST((page.has_details && page.messages.at(0).sent_at > 0));
+  BOOST_TEST(server.sql(file_sql) == file);
+}
+
+BOOST_AUTO_TEST_CASE(statements_run_at_read_committed_whatever_the_default) {
+  server.sql("ALTER ROLE postgres SET default_transaction_isolation = 'serializable'");
+  server.before_write("ASSERT current_setting('transaction_isolation') = 'read committed'");
+  const pgbouncer pooler{server};
+  for (const auto& target : {server.connection_string(), pooler.connection_string()})
+    BOOST_TEST(connect_probe(target).commit({{probe.change("a")}}) == "d");
+  BOOST_TEST(pooler.sql("SHOW transaction_isolation") == "serializable");
+}
+
+BOOST_AUTO_TEST_CASE(autovacuum_yields_to_each_alteration) {
+  server.sql(drop_details_sql);
+  server.sql(R"(
+ALTER TABLE caf_gossip_states SET (autovacuum_vacuum_cost_delay = 100, autovacuum_vacuum_cost_limit = 1);
+ALTER TABLE caf_gossip_inbox SET (autovacuum_vacuum_cost_delay = 100, autovacuum_vacuum_cost_limit = 1);
+INSERT INTO caf_gossip_states
+SELECT '', int4send(n), '', 0, 10, 0, repeat('x', 1500)::bytea FROM generate_series(1, 5000) n;
+)" + insert_sql(5000, std::string(1500, 'x')));
+  for (const std::string setting :
+       {"autovacuum = on", "autovacuum_naptime = 1", "deadlock_timeout = 1500"})
+    server.sql("ALTER SYSTEM SET " + setting);
+  server.sql("SELECT pg_reload_conf()");
+  probe.store = as_conditional(postgres_store::open(server.connection_string()));
+  const auto await_vacuum = [&](const std::string& table) {
+    server.await("SELECT count(*) > 0 FROM pg_stat_progress_vacuum WHERE relid = '" + table
+                 + "'::regclass");
+  };
+  await_vacuum("caf_gossip_states");
+  BOOST_TEST(error_text(dynamic_cast<detail::json_store&>(*probe.store).prepare_json()) == "");
+  await_vacuum("caf_gossip_inbox");
+  BOOST_TEST(probe.page({{"user", "b"}}).has_details);
+  await_vacuum("caf_gossip_states");
+  BOOST_TEST(error_text(probe.transactional().enable_erasure("user")) == "");
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test

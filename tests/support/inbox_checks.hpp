@@ -1,0 +1,41 @@
+/// What the library's stores promise about inboxes beyond the conformance suite.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "caf_gossip/store_conformance.hpp"
+
+namespace caf_gossip::test {
+
+/// `sql` runs a statement on the store's database.
+template <class Sql>
+void check_bounded_inbox_calls(const conformance::group_probe& probe, const Sql& sql) {
+  const row_id receiver{probe.type, "a"};
+  probe.send("sender", "a", std::vector<std::string>(2100, "parked"));
+  sql("UPDATE caf_gossip_inbox SET mark = 3");
+  for (const auto* key : {"a", "b", "c"})
+    probe.send("sender", key, {"waiting"});
+  inbox_query query{receiver};
+  const auto page = probe.page(query);
+  BOOST_TEST((page.messages.empty() && page.has_more && page.has_details));
+  const auto waiting = probe.next_messages(query).at(0);
+  BOOST_TEST(waiting.payload == "waiting");
+  BOOST_TEST(probe.page({.receiver = receiver, .with_parked = true}).messages.at(255).payload
+             == "");
+  const auto count = probe.count_page({receiver, 0, 100});
+  BOOST_TEST((count.size == inbox_size{0, 100} && count.resume_after && count.oldest_sent_at == 0));
+  const auto foreign = probe.scan_page({probe.type, 2, {}, 2});
+  BOOST_TEST((foreign.receivers.empty() && foreign.resume_after));
+  for (const auto& found : probe.scan_page({probe.type, 1}).receivers)
+    BOOST_TEST(found.is_first_parked == (found.key == "a"));
+  const std::string text(message_failure::text_bytes_max - 1, 'x');
+  probe.mark({{receiver, waiting.id, message_mark::none, message_failure{1, text + "\xc3\xa4"}}});
+  BOOST_TEST(probe.next_messages(query).at(0).last_error == text);
+  probe.mark({{receiver, waiting.id, message_mark::parked}, {receiver}});
+  BOOST_TEST((probe.count("a") == inbox_size{2100, 1}));
+}
+
+} // namespace caf_gossip::test
