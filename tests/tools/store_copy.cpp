@@ -22,6 +22,8 @@ BOOST_AUTO_TEST_CASE(keeps_everything_that_hosts_read) {
   BOOST_TEST_REQUIRE(copy() == "");
   const auto store = target();
   BOOST_CHECK(contents_of(*store) == contents_of(*source()));
+  BOOST_TEST(inbox_in(*store).at(0).last_error == "out of stock");
+  BOOST_TEST(inbox_in(*store).at(0).sent_at == inbox_in(*source()).at(0).sent_at);
   BOOST_CHECK(value_or_throw(store->acquire_lease("clock", "new host", 1s)) > 1ULL << 60U);
   require_commit(*store, {.type = "user",
                           .row = {anna.key, "next", high_tag, high_tag + 3},
@@ -50,6 +52,8 @@ BOOST_AUTO_TEST_CASE(resumes_and_keeps_hosts_out_meanwhile) {
   BOOST_TEST(mentions(error_text(open_target()), "a copy into this database is unfinished"));
   require_commit(*source(), {"user", {anna.key, "changed", high_tag, high_tag + 3}});
   BOOST_TEST(mentions(copy(), "the file has changed"));
+  server.sql(
+      "ALTER TABLE caf_gossip_inbox DROP sent_at, DROP attempts, DROP last_error, DROP evidence");
   server.sql("CREATE SEQUENCE attempts; ALTER TABLE caf_gossip_items ADD CHECK (CASE WHEN "
              "nextval('attempts') <= 2 THEN pg_terminate_backend(pg_backend_pid()) AND "
              "pg_sleep(60) IS NULL END) NOT VALID");

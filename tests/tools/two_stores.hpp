@@ -45,7 +45,9 @@ inline void populate(transactional_store& store) {
       store,
       {"user", {"", encode_record({.type = {.fingerprint = 5}}, "plain"), no_row, high_tag + 2}});
   const mark_change park{receiver, inbox_id{1, high_tag}, message_mark::parked};
-  BOOST_REQUIRE(store.mark_messages({&park, 1}) && store.enable_erasure("session"));
+  const mark_change failed{receiver, inbox_id{2, high_tag}, message_mark::none,
+                           message_failure{4, "out of stock", 9}};
+  BOOST_REQUIRE(store.mark_messages(std::vector{park, failed}) && store.enable_erasure("session"));
   for (const auto* key : {"oldest", "older"})
     BOOST_REQUIRE(store.remove("session", key) && store.purge_tombstones("session", 0ms));
   BOOST_REQUIRE(store.remove("session", "newest"));

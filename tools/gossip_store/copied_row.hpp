@@ -25,7 +25,8 @@ enum class row_kind : std::uint8_t {
   item,
   /// type, hash of the key, id, value; expiry
   receipt,
-  /// type, key, sender's type, sender's key, payload; position, shard, sender's tag, mark
+  /// type, key, sender's type, sender's key, payload, last error; position, shard, sender's tag,
+  /// mark, send time, attempts, evidence
   message,
 };
 

@@ -89,10 +89,12 @@ CAF_GOSSIP_BATCH(
   "FROM claimed, unnest($4::bytea[], $5::bytea[], $6::bytea[], $7::bytea[], $8::bigint[]) "
   "r(type, key_hash, id, value, expires_at)"),
 CAF_GOSSIP_BATCH(
-  "INSERT INTO caf_gossip_inbox (key_hash, type, key, sender_type, sender_key, payload, position, "
-  "shard, sender_tag, mark) OVERRIDING SYSTEM VALUE SELECT sha256(key), r.* "
+  "INSERT INTO caf_gossip_inbox (key_hash, type, key, sender_type, sender_key, payload, "
+  "last_error, position, shard, sender_tag, mark, sent_at, attempts, evidence) "
+  "OVERRIDING SYSTEM VALUE SELECT sha256(key), r.* "
   "FROM claimed, unnest($4::bytea[], $5::bytea[], $6::bytea[], $7::bytea[], $8::bytea[], "
-  "$9::bigint[], $10::bigint[], $11::bigint[], $12::bigint[]) r(type, key)")};
+  "$9::bytea[], $10::bigint[], $11::bigint[], $12::bigint[], $13::bigint[], $14::bigint[], "
+  "$15::bigint[], $16::bigint[]) r(type, key)")};
 // clang-format on
 static_assert(append_sql.size() == row_kind_names.size());
 
@@ -134,6 +136,8 @@ void postgres_target::begin(const source_summary& source) {
 }
 
 void postgres_target::restart(const source_summary& source) {
+  // 0.5.0 may have begun the copy.
+  require(execute(postgres::add_inbox_details_statement(), batch_timeout));
   require(execute({restart_copy_sql, {binary_bigint(source.digest)}}, table_scan_timeout));
 }
 

@@ -57,10 +57,11 @@ void sqlite_source::for_each_row(const row_visitor& visit) {
              "SELECT type, key_hash, id, value, expires_at FROM caf_gossip_receipts "
              "ORDER BY 1, 2, 3",
              visit);
-  read_table(row_kind::message, 5,
-             "SELECT type, key, sender_type, sender_key, payload, position, shard, sender_tag, "
-             "mark FROM caf_gossip_inbox ORDER BY position",
-             visit);
+  read_table(
+      row_kind::message, 6,
+      "SELECT type, key, sender_type, sender_key, payload, last_error, position, shard, "
+      "sender_tag, mark, sent_at, attempts, evidence FROM caf_gossip_inbox ORDER BY position",
+      visit);
 }
 
 std::set<std::string> sqlite_source::read_types() {
