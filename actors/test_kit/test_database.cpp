@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/stores/inbox_admin.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/session.hpp"
 #include "caf_gossip/batching_store.hpp"
@@ -22,7 +23,8 @@ namespace {
 
 class faulty_connection final : public transactional_store,
                                 public batching_store,
-                                public json_store {
+                                public json_store,
+                                private inbox_admin {
 public:
   faulty_connection(std::shared_ptr<sqlite_store> store, connection_hooks hooks)
       : store_(std::move(store)), hooks_(std::move(hooks)) {}
@@ -114,6 +116,23 @@ public:
   expected<purge_result> purge_tombstones(const std::string& type,
                                           std::chrono::milliseconds grace) override {
     return is_down() ? outage() : store_->purge_tombstones(type, grace);
+  }
+  [[nodiscard]] std::shared_ptr<inbox_admin> inboxes() override {
+    return {store_, static_cast<inbox_admin*>(this)};
+  }
+  expected<std::vector<std::string>> list_types(const std::set<std::string>& excluded,
+                                                std::size_t limit) override {
+    return is_down() ? outage() : store_->inboxes()->list_types(excluded, limit);
+  }
+  expected<summary> summarize(const std::string& type, std::size_t limit) override {
+    return is_down() ? outage() : store_->inboxes()->summarize(type, limit);
+  }
+  expected<inbox_rows> read(const inbox_range& range) override {
+    return is_down() ? outage() : store_->inboxes()->read(range);
+  }
+  expected<std::vector<bool>> edit(const std::string& type,
+                                   std::span<const inbox_edit> edits) override {
+    return is_down() ? outage() : store_->inboxes()->edit(type, edits);
   }
   expected<purge_result> purge_until_cancelled(const std::string& type,
                                                std::chrono::milliseconds grace,

@@ -12,6 +12,7 @@
 #include "caf_gossip/postgres_store.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/erasure_checks.hpp"
+#include "tests/support/inbox_admin_checks.hpp"
 #include "tests/support/postgres/primary_server.hpp"
 #include "tests/support/postgres/servers.hpp"
 #include "tests/support/timing.hpp"
@@ -73,6 +74,24 @@ BOOST_AUTO_TEST_CASE(the_tables_lack_the_ids_of_deleted_entities) {
                       + id + "', 'hex')) > 0")
            == "t";
   });
+}
+
+BOOST_AUTO_TEST_CASE(an_operator_reads_and_removes_messages) {
+  check_inbox_admin(probe);
+}
+
+BOOST_AUTO_TEST_CASE(a_locked_message_fails_the_whole_edit) {
+  auto turn = probe.change("sender");
+  turn.sent = {{{probe.type, "a"}, 0, "1"}, {{probe.type, "a"}, 0, "2"}};
+  probe.apply(turn);
+  const auto inboxes = store_traits::of(probe.store.get()).batching->inboxes();
+  const auto rows = inboxes->read({probe.type}).value().rows;
+  const std::vector<detail::inbox_edit> edits{{rows.at(0), detail::inbox_edit::action::send_back},
+                                              {rows.at(1), detail::inbox_edit::action::send_back}};
+  const auto lock = begin("SELECT FROM caf_gossip_inbox WHERE payload = '1' FOR UPDATE");
+  BOOST_TEST(mentions(error_text(inboxes->edit(probe.type, edits)), "locked"));
+  BOOST_TEST(probe.payloads("a") == "1;2;");
+  BOOST_TEST(probe.payloads("sender") == "");
 }
 
 BOOST_AUTO_TEST_CASE(a_purge_rejects_exactly_the_stale_writers) {

@@ -8,6 +8,7 @@
 #include "caf_gossip/sqlite_store.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/erasure_checks.hpp"
+#include "tests/support/inbox_admin_checks.hpp"
 #include "tests/support/sqlite_client.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -35,6 +36,10 @@ BOOST_AUTO_TEST_CASE(a_backup_lacks_the_ids_of_deleted_entities) {
     return mentions(bytes.str(), id);
   });
   BOOST_TEST(sql.run("SELECT count(*) FROM caf_gossip_tombstones") == "0");
+}
+
+BOOST_AUTO_TEST_CASE(an_operator_reads_and_removes_messages) {
+  check_inbox_admin(probe);
 }
 
 BOOST_AUTO_TEST_CASE(a_purge_rejects_exactly_the_stale_writers) {

@@ -147,9 +147,35 @@ inline void check_cancelled_purge(const conformance::group_probe& probe) {
   BOOST_TEST(purge(probe) == 1U);
 }
 
+inline void check_purged_effects(const conformance::group_probe& probe) {
+  enable_erasure(probe);
+  for (const std::string key : {"deleted", "live", "recreated"}) {
+    auto turn = probe.change_with_effects(key);
+    for (int item = 0; key == "deleted" && item < 1100; ++item)
+      turn.items[std::to_string(item)] = "private";
+    turn.sent.push_back({{probe.type, key}, 0, "waiting"});
+    probe.apply(turn);
+    probe.mark({{{probe.type, key}, probe.inbox(key).front().id, message_mark::parked}});
+    if (key != "live")
+      probe.put(key, "", turn.row.tag);
+  }
+  purge(probe, 2);
+  BOOST_TEST(probe.receipt("deleted", "state").value().value == "state");
+  probe.apply(probe.change("recreated"));
+  BOOST_TEST(
+      value_or_throw(probe.transactional().purge_tombstones(probe.type, {})).discarded_messages
+      == 1U);
+  for (const std::string key : {"deleted", "live", "recreated"}) {
+    probe.mark({{{probe.type, key}}});
+    BOOST_TEST(probe.payloads(key) == (key == "deleted" ? "waiting;" : "state;waiting;"));
+    BOOST_TEST(probe.entity(key).items.empty() == (key == "deleted"));
+    BOOST_TEST(probe.receipt(key, "state").value().value == (key == "deleted" ? "" : "state"));
+  }
+}
+
 inline void check_purges(conformance::group_probe probe) {
   for (const auto check : {check_stale_writers, check_current_writers, check_purge_pages_and_grace,
-                           check_cancelled_purge}) {
+                           check_cancelled_purge, check_purged_effects}) {
     probe.type += std::string{"\0\xff", 2};
     check(probe);
   }

@@ -4,6 +4,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -14,6 +15,8 @@
 #include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip::detail {
+
+class inbox_admin;
 
 /// The part of a batch that belongs to one entity type.
 template <class Row>
@@ -56,6 +59,9 @@ public:
   virtual expected<purge_result> purge_until_cancelled(const std::string& type,
                                                        std::chrono::milliseconds grace,
                                                        const std::atomic<bool>& is_cancelled) = 0;
+
+  /// Returns the access for operators, or null. The result must not outlive this store.
+  [[nodiscard]] virtual std::shared_ptr<inbox_admin> inboxes() { return nullptr; }
 
 protected:
   ~batching_store() = default;

@@ -112,6 +112,7 @@ public:
   expected<std::vector<detail::type_claim>> claim_types(const std::string& cluster,
                                                         std::span<const std::string> types,
                                                         std::chrono::milliseconds term) override;
+  [[nodiscard]] std::shared_ptr<detail::inbox_admin> inboxes() override;
   expected<purge_result> purge_until_cancelled(const std::string& type,
                                                std::chrono::milliseconds grace,
                                                const std::atomic<bool>& is_cancelled) override;

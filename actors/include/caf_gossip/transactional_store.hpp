@@ -20,6 +20,10 @@ struct purge_result {
   /// False if the purge came too early, and has changed nothing.
   bool has_run = false;
   std::size_t deleted = 0;
+  /// The parked messages to the entities of those tombstones.
+  std::size_t discarded_messages = 0;
+  /// The role lacks privileges on the tables for groups, so items, messages and responses remain.
+  bool has_skipped_effects = false;
 };
 
 /// The contract of `conditional_store` applies to these calls too. Groups and `write_rows` work on

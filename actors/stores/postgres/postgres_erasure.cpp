@@ -1,6 +1,7 @@
 // The calls that enable erasure and purge tombstones.
 #include <atomic>
 #include <chrono>
+#include <optional>
 #include <string>
 #include <thread>
 #include <utility>
@@ -8,6 +9,7 @@
 #include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/calls.hpp"
 #include "actors/stores/postgres/connection.hpp"
+#include "actors/stores/postgres/group_tables.hpp"
 #include "actors/stores/postgres/pool.hpp"
 #include "actors/stores/postgres/schema.hpp"
 #include "actors/stores/postgres/sql_builder.hpp"
@@ -69,14 +71,51 @@ deleted AS (
   WHERE ${address_in:tombstones WHERE stamp < (TABLE epoch)} RETURNING 1)
 SELECT count(*), (SELECT key_hash FROM page ORDER BY key_hash DESC LIMIT 1) FROM deleted)"};
 
+// Erases the effects of the entities whose tombstones the same page is about to remove. The locks
+// on the tombstones keep these entities from being created meanwhile. A receipt stays without its
+// response, so that a late duplicate of its request cannot create the entity. A message that is
+// younger than the grace period $5 was sent after the deletion.
+constexpr postgres::sql_template purge_effects_sql{R"(
+WITH page AS MATERIALIZED (
+  SELECT ${row_address} FROM caf_gossip_states
+  WHERE type = $2::bytea AND key_hash > $3::bytea AND ${serial_settings}
+  ORDER BY key_hash LIMIT 1024),
+due AS MATERIALIZED (
+  SELECT key_hash FROM caf_gossip_states s
+  WHERE ${address_in:page} AND wake_at IS NULL AND ${is_stamped}
+    AND ${stamp} < (SELECT tag FROM caf_gossip_states WHERE type = $2 AND key_hash = '')
+  FOR UPDATE SKIP LOCKED),
+messages AS MATERIALIZED (
+  SELECT found.* FROM due, LATERAL (
+    SELECT ${row_address} FROM caf_gossip_inbox
+    WHERE type = $2 AND key_hash = due.key_hash AND mark = 3
+      AND ${sent_at} <= extract(epoch FROM statement_timestamp()) * 1000 - $5::bigint
+    FOR UPDATE SKIP LOCKED) found LIMIT 1024),
+items AS MATERIALIZED (
+  SELECT found.* FROM due, LATERAL (
+    SELECT ${row_address} FROM caf_gossip_items WHERE type = $2 AND key_hash = due.key_hash
+    FOR UPDATE SKIP LOCKED) found LIMIT 1024),
+receipts AS MATERIALIZED (
+  SELECT found.* FROM due, LATERAL (
+    SELECT ${row_address} FROM caf_gossip_receipts
+    WHERE type = $2 AND key_hash = due.key_hash AND value <> ''
+    FOR UPDATE SKIP LOCKED) found LIMIT 1024),
+discarded AS (DELETE FROM caf_gossip_inbox WHERE ${address_in:messages} RETURNING 1),
+erased AS (DELETE FROM caf_gossip_items WHERE ${address_in:items} RETURNING 1),
+emptied AS (UPDATE caf_gossip_receipts SET value = '' WHERE ${address_in:receipts} RETURNING 1)
+SELECT (SELECT count(*) FROM discarded),
+       EXISTS (TABLE discarded UNION ALL TABLE erased UNION ALL TABLE emptied))"};
+
 expected<postgres::row_set> run_for_type(postgres::pool& connections, postgres::sql_template sql,
-                                         const std::string& type, std::string argument) {
+                                         const std::string& type, std::string argument,
+                                         std::optional<std::string> fifth = {}) {
   const auto& limits = connections.limits();
-  return run_statement(connections,
-                       {build_sql(sql),
-                        {std::to_string(limits.lock_timeout.count()), type, std::move(argument),
-                         postgres::binary_bigint(limits.last_lock)}},
-                       postgres::access::write);
+  postgres::statement request{build_sql(sql, {.details = connections.has_inbox_details()}),
+                              {std::to_string(limits.lock_timeout.count()), type,
+                               std::move(argument), postgres::binary_bigint(limits.last_lock)}};
+  if (fifth)
+    request.parameters.push_back(std::move(*fifth));
+  return run_statement(connections, request, postgres::access::write);
 }
 
 } // namespace
@@ -95,14 +134,27 @@ expected<purge_result> postgres_store::purge_tombstones(const std::string& type,
 expected<purge_result>
 postgres_store::purge_until_cancelled(const std::string& type, std::chrono::milliseconds grace,
                                       const std::atomic<bool>& is_cancelled) {
+  const auto has_effects = postgres::poll_group_tables(*pool_);
+  if (!has_effects && has_effects.error().code != errc::invalid_argument)
+    return tl::unexpected<error>{has_effects.error()};
   const auto epoch =
       run_for_type(*pool_, advance_epoch_sql, type, postgres::binary_bigint(grace.count()));
   if (!epoch)
     return tl::unexpected<error>{epoch.error()};
   if (epoch->number(0, 0) == 0)
     return fail(errc::invalid_argument, detail::erasure_disabled_error(type));
-  purge_result outcome{.has_run = epoch->number(0, 1) != 0};
+  purge_result outcome{.has_run = epoch->number(0, 1) != 0, .has_skipped_effects = !has_effects};
   for (std::string after; outcome.has_run && !is_cancelled;) {
+    std::this_thread::sleep_for(purge_page_pause);
+    if (has_effects.value_or(false)) {
+      const auto erased = run_for_type(*pool_, purge_effects_sql, type, after,
+                                       postgres::binary_bigint(grace.count()));
+      if (!erased)
+        return tl::unexpected<error>{erased.error()};
+      outcome.discarded_messages += erased->number(0, 0);
+      if (erased->number(0, 1) != 0)
+        continue;
+    }
     const auto page = run_for_type(*pool_, purge_page_sql, type, after);
     if (!page)
       return tl::unexpected<error>{page.error()};
@@ -110,7 +162,6 @@ postgres_store::purge_until_cancelled(const std::string& type, std::chrono::mill
     if (page->is_null(0, 1))
       break;
     after = page->bytes(0, 1);
-    std::this_thread::sleep_for(purge_page_pause);
   }
   return outcome;
 }

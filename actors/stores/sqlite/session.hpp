@@ -81,6 +81,12 @@ public:
                                                    std::initializer_list<parameter> parameters);
 
   expected<void> prepare_groups();
+  /// Migrates the tables for groups if they exist, and returns whether they do.
+  expected<bool> prepare_existing_groups() {
+    return read_flag([this] { return effects_.exist(); }).and_then([this](bool exist) {
+      return (exist ? prepare_groups() : expected<void>{}).map([exist] { return exist; });
+    });
+  }
 
   /// Commits the writes or groups that are not refused yet, in one transaction after `prepare`.
   template <class Units, class Prepare>

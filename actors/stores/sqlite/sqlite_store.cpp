@@ -11,6 +11,7 @@
 #include "actors/stores/sqlite/json_rows.hpp"
 #include "actors/stores/sqlite/leases.hpp"
 #include "actors/stores/sqlite/path_check.hpp"
+#include "actors/stores/sqlite/purged_effects.hpp"
 #include "actors/stores/sqlite/session.hpp"
 #include "actors/stores/sqlite/tombstones.hpp"
 #include "caf_gossip/batching_support.hpp"
@@ -241,14 +242,21 @@ expected<purge_result> sqlite_store::purge_until_cancelled(const std::string& ty
                     return session_->transact(
                         begin_write, [&] { return rows.advance_epoch(grace, outcome.has_run); });
                   });
+  const auto has_effects = done.and_then([&] { return session_->prepare_existing_groups(); });
+  if (!has_effects)
+    return tl::unexpected<error>{has_effects.error()};
+  sqlite_impl::purged_effects effects{session_->database(), type, grace};
   sqlite_impl::connection::clock::duration page_time{};
   for (sqlite_impl::tombstones::cursor position;
        done && outcome.has_run && !position.is_done && !is_cancelled;) {
     std::this_thread::sleep_for(purge_pause + page_time); // Entities get half of the time.
     const auto begun = sqlite_impl::connection::clock::now();
-    done = session_->transact(begin_write, [&] { return rows.purge_page(position); });
+    done = session_->transact(begin_write, [&] {
+      return *has_effects && !effects.is_done() ? effects.purge_page() : rows.purge_page(position);
+    });
     page_time = sqlite_impl::connection::clock::now() - begun;
     outcome.deleted = position.deleted;
+    outcome.discarded_messages = effects.discarded_messages();
   }
   return done.map([&] { return outcome; });
 }

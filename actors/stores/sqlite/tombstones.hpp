@@ -100,6 +100,13 @@ public:
         .map([&] { has_advanced = database_.changes() == 1; });
   }
 
+  /// Whether `purge_page` removes a tombstone with this hash.
+  result<bool> is_due(std::string_view key_hash) {
+    return database_.has_row("SELECT 1 FROM caf_gossip_tombstones, caf_gossip_leases WHERE type = "
+                             "?1 AND key_hash = ?2 AND name = ?3 AND stamp > 0 AND stamp < token",
+                             {type_, key_hash, epoch_name()});
+  }
+
   result<void> purge_page(cursor& position) {
     const auto epoch = database_.query(
         "UPDATE caf_gossip_leases SET expires_us = ?2 WHERE name = ?1 RETURNING token",

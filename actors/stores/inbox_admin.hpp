@@ -1,0 +1,126 @@
+/// An operator's access to the durable messages in a built-in store.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <limits>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/commit_group.hpp"
+
+namespace caf_gossip::detail {
+
+struct inbox_position {
+  std::string key;
+  std::int64_t position = std::numeric_limits<std::int64_t>::min();
+};
+
+/// Selects messages in the store's order of receivers, and then by position.
+struct inbox_range {
+  std::string type;
+  std::optional<inbox_position> after{};
+  /// Only the receiver of `after`.
+  bool is_one_inbox = false;
+  bool selects_parked = true;
+  bool selects_waiting = true;
+  /// At least 1. A page ends with the message that reaches a limit.
+  inbox_limits limits{1000, std::size_t{4} << 20U};
+  /// Bounds the rows that one call examines, also those that it does not select. At least 1.
+  std::size_t examined_max = 2000;
+};
+
+struct inbox_row {
+  /// Of the receiver.
+  std::string key;
+  inbox_id id{};
+  row_id sender{};
+  std::string payload{};
+  bool is_parked = false;
+  std::optional<std::int64_t> age_ms{};
+  std::uint32_t attempts = 0;
+  std::string last_error{};
+};
+
+/// Both times are milliseconds of the database's clock. A `sent_at` of 0 is unknown.
+[[nodiscard]] inline std::optional<std::int64_t> message_age(std::int64_t sent_at,
+                                                             std::int64_t now) {
+  return sent_at == 0 ? std::nullopt : std::optional{std::max<std::int64_t>(now - sent_at, 0)};
+}
+
+struct inbox_rows {
+  std::vector<inbox_row> rows{};
+  /// Nothing at the end of the range.
+  std::optional<inbox_position> next{};
+  std::size_t bytes = 0;
+
+  /// Takes a row that is number `examined` in the range. The page is complete once `next` is set.
+  void add(const inbox_range& range, std::size_t examined, inbox_row row) {
+    inbox_position position{row.key, row.id.position};
+    if (row.is_parked ? range.selects_parked : range.selects_waiting)
+      bytes += rows.emplace_back(std::move(row)).payload.size();
+    if (examined >= range.examined_max || rows.size() >= range.limits.messages
+        || bytes >= range.limits.bytes)
+      next = std::move(position);
+  }
+};
+
+struct inbox_edit {
+  /// The statements contain these numbers.
+  enum class action : std::uint8_t {
+    /// Removes the mark, and resets the attempts.
+    retry = 0,
+    discard = 1,
+    /// These move the message to its sender's inbox, with the payload of `row`.
+    send_back = 2,
+    park_at_sender = 3,
+  };
+
+  inbox_row row;
+  action change = action::retry;
+  /// Leaves the message alone unless it is still parked.
+  bool needs_parked = false;
+
+  [[nodiscard]] bool goes_back() const { return change >= action::send_back; }
+  [[nodiscard]] std::string_view error_at_sender() const {
+    return change == action::park_at_sender
+               ? "returned by a deletion, but this entity has no state; a retry creates the entity"
+               : "";
+  }
+};
+
+/// Thread-safe. It must not outlive its store. The cost of a call does not grow with the backlog,
+/// and no call creates the tables for groups.
+class inbox_admin {
+public:
+  virtual ~inbox_admin() = default;
+
+  /// Returns up to `limit` entity types that have messages.
+  virtual expected<std::vector<std::string>> list_types(const std::set<std::string>& excluded,
+                                                        std::size_t limit) = 0;
+
+  struct summary {
+    std::uint64_t waiting = 0;
+    std::uint64_t parked = 0;
+    /// Of the oldest waiting message. Nothing if no such message has a send time.
+    std::optional<std::int64_t> age_ms{};
+  };
+  /// Examines up to `limit` messages of a type.
+  virtual expected<summary> summarize(const std::string& type, std::size_t limit) = 0;
+
+  virtual expected<inbox_rows> read(const inbox_range& range) = 0;
+
+  /// Applies the edits durably, in one transaction and in their order. Returns for each edit
+  /// whether it has found its message. A commit that consumes a removed message conflicts.
+  virtual expected<std::vector<bool>> edit(const std::string& type,
+                                           std::span<const inbox_edit> edits) = 0;
+};
+
+} // namespace caf_gossip::detail
