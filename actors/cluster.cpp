@@ -75,6 +75,23 @@ expected<Response> ask_inspector(const expected<void>& loaded, caf::actor_system
   }
 }
 
+expected<inbox_response> ask_about_inboxes(const expected<void>& loaded, caf::actor_system& sys,
+                                           const entity_inspector_handle& inspector,
+                                           inbox_request request) {
+  const auto limit = clamp_limit(request.query.timeout) + command_limit;
+  inbox_response result;
+  const auto take = [&](inbox_response& response) { result = std::move(response); };
+  return loaded
+      .and_then([&] {
+        return ask(sys, caf::actor_cast<caf::actor>(inspector), limit, std::move(request), take);
+      })
+      .map([&] { return std::move(result); });
+}
+
+message_changes changes_in(inbox_response response) {
+  return std::move(response.changes);
+}
+
 /// `members` is empty until the first topology, which is published after `topology-emit-interval`.
 void publish_first_topology(const cluster_module& module, std::chrono::milliseconds limit) {
   if (!module.view()->applied().members.empty())
@@ -310,6 +327,49 @@ expected<entity_info> cluster::describe_entity(caf_gossip::describe_entity reque
 
 expected<void> cluster::delete_entity(caf_gossip::delete_entity request) {
   return ask_inspector<void>(require_module(), system(), entity_inspector(), std::move(request));
+}
+
+// -- stored messages ------------------------------------------------------------------------------
+
+expected<message_page> cluster::list_messages(const message_query& query) const {
+  return ask_about_inboxes(require_module(), system(), entity_inspector(),
+                           {inbox_operation::list, query})
+      .map([](inbox_response response) {
+        return message_page{std::move(response.messages), std::move(response.changes.next)};
+      });
+}
+
+expected<message_type_page> cluster::list_message_types(const message_query& query) const {
+  const message_query all{.type = query.type,
+                          .id = query.id,
+                          .selects_waiting = true,
+                          .cursor = query.cursor,
+                          .page_size = message_query::page_size_max,
+                          .timeout = query.timeout};
+  return ask_about_inboxes(require_module(), system(), entity_inspector(),
+                           {inbox_operation::count_types, all})
+      .map([](inbox_response response) {
+        return message_type_page{std::move(response.types), std::move(response.changes.next)};
+      });
+}
+
+expected<message_changes> cluster::retry_messages(const message_query& query) {
+  return ask_about_inboxes(require_module(), system(), entity_inspector(),
+                           {inbox_operation::retry, query})
+      .map(changes_in);
+}
+
+expected<message_changes> cluster::discard_messages(const message_query& query) {
+  return ask_about_inboxes(require_module(), system(), entity_inspector(),
+                           {inbox_operation::discard, query})
+      .map(changes_in);
+}
+
+expected<message_changes> cluster::delete_with_inbox(const caf_gossip::delete_entity& request,
+                                                     inbox_disposal inbox) {
+  return ask_about_inboxes(require_module(), system(), entity_inspector(),
+                           deletion_request(request, inbox))
+      .map(changes_in);
 }
 
 // -- weight and drain -----------------------------------------------------------------------------

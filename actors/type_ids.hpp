@@ -9,6 +9,7 @@
 #include "actors/messages/activation_signals.hpp"
 #include "actors/messages/call_messages.hpp"
 #include "actors/messages/entity_messages.hpp"
+#include "actors/messages/inbox_messages.hpp"
 #include "actors/messages/inspection_messages.hpp"
 #include "actors/messages/topic_messages.hpp"
 #include "caf_gossip/entity_info.hpp"
@@ -72,6 +73,9 @@ CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::json_request))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::json_response))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::share_request))
 CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::host_status))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::inbox_request))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::inbox_response))
+CAF_ADD_TYPE_ID(caf_gossip_internal, (caf_gossip::inbox_notice))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip_internal)
 

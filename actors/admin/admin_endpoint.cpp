@@ -24,9 +24,11 @@
 #include "actors/admin/entity_metrics.hpp"
 #include "actors/admin/event_log.hpp"
 #include "actors/admin/label_history.hpp"
+#include "actors/admin/message_routes.hpp"
 #include "actors/admin/metrics_text.hpp"
 #include "actors/admin/page.hpp"
 #include "actors/admin/report_json.hpp"
+#include "actors/admin/route_support.hpp"
 #include "actors/admin/tombstone_purger.hpp"
 #include "actors/admin/traffic_json.hpp"
 #include "actors/clocks.hpp"
@@ -58,6 +60,7 @@ namespace caf_gossip {
 
 using net::http_response;
 using nlohmann::json;
+using namespace route_support;
 
 /// What the answers are made of.
 struct admin_context {
@@ -87,69 +90,7 @@ struct admin_context {
   doctor_window polled_counters = {};
 };
 
-struct admin_request {
-  /// What stands in the path behind that of the route.
-  std::string name;
-  const net::http_request& request;
-};
-
 namespace {
-
-/// Returns the bytes of a part of a URL, where "%2F" stands for '/'.
-std::string decode_url(std::string_view text) {
-  std::string result;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    unsigned code = 0;
-    const auto* digits = text.data() + i + 1;
-    if (text[i] == '%' && i + 2 < text.size()
-        && std::from_chars(digits, digits + 2, code, 16).ptr == digits + 2) {
-      result += static_cast<char>(code);
-      i += 2;
-    } else {
-      result += text[i];
-    }
-  }
-  return result;
-}
-
-http_response json_answer(const json& what) {
-  return {200, "application/json", what.dump(2, ' ', false, json::error_handler_t::replace) + "\n"};
-}
-
-/// Says what is wrong as a problem of RFC 9457.
-http_response problem(unsigned status, const std::string& detail) {
-  const json body{{"type", "about:blank"}, {"status", status}, {"detail", detail}};
-  return {status, "application/problem+json", lines::to_text(body) + "\n"};
-}
-
-unsigned status_of(errc code) {
-  switch (code) {
-    case errc::unknown_authority:
-    case errc::state_not_found:
-    case errc::actor_not_found:
-      return 404;
-    case errc::invalid_argument:
-    case errc::invalid_config:
-      return 400;
-    case errc::limit_reached:
-      return 413;
-    case errc::timeout:
-      return 504;
-    case errc::not_started:
-    case errc::already_stopped:
-      return 503;
-    default:
-      return 409;
-  }
-}
-
-http_response error_response(const error& why) {
-  return problem(status_of(why.code), to_string(why));
-}
-
-http_response done(const expected<void>& result) {
-  return result ? http_response{204, "application/json", ""} : error_response(result.error());
-}
 
 member_labels labels_of(const record& member) {
   member_labels result{std::string{zone_of(member)}, {}};
@@ -209,23 +150,6 @@ json entries(const std::vector<gossip_update>& all) {
   return result;
 }
 
-/// Returns what stands behind "NAME=" in the query of a URL; empty if it is not there.
-std::string_view query_value(std::string_view target, std::string_view name) {
-  for (auto at = target.find('?'); at != std::string_view::npos; at = target.find('&', at + 1)) {
-    const auto one = target.substr(at + 1, target.find('&', at + 1) - at - 1);
-    if (one.size() > name.size() && one.starts_with(name) && one[name.size()] == '=')
-      return one.substr(name.size() + 1);
-  }
-  return {};
-}
-
-/// Returns a decoded value of the query. One that is too long for a URL comes as the body.
-std::string query_or_body(const net::http_request& request, std::string_view name) {
-  std::string value{query_value(request.target, name)};
-  std::ranges::replace(value, '+', ' ');
-  return value.empty() ? request.body : decode_url(value);
-}
-
 /// Returns `fallback` without `?limit=`, and nothing if it is not a number from 1 to `highest`.
 std::optional<std::uint32_t> limit_in(const net::http_request& request, std::uint32_t fallback,
                                       std::uint32_t highest) {
@@ -247,11 +171,6 @@ std::string readiness_problem(const admin_context& at) {
     return stuck_workers_finding().what;
   const auto why_not = at.node.why_not_ready();
   return why_not ? why_not->what : "";
-}
-
-/// The hosts parse the id.
-entity_selector selected_entity(const admin_request& request) {
-  return {request.name, "", query_or_body(request.request, "id")};
 }
 
 http_response no_member(const std::string& id) {
@@ -425,10 +344,6 @@ http_response show_entity(admin_context& at, const admin_request& request) {
   return json_answer(entity_info_json(entity, *info, state));
 }
 
-http_response remove_entity(admin_context& at, const admin_request& request) {
-  return done(at.node.delete_entity({selected_entity(request)}));
-}
-
 http_response start_purge(admin_context& at, const admin_request& request) {
   std::optional<std::chrono::seconds> grace;
   if (const auto text = query_value(request.request.target, "grace_seconds"); !text.empty()) {
@@ -455,17 +370,24 @@ http_response show_purge(admin_context& at, const admin_request& request) {
   const auto& result = *outcome;
   if (!result)
     return json_answer({{"status", "running"}});
-  return json_answer(
-      {{"status", result->has_run ? "done" : "skipped"}, {"deleted", result->deleted}});
+  return json_answer({{"status", result->has_run ? "done" : "skipped"},
+                      {"deleted", result->deleted},
+                      {"discarded_messages", result->discarded_messages},
+                      {"skipped_effects", result->has_skipped_effects}});
 }
 
 http_response top(admin_context& at, const admin_request& request) {
   const auto limit = limit_in(request.request, 10, report_request::ranked_max);
   if (!limit)
     return wrong_limit(report_request::ranked_max);
-  const auto reports =
-      survey_hosts(at.sys, report_request{query_or_body(request.request, "type"), *limit, 0});
-  return reports ? json_answer(top_json(*reports, *limit)) : error_response(reports.error());
+  const auto type = query_or_body(request.request, "type");
+  const auto reports = survey_hosts(at.sys, report_request{type, *limit, 0});
+  auto backlogs = message_routes::backlogs_json(at.node, type);
+  if (!reports && (reports.error().code != errc::actor_not_found || backlogs.empty()))
+    return error_response(reports.error());
+  auto result = top_json(reports.value_or(survey<host_report>{}), *limit);
+  result["durable_messages"] = std::move(backlogs);
+  return json_answer(result);
 }
 
 http_response parked(admin_context& at, const admin_request&) {
@@ -717,6 +639,12 @@ http_response ready(admin_context& at, const admin_request&) {
 
 } // namespace answers
 
+/// For the routes that need only the facade.
+template <auto Route>
+http_response on_node(admin_context& at, const admin_request& request) {
+  return Route(at.node, request);
+}
+
 constexpr admin_route routes[] = {
     {"GET", "/v1/members", "", answers::members, "list the members known to this node"},
     {"GET", "/v1/members/", "id", answers::member, "show a member and its history"},
@@ -732,7 +660,18 @@ constexpr admin_route routes[] = {
     {"GET", "/v1/entities", "", answers::entities, "show entity and migration counts per host"},
     {"GET", "/v1/entities/", "type", answers::entity_ids, "list one page of entity ids"},
     {"GET", "/v1/entity/", "type", answers::show_entity, "describe the entity given by `?id=`"},
-    {"DELETE", "/v1/entity/", "type", answers::remove_entity, "delete the entity given by `?id=`"},
+    {"DELETE", "/v1/entity/", "type", on_node<message_routes::remove_entity>,
+     "delete the entity given by `?id=`"},
+    {"GET", "/v1/messages", "", on_node<message_routes::backlogs>,
+     "show the backlog of durable messages of each type"},
+    {"GET", "/v1/messages/", "type", on_node<message_routes::list>,
+     "list one page of waiting and parked messages"},
+    {"DELETE", "/v1/messages/", "type", on_node<message_routes::discard>,
+     "discard one page of messages; needs `?id=` or `?all=true`"},
+    {"POST", "/v1/retry-messages/", "type", on_node<message_routes::retry>,
+     "retry one page of messages; needs `?id=` or `?all=true`"},
+    {"GET", "/v1/message-types/", "type", on_node<message_routes::count_types>,
+     "count one page of stored messages and reminders by their type"},
     {"POST", "/v1/purge/", "type", answers::start_purge,
      "enable erasure and start to purge tombstones; needs `?irreversible=true`"},
     {"GET", "/v1/purge/", "type", answers::show_purge, "show the last purge on this node"},

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "actors/clocks.hpp"
+#include "actors/entities/inspection/unhosted_watch.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/lines/event_lines.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -167,6 +168,21 @@ void check_limits(const cluster& node, const config& cfg, findings& to) {
     to.push_back(
         {"this node is overloaded or has poor connectivity",
          "check the load on this host; until it recovers, this node detects failures more slowly"});
+}
+
+void check_unhosted_types(const cluster& node, findings& to) {
+  for (const auto& backlog : detail::published_unhosted_types(node)) {
+    const auto type = printable(backlog.kind);
+    to.push_back({"entity type " + type + " has no host, but at least "
+                      + std::to_string(backlog.inbox_messages + backlog.parked_messages)
+                      + " durable messages"
+                      + (backlog.inbox_age_seconds > 0
+                             ? "; the oldest has waited for "
+                                   + std::to_string(backlog.inbox_age_seconds) + " s"
+                             : ""),
+                  "start a host of the type, or discard the messages; see `gossipctl messages list "
+                      + type + "`"});
+  }
 }
 
 /// The count does not say which entities are late, so parked entities are only a possible cause.
@@ -328,6 +344,7 @@ std::vector<finding> diagnose(const cluster& node, const config& cfg, const even
   if (const auto counted = node.network())
     check_network(*counted, std::exchange(before.network, *counted), result);
   check_limits(node, cfg, result);
+  check_unhosted_types(node, result);
   const auto hosts = node.entities_of().value_or(std::vector<entity_stats>{});
   const auto published = published_entity_findings(node);
   for (const auto& some :

@@ -1,20 +1,24 @@
 #include "actors/admin/entity_metrics.hpp"
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
 #include <type_traits>
+#include <utility>
 
 #include "caf_gossip/base/text/decimal_text.hpp"
 
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/inspection/stats_collector.hpp"
+#include "actors/entities/inspection/unhosted_watch.hpp"
 #include "actors/entities/region/entity_monitor.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/cluster.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 
 namespace caf_gossip {
 
@@ -25,6 +29,7 @@ struct entity_metric {
   std::string_view name;
   std::uint64_t entity_stats::*value;
   std::string_view help;
+  bool covers_unhosted = false;
 };
 
 constexpr entity_metric entity_metrics[] = {
@@ -37,8 +42,14 @@ constexpr entity_metric entity_metrics[] = {
     {"overdue_reminders", &entity_stats::overdue_reminders, "reminders that are late"},
     {"stalled_shards", &entity_stats::stalled_shards, "shards whose migration is stalled"},
     {"store_failing", &entity_stats::store_failing, "whether this host cannot use the store"},
-    {"inbox_messages", &entity_stats::inbox_messages, "durable messages that wait in the store"},
-    {"parked_messages", &entity_stats::parked_messages, "durable messages that are parked"},
+    {"inbox_messages", &entity_stats::inbox_messages, "durable messages that wait in the store",
+     true},
+    {"parked_messages", &entity_stats::parked_messages, "durable messages that are parked", true},
+    {"inbox_age_seconds", &entity_stats::inbox_age_seconds,
+     "age of the oldest waiting durable message", true},
+    {"suspected_messages", &entity_stats::suspected_messages,
+     "durable messages that run again after a crash"},
+    {"scan_failing", &entity_stats::scan_failing, "whether the scan for durable messages fails"},
     {"refused_total", &entity_stats::refused, "rejected messages"},
     {"dropped_total", &entity_stats::dropped, "messages that were accepted and then dropped"},
 };
@@ -120,6 +131,33 @@ void write_request_metrics(family_writer& out, const std::vector<typed_request_m
     out.add(type_label(metrics.type), metrics.parked);
 }
 
+void write_delivery_metrics(family_writer& out, const std::vector<typed_request_metrics>& types) {
+  using detail::delivery_report;
+  out.begin("entities_deliveries_total", "attempts to deliver a durable message, by outcome");
+  for (const auto& metrics : types)
+    for (const auto& [outcome, field] : {std::pair{"delivered", &delivery_report::delivered},
+                                         {"failed", &delivery_report::failed},
+                                         {"deferred", &delivery_report::deferred},
+                                         {"parked", &delivery_report::parked}})
+      out.add(labels_with(metrics.type, "outcome", outcome), metrics.delivery.*field);
+  out.begin("entities_delayed_messages", "durable messages that wait for a retry, by reason");
+  for (const auto& metrics : types)
+    for (std::size_t reason = 0; reason < metrics.delivery.delayed.size(); ++reason)
+      out.add(
+          labels_with(metrics.type, "reason", to_string(static_cast<detail::delay_reason>(reason))),
+          metrics.delivery.delayed[reason].count);
+  out.begin("entities_delivery_overflows_total",
+            "times that a table for durable messages was full, so that they waited in the store");
+  for (const auto& metrics : types)
+    out.add(type_label(metrics.type), metrics.delivery.overflows);
+  out.begin("entities_evictions_total", "activations that were passivated for running_bytes_max");
+  for (const auto& metrics : types)
+    out.add(type_label(metrics.type), metrics.evictions.total);
+  out.begin("entities_premature_evictions_total", "evictions for memory right after the last use");
+  for (const auto& metrics : types)
+    out.add(type_label(metrics.type), metrics.evictions.premature);
+}
+
 void write_store_metrics(family_writer& out, const std::vector<typed_store_metrics>& stores) {
   const auto add_calls = [&](auto field) {
     for (const auto& [type, metrics] : stores)
@@ -143,18 +181,26 @@ void write_store_metrics(family_writer& out, const std::vector<typed_store_metri
 
 std::string entity_metrics_text(const std::vector<entity_stats>& types,
                                 const std::vector<typed_store_metrics>& stores,
-                                const std::vector<typed_request_metrics>& requests) {
+                                const std::vector<typed_request_metrics>& requests,
+                                const std::vector<entity_stats>& unhosted) {
   family_writer out;
   for (const auto& metric : entity_metrics) {
     out.begin("entities_" + std::string{metric.name}, metric.help);
     for (const auto& stats : types)
       out.add(type_label(stats.kind), stats.*metric.value);
+    for (const auto& stats : unhosted)
+      if (metric.covers_unhosted && std::ranges::count(types, stats.kind, &entity_stats::kind) == 0)
+        out.add(type_label(stats.kind), stats.*metric.value);
   }
+  out.begin("entities_unhosted", "1 for a type that has durable messages but no host");
+  for (const auto& stats : unhosted)
+    out.add(type_label(stats.kind), 1);
   out.begin("entities_problem",
             "whether this host is excluded from shard placement, or its store is failing");
   for (const auto& stats : types)
     out.add(type_label(stats.kind), stats.problem.empty() ? 0 : 1);
   write_request_metrics(out, requests);
+  write_delivery_metrics(out, requests);
   write_store_metrics(out, stores);
   return out.text();
 }
@@ -170,11 +216,17 @@ std::string entity_metrics_text(const cluster& node, const entity_types& types) 
     const auto now = monitor.now();
     requests.push_back({region.name(), monitor.measure(now).total, monitor.stuck_count(now),
                         region.parked().size()});
+    region.decide([&](const entity_core& core, time_point) {
+      requests.back().delivery = core.delivery();
+      requests.back().evictions = core.evictions();
+    });
     if (region.config().has_store())
       stores.push_back(
           {region.name(), region.store().monitor().metrics(std::chrono::steady_clock::now())});
   }
-  return entity_metrics_text(hosted, stores, requests);
+  auto unhosted = detail::published_unhosted_types(node);
+  std::erase_if(unhosted, [&](const auto& stats) { return stats.member != node.self().id; });
+  return entity_metrics_text(hosted, stores, requests, unhosted);
 }
 
 } // namespace caf_gossip

@@ -49,6 +49,15 @@ struct entity_census {
   /// Durable messages for its entities at the last scan: those that wait, and the parked ones.
   std::uint64_t inbox_messages = 0;
   std::uint64_t parked_messages = 0;
+  /// Of the oldest waiting message.
+  std::uint64_t inbox_age_seconds = 0;
+  /// Messages that wait for a retry, and messages that run again after a crash.
+  std::uint64_t delayed_messages = 0;
+  std::uint64_t suspected_messages = 0;
+  /// Durable messages, measured over the last 10 to 20 s.
+  std::uint64_t delivered_per_minute = 0;
+  /// 1 while this host's scan for durable messages fails, and otherwise 0.
+  std::uint64_t scan_failing = 0;
 
   friend bool operator==(const entity_census&, const entity_census&) = default;
 };

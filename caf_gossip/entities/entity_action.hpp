@@ -218,6 +218,8 @@ struct report_loss {
 struct warn {
   std::string text;
   std::optional<std::string> key{};
+  /// The store has refused a write of `key`.
+  bool is_refusal = false;
 };
 
 /// This side of a partition has to stop, or may run again.

@@ -17,11 +17,13 @@
 
 #include "actors/actor_thread.hpp"
 #include "actors/entities/entity_services.hpp"
-#include "actors/entities/inspection/host_inspection.hpp"
 #include "actors/entities/inspection/host_survey.hpp"
+#include "actors/entities/inspection/inspection_jobs.hpp"
 #include "actors/entities/region/published_stats.hpp"
+#include "actors/stores/store_backend.hpp"
 #include "caf_gossip/caf_error.hpp"
 #include "caf_gossip/caf_version.hpp"
+#include "caf_gossip/durable_messages.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/sqlite_store.hpp"
@@ -51,9 +53,14 @@ CAF_GOSSIP_TEST_FIELDS(booking, x.total)
 template <class Key>
 caf::behavior make_booking(caf::stateful_actor<booking>* self, const Key&) {
   return {[self](int amount) {
-    set_reminder(self, "expiry", 1h, 0);
-    return compat::state_of(self).total += amount;
-  }};
+            set_reminder(self, "expiry", 1h, 0);
+            return compat::state_of(self).total += amount;
+          },
+          [self](int receiver, int count) {
+            while (count-- > 0)
+              (void)send_durable(self, entities_handle_of(self), receiver,
+                                 std::string{"unhandled"});
+          }};
 }
 
 struct administered_host {
@@ -211,7 +218,8 @@ BOOST_AUTO_TEST_CASE(show_a_locked_database_and_bound_the_listings_that_wait_for
   BOOST_TEST(
       eventually(
           [&] {
-            for (std::size_t count = 0; count < host_inspection::store_jobs_max; ++count)
+            for (std::size_t count = 0; count < detail::inspection_jobs::queued_max.front();
+                 ++count)
               compat::tell(inspector, list_entities{"user", "string"});
             compat::request(self, inspector, process_patience, list_entities{"user", "string"})
                 .receive([](const entity_key_page&) {},
@@ -463,6 +471,69 @@ BOOST_AUTO_TEST_CASE(are_surveyed_without_hosts_that_hang_or_run_an_older_releas
   BOOST_TEST(http("DELETE /v1/parked/order?all=true&id=7").status == 400);
   BOOST_TEST(mentions(http("PUT /v1/wakeups-paused/old").body, "earlier version"));
 }
+
+BOOST_AUTO_TEST_CASE(reject_a_wrong_selection_of_messages) {
+  create<int>("order", {1});
+  for (const std::string query :
+       {"", "id=", "id=x", "id=1&id=2", "id=1&all=true", "id=1&postion=1",
+        "id=1&position=", "id=1&position=x", "all=true&position=1", "all=true&state=dead",
+        "all=true&limit=0", "all=true&limit=1001", "all=true&after=x"})
+    for (const auto* route : {"DELETE /v1/messages/order?", "POST /v1/retry-messages/order?"})
+      BOOST_TEST(http(route + query).status == 400, route << query);
+  BOOST_TEST(http("GET /v1/message-types/order?after=rx").status == 400);
+  BOOST_TEST(http("DELETE /v1/entity/order?id=1&inbox=keep").status == 400);
+  BOOST_TEST(http("GET /v1/messages/unknown").status == 404);
+  BOOST_TEST(http("GET /v1/messages/order", "Origin: http://elsewhere\r\n").status == 403);
+}
+
+BOOST_AUTO_TEST_CASE(name_a_refused_turn_a_type_without_a_host_and_a_failing_scan) {
+  const auto orders = create<int>("order", {1});
+  const auto shows = [&](const std::string& path, const std::string& text) {
+    return eventually([&] { return mentions(http("GET " + path).body, text); });
+  };
+  BOOST_REQUIRE(store_traits::of(store.get()).transactional->prepare_groups());
+  sqlite_client sql{folder.file("db")};
+  sql.run("PRAGMA busy_timeout = 600000");
+  sql.run("INSERT INTO caf_gossip_inbox (type, key, shard, sender_type, sender_key, sender_tag, "
+          "mark, payload) VALUES (CAST('retired' AS BLOB), x'01', 0, x'61', x'02', 1, 0, x'00')");
+  sql.run("CREATE TRIGGER refuse BEFORE INSERT ON caf_gossip_inbox BEGIN SELECT RAISE(ABORT, "
+          "'no'); END");
+  compat::tell(orders, 1, 2, 1);
+  BOOST_TEST(shows("/v1/doctor", "split a large change"));
+  BOOST_TEST(shows("/v1/doctor", "retired has no host"));
+  BOOST_TEST(shows("/metrics", "entities_inbox_messages{type=\"retired\"} 1\n"));
+  BOOST_TEST(shows("/v1/top?type=retired", "\"waiting\": 1"));
+  BOOST_TEST(shows("/v1/messages/retired", "(unreadable)"));
+  sql.run("DROP TABLE caf_gossip_inbox");
+  BOOST_TEST(shows("/v1/doctor", "the scan for durable messages fails"));
+  BOOST_TEST(shows("/metrics", "entities_scan_failing{type=\"order\"} 1\n"));
+}
+
+#ifdef CAF_GOSSIP_SERVICE_PROGRAM
+BOOST_AUTO_TEST_CASE(have_their_messages_managed_through_gossipd) {
+  const auto orders = create<int>("order", {1});
+  operator_console console{node, true};
+  compat::tell(orders, 1, 2, 1100);
+  compat::tell(orders, 1, 3, 2);
+  BOOST_REQUIRE(eventually([&] { return mentions(console.run("messages"), " 1102 "); }));
+  for (const auto* command : {"top", "entities --wide", "messages types"})
+    BOOST_TEST(mentions(console.run(command), " 1102 "), command);
+  BOOST_TEST(mentions(console.run("entities show order 3"), "[\"unhandled\"]"));
+  BOOST_TEST(mentions(console.run("entities show order 1"), "@i32"));
+  BOOST_TEST(mentions(console.run("messages list order --limit 1"), "--after 1.00000002"));
+  const auto rest = json::parse(console.run("-j messages list order --limit 0 --after 1.00000002"));
+  BOOST_TEST(rest["messages"].size() == 1101U);
+  BOOST_TEST(mentions(console.run("messages show order 2 7"), "\"value\": \"unhandled\""));
+  BOOST_TEST(mentions(console.run("messages discard order", 1), "--all"));
+  console.run("messages discard order 2 '' --state any", 1);
+  BOOST_TEST(console.run("messages discard order --all") == "discarded 0\n");
+  BOOST_TEST(console.run("messages discard order 2 7") == "discarded 1\n");
+  console.run("messages retry order 2 7", 1);
+  BOOST_TEST(console.run("messages retry order --all --state waiting") == "retried 1101\n");
+  BOOST_TEST(mentions(console.run("entities delete order 2 --inbox discard"), "1099 discarded"));
+  BOOST_TEST(mentions(console.run("entities delete order 3"), "2 returned"));
+}
+#endif
 
 BOOST_AUTO_TEST_SUITE_END()
 

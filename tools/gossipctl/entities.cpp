@@ -11,6 +11,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "tools/gossipctl/messages.hpp"
 #include "tools/gossipctl/output.hpp"
 
 namespace caf_gossip::tools {
@@ -28,9 +29,8 @@ std::string ask_with(const node& at, const char* method, const std::string& targ
                                            : at.ask(method, target, value);
 }
 
-std::string ask_about_entity(const node& at, const char* method,
-                             const entity_arguments& arguments) {
-  return ask_with(at, method, "/v1/entity/" + encode_url(arguments.type) + "?id=", arguments.id);
+std::string ask_about_entity(const node& at, const entity_arguments& arguments) {
+  return ask_with(at, "GET", "/v1/entity/" + encode_url(arguments.type) + "?id=", arguments.id);
 }
 
 json fetch_page(const node& at, const std::string& type, const std::string& cursor,
@@ -58,13 +58,25 @@ std::optional<std::string> find_absence(const node& at, const entity_arguments& 
   const auto name = text_of(arguments.type) + " "
                     + json(arguments.id).dump(-1, ' ', true, json::error_handler_t::replace);
   try {
-    const auto entity = json::parse(ask_about_entity(at, "GET", arguments));
+    const auto entity = json::parse(ask_about_entity(at, arguments));
     if (entity.value("exists", false) || !entity.value("problem", "").empty())
       return std::nullopt;
     return name + " does not exist; `gossipctl entities list` prints the ids";
   } catch (const std::runtime_error& failure) {
     return "could not check whether " + name + " exists: " + failure.what();
   }
+}
+
+void print_disposal(const node& at, const json& inbox) {
+  if (inbox.contains("warning"))
+    std::cerr << "gossipctl: " << text_of(inbox["warning"]) << '\n';
+  if (inbox.value("returned", 0) + inbox.value("parked", 0) + inbox.value("discarded", 0) == 0)
+    return;
+  if (at.as_json)
+    std::cout << inbox.dump(2) << '\n';
+  else
+    std::cout << "inbox: " << inbox.at("returned") << " returned, " << inbox.at("parked")
+              << " parked at senders without a state, " << inbox.at("discarded") << " discarded\n";
 }
 
 void print_id(const json& entity) {
@@ -112,7 +124,7 @@ void list_entities(const node& at, const entity_arguments& arguments) {
 }
 
 void show_entity(const node& at, const entity_arguments& arguments) {
-  const auto response = ask_about_entity(at, "GET", arguments);
+  const auto response = ask_about_entity(at, arguments);
   auto entity = json::parse(response);
   const auto reason = parked_reason(at, arguments);
   if (reason)
@@ -130,6 +142,7 @@ void show_entity(const node& at, const entity_arguments& arguments) {
   std::cout << fields(entity);
   if (!reminders.empty())
     std::cout << '\n' << table(for_people(reminders), {"name", "due", "period_ms"});
+  print_inbox(at, arguments.type, arguments.id);
   if (!state.is_null())
     std::cout << "\nstate\n" << state.dump(2) << '\n';
 }
@@ -138,7 +151,13 @@ void delete_entity(const node& at, const entity_arguments& arguments) {
   const auto absence = find_absence(at, arguments);
   if (absence && arguments.must_exist)
     throw std::runtime_error{*absence};
-  ask_about_entity(at, "DELETE", arguments);
+  // An older node would ignore the parameter.
+  if (arguments.inbox != "default" && at.connect().ask("GET", "/v1/messages").status == 404)
+    throw std::runtime_error{"this node does not know --inbox; upgrade it"};
+  const auto path = "/v1/entity/" + encode_url(arguments.type);
+  const auto response =
+      ask_with(at, "DELETE", path + "?inbox=" + arguments.inbox + "&id=", arguments.id);
+  print_disposal(at, response.empty() ? json::object() : json::parse(response));
   if (absence)
     std::cerr << "gossipctl: " << *absence << '\n';
 }
@@ -162,6 +181,12 @@ void purge_entities(const node& at, const entity_arguments& arguments) {
   if (!at.as_json)
     std::cout << "deleted " << purge.at("deleted")
               << " tombstones; the third purge after a deletion removes its tombstone\n";
+  if (!at.as_json && purge.value("discarded_messages", 0) > 0)
+    std::cout << "discarded " << purge["discarded_messages"]
+              << " parked messages to these entities\n";
+  if (purge.value("skipped_effects", false))
+    std::cerr << "gossipctl: any items, messages and stored responses remain, because the role "
+                 "lacks privileges on the tables for groups\n";
 }
 
 void list_parked(const node& at) {

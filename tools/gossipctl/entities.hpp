@@ -19,6 +19,8 @@ struct entity_arguments {
   unsigned limit = 0;
   /// Nothing = the node's default.
   std::optional<unsigned> grace_seconds;
+  /// What a deletion does with durable messages, as in the HTTP API.
+  std::string inbox = "default";
   bool is_confirmed = false;
   bool must_exist = false;
 };

@@ -9,6 +9,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "tools/gossipctl/messages.hpp"
 #include "tools/gossipctl/output.hpp"
 
 namespace caf_gossip::tools {
@@ -66,7 +67,12 @@ void show_top(const node& at, const entity_arguments& arguments) {
     std::cout << top.dump(2) << '\n';
     return;
   }
-  if (top.at("types").empty() && top.at("missing").empty())
+  json backlogs = json::array();
+  for (const auto& backlog : top.value("durable_messages", json::array()))
+    if (backlog.at("waiting") > 0 || backlog.at("parked") > 0
+        || backlog.at("delivered_per_second") > 0 || backlog.at("failing_scans") > 0)
+      backlogs.push_back(backlog);
+  if (backlogs.empty() && top.at("types").empty() && top.at("missing").empty())
     std::cout << "no member hosts an entity type\n";
   const char* separator = "";
   for (const auto& type : top.at("types")) {
@@ -76,6 +82,8 @@ void show_top(const node& at, const entity_arguments& arguments) {
     print_ranking(type, "slowest", {"time", "message"});
     print_ranking(type, "largest", {"bytes"});
   }
+  if (!backlogs.empty())
+    std::cout << separator << "durable messages\n" << backlog_table(backlogs);
   warn_of_missing_hosts(top);
 }
 

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <type_traits>
 #include <utility>
@@ -21,12 +22,14 @@
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/entity_types.hpp"
 #include "actors/entities/inspection/page_builder.hpp"
+#include "actors/entities/region/published_stats.hpp"
 #include "actors/error.hpp"
 #include "actors/messages.hpp"
 #include "actors/messages/inspection_messages.hpp"
 #include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entity_inspection.hpp"
 #include "seam/sending.hpp"
 
@@ -55,6 +58,10 @@ expected<actor_listing> gates_of_hosts(actor_directory& directory, const std::st
 
 bool is_legacy_gate(const listed_actor_ptr& gate) {
   return !gate->local && gate->revision == 0;
+}
+
+bool knows_inboxes(const listed_actor_ptr& gate) {
+  return gate->local || gate->revision >= inbox_revision;
 }
 
 error legacy_host_error(const listed_actor& gate) {
@@ -91,6 +98,7 @@ protected:
         [this](list_entities& query) { return begin_listing(std::move(query)); },
         [this](const describe_entity& query) { return begin_command<entity_info>(query); },
         [this](const delete_entity& query) { return begin_command<void>(query); },
+        [this](inbox_request& request) { return begin_inbox_task(std::move(request)); },
         [](const directory_call& retry) { retry.what(); },
     };
   }
@@ -171,7 +179,9 @@ private:
     if (!hosts)
       return retry_if_hosted_here(*op, command.entity.type, hosts.error(),
                                   [this, op, command] { send_command<Response>(op, command); });
-    const auto gate = std::ranges::find_if_not(*hosts, is_legacy_gate);
+    auto gate = std::ranges::find_if(*hosts, knows_inboxes);
+    if (gate == hosts->end())
+      gate = std::ranges::find_if_not(*hosts, is_legacy_gate);
     if (gate == hosts->end())
       return op->reject(legacy_host_error(*hosts->front()));
     // The host gives up first, because it knows more about the cause.
@@ -190,6 +200,71 @@ private:
     else
       std::move(response).then([op](Response& value) { op->promise.deliver(std::move(value)); },
                                on_error);
+  }
+
+  // -- stored messages ----------------------------------------------------------------------------
+
+  struct inbox_task : operation {
+    inbox_request request;
+    /// For a type without a host: the types whose stores do not have it.
+    std::set<std::string> searched{};
+  };
+
+  caf::response_promise begin_inbox_task(inbox_request request) {
+    auto op = begin((request.is_deletion() ? "delete an entity with its inbox, of type "
+                                           : "access the stored messages of type ")
+                        + in_quotes(request.query.type),
+                    request.query.timeout);
+    auto promise = op.promise;
+    send_inbox_request(std::make_shared<inbox_task>(inbox_task{std::move(op), std::move(request)}));
+    return promise;
+  }
+
+  /// Sets `store_of`. A type without a host is searched in the stores of the other types.
+  [[nodiscard]] expected<listed_actor_ptr> choose_gate(inbox_task& op) {
+    const auto upgraded_host = [&](const std::string& type) {
+      op.request.store_of = type;
+      return hosts_of(type).and_then([](const actor_listing& gates) -> expected<listed_actor_ptr> {
+        if (const auto gate = std::ranges::find_if(gates, knows_inboxes); gate != gates.end())
+          return *gate;
+        return fail(errc::wrong_protocol, "all its hosts run caf_gossip 0.5.0 or earlier; upgrade "
+                                          "one, such as "
+                                              + in_quotes(gates.front()->member.id));
+      });
+    };
+    auto own = upgraded_host(op.request.query.type);
+    if (own || own.error().code != errc::actor_not_found || op.request.is_deletion())
+      return own;
+    for (const auto& host :
+         published_entity_hosts(cluster::of(system()), {}).value_or(std::vector<entity_stats>{}))
+      if (!op.searched.contains(host.kind))
+        if (auto other = upgraded_host(host.kind))
+          return other;
+    return fail(errc::actor_not_found, "no member hosts this type, and no upgraded host has it in "
+                                       "its database; see `gossipctl messages`");
+  }
+
+  void send_inbox_request(const std::shared_ptr<inbox_task>& op) {
+    const auto again = [this, op] { send_inbox_request(op); };
+    const auto gate = choose_gate(*op);
+    auto& query = op->request.query;
+    if (!gate)
+      return retry_if_hosted_here(*op, query.type, gate.error(), again);
+    query.timeout = std::chrono::floor<std::chrono::milliseconds>(time_left(*op) / 10 * 9);
+    const auto on_error = [this, op, again, host = (*gate)->member.id](const caf::error& failure) {
+      const auto reason = host_error(host, failure);
+      if (not_delivered(failure))
+        return retry_or_reject(*op, reason, again);
+      if (op->request.store_of == op->request.query.type
+          || (reason.code != errc::actor_not_found && reason.code != errc::disabled))
+        return op->reject(reason);
+      op->searched.insert(op->request.store_of);
+      again();
+    };
+    compat::request(this, caf::actor_cast<caf::actor>((*gate)->handle()), time_left(*op),
+                    op->request)
+        .then([op](inbox_response& response) { op->promise.deliver(std::move(response)); },
+              on_error);
   }
 
   // -- listings -----------------------------------------------------------------------------------

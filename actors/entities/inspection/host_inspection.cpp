@@ -39,11 +39,26 @@ std::optional<std::string> cut_to_batch(std::vector<std::string>& keys, std::siz
   return keys.back();
 }
 
+template <class Response>
+auto deliver_to(caf::response_promise promise) {
+  return [promise = std::move(promise)](expected<Response> response) mutable {
+    if (response)
+      promise.deliver(std::move(*response));
+    else
+      promise.deliver(to_caf(response.error()));
+  };
+}
+
 } // namespace
 
 host_inspection::host_inspection(caf::event_based_actor& manager,
                                  std::shared_ptr<shard_region> region, caf::actor proxy)
     : manager_(manager), region_(std::move(region)), proxy_(std::move(proxy)) {}
+
+void host_inspection::start() {
+  if (region_->config().has_effects() && inboxes_.is_supported())
+    unhosted_.schedule();
+}
 
 expected<void> host_inspection::check_key_type(const std::string& key_type) const {
   if (key_type.empty() || key_types_match(key_type, region_->type().key_type))
@@ -62,41 +77,67 @@ expected<std::string> host_inspection::key_of(const entity_selector& entity) con
   return check_key_type(entity.key_type).map([&] { return *entity.id; });
 }
 
-caf::response_promise host_inspection::send_command(const entity_selector& entity,
-                                                    entity_command command,
-                                                    std::chrono::milliseconds timeout) {
-  auto promise = manager_.make_response_promise();
-  auto key = key_of(entity);
-  if (!key) {
-    promise.deliver(to_caf(key.error()));
-    return promise;
-  }
+void host_inspection::send_command(std::string key, entity_command command,
+                                   std::chrono::milliseconds timeout,
+                                   const std::function<void(expected<entity_info>)>& finish) {
   // This drops the mark of `not_delivered`: the region has waited already, so nobody retries.
-  const auto on_error = [promise](const caf::error& failure) mutable {
-    promise.deliver(to_caf(failure == caf::sec::request_timeout
-                               ? error{errc::timeout, "the entity's owner did not respond in time"}
-                               : from_caf(failure)));
+  const auto on_error = [finish](const caf::error& failure) {
+    finish(failure == caf::sec::request_timeout
+               ? fail(errc::timeout, "the entity's owner did not respond in time")
+               : tl::unexpected<error>{from_caf(failure)});
   };
-  auto response =
-      compat::request(&manager_, proxy_, std::max(clamp_limit(timeout), decltype(timeout){1}),
-                      entity_header{std::move(*key)}, command);
-  std::move(response).then( // NOLINT(performance-move-const-arg): CAF 1.x needs an rvalue
-      [promise, command](entity_info& info) mutable {
-        if (command.erase)
-          fulfil(promise);
-        else
-          promise.deliver(std::move(info));
-      },
-      on_error);
-  return promise;
+  compat::request(&manager_, proxy_, std::max(clamp_limit(timeout), decltype(timeout){1}),
+                  entity_header{std::move(key)}, command)
+      .then([finish](entity_info& info) { finish(std::move(info)); }, on_error);
+}
+
+void host_inspection::erase(const inbox_request& request, bool clears_inbox,
+                            const detail::inbox_commands::completion& finish) {
+  const auto key = key_of({request.query.type, request.key_type, request.query.id});
+  if (!key)
+    return finish(tl::unexpected<error>{key.error()});
+  const auto erase_state = [this, key = *key](std::chrono::milliseconds timeout,
+                                              const detail::inspection_jobs::continuation& next) {
+    send_command(key, {.erase = true}, timeout, [next](const expected<entity_info>& info) {
+      next(info.map([](const entity_info&) {}));
+    });
+  };
+  if (clears_inbox && region_->config().has_effects())
+    return inboxes_.delete_entity(request, *key, erase_state, finish);
+  erase_state(request.query.timeout, [finish](const expected<void>& result) {
+    finish(result.map([] { return inbox_response{}; }));
+  });
 }
 
 caf::response_promise host_inspection::handle(const describe_entity& request) {
-  return send_command(request.entity, {.erase = false}, request.timeout);
+  auto promise = manager_.make_response_promise();
+  if (auto key = key_of(request.entity))
+    send_command(std::move(*key), {.erase = false}, request.timeout,
+                 deliver_to<entity_info>(promise));
+  else
+    promise.deliver(to_caf(key.error()));
+  return promise;
 }
 
 caf::response_promise host_inspection::handle(const delete_entity& request) {
-  return send_command(request.entity, {.erase = true}, request.timeout);
+  auto promise = manager_.make_response_promise();
+  erase(deletion_request(request, inbox_disposal::return_to_senders), inboxes_.is_supported(),
+        [promise](const expected<inbox_response>& result) mutable {
+          if (result)
+            fulfil(promise);
+          else
+            promise.deliver(to_caf(result.error()));
+        });
+  return promise;
+}
+
+caf::response_promise host_inspection::handle(const inbox_request& request) {
+  auto promise = manager_.make_response_promise();
+  if (request.is_deletion())
+    erase(request, true, deliver_to<inbox_response>(promise));
+  else
+    inboxes_.execute(request, deliver_to<inbox_response>(promise));
+  return promise;
 }
 
 caf::response_promise host_inspection::handle(const json_request& request) {
@@ -164,29 +205,20 @@ void host_inspection::list_store(const key_batch_request& request, caf::response
 void host_inspection::query_store(std::function<expected<key_list>(store_adapter&)> job,
                                   caf::response_promise promise,
                                   std::function<key_batch(key_list)> finish) {
-  const auto& store_name = region_->config().store_name;
-  if (continuations_.size() >= store_jobs_max) {
-    ++rejected_;
-    return promise.deliver(
-        to_caf({errc::limit_reached, std::to_string(store_jobs_max)
-                                         + " listings are already queued for " + store_name}));
-  }
-  const auto keys = std::make_shared<expected<key_list>>();
-  continuations_.emplace_back([keys, promise, store_name, finish = std::move(finish)]() mutable {
-    if (*keys)
-      return promise.deliver(finish(std::move(**keys)));
-    promise.deliver(
-        to_caf({errc::invalid_state, store_name + " has failed: " + keys->error().text}));
-  });
-  const directory_call continue_next{[this] {
-    continuations_.front()();
-    continuations_.pop_front();
-  }};
-  region_->storage().submit([keys, &store = region_->store(), job = std::move(job), continue_next,
-                             manager = caf::actor_cast<caf::actor>(&manager_)] {
-    *keys = job(store);
-    compat::tell(manager, continue_next);
-  });
+  const auto keys = std::make_shared<key_list>();
+  jobs_.run(
+      [keys, &region = *region_, job = std::move(job)]() -> expected<void> {
+        auto found = job(region.store());
+        if (!found)
+          return fail(errc::invalid_state,
+                      region.config().store_name + " has failed: " + found.error().text);
+        *keys = std::move(*found);
+        return {};
+      },
+      [keys, respond = deliver_to<key_batch>(std::move(promise)),
+       finish = std::move(finish)](const expected<void>& result) mutable {
+        respond(result.map([&] { return finish(std::move(*keys)); }));
+      });
 }
 
 std::vector<listed_entity> host_inspection::entries_for(key_list keys, bool with_texts) const {

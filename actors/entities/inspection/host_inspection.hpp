@@ -4,7 +4,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <memory>
 #include <string>
@@ -14,6 +13,9 @@
 #include <caf/fwd.hpp>
 #include <caf/response_promise.hpp>
 
+#include "actors/entities/inspection/inbox_commands.hpp"
+#include "actors/entities/inspection/inspection_jobs.hpp"
+#include "actors/entities/inspection/unhosted_watch.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/messages/entity_messages.hpp"
 #include "actors/messages/inspection_messages.hpp"
@@ -26,19 +28,20 @@ namespace caf_gossip {
 /// the current request.
 class host_inspection {
 public:
-  /// Batches that wait for the store. More are rejected, so that a hung store collects no jobs.
-  static constexpr std::size_t store_jobs_max = 16;
-
   host_inspection(caf::event_based_actor& manager, std::shared_ptr<shard_region> region,
                   caf::actor proxy);
 
+  /// Call it once, when the manager runs.
+  void start();
+
+  caf::response_promise handle(const inbox_request& request);
   caf::response_promise handle(const json_request& request);
   caf::response_promise handle(const key_batch_request& request);
   caf::response_promise handle(const describe_entity& request);
   caf::response_promise handle(const delete_entity& request);
 
-  /// The batches that `store_jobs_max` has rejected.
-  [[nodiscard]] std::uint64_t rejected() const { return rejected_; }
+  /// The requests that `inspection_jobs` has rejected.
+  [[nodiscard]] std::uint64_t rejected() const { return jobs_.rejected(); }
 
 private:
   using key_list = std::vector<std::string>;
@@ -46,8 +49,10 @@ private:
   /// An empty `key_type` fits every type.
   [[nodiscard]] expected<void> check_key_type(const std::string& key_type) const;
   [[nodiscard]] expected<std::string> key_of(const entity_selector& entity) const;
-  caf::response_promise send_command(const entity_selector& entity, entity_command command,
-                                     std::chrono::milliseconds timeout);
+  void send_command(std::string key, entity_command command, std::chrono::milliseconds timeout,
+                    const std::function<void(expected<entity_info>)>& finish);
+  void erase(const inbox_request& request, bool clears_inbox,
+             const detail::inbox_commands::completion& finish);
 
   void list_memory(const key_batch_request& request, caf::response_promise promise);
   void list_store(const key_batch_request& request, caf::response_promise promise);
@@ -60,9 +65,9 @@ private:
   caf::event_based_actor& manager_;
   const std::shared_ptr<shard_region> region_;
   const caf::actor proxy_;
-  /// What follows each job that is queued, in their order. A promise must stay on this thread.
-  std::deque<std::function<void()>> continuations_;
-  std::uint64_t rejected_ = 0;
+  detail::inspection_jobs jobs_{manager_, *region_};
+  detail::inbox_commands inboxes_{manager_, *region_, jobs_};
+  detail::unhosted_watch unhosted_{manager_, *region_, jobs_};
 };
 
 } // namespace caf_gossip

@@ -10,6 +10,7 @@
 #include "actors/entities/region/entity_monitor.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 
 namespace caf_gossip {
 
@@ -103,6 +104,21 @@ expected<change_count> execute_on_host(const entity_types& types, const pause_re
       ++changed.count;
     }
   return changed;
+}
+
+expected<change_count> execute_on_host(const entity_types& types, const inbox_notice& notice,
+                                       compat::execution_unit* ctx) {
+  const auto region = types.find(notice.type);
+  if (!region || !region->config().has_effects())
+    return change_count{};
+  region->drive(ctx, [&](entity_core& core, time_point now) {
+    for (const auto& key : notice.keys)
+      if (notice.hold.count() > 0)
+        core.hold_inbox(key, now + clamp_limit(notice.hold), now);
+      else
+        core.reread_inbox(key, now);
+  });
+  return change_count{notice.keys.size()};
 }
 
 } // namespace caf_gossip

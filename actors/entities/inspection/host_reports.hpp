@@ -2,6 +2,7 @@
 /// worker of CAF.
 #pragma once
 
+#include "actors/messages/inbox_messages.hpp"
 #include "actors/messages/inspection_messages.hpp"
 #include "caf_gossip/base/errc.hpp"
 #include "caf_gossip/caf_version.hpp"
@@ -20,6 +21,8 @@ class entity_types;
 [[nodiscard]] expected<change_count> execute_on_host(const entity_types& types,
                                                      const resume_request& request,
                                                      compat::execution_unit* ctx);
+[[nodiscard]] expected<change_count>
+execute_on_host(const entity_types& types, const inbox_notice& notice, compat::execution_unit* ctx);
 /// Counts the hosted types.
 [[nodiscard]] expected<change_count> execute_on_host(const entity_types& types,
                                                      const pause_request& request,

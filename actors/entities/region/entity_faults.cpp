@@ -165,6 +165,9 @@ std::string entity_faults::advice_for(entity_fault fault) const {
     case entity_fault::mailbox_full:
       return "slow down its senders, split the entity, or raise entity_options::mailbox_max or "
              "gossip.network-bytes-max";
+    case entity_fault::refused_write:
+      return "split a large change over several turns, or fix the value or constraint that the "
+             "database names";
     case entity_fault::slow:
       return "move blocking calls and long computations out of the handler; see `gossipctl top`";
     case entity_fault::expired:
@@ -179,6 +182,7 @@ std::string entity_faults::advice_for(entity_fault fault) const {
 }
 
 void entity_faults::add_notices(const host_notices& notices, std::vector<finding>& result) const {
+  result.insert(result.end(), notices.delivery.begin(), notices.delivery.end());
   const auto& parked = notices.parked;
   for (const auto& entity : std::span{parked}.first(std::min(parked.size(), named_max)))
     result.push_back(

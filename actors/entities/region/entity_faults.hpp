@@ -32,10 +32,11 @@ enum class entity_fault : std::uint8_t {
   slow,
   expired,
   old_queue,
+  refused_write,
 };
 
-inline constexpr std::size_t entity_fault_count = 7;
-static_assert(entity_fault_count == static_cast<std::size_t>(entity_fault::old_queue) + 1);
+inline constexpr std::size_t entity_fault_count = 8;
+static_assert(entity_fault_count == static_cast<std::size_t>(entity_fault::refused_write) + 1);
 
 struct stuck_entity {
   std::string key;
@@ -54,6 +55,8 @@ struct host_notices {
   bool has_claim = true;
   /// The entity with the longest inbox, if that is long.
   std::optional<std::string> backlogged{};
+  /// Of the `delivery_monitor`.
+  std::vector<finding> delivery{};
 };
 
 /// The findings are gossiped, so a fault that continues keeps its text.

@@ -120,6 +120,10 @@ public:
   /// message type, rate-limited. `message` may be null.
   void count_failure(request_failure kind, const std::string& key, const std::string& text,
                      const compat::message_signature* message);
+  /// The store has refused a write. Logs it, and holds a finding.
+  void report_refusal(const std::string& key, const std::string& text) {
+    faults_.report(entity_fault::refused_write, key, text, nullptr, now());
+  }
 
   /// The region manager calls it about twice a second while there are activations or inputs. It
   /// logs stuck entities, and publishes changed findings. Returns true if time alone changes them.

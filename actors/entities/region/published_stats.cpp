@@ -19,7 +19,13 @@ namespace {
 using health_values = std::map<std::string, std::uint64_t>;
 using finding_texts = std::vector<std::map<std::string, std::string>>;
 
-/// Returns false if the node refuses the value.
+expected<merged_map> entries_of_type(const state_access& node, std::string_view key,
+                                     std::string_view type) {
+  return type.empty() ? node.get_merged_map_state(key) : node.get_merged_map_state(key, type);
+}
+
+} // namespace
+
 bool publish_if_changed(state_access& node, std::string_view key, const std::string& type,
                         std::optional<byte_buffer> value) {
   if (node.get_map_state(key, type).value_or(std::nullopt) == value)
@@ -28,13 +34,6 @@ bool publish_if_changed(state_access& node, std::string_view key, const std::str
                 : node.remove_map_state(key, type))
       .has_value();
 }
-
-expected<merged_map> entries_of_type(const state_access& node, std::string_view key,
-                                     std::string_view type) {
-  return type.empty() ? node.get_merged_map_state(key) : node.get_merged_map_state(key, type);
-}
-
-} // namespace
 
 encoded_stats encode_stats(const entity_stats& stats) {
   health_values values;

@@ -10,6 +10,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -52,7 +53,7 @@ struct health_field {
   std::uint64_t entity_stats::*value;
 };
 
-inline constexpr std::array<health_field, 11> health_fields{{
+inline constexpr std::array<health_field, 16> health_fields{{
     {"unsaved", &entity_stats::unsaved},
     {"unreadable", &entity_stats::unreadable},
     {"overdue_reminders", &entity_stats::overdue_reminders},
@@ -64,7 +65,16 @@ inline constexpr std::array<health_field, 11> health_fields{{
     {"store_failing", &entity_stats::store_failing},
     {"inbox_messages", &entity_stats::inbox_messages},
     {"parked_messages", &entity_stats::parked_messages},
+    {"inbox_age_seconds", &entity_stats::inbox_age_seconds},
+    {"delayed_messages", &entity_stats::delayed_messages},
+    {"suspected_messages", &entity_stats::suspected_messages},
+    {"delivered_per_minute", &entity_stats::delivered_per_minute},
+    {"scan_failing", &entity_stats::scan_failing},
 }};
+
+/// Writes or removes a type's entry. Returns false if the node refuses the value.
+bool publish_if_changed(state_access& node, std::string_view key, const std::string& type,
+                        std::optional<byte_buffer> value);
 
 [[nodiscard]] encoded_stats encode_stats(const entity_stats& stats);
 /// Errors: invalid_argument.

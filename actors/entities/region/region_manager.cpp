@@ -47,7 +47,9 @@ region_manager::region_manager(caf::actor_config& cfg, std::shared_ptr<shard_reg
       region_(std::move(region)),
       proxy_(std::move(proxy)),
       view_schedule_(region_->config().small_cluster),
-      stats_schedule_(policy_of(*module_.status(), false) == partition_policy::oldest) {
+      stats_schedule_(policy_of(*module_.status(), false) == partition_policy::oldest),
+      deliveries_([this](const std::string& key) { return region_->reports().printed_id(key); },
+                  region_->now()) {
   inspection_.emplace(*this, region_, caf::actor_cast<caf::actor>(proxy_));
   if (profile)
     admission_.emplace(node_, *module_.state(), *module_.directory(), region_->name(),
@@ -70,6 +72,7 @@ caf::behavior region_manager::make_behavior() {
   (void)node_.watch(region_name(region_->name()), this);
   if (auto& projection = region_->storage().json())
     projection->schedule_backfill(this);
+  inspection_->start();
   return {
       [this](const member_status_changed& change) {
         region_->decide([&](entity_core& core, time_point) { core.observe(change); });
@@ -112,13 +115,11 @@ caf::behavior region_manager::make_behavior() {
         is_polling_stats_ = false;
         publish_stats();
       },
-      [this](const key_batch_request& request) {
-        publish_stats_soon();
-        return inspection_->handle(request);
-      },
-      [this](const json_request& request) { return inspection_->handle(request); },
-      [this](const describe_entity& request) { return inspection_->handle(request); },
-      [this](const delete_entity& request) { return inspection_->handle(request); },
+      [this](const key_batch_request& request) { return inspect(request); },
+      [this](const json_request& request) { return inspect(request); },
+      [this](const inbox_request& request) { return inspect(request); },
+      [this](const describe_entity& request) { return inspect(request); },
+      [this](const delete_entity& request) { return inspect(request); },
   };
 }
 
@@ -247,14 +248,21 @@ void region_manager::publish_stats() {
   const bool has_claim = probe.rival_cluster.empty() || region_->storage().may_wake();
   host_notices notices{region_->parked(), region_->are_wakeups_paused(),
                        std::move(probe.rival_cluster), has_claim};
+  detail::delivery_sample sample;
+  const auto time_of_day = region_->time_of_day();
   region_->decide([&](const entity_core& core, time_point) {
-    if (core.backlog().longest > region_->config().inbox_max / 10)
-      notices.backlogged = core.backlog().longest_key;
+    const auto& backlog = core.backlog();
+    if (backlog.longest > region_->config().inbox_max / 10)
+      notices.backlogged = backlog.longest_key;
+    sample = {core.delivery(), core.evictions(), backlog.oldest_key, {}, backlog.failure};
+    if (backlog.oldest_sent_at > 0)
+      sample.oldest_age = time_of_day - std::chrono::milliseconds{backlog.oldest_sent_at};
   });
+  notices.delivery = deliveries_.update(sample, stats, clock().now());
   const bool has_findings = region_->monitor().tick(node_, notices, clock().now());
   // An activation can get stuck in a message that its region does not see.
   if (is_store_slow || has_findings || stats.running > 0 || stats.store_failing > 0
-      || !fitness_.is_fit())
+      || !fitness_.is_fit() || deliveries_.is_changing())
     publish_stats_soon();
   module_.entities().stats().set_local(stats);
   gossip_stats_if_due(stats);

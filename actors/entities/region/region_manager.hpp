@@ -14,6 +14,7 @@
 #include "actors/actor_thread.hpp"
 #include "actors/entities/admission/host_admission.hpp"
 #include "actors/entities/inspection/host_inspection.hpp"
+#include "actors/entities/region/delivery_monitor.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "actors/error.hpp"
 #include "caf_gossip/cluster.hpp"
@@ -65,6 +66,11 @@ private:
   void update_fitness(const std::string& store_failure);
   /// For changes of the statistics that are no input of the region.
   void publish_stats_soon();
+  template <class Request>
+  caf::response_promise inspect(const Request& request) {
+    publish_stats_soon(); // They count a rejection.
+    return inspection_->handle(request);
+  }
 
   /// Lives as long as the scheduler.
   entity_services& module_;
@@ -81,6 +87,7 @@ private:
   std::optional<host_inspection> inspection_;
   bool is_polling_stats_ = false;
   detail::stats_schedule stats_schedule_;
+  detail::delivery_monitor deliveries_;
   /// The earliest timer that `gossip_stats_if_due` has set.
   time_point gossip_timer_ = never;
   /// The incarnation of this node that leaves. The node may start again.

@@ -722,6 +722,8 @@ void shard_region::run(entity_action::report_loss& action, const action_context&
 }
 
 void shard_region::run(entity_action::warn& action, const action_context&) {
+  if (action.is_refusal)
+    return monitor_.report_refusal(*action.key, action.text);
   reports_.warn(action.key ? reports_.label(*action.key) + action.text : action.text);
 }
 

@@ -25,6 +25,7 @@
 #include "caf_gossip/caf_typed_streams.hpp"
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/consensus_handle.hpp"
+#include "caf_gossip/dead_letters.hpp"
 #include "caf_gossip/durations.hpp"
 #include "caf_gossip/entity_inspection.hpp"
 #include "caf_gossip/event_selection.hpp"
@@ -263,6 +264,7 @@ public:
   }
   /// Deletes the state, reminders and subscriptions, also if the state is unreadable. Returns when
   /// that is durable. An unknown id is no error. After an error it may or may not be deleted.
+  /// With a built-in store, the durable messages in its inbox return to their senders.
   template <class Key>
   [[nodiscard]] expected<void> delete_entity(std::string type,
                                              const std::type_identity_t<Key>& id) {
@@ -273,6 +275,22 @@ public:
   [[nodiscard]] expected<entity_key_page> list_entities(caf_gossip::list_entities request) const;
   [[nodiscard]] expected<entity_info> describe_entity(caf_gossip::describe_entity request) const;
   [[nodiscard]] expected<void> delete_entity(caf_gossip::delete_entity request);
+
+  // -- stored messages (dead-letters.md) ----------------------------------------------------------
+
+  /// These work like the calls above, on one page at a time. Further errors: disabled (the store is
+  /// not built in), wrong_protocol (all hosts of the type run 0.5.0 or earlier). After an error a
+  /// change may have happened.
+  [[nodiscard]] expected<message_page> list_messages(const message_query& query) const;
+  /// Counts all stored messages and reminders. It reads only `type`, `id`, `cursor` and `timeout`.
+  [[nodiscard]] expected<message_type_page> list_message_types(const message_query& query) const;
+  /// Gives the messages new attempts, without a delay.
+  [[nodiscard]] expected<message_changes> retry_messages(const message_query& query);
+  /// Deletes the messages. Their senders are not notified.
+  [[nodiscard]] expected<message_changes> discard_messages(const message_query& query);
+  /// Like `delete_entity`, but chooses and counts what happens to the inbox.
+  [[nodiscard]] expected<message_changes>
+  delete_with_inbox(const caf_gossip::delete_entity& request, inbox_disposal inbox);
 
   // -- actors -------------------------------------------------------------------------------------
 

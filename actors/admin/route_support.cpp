@@ -1,0 +1,93 @@
+#include "actors/admin/route_support.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <cstddef>
+
+#include <nlohmann/json.hpp>
+
+#include "actors/lines/event_lines.hpp"
+
+namespace caf_gossip::route_support {
+
+using net::http_response;
+using nlohmann::json;
+
+namespace {
+
+unsigned status_of(errc code) {
+  switch (code) {
+    case errc::unknown_authority:
+    case errc::state_not_found:
+    case errc::actor_not_found:
+      return 404;
+    case errc::invalid_argument:
+    case errc::invalid_config:
+      return 400;
+    case errc::limit_reached:
+      return 413;
+    case errc::timeout:
+      return 504;
+    case errc::not_started:
+    case errc::already_stopped:
+      return 503;
+    default:
+      return 409;
+  }
+}
+
+} // namespace
+
+std::string decode_url(std::string_view text) {
+  std::string result;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    unsigned code = 0;
+    const auto* digits = text.data() + i + 1;
+    if (text[i] == '%' && i + 2 < text.size()
+        && std::from_chars(digits, digits + 2, code, 16).ptr == digits + 2) {
+      result += static_cast<char>(code);
+      i += 2;
+    } else {
+      result += text[i];
+    }
+  }
+  return result;
+}
+
+http_response json_answer(const json& body) {
+  return {200, "application/json", body.dump(2, ' ', false, json::error_handler_t::replace) + "\n"};
+}
+
+http_response problem(unsigned status, const std::string& detail) {
+  const json body{{"type", "about:blank"}, {"status", status}, {"detail", detail}};
+  return {status, "application/problem+json", lines::to_text(body) + "\n"};
+}
+
+http_response error_response(const error& reason) {
+  return problem(status_of(reason.code), to_string(reason));
+}
+
+http_response done(const expected<void>& result) {
+  return result ? http_response{204, "application/json", ""} : error_response(result.error());
+}
+
+std::string_view query_value(std::string_view target, std::string_view name) {
+  for (auto at = target.find('?'); at != std::string_view::npos; at = target.find('&', at + 1)) {
+    const auto one = target.substr(at + 1, target.find('&', at + 1) - at - 1);
+    if (one.size() > name.size() && one.starts_with(name) && one[name.size()] == '=')
+      return one.substr(name.size() + 1);
+  }
+  return {};
+}
+
+std::string query_or_body(const net::http_request& request, std::string_view name) {
+  std::string value{query_value(request.target, name)};
+  std::ranges::replace(value, '+', ' ');
+  return value.empty() ? request.body : decode_url(value);
+}
+
+entity_selector selected_entity(const admin_request& request) {
+  return {request.name, "", query_or_body(request.request, "id")};
+}
+
+} // namespace caf_gossip::route_support

@@ -1,0 +1,40 @@
+/// Reads the parameters of admin requests, and builds their responses.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entity_inspection.hpp"
+#include "caf_gossip/net/http_server.hpp"
+
+namespace caf_gossip {
+
+struct admin_request {
+  /// The part of the path after the route's prefix.
+  std::string name;
+  const net::http_request& request;
+};
+
+namespace route_support {
+
+/// Returns the bytes of a part of a URL, where "%2F" stands for '/'.
+[[nodiscard]] std::string decode_url(std::string_view text);
+/// Returns what follows "NAME=" in the query of a URL; empty if it is not there.
+[[nodiscard]] std::string_view query_value(std::string_view target, std::string_view name);
+/// Returns a decoded value of the query. A value that is too long for a URL comes as the body.
+[[nodiscard]] std::string query_or_body(const net::http_request& request, std::string_view name);
+/// The hosts parse the id.
+[[nodiscard]] entity_selector selected_entity(const admin_request& request);
+
+[[nodiscard]] net::http_response json_answer(const nlohmann::json& body);
+/// A problem of RFC 9457.
+[[nodiscard]] net::http_response problem(unsigned status, const std::string& detail);
+[[nodiscard]] net::http_response error_response(const error& reason);
+[[nodiscard]] net::http_response done(const expected<void>& result);
+
+} // namespace route_support
+
+} // namespace caf_gossip

@@ -1,0 +1,302 @@
+#include "actors/entities/inspection/message_pages.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <span>
+#include <string_view>
+#include <utility>
+
+#include "actors/entities/inspection/id_text.hpp"
+#include "actors/serialization/reminder_codec.hpp"
+#include "actors/serialization/stored_messages.hpp"
+#include "actors/stores/renamed_types.hpp"
+#include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/entity_record.hpp"
+
+namespace caf_gossip::detail {
+
+namespace {
+
+// A cursor is "POSITION.KEY" among the messages, and "r" or "r.KEY" among the reminders. The key
+// is in hexadecimal.
+constexpr std::string_view reminder_cursor = "r";
+
+std::string message_cursor(const inbox_position& after) {
+  return std::to_string(after.position) + '.' + key_to_hex(after.key);
+}
+
+tl::unexpected<error> invalid_message_cursor() {
+  return fail(errc::invalid_argument,
+              "the cursor is invalid; expected the `next` of the same request's previous page");
+}
+
+std::optional<std::string> key_in_cursor(std::string_view rest) {
+  return rest.starts_with('.') ? key_from_hex(rest.substr(1)) : std::nullopt;
+}
+
+std::optional<inbox_position> parse_message_cursor(std::string_view cursor) {
+  std::int64_t position = 0;
+  const auto* end = cursor.data() + cursor.size();
+  const auto parsed = std::from_chars(cursor.data(), end, position);
+  auto key = key_in_cursor({parsed.ptr, end});
+  if (parsed.ec != std::errc{} || !key)
+    return std::nullopt;
+  return inbox_position{std::move(*key), position};
+}
+
+std::string message_type_text(const expected<std::vector<std::string>>& names) {
+  if (!names || names->empty())
+    return names ? "(empty)" : "(unreadable)";
+  std::string text;
+  for (const auto& name : *names)
+    text.append(text.empty() ? "" : ",").append(name);
+  return without_controls(text);
+}
+
+expected<void> validate_query(const message_query& query) {
+  if (query.page_size < 1 || query.page_size > message_query::page_size_max)
+    return fail(errc::invalid_argument,
+                "the page size must be 1 to " + std::to_string(message_query::page_size_max));
+  if (query.position && (!query.id || *query.position < 1))
+    return fail(errc::invalid_argument, "a position must be positive, and needs the receiver's id");
+  if (!query.selects_parked && !query.selects_waiting)
+    return fail(errc::invalid_argument, "select the parked messages, the waiting ones, or both");
+  return {};
+}
+
+} // namespace
+
+message_pages::message_pages(caf::actor_system& sys, conditional_store& store,
+                             std::shared_ptr<inbox_admin> inboxes, inbox_request request)
+    : system_(sys), store_(store), inboxes_(std::move(inboxes)), request_(std::move(request)) {}
+
+expected<void> message_pages::execute() {
+  const auto key =
+      validate_query(query_).and_then([this] { return require_known_type(); }).and_then([this] {
+        return selected_key();
+      });
+  if (!key)
+    return tl::unexpected<error>{key.error()};
+  if (request_.operation == inbox_operation::count_types
+      && query_.cursor.starts_with(reminder_cursor))
+    return count_reminders(*key);
+  auto rows = select(*key);
+  if (!rows)
+    return tl::unexpected<error>{rows.error()};
+  switch (request_.operation) {
+    case inbox_operation::list:
+      return list(*rows);
+    case inbox_operation::count_types:
+      count_messages(*rows);
+      return {};
+    case inbox_operation::retry:
+      return change(std::move(*rows), inbox_edit::action::retry);
+    case inbox_operation::discard:
+      return change(std::move(*rows), inbox_edit::action::discard);
+    case inbox_operation::delete_and_return:
+    case inbox_operation::delete_and_discard:
+      break;
+  }
+  return fail(errc::wrong_protocol, "this host does not know the operation; upgrade it");
+}
+
+// -- selection ------------------------------------------------------------------------------------
+
+expected<std::string> message_pages::key_type_of(const std::string& type) {
+  if (const auto known = key_types_.find(type); known != key_types_.end())
+    return known->second;
+  return store_.load_key_type(type).map([&](const std::optional<std::string>& found) {
+    return key_types_[type] = found.value_or("");
+  });
+}
+
+expected<void> message_pages::require_known_type() {
+  if (request_.store_of == query_.type)
+    return {};
+  return key_type_of(query_.type).and_then([this](const std::string& key_type) {
+    return inboxes_->summarize(query_.type, 1).and_then([&](const auto& found) -> expected<void> {
+      if ((key_type.empty() || key_type.starts_with(renamed_prefix))
+          && found.waiting + found.parked == 0)
+        return fail(errc::actor_not_found, "its database does not have the type");
+      return {};
+    });
+  });
+}
+
+expected<std::optional<std::string>> message_pages::selected_key() {
+  if (!query_.id)
+    return std::nullopt;
+  return key_type_of(query_.type)
+      .and_then(
+          [this](const std::string& key_type) { return parse_entity_id(key_type, *query_.id); })
+      .map([](std::string key) { return std::optional{std::move(key)}; });
+}
+
+expected<std::vector<inbox_row>> message_pages::select(const std::optional<std::string>& key) {
+  inbox_range range{
+      query_.type, {}, key.has_value(), query_.selects_parked, query_.selects_waiting};
+  range.limits.messages = query_.page_size;
+  if (query_.position) {
+    range.after = {*key, *query_.position - 1};
+    range.examined_max = 1;
+  } else if (!query_.cursor.empty()) {
+    range.after = parse_message_cursor(query_.cursor);
+    if (!range.after || (key && range.after->key != *key))
+      return invalid_message_cursor();
+  } else if (key) {
+    range.after = inbox_position{*key};
+  }
+  return inboxes_->read(range).map([this](inbox_rows page) {
+    if (page.next && !query_.position)
+      response_.changes.next = message_cursor(*page.next);
+    std::erase_if(page.rows, [this](const inbox_row& row) {
+      return row.id.position != query_.position.value_or(row.id.position)
+             || (!query_.message_type.empty()
+                 && message_type_text(durable_type_names(row.payload)) != query_.message_type);
+    });
+    return std::move(page.rows);
+  });
+}
+
+// -- listings -------------------------------------------------------------------------------------
+
+expected<void> message_pages::list(const std::vector<inbox_row>& rows) {
+  std::size_t bytes = 0;
+  for (const auto& row : rows) {
+    for (const auto* type : {&query_.type, &row.sender.type})
+      if (const auto loaded = key_type_of(*type); !loaded)
+        return tl::unexpected<error>{loaded.error()};
+    auto& message = response_.messages.emplace_back(listed_message{
+        format_entity_id(key_types_[query_.type], row.key), row.id.position, row.sender.type,
+        format_entity_id(key_types_[row.sender.type], row.sender.key),
+        message_type_text(durable_type_names(row.payload)), row.is_parked, is_returned(row.payload),
+        row.age_ms, row.attempts, row.last_error, row.payload.size()});
+    if (auto content = durable_to_json(system_, row.payload); !content)
+      message.content_problem = content.error().text;
+    else if (content->size() > listed_bytes_max && !query_.position)
+      message.content_problem = "it is too large for a list; select the message by its position";
+    else
+      message.content = std::move(*content);
+    bytes += message.id.size() + message.sender_id.size() + message.message_type.size()
+             + message.last_error.size() + message.content.size() + message.content_problem.size();
+    if (bytes > listed_bytes_max && &row != &rows.back()) {
+      response_.changes.next = message_cursor({row.key, row.id.position});
+      break;
+    }
+  }
+  return {};
+}
+
+message_type_count& message_pages::count_of(const std::string& message_type) {
+  auto& types = response_.types;
+  const auto known = std::ranges::find(types, message_type, &message_type_count::message_type);
+  return known != types.end() ? *known : types.emplace_back(message_type_count{message_type});
+}
+
+void message_pages::count_messages(const std::vector<inbox_row>& rows) {
+  for (const auto& row : rows) {
+    auto& count = count_of(message_type_text(durable_type_names(row.payload)));
+    ++(row.is_parked ? count.parked : count.waiting);
+  }
+  if (response_.changes.next.empty())
+    response_.changes.next = reminder_cursor;
+}
+
+// It walks the keys, because a periodic reminder keeps moving in the index of wake times.
+expected<void> message_pages::count_reminders(const std::optional<std::string>& key) {
+  const auto after = key_in_cursor(std::string_view{query_.cursor}.substr(reminder_cursor.size()));
+  if (!after && query_.cursor != reminder_cursor)
+    return invalid_message_cursor();
+  const auto keys = key ? std::vector{*key} : store_.list_keys(query_.type, after, states_per_page);
+  if (!keys || keys->empty())
+    return keys.map([](const auto&) {});
+  if (!key)
+    response_.changes.next = std::string{reminder_cursor} + '.' + key_to_hex(keys->back());
+  return store_.load_rows(query_.type, *keys).map([this](const std::vector<stored_state>& rows) {
+    for (const auto& row : rows) {
+      const auto record = decode_record(row.state);
+      if (!record) {
+        ++count_of("(in a record of a later release)").reminders;
+        continue;
+      }
+      for (const auto& reminder : record->reminders)
+        ++count_of(message_type_text(reminder_type_names(reminder.message))).reminders;
+    }
+  });
+}
+
+// -- changes --------------------------------------------------------------------------------------
+
+expected<void> message_pages::change(std::vector<inbox_row> rows, inbox_edit::action action) {
+  std::vector<inbox_edit> edits;
+  edits.reserve(rows.size());
+  for (auto& row : rows)
+    edits.push_back({std::move(row), action, !query_.selects_waiting});
+  return apply(edits);
+}
+
+expected<bool> message_pages::clear_inbox(const std::string& key, bool is_deleted) {
+  auto page = inboxes_->read({query_.type, inbox_position{key}, true});
+  if (!page && page.error().code == errc::invalid_argument)
+    return false; // A role without privileges on the inbox receives no messages.
+  if (!page || page->rows.empty())
+    return page.map([](const inbox_rows&) { return false; });
+  // After the read: a message that the new entity sends itself commits with that entity's state.
+  if (is_deleted)
+    if (const auto rows = store_.load_rows(query_.type, std::span{&key, 1});
+        !rows || !rows->front().state.empty())
+      return rows.map([](const auto&) { return false; });
+  std::vector<inbox_edit> edits;
+  edits.reserve(page->rows.size());
+  for (auto& row : page->rows) {
+    const bool goes_back = request_.operation == inbox_operation::delete_and_return
+                           && row.sender != row_id{query_.type, key} && !is_returned(row.payload);
+    if (goes_back && !row.payload.empty())
+      row.payload = as_returned(std::move(row.payload));
+    edits.push_back(
+        {std::move(row), goes_back ? inbox_edit::action::send_back : inbox_edit::action::discard});
+  }
+  return park_for_absent_senders(edits).and_then([&] { return apply(edits); }).map([&] {
+    return page->next.has_value();
+  });
+}
+
+/// The delivery would bring a deleted sender back.
+expected<void> message_pages::park_for_absent_senders(std::vector<inbox_edit>& edits) {
+  std::map<std::string, std::set<std::string>> senders;
+  for (const auto& edit : edits)
+    if (edit.change == inbox_edit::action::send_back)
+      senders[edit.row.sender.type].insert(edit.row.sender.key);
+  std::set<row_id> absent;
+  for (const auto& [type, distinct] : senders) {
+    const std::vector<std::string> keys{distinct.begin(), distinct.end()};
+    const auto rows = store_.load_rows(type, keys);
+    if (!rows)
+      return tl::unexpected<error>{rows.error()};
+    for (std::size_t index = 0; index < keys.size(); ++index)
+      if ((*rows)[index].state.empty())
+        absent.insert({type, keys[index]});
+  }
+  for (auto& edit : edits)
+    if (edit.change == inbox_edit::action::send_back && absent.contains(edit.row.sender))
+      edit.change = inbox_edit::action::park_at_sender;
+  return {};
+}
+
+expected<void> message_pages::apply(const std::vector<inbox_edit>& edits) {
+  if (edits.empty())
+    return {};
+  for (const auto& edit : edits)
+    changed_keys_.insert(edit.row.key);
+  return inboxes_->edit(query_.type, edits).map([&](const std::vector<bool>& is_applied) {
+    // By `inbox_edit::action`.
+    constexpr std::array counters{&message_changes::retried, &message_changes::discarded,
+                                  &message_changes::returned, &message_changes::parked};
+    for (std::size_t index = 0; index < edits.size(); ++index)
+      if (is_applied[index])
+        ++(response_.changes.*counters.at(static_cast<std::size_t>(edits[index].change)));
+  });
+}
+
+} // namespace caf_gossip::detail

@@ -1,0 +1,70 @@
+/// Executes one page of an operator's request about stored messages.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include <caf/fwd.hpp>
+
+#include "actors/messages/inbox_messages.hpp"
+#include "actors/stores/inbox_admin.hpp"
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/conditional_store.hpp"
+
+namespace caf_gossip::detail {
+
+/// Serves one request, on one thread at a time. Its calls block on the store.
+class message_pages {
+public:
+  /// A listing ends its page at this size, and omits larger contents.
+  static constexpr std::size_t listed_bytes_max = std::size_t{128} << 10U;
+  /// States that one page searches for reminders.
+  static constexpr std::size_t states_per_page = 256;
+
+  /// The references must outlive this object.
+  message_pages(caf::actor_system& sys, conditional_store& store,
+                std::shared_ptr<inbox_admin> inboxes, inbox_request request);
+
+  /// Not for a deletion. Errors: invalid_argument, actor_not_found if the database does not know
+  /// the type, and those of the store.
+  [[nodiscard]] expected<void> execute();
+
+  /// For a deletion: removes the first page of an inbox, and returns whether more may follow. With
+  /// `is_deleted` it removes nothing once the entity exists again, because the inbox may then hold
+  /// messages of the new entity.
+  [[nodiscard]] expected<bool> clear_inbox(const std::string& key, bool is_deleted);
+
+  [[nodiscard]] inbox_response& response() { return response_; }
+  /// The receivers whose messages may have changed, also after an error.
+  [[nodiscard]] const std::set<std::string>& changed_keys() const { return changed_keys_; }
+
+private:
+  [[nodiscard]] expected<std::string> key_type_of(const std::string& type);
+  [[nodiscard]] expected<void> require_known_type();
+  [[nodiscard]] expected<std::optional<std::string>> selected_key();
+  [[nodiscard]] expected<std::vector<inbox_row>> select(const std::optional<std::string>& key);
+  [[nodiscard]] expected<void> list(const std::vector<inbox_row>& rows);
+  void count_messages(const std::vector<inbox_row>& rows);
+  [[nodiscard]] expected<void> count_reminders(const std::optional<std::string>& key);
+  [[nodiscard]] message_type_count& count_of(const std::string& message_type);
+  [[nodiscard]] expected<void> change(std::vector<inbox_row> rows, inbox_edit::action action);
+  [[nodiscard]] expected<void> park_for_absent_senders(std::vector<inbox_edit>& edits);
+  [[nodiscard]] expected<void> apply(const std::vector<inbox_edit>& edits);
+
+  caf::actor_system& system_;
+  conditional_store& store_;
+  const std::shared_ptr<inbox_admin> inboxes_;
+  const inbox_request request_;
+  const message_query& query_ = request_.query;
+  /// By entity type; empty if the database has none.
+  std::map<std::string, std::string> key_types_;
+  inbox_response response_;
+  std::set<std::string> changed_keys_;
+};
+
+} // namespace caf_gossip::detail

@@ -1,0 +1,286 @@
+// Operators list, retry and discard durable messages, and delete entities that have an inbox.
+#include "caf_gossip/dead_letters.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <stdexcept>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/test/unit_test.hpp>
+
+#include "actors/directory/published_actor.hpp"
+#include "actors/entities/entity_services.hpp"
+#include "actors/entities/inspection/unhosted_watch.hpp"
+#include "actors/entities/region/published_stats.hpp"
+#include "actors/links/remoting.hpp"
+#include "actors/state/shared_gossiper.hpp"
+#include "caf_gossip/reminders.hpp"
+#include "caf_gossip/state/store/key.hpp"
+#include "caf_gossip/test_kit.hpp"
+#include "seam/sending.hpp"
+#include "tests/support/conditional_stores.hpp"
+
+namespace caf_gossip::test {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+using wallet_actor = caf::stateful_actor<int>;
+
+/// Both hosts have the types "wallet" and "zoo". Only host-2 has "archive".
+struct wallet_cluster {
+  void host(cluster& node, const std::shared_ptr<entity_store>& store) {
+    const auto make = [this](wallet_actor* self, int) { return behavior_of(self); };
+    for (const std::string type : {"wallet", "zoo", "archive"})
+      BOOST_REQUIRE(type == "archive" && ++started_hosts == 1
+                        ? node.entities<int>(type)
+                        : node.entities<int>(type, make, {.store = store}));
+  }
+
+  caf::behavior behavior_of(wallet_actor* self) {
+    return {[this, self](int amount) {
+              if (is_broken && amount != 0)
+                throw std::runtime_error{"out of order"};
+              return compat::state_of(self) += amount;
+            },
+            [this, self](bool) { script(self); },
+            [this, self](double) {
+              ++steps;
+              compat::state_of(self) = 1;
+            },
+            [this, self](returned, int, int amount) {
+              refunds.push_back(amount);
+              compat::state_of(self) += amount;
+            }};
+  }
+
+  void run_in(int id, std::function<void(wallet_actor*)> code) {
+    script = std::move(code);
+    nodes.call<void>(wallets, id, true);
+  }
+
+  /// Sends the amounts 1 to `count`.
+  void pay(int payer, int payee, int count = 1, const std::string& type = "wallet") {
+    run_in(payer, [=](wallet_actor* self) {
+      const auto receivers = cluster::of(self->system()).entities<int>(type).value();
+      for (int amount = 1; amount <= count; ++amount) {
+        (void)send_durable(self, receivers, payee, amount);
+        compat::state_of(self) -= amount;
+      }
+    });
+  }
+
+  int balance(int id) { return nodes.call<int>(wallets, id, 0); }
+  bool exists(int id) { return value_or_throw(console.describe_entity<int>("wallet", id)).exists; }
+
+  std::vector<listed_message> list(message_query query = {.type = "wallet",
+                                                          .selects_waiting = true}) {
+    std::vector<listed_message> messages;
+    do {
+      const auto page = value_or_throw(console.list_messages(query));
+      BOOST_TEST(page.messages.size() <= query.page_size);
+      messages.insert(messages.end(), page.messages.begin(), page.messages.end());
+      query.cursor = page.next;
+    } while (!query.cursor.empty());
+    return messages;
+  }
+
+  message_changes erase(int id, inbox_disposal inbox = inbox_disposal::return_to_senders) {
+    return value_or_throw(console.delete_with_inbox({select_entity<int>("wallet", id)}, inbox));
+  }
+
+  std::string findings() {
+    std::string text;
+    for (const auto& found : published_entity_findings(console))
+      text += found.what + '\n';
+    return text;
+  }
+
+  void pose_as_older(const node_id& host) {
+    const auto key = map_entry_key(actors_key, "1");
+    const auto gate =
+        to_bytes(published_actor{gate_name, remoting::gate_number, {}, false, compact_revision});
+    const auto state = entity_services::of(nodes.system(host))->state();
+    state->with(
+        [&](gossiper& core, time_point now) { BOOST_REQUIRE(core.remove_entry(key, now)); });
+    nodes.advance(1s);
+    state->with(
+        [&](gossiper& core, time_point now) { BOOST_REQUIRE(core.set_entry(key, *gate, now)); });
+    nodes.advance(5s);
+  }
+
+  bool is_broken = true;
+  int started_hosts = 0;
+  int steps = 0;
+  std::vector<int> refunds;
+  std::function<void(wallet_actor*)> script;
+  test_cluster nodes{
+      [this](cluster& node, const std::shared_ptr<entity_store>& store) { host(node, store); }};
+  cluster console = nodes.node();
+  caf::actor wallets = nodes.entities<int>("wallet");
+};
+
+} // namespace
+
+BOOST_FIXTURE_TEST_SUITE(dead_letters, wallet_cluster)
+
+BOOST_AUTO_TEST_CASE(poison_is_reported_listed_and_retried_or_discarded) {
+  for (int payee = 1; payee <= 5; ++payee)
+    pay(9, payee);
+  nodes.advance(29s);
+  BOOST_TEST(mentions(findings(), "are delayed (handler_failed)"), findings());
+  BOOST_TEST(mentions(findings(), "has waited for 15 s"), findings());
+  BOOST_TEST(value_or_throw(console.discard_messages({"wallet"})).discarded == 0U);
+  nodes.advance(200s);
+  BOOST_TEST(mentions(findings(), "durable messages are parked"));
+  const auto parked = list({.type = "wallet", .page_size = 2});
+  BOOST_REQUIRE_EQUAL(parked.size(), 5U);
+  const auto& first = parked.front();
+  BOOST_TEST((first.id == "1" && first.sender_type == "wallet" && first.sender_id == "9"));
+  BOOST_TEST(first.attempts == 10U);
+  BOOST_TEST(first.age_ms.value() / 1000 == 229);
+  BOOST_TEST(mentions(first.last_error, "out of order"));
+  BOOST_TEST(mentions(first.content, "\"value\":1"), first.content);
+  is_broken = false;
+  BOOST_TEST(console.discard_messages({"wallet", "2", first.position}).value().discarded == 0U);
+  BOOST_TEST(console.discard_messages({"wallet", "1", first.position}).value().discarded == 1U);
+  BOOST_TEST(console.retry_messages({"wallet"}).value().retried == 4U);
+  nodes.advance(100ms);
+  for (int payee = 1; payee <= 5; ++payee)
+    BOOST_TEST(balance(payee) == (payee == 1 ? 0 : 1));
+  nodes.advance(10s);
+  BOOST_TEST(!mentions(findings(), "parked"), findings());
+}
+
+BOOST_AUTO_TEST_CASE(a_discard_ends_the_backoff_of_later_messages) {
+  pay(9, 1, 3);
+  nodes.advance(40s);
+  is_broken = false;
+  const message_query head{"wallet", "1", list().at(0).position, true, true};
+  BOOST_TEST(console.discard_messages(head).value().discarded == 1U);
+  nodes.advance(100ms);
+  BOOST_TEST(balance(1) == 5);
+}
+
+BOOST_AUTO_TEST_CASE(types_are_counted_and_large_contents_are_bounded) {
+  pay(9, 1, 2);
+  run_in(9, [](wallet_actor* self) {
+    for (const auto bytes : {100'000U, 100'000U, 200'000U})
+      (void)send_durable(self, entities_handle_of(self), 1, std::string(bytes, 'x'));
+    set_reminder(self, "later", 24h, 0.5);
+  });
+  std::map<std::string, std::uint64_t> counts;
+  message_query query{"wallet"};
+  do {
+    const auto page = value_or_throw(console.list_message_types(query));
+    for (const auto& count : page.types)
+      counts[count.message_type] += count.waiting + 100 * count.reminders;
+    query.cursor = page.next;
+  } while (!query.cursor.empty());
+  BOOST_CHECK((counts == decltype(counts){{"@i32", 2}, {"@str", 3}, {"double", 100}}));
+  query = {.type = "wallet", .selects_waiting = true, .message_type = "@str"};
+  BOOST_TEST(console.list_messages(query).value().messages.size() == 2U);
+  const auto largest = list(query).at(2);
+  BOOST_TEST(mentions(largest.content_problem, "too large"));
+  BOOST_TEST(list({"wallet", "1", largest.position, true, true}).at(0).content.size() > 200'000U);
+  BOOST_TEST(console.discard_messages(query).value().discarded == 3U);
+  BOOST_TEST(list().size() == 2U);
+}
+
+BOOST_AUTO_TEST_CASE(a_deletion_returns_a_long_inbox_in_order) {
+  pay(9, 1, 2100);
+  pay(1, 1);
+  BOOST_TEST(error_text(console.delete_entity<int>("wallet", 1)) == "");
+  is_broken = false;
+  nodes.restart_all();
+  nodes.advance(20s);
+  BOOST_TEST((refunds.size() == 2100U && std::ranges::is_sorted(refunds)));
+  BOOST_TEST((balance(9) == 0 && !exists(1) && list().empty()));
+}
+
+BOOST_AUTO_TEST_CASE(a_deletion_brings_no_deleted_sender_back) {
+  pay(9, 1);
+  pay(8, 2);
+  BOOST_TEST(erase(2, inbox_disposal::discard).discarded == 1U);
+  erase(9);
+  BOOST_TEST(erase(1).parked == 1U);
+  is_broken = false;
+  nodes.advance(20s);
+  BOOST_TEST((refunds.empty() && !exists(1) && !exists(2) && !exists(9)));
+  BOOST_TEST(list({"wallet", "9"}).at(0).is_returned);
+  BOOST_TEST(erase(9).discarded == 1U);
+}
+
+BOOST_AUTO_TEST_CASE(a_deletion_removes_what_the_last_turn_has_sent_to_itself) {
+  for (int id = 1; id <= 4; ++id) {
+    run_in(id, [id](wallet_actor* self) {
+      const auto silent = self->spawn(
+          [](caf::event_based_actor* actor, int) -> caf::behavior {
+            const auto promise = std::make_shared<caf::response_promise>();
+            return {[=](int) { return *promise = actor->make_response_promise(); }};
+          },
+          0);
+      compat::request(self, silent, 1s, 1)
+          .await([](int) {},
+                 [=](const caf::error&) {
+                   compat::send_exit(silent);
+                   (void)send_durable(self, entities_handle_of(self), id, 0.5);
+                 });
+    });
+    nodes.send(wallets, id, 0); // The deletion waits behind this message.
+    BOOST_TEST(erase(id).discarded == 1U);
+    nodes.advance(10s);
+    BOOST_TEST((steps == 0 && !exists(id)));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(messages_flow_again_after_a_deletion_and_after_its_failure) {
+  is_broken = false;
+  erase(1);
+  pay(9, 1);
+  nodes.advance(100ms);
+  BOOST_TEST(balance(1) == 1);
+  nodes.fail_store();
+  BOOST_TEST(mentions(error_text(console.delete_entity<int>("wallet", 1)), "store_unavailable"));
+  nodes.heal_store();
+  pay(9, 1);
+  nodes.advance(2s);
+  BOOST_TEST(balance(1) == 2);
+}
+
+BOOST_AUTO_TEST_CASE(one_host_reports_the_messages_of_a_type_without_a_host) {
+  pay(9, 1, 3, "archive");
+  nodes.advance(15s);
+  BOOST_TEST(detail::published_unhosted_types(console).empty());
+  nodes.stop("host-2");
+  nodes.advance(15s);
+  const auto backlog = detail::published_unhosted_types(console).at(0);
+  BOOST_TEST((backlog.kind == "archive" && backlog.inbox_messages == 3U
+              && backlog.inbox_age_seconds >= 15U));
+  BOOST_TEST(console.get_merged_map_state("caf.unhosted").value().size() == 1U);
+  BOOST_TEST(mentions(error_text(console.list_messages({"archiv"})), "no member hosts"));
+  BOOST_TEST(value_or_throw(console.discard_messages({"archive", "1", {}, true, true})).discarded
+             == 3U);
+  nodes.advance(15s);
+  BOOST_TEST(detail::published_unhosted_types(console).empty());
+}
+
+BOOST_AUTO_TEST_CASE(one_upgraded_host_suffices) {
+  pay(9, 1);
+  pose_as_older("host-1");
+  BOOST_TEST(list().size() == 1U);
+  pose_as_older("host-2");
+  BOOST_TEST(mentions(error_text(console.list_messages({"wallet"})), "0.5.0 or earlier"));
+  BOOST_TEST(error_text(console.delete_entity<int>("wallet", 9)) == "");
+}
+
+BOOST_AUTO_TEST_SUITE_END()
+
+} // namespace caf_gossip::test

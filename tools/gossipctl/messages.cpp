@@ -1,0 +1,229 @@
+#include "tools/gossipctl/messages.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <cstddef>
+#include <cstdint>
+#include <iostream>
+#include <stdexcept>
+#include <utility>
+#include <vector>
+
+#include "caf_gossip/base/text/printable.hpp"
+#include "tools/gossipctl/output.hpp"
+
+namespace caf_gossip::tools {
+
+using nlohmann::json;
+
+namespace {
+
+constexpr std::size_t message_page_max = 1000;
+
+/// Requests the pages of one route.
+class message_pager {
+public:
+  message_pager(const node& at, const char* method, const char* route,
+                const message_arguments& arguments)
+      : at_(at),
+        method_(method),
+        path_(route + encode_url(arguments.type)),
+        parameters_(arguments.parameters) {}
+
+  /// A `limit` of 0 leaves the page size to the node.
+  json next(std::size_t limit) {
+    constexpr std::size_t query_bytes_max = 4096;
+    auto query = limit == 0 ? "" : "limit=" + std::to_string(std::min(limit, message_page_max));
+    for (const auto& [name, value] : parameters_)
+      query.append("&").append(name).append("=").append(encode_url(value));
+    const auto response = query.size() <= query_bytes_max
+                              ? at_.connect().ask(method_, path_ + "?" + query)
+                              : at_.connect().ask(method_, path_, query);
+    if (response.status == 404 && response.body.find("unknown path") != std::string::npos)
+      throw std::runtime_error{"this node has no commands for durable messages; upgrade it"};
+    at_.require(response);
+    auto page = json::parse(response.body);
+    is_done_ = !page.at("next").is_string();
+    parameters_["after"] = is_done_ ? "" : page["next"].get<std::string>();
+    return page;
+  }
+
+  [[nodiscard]] bool is_done() const { return is_done_; }
+  [[nodiscard]] const std::string& cursor() const { return parameters_.at("after"); }
+
+private:
+  const node& at_;
+  const char* method_;
+  std::string path_;
+  std::map<std::string, std::string> parameters_;
+  bool is_done_ = false;
+};
+
+std::string age_text(std::int64_t seconds) {
+  for (const auto& [length, unit] : {std::pair{86400, "d"}, {3600, "h"}, {60, "min"}})
+    if (seconds / length >= 2)
+      return std::to_string(seconds / length) + unit;
+  return std::to_string(seconds) + "s";
+}
+
+std::string shortened(const std::string& text) {
+  constexpr std::size_t cell_bytes_max = 60;
+  return text.size() <= cell_bytes_max ? text
+                                       : std::string{beginning_of(text, cell_bytes_max)} + "...";
+}
+
+json readable_message(json message) {
+  const auto age = message.at("age_ms");
+  message["age"] = age.is_number() ? age_text(age.get<std::int64_t>() / 1000) : "unknown";
+  message["sender"] = text_of(message.at("sender_type")) + " " + text_of(message.at("sender_id"));
+  for (const auto* field : {"age_ms", "sender_type", "sender_id"})
+    message.erase(field);
+  return message;
+}
+
+std::string message_table(json messages) {
+  for (auto& message : messages) {
+    message = readable_message(std::move(message));
+    if (message.at("returned") == true)
+      message["sender"] = text_of(message["sender"]) + " (returned)";
+    auto& content = message.at("content");
+    for (auto& value : content)
+      value = value.value("value", json("?"));
+    content =
+        shortened(content.is_null() ? text_of(message.at("content_problem")) : content.dump());
+    message["last_error"] = shortened(message.at("last_error"));
+  }
+  return table(messages, {"id", "position", "state", "sender", "message_type", "age", "attempts",
+                          "last_error", "content"});
+}
+
+json count_message_types(const node& at, const message_arguments& arguments) {
+  std::map<std::string, std::map<std::string, std::uint64_t>> sums;
+  for (message_pager pages{at, "GET", "/v1/message-types/", arguments}; !pages.is_done();) {
+    const auto page = pages.next(0);
+    for (const auto& count : page.at("types"))
+      for (const auto* field : {"waiting", "parked", "reminders"})
+        sums[count.at("message_type")][field] += count.at(field).get<std::uint64_t>();
+  }
+  json rows = json::array();
+  for (const auto& [name, counts] : sums)
+    rows.emplace_back(counts).update({{"type", arguments.type}, {"message_type", name}});
+  return rows;
+}
+
+/// `outcome` is the field that counts the changes.
+void change_messages(const node& at, const message_arguments& arguments, const char* method,
+                     const char* route, const std::string& outcome) {
+  std::uint64_t count = 0;
+  try {
+    for (message_pager pages{at, method, route, arguments}; !pages.is_done();)
+      count += pages.next(message_page_max).at(outcome).get<std::uint64_t>();
+  } catch (const std::runtime_error& failure) {
+    if (count == 0)
+      throw;
+    throw std::runtime_error{failure.what() + ("; " + outcome) + " at least "
+                             + std::to_string(count) + " before that, so repeat the command"};
+  }
+  std::cout << (at.as_json ? json{{outcome, count}}.dump(2) : outcome + " " + std::to_string(count))
+            << '\n';
+  if (count == 0 && arguments.parameters.contains("id"))
+    throw std::runtime_error{"no message matches; without POSITION or --state, only parked "
+                             "messages do; see `gossipctl messages list`"};
+}
+
+} // namespace
+
+std::string backlog_table(json backlogs) {
+  for (auto& backlog : backlogs) {
+    backlog["oldest"] = backlog.at("waiting") == 0 ? "" : age_text(backlog.at("oldest_seconds"));
+    backlog["delivered/s"] = std::round(backlog.at("delivered_per_second").get<double>() * 10) / 10;
+  }
+  return table(backlogs, {"type", "hosts", "delivered/s", "waiting", "oldest", "delayed",
+                          "suspected", "parked", "failing_scans"});
+}
+
+void show_backlogs(const node& at) {
+  const auto backlogs = at.get("/v1/messages");
+  std::cout << (at.as_json ? backlogs.dump(2) + '\n' : backlog_table(backlogs));
+}
+
+void list_messages(const node& at, const message_arguments& arguments) {
+  const std::size_t limit = arguments.limit == 0 ? SIZE_MAX : arguments.limit;
+  json messages = json::array();
+  message_pager pages{at, "GET", "/v1/messages/", arguments};
+  while (!pages.is_done() && messages.size() < limit) {
+    auto page = pages.next(limit - messages.size());
+    for (auto& message : page.at("messages"))
+      messages.push_back(std::move(message));
+  }
+  if (at.as_json) {
+    const json next = pages.is_done() ? json{} : json(pages.cursor());
+    std::cout << json{{"messages", std::move(messages)}, {"next", next}}.dump(2) << '\n';
+    return;
+  }
+  std::cout << message_table(std::move(messages));
+  if (!pages.is_done())
+    std::cerr << "gossipctl: more may follow; continue with --after " << pages.cursor() << '\n';
+}
+
+void show_message(const node& at, const message_arguments& arguments) {
+  const auto found = message_pager{at, "GET", "/v1/messages/", arguments}.next(1).at("messages");
+  if (found.empty())
+    throw std::runtime_error{"no such message; it may have been delivered"};
+  if (at.as_json) {
+    std::cout << found.front().dump(2) << '\n';
+    return;
+  }
+  auto message = readable_message(found.front());
+  const auto content = std::move(message["content"]);
+  message.erase("content");
+  if (!content.is_null())
+    message.erase("content_problem");
+  std::cout << fields(message) << "\ncontent\n" << content.dump(2) << '\n';
+}
+
+void list_message_types(const node& at, const message_arguments& arguments) {
+  json rows = json::array();
+  std::string failures;
+  if (!arguments.type.empty())
+    rows = count_message_types(at, arguments);
+  for (const auto& backlog : arguments.type.empty() ? at.get("/v1/messages") : json::array()) {
+    try {
+      for (auto& row : count_message_types(at, {backlog.at("type").get<std::string>()}))
+        rows.push_back(std::move(row));
+    } catch (const std::runtime_error& failure) {
+      failures.append("\n").append(failure.what());
+    }
+  }
+  std::cout << (at.as_json
+                    ? rows.dump(2) + '\n'
+                    : table(rows, {"type", "message_type", "waiting", "parked", "reminders"}));
+  if (!failures.empty())
+    throw std::runtime_error{"the list is incomplete:" + failures};
+}
+
+void retry_messages(const node& at, const message_arguments& arguments) {
+  change_messages(at, arguments, "POST", "/v1/retry-messages/", "retried");
+}
+
+void discard_messages(const node& at, const message_arguments& arguments) {
+  change_messages(at, arguments, "DELETE", "/v1/messages/", "discarded");
+}
+
+void print_inbox(const node& at, const std::string& type, const std::string& id) {
+  constexpr std::size_t shown_max = 10;
+  const message_arguments entity{type, {{"id", id}}};
+  try {
+    message_pager pages{at, "GET", "/v1/messages/", entity};
+    if (const auto messages = pages.next(shown_max).at("messages"); !messages.empty())
+      std::cout << "\ninbox\n" << message_table(messages);
+    if (!pages.is_done())
+      std::cout << "more may follow; see `gossipctl messages list` and `messages types`\n";
+    else if (const auto types = count_message_types(at, entity); !types.empty())
+      std::cout << '\n' << table(types, {"message_type", "waiting", "parked", "reminders"});
+  } catch (const std::runtime_error& failure) {
+    std::cerr << "gossipctl: the inbox is not shown: " << failure.what() << '\n';
+  }
+}
+
+} // namespace caf_gossip::tools

@@ -1,0 +1,37 @@
+/// The commands of gossipctl that list, retry and discard durable messages.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include <nlohmann/json.hpp>
+
+#include "tools/gossipctl/client.hpp"
+
+namespace caf_gossip::tools {
+
+struct message_arguments {
+  std::string type;
+  /// By their names in the HTTP API.
+  std::map<std::string, std::string> parameters{};
+  /// Of a list; 0 = all messages.
+  unsigned limit = 100;
+};
+
+/// These throw what `node::ask` throws.
+void show_backlogs(const node& at);
+void list_messages(const node& at, const message_arguments& arguments);
+/// Without a type, those of all entity types.
+void list_message_types(const node& at, const message_arguments& arguments);
+/// These also throw if an id or a position selects no message.
+void show_message(const node& at, const message_arguments& arguments);
+void retry_messages(const node& at, const message_arguments& arguments);
+void discard_messages(const node& at, const message_arguments& arguments);
+
+/// Prints the first messages of an entity and the types of its reminders, if the cluster can list
+/// them.
+void print_inbox(const node& at, const std::string& type, const std::string& id);
+/// Formats the rows of `GET /v1/messages`.
+[[nodiscard]] std::string backlog_table(nlohmann::json backlogs);
+
+} // namespace caf_gossip::tools
