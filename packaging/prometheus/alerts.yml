@@ -136,7 +136,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} entities of type {{ $labels.type }} are parked on {{ $labels.instance }}"
-          description: "Their wakeups have crashed a host. See `gossipctl entities parked`, fix the handler, and resume them."
+          description: "Their wakeups have crashed a host, or they have parked messages. See `gossipctl entities parked`, fix the handler, and resume them."
       - alert: GossipEntityQueuesOld
         expr: histogram_quantile(0.99, sum by (job, instance, type, le) (rate(caf_gossip_entities_mailbox_seconds_bucket[3m]))) > 1
         for: 4m
@@ -158,3 +158,59 @@ groups:
         annotations:
           summary: "The commits of entity type {{ $labels.type }} are slow on {{ $labels.instance }}"
           description: "More than 1 % of the responses wait over a second for the store or the replicas."
+      - alert: GossipMessagesOld
+        expr: max by (job, type) (caf_gossip_entities_inbox_age_seconds) > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Durable messages to entity type {{ $labels.type }} have waited for over a minute"
+          description: "`gossipctl messages` has the rate and the backlog, and `gossipctl doctor` the cause."
+      - alert: GossipMessagesStalled
+        expr: max by (job, type) (caf_gossip_entities_inbox_messages) > 0 and sum by (job, type) (rate(caf_gossip_entities_deliveries_total{outcome="delivered"}[3m])) == 0
+        for: 4m
+        labels: {severity: critical}
+        annotations:
+          summary: "Durable messages to entity type {{ $labels.type }} wait, and none is delivered"
+          description: "`gossipctl doctor` names the cause."
+      - alert: GossipMessagesDelayed
+        expr: sum by (job, type, reason) (caf_gossip_entities_delayed_messages) > 0
+        for: 4m
+        labels: {severity: warning}
+        annotations:
+          summary: "Durable messages to entity type {{ $labels.type }} are delayed by {{ $labels.reason }}"
+          description: "`gossipctl messages list` shows their last errors."
+      - alert: GossipMessagesSuspected
+        expr: caf_gossip_entities_suspected_messages > 0
+        for: 4m
+        labels: {severity: warning}
+        annotations:
+          summary: "Durable messages to entity type {{ $labels.type }} are still suspected after a crash"
+          description: "Find out whether hosts keep crashing."
+      - alert: GossipMessagesParked
+        expr: sum by (job, type) (caf_gossip_entities_parked_messages) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} durable messages to entity type {{ $labels.type }} are parked"
+          description: "See `gossipctl messages list`, and retry or discard them."
+      - alert: GossipMessagesWithoutHost
+        expr: max by (job, type) (caf_gossip_entities_unhosted) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Entity type {{ $labels.type }} has durable messages, but no host"
+          description: "Start a host, or discard the messages."
+      - alert: GossipInboxScanFailing
+        expr: caf_gossip_entities_scan_failing > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The scan for durable messages to entity type {{ $labels.type }} fails on {{ $labels.instance }}"
+          description: "`gossipctl doctor` has the database's error."
+      - alert: GossipEntitiesThrashing
+        expr: rate(caf_gossip_entities_premature_evictions_total[3m]) > 0.5
+        for: 4m
+        labels: {severity: warning}
+        annotations:
+          summary: "Entities of type {{ $labels.type }} evict each other on {{ $labels.instance }}"
+          description: "Raise running_bytes_max, or add hosts."

@@ -122,3 +122,38 @@ tests:
       - expr: count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[20m]))
         eval_time: 20m
         exp_samples: []
+  - name: each fault of delivery fires
+    interval: 1m
+    input_series:
+      - {series: 'caf_gossip_entities_inbox_age_seconds{job="c", instance="a", type="user"}', values: "0+60x20"}
+      - {series: 'caf_gossip_entities_deliveries_total{job="c", instance="a", type="user", outcome="delivered"}', values: "7x20"}
+      - {series: 'caf_gossip_entities_delayed_messages{job="c", instance="a", type="user", reason="no_response"}', values: "1x20"}
+      - {series: 'caf_gossip_entities_premature_evictions_total{job="c", instance="a", type="user"}', values: "0+60x20"}
+      - {series: 'caf_gossip_entities_inbox_messages{job="c", instance="a", type="user"}', values: "1x20"}
+      - {series: 'caf_gossip_entities_suspected_messages{job="c", instance="a", type="user"}', values: "1x20"}
+      - {series: 'caf_gossip_entities_parked_messages{job="c", instance="a", type="user"}', values: "1x20"}
+      - {series: 'caf_gossip_entities_unhosted{job="c", instance="a", type="user"}', values: "1x20"}
+      - {series: 'caf_gossip_entities_scan_failing{job="c", instance="a", type="user"}', values: "1x20"}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="GossipMessagesOld"}', value: 1}
+          - {labels: '{alertname="GossipMessagesStalled"}', value: 1}
+          - {labels: '{alertname="GossipMessagesDelayed"}', value: 1}
+          - {labels: '{alertname="GossipMessagesSuspected"}', value: 1}
+          - {labels: '{alertname="GossipMessagesParked"}', value: 1}
+          - {labels: '{alertname="GossipMessagesWithoutHost"}', value: 1}
+          - {labels: '{alertname="GossipInboxScanFailing"}', value: 1}
+          - {labels: '{alertname="GossipEntitiesThrashing"}', value: 1}
+  - name: messages that flow fire nothing
+    interval: 1m
+    input_series:
+      - {series: 'caf_gossip_entities_inbox_messages{job="c", instance="a", type="user"}', values: "500x20"}
+      - {series: 'caf_gossip_entities_inbox_age_seconds{job="c", instance="a", type="user"}', values: "5x20"}
+      - {series: 'caf_gossip_entities_deliveries_total{job="c", instance="a", type="user", outcome="delivered"}', values: "0+6000x20"}
+      - {series: 'caf_gossip_entities_delayed_messages{job="c", instance="a", type="user", reason="no_response"}', values: "0x8 1x11"}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples: []
