@@ -479,6 +479,10 @@ void inbox_table::deactivated(const std::string& key, time_point now) {
     return;
   const auto target = find(key);
   target->second.round->is_delivered = false;
+  // A failed turn restarts the entity. A slow round was probably evicted, and must not evict
+  // another.
+  if (target->second.current == stage::running && target->second.round->aside_at != never)
+    return make_ready(target);
   cut_round(target, now);
 }
 

@@ -51,6 +51,16 @@ BOOST_AUTO_TEST_CASE(waiting_rounds_leave_activations_for_hints) {
   BOOST_TEST(pass(10ms) == "x");
 }
 
+BOOST_AUTO_TEST_CASE(a_restarted_entity_keeps_its_page_unless_it_was_slow) {
+  add("x", "W");
+  pass(10ms);
+  table->deactivated("a", now);
+  BOOST_TEST(!table->has_lookups());
+  BOOST_TEST(pass(300ms) == "W");
+  table->deactivated("a", now);
+  BOOST_TEST(table->has_lookups());
+}
+
 BOOST_AUTO_TEST_CASE(reads_and_unstarted_rounds_are_limited) {
   add_backlog(2 * limits.unstarted, 1, "x");
   std::size_t rounds = 0;
