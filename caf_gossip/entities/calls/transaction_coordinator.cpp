@@ -193,10 +193,11 @@ void transaction_coordinator::renew_and_expire(time_point now) {
   const bool renews = is_renewal_due(grant_delay_, next_renewal_ - renewal_interval, now);
   next_renewal_ = now + renewal_interval;
   while (!waiting_.empty() && waiting_.front().deadline <= now) {
+    pace_.note_failure();
     const auto* late = missing_loan(*waiting_.front().call, now);
     respond(waiting_, waiting_.begin(),
             late != nullptr ? not_lent()
-            : pace_.has_succeeded_since(now - wait_max / 2)
+            : !pace_.is_delayed_by_outage(now)
                 ? coordinator_overload()
                 : fail(errc::timeout, with_cause(errc::store_unavailable, "the store is too slow")),
             false);
@@ -323,6 +324,7 @@ void transaction_coordinator::on_reply(store_reply reply, time_point now) {
 void transaction_coordinator::loaded(expected<transaction_rows> rows) {
   assert(phase_ == round_phase::loading && (!rows || rows->rows.size() == loading_.size()));
   if (!rows) {
+    pace_.note_failure();
     const auto& [code, text] = rows.error();
     for (auto& entry : round_)
       entry.batch_size_max = round_.size() / 2;
@@ -398,6 +400,8 @@ void transaction_coordinator::committed(const std::vector<write_result>& results
   discard_failed_rows(results);
   if (std::ranges::count(results, write_status::done, &write_result::status) > 0)
     pace_.note_success(committing_.size(), now);
+  else if (std::ranges::count(results, write_status::unknown, &write_result::status) > 0)
+    pace_.note_failure();
   std::vector<std::size_t> group_sizes(results.size());
   for (const auto& entry : committing_)
     ++group_sizes[entry.group];

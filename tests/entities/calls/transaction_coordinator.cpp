@@ -259,6 +259,25 @@ BOOST_AUTO_TEST_CASE(an_expired_call_is_retried_after_an_outage_but_not_after_ov
   }
 }
 
+BOOST_AUTO_TEST_CASE(calls_that_an_outage_has_piled_up_are_no_overload) {
+  group_time = 10ms;
+  submit("first", {"a"});
+  pass(20ms);
+  holds_commits = true;
+  submit("lost", {"a"});
+  pass(6s);
+  outcomes.at(0).status = write_status::unknown;
+  holds_commits = false;
+  // The second burst expires later than twice the outage after its end.
+  for (const auto code : {errc::timeout, errc::limit_reached}) {
+    results.clear();
+    for (const auto& id : numbers(1000, 1000))
+      submit(id, {id});
+    pass(12s);
+    BOOST_TEST(has_failed("1999", code));
+  }
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
