@@ -8,6 +8,7 @@ resources:
   - service.yaml
   - statefulset.yaml
   - disruption-budget.yaml
+  - rollout-guard.yaml # not namespaced, so applying it needs a cluster administrator
 images:
   - name: caf-gossip
     newName: registry.example/caf-gossip

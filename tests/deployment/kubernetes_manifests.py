@@ -1,4 +1,4 @@
-"""Applies the manifests to a real kube-apiserver and etcd on loopback. No controller or kubelet runs."""
+"""Applies the manifests to a real kube-apiserver, etcd and StatefulSet controller on loopback. No kubelet runs."""
 
 import base64
 import contextlib
@@ -10,6 +10,7 @@ import subprocess
 import time
 
 from container import Container, address_of
+from kubernetes_rollout import check_rollout
 from postgres_server import free_port
 
 PATIENCE = 180  # seconds
@@ -34,11 +35,14 @@ def api_server(work):
     etcd, peer = f"http://127.0.0.1:{free_port()}", f"http://127.0.0.1:{free_port()}"
     (work / "tokens.csv").write_text(f"{token},admin,admin,system:masters\n")
     subprocess.run(["openssl", "genrsa", "-out", work / "accounts.key", "2048"], check=True, capture_output=True)
+    cluster = {"server": f"https://127.0.0.1:{port}", "certificate-authority": f"{work}/certificates/apiserver.crt"}
+    (work / "kubeconfig").write_text(json.dumps({
+        "current-context": "test", "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}],
+        "clusters": [{"name": "test", "cluster": cluster}], "users": [{"name": "test", "user": {"token": token}}]}))
 
     def kubectl(*arguments, document=None):
         result = subprocess.run(
-            ["kubectl", f"--server=https://127.0.0.1:{port}", f"--certificate-authority={work}/certificates/apiserver.crt",
-             f"--token={token}", f"--namespace={NAMESPACE}", "--warnings-as-errors", *arguments],
+            ["kubectl", f"--kubeconfig={work}/kubeconfig", f"--namespace={NAMESPACE}", "--warnings-as-errors", *arguments],
             env={"PATH": os.environ["PATH"], "HOME": str(work)}, input=json.dumps(document), capture_output=True, text=True,
             timeout=PATIENCE)
         if result.returncode != 0:
@@ -128,7 +132,8 @@ def check(directory, work):
         kubectl("create", "serviceaccount", "default")
         applied = json.loads(kubectl("apply", "--validate=strict", "--output=json", "--kustomize", directory))
         objects = {item["kind"]: item for item in applied["items"]}
-        assert sorted(objects) == ["PodDisruptionBudget", "Secret", "Service", "StatefulSet"], sorted(objects)
+        assert sorted(objects) == ["PodDisruptionBudget", "Secret", "Service", "StatefulSet", "ValidatingAdmissionPolicy",
+                                   "ValidatingAdmissionPolicyBinding"], sorted(objects)
         stateful_set, service = objects["StatefulSet"], objects["Service"]
         template = stateful_set["spec"]["template"]
         spread = template["spec"]["topologySpreadConstraints"]
@@ -138,6 +143,11 @@ def check(directory, work):
         for selector in (service["spec"]["selector"], objects["PodDisruptionBudget"]["spec"]["selector"]["matchLabels"],
                          *(constraint["labelSelector"]["matchLabels"] for constraint in spread)):
             assert selector == template["metadata"]["labels"], selector
+        with server(["kube-controller-manager", f"--kubeconfig={work}/kubeconfig", "--controllers=statefulset",
+                     "--leader-elect=false", "--secure-port=0"], work / "controller.log"):
+            check_rollout(kubectl, work / "controller.log")
+        kubectl("annotate", "pods", "--all", "--overwrite", "caf-gossip/may-stop=true")
+        kubectl("delete", "pods", "--all")
         zones = ["zone-a", "zone-b", ""]  # The last host has no zone.
         assert stateful_set["spec"]["replicas"] == len(zones)
         return [container_of(schedule(kubectl, stateful_set, index, zone), address_of(index), zone, objects["Secret"], service)
