@@ -3,7 +3,8 @@
 
 quick_steps=(bootstrap lint decoders test format scripts layers seam links recipes declarations api-docs)
 slow_steps=(sanitize release chaos entities effects install deployment soak includes core-only purity
-            tests-by-g++ tsan tsan-actors debian-13 newest-gcc newest-clang timing starvation durability reminders)
+            tests-by-g++ tsan tsan-actors debian-13 newest-gcc newest-clang timing starvation durability patroni
+            reminders)
 
 jobs=$(scripts/jobs)
 export CCACHE_DIR="${CCACHE_DIR:-${XDG_CACHE_HOME:-${HOME:-$root/build}/.cache}/ccache}"
@@ -134,6 +135,12 @@ step_durability() {
   export CAF_GOSSIP_TIMING=1
   tests/durability/durability_test.py build/release/tests/durability/durability_node --all
   tests/durability/transaction_test.py build/release/tests/durability/durability_node --rate 40
+}
+
+# The ledgers on the three servers of packaging/patroni, while their primary fails.
+step_patroni() {
+  build release durability_node
+  tests/durability/patroni_test.py build/release/tests/durability/durability_node
 }
 
 # 10 000 entities with a reminder each, while hosts change and in a quiet cluster.

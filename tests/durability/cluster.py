@@ -12,6 +12,7 @@ import threading
 import time
 
 from credentials import security_options
+from gossipd import Connection
 from history import DELETE, LeaseTick, Request
 from network import Network
 from postgres_server import PostgresServer, connection_string
@@ -36,6 +37,14 @@ class Bootstrap:
     seeds: tuple = HOSTS
     has_state_dir: bool = False
     expect: int = 0  # the setting bootstrap-expect
+
+
+def pause_delivery(directory, host, is_paused):
+    """Pauses or resumes the wakeups of a host, and with them its durable messages."""
+    with contextlib.closing(Connection(f"unix:{directory}/n{host}.admin")) as connection:
+        connection.request("PUT" if is_paused else "DELETE", f"/v1/wakeups-paused/n{host}")
+        if (response := connection.getresponse()).status >= 300:
+            raise Failure(f"n{host} cannot pause or resume its wakeups: {response.read().decode()}")
 
 
 class Node:
@@ -96,6 +105,7 @@ class Cluster(contextlib.ExitStack):
         self.directory, self.programs, self.types, self.in_partition = directory, list(programs), types, in_partition
         self.security = security
         self.bootstrap = Bootstrap()
+        self.options = {}  # further options for the nodes that start from now on
         self.timed_types = []  # see alarms.py
         self.on_ledger_result = None  # see ledgers.py
         self.firings = {}  # by (type, key): when the reminder has fired, and how many seconds late
@@ -112,12 +122,18 @@ class Cluster(contextlib.ExitStack):
         self._process_ids = itertools.count(1)
 
     def launch(self, with_standby):
-        self.network = Network(STANDBY + 1)
-        self.callback(self.network.close)
+        self.create_network(STANDBY + 1)
         if "postgres" in self.types:
             self._add_database(PRIMARY, None)
             if with_standby:
                 self._add_database(STANDBY, self.databases[0])
+        self.start_nodes()
+
+    def create_network(self, size):
+        self.network = Network(size)
+        self.callback(self.network.close)
+
+    def start_nodes(self):
         self.callback(lambda: self._kill(list(self.nodes)))
         # Host 0 is the oldest member, so it runs the singletons and decides under in-partition=oldest.
         self.start(0)
@@ -126,13 +142,13 @@ class Cluster(contextlib.ExitStack):
     def _add_database(self, index, primary):
         server = PostgresServer(self.network.address(index), self.network.inside(index), primary)
         self.databases.append(self.enter_context(server))
+        self.options["postgres"] = connection_string(*self.databases)
 
     def _command(self, index):
         bootstrap = self.bootstrap if index in HOSTS else Bootstrap()
         options = {
             "types": json.dumps(self.types + self.timed_types),
             "sqlite": self.directory / "entities.db",
-            "postgres": connection_string(*self.databases),
             "gossip.node-id": f"n{index}",
             "gossip.mode": "client" if index in CLIENTS else "member",
             "gossip.bind-address": self.network.address(index),
@@ -143,6 +159,7 @@ class Cluster(contextlib.ExitStack):
             "gossip.log-file": "stderr",
             "gossip.admin-address": f"unix:{self.directory}/n{index}.admin",
             **security_options(self.security, self.directory, f"n{index}", self.network.address(index)),
+            **self.options,
         }
         if self.on_ledger_result:
             options["ledgers"] = json.dumps(self.types)

@@ -61,8 +61,8 @@ using store_ptr = std::shared_ptr<caf_gossip::entity_store>;
 
 /// Longer than `entity_options::wait`, so that the library's own errors arrive first.
 constexpr auto request_timeout = 8s;
-/// The same for the retries of a keyed request.
-constexpr auto ledger_timeout = 20s;
+/// For the same reason, the timeout of a keyed request exceeds its retries by this much.
+constexpr auto retry_margin = 10s;
 /// Short enough that some entities are passivated and reloaded during each fault.
 constexpr auto idle_time = 3s;
 
@@ -78,6 +78,7 @@ struct settings : caf::actor_system_config {
              "entity types; sqlite, postgres, replicas and one-replica configure them")
         .add(ledgers, "ledgers", "those of the types whose store also has ledgers")
         .add(is_patient, "patient", "no entity is passivated and no lease expires during a test")
+        .add(retry_seconds, "retry-seconds", "retry_for of the keyed calls to ledgers")
         .add(sqlite, "sqlite", "path of the SQLite file")
         .add(postgres, "postgres", "PostgreSQL connection string");
     caf_gossip::test::add_type<alarm_rings, ledger::id, std::vector<ledger::id>>(*this);
@@ -90,6 +91,8 @@ struct settings : caf::actor_system_config {
   std::string sqlite;
   std::string postgres;
   bool is_patient = false;
+  /// By default shorter than the long faults, so that some outcomes stay unknown.
+  std::int32_t retry_seconds = 10;
 };
 
 template <class T>
@@ -172,7 +175,7 @@ void request_ledger(caf::event_based_actor* self, const ledgers_by_store& ledger
   const auto send = [&](const caf::actor& receiver, const auto&... values) {
     if (!receiver)
       return print("not_delivered", fields);
-    compat::request(self, receiver, ledger_timeout, values...)
+    compat::request(self, receiver, ledgers.at(store).retry_for + retry_margin, values...)
         .then(print_views, failure_printer(self, fields));
   };
   ledger::call(ledgers.at(store), key, operation, send);
@@ -357,6 +360,7 @@ int run(settings& cfg) {
     caf_gossip::entity_options options;
     options.idle = idle_time;
     options.store = stores[type];
+    ledgers[type].retry_for = cfg.retry_seconds * 1s;
     ledger::add_types(node, type, options, ledgers[type]);
   }
   if (const auto started = node.start(); !started)

@@ -89,6 +89,7 @@ struct operation {
 struct handles {
   std::array<caf::actor, 2> types;
   caf::actor transaction;
+  std::chrono::seconds retry_for{0};
 };
 
 using actor = caf::stateful_actor<state>;
@@ -178,9 +179,9 @@ inline caf::actor add_transaction(caf_gossip::cluster& node, const std::string& 
                  : caf_gossip::transaction(node, name).value();
 }
 
-inline caf::actor with_key(const caf::actor& target, const std::string& key) {
-  // Shorter than the long faults, so that some outcomes stay unknown.
-  const caf_gossip::once_options options{.retry_for = std::chrono::seconds{10}};
+inline caf::actor with_key(const caf::actor& target, const std::string& key,
+                           std::chrono::seconds retry_for) {
+  const caf_gossip::once_options options{.retry_for = retry_for};
   return key == "generated" ? caf_gossip::once(target, options)
                             : caf_gossip::once(target, key, options);
 }
@@ -203,7 +204,7 @@ inline caf::actor add_transaction(caf_gossip::cluster&, const std::string&, cons
   return {};
 }
 
-inline caf::actor with_key(const caf::actor&, const std::string&) {
+inline caf::actor with_key(const caf::actor&, const std::string&, std::chrono::seconds) {
   return {};
 }
 
@@ -230,11 +231,11 @@ void call(const handles& all, const std::string& key, const std::string& text, c
     std::array<std::vector<id>, 2> ids;
     for (const auto& next : request.steps)
       ids.at(next.entity.type()).push_back(next.entity);
-    return send(with_key(all.transaction, key), ids[0], ids[1], text);
+    return send(with_key(all.transaction, key, all.retry_for), ids[0], ids[1], text);
   }
   const auto& only = request.steps.at(0);
   const auto& type = all.types.at(only.entity.type());
-  const auto receiver = key == "none" ? type : with_key(type, key);
+  const auto receiver = key == "none" ? type : with_key(type, key, all.retry_for);
   return only.action == "read" && only.amount == 0 ? send(receiver, only.entity, true)
                                                    : send(receiver, only.entity, text);
 }

@@ -134,8 +134,11 @@ class LedgerScenario(Scenario):
         self.parked = collections.Counter()  # by store: the poison that the fault has sent
         self.restarts_at_end = True
 
-    def execute(self):
+    def launch(self):
         self.cluster.launch(self.plan.with_standby)
+
+    def execute(self):
+        self.launch()
         self.cluster.callback(self.workload.stop)
         self.cluster.await_members()
         self.expect_service(CLIENTS[0])

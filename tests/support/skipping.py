@@ -6,7 +6,7 @@ import unittest
 
 SKIPPED = 77  # the exit code of a script that has run nothing
 PACKAGES = {"ip": "iproute2", "nft": "nftables", "unshare": "util-linux", "setpriv": "util-linux",
-            "prlimit": "util-linux", "promtool": "prometheus", "chromedriver": "chromium-driver"}
+            "prlimit": "util-linux", "promtool": "prometheus", "chromedriver": "chromium-driver", "etcd": "etcd-server"}
 
 # An ordinary user's PATH may lack the directories of ip, nft and pgbouncer.
 os.environ["PATH"] = os.pathsep.join(dict.fromkeys([*os.get_exec_path(), "/usr/local/sbin", "/usr/sbin", "/sbin"]))

@@ -1,0 +1,140 @@
+#!/usr/bin/python3
+"""Runs the ledgers on three PostgreSQL servers under Patroni, while the primary fails. No keyed call may fail.
+
+The settings are those of docs/high-availability.md. Without FAULT it injects all faults, one after the other."""
+
+import functools
+import math
+import os
+import pathlib
+import signal
+import sys
+import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+from cluster import CLIENTS, HOSTS, PRIMARY, Failure  # noqa: E402
+from faults import between  # noqa: E402
+from history import OK  # noqa: E402
+from ledger_history import DECLINED, GENERATED, NO_KEY, Step  # noqa: E402
+from ledgers import LISTS, LedgerScenario  # noqa: E402
+from namespaces import require_virtual_hosts  # noqa: E402
+from patroni_servers import PatroniServers  # noqa: E402
+from postgres_server import missing_postgres  # noqa: E402
+from runner import argument_parser, report  # noqa: E402
+from scenario import LOAD_SECONDS, Plan, run_scenario  # noqa: E402
+from skipping import require_programs, skip_script  # noqa: E402
+from timing import backstop  # noqa: E402
+
+SERVERS = range(PRIMARY, PRIMARY + 3)
+RETRY_FOR = 300  # seconds
+LEADER, SYNC_STANDBY = "Leader", "Sync Standby"
+
+
+class PatroniScenario(LedgerScenario):
+    def launch(self):
+        cluster = self.cluster
+        cluster.create_network(SERVERS.stop)
+        self.database = cluster.enter_context(PatroniServers(cluster.network, SERVERS, cluster.directory))
+        for server in self.database.servers:
+            server.start()
+        self.await_roles()
+        self.database.create_database()
+        cluster.databases.append(self.database)
+        cluster.options |= {"postgres": self.database.connection_string, "retry-seconds": RETRY_FOR}
+        cluster.start_nodes()
+
+    def await_roles(self):
+        """Returns the servers by role, as soon as they can survive the next fault."""
+        deadline = time.monotonic() + backstop(300)
+        while len(roles := self.database.roles()) < len(SERVERS):
+            if time.monotonic() > deadline:
+                raise Failure(f"expected a leader, a synchronous standby and a replica; found {list(roles)}")
+            time.sleep(2)
+        return roles
+
+    def keyed_attempts(self):
+        return [attempt for operation in self.workload.operations for attempt in operation.attempts
+                if operation.keying != NO_KEY and not operation.has("throw")]
+
+    def await_service(self):
+        """Returns when the database commits again, and the keyed calls of the outage are complete."""
+        self.workload.send(self.workload.add("postgres", GENERATED, [Step(LISTS[0], "append")]), CLIENTS[0])
+        for attempt in self.keyed_attempts():
+            while attempt.end == math.inf and time.monotonic() < attempt.begin + RETRY_FOR:
+                self.cluster.check_processes()
+                time.sleep(0.2)
+        self.expect_service(CLIENTS[0])
+
+    def check(self):
+        attempts = self.keyed_attempts()
+        failed = [attempt for attempt in attempts if attempt.outcome not in (OK, DECLINED)]
+        self.notes.append(f"{len(failed)} of {len(attempts)} keyed calls failed")
+        self.problems += [f"a keyed call has failed: {attempt}" for attempt in failed[:5]]
+        return super().check()
+
+
+def kill(run, roles):
+    roles[LEADER].kill()
+    run.await_service()
+    roles[LEADER].start()
+
+
+def switchover(run, roles):
+    roles[LEADER].patronictl("switchover", "--candidate", roles[SYNC_STANDBY].name, "--force")
+    run.await_service()
+
+
+def freeze(run, roles):
+    """The kernel still accepts connections. The server wakes up as a second primary, until Patroni demotes it."""
+    roles[LEADER].send_signal(signal.SIGSTOP)
+    run.await_service()
+    roles[LEADER].send_signal(signal.SIGCONT)
+
+
+def isolate(run, roles):
+    """The hosts still reach the primary, whose commits no standby gets. Asynchronous replication would lose them."""
+    leader = roles[LEADER].index
+    run.network.block(between([leader], set(SERVERS) - {leader}))
+    run.await_service()
+    run.network.block()
+
+
+FAULTS = {fault.__name__: fault for fault in (kill, switchover, freeze, isolate)}
+
+
+def inject(run, names):
+    roles = run.await_roles()
+    for name in names:
+        begin, old_leader = time.monotonic(), roles[LEADER]
+        run.workload.burst()
+        FAULTS[name](run, roles)
+        roles = run.await_roles()
+        if roles[LEADER] is old_leader:
+            run.problems.append(f"{old_leader.name} is still the leader after the fault '{name}'")
+        run.workload.await_acknowledgments(LOAD_SECONDS)
+        longest = max(min(attempt.end, time.monotonic()) - attempt.begin
+                      for attempt in run.keyed_attempts() if attempt.begin >= begin)
+        print(f"{name}: the slowest keyed call took {longest:.0f} s", flush=True)
+
+
+def main():
+    parser = argument_parser(__doc__)
+    parser.add_argument("program", type=os.path.abspath, help="the path of durability_node")
+    parser.add_argument("faults", nargs="*", metavar="FAULT", help=", ".join(FAULTS))
+    parser.set_defaults(rate=20)
+    arguments = parser.parse_intermixed_args()
+    if unknown := set(arguments.faults) - set(FAULTS):
+        parser.error(f"unknown fault {', '.join(sorted(unknown))}; expected one of {', '.join(FAULTS)}")
+    require_programs("etcd", "openssl", "patroni")
+    if reason := missing_postgres():
+        skip_script(reason)
+    require_virtual_hosts()
+    result = run_scenario(Plan("patroni", functools.partial(inject, names=arguments.faults or FAULTS), "majority",
+                               ["postgres"], [arguments.program] * len(HOSTS + CLIENTS), arguments.rate,
+                               scenario=PatroniScenario))
+    report(result, result.is_clean())
+    return 0 if result.is_clean() else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
