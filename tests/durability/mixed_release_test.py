@@ -3,21 +3,74 @@
 
 scripts/check_released calls it. No run may have a violation."""
 
+import functools
 import pathlib
 import sys
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import previous_release_test  # noqa: E402
+from cluster import HOSTS, Failure, pause_delivery  # noqa: E402
 from faults import FAULTS  # noqa: E402
-from ledgers import LedgerScenario  # noqa: E402
+from ledger_history import Step  # noqa: E402
+from ledgers import LISTS, LedgerScenario  # noqa: E402
 from runner import compare_programs  # noqa: E402
 from scenario import Plan  # noqa: E402
 
+LONG_INBOX = 300  # messages; more than a host reads at once, and more than 0.5.0 marks after an adoption
+TO_EACH_LEDGER = [*LISTS] * 3
+
+
+def pause_hosts(run, is_paused):
+    for host in HOSTS:
+        pause_delivery(run.cluster.directory, host, is_paused)
+
+
+def add_backlog(run, receivers):
+    """Pauses all hosts, and sends a message to each of `receivers`, from three senders in turn."""
+    pause_hosts(run, True)
+    run.workload.perform(*([Step(LISTS[index % 3], "send", -1, receiver)] for index, receiver in enumerate(receivers)))
+    for store in run.plan.types:
+        if (waiting := run.inbox_size(store)) < len(receivers):
+            raise Failure(f"{store}: {waiting} messages wait; expected at least {len(receivers)}")
+
+
+def roll_with_backlog(run, programs):
+    """A rolling restart for each program. Messages wait at each step, and are being delivered at every second one."""
+    run.workload.with_maps = True
+    for program in programs:
+        add_backlog(run, [LISTS[-1]] * LONG_INBOX)
+        for host in HOSTS:
+            add_backlog(run, TO_EACH_LEDGER)
+            pause_hosts(run, host % 2 == 0)
+            run.restart(host, program)
+    pause_hosts(run, False)
+
+
+def crash_with_backlog(run, program):
+    """All hosts crash while two of them deliver. The other release finds what they have left in the inboxes."""
+    run.workload.with_maps = True
+    add_backlog(run, TO_EACH_LEDGER + [LISTS[-1]] * LONG_INBOX)
+    for host in HOSTS[:2]:
+        pause_delivery(run.cluster.directory, host, False)
+    run.cluster.kill(*HOSTS)
+    waiting = {store: run.inbox_size(store) for store in run.plan.types}
+    if not all(waiting.values()):
+        raise Failure(f"expected waiting messages in each store; found {waiting}")
+    run.notes.append(f"waiting at the crash: {waiting}")
+    run.cluster.programs[:len(HOSTS)] = [program] * len(HOSTS)
+    run.cluster.start(*HOSTS)
+
 
 def make_plans(old, new, rate):
+    def ledgers(name, fault, hosts):
+        return Plan(f"ledgers-{name}", fault, "majority", ["sqlite", "postgres"], [*hosts, old, new], rate,
+                    scenario=LedgerScenario)
+
     yield from (plan for plan in previous_release_test.make_plans(old, new, rate) if not plan.name.startswith("old-"))
-    yield Plan("ledgers-mixed-kill-two", FAULTS["kill-two"], "majority", ["sqlite", "postgres"],
-               [old, new, old, new, new, old, new], rate, scenario=LedgerScenario)
+    yield ledgers("mixed-kill-two", FAULTS["kill-two"], [old, new, old, new, new])
+    yield ledgers("backlog-upgrade-and-rollback", functools.partial(roll_with_backlog, programs=[new, old]), [old] * 5)
+    yield ledgers("backlog-crash-upgrade", functools.partial(crash_with_backlog, program=new), [old] * 5)
+    yield ledgers("backlog-crash-rollback", functools.partial(crash_with_backlog, program=old), [new] * 5)
 
 
 if __name__ == "__main__":
