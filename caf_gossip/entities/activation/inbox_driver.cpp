@@ -157,19 +157,22 @@ void inbox_driver::apply(storage_progress& progress, time_point now) {
 // -- queries of the store -------------------------------------------------------------------------
 
 time_point inbox_driver::query_due(store_lane lane) const {
-  const bool is_lookup = lane == store_lane::lookup;
-  const auto& state = is_lookup ? lookups_ : scans_;
-  if (state.is_busy || (is_lookup && !receipts_.has_lookups() && !inboxes_.has_lookups()))
+  const auto& state = queries_[query_index_of(lane)];
+  if (state.is_busy)
     return never;
-  return std::max(state.backoff.paused_until(),
-                  is_lookup ? time_point{}
-                            : std::min(scanner_.next_deadline(), backlog_.next_deadline()));
+  if (lane == store_lane::scan)
+    return std::max(state.backoff.paused_until(),
+                    std::min(scanner_.next_deadline(), backlog_.next_deadline()));
+  const bool has_lookups =
+      lane == store_lane::receipt ? receipts_.has_lookups() : inboxes_.has_lookups();
+  return has_lookups ? state.backoff.paused_until() : never;
 }
 
 time_point inbox_driver::next_work() const {
-  return config_.has_effects() ? std::min({query_due(store_lane::lookup), inboxes_.next_deadline(),
-                                           window_.next_poll(), window_.next_deadline()})
-                               : never;
+  return config_.has_effects()
+             ? std::min({query_due(store_lane::receipt), query_due(store_lane::lookup),
+                         inboxes_.next_deadline(), window_.next_poll(), window_.next_deadline()})
+             : never;
 }
 
 time_point inbox_driver::next_deadline() const {
@@ -180,17 +183,18 @@ void inbox_driver::dispatch(time_point now) {
   if (!config_.has_effects())
     return;
   scanner_.hold(inboxes_.is_backlogged());
-  for (const auto lane : {store_lane::lookup, store_lane::scan})
+  for (const auto lane : {store_lane::receipt, store_lane::lookup, store_lane::scan})
     if (now >= query_due(lane)) {
-      (lane == store_lane::lookup ? lookups_ : scans_).is_busy = true;
+      queries_[query_index_of(lane)].is_busy = true;
       actions_.emplace_back(entity_action::offer{lane});
     }
 }
 
 effect_query inbox_driver::take_query(store_lane lane, time_point now) {
   effect_query query;
-  if (lane == store_lane::lookup) {
+  if (lane == store_lane::receipt) {
     receipts_.fill(query);
+  } else if (lane == store_lane::lookup) {
     inboxes_.fill(query, now);
   } else {
     scanner_.fill(query, now);
@@ -201,7 +205,7 @@ effect_query inbox_driver::take_query(store_lane lane, time_point now) {
 
 std::set<shard_id> inbox_driver::queried(store_lane lane, expected<effect_rows>& rows,
                                          time_point now) {
-  auto& state = lane == store_lane::lookup ? lookups_ : scans_;
+  auto& state = queries_[query_index_of(lane)];
   assert(state.is_busy);
   state.is_busy = false;
   if (!std::exchange(state.is_failing, !rows) && !rows)
@@ -211,12 +215,15 @@ std::set<shard_id> inbox_driver::queried(store_lane lane, expected<effect_rows>&
     state.backoff.succeeded();
   else
     state.backoff.failed(now, store_scheduler::retry_min, random_.fraction());
-  if (lane == store_lane::lookup) {
+  if (lane == store_lane::receipt) {
     std::set<shard_id> shards;
     for (const auto& key : receipts_.finish(rows))
       shards.insert(shard_of(key, config_.shards));
-    inboxes_.finish(rows, now);
     return shards;
+  }
+  if (lane == store_lane::lookup) {
+    inboxes_.finish(rows, now);
+    return {};
   }
   for (const auto& key : scanner_.finish(rows, now))
     note_inbox(key, inbox_table::source::scan, now);

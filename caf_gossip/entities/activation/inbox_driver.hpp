@@ -2,6 +2,7 @@
 /// lanes, and delivers durable messages to activations.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <memory>
 #include <optional>
@@ -54,7 +55,8 @@ public:
   [[nodiscard]] inbox_evidence& crash_evidence() { return inboxes_.evidence(); }
   /// A leave waits for this, because a mark that stays looks like a crash.
   [[nodiscard]] bool is_writing_marks() const {
-    return inboxes_.has_unwritten_marks() && !lookups_.is_failing;
+    return inboxes_.has_unwritten_marks()
+           && !queries_[query_index_of(store_lane::lookup)].is_failing;
   }
   std::size_t resume_messages(const std::optional<std::string>& key, time_point now);
   [[nodiscard]] std::vector<parked_entity> parked_messages() const;
@@ -90,6 +92,9 @@ private:
   [[nodiscard]] bool runs_here(const std::string& key) const;
   void note_inbox(const std::string& key, inbox_table::source origin, time_point now);
   void deliver(const inbox_table::ready_inbox& inbox, bool is_paced, time_point now);
+  [[nodiscard]] static std::size_t query_index_of(store_lane lane) {
+    return index_of(lane) - index_of(store_lane::receipt);
+  }
   [[nodiscard]] time_point query_due(store_lane lane) const;
 
   const entity_config& config_;
@@ -104,8 +109,8 @@ private:
   inbox_table inboxes_;
   inbox_scanner scanner_{config_};
   backlog_guard backlog_{config_.inbox_max};
-  query_lane lookups_;
-  query_lane scans_;
+  /// By `query_index_of`. Each lane fails and backs off by itself.
+  std::array<query_lane, 3> queries_;
 };
 
 } // namespace caf_gossip::detail
