@@ -61,7 +61,8 @@ bool account_actor::work(wake_time wall) {
     return false;
   if (signal && (!is_suspended_ || signal == passivation_mode::at_once)) {
     const auto next = passivation_.on_signal(
-        *signal, !promises_.empty() || (signal != passivation_mode::finish && !mailbox.empty()));
+        *signal,
+        !promises_.empty() || awaited_ || (signal != passivation_mode::finish && !mailbox.empty()));
     if (next == passivation_state::step::stop) {
       stop();
       return false;
@@ -122,18 +123,59 @@ void account_actor::fulfill_promise(const std::optional<error>& failure) {
 }
 
 void account_actor::handle(const entity_action::deliver_durable& action) {
+  if (!action.message) // A suspect may continue.
+    return run_durable(std::exchange(awaited_, std::nullopt).value().delivery, false);
   const auto id = ledger::number_in(action.message->payload);
-  has_crashed_host = ledger_.operations[id].kind == operation_kind::crashing_credit;
-  if (has_crashed_host)
-    return;
+  if (awaited_)
+    ledger_.report(id, "is delivered while another message of its receiver runs");
   if (turn_.is_running()) // The turn of the factory.
     end_turn(turn_end::skipped);
+  run_durable(action,
+              ledger_.operations[id].service_time > duration{} || world_.random().below(8) == 0);
+}
+
+void account_actor::receive_response() {
+  if (!awaited_ || awaited_->due > world_.now())
+    return;
+  awaited_->due = never;
+  mailbox.emplace_back(*awaited_);
+}
+
+void account_actor::handle(const service_response& response) {
+  if (response.delivery.is_suspect)
+    return core_.durable_continues(id_.key, world_.now());
+  awaited_.reset();
+  run_durable(response.delivery, false);
+}
+
+void account_actor::run_durable(const entity_action::deliver_durable& action, bool asks) {
+  const auto id = ledger::number_in(action.message->payload);
+  auto& operation = ledger_.operations[id];
+  has_crashed_host = !asks && operation.kind == operation_kind::crashing_credit;
+  if (has_crashed_host)
+    return;
+  detail::durable_handling handling{action.message->id};
+  const auto fault = world_.now() < operation.fault_ends ? operation.fault : message_fault::none;
+  auto end = turn_end::returned;
   turn_.begin(false);
-  const bool asks_first = world_.random().below(8) == 0;
-  prepare_turn(asks_first ? turn_end::returned : run_handler(id, action.is_retry));
-  if (!detail::durable_handling{action.message->id}.conclude(turn_, asks_first || id % 4 == 0))
-    mailbox.emplace_back(action); // It stands for the response.
+  if (fault == message_fault::unknown) {
+    handling.excuse(detail::delay_reason::unknown_message);
+    turn_.fail({errc::entity_failed, "no handler matches it"});
+  } else if (!asks && fault == message_fault::no_response) {
+    handling.excuse(detail::delay_reason::no_response);
+    turn_.fail({errc::entity_failed, "its request has timed out"});
+  } else if (!asks) {
+    operation.failures += fault == message_fault::throws ? 1U : 0U;
+    end = run_handler(id, action.is_retry);
+  }
+  prepare_turn(end);
+  if (!handling.conclude(turn_, asks || id % 4 == 0)) {
+    request_ = operation.service_time;
+    awaited_ = {action, world_.now() + operation.service_time};
+  }
   finish_turn();
+  if (awaited_ && action.is_suspect)
+    core_.durable_awaits(id_.key, world_.now());
 }
 
 void account_actor::handle(const entity_action::wake& action) {
@@ -190,8 +232,8 @@ turn_end account_actor::run_handler(std::size_t id, bool ignores_backlog) {
     if (operation.kind == refused_credit)
       send(ledger_.add({credit, {operation.accounts.back(), id_}}));
   } else if (step.balance >= 0) {
-    if (operation.poison != 0)
-      send(operation.poison);
+    if (operation.first_message != 0)
+      send(operation.first_message);
     for (const auto& payee : std::span{operation.accounts}.subspan(1)) {
       const auto choice = world_.random().below(40);
       send(ledger_.add(

@@ -54,13 +54,25 @@ public:
   /// As another actor would, so also during a loan.
   void fulfill_promise(const std::optional<error>& failure = {});
   [[nodiscard]] std::size_t promises() const { return promises_.size(); }
+  /// If the last turn has made a request: the time after which to call `receive_response`.
+  [[nodiscard]] std::optional<duration> take_request() { return std::exchange(request_, {}); }
+  /// Does nothing before the response is due, so a predecessor's timer is harmless.
+  void receive_response();
   void stop();
 
+  /// Continues the handler of a durable message.
+  struct service_response {
+    entity_action::deliver_durable delivery;
+    time_point due{};
+  };
+
   std::deque<std::variant<entity_message, entity_action::deliver_durable, entity_action::wake,
-                          entity_action::suspend>>
+                          entity_action::suspend, service_response>>
       mailbox;
   std::optional<passivation_mode> signal;
   std::optional<entity_action::resume> resumption;
+  /// The core wants `wakeup_started`.
+  bool awaits_worker = false;
   bool is_scheduled = false;
   bool has_crashed_host = false;
 
@@ -69,6 +81,9 @@ private:
   void handle(const entity_action::deliver_durable& action);
   void handle(const entity_action::wake& action);
   void handle(const entity_action::suspend& action);
+  void handle(const service_response& response);
+  /// One turn of a durable message. `asks`: it only makes a request.
+  void run_durable(const entity_action::deliver_durable& action, bool asks);
   void resume();
   [[nodiscard]] turn_end run_handler(std::size_t id, bool ignores_backlog);
   void change_items_or_reminder(account_step& step);
@@ -86,6 +101,8 @@ private:
   entity_turn turn_;
   passivation_state passivation_;
   std::deque<std::pair<turn_output, turn_number>> promises_;
+  std::optional<duration> request_;
+  std::optional<service_response> awaited_;
   wake_time wall_ = 0;
   bool is_suspended_ = false;
 };

@@ -3,6 +3,7 @@
 #include <array>
 #include <chrono>
 #include <memory>
+#include <string>
 #include <utility>
 
 #include "simulator/effects/effect_world.hpp"
@@ -10,6 +11,29 @@
 namespace caf_gossip::test {
 
 using namespace std::chrono_literals;
+
+row_id effect_world::any_account() {
+  auto& random = world_.random();
+  return {types.at(random.below(types.size())), std::to_string(random.below(accounts_))};
+}
+
+void effect_world::preload_any(std::size_t messages) {
+  for (; messages > 0; --messages)
+    history.preload({.kind = happens(8) ? operation_kind::refused_credit : operation_kind::credit,
+                     .accounts = {any_account(), any_account()},
+                     .service_time = happens(8) ? up_to(100ms) : duration{},
+                     .fault = happens(16) ? message_fault::unknown : message_fault::none,
+                     .fault_ends = world_.now() + up_to(5s)});
+}
+
+std::size_t effect_world::send_probe(const row_id& sender, const row_id& receiver, duration bound,
+                                     std::string situation) {
+  const auto message = history.add({operation_kind::credit, {receiver, sender}});
+  history.expect_delivery(message, bound, std::move(situation));
+  call(any(),
+       history.add({.kind = operation_kind::pay, .accounts = {sender}, .first_message = message}));
+  return message;
+}
 
 void effect_world::send_any(host from) {
   using enum operation_kind;
@@ -19,8 +43,7 @@ void effect_world::send_any(host from) {
     return;
   account_operation operation{happens(50) ? erase : mix.at(random.below(mix.size()))};
   for (auto left = happens(8) ? 5 : 2; left > 0; --left)
-    if (row_id account{types.at(random.below(types.size())),
-                       std::to_string(random.below(accounts_))};
+    if (auto account = any_account();
         operation.kind == pay || std::ranges::count(operation.accounts, account) == 0)
       operation.accounts.push_back(std::move(account));
   if (operation.kind == transaction || operation.kind == erase || !happens(3))

@@ -69,6 +69,7 @@ void block_participant(simulator& nodes, effect_world& all) {
                                   {transaction, {fresh_account(1), fresh_account(2 + index % 3)}}));
     all.call(all.any(), calls.emplace_back(all.history.add({deposit, {fresh_account(1)}})));
   }
+  all.send_probe(fresh_account(6), fresh_account(1), 500ms, "beside a stuck participant");
   expect_responses(nodes, all, calls, 500ms, "beside a stuck participant");
   if (all.history.totals.retries != retries)
     all.report("a transaction has conflicted despite its loans");
@@ -120,9 +121,15 @@ void send_poison(simulator& nodes, effect_world& all, bool crashes, partition_po
                    0,
                    0,
                    sender == 1 ? poison : 0});
+  if (!crashes) {
+    nodes.run_for(all.up_to(5s));
+    all.send_probe(fresh_account(6), receiver, 500ms, "beside a failing message");
+  }
   // Parking waits for minutes if a host never returns. `oldest` stops until the return if it
   // loses the oldest member and another.
   const bool restarts = nodes.random().below(8) != 0 || policy == partition_policy::oldest;
+  const std::size_t crashes_max = all.store.inboxes.has_details ? 4 : 3;
+  const inbox_size remainder{all.config().blocks_behind_poison ? 2U : 0U, 1};
   std::size_t replaced = 0;
   const auto is_parked = [&] {
     for (; replaced < all.crashed.size(); ++replaced)
@@ -130,11 +137,12 @@ void send_poison(simulator& nodes, effect_world& all, bool crashes, partition_po
         all.start_again(all.crashed[replaced], nodes.living());
       else
         all.join();
-    return replaced > 4 || all.store.count(receiver) == inbox_size{0, 1};
+    return replaced > crashes_max || all.store.inboxes.size_of(receiver) == remainder;
   };
   auto& message = all.history.operations[poison];
-  if (!nodes.run_until(is_parked, crashes && !restarts ? 6min : 3min, 100ms) || replaced > 4
-      || (!crashes && always - message.failures != entity_config{}.message_attempts))
+  if (!nodes.run_until(is_parked, crashes && !restarts ? 6min : 3min, 100ms)
+      || replaced > crashes_max
+      || (!crashes && always - message.failures != all.config().message_attempts))
     all.history.report(poison, "is poison, and is not parked in time");
   message.kind = credit;
   message.failures = 0;
@@ -142,8 +150,8 @@ void send_poison(simulator& nodes, effect_world& all, bool crashes, partition_po
 
 void suffer_effect_fault(simulator& nodes, effect_world& all, partition_policy policy) {
   const auto choice = nodes.random().below(20);
-  // Seven hosts keep their majority without three.
-  while (all.staying() < (choice > 10 ? 7U : 5U))
+  // Nine hosts keep their majority without four.
+  while (all.staying() < (choice > 10 ? 9U : 5U))
     all.join();
   nodes.run_for(2s);
   all.settle_down();
@@ -167,6 +175,8 @@ effect_totals run_effects(simulator& nodes, entity_schedule which, std::uint32_t
   config.running_max = random.below(4) == 0 ? 3 : config.running_max;
   config.inbox_max = random.below(4) == 0 ? 16 : config.inbox_max;
   config.restart_on_exception = random.below(2) == 0;
+  config.message_attempts = random.below(2) == 0 ? 6 : config.message_attempts;
+  config.blocks_behind_poison = random.below(2) == 0;
   vary_placement(config, random);
   const auto policy = policy_for(which, config, random);
   const bool has_started = start_cluster(nodes, which, policy, hosts);
@@ -174,9 +184,14 @@ effect_totals run_effects(simulator& nodes, entity_schedule which, std::uint32_t
   if (!has_started)
     all.report("the cluster does not start");
   all.store.has_purges = random.below(2) == 0;
+  all.store.meter.profile.latency_max = random.below(4) == 0 ? 40ms : 4ms;
+  all.store.meter.profile.row_time = random.below(4) == 0 ? 100us : 2us;
+  all.store.inboxes.has_details = config.blocks_behind_poison || random.below(4) != 0;
+  all.preload_any(random.below(random.below(16) == 0 ? 1000 : 60));
   run_schedule(nodes, all, which);
   nodes.run_for(3s); // for the last duplicates
   all.store.has_faults = false;
+  all.store.meter.profile = {};
   nodes.run_for(7s); // for the last outage
   if (all.last_retransmission() > nodes.now())
     nodes.run_for(all.last_retransmission() - nodes.now());

@@ -8,20 +8,23 @@ namespace caf_gossip::test {
 
 using namespace std::chrono_literals;
 
-effect_world::effect_world(simulator& nodes, const entity_config& config, partition_policy policy)
+effect_world::effect_world(simulator& nodes, const entity_config& config, partition_policy policy,
+                           std::optional<std::size_t> store_calls)
     : entity_hosts(nodes, types.size() * config.shards),
       store(nodes, [this] { return wall(); }),
       history(nodes, store),
       config_(config),
       policy_(policy),
+      store_calls_(store_calls),
       accounts_(2 + nodes.random().below(12)) {
+  history.may_overtake_poison = !config.blocks_behind_poison;
   wires_.on_end = [this](host first, host second) { disconnected(first, second); };
   for (const auto number : world_.living())
     start(number);
 }
 
 entity_hosts::process& effect_world::launch(host number, std::uint64_t) {
-  auto& self = hosts_.try_emplace(number, world_.random().bits()).first->second;
+  auto& self = hosts_.try_emplace(number, world_.random().bits(), store_calls_).first->second;
   const auto wakeups = std::make_shared<detail::host_wakeups>();
   for (auto config = config_; const auto* type : types) {
     config.type = type;
@@ -41,6 +44,13 @@ void effect_world::resume_parked() {
       core->resume_parked(std::nullopt, world_.now());
     settle(self);
   }
+}
+
+std::optional<host> effect_world::host_of(const row_id& account) const {
+  for (const auto& [number, self] : hosts_)
+    if (self.regions.at(account.type).actors.contains(account.key))
+      return number;
+  return std::nullopt;
 }
 
 time_point effect_world::run_actions(host number) {
@@ -84,28 +94,39 @@ void effect_world::transmit(const region& from, host to, const entity_message& m
     });
 }
 
-void effect_world::call_store(account_host& self, std::function<void(bool)> act,
+duration effect_world::store_latency() {
+  return up_to(happens(200) ? 200ms : store.meter.profile.latency_max / 2);
+}
+
+void effect_world::call_store(account_host& self,
+                              const std::shared_ptr<scheduled_store::call>& running,
                               connections::action finish) {
   if (happens(5000))
     self.outage_until = world_.now() + up_to(7s);
-  wires_.later(self.number, up_to(happens(200) ? 200ms : 2ms),
-               [this, &self, act = std::move(act), finish = std::move(finish)]() mutable {
-                 act(world_.now() >= self.outage_until);
-                 wires_.later(self.number, up_to(happens(200) ? 200ms : 2ms), std::move(finish));
-               });
+  const auto latency = store_latency();
+  for (const auto& exchange : running->exchanges)
+    if (const auto* write = std::get_if<detail::write_request>(&exchange.request))
+      for (const auto& group : write->groups)
+        store.begin_commit(group, world_.now() + latency);
+  wires_.later(self.number, latency, [this, &self, running, finish = std::move(finish)]() mutable {
+    const bool is_reachable = world_.now() >= self.outage_until;
+    store.meter.begin_call();
+    if (is_reachable)
+      self.calls.execute(*running);
+    if (!is_reachable || store.meter.is_overdue())
+      scheduled_store::time_out(*running);
+    wires_.later(self.number, store.meter.elapsed() + store_latency(), std::move(finish));
+  });
 }
 
 void effect_world::run_call(account_host& self,
                             const std::shared_ptr<scheduled_store::call>& running) {
-  const auto act = [&self, running](bool is_reachable) {
-    is_reachable ? self.calls.execute(*running) : scheduled_store::time_out(*running);
-  };
   const auto finish = [this, &self, running] { self.calls.finish(*running, world_.now()); };
   if (running->lane != detail::store_lane::commit || !happens(200))
-    return call_store(self, act, finish);
+    return call_store(self, running, finish);
   // The store repeats the call after it has reconnected.
-  call_store(self, act, [=, this, &self] {
-    wires_.later(self.number, up_to(1s), [=, this, &self] { call_store(self, act, finish); });
+  call_store(self, running, [=, this, &self] {
+    wires_.later(self.number, up_to(1s), [=, this, &self] { call_store(self, running, finish); });
   });
 }
 
@@ -137,6 +158,8 @@ void effect_world::work(region& self, const std::string& key) {
   const auto found = self.actors.find(key);
   if (found == self.actors.end())
     return;
+  if (std::exchange(found->second.awaits_worker, false))
+    self.core.wakeup_started(key, world_.now());
   if (stuck == row_id{self.config.type, key}) {
     stuck_host = self.number;
     return wires_.later(self.number, 100ms, [this, &self, key] { work(self, key); });
@@ -152,6 +175,11 @@ void effect_world::work(region& self, const std::string& key) {
     wires_.later(self.number, up_to(40ms), [this, &self, key] {
       if (self.actors.contains(key))
         schedule(self, key).fulfill_promise();
+    });
+  if (const auto service_time = actor.take_request())
+    wires_.later(self.number, *service_time, [this, &self, key] {
+      if (self.actors.contains(key))
+        schedule(self, key).receive_response();
     });
   if (actor.has_crashed_host)
     world_.at(world_.now(), [this, number = self.number] { kill(crashed.emplace_back(number)); });
@@ -207,7 +235,9 @@ void effect_world::execute(region& self, entity_action::deliver& action) {
 }
 
 void effect_world::execute(region& self, entity_action::deliver_durable& action) {
-  schedule(self, action.key).mailbox.emplace_back(action);
+  auto& actor = schedule(self, action.key);
+  actor.mailbox.emplace_back(action);
+  actor.awaits_worker |= action.reports_start;
 }
 
 void effect_world::execute(region& self, entity_action::wake& action) {
@@ -263,6 +293,7 @@ void effect_world::execute(region& self, entity_action::poll& action) {
 }
 
 void effect_world::execute(region& self, entity_action::write_finally& action) {
+  store.meter.begin_call();
   (void)store.table_of(self.config.type).write(action.writes);
 }
 

@@ -30,14 +30,25 @@ class effect_world final : public entity_hosts {
 public:
   static constexpr std::array types{"checking", "savings"};
 
-  effect_world(simulator& nodes, const entity_config& config, partition_policy policy);
+  /// `store_calls`: how many calls each host can make at once. By default it differs between hosts.
+  effect_world(simulator& nodes, const entity_config& config, partition_policy policy,
+               std::optional<std::size_t> store_calls = {});
 
   /// Starts a caller of the operation.
   void call(host from, std::size_t operation, bool needs_lookup = false);
   /// The sides of a partition each have one.
   [[nodiscard]] host coordinator_for(host caller,
                                      const detail::coordinator_choice& choice = {}) const;
+  /// Asks a new account to send a healthy message, and returns the message. See `expect_delivery`.
+  std::size_t send_probe(const row_id& sender, const row_id& receiver, duration bound,
+                         std::string situation);
+  /// Stores messages between the accounts of the workload.
+  void preload_any(std::size_t messages);
   void resume_parked();
+  /// A host on which the account is active.
+  [[nodiscard]] std::optional<host> host_of(const row_id& account) const;
+  [[nodiscard]] const entity_config& config() const { return config_; }
+  [[nodiscard]] std::size_t connections_min() const { return store_calls_.value_or(1); }
   [[nodiscard]] time_point last_retransmission() const { return wires_.last_retransmission(); }
 
   group_store store;
@@ -64,8 +75,9 @@ private:
   };
 
   struct account_host : process {
-    explicit account_host(std::uint64_t seed)
-        : calls({seed % 2 == 0 ? 3U : 1U}, seed), coordinator(ledger::shards, ~seed) {}
+    account_host(std::uint64_t seed, std::optional<std::size_t> store_calls)
+        : calls({store_calls.value_or(seed % 2 == 0 ? 3U : 1U)}, seed),
+          coordinator(ledger::shards, ~seed) {}
 
     std::map<std::string, region> regions;
     scheduled_store calls;
@@ -83,6 +95,7 @@ private:
   };
 
   // effect_callers.cpp
+  [[nodiscard]] row_id any_account();
   void send_any(host from) override;
   [[nodiscard]] bool is_awaited(host number) const override;
   void start_attempt(const std::shared_ptr<caller_state>& caller, bool needs_lookup);
@@ -103,8 +116,10 @@ private:
   void transmit(host from, host to, connections::action arrive);
   void transmit(const region& from, host to, std::function<void(region&)> arrive);
   void transmit(const region& from, host to, const entity_message& message);
-  /// `act` gets whether the store is reachable.
-  void call_store(account_host& self, std::function<void(bool)> act, connections::action finish);
+  /// Of a call to the store, or of its response.
+  [[nodiscard]] duration store_latency();
+  void call_store(account_host& self, const std::shared_ptr<scheduled_store::call>& running,
+                  connections::action finish);
   void run_call(account_host& self, const std::shared_ptr<scheduled_store::call>& running);
   void run_coordinator(account_host& self);
   /// Returns the activation, which will look at its inputs.
@@ -139,6 +154,7 @@ private:
 
   const entity_config config_;
   const partition_policy policy_;
+  const std::optional<std::size_t> store_calls_;
   /// Of each type. Few accounts are contended, and many are passivated.
   const std::uint64_t accounts_;
   std::map<host, account_host> hosts_;

@@ -31,6 +31,7 @@ std::vector<write_result> group_store::table::write(const std::vector<store_writ
 }
 
 stored_state group_store::load(const row_id& entity) {
+  meter.charge(1);
   auto row = entities[entity].row;
   if (epoch_ > 0 && (row.tag == no_row || (stamps_.contains(entity) && stamps_[entity] <= epoch_)))
     row.tag = detail::first_epoch_tag + epoch_;
@@ -61,7 +62,17 @@ void group_store::purge() {
   }
 }
 
+void group_store::begin_commit(const commit_group& group, time_point until) {
+  for (const auto& change : group)
+    inboxes.reserve(change.row.tag, change.sent.size(), until);
+}
+
 write_result group_store::commit(const commit_group& group) {
+  for (const auto& change : group)
+    meter.charge(1 + change.added_receipts.size() + change.updated_receipts.size()
+                 + change.consumed.size() + change.sent.size() + change.items.size());
+  if (meter.is_overdue())
+    return {write_status::unknown, "timed out"};
   if (has_purges && happens(20))
     for (auto left = 1 + world_.random().below(3); left > 0; --left)
       purge();
@@ -69,12 +80,14 @@ write_result group_store::commit(const commit_group& group) {
     return {write_status::refused, "violates a constraint"};
   if (!happens(40))
     return {try_commit(group)};
-  if (happens(3))
+  if (happens(3)) {
     try_commit(group);
-  else if (happens(2))
-    world_.at(world_.now()
-                  + std::chrono::milliseconds{world_.random().below(happens(4) ? 3000 : 150)},
-              [this, group] { try_commit(group); });
+  } else if (happens(2)) {
+    const time_point when =
+        world_.now() + std::chrono::milliseconds{world_.random().below(happens(4) ? 3000 : 150)};
+    begin_commit(group, when);
+    world_.at(when, [this, group] { try_commit(group); });
+  }
   return {write_status::unknown, "connection closed"};
 }
 
@@ -84,7 +97,7 @@ bool group_store::meets_conditions(const entity_change& change) {
     if (receipts.contains({entity, id}) || receipt.expires_at <= clock_())
       return false;
   for (const auto& id : change.consumed)
-    if (!inboxes_[entity].contains(id))
+    if (!inboxes.contains(entity, id))
       return false;
   return accepts(entity, change.row.expected_tag);
 }
@@ -124,28 +137,9 @@ void group_store::apply(const entity_change& change) {
     if (const auto found = receipts.find({entity, id}); found != receipts.end())
       found->second.value = value;
   for (const auto& id : change.consumed)
-    inboxes_[entity].erase(id);
-  for (const auto& message : change.sent) {
-    last_message_ = {last_message_.position + 1, row.tag};
-    inboxes_[message.receiver][last_message_] = {last_message_, entity, message.payload};
-    inbox_shards_[message.receiver] = message.shard;
-  }
-}
-
-void group_store::mark(const mark_change& change) {
-  for (auto& [id, message] : inboxes_[change.receiver])
-    if (change.id ? id == *change.id : message.mark == message_mark::parked) {
-      message.mark = change.mark;
-      if (change.mark == message_mark::parked)
-        on_parked(message);
-    }
-}
-
-inbox_size group_store::count(const row_id& receiver) {
-  inbox_size size;
-  for (const auto& [id, message] : inboxes_[receiver])
-    ++(message.mark == message_mark::parked ? size.parked : size.waiting);
-  return size;
+    inboxes.erase(entity, id);
+  for (const auto& message : change.sent)
+    inboxes.insert(entity, row.tag, message, clock_());
 }
 
 expected<detail::effect_rows> group_store::look_up(const detail::effect_query& query) {
@@ -155,30 +149,28 @@ expected<detail::effect_rows> group_store::look_up(const detail::effect_query& q
     rows.receipts.push_back(found == receipts.end() ? std::nullopt : std::optional{found->second});
   }
   for (const auto& change : query.marks)
-    mark(change);
+    inboxes.mark(change);
   if (happens(100))
     return fail(errc::timeout, "no response");
-  for (const auto& inbox : query.inboxes) {
-    auto& page = rows.inboxes.emplace_back().messages;
-    for (const auto& [id, message] : inboxes_[inbox.receiver])
-      if (message.mark != message_mark::parked && page.size() < inbox_limits{}.messages
-          && std::ranges::count(inbox.skipped_senders, message.sender) == 0)
-        page.push_back(message);
-  }
-  if (const auto& scan = query.receivers)
-    for (const auto& [receiver, messages] : inboxes_)
-      if (!messages.empty() && receiver.type == scan->type && scan->shards[inbox_shards_[receiver]]
-          && receiver.key > scan->after_key && !rows.receivers.resume_after) {
-        rows.receivers.receivers.push_back(
-            {receiver.key, messages.begin()->second.mark == message_mark::parked});
-        if (rows.receivers.receivers.size() >= scan->limit)
-          rows.receivers.resume_after = receiver.key;
-      }
-  for (const auto& inbox : query.counted)
-    rows.counted.push_back({count(inbox.receiver)});
+  if (happens(300))
+    inboxes.fail_over();
+  for (const auto& inbox : query.inboxes)
+    rows.inboxes.push_back(inboxes.read(inbox));
+  if (query.receivers)
+    rows.receivers = inboxes.scan(*query.receivers);
+  if (!query.counted.empty() && happens(50))
+    rows.count_failure = error{errc::timeout, "no response"};
+  else
+    for (const auto& inbox : query.counted)
+      rows.counted.push_back(inboxes.count(inbox));
   if (query.deletes_expired_receipts)
-    rows.deleted_receipts = std::erase_if(
-        receipts, [now = clock_()](const auto& item) { return item.second.expires_at <= now; });
+    std::erase_if(receipts, [&, now = clock_()](const auto& item) {
+      const bool is_deleted =
+          item.second.expires_at <= now && rows.deleted_receipts < query.expiry_limit;
+      rows.deleted_receipts += is_deleted ? 1U : 0U;
+      return is_deleted;
+    });
+  meter.charge(query.receipts.size() + rows.deleted_receipts);
   return rows;
 }
 

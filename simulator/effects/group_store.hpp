@@ -11,6 +11,8 @@
 
 #include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/effect_query.hpp"
+#include "simulator/effects/inbox_model.hpp"
+#include "simulator/effects/store_meter.hpp"
 #include "simulator/scheduled_store.hpp"
 #include "simulator/simulator.hpp"
 #include "simulator/wakeup_index.hpp"
@@ -21,7 +23,7 @@ namespace caf_gossip::test {
 class group_store {
 public:
   group_store(simulator& world, std::function<wake_time()> clock)
-      : world_(world), clock_(std::move(clock)) {}
+      : inboxes(world, meter), world_(world), clock_(std::move(clock)) {}
 
   [[nodiscard]] row_database& table_of(const std::string& type) {
     return tables_.try_emplace(type, *this, type).first->second;
@@ -30,8 +32,14 @@ public:
   [[nodiscard]] stored_state load(const row_id& entity);
   [[nodiscard]] write_result commit(const commit_group& group);
   [[nodiscard]] expected<detail::effect_rows> look_up(const detail::effect_query& query);
-  [[nodiscard]] inbox_size count(const row_id& receiver);
+  /// The group takes its positions in the inboxes now, if it commits until `until`.
+  void begin_commit(const commit_group& group, time_point until);
+  void preload(const row_id& sender, const outbox_message& message) {
+    inboxes.insert(sender, 1, message, clock_());
+  }
 
+  store_meter meter;
+  inbox_model inboxes;
   /// Otherwise every call succeeds.
   bool has_faults = true;
   /// Purges run while there are faults, without a grace period.
@@ -39,7 +47,6 @@ public:
   std::uint64_t purged = 0;
   /// Called after a group or a plain write has changed the tables.
   std::function<void(const commit_group&)> on_commit;
-  std::function<void(const inbox_message&)> on_parked;
 
   std::map<row_id, stored_entity> entities;
   std::map<std::pair<row_id, std::string>, stored_receipt> receipts;
@@ -84,16 +91,11 @@ private:
   void purge();
   write_status try_commit(const commit_group& group);
   void apply(const entity_change& change);
-  void mark(const mark_change& change);
 
   simulator& world_;
   const std::function<wake_time()> clock_;
   std::map<std::string, table> tables_;
   std::map<std::string, wakeup_index> wakeups_;
-  std::map<row_id, std::map<inbox_id, inbox_message>> inboxes_;
-  /// As the senders have named them.
-  std::map<row_id, shard_id> inbox_shards_;
-  inbox_id last_message_;
   std::uint64_t epoch_ = 0;
   /// The epoch from which a tombstone loads like an absent key.
   std::map<row_id, std::uint64_t> stamps_;

@@ -1,13 +1,14 @@
 #include "simulator/effects/ledger.hpp"
 
 #include <algorithm>
+#include <chrono>
 
 namespace caf_gossip::test {
 
 ledger::ledger(simulator& world, group_store& store) : world_(world), store_(store) {
   steps.front().is_committed = true;
   store.on_commit = [this](const commit_group& group) { committed(group); };
-  store.on_parked = [this](const inbox_message& message) {
+  store.inboxes.on_parked = [this](const inbox_message& message) {
     if (const auto id = number_in(message.payload); id == poison)
       is_poison_parked_ = true;
     else
@@ -18,6 +19,30 @@ ledger::ledger(simulator& world, group_store& store) : world_(world), store_(sto
 std::size_t ledger::add(account_operation operation) {
   operations.emplace_back(std::move(operation)).started = world_.now();
   return operations.size() - 1;
+}
+
+std::size_t ledger::preload(account_operation message) {
+  const auto id = add(std::move(message));
+  store_.preload(operations[id].accounts.back(), envelope_of(id));
+  note_sent(id);
+  ++total_;
+  return id;
+}
+
+void ledger::expect_delivery(std::size_t message, duration bound, std::string situation) {
+  delivery_bounds_[message] = {bound, std::move(situation)};
+}
+
+void ledger::note_sent(std::size_t message) {
+  in_transit_[operations[message].accounts].push_back(message);
+  operations[message].started = world_.now();
+  if (const auto found = delivery_bounds_.find(message); found != delivery_bounds_.end())
+    world_.at(world_.now() + found->second.first, [this, message] {
+      const auto& [bound, situation] = delivery_bounds_.at(message);
+      if (operations[message].outcome == 0)
+        report(message, "is a healthy message " + situation + ", and is not delivered within "
+                            + std::to_string(bound / std::chrono::milliseconds{1}) + " ms");
+    });
 }
 
 account_step& ledger::read(std::size_t operation, const row_id& account, std::size_t state,
@@ -35,6 +60,10 @@ void ledger::write(std::int64_t amount) {
 outbox_message ledger::send(std::size_t message) {
   write(-1);
   steps.back().sent.push_back(message);
+  return envelope_of(message);
+}
+
+outbox_message ledger::envelope_of(std::size_t message) const {
   const auto& receiver = operations[message].accounts.front();
   return {receiver, shard_of(receiver.key, shards), std::to_string(message)};
 }
@@ -94,15 +123,17 @@ void ledger::replay(account_step& step) {
     report(step.operation, "has read a state that the serial order does not give");
   if (step.before != 0 && step.after != step.before)
     steps[step.before].replaced_at = world_.now();
-  const auto& operation = operations[step.operation];
+  auto& operation = operations[step.operation];
   if (operation.kind >= credit) {
     ++totals.messages;
+    operation.latency = world_.now() - operation.started;
     auto& queue = in_transit_[operation.accounts];
     const auto found = std::ranges::find(queue, step.operation);
     if (found == queue.end())
       return report(step.operation, "is a message that is not in transit");
-    if (!std::all_of(queue.begin(), found,
-                     [this](auto earlier) { return earlier == poison && is_poison_parked_; }))
+    if (!std::all_of(queue.begin(), found, [this](auto earlier) {
+          return earlier == poison && is_poison_parked_ && may_overtake_poison;
+        }))
       report(step.operation, "overtakes an earlier message of its sender");
     queue.erase(found);
   } else if (operation.kind == erase) {
@@ -111,7 +142,7 @@ void ledger::replay(account_step& step) {
     ++total_;
   }
   for (const auto message : step.sent)
-    in_transit_[operations[message].accounts].push_back(message);
+    note_sent(message);
 }
 
 void ledger::acknowledged(std::size_t operation, std::size_t execution) {

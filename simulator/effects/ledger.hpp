@@ -40,6 +40,16 @@ enum class operation_kind : std::uint8_t {
   crashing_credit,
 };
 
+/// Why each attempt of a durable message fails for a while.
+enum class message_fault : std::uint8_t {
+  none,
+  throws,
+  /// The receiver's release has no handler for it.
+  unknown,
+  /// Its handler's request times out.
+  no_response,
+};
+
 struct account_operation {
   operation_kind kind = operation_kind::read;
   /// The first is the receiver. A durable message has its sender as the second.
@@ -49,7 +59,12 @@ struct account_operation {
   /// Its handler throws this many times.
   unsigned failures = 0;
   /// For `pay`: the operation that it sends first, or 0.
-  std::size_t poison = 0;
+  std::size_t first_message = 0;
+  /// For a durable message: its handler makes a request, whose response or timeout takes this long.
+  duration service_time{};
+  message_fault fault = message_fault::none;
+  time_point fault_ends{};
+  /// A durable message starts with its sender's commit, and ends with its receiver's.
   time_point started{};
   std::optional<duration> latency{};
   /// The execution that has taken effect, or 0.
@@ -88,6 +103,10 @@ public:
   }
 
   std::size_t add(account_operation operation);
+  /// Adds a durable message that was committed before the hosts started, so no hint announces it.
+  std::size_t preload(account_operation message);
+  /// The message, which is not sent yet, must take effect within `bound` after its sender's commit.
+  void expect_delivery(std::size_t message, duration bound, std::string situation);
   /// Adds a step that only reads. It starts an execution unless one is given.
   account_step& read(std::size_t operation, const row_id& account, std::size_t state,
                      std::size_t execution = 0);
@@ -106,8 +125,10 @@ public:
   /// Both count from 1.
   std::deque<account_operation> operations{1};
   std::deque<account_step> steps{1};
-  /// The only message that may be parked, and then be overtaken; or 0.
+  /// The only message that may be parked; or 0.
   std::size_t poison = 0;
+  /// Once it is parked.
+  bool may_overtake_poison = true;
   effect_totals totals;
 
 private:
@@ -115,6 +136,8 @@ private:
   [[nodiscard]] std::set<std::size_t> executions_in(const commit_group& group) const;
   void decide(std::size_t execution);
   void replay(account_step& step);
+  void note_sent(std::size_t message);
+  [[nodiscard]] outbox_message envelope_of(std::size_t message) const;
 
   simulator& world_;
   group_store& store_;
@@ -122,6 +145,8 @@ private:
   std::map<row_id, std::size_t> states_;
   /// By receiver and sender.
   std::map<std::vector<row_id>, std::deque<std::size_t>> in_transit_;
+  /// The arguments of `expect_delivery`.
+  std::map<std::size_t, std::pair<duration, std::string>> delivery_bounds_;
   std::int64_t total_ = 0;
   bool is_poison_parked_ = false;
 };

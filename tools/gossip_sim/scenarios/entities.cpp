@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <string>
 
+#include "simulator/effects/backlog_scenario.hpp"
 #include "simulator/effects/effect_scenario.hpp"
 #include "simulator/entity_world.hpp"
 #include "tools/gossip_sim/scenarios/scenarios.hpp"
@@ -61,6 +62,16 @@ void run_effect_schedule(test::simulator& world, const options& how, outcome& re
   result.add("stored responses", static_cast<double>(totals.replays), "");
   result.add("failed calls", static_cast<double>(totals.failed), "");
   result.add("tombstones purged", static_cast<double>(totals.purged), "");
+}
+
+void run_backlog(test::simulator& world, const options& how, outcome& result) {
+  const auto totals = test::run_backlog(world, result.seed, how.nodes);
+  const auto messages = static_cast<double>(totals.messages);
+  result.add("durable messages", messages, "", true);
+  result.add("drained after", milliseconds_of(totals.drain_time), "ms");
+  result.add("slowest new message", milliseconds_of(totals.slowest_probe), "ms");
+  result.add("rows per message", static_cast<double>(totals.rows) / std::max(messages, 1.0), "");
+  result.add("store timeouts", static_cast<double>(totals.timeouts), "");
 }
 
 } // namespace caf_gossip::tools

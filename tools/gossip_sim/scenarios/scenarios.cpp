@@ -40,7 +40,7 @@ constexpr honored_options of_placement{.loss = false,
                                        .host_settings = true,
                                        .without_state = false};
 
-constexpr std::array<scenario, 23> scenarios{{
+constexpr std::array<scenario, 24> scenarios{{
     {"update", "one node sets a key ten times: dissemination latency", 100, 0, true, run_update},
     {"kill", "a process is killed: failure detection time", 100, 0, true, run_kill},
     {"host-loss", "a host disappears: failure detection time", 100, 0, true, run_host_loss},
@@ -73,6 +73,8 @@ constexpr std::array<scenario, 23> scenarios{{
      run_entity_schedule, of_entities},
     {"effects", "keyed requests, durable messages and transactions under the same faults", 5, 0,
      false, run_effect_schedule, of_effects},
+    {"backlog", "hosts start with many waiting durable messages: delivery time of new messages", 5,
+     0, false, run_backlog, of_effects},
     {"placement", "entity hosts start, join, crash and leave: messages and bytes", 10, 0, true,
      run_placement, of_placement},
     {"zones", "three zones, 2 ms apart: cross-zone traffic, suspicions, loss of a zone", 9, 10,
