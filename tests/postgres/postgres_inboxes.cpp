@@ -98,6 +98,13 @@ BOOST_AUTO_TEST_CASE(behind_a_pooler_few_rows_are_read_with_any_statistics) {
   BOOST_TEST(rows_read("inbox") + rows_read("items") < 200);
 }
 
+BOOST_AUTO_TEST_CASE(single_writes_read_few_rows) {
+  server.sql("INSERT INTO caf_gossip_states SELECT 'user', int4send(n), '', 0, 10, 0, '' FROM "
+             "generate_series(1, 1000) n");
+  probe.put("a", "", probe.put("a", "2", probe.put("a", "1", no_row)));
+  BOOST_TEST(rows_read("states") < 20);
+}
+
 BOOST_AUTO_TEST_CASE(an_old_snapshot_adds_no_rows_to_reads_counts_scans_and_expiry) {
   const auto backup = begin_backup();
   server.sql("INSERT INTO caf_gossip_receipts SELECT '', '', int4send(n), n, '' FROM "

@@ -63,6 +63,13 @@ BOOST_AUTO_TEST_CASE(writes_match_their_golden_files) {
   }
 }
 
+BOOST_AUTO_TEST_CASE(updates_leave_out_erasure_and_messages) {
+  const commit_group group{{"type", {"key", "state", 10, 11}}};
+  const std::vector<postgres::typed_write> rows(2, {"type", &group[0].row});
+  check_golden("write_batch_updates", postgres::write_statement(rows, {}));
+  check_golden("commit_updates", postgres::commit_statement(std::vector{&group}, {}, {}));
+}
+
 BOOST_AUTO_TEST_CASE(other_statements_match_their_golden_files) {
   const std::string key;
   check_golden("load", postgres::load_statement({}, true));

@@ -45,25 +45,25 @@ effects AS MATERIALIZED (
   FROM unnest($13::bigint[], $14::bytea[], $15::bytea[], $16::bytea[], $17::bytea[], $18::bytea[],
               $19::bigint[], $20::bigint[], $21::bytea[], $22::bytea[], $23::bytea[])
     AS e(group_number, kind, type, key, name, value, number, tag, sender_type, key_hash, name_hash)
-  LEFT JOIN LATERAL (
+  ${if_messages:LEFT JOIN LATERAL (
     SELECT ${row_address} FROM caf_gossip_inbox i
     WHERE kind = 'consume'
       AND (i.type, i.key_hash, i.position, i.sender_tag) = (e.type, e.key_hash, e.number, e.tag)
-    LIMIT 1) message ON true),
+    LIMIT 1) message ON true}),
 verdicts AS MATERIALIZED (
   SELECT array_agg(verdict ORDER BY group_number) AS by_group FROM (
     SELECT group_number, max(verdict) AS verdict FROM (
       SELECT group_number, CASE WHEN stored_tag = tag THEN 2 WHEN CASE stored_tag
         WHEN 0 THEN ${may_insert} WHEN expected THEN true
-        ELSE (SELECT ${row_accepts:w.expected} FROM caf_gossip_states s
-              WHERE s.type = w.type AND s.key_hash = w.key_hash) END THEN 0 ELSE 1 END AS verdict
+        ${if_erasure:ELSE (SELECT ${row_accepts:w.expected} FROM caf_gossip_states s
+              WHERE s.type = w.type AND s.key_hash = w.key_hash)} END THEN 0 ELSE 1 END AS verdict
       FROM changes w
       UNION ALL
       SELECT group_number, 1 FROM effects e WHERE CASE kind
         WHEN 'add' THEN number <= (SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint)
           OR (SELECT true FROM caf_gossip_receipts r
               WHERE (r.type, r.key_hash, r.id_hash) = (e.type, e.key_hash, e.name_hash))
-        WHEN 'consume' THEN row_id IS NULL END) checks
+        ${if_messages:WHEN 'consume' THEN row_id IS NULL} END) checks
     GROUP BY group_number) grouped),
 settings AS MATERIALIZED (
   SELECT ${knows_erasure} AND ${row_settings}),
@@ -104,7 +104,7 @@ updated AS (
     WHERE (r.type, r.key_hash, r.id_hash) = (e.type, e.key_hash, e.name_hash) FOR UPDATE) present
   WHERE kind = 'update'
   ON CONFLICT (type, key_hash, id_hash) DO UPDATE SET value = excluded.value),
-consumed AS (
+${if_messages:consumed AS (
   DELETE FROM caf_gossip_inbox
   WHERE ${address_in:applied WHERE kind = 'consume'}
   RETURNING 1),
@@ -112,9 +112,9 @@ sent AS (
   INSERT INTO caf_gossip_inbox AS m (type, key_hash, key, shard, sender_type, sender_key, sender_tag,
                                      payload)
   SELECT type, key_hash, key, number, sender_type, name, tag, value FROM applied WHERE kind = 'send'
-  RETURNING ${if_sends:(
+  RETURNING (
     SELECT ('${sequence_behind}' || m.position)::integer FROM caf_gossip_inbox i
-    WHERE (i.type, i.key_hash) = (m.type, m.key_hash) AND i.position > m.position LIMIT 1) +} 1),
+    WHERE (i.type, i.key_hash) = (m.type, m.key_hash) AND i.position > m.position LIMIT 1)),}
 obsolete AS MATERIALIZED (
   SELECT item.* FROM applied e, LATERAL (
     SELECT ${row_address} FROM caf_gossip_items i
@@ -132,15 +132,15 @@ put AS (
   SELECT type, key_hash, name_hash, name, value FROM applied
   WHERE kind = 'put' AND (SELECT count(*) FROM erased) >= 0
   ON CONFLICT (type, key_hash, name_hash) DO UPDATE SET value = excluded.value RETURNING 1),
-marked AS MATERIALIZED (
+${if_messages:marked AS MATERIALIZED (
   SELECT CASE count(*) WHEN 0 THEN '' ELSE ' (mark_messages)' END FROM applied e
   WHERE kind = 'consume' AND row_id
      <> (SELECT i.ctid FROM caf_gossip_inbox i
-         WHERE (i.type, i.key_hash, i.position) = (e.type, e.key_hash, e.number) FOR UPDATE)),
+         WHERE (i.type, i.key_hash, i.position) = (e.type, e.key_hash, e.number) FOR UPDATE)),}
 effects_verified AS MATERIALIZED (
-  SELECT ${abort_if_missing: || (TABLE marked)} FROM (
-    SELECT count(*) - (SELECT count(*) FROM (TABLE added UNION ALL TABLE consumed UNION ALL
-                                             TABLE sent UNION ALL TABLE put) done) AS missing
+  SELECT ${abort_if_missing:${if_messages: || (TABLE marked)}} FROM (
+    SELECT count(*) - (SELECT count(*) FROM (TABLE added UNION ALL
+      ${if_messages:TABLE consumed UNION ALL TABLE sent UNION ALL} TABLE put) done) AS missing
     FROM applied WHERE kind IN ('add', 'consume', 'send', 'put')) counted)
 SELECT translate(array_to_string(by_group, ''), '012', '101') AS group_results
 FROM verdicts WHERE (TABLE verified) AND (TABLE effects_verified) AND (TABLE repeated) >= 0)"};
@@ -205,9 +205,11 @@ statement commit_statement(std::span<const commit_group* const> groups,
                     [](const numbered_write& write) { return lock_order(write.first); });
   std::vector<typed_write> writes(numbered.size());
   std::ranges::transform(numbered, writes.begin(), &numbered_write::first);
-  const bool sends =
-      std::ranges::any_of(effects, [](const effect_row& row) { return row.kind == "send"; });
-  statement request{build_sql(commit_sql, {.json = !json.empty(), .sends = sends}),
+  const bool has_messages = std::ranges::any_of(
+      effects, [](const effect_row& row) { return row.kind == "send" || row.kind == "consume"; });
+  statement request{build_sql(commit_sql, {.json = !json.empty(),
+                                           .messages = has_messages,
+                                           .erasure = depends_on_epoch(writes)}),
                     batch_parameters(writes, limits)};
   request.parameters.push_back(binary_array<numbered_write>(numbered, &numbered_write::second));
   request.parameters.push_back(binary_array<typed_write>(

@@ -18,8 +18,9 @@ std::string_view fragment_text(std::string_view name, sql_features features) {
   for (const auto& [condition, holds] : {std::pair{"if_json", features.json},
                                          {"if_details", features.details},
                                          {"unless_details", !features.details},
-                                         {"if_sends", features.sends},
-                                         {"if_deletes", features.deletes}})
+                                         {"if_messages", features.messages},
+                                         {"if_erasure", features.erasure},
+                                         {"unless_erasure", !features.erasure}})
     if (name == condition)
       return holds ? "@" : "";
   const auto* found = std::ranges::find(sql_fragments, name, &sql_fragment::name);

@@ -17,10 +17,12 @@ struct sql_features {
   bool json = false;
   /// The inbox has the columns that 0.5.0 lacks.
   bool details = false;
-  /// The commit inserts messages.
-  bool sends = false;
-  /// The single write deletes its entity.
-  bool deletes = false;
+  // Behind a pooler the server plans each statement anew, so writes leave out what they do not
+  // need.
+  /// The commit sends or consumes messages.
+  bool messages = false;
+  /// A write creates or deletes an entity, which depends on the type's epoch.
+  bool erasure = false;
 
   friend auto operator<=>(const sql_features&, const sql_features&) = default;
 };

@@ -48,9 +48,9 @@ END)"},
      "END, true) IS NOT NULL AND set_config('client_min_messages', 'warning', true) IS NOT NULL"},
     // Takes a free one of the locks for entities, or waits for the first. In a preamble, the lock
     // would be held while the rest of the request is lost in a partition.
-    {"row_settings", "${write_settings} AND coalesce((SELECT true FROM generate_series($9::bigint, "
-                     "$10::bigint) AS id WHERE pg_try_advisory_xact_lock(id) LIMIT 1), (SELECT "
-                     "pg_advisory_xact_lock($9) IS NOT NULL))"},
+    {"row_settings",
+     "${write_settings} AND coalesce((SELECT true FROM generate_series($9::bigint, $10::bigint) AS "
+     "id WHERE pg_try_advisory_xact_lock(id) LIMIT 1), pg_advisory_xact_lock($9) IS NOT NULL)"},
     // Waits for the advisory lock $4.
     {"serial_settings",
      "(SELECT pg_advisory_xact_lock($4::bigint) IS NOT NULL WHERE ${write_settings})"},
@@ -86,18 +86,20 @@ END)"},
     // These three are about the row `s`.
     {"is_stamped", "(s.previous_tag >> 32 = -536870911 AND NOT s.is_live)"},
     {"stamp", "(s.previous_tag # 4294967296)"},
-    {"row_accepts", "(s.tag = @ OR ${is_stamped} AND @ >> 32 = -536870912 AND ${stamp} <= @)"},
+    {"row_accepts",
+     "(s.tag = @${if_erasure: OR ${is_stamped} AND @ >> 32 = -536870912 AND ${stamp} <= @})"},
     // The tag that a load returns for the row `s` of the type `k.type`. `s` may be NULL.
     {"loaded_tag", "CASE WHEN s.tag IS NULL OR ${is_stamped} THEN coalesce((SELECT nullif(p.tag, "
                    "${epoch_0}) FROM caf_gossip_states p WHERE p.type = k.type AND p.key_hash = '' "
                    "AND (s.tag IS NULL OR ${stamp} <= p.tag)), s.tag) ELSE s.tag END"},
     // These two are about the write `w`: whether it may insert a row, and the key that it stores.
     {"may_insert",
-     "coalesce((SELECT coalesce(nullif(w.expected, 0), ${epoch_0}) IN (p.tag - 1, p.tag) FROM "
-     "caf_gossip_states p WHERE p.type = w.type AND p.key_hash = ''), w.expected = 0)"},
-    {"stored_key",
-     "CASE WHEN w.state = '' AND w.wake_at = 9223372036854775807 AND (SELECT true FROM "
-     "caf_gossip_states p WHERE p.type = w.type AND p.key_hash = '') THEN '' ELSE w.key END"},
+     "${unless_erasure:false}${if_erasure:coalesce((SELECT coalesce(nullif(w.expected, 0), "
+     "${epoch_0}) IN (p.tag - 1, p.tag) FROM caf_gossip_states p WHERE p.type = w.type AND "
+     "p.key_hash = ''), w.expected = 0)}"},
+    {"stored_key", "${if_erasure:CASE WHEN w.state = '' AND w.wake_at = 9223372036854775807 AND "
+                   "(SELECT true FROM caf_gossip_states p WHERE p.type = w.type AND p.key_hash = "
+                   "'') THEN '' ELSE }w.key${if_erasure: END}"},
     // Does not write a long key again.
     {"set_key", "key = CASE WHEN s.key = '' OR excluded.key = '' THEN excluded.key ELSE s.key END"},
 

@@ -120,9 +120,9 @@ LIMIT 1 FOR KEY SHARE)"};
 // A purge can delete a stamped row during the statement, so such a row is checked in the snapshot
 // too. Without erasure, a first write needs no lookup.
 constexpr sql_template write_batch_sql{R"(
-WITH has_erasure AS (
+WITH ${if_erasure:has_erasure AS (
   SELECT count((SELECT true FROM caf_gossip_states WHERE type = t.type AND key_hash = '')) > 0
-  FROM (SELECT DISTINCT unnest($2::bytea[]) AS type) t),
+  FROM (SELECT DISTINCT unnest($2::bytea[]) AS type) t),}
 done AS (
   INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_tag, state, wake_at
     ${if_json:, ${json_columns}})
@@ -135,7 +135,7 @@ done AS (
                ${if_json:, ${json_inputs}}, position)
         ORDER BY position OFFSET 0) w
   WHERE (SELECT ${knows_erasure} AND ${row_settings})
-    AND (w.expected = 0 AND NOT (TABLE has_erasure) OR coalesce(
+    AND (${if_erasure:w.expected = 0 AND NOT (TABLE has_erasure) OR }coalesce(
     (SELECT NOT ${is_stamped} OR s.tag = w.tag
        OR ${row_accepts:w.expected}
      FROM caf_gossip_states s WHERE s.type = w.type AND s.key_hash = w.key_hash),
@@ -160,7 +160,7 @@ UPDATE caf_gossip_states
 SET shard = $4::bigint, tag = $5::bigint, previous_tag = $6::bigint, state = $8::bytea
     ${if_json:, (${json_columns}) = (SELECT ${json_row})},
     wake_at = nullif($7::bigint, 9223372036854775807),
-    key = CASE ${if_deletes:WHEN (SELECT true FROM caf_gossip_states
+    key = CASE ${if_erasure:WHEN (SELECT true FROM caf_gossip_states
                      WHERE type = $2 AND key_hash = '') THEN ''} WHEN key = '' THEN $3 ELSE key END
 WHERE type = $2::bytea AND key_hash = sha256($3::bytea) AND (tag = $6 OR tag = $5)
   AND ${knows_erasure} AND ${row_settings} RETURNING '1')"};
@@ -171,9 +171,9 @@ INSERT INTO caf_gossip_states AS s (type, key_hash, key, shard, tag, previous_ta
 SELECT $2::bytea, sha256($3::bytea), $3, $4::bigint, $5::bigint, $6::bigint, $8::bytea,
        nullif($7::bigint, 9223372036854775807) ${if_json:, ${json_row}}
 WHERE ${knows_erasure} AND ${row_settings}
-  AND (SELECT CASE key_hash WHEN '' THEN tag <= ${epoch_0} + 1 ELSE tag = $5 END
-       FROM caf_gossip_states WHERE type = $2 AND key_hash IN ('', sha256($3))
-       ORDER BY key_hash DESC LIMIT 1) IS NOT FALSE
+  AND ((SELECT tag > ${epoch_0} + 1 FROM caf_gossip_states
+        WHERE type = $2 AND key_hash = '') IS NOT TRUE
+       OR (SELECT tag = $5 FROM caf_gossip_states WHERE type = $2 AND key_hash = sha256($3)))
 ON CONFLICT (type, key_hash) DO UPDATE SET tag = s.tag WHERE s.tag = $5 RETURNING '1')"};
 
 constexpr sql_template record_key_type_sql{R"(
@@ -261,6 +261,14 @@ std::vector<std::string> batch_parameters(std::span<const typed_write> writes,
   return parameters;
 }
 
+bool depends_on_epoch(std::span<const typed_write> writes) {
+  return std::ranges::any_of(writes, [](const typed_write& write) {
+    const auto& row = *write.row;
+    return row.expected_tag == no_row || detail::is_epoch_tag(row.expected_tag)
+           || (row.state.empty() && row.wake_at == no_wake);
+  });
+}
+
 statement append_json(statement request, std::span<const detail::json_row> rows) {
   using detail::json_row;
   if (rows.empty())
@@ -273,13 +281,12 @@ statement append_json(statement request, std::span<const detail::json_row> rows)
 
 statement write_statement(std::span<const typed_write> writes, const session_limits& limits,
                           std::span<const detail::json_row> json) {
-  sql_features features{.json = !json.empty()};
+  const sql_features features{.json = !json.empty(), .erasure = depends_on_epoch(writes)};
   const auto& write = *writes.front().row;
   if (writes.size() > 1 || (write.state.empty() && write.expected_tag == no_row)
       || detail::is_epoch_tag(write.expected_tag))
     return append_json({build_sql(write_batch_sql, features), batch_parameters(writes, limits)},
                        json);
-  features.deletes = write.state.empty() && write.wake_at == no_wake;
   return append_json(
       {build_sql(write.expected_tag == no_row ? insert_row_sql : update_row_sql, features),
        {row_timeout_text(limits), std::string{writes.front().type}, write.key,

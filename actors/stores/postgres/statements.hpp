@@ -67,6 +67,9 @@ lock_order(const typed_write& write) {
 [[nodiscard]] std::vector<std::string> batch_parameters(std::span<const typed_write> writes,
                                                         const session_limits& limits);
 
+/// Returns `sql_features::erasure`.
+[[nodiscard]] bool depends_on_epoch(std::span<const typed_write> writes);
+
 /// Appends four arrays, unless `rows` is empty. It has one entry for each write, in `lock_order`;
 /// an empty entry stores no JSON.
 [[nodiscard]] statement append_json(statement request, std::span<const detail::json_row> rows);

@@ -31,7 +31,7 @@ verdicts AS MATERIALIZED (
         WHEN 'consume' THEN row_id IS NULL END) checks
     GROUP BY group_number) grouped),
 settings AS MATERIALIZED (
-  SELECT set_config('caf_gossip.knows_erasure', 'on', true) IS NOT NULL AND set_config('lock_timeout', $1::text, true) IS NOT NULL AND set_config('synchronous_commit', CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, true) IS NOT NULL AND set_config('client_min_messages', 'warning', true) IS NOT NULL AND coalesce((SELECT true FROM generate_series($9::bigint, $10::bigint) AS id WHERE pg_try_advisory_xact_lock(id) LIMIT 1), (SELECT pg_advisory_xact_lock($9) IS NOT NULL))),
+  SELECT set_config('caf_gossip.knows_erasure', 'on', true) IS NOT NULL AND set_config('lock_timeout', $1::text, true) IS NOT NULL AND set_config('synchronous_commit', CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, true) IS NOT NULL AND set_config('client_min_messages', 'warning', true) IS NOT NULL AND coalesce((SELECT true FROM generate_series($9::bigint, $10::bigint) AS id WHERE pg_try_advisory_xact_lock(id) LIMIT 1), pg_advisory_xact_lock($9) IS NOT NULL)),
 repeated AS MATERIALIZED (
   SELECT count(*) FROM changes c, LATERAL (
     SELECT FROM caf_gossip_states s WHERE s.type = c.type AND s.key_hash = c.key_hash
@@ -79,7 +79,7 @@ sent AS (
   SELECT type, key_hash, key, number, sender_type, name, tag, value FROM applied WHERE kind = 'send'
   RETURNING (
     SELECT ('the sequence of caf_gossip_inbox is behind its messages; grant this role SELECT, UPDATE on it, or call setval with the highest position; it is at ' || m.position)::integer FROM caf_gossip_inbox i
-    WHERE (i.type, i.key_hash) = (m.type, m.key_hash) AND i.position > m.position LIMIT 1) + 1),
+    WHERE (i.type, i.key_hash) = (m.type, m.key_hash) AND i.position > m.position LIMIT 1)),
 obsolete AS MATERIALIZED (
   SELECT item.* FROM applied e, LATERAL (
     SELECT tableoid AS table_id, ctid AS row_id FROM caf_gossip_items i
@@ -104,8 +104,8 @@ marked AS MATERIALIZED (
          WHERE (i.type, i.key_hash, i.position) = (e.type, e.key_hash, e.number) FOR UPDATE)),
 effects_verified AS MATERIALIZED (
   SELECT (CASE missing WHEN 0 THEN 'true' ELSE 'caf_gossip repeats this statement; rows changed concurrently: ' || missing || (TABLE marked) END)::boolean FROM (
-    SELECT count(*) - (SELECT count(*) FROM (TABLE added UNION ALL TABLE consumed UNION ALL
-                                             TABLE sent UNION ALL TABLE put) done) AS missing
+    SELECT count(*) - (SELECT count(*) FROM (TABLE added UNION ALL
+      TABLE consumed UNION ALL TABLE sent UNION ALL TABLE put) done) AS missing
     FROM applied WHERE kind IN ('add', 'consume', 'send', 'put')) counted)
 SELECT translate(array_to_string(by_group, ''), '012', '101') AS group_results
 FROM verdicts WHERE (TABLE verified) AND (TABLE effects_verified) AND (TABLE repeated) >= 0

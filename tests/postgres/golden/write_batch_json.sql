@@ -12,7 +12,7 @@ done AS (
           AS w(type, key, shard, tag, expected, wake_at, state
                , new_id, new_json, new_problem, new_format, position)
         ORDER BY position OFFSET 0) w
-  WHERE (SELECT set_config('caf_gossip.knows_erasure', 'on', true) IS NOT NULL AND set_config('lock_timeout', $1::text, true) IS NOT NULL AND set_config('synchronous_commit', CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, true) IS NOT NULL AND set_config('client_min_messages', 'warning', true) IS NOT NULL AND coalesce((SELECT true FROM generate_series($9::bigint, $10::bigint) AS id WHERE pg_try_advisory_xact_lock(id) LIMIT 1), (SELECT pg_advisory_xact_lock($9) IS NOT NULL)))
+  WHERE (SELECT set_config('caf_gossip.knows_erasure', 'on', true) IS NOT NULL AND set_config('lock_timeout', $1::text, true) IS NOT NULL AND set_config('synchronous_commit', CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, true) IS NOT NULL AND set_config('client_min_messages', 'warning', true) IS NOT NULL AND coalesce((SELECT true FROM generate_series($9::bigint, $10::bigint) AS id WHERE pg_try_advisory_xact_lock(id) LIMIT 1), pg_advisory_xact_lock($9) IS NOT NULL))
     AND (w.expected = 0 AND NOT (TABLE has_erasure) OR coalesce(
     (SELECT NOT (s.previous_tag >> 32 = -536870911 AND NOT s.is_live) OR s.tag = w.tag
        OR (s.tag = w.expected OR (s.previous_tag >> 32 = -536870911 AND NOT s.is_live) AND w.expected >> 32 = -536870912 AND (s.previous_tag # 4294967296) <= w.expected)

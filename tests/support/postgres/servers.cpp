@@ -152,6 +152,7 @@ postgres_server::postgres_server(const postgres_server* primary) {
   } else {
     run({postgres_program("initdb"), "--pgdata=data", "--no-sync", "--auth=trust", "--no-locale",
          "--encoding=UTF8", "--username=postgres"});
+    std::ofstream{folder_.file("data/postgresql.conf"), std::ios::app} << "autovacuum = off\n";
     std::ofstream{folder_.file("data/pg_hba.conf")} << "host all app 127.0.0.1/32 scram-sha-256\n"
                                                        "host all all 127.0.0.1/32 trust\n"
                                                        "host replication all 127.0.0.1/32 trust\n";
@@ -161,11 +162,11 @@ postgres_server::postgres_server(const postgres_server* primary) {
 
 void postgres_server::start(PGPing awaited) {
   // The tests kill processes but not the machine, so they need no fsync.
-  server_process::start(
-      {postgres_program("postgres"), "-D", "data", "-p", port_, "--listen_addresses=127.0.0.1",
-       "--unix_socket_directories=", "--shared_buffers=16MB", "--fsync=off", "--autovacuum=off",
-       awaited == PQPING_OK ? "--hot_standby=on" : "--hot_standby=off"},
-      awaited);
+  server_process::start({postgres_program("postgres"), "-D", "data", "-p", port_,
+                         "--listen_addresses=127.0.0.1",
+                         "--unix_socket_directories=", "--shared_buffers=16MB", "--fsync=off",
+                         awaited == PQPING_OK ? "--hot_standby=on" : "--hot_standby=off"},
+                        awaited);
 }
 
 void postgres_server::restart_as_standby(bool is_hot) {
