@@ -1,6 +1,8 @@
 /// A durable message gets the mark that can park it only when its entity can run it.
+#include <algorithm>
 #include <cstdint>
 #include <string>
+#include <variant>
 
 #include <boost/test/unit_test.hpp>
 
@@ -73,7 +75,7 @@ BOOST_AUTO_TEST_CASE(wait_for_a_passivation) {
   pass(3s);
   BOOST_TEST(!is_isolated());
   core('a').terminated("anna");
-  pass(1s);
+  run();
   BOOST_TEST(is_isolated());
 }
 
@@ -101,14 +103,21 @@ BOOST_AUTO_TEST_CASE(get_no_second_mark_while_a_neighbor_delays_the_migration) {
 }
 
 BOOST_AUTO_TEST_CASE(delay_a_loan_for_at_most_half_a_second) {
+  const auto suspends_after = [this](duration span) {
+    now += span;
+    core('a').tick(now);
+    return std::ranges::any_of(core('a').take_actions(), [](const auto& action) {
+      return std::holds_alternative<entity_action::suspend>(action);
+    });
+  };
   find_suspect();
-  renew_loan(1, 3s);
-  slow_stores = {'a'};
-  receive({.released = {{"anna", 1}}});
-  renew_loan(2, 400ms);
-  BOOST_TEST(grants_for({.borrowed = {{"anna", 2}}}) == 0U);
-  pass(100ms);
-  BOOST_TEST(grants_for({.borrowed = {{"anna", 2}}}) == 1U);
+  pass(3s);
+  BOOST_REQUIRE(is_isolated());
+  receive({.borrowed = {{"anna", 1}}});
+  BOOST_TEST(!suspends_after(499ms));
+  BOOST_TEST((core('a').next_deadline() <= now + 1ms));
+  BOOST_TEST(suspends_after(1ms));
+  BOOST_TEST(core('a').suspended("anna", now));
 }
 
 BOOST_AUTO_TEST_SUITE_END()
