@@ -36,10 +36,15 @@ void inbox_scanner::job::record(const std::optional<error>& cause, time_point se
   }
 }
 
+void inbox_scanner::job::begin(time_point now) {
+  is_active = true;
+  rests_until = now;
+}
+
 // A job takes a twentieth of the time. The cap is for calls that were slow for other reasons.
-void inbox_scanner::job::complete(time_point now) {
-  const auto rest_max = std::max<duration>(interval_max / 2, queries * page_budget::target);
-  *this = {.rests_until = now + std::min<duration>(19 * busy, rest_max)};
+void inbox_scanner::job::complete() {
+  const auto rest_max = std::max<duration>(interval_max / 2, queries * 2 * page_budget::target);
+  *this = {.rests_until = rests_until + busy + std::min<duration>(19 * busy, rest_max)};
 }
 
 void inbox_scanner::adopt(shard_id shard, time_point now) {
@@ -94,9 +99,12 @@ void inbox_scanner::begin_jobs(time_point now) {
     next_tick_ = never;
     return;
   }
-  if (!std::exchange(scanning_.is_active, true))
+  if (!scanning_.is_active) {
+    scanning_.begin(now);
     scan_ = {running_};
-  measuring_.is_active |= now >= measuring_.rests_until;
+  }
+  if (!measuring_.is_active && now >= measuring_.rests_until)
+    measuring_.begin(now);
   plan_tick(now);
 }
 
@@ -106,7 +114,10 @@ void inbox_scanner::fill(effect_query& query, time_point now) {
   sent_at_ = now;
   if (now >= next_begin())
     begin_jobs(now);
-  if (!is_held_ && now >= scanning_.due())
+  // An expiry that has failed goes alone, because the cause may have been the listing.
+  if (now >= expiring_.due() && !expiring_.failure.empty())
+    step_ = step::none;
+  else if (!is_held_ && now >= scanning_.due())
     step_ = step::scan;
   else if (now >= measuring_.due())
     step_ = meter_.needs_page() ? step::list : step::count;
@@ -130,7 +141,7 @@ std::vector<std::string> inbox_scanner::finish(const expected<effect_rows>& rows
     measuring_.record(rows ? rows->count_failure : rows.error(), sent_at_, now);
     found = meter_.finish(rows, now);
     if (!meter_.is_measuring())
-      measuring_.complete(now);
+      measuring_.complete();
   } else if (finished != step::none) {
     found = finish_listing(finished == step::scan, rows, now);
   }
@@ -162,7 +173,7 @@ inbox_scanner::finish_listing(bool is_scan, const expected<effect_rows>& rows, t
   if (is_measured) {
     meter_.add_page(config_.type, rows->receivers);
     if (!meter_.is_measuring())
-      measuring_.complete(now);
+      measuring_.complete();
   }
   return is_scan ? finish_scan_page(rows->receivers, now) : std::vector<std::string>{};
 }
@@ -194,7 +205,7 @@ void inbox_scanner::complete_scan(time_point now) {
   unscanned_ &= ~scan_.shards;
   // Even during a rebalance, short scans take only a fifth of the time.
   const auto pause = std::min<duration>(4 * scanning_.busy, interval_min);
-  scanning_.complete(now);
+  scanning_.complete();
   scanning_.paused_until = now + pause;
   if (unscanned_.any())
     refresh(now);

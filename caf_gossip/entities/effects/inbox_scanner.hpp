@@ -5,7 +5,7 @@
 /// The interval doubles while nothing happens, so programs without durable messages pay little.
 ///
 /// Invariants:
-/// * The scan goes before the measurement, and its queries do not count for it.
+/// * The scan goes before the measurement, and never waits for a count to succeed.
 /// * A failure keeps the place of its job, and pauses only that job.
 /// * No message of the type is at or below `floor_`.
 #pragma once
@@ -65,7 +65,7 @@ private:
     /// It has a query to make, once `paused_until` has passed.
     bool is_active = false;
     time_point paused_until{};
-    /// It does not begin again before.
+    /// It does not begin again before. While it is active, this is when it began.
     time_point rests_until{};
     /// The time and number of its successful queries since it began.
     duration busy{};
@@ -74,7 +74,8 @@ private:
 
     [[nodiscard]] time_point due() const { return is_active ? paused_until : never; }
     void record(const std::optional<error>& cause, time_point sent_at, time_point now);
-    void complete(time_point now);
+    void begin(time_point now);
+    void complete();
   };
 
   struct scan_state {

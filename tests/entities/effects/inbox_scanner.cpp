@@ -22,10 +22,14 @@ struct scanned_shard {
     scanner.adopt(0, now - 1s);
   }
 
-  detail::effect_query scan(const detail::effect_rows& rows) {
+  detail::effect_query scan(const detail::effect_rows& rows, bool fails = false) {
     detail::effect_query query;
     scanner.fill(query, now);
-    BOOST_TEST(scanner.finish(rows, now).empty());
+    BOOST_TEST(scanner
+                   .finish(fails ? fail(errc::timeout, "cannot list")
+                                 : expected<detail::effect_rows>{rows},
+                           now)
+                   .empty());
     return query;
   }
 
@@ -130,6 +134,15 @@ BOOST_AUTO_TEST_CASE(expiry_continues_while_it_deletes_full_pages_and_shrinks_af
              == first.expiry_limit / 4);
   BOOST_TEST(scan({}).deletes_expired_receipts);
   BOOST_TEST((scanner.next_deadline() > now));
+}
+
+BOOST_AUTO_TEST_CASE(a_failing_listing_does_not_stop_the_expiry) {
+  scan({}, true);
+  now += 1s;
+  const auto query = scan({});
+  BOOST_TEST((query.deletes_expired_receipts && !query.receivers));
+  BOOST_TEST(scanner.backlog().failure == "cannot list");
+  BOOST_TEST(scan({}).receivers.has_value());
 }
 
 BOOST_AUTO_TEST_CASE(the_list_of_parked_entities_is_limited) {
