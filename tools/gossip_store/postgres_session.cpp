@@ -39,8 +39,11 @@ void postgres_session::refuse(const std::string& reason) const {
 
 void postgres_session::throw_failure(const postgres::failure& cause,
                                      const std::string& context) const {
-  const auto reason = context + connector_.target().redact(cause.message);
+  auto reason = context + connector_.target().redact(cause.message);
   const auto kind = cause.kind;
+  if (kind == failure_kind::locked)
+    reason += "; a backup, a host or an interrupted run of this command holds a lock; repeat the "
+              "command when that session has ended";
   if (kind == failure_kind::connection || kind == failure_kind::unavailable
       || kind == failure_kind::read_only || kind == failure_kind::locked)
     throw transient_failure{connector_.target().description() + ": " + reason};
