@@ -523,14 +523,22 @@ BOOST_AUTO_TEST_CASE(have_their_messages_managed_through_gossipd) {
   BOOST_TEST(mentions(console.run("messages list order --limit 1"), "--after 1.00000002"));
   const auto rest = json::parse(console.run("-j messages list order --limit 0 --after 1.00000002"));
   BOOST_TEST(rest["messages"].size() == 1101U);
-  BOOST_TEST(mentions(console.run("messages show order 2 7"), "\"value\": \"unhandled\""));
+  BOOST_TEST(mentions(console.run("messages show order 2 7"), "\"unhandled\"\n"));
   BOOST_TEST(mentions(console.run("messages discard order", 1), "--all"));
   console.run("messages discard order 2 '' --state any", 1);
   BOOST_TEST(console.run("messages discard order --all") == "discarded 0\n");
   BOOST_TEST(console.run("messages discard order 2 7") == "discarded 1\n");
   console.run("messages retry order 2 7", 1);
   BOOST_TEST(console.run("messages retry order --all --state waiting") == "retried 1101\n");
-  BOOST_TEST(mentions(console.run("entities delete order 2 --inbox discard"), "1099 discarded"));
+  sqlite_client sql{folder.file("db")};
+  sql.run("PRAGMA busy_timeout = 600000");
+  sql.run("CREATE TRIGGER keep BEFORE DELETE ON caf_gossip_inbox WHEN OLD.position = 1100 BEGIN "
+          "SELECT RAISE(ABORT, 'no'); END");
+  const auto interrupted = console.run("entities delete order 2 --inbox discard", 1);
+  BOOST_TEST((mentions(interrupted, "continuing after") && mentions(interrupted, "1000 discarded")),
+             interrupted);
+  sql.run("DROP TRIGGER keep");
+  BOOST_TEST(mentions(console.run("entities delete order 2 --inbox discard"), " 99 discarded"));
   BOOST_TEST(mentions(console.run("entities delete order 3"), "2 returned"));
 }
 #endif

@@ -67,6 +67,26 @@ std::optional<std::string> find_absence(const node& at, const entity_arguments& 
   }
 }
 
+/// A long inbox takes several requests.
+std::string delete_while_progressing(const node& at, const entity_arguments& arguments) {
+  constexpr int requests_max = 100;
+  const auto target =
+      "/v1/entity/" + encode_url(arguments.type) + "?inbox=" + arguments.inbox + "&id=";
+  auto head = inbox_head(at, arguments.type, arguments.id);
+  for (int requests = 1;; ++requests) {
+    try {
+      return ask_with(at, "DELETE", target, arguments.id);
+    } catch (const std::runtime_error& failure) {
+      if (head == 0 || requests == requests_max)
+        throw;
+      const auto previous = std::exchange(head, inbox_head(at, arguments.type, arguments.id));
+      if (head == previous)
+        throw;
+      std::cerr << "gossipctl: continuing after: " << failure.what() << '\n';
+    }
+  }
+}
+
 void print_disposal(const node& at, const json& inbox) {
   if (inbox.contains("warning"))
     std::cerr << "gossipctl: " << text_of(inbox["warning"]) << '\n';
@@ -154,9 +174,7 @@ void delete_entity(const node& at, const entity_arguments& arguments) {
   // An older node would ignore the parameter.
   if (arguments.inbox != "default" && at.connect().ask("GET", "/v1/messages").status == 404)
     throw std::runtime_error{"this node does not know --inbox; upgrade it"};
-  const auto path = "/v1/entity/" + encode_url(arguments.type);
-  const auto response =
-      ask_with(at, "DELETE", path + "?inbox=" + arguments.inbox + "&id=", arguments.id);
+  const auto response = delete_while_progressing(at, arguments);
   print_disposal(at, response.empty() ? json::object() : json::parse(response));
   if (absence)
     std::cerr << "gossipctl: " << *absence << '\n';

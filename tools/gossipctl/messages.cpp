@@ -20,6 +20,17 @@ namespace {
 
 constexpr std::size_t message_page_max = 1000;
 
+json parse_response(const node& at, const reply& response) {
+  if (response.status == 404 && response.body.find("unknown path") != std::string::npos)
+    throw std::runtime_error{"this node has no commands for durable messages; upgrade it"};
+  at.require(response);
+  return json::parse(response.body);
+}
+
+json fetch_backlogs(const node& at) {
+  return parse_response(at, at.connect().ask("GET", "/v1/messages"));
+}
+
 /// Requests the pages of one route.
 class message_pager {
 public:
@@ -39,10 +50,7 @@ public:
     const auto response = query.size() <= query_bytes_max
                               ? at_.connect().ask(method_, path_ + "?" + query)
                               : at_.connect().ask(method_, path_, query);
-    if (response.status == 404 && response.body.find("unknown path") != std::string::npos)
-      throw std::runtime_error{"this node has no commands for durable messages; upgrade it"};
-    at_.require(response);
-    auto page = json::parse(response.body);
+    auto page = parse_response(at_, response);
     is_done_ = !page.at("next").is_string();
     parameters_["after"] = is_done_ ? "" : page["next"].get<std::string>();
     return page;
@@ -143,7 +151,7 @@ std::string backlog_table(json backlogs) {
 }
 
 void show_backlogs(const node& at) {
-  const auto backlogs = at.get("/v1/messages");
+  const auto backlogs = fetch_backlogs(at);
   std::cout << (at.as_json ? backlogs.dump(2) + '\n' : backlog_table(backlogs));
 }
 
@@ -187,7 +195,7 @@ void list_message_types(const node& at, const message_arguments& arguments) {
   std::string failures;
   if (!arguments.type.empty())
     rows = count_message_types(at, arguments);
-  for (const auto& backlog : arguments.type.empty() ? at.get("/v1/messages") : json::array()) {
+  for (const auto& backlog : arguments.type.empty() ? fetch_backlogs(at) : json::array()) {
     try {
       for (auto& row : count_message_types(at, {backlog.at("type").get<std::string>()}))
         rows.push_back(std::move(row));
@@ -208,6 +216,17 @@ void retry_messages(const node& at, const message_arguments& arguments) {
 
 void discard_messages(const node& at, const message_arguments& arguments) {
   change_messages(at, arguments, "DELETE", "/v1/messages/", "discarded");
+}
+
+std::int64_t inbox_head(const node& at, const std::string& type, const std::string& id) {
+  try {
+    const auto page = message_pager{at, "GET", "/v1/messages/", {type, {{"id", id}}}}.next(1);
+    return page.at("messages").empty()
+               ? 0
+               : page["messages"].front().at("position").get<std::int64_t>();
+  } catch (const std::runtime_error&) {
+    return 0;
+  }
 }
 
 void print_inbox(const node& at, const std::string& type, const std::string& id) {

@@ -1,6 +1,7 @@
 /// The commands of gossipctl that list, retry and discard durable messages.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
 
@@ -31,6 +32,9 @@ void discard_messages(const node& at, const message_arguments& arguments);
 /// Prints the first messages of an entity and the types of its reminders, if the cluster can list
 /// them.
 void print_inbox(const node& at, const std::string& type, const std::string& id);
+/// Returns the position of the first message in an inbox; 0 if there is none or it cannot be read.
+[[nodiscard]] std::int64_t inbox_head(const node& at, const std::string& type,
+                                      const std::string& id);
 /// Formats the rows of `GET /v1/messages`.
 [[nodiscard]] std::string backlog_table(nlohmann::json backlogs);
 

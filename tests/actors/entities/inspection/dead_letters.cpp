@@ -19,6 +19,7 @@
 #include "actors/entities/inspection/unhosted_watch.hpp"
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/links/remoting.hpp"
+#include "actors/serialization/json_writer.hpp"
 #include "actors/state/shared_gossiper.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/state/store/key.hpp"
@@ -147,7 +148,9 @@ BOOST_AUTO_TEST_CASE(poison_is_reported_listed_and_retried_or_discarded) {
   BOOST_TEST(first.attempts == 10U);
   BOOST_TEST(first.age_ms.value() / 1000 == 229);
   BOOST_TEST(mentions(first.last_error, "out of order"));
-  BOOST_TEST(mentions(first.content, "\"value\":1"), first.content);
+  BOOST_TEST(first.content
+             == (detail::json_has_names() ? R"([{"type":"@i32","value":1}])"
+                                          : R"([{"type":"@i32","value":[1]}])"));
   is_broken = false;
   BOOST_TEST(console.discard_messages({"wallet", "2", first.position}).value().discarded == 0U);
   BOOST_TEST(console.discard_messages({"wallet", "1", first.position}).value().discarded == 1U);
