@@ -151,6 +151,7 @@ void account_actor::handle(const service_response& response) {
 void account_actor::run_durable(const entity_action::deliver_durable& action, bool asks) {
   const auto id = ledger::number_in(action.message->payload);
   auto& operation = ledger_.operations[id];
+  operation.was_tried = true;
   has_crashed_host = !asks && operation.kind == operation_kind::crashing_credit;
   if (has_crashed_host)
     return;

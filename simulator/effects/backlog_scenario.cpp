@@ -235,11 +235,19 @@ private:
   void send_probes() {
     for (std::size_t type = 0; type < effect_world::types.size(); ++type)
       send_probe(new_account(type), probe_bound(), "an idle entity");
-    // An entity runs one message at a time, so each other sender may have a turn first.
-    send_probe(any_receiver(),
-               2 * probe_bound()
-                   + (shape_.senders + 1) * (shape_.service_time + 1ms + store().latency_max / 16),
-               "a receiver with a backlog");
+    send_probe(any_receiver(), 2 * probe_bound() + turns_ahead(), "a receiver with a backlog");
+  }
+
+  /// An entity runs one message at a time, so each other sender may have one turn first. A sender
+  /// that is known to fail does not count. An exception reloads the entity, and retries get half of
+  /// the turns.
+  [[nodiscard]] duration turns_ahead() const {
+    if (shape_.fault != message_fault::throws || nodes_.now() + probe_bound() >= started_ + shape_.fault_time)
+      return (shape_.senders + 1) * (shape_.service_time + 1ms + store().latency_max / 16);
+    const auto untried = std::ranges::count_if(world_.history.operations, [](const auto& message) {
+      return message.fault == message_fault::throws && !message.was_tried;
+    });
+    return 2 * untried * (2ms + store().latency_max);
   }
 
   void send_probe(const row_id& receiver, duration bound, const std::string& target) {

@@ -18,6 +18,7 @@ effect_world::effect_world(simulator& nodes, const entity_config& config, partit
       store_calls_(store_calls),
       accounts_(2 + nodes.random().below(12)) {
   history.may_overtake_poison = !config.blocks_behind_poison;
+  store.inboxes.settles_lazily = nodes.random().below(2) == 0;
   wires_.on_end = [this](host first, host second) { disconnected(first, second); };
   for (const auto number : world_.living())
     start(number);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 #include <set>
+#include <utility>
 
 #include "caf_gossip/entities/effect_query.hpp"
 
@@ -68,7 +69,7 @@ void inbox_model::mark(const mark_change& change) {
 void inbox_model::fail_over() {
   ++history_;
   reservations_.clear();
-  last_position_ = 0;
+  last_position_ = settled_ = 0;
   for (const auto& [receiver, source] : inboxes_)
     last_position_ = std::max(last_position_, source.messages.rbegin()->first);
 }
@@ -102,6 +103,7 @@ inbox_page inbox_model::read(const inbox_query& query) {
   }
   meter_.charge(std::max<std::size_t>(examined, 1));
   page.has_more = next != messages.end() || (!has_details && !page.messages.empty());
+  is_settling_requested_ = next != messages.end() && next->first - 1 > settled_;
   if (next != messages.end())
     page.next.position = std::min(page.next.position, next->first - 1);
   return page;
@@ -168,10 +170,12 @@ std::int64_t inbox_model::position_of(inbox_cursor cursor) const {
 inbox_cursor inbox_model::settled() {
   std::erase_if(reservations_,
                 [this](const auto& item) { return item.second.until < world_.now(); });
-  inbox_cursor cursor{last_position_, history_};
-  for (const auto& [tag, reserved] : reservations_)
-    cursor.position = std::min(cursor.position, reserved.next - 1);
-  return has_details ? cursor : inbox_cursor{};
+  if (std::exchange(is_settling_requested_, false) || !settles_lazily) {
+    settled_ = last_position_;
+    for (const auto& [tag, reserved] : reservations_)
+      settled_ = std::min(settled_, reserved.next - 1);
+  }
+  return has_details ? inbox_cursor{settled_, history_} : inbox_cursor{};
 }
 
 } // namespace caf_gossip::test

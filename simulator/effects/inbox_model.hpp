@@ -39,6 +39,8 @@ public:
 
   /// Otherwise it has no cursors and stores no failures, like a user's own store.
   bool has_details = true;
+  /// As in PostgreSQL, cursors stay behind until one of them has held back a read.
+  bool settles_lazily = false;
   std::function<void(const inbox_message&)> on_parked;
 
 private:
@@ -66,6 +68,8 @@ private:
   std::map<row_id, inbox> inboxes_;
   std::map<write_tag, reservation> reservations_;
   std::int64_t last_position_ = 0;
+  std::int64_t settled_ = 0;
+  bool is_settling_requested_ = false;
   std::uint64_t history_ = 1;
 };
 

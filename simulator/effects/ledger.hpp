@@ -69,6 +69,8 @@ struct account_operation {
   std::optional<duration> latency{};
   /// The execution that has taken effect, or 0.
   std::size_t outcome = 0;
+  /// A receiver has begun to handle this message.
+  bool was_tried = false;
   bool has_duplicate = false;
   /// Its caller was told that it has no effect.
   bool is_aborted = false;
