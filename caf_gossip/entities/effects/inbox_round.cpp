@@ -28,15 +28,22 @@ inbox_message without_payload(const inbox_message& message) {
           message.sent_at, message.attempts, {}, message.evidence};
 }
 
-void spread_guard_marks(std::vector<inbox_message>& messages) {
+/// Stores the marks too, because the message with the guard mark may have its turn first.
+void spread_guard_marks(std::vector<inbox_message>& messages, const row_id& receiver,
+                        mark_queue& marks) {
   std::size_t covered = 0;
   for (auto message = messages.rbegin(); message != messages.rend(); ++message) {
     covered -= covered > 0 ? 1U : 0U;
-    if (message->mark == message_mark::suspected
-        && message_history::of(*message).level == suspicion::none)
+    auto history = message_history::of(*message);
+    if (message->mark == message_mark::suspected && history.level == suspicion::none) {
       covered = inbox_round::guarded_page;
-    else if (message->mark == message_mark::none && covered > 0)
+    } else if (message->mark == message_mark::none && covered > 0) {
+      history.level = suspicion::under_way;
       message->mark = message_mark::suspected;
+      message->evidence = history.packed();
+      marks.add({receiver, message->id, message->mark,
+                 message_failure{message->attempts, {}, message->evidence}});
+    }
   }
 }
 
@@ -47,7 +54,7 @@ void spread_guard_marks(std::vector<inbox_message>& messages) {
 void inbox_round::load(inbox_page page, std::size_t limit, time_point& suspected_since,
                        time_point now) {
   senders_.on_page(page);
-  spread_guard_marks(page.messages);
+  spread_guard_marks(page.messages, {context_.config.type, key_}, context_.marks);
   for (auto& message : page.messages) {
     if (!senders_.admits(message))
       continue;

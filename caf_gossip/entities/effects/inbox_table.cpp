@@ -15,6 +15,10 @@ constexpr std::size_t round_weight = 3;
 constexpr std::size_t hinted_page = 4;
 /// A blocked round tries again without a notice, because a request may have taken its place.
 constexpr std::chrono::seconds blocked_retry{1};
+/// Each scan finds an inbox with a backlog again. Looking for a lost hint in it costs a read.
+constexpr std::chrono::seconds busy_scan_pause{8};
+/// A round makes up to four calls in a row, which must not take longer than its handlers.
+constexpr int slice_round_trips = 8;
 
 lock_mode lock_for(const inbox_round& page) {
   return page.level() == suspicion::in_turn ? lock_mode::exclusive : lock_mode::shared;
@@ -54,7 +58,11 @@ void inbox_table::forget(entry target) {
 void inbox_table::note(const std::string& key, source origin, bool is_inherited, time_point now) {
   const auto target = find_or_add(key, origin, is_inherited);
   auto& state = target->second;
-  state.senders.note();
+  if (origin == source::scan && state.current != stage::idle
+      && now < state.noted_at + busy_scan_pause)
+    return;
+  state.noted_at = now;
+  state.senders.note(origin == source::hint);
   state.is_hinted |= origin == source::hint;
   if (state.current == stage::idle)
     plan_round(target, now);
@@ -216,6 +224,8 @@ void inbox_table::fill(effect_query& query, time_point now) {
     state.sizer.plan(read, state.senders.reads_front(), share,
                      state.guarded > 0 ? inbox_round::guarded_page : page_sizer::messages_max,
                      budget_.rows());
+    if (state.senders.is_browsing())
+      state.sizer.limit_search(read);
     state.round = std::make_unique<round_state>(round_state{{context_, id.second, state.senders}});
     state.round->is_urgent = last_queue_ == queue_name::hinted;
     state.is_hinted &= !state.senders.reads_front();
@@ -227,9 +237,11 @@ void inbox_table::fill(effect_query& query, time_point now) {
 
 void inbox_table::finish(expected<effect_rows>& rows, time_point now) {
   if (rows)
-    budget_.succeeded(now - sent_at_, is_limited_);
+    budget_.succeeded(now - sent_at_ - round_trip_, is_limited_);
   else
     budget_.failed();
+  if (rows && !is_limited_)
+    round_trip_ += (now - sent_at_ - round_trip_) / 4;
   for (const auto& key : context_.marks.finish(rows.has_value()))
     if (const auto target = find(key, stage::marking); target != inboxes_.end())
       make_ready(target);
@@ -283,8 +295,6 @@ void inbox_table::begin_round(entry target, inbox_page page, time_point now) {
   state.sizer.on_page(page);
   if (state.sizer.is_exhausted())
     state.held_until = std::max<time_point>(state.held_until, now + blocked_retry);
-  // The hinted message may be further back.
-  state.is_hinted |= round.is_urgent && page.has_more && page.messages.empty();
   round.page.load(std::move(page), state.isolated > 0 ? 1 : page_sizer::messages_max,
                   state.suspected_since, now);
   round.aside_at = now + config_.wait;
@@ -339,6 +349,8 @@ void inbox_table::cut_round(entry target, time_point now) {
 void inbox_table::close_round(entry target, time_point now) {
   auto& state = target->second;
   state.round->page.close(now);
+  // The hinted message may be further back.
+  state.is_hinted |= state.round->is_urgent && state.senders.is_front_due();
   end_turn(target);
   set_usage(*state.round, {});
   context_.report.suspects -= state.round->page.level() == suspicion::none ? 0U : 1U;
@@ -409,7 +421,8 @@ std::optional<entity_action::deliver_durable> inbox_table::begin(const std::stri
   const bool is_suspect = round.page.level() != suspicion::none;
   std::optional<entity_action::deliver_durable> action;
   if (!std::exchange(round.has_started, true) && round.aside_at != never)
-    round.aside_at = now + slice;
+    round.aside_at =
+        now + std::max<duration>(slice, std::min(slice_round_trips * round_trip_, config_.wait));
   if (is_suspect && round.lock == lock_mode::none) {
     turns_.request({key, lock_for(round.page)});
     target->second.current = stage::locking;

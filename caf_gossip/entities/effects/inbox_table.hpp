@@ -66,7 +66,8 @@ public:
   static constexpr std::size_t marks_per_query = 1024;
   /// The first messages of an inbox after an adoption are guarded.
   static constexpr std::size_t guarded_messages = 256;
-  /// A round may run this long, or wait this long for its entity or the lock.
+  /// A round may run this long (longer on a slow store), or wait this long for its entity or the
+  /// lock.
   static constexpr std::chrono::milliseconds slice{200};
 
   /// The latest hints get every second read, so that a backlog does not delay a new message.
@@ -198,6 +199,7 @@ private:
     time_point suspected_since = never;
     time_point held_until{};
     time_point timer = never;
+    time_point noted_at{};
   };
   using inbox_map = std::map<std::pair<shard_id, std::string>, inbox>;
   using entry = inbox_map::iterator;
@@ -254,6 +256,8 @@ private:
   // The query in flight.
   std::vector<std::string> reading_;
   time_point sent_at_{};
+  /// The moving average of the queries with few rows.
+  duration round_trip_{};
   bool is_limited_ = false;
 };
 

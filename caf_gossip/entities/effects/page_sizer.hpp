@@ -29,24 +29,31 @@ public:
     asked_ = std::min({is_slow_ ? messages_ : std::max(messages_, share.messages), limit, budget});
     auto& rows = rows_[is_front ? 0 : 1];
     if (is_front && !query.skipped_senders.empty())
-      rows = std::max(rows, 4 * contended_max);
-    rows = std::max(std::min(rows, is_stalled_ ? stalled_rows_max : budget / 2), asked_);
+      rows = std::max(rows, std::min(4 * contended_max, share.messages));
+    rows = std::max(std::min(rows, is_stalled() ? stalled_rows_max : budget / 2), asked_);
     query.rows_max = rows;
     query.limits = {asked_, std::max(share.bytes, next_bytes_)};
+  }
+
+  /// After `plan`: the read examines at most four times the messages of a page.
+  void limit_search(inbox_query& query) const {
+    if (!is_stalled())
+      query.rows_max = std::min(query.rows_max, 4 * asked_);
   }
 
   void on_page(const inbox_page& page) {
     const bool is_sparse = page.has_more && page.messages.size() < asked_ && page.next_bytes == 0;
     auto& rows = rows_[is_front_ ? 0 : 1];
-    is_stalled_ = is_sparse && page.messages.empty() && page.next.position <= after_;
-    is_exhausted_ = is_stalled_ && rows >= stalled_rows_max;
+    is_stalled_[is_front_ ? 0 : 1] =
+        is_sparse && page.messages.empty() && page.next.position <= after_;
+    is_exhausted_ = is_stalled() && rows >= stalled_rows_max;
     has_gaps_ |= is_sparse && page.messages.empty();
     rows = is_sparse ? 4 * rows : rows - rows / 4;
     next_bytes_ = page.messages.empty() ? page.next_bytes : 0;
     if (page.messages.size() >= asked_)
       messages_ = std::min(2 * asked_, is_slow_ ? messages_max : contended_max);
   }
-  void on_failure() { is_stalled_ = false; }
+  void on_failure() { is_stalled_ = {}; }
   /// The round's time was over after so many messages.
   void on_slow_round(std::size_t handled) {
     is_slow_ = true;
@@ -61,12 +68,14 @@ public:
   [[nodiscard]] bool has_gaps() const { return has_gaps_; }
 
 private:
+  [[nodiscard]] bool is_stalled() const { return is_stalled_[is_front_ ? 0 : 1]; }
+
   std::size_t messages_;
   /// For the front, and for the other lanes.
   std::array<std::size_t, 2> rows_{};
   std::size_t next_bytes_ = 0;
   bool is_slow_ = false;
-  bool is_stalled_ = false;
+  std::array<bool, 2> is_stalled_{};
   bool is_exhausted_ = false;
   bool has_gaps_ = false;
   // The last read.

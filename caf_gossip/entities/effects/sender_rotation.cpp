@@ -76,8 +76,12 @@ sender_rotation::lane* sender_rotation::present_lane() {
 
 void sender_rotation::choose_lane(time_point now) {
   assert(next_read() <= now);
-  if (empty_pages_ % empty_pages_max == 0 || due(turn_) > now) {
+  const bool front_yields =
+      reads_front() && due(lane_name::busy) != never
+      && (!expects_message_ || (empty_pages_ >= hinted_pages && now >= turn_began_ + hinted_time));
+  if (empty_pages_ % empty_pages_max == 0 || front_yields || due(turn_) > now) {
     empty_pages_ = 0;
+    turn_began_ = now;
     do
       turn_ = static_cast<lane_name>((static_cast<int>(turn_) + 1) % 3);
     while (due(turn_) > now);
@@ -124,6 +128,7 @@ void sender_rotation::on_page(const inbox_page& page) {
     rewind();
     round_.is_void = false;
   }
+  round_.has_page = true;
   round_.settled = page.next.position;
   round_.reached = page.has_more ? round_.settled : inbox_end;
   if (!page.messages.empty())
@@ -170,19 +175,28 @@ void sender_rotation::end_round(time_point now) {
   const auto round = std::exchange(round_, {});
   const bool is_complete = round.reached == inbox_end;
   if (auto* const chosen = present_lane()) {
+    // The front would serve them again and again while the store's cursor stands still.
+    const bool keeps_busy = !is_complete && round.settled < round.reached;
     chosen->position = std::max(chosen->position, round.settled);
     // The remaining senders have caught up with the cursor, or their message has vanished.
     for (auto next = chosen->lap.begin(); (is_complete || round.settled >= cursor_.position)
                                           && next != chosen->lap.end()
                                           && next->first < round.reached;)
       if (const auto sender = (next++)->second;
-          !sender->second.first || sender->second.first->id.position <= round.reached) {
+          sender->second.first ? sender->second.first->id.position <= round.reached : !keeps_busy) {
         remove(sender);
         is_front_due_ |= !is_complete;
       }
   }
+  // A lap that cannot reach its last senders must not hold up the others.
+  if (turn_ == lane_name::busy
+      && (!round.has_page
+          || (empty_pages_ >= empty_pages_max && round.settled >= cursor_.position)))
+    for (const auto& [floor, sender] : std::exchange(busy_.lap, {}))
+      busy_.waiting.emplace(sender->second.due.emplace(now), sender);
   cursor_.position = std::max(cursor_.position, round.settled);
   if (is_complete) {
+    expects_message_ &= is_front_due_;
     empty_pages_ = 0;
     next_rewind_ = std::min<time_point>(next_rewind_, now + rewind_interval);
     return;

@@ -35,6 +35,10 @@ public:
   static constexpr std::size_t skipped_max = 1024;
   /// A lane keeps its turn for so many pages without a message for it.
   static constexpr unsigned empty_pages_max = 16;
+  /// While busy senders wait, the front gets one page. After a hint it yields once it has had both
+  /// these pages and this time.
+  static constexpr unsigned hinted_pages = 4;
+  static constexpr std::chrono::milliseconds hinted_time{200};
   /// Finds the messages that were resumed behind the cursor without a notice.
   static constexpr std::chrono::minutes rewind_interval{1};
 
@@ -58,7 +62,10 @@ public:
   sender_rotation& operator=(const sender_rotation&) = delete;
 
   /// The inbox may have new messages.
-  void note() { is_front_due_ = true; }
+  void note(bool is_hint = false) {
+    is_front_due_ = true;
+    expects_message_ |= is_hint;
+  }
   /// Forgets all positions, so the present round moves none.
   void rewind();
   /// Also forgets the delays.
@@ -82,6 +89,11 @@ public:
   [[nodiscard]] const delayed_message* find(const inbox_message& message) const;
   [[nodiscard]] std::size_t delayed() const {
     return retries_.waiting.size() + retries_.lap.size();
+  }
+  [[nodiscard]] bool is_front_due() const { return is_front_due_; }
+  /// The front only looks for further senders, and must leave most of the store to the busy ones.
+  [[nodiscard]] bool is_browsing() const {
+    return reads_front() && !expects_message_ && due(lane_name::busy) != never;
   }
   [[nodiscard]] bool reads_front() const { return turn_ == lane_name::front; }
 
@@ -119,6 +131,7 @@ private:
     std::int64_t reached = 0;
     bool was_front_due = false;
     bool is_void = false;
+    bool has_page = false;
     std::vector<row_id> served{};
   };
 
@@ -145,7 +158,10 @@ private:
   std::map<row_id, std::int64_t> skipped_;
   bool is_front_due_ = false;
   lane_name turn_ = lane_name::retries;
+  /// No read has reached the end of the inbox since the last hint.
+  bool expects_message_ = false;
   unsigned empty_pages_ = 0;
+  time_point turn_began_{};
   time_point next_rewind_ = never;
   round_state round_;
 };

@@ -56,6 +56,34 @@ BOOST_AUTO_TEST_CASE(a_running_commit_does_not_hide_a_healthy_sender) {
   BOOST_TEST(pass(900ms) == "Uy");
 }
 
+BOOST_AUTO_TEST_CASE(two_backlogs_do_not_hide_a_third_sender_while_the_cursor_stands_still) {
+  unsettled = ++position;
+  for (const auto* sender : {"x", "y"})
+    for (int count = 0; count < 500; ++count)
+      add(sender, "W");
+  add("z", "z");
+  BOOST_TEST(delivers('z', 10s));
+}
+
+BOOST_AUTO_TEST_CASE(the_search_for_other_senders_leaves_the_store_to_a_backlog) {
+  for (int count = 0; count < 30'000; ++count)
+    insert("x", "x");
+  restart();
+  const auto delivered = pass(300ms).size();
+  BOOST_TEST(delivered > 100U);
+  BOOST_TEST(examined <= 6 * delivered);
+}
+
+BOOST_AUTO_TEST_CASE(a_suspect_stays_marked_when_a_later_message_has_its_turn_first) {
+  insert("x", "W");
+  const auto& suspect = insert("x", "W");
+  insert("y", "y").mark = message_mark::suspected;
+  restart();
+  BOOST_TEST(delivers('y', 1500ms));
+  BOOST_TEST((suspect.mark == message_mark::suspected));
+  BOOST_TEST(table->report().suspects == 1U);
+}
+
 BOOST_AUTO_TEST_CASE(a_restored_database_is_read_from_its_start) {
   position = 100;
   add("x", "U");
