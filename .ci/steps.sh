@@ -101,7 +101,10 @@ simulate() { # <scenario> <seeds>
 
 step_chaos() { simulate chaos 1000; }
 step_entities() { simulate entities 10000; }
-step_effects() { simulate effects 10000; }
+step_effects() {
+  simulate effects 10000
+  simulate backlog 216
+}
 
 step_soak() {
   step_release

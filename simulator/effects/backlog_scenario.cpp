@@ -168,13 +168,31 @@ private:
       world_.report(std::string{"no message is delivered from "} + shape_.name);
   }
 
+  /// Each turn of a suspect waits for its mark, and after a second crash up to 64 suspects run one
+  /// at a time. That delays their own inboxes, and only a slow store makes it outlast the failover.
+  void await_suspects() {
+    const auto deadline = nodes_.now() + 64 * 8 * store().latency_max - failover_time;
+    for (auto seen_at = nodes_.now(); nodes_.now() < std::min(deadline, seen_at + probe_bound());) {
+      if (nodes_.random().below(10) == 0)
+        send_probe(new_account(0), probe_bound(), "an idle entity");
+      nodes_.run_for(500ms);
+      if (world_.has_suspects())
+        seen_at = nodes_.now();
+    }
+  }
+
   void expect_full_rate() {
-    constexpr duration window = 5s;
+    const duration window = 5s + 20 * store().latency_max;
+    const auto period = shape_.service_time + 2 * store().latency_max;
+    duration work{};
+    for (const auto& receiver : receivers_)
+      work += std::min(
+          window,
+          period * static_cast<std::int64_t>(world_.store.inboxes.size_of(receiver).waiting));
+    const auto possible = work / period;
     const auto before = world_.history.totals.messages;
     nodes_.run_for(window);
     const auto consumed = static_cast<std::int64_t>(world_.history.totals.messages - before);
-    const auto possible =
-        shape_.receivers * window / (shape_.service_time + 2 * store().latency_max);
     if (consumed < possible * 4 / 5)
       world_.report("after a kill, " + std::to_string(consumed)
                     + " messages are consumed in the time for " + std::to_string(possible));
@@ -189,7 +207,8 @@ private:
         world_.start_again(*owner, nodes_.living());
       }
     }
-    nodes_.run_for(failover_time + 16 * store().latency_max);
+    nodes_.run_for(failover_time);
+    await_suspects();
     expect_full_rate();
   }
 
@@ -206,6 +225,7 @@ private:
       history.report(history.poison,
                      "is poison, and is not parked after " + std::to_string(crashes) + " crashes");
     poison.kind = operation_kind::credit;
+    await_suspects();
   }
 
   [[nodiscard]] bool is_drained() {
@@ -242,7 +262,8 @@ private:
   /// that is known to fail does not count. An exception reloads the entity, and retries get half of
   /// the turns.
   [[nodiscard]] duration turns_ahead() const {
-    if (shape_.fault != message_fault::throws || nodes_.now() + probe_bound() >= started_ + shape_.fault_time)
+    if (shape_.fault != message_fault::throws
+        || nodes_.now() + probe_bound() >= started_ + shape_.fault_time)
       return (shape_.senders + 1) * (shape_.service_time + 1ms + store().latency_max / 16);
     const auto untried = std::ranges::count_if(world_.history.operations, [](const auto& message) {
       return message.fault == message_fault::throws && !message.was_tried;
@@ -304,7 +325,10 @@ backlog_totals run_backlog(simulator& nodes, std::uint64_t variant, std::uint32_
   world.store.has_faults = false;
   world.store.meter.profile =
       backlog_stores.at(variant / backlog_shapes.size() % backlog_stores.size());
-  return backlog_run{nodes, world, backlog_shapes.at(variant % backlog_shapes.size())}.run();
+  auto shape = backlog_shapes.at(variant % backlog_shapes.size());
+  if (variant / backlog_shapes.size() / backlog_stores.size() % 8 == 7)
+    shape.receivers *= 4;
+  return backlog_run{nodes, world, shape}.run();
 }
 
 } // namespace caf_gossip::test

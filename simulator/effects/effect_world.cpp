@@ -54,6 +54,14 @@ std::optional<host> effect_world::host_of(const row_id& account) const {
   return std::nullopt;
 }
 
+bool effect_world::has_suspects() const {
+  for (const auto& [number, self] : hosts_)
+    for (const auto* core : self.cores)
+      if (core->delivery().suspects > 0)
+        return true;
+  return false;
+}
+
 time_point effect_world::run_actions(host number) {
   auto& self = hosts_.at(number);
   run_coordinator(self);

@@ -47,6 +47,8 @@ public:
   void resume_parked();
   /// A host on which the account is active.
   [[nodiscard]] std::optional<host> host_of(const row_id& account) const;
+  /// A host runs messages again that were under way in a crash.
+  [[nodiscard]] bool has_suspects() const;
   [[nodiscard]] const entity_config& config() const { return config_; }
   [[nodiscard]] std::size_t connections_min() const { return store_calls_.value_or(1); }
   [[nodiscard]] time_point last_retransmission() const { return wires_.last_retransmission(); }
