@@ -40,9 +40,11 @@ struct wallet_cluster {
   void host(cluster& node, const std::shared_ptr<entity_store>& store) {
     const auto make = [this](wallet_actor* self, int) { return behavior_of(self); };
     for (const std::string type : {"wallet", "zoo", "archive"})
-      BOOST_REQUIRE(type == "archive" && ++started_hosts == 1
-                        ? node.entities<int>(type)
-                        : node.entities<int>(type, make, {.store = store}));
+      BOOST_REQUIRE(
+          type == "archive" && ++started_hosts == 1
+              ? node.entities<int>(type)
+              : node.entities<int>(type, make,
+                                   {.store = store, .on_poison = poison_policy::block_sender}));
   }
 
   caf::behavior behavior_of(wallet_actor* self) {
@@ -170,6 +172,18 @@ BOOST_AUTO_TEST_CASE(a_discard_ends_the_backoff_of_later_messages) {
   BOOST_TEST(console.discard_messages(head).value().discarded == 1U);
   nodes.advance(100ms);
   BOOST_TEST(balance(1) == 5);
+}
+
+BOOST_AUTO_TEST_CASE(a_retry_and_a_discard_release_the_messages_behind_poison) {
+  pay(9, 1, 3);
+  pay(9, 2, 3);
+  nodes.advance(200s);
+  is_broken = false;
+  BOOST_TEST(mentions(findings(), "behind_poison"), findings());
+  BOOST_TEST(console.retry_messages({"wallet", "1"}).value().retried == 1U);
+  BOOST_TEST(console.discard_messages({"wallet", "2"}).value().discarded == 1U);
+  nodes.advance(100ms);
+  BOOST_TEST((balance(1) == 6 && balance(2) == 5));
 }
 
 BOOST_AUTO_TEST_CASE(types_are_counted_and_large_contents_are_bounded) {
