@@ -97,7 +97,8 @@ BOOST_AUTO_TEST_CASE(are_replaced_whichever_direction_is_stuck) {
       const auto in_flight = pair.caller.ask<int>(pair.proxy, 1);
       pair.world.advance(9s);
       BOOST_TEST(!in_flight.arrived());
-      pair.world.advance(3s);
+      // An idle member pings when it gets the spare, and it then has to notice the silence itself.
+      pair.world.advance(directions == 1 ? 10s : 3s);
       BOOST_REQUIRE(in_flight.arrived());
       BOOST_TEST(in_flight.code() != errc::none);
       BOOST_TEST(pair.responds());
@@ -153,6 +154,7 @@ BOOST_FIXTURE_TEST_CASE(are_noticed_by_a_client_that_only_reads_state, calling_c
 /// That is also the state after a handshake whose response got stuck.
 BOOST_FIXTURE_TEST_CASE(are_closed_if_only_the_peer_has_replaced_them, calling_pair) {
   jam_both_directions();
+  const auto proxied_end = connection(caller, callee)->first_stream(); // It accepts writes.
   connection(caller, callee)->on_connection_lost();
   BOOST_TEST(!responds());
   BOOST_REQUIRE(connection(callee, caller)->streams().size() == 2U);
@@ -199,8 +201,9 @@ BOOST_FIXTURE_TEST_CASE(are_replaced_between_all_entity_hosts, entity_fixture) {
   for (auto* from : nodes)
     for (auto* to : nodes)
       world.wires->jam(from->sys().node(), to->sys().node());
-  for (int i = 0; i < 20; ++i)
-    compat::tell(users[0], name(i), 0);
+  for (const auto& region : users)
+    for (int i = 0; i < 20; ++i)
+      compat::tell(region, name(i), 0);
   world.advance(13s);
   for (int i = 0; i < 20; ++i)
     BOOST_TEST(add(0, name(i)) == 1);
