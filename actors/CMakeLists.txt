@@ -17,9 +17,11 @@ target_link_libraries(caf_gossip_actors PUBLIC caf_gossip_net CAF::core
 target_compile_definitions(caf_gossip_actors PRIVATE CAF_ENABLE_TYPE_ID_CHECKS)
 caf_gossip_unity_groups(
   caf_gossip_actors
-  "entities/(activation|admission|calls|inspection|json)/|stores/"
-  "(caf_[0-9_]+/)?entities/"
-  "admin/|lines/|log/|saved_state/|security/|seeds/|singleton/|node/"
+  "entities/(admission|inspection|json|shares)/"
+  "admin/|lines/"
+  "entities/(activation|calls)/"
+  "(caf_[0-9_]+/)?entities/|stores/"
+  "log/|saved_state/|security/|seeds/|singleton/|node/"
   "(caf_[0-9_]+/)?(links/|routing/|topics/|serialization/|directory/|clients/)|caf_[0-9_]+/[^/]+$"
   "(caf_[0-9_]+/)?module/")
 caf_gossip_precompile(caf_gossip_actors actors)
