@@ -59,6 +59,14 @@ void inbox_round::load(inbox_page page, std::size_t limit, time_point& suspected
     if (!senders_.admits(message))
       continue;
     const auto level = suspicion_of(message, page.has_details);
+    // What has failed at an earlier owner joins the retries, so that the front gets past it fast.
+    if (page.has_more && senders_.reads_front() && message.attempts > 0
+        && message.mark == message_mark::none
+        && std::ranges::none_of(
+            page_, [&](const auto& taken) { return taken->sender == message.sender; })) {
+      delay(message, message_history::of(message).reason, now, now);
+      continue;
+    }
     // Judging a message may delay its sender, whose earlier messages then must not be in the page.
     const bool may_wait = message.mark == message_mark::parked || level > suspicion::under_way
                           || message_history::of(message).recovery_delay() > duration{};
@@ -209,7 +217,9 @@ void inbox_round::fail(delay_reason reason, const std::string& text, time_point 
 void inbox_round::count_failure(inbox_message message, delay_reason reason, const std::string& text,
                                 time_point now) {
   const bool is_own_fault = reason == delay_reason::handler_failed;
-  const message_history history{message_history::of(message).failures + (is_own_fault ? 1U : 0U)};
+  const message_history history{.failures = message_history::of(message).failures
+                                            + (is_own_fault ? 1U : 0U),
+                                .reason = reason};
   const auto pause = message_history::doubled(message.attempts++, message_history::retry_max);
   message.evidence = history.packed();
   message.last_error = text.substr(0, message_failure::text_bytes_max);

@@ -221,8 +221,11 @@ void inbox_table::fill(effect_query& query, time_point now) {
         query.inboxes.emplace_back(inbox_query{{config_.type, reading_.emplace_back(id.second)}});
     read.with_parked = config_.blocks_behind_poison;
     state.senders.begin_read(read, now);
+    const bool passes_failures =
+        state.senders.reads_front() && state.senders.delayed() >= inbox_round::guarded_page;
     state.sizer.plan(read, state.senders.reads_front(), share,
-                     state.guarded > 0 ? inbox_round::guarded_page : page_sizer::messages_max,
+                     state.guarded > 0 && !passes_failures ? inbox_round::guarded_page
+                                                           : page_sizer::messages_max,
                      budget_.rows());
     if (state.senders.is_browsing())
       state.sizer.limit_search(read);
@@ -295,8 +298,8 @@ void inbox_table::begin_round(entry target, inbox_page page, time_point now) {
   state.sizer.on_page(page);
   if (state.sizer.is_exhausted())
     state.held_until = std::max<time_point>(state.held_until, now + blocked_retry);
-  round.page.load(std::move(page), state.isolated > 0 ? 1 : page_sizer::messages_max,
-                  state.suspected_since, now);
+  const auto limit = state.guarded > 0 ? inbox_round::guarded_page : page_sizer::messages_max;
+  round.page.load(std::move(page), state.isolated > 0 ? 1 : limit, state.suspected_since, now);
   round.aside_at = now + config_.wait;
   if (round.page.level() != suspicion::none) {
     ++context_.report.suspects;

@@ -7,6 +7,7 @@
 
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/commit_group.hpp"
+#include "caf_gossip/entities/delay_reason.hpp"
 
 namespace caf_gossip::detail {
 
@@ -22,6 +23,7 @@ enum class suspicion : std::uint8_t {
   alone = 3,
 };
 
+/// Stores the values of `delay_reason`, so that enum may only grow.
 struct message_history {
   static constexpr std::chrono::seconds retry_min{1};
   static constexpr std::chrono::seconds retry_max{30};
@@ -35,16 +37,20 @@ struct message_history {
   suspicion level = suspicion::none;
   /// Attempts after a crash, since the last attempt that its host has survived.
   std::uint8_t recoveries = 0;
+  /// Of the last failed attempt.
+  delay_reason reason = delay_reason::handler_failed;
 
   [[nodiscard]] static message_history of(const inbox_message& message) {
     const auto bits = static_cast<std::uint64_t>(message.evidence);
     return {static_cast<std::uint32_t>(bits), static_cast<suspicion>(bits >> 32U & 3U),
-            static_cast<std::uint8_t>(bits >> 40U)};
+            static_cast<std::uint8_t>(bits >> 40U),
+            static_cast<delay_reason>((bits >> 48U & 0xffU) % delay_reason_count)};
   }
   /// The value of `inbox_message::evidence`.
   [[nodiscard]] std::int64_t packed() const {
     return static_cast<std::int64_t>(failures | static_cast<std::uint64_t>(level) << 32U
-                                     | std::uint64_t{recoveries} << 40U);
+                                     | std::uint64_t{recoveries} << 40U
+                                     | static_cast<std::uint64_t>(reason) << 48U);
   }
 
   /// Slows down the crashes that a message causes outside its turns, in an actor that it asks.

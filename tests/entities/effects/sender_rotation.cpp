@@ -24,6 +24,10 @@ BOOST_AUTO_TEST_CASE(failing_senders_do_not_delay_a_healthy_one) {
   pass(1s);
   BOOST_TEST(table->report().deferred == 6000U);
   BOOST_TEST(examined < 12'000U);
+  restart();
+  add("z", "z");
+  BOOST_TEST(delivers('z', 1s));
+  BOOST_TEST(delayed(detail::delay_reason::unknown_message).count == 3000U);
 }
 
 BOOST_AUTO_TEST_CASE(a_long_backlog_does_not_delay_another_sender) {
