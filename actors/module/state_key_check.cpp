@@ -29,13 +29,13 @@ std::size_t count_if_missing(const cluster& node, std::string_view key, std::str
 }
 
 std::size_t unpublished_host_keys(const cluster& node, const std::string& type,
-                                  bool hconditional_store_of_store, bool marks_write_behind) {
+                                  bool has_conditional_store, bool marks_write_behind) {
   constexpr std::size_t profile_and_region = 2;
   const auto stats = count_if_missing(node, entity_stats_key, type);
   if (!awaits_admission(node, type))
     return stats;
   return stats + profile_and_region
-         + (hconditional_store_of_store ? count_if_missing(node, candidate_profile_key, type) : 0)
+         + (has_conditional_store ? count_if_missing(node, candidate_profile_key, type) : 0)
          + (marks_write_behind ? count_if_missing(node, write_behind_key, type) : 0);
 }
 
