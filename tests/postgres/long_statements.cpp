@@ -66,6 +66,20 @@ BOOST_AUTO_TEST_CASE(time_grows_with_rows_and_timeouts_and_the_history_is_limite
   BOOST_TEST((statements.admit({.subject = "1"}, now).value() == 0s));
 }
 
+BOOST_AUTO_TEST_CASE(an_outage_leaves_a_small_commit_a_short_deadline) {
+  limits statements{1s};
+  const postgres::failure timeout{.message = "",
+                                  .interruption = postgres::interruption_kind::timeout};
+  postgres::statement commit{.subject = "commit", .rows = 2};
+  for (unsigned attempt = 0; attempt < limits::doublings_max; ++attempt)
+    statements.note_outcome(commit, &timeout, {});
+  BOOST_TEST((statements.admit(commit, {}).value() == 3s));
+  commit.rows = 320;
+  BOOST_TEST((statements.admit(commit, {}).value() == 13s));
+  commit.parameters.emplace_back(std::size_t{1} << 20U, 'x');
+  BOOST_TEST((statements.admit(commit, {}).value() == 21s));
+}
+
 BOOST_FIXTURE_TEST_CASE(a_transaction_that_outlasts_the_timeout_commits, slow_server) {
   const auto hasty = open(server.connection_string(), 1s);
   on_commit("PERFORM pg_sleep(1.6)");

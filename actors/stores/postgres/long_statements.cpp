@@ -5,6 +5,22 @@
 
 namespace caf_gossip::postgres {
 
+namespace {
+
+/// The most timeouts that the statement's size can explain. A missing standby or a pooler without a
+/// server times out small commits too, and a long deadline would then hide a frozen server.
+std::size_t timeouts_for_size(const statement& request) {
+  constexpr std::size_t timeouts_min = 4;
+  constexpr std::size_t slowest_rows = 32;
+  constexpr std::size_t slowest_bytes = std::size_t{128} << 10U;
+  std::size_t bytes = 0;
+  for (const auto& parameter : request.parameters)
+    bytes += parameter.size();
+  return timeouts_min + request.rows / slowest_rows + bytes / slowest_bytes;
+}
+
+} // namespace
+
 result<row_set> long_statements::execute(connection& database, const statement& request,
                                          deadline_clock::time_point& deadline,
                                          const char* preamble) {
@@ -35,6 +51,8 @@ result<std::chrono::milliseconds> long_statements::admit(const statement& reques
                       + std::to_string(earlier.drops) + " times (" + earlier.last_error
                       + "); change fewer rows in one turn, or raise the server's limit"}};
     factor <<= std::min(earlier.timeouts, doublings_max);
+    if (request.rows > 0)
+      factor = std::min(factor, timeouts_for_size(request));
     failed_.insert(std::move(entry));
   }
   return timeout_ * static_cast<std::chrono::milliseconds::rep>(factor - 1);

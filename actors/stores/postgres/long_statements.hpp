@@ -13,7 +13,7 @@ namespace caf_gossip::postgres {
 
 /// The scheduler halves a batch that times out, but cannot halve one group, or the load of one
 /// entity. Such a statement has a `subject`. Its deadline grows with its rows, and doubles with
-/// each timeout. A failure to connect never gets here, so an outage lengthens no deadline.
+/// each timeout, as far as its size can explain. A failure to connect lengthens no deadline.
 ///
 /// Thread-safe; `mutex_` is a leaf.
 class long_statements {
