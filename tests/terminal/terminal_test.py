@@ -162,8 +162,8 @@ class TerminalTest(unittest.TestCase):
 
     def test_bash_offers_what_there_is(self):
         at = self.node(("first", "up"), ("two words", "up"), ("$(exit)", "up"), ("host:1", "up")).address
-        self.assertEqual(["members", "member", "metrics"], self.offered("gossipctl me"))
-        self.assertEqual(["members", "member", "metrics"], self.offered(f"gossipctl --json -a {at} me"))
+        self.assertEqual(["members", "member", "messages", "metrics"], self.offered("gossipctl me"))
+        self.assertEqual(["members", "member", "messages", "metrics"], self.offered(f"gossipctl --json -a {at} me"))
         self.assertEqual(["first", "host:1"], self.offered(f"gossipctl -a {at} member "))
         self.assertEqual(["first"], self.offered(f"gossipctl --address={at} --json ping f"))
         self.assertEqual(["1"], self.offered(f"gossipctl member --address {at} host:"))
