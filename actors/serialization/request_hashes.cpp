@@ -1,6 +1,7 @@
 #include "actors/serialization/request_hashes.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <utility>
 #include <vector>
 
@@ -12,22 +13,35 @@
 
 namespace caf_gossip {
 
+namespace {
+
+/// Four bits for all types of the program, and four for those of the request. Only 0 becomes 0.
+std::uint8_t pack_generations(std::uint64_t program, std::uint64_t request) {
+  const auto fold = [](std::uint64_t sum) { return sum == 0 ? 0 : 1 + sum % 15; };
+  return static_cast<std::uint8_t>(fold(program) << 4U | fold(request));
+}
+
+} // namespace
+
 detail::keyed_call with_equivalent_hashes(caf::actor_system& sys, detail::keyed_call call,
                                           std::string_view message) {
   const auto& schemas = message_schemas::instance();
-  call.generation = schemas.generation();
+  call.generation = pack_generations(schemas.generation(), 0);
   // Only one process uses a generated key, and it repeats the same bytes.
   if (!call.needs_lookup || (!schemas.has_declarations() && highest_field_version() == 0))
     return call;
   std::vector<value_encodings> values;
+  std::uint64_t generation = 0;
   std::size_t combinations = 1;
   const auto thrown = thrown_by([&] {
     for (const auto& stored : split_stored_values(message).value_or(std::vector<stored_value>{})) {
       const auto& encodings = values.emplace_back(encodings_of(sys, stored));
-      call.has_upgrades |= encodings.has_upgrades;
+      generation += encodings.generation;
       combinations = std::min(combinations * encodings.known.size(), request_encodings_max);
     }
   });
+  call.generation = pack_generations(schemas.generation(), generation);
+  call.has_upgrades = generation > 0;
   if (thrown || combinations == 1)
     return call;
   for (std::size_t number = 0; number < combinations; ++number) {

@@ -106,15 +106,15 @@ public:
 
   [[nodiscard]] value_encodings encodings(message_element& element,
                                           const stored_value& received) const {
-    value_encodings result{{}, declared_ != nullptr && declared_->generation > 0};
+    value_encodings result{{}, declared_ != nullptr ? declared_->generation : 0};
     const auto add = [&](const stored_value& encoding) {
       if (std::ranges::find(result.known, encoding) == result.known.end())
         result.known.push_back(encoding);
     };
-    if (result.has_upgrades) // So the receipt does not depend on the caller's release.
+    if (result.generation > 0) // So the receipt does not depend on the caller's release.
       add(save(element).value_or(received));
     add(received);
-    if (result.has_upgrades || is_fixed())
+    if (result.generation > 0 || is_fixed())
       return result;
     for (auto layout = save_up_to(UINT32_MAX, element); layout;) {
       const auto [version, fingerprint] = layout->type;

@@ -35,8 +35,8 @@ save_message_value(caf::actor_system& sys, const caf::message& values, std::size
 struct value_encodings {
   /// Not empty. Receipts use the first.
   std::vector<stored_value> known;
-  /// Earlier releases may have had encodings that this release cannot produce.
-  bool has_upgrades = false;
+  /// Of its type. Above 0, earlier releases had encodings that this release may not produce.
+  std::uint64_t generation = 0;
 };
 
 /// Returns what this release and earlier releases write for the same value.

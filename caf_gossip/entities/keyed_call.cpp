@@ -14,6 +14,13 @@ char generation_byte(const keyed_call& call) {
   return static_cast<char>('=' + call.generation);
 }
 
+/// One half stands for the program's types, and the other for the request's. If only one differs,
+/// an unrelated type has changed, or the request has other types.
+bool is_other_generation(const keyed_call& call, char stored) {
+  const auto changed = static_cast<unsigned>(stored - '=') ^ call.generation;
+  return (changed & 0xf0U) != 0 && (changed & 0x0fU) != 0;
+}
+
 bool has_request_hash(const keyed_call& call, std::string_view receipt) {
   const auto matches = [&](std::uint64_t hash) {
     return receipt.starts_with(encode_receipt({"", hash}, std::nullopt));
@@ -37,7 +44,7 @@ expected<std::string> read_receipt(const keyed_call& call, std::string_view rece
     return fail(errc::invalid_state,
                 "the request has taken effect, but a purge has erased its response");
   const bool has_other_generation =
-      receipt.size() > request_hash_bytes && receipt[request_hash_bytes] != generation_byte(call);
+      receipt.size() > request_hash_bytes && is_other_generation(call, receipt[request_hash_bytes]);
   const bool is_key_enough =
       call.has_upgrades && (has_other_generation || receipt.size() == request_hash_bytes);
   if (!is_key_enough && !has_request_hash(call, receipt))

@@ -301,6 +301,10 @@ BOOST_AUTO_TEST_CASE(still_tell_a_retry_from_a_different_request) {
   become(2, in_cents());
   const auto third = encode_receipt(keyed(fare{500}), "done");
   BOOST_TEST(mentions(error_text(read_receipt(keyed(fare{600}), third)), "was used"));
+  BOOST_CHECK(read_receipt(keyed(fare{500}, fare{600}), first));
+  BOOST_CHECK(!read_receipt(keyed(fare{500}), encode_receipt(keyed(1), "done")));
+  BOOST_REQUIRE(caf_gossip::message_versions<journey>({.version = 5}));
+  BOOST_TEST(mentions(error_text(read_receipt(keyed(fare{600}), third)), "was used"));
   become(2);
   BOOST_TEST(mentions(error_text(read_receipt(keyed(fare{5}), third)), "the outcome is unknown"));
 }
