@@ -106,15 +106,6 @@ public:
   virtual expected<std::vector<std::string>> list_types(const std::set<std::string>& excluded,
                                                         std::size_t limit) = 0;
 
-  struct summary {
-    std::uint64_t waiting = 0;
-    std::uint64_t parked = 0;
-    /// Of the oldest waiting message. Nothing if no such message has a send time.
-    std::optional<std::int64_t> age_ms{};
-  };
-  /// Examines up to `limit` messages of a type.
-  virtual expected<summary> summarize(const std::string& type, std::size_t limit) = 0;
-
   virtual expected<inbox_rows> read(const inbox_range& range) = 0;
 
   /// Applies the edits durably, in one transaction and in their order. Returns for each edit

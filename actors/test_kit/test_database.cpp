@@ -124,9 +124,6 @@ public:
                                                 std::size_t limit) override {
     return is_down() ? outage() : store_->inboxes()->list_types(excluded, limit);
   }
-  expected<summary> summarize(const std::string& type, std::size_t limit) override {
-    return is_down() ? outage() : store_->inboxes()->summarize(type, limit);
-  }
   expected<inbox_rows> read(const inbox_range& range) override {
     return is_down() ? outage() : store_->inboxes()->read(range);
   }

@@ -44,9 +44,7 @@ inline void check_inbox_pages(detail::inbox_admin& inboxes, const std::string& t
   BOOST_TEST(paged_payloads(inboxes, parked, 1) == "5");
   BOOST_TEST(inboxes.read(parked).value().rows.empty());
   BOOST_TEST(paged_payloads(inboxes, {type, {{"a"}}, true}, 5) == "12345");
-  const auto summary = test::value_or_throw(inboxes.summarize(type, 99));
-  BOOST_TEST((summary.waiting == 6U && summary.parked == 1U && summary.age_ms.has_value()));
-  BOOST_TEST(inboxes.summarize(type, 2).value().waiting == 2U);
+  BOOST_TEST(inboxes.read({type}).value().rows.at(0).age_ms.has_value());
 }
 
 /// The database must have no messages.

@@ -115,12 +115,12 @@ expected<void> message_pages::require_known_type() {
   if (request_.store_of == query_.type)
     return {};
   return key_type_of(query_.type).and_then([this](const std::string& key_type) {
-    return inboxes_->summarize(query_.type, 1).and_then([&](const auto& found) -> expected<void> {
-      if ((key_type.empty() || key_type.starts_with(renamed_prefix))
-          && found.waiting + found.parked == 0)
-        return fail(errc::actor_not_found, "its database does not have the type");
-      return {};
-    });
+    return inboxes_->read({.type = query_.type, .examined_max = 1})
+        .and_then([&](const auto& found) -> expected<void> {
+          if ((key_type.empty() || key_type.starts_with(renamed_prefix)) && found.rows.empty())
+            return fail(errc::actor_not_found, "its database does not have the type");
+          return {};
+        });
   });
 }
 

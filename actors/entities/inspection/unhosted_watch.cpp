@@ -52,25 +52,70 @@ std::set<std::string> types_with_hosts(const cluster& node, actor_directory& dir
   return types;
 }
 
-expected<void> measure_unhosted(inbox_admin& inboxes, const std::set<std::string>& hosted,
-                                std::vector<entity_stats>& result) {
-  const auto types = inboxes.list_types(hosted, unhosted_watch::types_max);
-  if (!types)
-    return tl::unexpected<error>{types.error()};
-  for (const auto& type : *types) {
-    const auto found = inboxes.summarize(type, unhosted_watch::messages_max / types->size());
-    if (!found)
-      return tl::unexpected<error>{found.error()};
-    const bool is_young = found->age_ms && *found->age_ms < unhosted_watch::age_min.count();
-    if (found->parked == 0 && (found->waiting == 0 || is_young))
-      continue;
-    auto& stats = result.emplace_back();
-    stats.kind = type;
-    stats.inbox_messages = found->waiting;
-    stats.parked_messages = found->parked;
-    stats.inbox_age_seconds = static_cast<std::uint64_t>(found->age_ms.value_or(0) / 1000);
+/// Counts in steps of one statement, because the host's writes wait during a job.
+class unhosted_count {
+public:
+  unhosted_count(std::shared_ptr<inbox_admin> inboxes, std::set<std::string> hosted)
+      : inboxes_(std::move(inboxes)), hosted_(std::move(hosted)) {}
+
+  [[nodiscard]] bool is_done() const { return types_ && index_ == types_->size(); }
+  [[nodiscard]] const std::vector<entity_stats>& result() const { return result_; }
+
+  expected<void> step() {
+    if (!types_)
+      return inboxes_->list_types(hosted_, unhosted_watch::types_max)
+          .map([this](std::vector<std::string> types) { types_ = std::move(types); });
+    range_.type = (*types_)[index_];
+    return inboxes_->read(range_).map([this](const inbox_rows& page) { add(page); });
   }
-  return {};
+
+private:
+  struct type_count {
+    entity_stats stats;
+    std::size_t pages = 0;
+    bool is_reported = false;
+  };
+
+  void add(const inbox_rows& page) {
+    auto& stats = current_.stats;
+    for (const auto& row : page.rows) {
+      current_.is_reported |= !row.age_ms || *row.age_ms >= unhosted_watch::age_min.count();
+      ++(row.is_parked ? stats.parked_messages : stats.inbox_messages);
+      if (!row.is_parked)
+        stats.inbox_age_seconds = std::max(
+            stats.inbox_age_seconds, static_cast<std::uint64_t>(row.age_ms.value_or(0) / 1000));
+    }
+    range_.after = page.next;
+    if (page.next
+        && ++current_.pages * range_.limits.messages
+               < unhosted_watch::messages_max / types_->size())
+      return;
+    stats.kind = range_.type;
+    if (current_.is_reported)
+      result_.push_back(stats);
+    current_ = {};
+    range_.after.reset();
+    ++index_;
+  }
+
+  const std::shared_ptr<inbox_admin> inboxes_;
+  const std::set<std::string> hosted_;
+  std::optional<std::vector<std::string>> types_;
+  std::size_t index_ = 0;
+  inbox_range range_{.type = "", .limits = {500, std::size_t{1} << 20U}, .examined_max = 500};
+  type_count current_;
+  std::vector<entity_stats> result_;
+};
+
+void count_in_steps(inspection_jobs& jobs, const std::shared_ptr<unhosted_count>& count,
+                    const inspection_jobs::continuation& finish) {
+  jobs.run([count] { return count->step(); },
+           [&jobs, count, finish](const expected<void>& result) {
+             if (result && !count->is_done())
+               count_in_steps(jobs, count, finish);
+             else
+               finish(result);
+           });
 }
 
 } // namespace
@@ -98,17 +143,14 @@ void unhosted_watch::poll() {
     publish({});
     return schedule();
   }
-  const auto found = std::make_shared<std::vector<entity_stats>>();
-  jobs_.run(
-      [found, inboxes = region_.store().traits().batching->inboxes(),
-       hosted = types_with_hosts(cluster::of(region_.system()), directory)] {
-        return measure_unhosted(*inboxes, hosted, *found);
-      },
-      [this, found](const expected<void>& result) {
-        if (result) // The region's own scan reports an inbox table that cannot be read.
-          publish(*found);
-        schedule();
-      });
+  const auto count =
+      std::make_shared<unhosted_count>(region_.store().traits().batching->inboxes(),
+                                       types_with_hosts(cluster::of(region_.system()), directory));
+  count_in_steps(jobs_, count, [this, count](const expected<void>& result) {
+    if (result) // The region's own scan reports an inbox table that cannot be read.
+      publish(count->result());
+    schedule();
+  });
 }
 
 void unhosted_watch::publish(const std::vector<entity_stats>& types) {

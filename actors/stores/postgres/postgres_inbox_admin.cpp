@@ -50,13 +50,6 @@ SELECT pg_is_in_recovery(), found.type FROM (SELECT) AS always
 LEFT JOIN (SELECT type FROM types WHERE is_found LIMIT $2::bigint) found ON true
 ORDER BY found.type)"};
 
-constexpr sql_template inbox_summary_sql{R"(
-SELECT pg_is_in_recovery(), count(*) FILTER (WHERE mark <> 3), count(*) FILTER (WHERE mark = 3),
-       ${statement_ms},
-       min(nullif(sent, 0)) FILTER (WHERE mark <> 3)
-FROM (SELECT mark, ${sent_at} AS sent FROM caf_gossip_inbox WHERE type = $1::bytea
-      ORDER BY key_hash, position LIMIT $2::bigint) examined)"};
-
 // Returns the selected rows, and the last row that may be examined.
 // Each branch is one range of the index.
 constexpr sql_template inbox_page_sql{R"(
@@ -167,13 +160,6 @@ public:
             types.emplace_back(rows.bytes(row, 1));
           return types;
         });
-  }
-
-  expected<summary> summarize(const std::string& type, std::size_t limit) override {
-    return query<summary>(inbox_summary_sql, {type, binary_bigint(limit)}, [](const row_set& rows) {
-      return summary{rows.number(0, 1), rows.number(0, 2),
-                     detail::message_age(signed_column(rows, 0, 4), signed_column(rows, 0, 3))};
-    });
   }
 
   expected<detail::inbox_rows> read(const detail::inbox_range& range) override {

@@ -34,10 +34,6 @@ SELECT key, position, sender_tag, sender_type, sender_key, iif(iif(mark = 3, ?5,
 FROM caf_gossip_inbox WHERE NOT ?4 AND type = ?1 AND key > ?2
 ORDER BY key, position)";
 
-constexpr const char* inbox_summary_sql = R"(
-SELECT sum(mark != 3), sum(mark = 3), min(iif(mark != 3, nullif(sent_at, 0), NULL))
-FROM (SELECT mark, sent_at FROM caf_gossip_inbox WHERE type = ?1 LIMIT ?2))";
-
 constexpr const char* retry_message_sql = R"(
 UPDATE caf_gossip_inbox SET mark = 0, attempts = 0, evidence = 0
 WHERE type = ?1 AND key = ?2 AND position = ?3 AND sender_tag = ?4 AND (mark = 3 OR NOT ?5))";
@@ -68,17 +64,6 @@ public:
           types.push_back(type);
       }
       return {};
-    });
-  }
-
-  expected<summary> summarize(const std::string& type, std::size_t limit) override {
-    return query<summary>([&](summary& found) {
-      return database_.query(inbox_summary_sql, {type, static_cast<std::int64_t>(limit)})
-          .map([&](const row& sums) {
-            found = {static_cast<std::uint64_t>(sums[0].integer),
-                     static_cast<std::uint64_t>(sums[1].integer),
-                     detail::message_age(sums[2].integer, now_ms())};
-          });
     });
   }
 

@@ -222,6 +222,16 @@ BOOST_AUTO_TEST_CASE(a_deletion_returns_a_long_inbox_in_order) {
   BOOST_TEST((balance(9) == 0 && !exists(1) && list().empty()));
 }
 
+BOOST_AUTO_TEST_CASE(a_returned_message_without_a_handler_is_parked) {
+  run_in(9, [](wallet_actor* self) {
+    (void)send_durable(self, entities_handle_of(self), 1, std::string{"unknown"});
+    compat::state_of(self) = 1;
+  });
+  BOOST_TEST(erase(1).returned == 1U);
+  nodes.advance(200s);
+  BOOST_TEST(list().at(0).is_parked);
+}
+
 BOOST_AUTO_TEST_CASE(a_deletion_brings_no_deleted_sender_back) {
   pay(9, 1);
   pay(8, 2);
@@ -273,18 +283,20 @@ BOOST_AUTO_TEST_CASE(messages_flow_again_after_a_deletion_and_after_its_failure)
 }
 
 BOOST_AUTO_TEST_CASE(one_host_reports_the_messages_of_a_type_without_a_host) {
-  pay(9, 1, 3, "archive");
+  pay(9, 1, 10'100, "archive");
   nodes.advance(15s);
   BOOST_TEST(detail::published_unhosted_types(console).empty());
   nodes.stop("host-2");
   nodes.advance(15s);
   const auto backlog = detail::published_unhosted_types(console).at(0);
-  BOOST_TEST((backlog.kind == "archive" && backlog.inbox_messages == 3U
+  BOOST_TEST((backlog.kind == "archive" && backlog.inbox_messages == 10'000U
               && backlog.inbox_age_seconds >= 15U));
   BOOST_TEST(console.get_merged_map_state("caf.unhosted").value().size() == 1U);
   BOOST_TEST(mentions(error_text(console.list_messages({"archiv"})), "no member hosts"));
-  BOOST_TEST(value_or_throw(console.discard_messages({"archive", "1", {}, true, true})).discarded
-             == 3U);
+  message_query all{.type = "archive", .id = "1", .selects_waiting = true, .page_size = 1000};
+  do {
+    all.cursor = value_or_throw(console.discard_messages(all)).next;
+  } while (!all.cursor.empty());
   nodes.advance(15s);
   BOOST_TEST(detail::published_unhosted_types(console).empty());
 }
