@@ -182,7 +182,7 @@ BOOST_AUTO_TEST_CASE(a_sender_or_a_reader_repairs_a_sequence_that_fell_behind) {
   rewind("100");
   const auto limited = limited_role();
   const auto result = commit_once(*limited.store, {limited.change_with_effects("a")});
-  BOOST_TEST((result.status == write_status::refused && mentions(result.reason, "setval")),
+  BOOST_TEST((result.status == write_status::unknown && mentions(result.reason, "setval")),
              result.reason);
   BOOST_TEST(limited.payloads("a") == "1;2;3;4;5;6;");
 }

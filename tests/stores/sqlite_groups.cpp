@@ -87,8 +87,9 @@ BOOST_AUTO_TEST_CASE(an_inbox_without_details_is_migrated_and_still_takes_older_
           "mark, payload) VALUES (CAST('user' AS BLOB), x'61', 0, x'', x'', 10, 0, x'33')");
   const auto messages = probe.page({{"user", "a"}, {}, cursor}).messages;
   BOOST_TEST_REQUIRE(messages.size() == 3U);
-  BOOST_TEST((messages[0].sent_at == 0 && messages[1].sent_at > 0 && messages[2].sent_at == 0));
-  BOOST_TEST(probe.count_page({{"user", "a"}}).oldest_sent_at == messages[1].sent_at);
+  BOOST_TEST((messages[0].sent_at > 0 && messages[1].sent_at > 0
+              && messages[2].sent_at == messages[0].sent_at));
+  BOOST_TEST(probe.count_page({{"user", "a"}}).oldest_sent_at == messages[0].sent_at);
 }
 
 BOOST_AUTO_TEST_CASE(a_newer_format_fails_only_groups) {

@@ -117,8 +117,10 @@ public:
                        {write_status::refused, pool_.to_group_error(rows.error()).text});
       else if (rows.error().kind != failure_kind::data)
         results.resize(units.size(), {write_status::unknown, pool_.to_error(rows.error()).text});
-      else if (part.size() == 1)
-        results.push_back({write_status::refused, pool_.to_error(rows.error()).text});
+      else if (part.size() == 1) // A refusal for the sequence would park a healthy message.
+        results.push_back(
+            {is_sequence_behind(rows.error()) ? write_status::unknown : write_status::refused,
+             pool_.to_error(rows.error()).text});
       else
         parts.insert(parts.end(), {part.size() - part.size() / 2, part.size() / 2});
     }

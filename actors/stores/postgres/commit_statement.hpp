@@ -20,7 +20,9 @@ namespace caf_gossip::postgres {
 [[nodiscard]] bool is_lost_race(const failure& cause);
 /// For a lost race: the row was a consumed message whose mark has changed.
 [[nodiscard]] bool is_lost_to_mark(const failure& cause);
-/// A new message got a position before that of an earlier message, or a primary key was taken.
+/// A new message got a position that is not behind all earlier messages of its inbox.
+[[nodiscard]] bool is_sequence_behind(const failure& cause);
+/// Includes each taken primary key, because partitions have other names.
 [[nodiscard]] bool may_be_sequence_behind(const failure& cause);
 
 /// The group's share of the statement's parameters.

@@ -181,7 +181,6 @@ WHERE (name = 'caf_gossip_inbox' AND NOT (instr(sql, 'mark') AND instr(sql, 'sen
 
   /// Reads no row. Hosts of 0.5.0 name their columns, so they can still use the table.
   static constexpr const char* add_details_sql = R"(
-ALTER TABLE caf_gossip_inbox ADD COLUMN sent_at INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE caf_gossip_inbox ADD COLUMN attempts INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE caf_gossip_inbox ADD COLUMN evidence INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE caf_gossip_inbox ADD COLUMN last_error BLOB NOT NULL DEFAULT x'';
@@ -197,11 +196,20 @@ ALTER TABLE caf_gossip_inbox ADD COLUMN last_error BLOB NOT NULL DEFAULT x'';
     }
   }
 
+  /// Waiting messages get the present time. SQLite allows only a constant default here.
+  result<void> add_details() {
+    return database_.has_row("SELECT 1 FROM caf_gossip_inbox").and_then([&](bool has_messages) {
+      const auto sql = "ALTER TABLE caf_gossip_inbox ADD COLUMN sent_at INTEGER NOT NULL DEFAULT "
+                       + std::to_string(has_messages ? now_ms() : 0) + ";" + add_details_sql;
+      return database_.execute_script(sql.c_str());
+    });
+  }
+
   result<void> add_column(const std::string& name) {
     if (name == "key_hash")
       return hash_receipt_keys();
     if (name == "sent_at")
-      return database_.execute_script(add_details_sql);
+      return add_details();
     return database_.execute_script(
         "ALTER TABLE caf_gossip_inbox ADD COLUMN mark INTEGER NOT NULL DEFAULT 0");
   }
