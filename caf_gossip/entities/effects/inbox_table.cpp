@@ -63,11 +63,15 @@ void inbox_table::note(const std::string& key, source origin, bool is_inherited,
     return;
   state.noted_at = now;
   state.senders.note(origin == source::hint);
-  state.is_hinted |= origin == source::hint;
   if (state.current == stage::idle)
     plan_round(target, now);
-  else if (state.current == stage::queued && origin == source::hint)
-    prefer(target);
+  // Planning may have forgotten the inbox.
+  const auto hinted = origin == source::hint ? find(key) : inboxes_.end();
+  if (hinted == inboxes_.end())
+    return;
+  hinted->second.is_hinted = true;
+  if (hinted->second.current == stage::queued)
+    prefer(hinted);
 }
 
 void inbox_table::resume(const std::string& key, time_point now) {
@@ -134,8 +138,9 @@ void inbox_table::plan_round(entry target, time_point now) {
   auto& queue = queue_of(state);
   state.current = stage::queued;
   state.place = queue.insert(queue.end(), target->first.second);
-  if (state.is_hinted)
-    prefer(target);
+  // An inbox that has had a round goes behind the new hints.
+  if (state.is_hinted && &queue == &queued_ && hinted_.size() < inboxes_per_read)
+    hinted_.push_front(target->first.second);
   if (queue.size() > limits_.queued) {
     ++context_.report.overflows;
     forget(find(queue.front()));
@@ -231,7 +236,6 @@ void inbox_table::fill(effect_query& query, time_point now) {
       state.sizer.limit_search(read);
     state.round = std::make_unique<round_state>(round_state{{context_, id.second, state.senders}});
     state.round->is_urgent = last_queue_ == queue_name::hinted;
-    state.is_hinted &= !state.senders.reads_front();
     set_usage(*state.round, {1, 1, read.limits->messages + round_weight, read.limits->bytes});
     rows += read.rows_max;
     is_limited_ = rows >= budget_.rows() / 2;
@@ -353,7 +357,7 @@ void inbox_table::close_round(entry target, time_point now) {
   auto& state = target->second;
   state.round->page.close(now);
   // The hinted message may be further back.
-  state.is_hinted |= state.round->is_urgent && state.senders.is_front_due();
+  state.is_hinted &= state.senders.is_front_due();
   end_turn(target);
   set_usage(*state.round, {});
   context_.report.suspects -= state.round->page.level() == suspicion::none ? 0U : 1U;
