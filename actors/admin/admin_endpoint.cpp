@@ -372,7 +372,7 @@ http_response show_purge(admin_context& at, const admin_request& request) {
     return json_answer({{"status", "running"}});
   return json_answer({{"status", result->has_run ? "done" : "skipped"},
                       {"deleted", result->deleted},
-                      {"discarded_messages", result->discarded_messages},
+                      {"kept_messages", result->kept_messages},
                       {"skipped_effects", result->has_skipped_effects}});
 }
 

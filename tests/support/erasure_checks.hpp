@@ -162,12 +162,11 @@ inline void check_purged_effects(const conformance::group_probe& probe) {
   purge(probe, 2);
   BOOST_TEST(probe.receipt("deleted", "state").value().value == "state");
   probe.apply(probe.change("recreated"));
-  BOOST_TEST(
-      value_or_throw(probe.transactional().purge_tombstones(probe.type, {})).discarded_messages
-      == 1U);
+  BOOST_TEST(value_or_throw(probe.transactional().purge_tombstones(probe.type, {})).kept_messages
+             == 2U);
   for (const std::string key : {"deleted", "live", "recreated"}) {
     probe.mark({{{probe.type, key}}});
-    BOOST_TEST(probe.payloads(key) == (key == "deleted" ? "waiting;" : "state;waiting;"));
+    BOOST_TEST(probe.payloads(key) == "state;waiting;");
     BOOST_TEST(probe.entity(key).items.empty() == (key == "deleted"));
     BOOST_TEST(probe.receipt(key, "state").value().value == (key == "deleted" ? "" : "state"));
   }

@@ -199,9 +199,10 @@ void purge_entities(const node& at, const entity_arguments& arguments) {
   if (!at.as_json)
     std::cout << "deleted " << purge.at("deleted")
               << " tombstones; the third purge after a deletion removes its tombstone\n";
-  if (!at.as_json && purge.value("discarded_messages", 0) > 0)
-    std::cout << "discarded " << purge["discarded_messages"]
-              << " parked messages to these entities\n";
+  if (purge.value("kept_messages", 0) > 0)
+    std::cerr << "gossipctl: " << purge["kept_messages"]
+              << " or more durable messages to these entities remain; see `gossipctl messages "
+                 "list`, and retry or discard them\n";
   if (purge.value("skipped_effects", false))
     std::cerr << "gossipctl: any items, messages and stored responses remain, because the role "
                  "lacks privileges on the tables for groups\n";

@@ -20,9 +20,10 @@ struct purge_result {
   /// False if the purge came too early, and has changed nothing.
   bool has_run = false;
   std::size_t deleted = 0;
-  /// The parked messages to the entities of those tombstones.
-  std::size_t discarded_messages = 0;
-  /// The role lacks privileges on the tables for groups, so items, messages and responses remain.
+  /// At least so many durable messages to the entities of those tombstones remain. A purge deletes
+  /// none, because an entity without a state has a tombstone too.
+  std::size_t kept_messages = 0;
+  /// The role lacks privileges on the tables for groups, so items and responses remain.
   bool has_skipped_effects = false;
 };
 

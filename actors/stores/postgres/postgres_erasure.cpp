@@ -1,7 +1,6 @@
 // The calls that enable erasure and purge tombstones.
 #include <atomic>
 #include <chrono>
-#include <optional>
 #include <string>
 #include <thread>
 #include <utility>
@@ -73,8 +72,8 @@ SELECT count(*), (SELECT key_hash FROM page ORDER BY key_hash DESC LIMIT 1) FROM
 
 // Erases the effects of the entities whose tombstones the same page is about to remove. The locks
 // on the tombstones keep these entities from being created meanwhile. A receipt stays without its
-// response, so that a late duplicate of its request cannot create the entity. A message that is
-// younger than the grace period $5 was sent after the deletion.
+// response, so that a late duplicate of its request cannot create the entity. Messages are only
+// counted.
 constexpr postgres::sql_template purge_effects_sql{R"(
 WITH page AS MATERIALIZED (
   SELECT ${row_address} FROM caf_gossip_states
@@ -87,10 +86,8 @@ due AS MATERIALIZED (
   FOR UPDATE SKIP LOCKED),
 messages AS MATERIALIZED (
   SELECT found.* FROM due, LATERAL (
-    SELECT ${row_address} FROM caf_gossip_inbox
-    WHERE type = $2 AND key_hash = due.key_hash AND mark = 3
-      AND ${sent_at} <= extract(epoch FROM statement_timestamp()) * 1000 - $5::bigint
-    FOR UPDATE SKIP LOCKED) found LIMIT 1024),
+    SELECT 1 FROM caf_gossip_inbox WHERE type = $2 AND key_hash = due.key_hash
+    LIMIT 1024) found LIMIT 1024),
 items AS MATERIALIZED (
   SELECT found.* FROM due, LATERAL (
     SELECT ${row_address} FROM caf_gossip_items WHERE type = $2 AND key_hash = due.key_hash
@@ -100,21 +97,17 @@ receipts AS MATERIALIZED (
     SELECT ${row_address} FROM caf_gossip_receipts
     WHERE type = $2 AND key_hash = due.key_hash AND value <> ''
     FOR UPDATE SKIP LOCKED) found LIMIT 1024),
-discarded AS (DELETE FROM caf_gossip_inbox WHERE ${address_in:messages} RETURNING 1),
 erased AS (DELETE FROM caf_gossip_items WHERE ${address_in:items} RETURNING 1),
 emptied AS (UPDATE caf_gossip_receipts SET value = '' WHERE ${address_in:receipts} RETURNING 1)
-SELECT (SELECT count(*) FROM discarded),
-       EXISTS (TABLE discarded UNION ALL TABLE erased UNION ALL TABLE emptied))"};
+SELECT (SELECT count(*) FROM messages), EXISTS (TABLE erased UNION ALL TABLE emptied))"};
 
 expected<postgres::row_set> run_for_type(postgres::pool& connections, postgres::sql_template sql,
-                                         const std::string& type, std::string argument,
-                                         std::optional<std::string> fifth = {}) {
+                                         const std::string& type, std::string argument) {
   const auto& limits = connections.limits();
-  postgres::statement request{build_sql(sql, {.details = connections.has_inbox_details()}),
-                              {std::to_string(limits.lock_timeout.count()), type,
-                               std::move(argument), postgres::binary_bigint(limits.last_lock)}};
-  if (fifth)
-    request.parameters.push_back(std::move(*fifth));
+  const postgres::statement request{build_sql(sql),
+                                    {std::to_string(limits.lock_timeout.count()), type,
+                                     std::move(argument),
+                                     postgres::binary_bigint(limits.last_lock)}};
   return run_statement(connections, request, postgres::access::write);
 }
 
@@ -147,13 +140,12 @@ postgres_store::purge_until_cancelled(const std::string& type, std::chrono::mill
   for (std::string after; outcome.has_run && !is_cancelled;) {
     std::this_thread::sleep_for(purge_page_pause);
     if (has_effects.value_or(false)) {
-      const auto erased = run_for_type(*pool_, purge_effects_sql, type, after,
-                                       postgres::binary_bigint(grace.count()));
+      const auto erased = run_for_type(*pool_, purge_effects_sql, type, after);
       if (!erased)
         return tl::unexpected<error>{erased.error()};
-      outcome.discarded_messages += erased->number(0, 0);
       if (erased->number(0, 1) != 0)
         continue;
+      outcome.kept_messages += erased->number(0, 0);
     }
     const auto page = run_for_type(*pool_, purge_page_sql, type, after);
     if (!page)

@@ -1,9 +1,8 @@
 /// Erases what the tables for groups hold of the entities whose tombstones a purge is about to
-/// remove: items, parked messages, and the responses in receipts. Internal to `sqlite_store`.
+/// remove: items and the responses in receipts. Counts their messages. Internal to `sqlite_store`.
 #pragma once
 
 #include <array>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -20,15 +19,10 @@ namespace caf_gossip::sqlite_impl {
 /// A tombstone has only the hash of its key, so this walks the keys of each table.
 class purged_effects {
 public:
-  /// A message that is younger than `grace` was sent after the deletion, and stays.
-  purged_effects(connection& database, std::string_view type, std::chrono::milliseconds grace)
-      : database_(database),
-        type_(type),
-        sent_until_(database.time_of_day().time_since_epoch() / std::chrono::milliseconds{1}
-                    - grace.count()) {}
+  purged_effects(connection& database, std::string_view type) : database_(database), type_(type) {}
 
   [[nodiscard]] bool is_done() const { return table_ == tables.size(); }
-  [[nodiscard]] std::size_t discarded_messages() const { return discarded_; }
+  [[nodiscard]] std::size_t kept_messages() const { return kept_; }
 
   /// Must be inside a transaction. The tables must exist.
   result<void> purge_page() {
@@ -43,24 +37,24 @@ private:
 
   struct table_statements {
     const char* next_key;
-    /// Gets the type, the key, `sent_until_` and a limit.
-    const char* erase;
+    /// Gets the type, the key and a limit.
+    const char* erase_or_count;
     bool has_hashes;
   };
 
   /// The inbox is first.
   static constexpr std::array<table_statements, 3> tables{{
       {"SELECT min(key) FROM caf_gossip_inbox WHERE type = ?1 AND key >= ?2",
-       "DELETE FROM caf_gossip_inbox WHERE rowid IN (SELECT rowid FROM caf_gossip_inbox WHERE type "
-       "= ?1 AND key = ?2 AND mark = 3 AND sent_at <= ?3 LIMIT ?4)",
+       "SELECT count(*) FROM (SELECT 1 FROM caf_gossip_inbox WHERE type = ?1 AND key = ?2 LIMIT "
+       "?3)",
        false},
       {"SELECT min(key) FROM caf_gossip_items WHERE type = ?1 AND key >= ?2",
        "DELETE FROM caf_gossip_items WHERE rowid IN (SELECT rowid FROM caf_gossip_items WHERE type "
-       "= ?1 AND key = ?2 LIMIT ?4)",
+       "= ?1 AND key = ?2 LIMIT ?3)",
        false},
       {"SELECT min(key_hash) FROM caf_gossip_receipts WHERE type = ?1 AND key_hash >= ?2",
        "UPDATE caf_gossip_receipts SET value = x'' WHERE rowid IN (SELECT rowid FROM "
-       "caf_gossip_receipts WHERE type = ?1 AND key_hash = ?2 AND length(value) > 0 LIMIT ?4)",
+       "caf_gossip_receipts WHERE type = ?1 AND key_hash = ?2 AND length(value) > 0 LIMIT ?3)",
        true},
   }};
 
@@ -78,8 +72,13 @@ private:
         tombstones{database_, type_}.is_due(table.has_hashes ? key : detail::key_hash(key));
     if (!is_due.value_or(false))
       return is_due.map([](bool) {});
-    return database_.execute(table.erase, {type_, key, sent_until_, rows_left_}).map([&] {
-      discarded_ += table_ == 0 ? static_cast<std::size_t>(database_.changes()) : 0;
+    if (table_ == 0)
+      return database_.query(table.erase_or_count, {type_, key, rows_left_})
+          .map([&](const row& count) {
+            kept_ += static_cast<std::size_t>(count.front().integer);
+            rows_left_ -= count.front().integer;
+          });
+    return database_.execute(table.erase_or_count, {type_, key, rows_left_}).map([&] {
       rows_left_ -= database_.changes();
       if (rows_left_ == 0) // The key may have more rows.
         after_ = previous;
@@ -88,11 +87,10 @@ private:
 
   connection& database_;
   const std::string_view type_;
-  const std::int64_t sent_until_;
   std::size_t table_ = 0;
   std::optional<std::string> after_;
   std::int64_t rows_left_ = 0;
-  std::size_t discarded_ = 0;
+  std::size_t kept_ = 0;
 };
 
 } // namespace caf_gossip::sqlite_impl

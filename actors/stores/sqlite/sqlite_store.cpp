@@ -245,7 +245,7 @@ expected<purge_result> sqlite_store::purge_until_cancelled(const std::string& ty
   const auto has_effects = done.and_then([&] { return session_->prepare_existing_groups(); });
   if (!has_effects)
     return tl::unexpected<error>{has_effects.error()};
-  sqlite_impl::purged_effects effects{session_->database(), type, grace};
+  sqlite_impl::purged_effects effects{session_->database(), type};
   sqlite_impl::connection::clock::duration page_time{};
   for (sqlite_impl::tombstones::cursor position;
        done && outcome.has_run && !position.is_done && !is_cancelled;) {
@@ -256,7 +256,7 @@ expected<purge_result> sqlite_store::purge_until_cancelled(const std::string& ty
     });
     page_time = sqlite_impl::connection::clock::now() - begun;
     outcome.deleted = position.deleted;
-    outcome.discarded_messages = effects.discarded_messages();
+    outcome.kept_messages = effects.kept_messages();
   }
   return done.map([&] { return outcome; });
 }
