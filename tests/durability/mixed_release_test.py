@@ -49,9 +49,12 @@ def roll_with_backlog(run, programs):
 def crash_with_backlog(run, program):
     """All hosts crash while two of them deliver. The other release finds what they have left in the inboxes."""
     run.workload.with_maps = True
+    run.workload.stop()
     add_backlog(run, TO_EACH_LEDGER + [LISTS[-1]] * LONG_INBOX)
+    backlog = {store: run.inbox_size(store) for store in run.plan.types}
     for host in HOSTS[:2]:
         pause_delivery(run.cluster.directory, host, False)
+    run.cluster.wait("delivery begins", lambda: all(run.inbox_size(store) < backlog[store] for store in backlog))
     run.cluster.kill(*HOSTS)
     waiting = {store: run.inbox_size(store) for store in run.plan.types}
     if not all(waiting.values()):
@@ -59,6 +62,7 @@ def crash_with_backlog(run, program):
     run.notes.append(f"waiting at the crash: {waiting}")
     run.cluster.programs[:len(HOSTS)] = [program] * len(HOSTS)
     run.cluster.start(*HOSTS)
+    run.workload.start()
 
 
 def make_plans(old, new, rate):
