@@ -68,7 +68,7 @@ private:
 };
 
 void entity_activation::retry_durable(const std::string& reason) {
-  turn_.fail({errc::entity_failed, "a durable message is retried, because " + reason});
+  turn_.fail({errc::entity_failed, "a durable message failed: " + reason});
 }
 
 void entity_activation::retry_unknown(const std::string& reason) {

@@ -239,7 +239,7 @@ void inbox_round::park(const inbox_message& message, const std::string& reason, 
   context_.actions.emplace_back(
       entity_action::warn{"a durable message from an entity of type "
                               + in_quotes(message.sender.type) + " is parked, because " + reason
-                              + "; fix the handler, and run gossipctl entities resume",
+                              + "; fix the handler, and run gossipctl messages retry",
                           key_});
 }
 
