@@ -37,9 +37,8 @@ std::optional<std::string> key_in_cursor(std::string_view rest) {
 
 std::optional<inbox_position> parse_message_cursor(std::string_view cursor) {
   std::int64_t position = 0;
-  const auto* end = cursor.data() + cursor.size();
-  const auto parsed = std::from_chars(cursor.data(), end, position);
-  auto key = key_in_cursor({parsed.ptr, end});
+  const auto parsed = std::from_chars(cursor.data(), cursor.data() + cursor.size(), position);
+  auto key = key_in_cursor({parsed.ptr, cursor.data() + cursor.size()});
   if (parsed.ec != std::errc{} || !key)
     return std::nullopt;
   return inbox_position{std::move(*key), position};
