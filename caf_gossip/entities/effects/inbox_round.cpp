@@ -236,11 +236,10 @@ void inbox_round::park(const inbox_message& message, const std::string& reason, 
   store(message, message_mark::parked);
   // The store may skip a mark, so only the next read lets later messages overtake.
   delay(message, delay_reason::behind_poison, now, now);
-  context_.actions.emplace_back(
-      entity_action::warn{"a durable message from an entity of type "
-                              + in_quotes(message.sender.type) + " is parked, because " + reason
-                              + "; fix the handler, and run gossipctl messages retry",
-                          key_});
+  context_.actions.emplace_back(entity_action::warn{
+      "a durable message from an entity of type " + in_quotes(message.sender.type)
+          + " is parked, because " + reason + "; fix the handler, and run gossipctl messages retry",
+      key_});
 }
 
 void inbox_round::delay(const inbox_message& message, delay_reason reason, time_point until,
