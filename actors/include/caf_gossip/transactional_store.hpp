@@ -20,11 +20,15 @@ struct purge_result {
   /// False if the purge came too early, and has changed nothing.
   bool has_run = false;
   std::size_t deleted = 0;
-  /// At least so many durable messages to the entities of those tombstones remain. A purge deletes
-  /// none, because an entity without a state has a tombstone too.
+  /// At least so many durable messages remain that name a deleted entity. They may belong to a live
+  /// entity: their receiver, which has a tombstone too if it has no state.
   std::size_t kept_messages = 0;
   /// The role lacks privileges on the tables for groups, so items and responses remain.
   bool has_skipped_effects = false;
+  /// Returned messages that were parked at entities which an operator has deleted.
+  std::size_t discarded_messages = 0;
+  /// At least so many receipts of those tombstones remain until they expire, without responses.
+  std::size_t kept_receipts = 0;
 };
 
 /// The contract of `conditional_store` applies to these calls too. Groups and `write_rows` work on
