@@ -72,10 +72,7 @@ void entity_activation::retry_durable(const std::string& reason) {
 }
 
 void entity_activation::retry_unknown(const std::string& reason) {
-  // A program need not handle `returned`, so no later release can be expected to end the wait.
-  // `attempt` is set once the message is decoded.
-  if (!durable_->attempt || !is_returned(durable_->delivery.message->payload))
-    durable_->handling.excuse(detail::delay_reason::unknown_message);
+  durable_->handling.excuse(detail::delay_reason::unknown_message);
   retry_durable(reason);
 }
 
