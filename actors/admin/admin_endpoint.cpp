@@ -373,6 +373,8 @@ http_response show_purge(admin_context& at, const admin_request& request) {
   return json_answer({{"status", result->has_run ? "done" : "skipped"},
                       {"deleted", result->deleted},
                       {"kept_messages", result->kept_messages},
+                      {"discarded_messages", result->discarded_messages},
+                      {"kept_receipts", result->kept_receipts},
                       {"skipped_effects", result->has_skipped_effects}});
 }
 

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "actors/stores/deletion_markers.hpp"
 #include "actors/stores/monitored_call.hpp"
 
 namespace caf_gossip {
@@ -26,7 +27,7 @@ public:
         })
         .and_then([this] {
           return read(&effect_query::inboxes, &effect_rows::inboxes,
-                      [this](const auto& inboxes) { return store_.read_inboxes(inboxes, {}); });
+                      [this](const auto& inboxes) { return read_inboxes(inboxes); });
         })
         .and_then([this] { return scan_receivers(); })
         .map([this] {
@@ -56,6 +57,15 @@ private:
         for (auto left = (queries_[query].*arguments).size(); left > 0; --left)
           (rows_[query].*results).push_back(std::move(found[next++]));
     });
+  }
+
+  expected<std::vector<inbox_page>> read_inboxes(std::span<const inbox_query> inboxes) {
+    return with_count(store_.read_inboxes(inboxes, {}), inboxes.size())
+        .and_then([&](std::vector<inbox_page> pages) {
+          return detail::park_returns_to_deleted(store_, inboxes, pages).map([&] {
+            return std::move(pages);
+          });
+        });
   }
 
   expected<void> scan_receivers() {

@@ -90,10 +90,26 @@ struct inbox_edit {
 
   [[nodiscard]] bool goes_back() const { return change >= action::send_back; }
   [[nodiscard]] std::string_view error_at_sender() const {
-    return change == action::park_at_sender
-               ? "returned by a deletion, but this entity has no state; a retry creates the entity"
-               : "";
+    return change == action::park_at_sender ? "returned by a deletion, but this entity is deleted "
+                                              "too; a retry creates the entity"
+                                            : "";
   }
+};
+
+/// Records that an operator has deleted an entity whose messages may still return. It is stored as
+/// a receipt that never expires, so earlier releases keep it, and `gossip_store` copies it.
+struct deletion_marker {
+  /// No request has this id.
+  static constexpr std::string_view receipt_id = "!deleted";
+  static constexpr std::int64_t first_version = std::int64_t{1} << 62U;
+  /// Messages that a deletion examines to prove that it needs no marker.
+  static constexpr std::int64_t examined_max = 2000;
+  /// Markers for which a purge reads all messages once.
+  static constexpr std::int64_t page_size = 8192;
+
+  /// The receipt's expiry. Each deletion raises it.
+  std::int64_t version = first_version;
+  std::string key_hash{};
 };
 
 /// Thread-safe. It must not outlive its store. The cost of a call does not grow with the backlog,
@@ -112,6 +128,15 @@ public:
   /// whether it has found its message. A commit that consumes a removed message conflicts.
   virtual expected<std::vector<bool>> edit(const std::string& type,
                                            std::span<const inbox_edit> edits) = 0;
+
+  /// Stores a marker, unless the database provably holds no message from the entity.
+  virtual expected<void> add_marker(const row_id& entity) = 0;
+  /// Returns one page, by version and hash.
+  virtual expected<std::vector<deletion_marker>> list_markers(const std::string& type,
+                                                              const deletion_marker& after) = 0;
+  /// Skips a marker whose version has changed.
+  virtual expected<void> remove_markers(const std::string& type,
+                                        std::span<const deletion_marker> markers) = 0;
 };
 
 } // namespace caf_gossip::detail

@@ -131,6 +131,17 @@ public:
                                    std::span<const inbox_edit> edits) override {
     return is_down() ? outage() : store_->inboxes()->edit(type, edits);
   }
+  expected<void> add_marker(const row_id& entity) override {
+    return is_down() ? outage() : store_->inboxes()->add_marker(entity);
+  }
+  expected<std::vector<deletion_marker>> list_markers(const std::string& type,
+                                                      const deletion_marker& after) override {
+    return is_down() ? outage() : store_->inboxes()->list_markers(type, after);
+  }
+  expected<void> remove_markers(const std::string& type,
+                                std::span<const deletion_marker> markers) override {
+    return is_down() ? outage() : store_->inboxes()->remove_markers(type, markers);
+  }
   expected<purge_result> purge_until_cancelled(const std::string& type,
                                                std::chrono::milliseconds grace,
                                                const std::atomic<bool>& is_cancelled) override {

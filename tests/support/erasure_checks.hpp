@@ -11,6 +11,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/stores/deletion_markers.hpp"
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/store_conformance.hpp"
 #include "tests/support/conditional_stores.hpp"
@@ -162,8 +163,9 @@ inline void check_purged_effects(const conformance::group_probe& probe) {
   purge(probe, 2);
   BOOST_TEST(probe.receipt("deleted", "state").value().value == "state");
   probe.apply(probe.change("recreated"));
-  BOOST_TEST(value_or_throw(probe.transactional().purge_tombstones(probe.type, {})).kept_messages
-             == 2U);
+  const auto result = value_or_throw(probe.transactional().purge_tombstones(probe.type, {}));
+  BOOST_TEST(result.kept_messages == 2U);
+  BOOST_TEST(result.kept_receipts == 1U);
   for (const std::string key : {"deleted", "live", "recreated"}) {
     probe.mark({{{probe.type, key}}});
     BOOST_TEST(probe.payloads(key) == "state;waiting;");
@@ -172,9 +174,71 @@ inline void check_purged_effects(const conformance::group_probe& probe) {
   }
 }
 
+inline void check_purged_returns(const conformance::group_probe& probe) {
+  auto& store = probe.transactional();
+  const auto inboxes = dynamic_cast<detail::batching_store&>(store).inboxes();
+  const auto payees = probe.other_type();
+  enable_erasure(probe);
+  std::vector<inbox_query> senders;
+  auto refusal = payees.change("payee");
+  for (const std::string key : {"deleted", "recreated", "stateless"}) {
+    auto turn = probe.change(key);
+    turn.sent.push_back({{payees.type, "payee"}, 0, "value"});
+    probe.apply(turn);
+    probe.put(key, "", turn.row.tag);
+    if (key != "stateless")
+      BOOST_TEST(error_text(inboxes->add_marker({probe.type, key})) == "");
+    senders.push_back({{probe.type, key}});
+    refusal.consumed.insert(payees.inbox("payee").back().id);
+    refusal.sent.push_back({{probe.type, key}, 0, "returned"});
+  }
+  BOOST_TEST(purge(probe, 3) == 3U);
+  BOOST_TEST(store.purge_tombstones(probe.type, {}).value().kept_messages == 2U);
+  probe.apply(probe.change("recreated"));
+  refusal.sent.push_back({{probe.type, "deleted"}, 0, "value"});
+  payees.apply(refusal);
+  purge(probe); // It keeps waiting returns, and their markers.
+  auto pages = value_or_throw(store.read_inboxes(senders, {}));
+  BOOST_TEST(error_text(detail::park_returns_to_deleted(store, senders, pages)) == "");
+  BOOST_TEST(pages[0].messages.at(0).payload == "value");
+  for (const auto index : {1U, 2U})
+    probe.mark({{senders[index].receiver, pages[index].messages.at(0).id, message_mark::parked}});
+  BOOST_TEST(store.purge_tombstones(probe.type, {}).value().discarded_messages == 1U);
+  BOOST_TEST(inboxes->read({probe.type}).value().rows.size() == 3U);
+  BOOST_TEST(probe.payloads("deleted") == "value;");
+  BOOST_TEST(!probe.receipt("deleted", std::string{detail::deletion_marker::receipt_id}));
+}
+
+inline void check_marker_limits(const conformance::group_probe& probe) {
+  const auto inboxes = dynamic_cast<detail::batching_store&>(*probe.store).inboxes();
+  const auto add_marker = [&] {
+    BOOST_TEST(error_text(inboxes->add_marker({probe.type, "silent"})) == "");
+    return test::value_or_throw(inboxes->list_markers(probe.type, {}));
+  };
+  BOOST_TEST(add_marker().empty());
+  auto backlog = probe.change("busy");
+  backlog.sent.assign(detail::deletion_marker::examined_max, {{probe.type, "busy"}, 0, "value"});
+  probe.apply(backlog);
+  const auto outdated = add_marker();
+  add_marker();
+  BOOST_TEST(error_text(inboxes->remove_markers(probe.type, outdated)) == "");
+  BOOST_TEST(inboxes->list_markers(probe.type, {}).value().size() == 1U);
+  enable_erasure(probe);
+  purge(probe);
+  BOOST_TEST(inboxes->list_markers(probe.type, {}).value().empty());
+  // Later checks share the database.
+  auto drain = probe.change("busy");
+  const auto page =
+      test::value_or_throw(inboxes->read({.type = probe.type, .limits = {backlog.sent.size()}}));
+  for (const auto& row : page.rows)
+    drain.consumed.insert(row.id);
+  probe.apply(drain);
+}
+
 inline void check_purges(conformance::group_probe probe) {
-  for (const auto check : {check_stale_writers, check_current_writers, check_purge_pages_and_grace,
-                           check_cancelled_purge, check_purged_effects}) {
+  for (const auto check :
+       {check_stale_writers, check_current_writers, check_purge_pages_and_grace,
+        check_cancelled_purge, check_purged_effects, check_purged_returns, check_marker_limits}) {
     probe.type += std::string{"\0\xff", 2};
     check(probe);
   }

@@ -96,7 +96,7 @@ void print_disposal(const node& at, const json& inbox) {
     std::cout << inbox.dump(2) << '\n';
   else
     std::cout << "inbox: " << inbox.at("returned") << " returned, " << inbox.at("parked")
-              << " parked at senders without a state, " << inbox.at("discarded") << " discarded\n";
+              << " parked at deleted senders, " << inbox.at("discarded") << " discarded\n";
 }
 
 void print_id(const json& entity) {
@@ -199,10 +199,17 @@ void purge_entities(const node& at, const entity_arguments& arguments) {
   if (!at.as_json)
     std::cout << "deleted " << purge.at("deleted")
               << " tombstones; the third purge after a deletion removes its tombstone\n";
+  if (purge.value("discarded_messages", 0) > 0)
+    std::cerr << "gossipctl: discarded " << purge["discarded_messages"]
+              << " durable messages that had returned to deleted entities\n";
+  if (purge.value("kept_receipts", 0) > 0)
+    std::cerr << "gossipctl: " << purge["kept_receipts"]
+              << " or more empty receipts keep the hash of an id until they expire\n";
   if (purge.value("kept_messages", 0) > 0)
-    std::cerr << "gossipctl: " << purge["kept_messages"]
-              << " or more durable messages to these entities remain; see `gossipctl messages "
-                 "list`, and retry or discard them\n";
+    std::cerr
+        << "gossipctl: " << purge["kept_messages"]
+        << " or more durable messages to or from deleted entities remain; see `gossipctl messages "
+           "list`, and retry or discard them\n";
   if (purge.value("skipped_effects", false))
     std::cerr << "gossipctl: any items, messages and stored responses remain, because the role "
                  "lacks privileges on the tables for groups\n";

@@ -36,7 +36,7 @@ std::string disposal_text(const message_changes& changes) {
   if (changes.returned + changes.parked + changes.discarded == 0)
     return {};
   return "of its durable messages, " + std::to_string(changes.returned) + " were returned, "
-         + std::to_string(changes.parked) + " parked at senders without a state, and "
+         + std::to_string(changes.parked) + " parked at deleted senders, and "
          + std::to_string(changes.discarded) + " discarded";
 }
 
@@ -130,7 +130,8 @@ void inbox_commands::clear_inbox(const std::shared_ptr<deletion>& task) {
        is_deleted = task->is_deleted]() -> expected<void> {
         if (region.now() >= deadline)
           return fail(errc::timeout, "its inbox was not cleared in time; repeat the deletion");
-        const auto more = pages->clear_inbox(key, is_deleted);
+        const auto marked = is_deleted ? pages->mark_deleted(key) : expected<void>{};
+        const auto more = marked.and_then([&] { return pages->clear_inbox(key, is_deleted); });
         if (!more)
           return fail(errc::invalid_state,
                       with_cause(errc::store_unavailable,

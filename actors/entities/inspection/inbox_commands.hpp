@@ -2,10 +2,11 @@
 ///
 /// A deletion takes these steps, and releases the hold whichever step fails:
 ///
-///     hold the inbox -> clear it -> delete the entity -> clear it again -> release
+///     hold the inbox -> clear it -> delete the entity -> add a marker -> clear it again -> release
 ///
 /// The first clearing keeps a crash after the deletion from bringing the entity back. The second
-/// one removes what the entity's last turns have sent to itself.
+/// one removes what the entity's last turns have sent to itself, and what has returned before the
+/// `deletion_marker`.
 #pragma once
 
 #include <chrono>

@@ -10,6 +10,7 @@
 #include "actors/entities/inspection/id_text.hpp"
 #include "actors/serialization/reminder_codec.hpp"
 #include "actors/serialization/stored_messages.hpp"
+#include "actors/stores/deletion_markers.hpp"
 #include "actors/stores/renamed_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
@@ -66,7 +67,7 @@ expected<void> validate_query(const message_query& query) {
 
 } // namespace
 
-message_pages::message_pages(caf::actor_system& sys, conditional_store& store,
+message_pages::message_pages(caf::actor_system& sys, transactional_store& store,
                              std::shared_ptr<inbox_admin> inboxes, inbox_request request)
     : system_(sys), store_(store), inboxes_(std::move(inboxes)), request_(std::move(request)) {}
 
@@ -256,31 +257,29 @@ expected<bool> message_pages::clear_inbox(const std::string& key, bool is_delete
     edits.push_back(
         {std::move(row), goes_back ? inbox_edit::action::send_back : inbox_edit::action::discard});
   }
-  return park_for_absent_senders(edits).and_then([&] { return apply(edits); }).map([&] {
+  return park_for_deleted_senders(edits).and_then([&] { return apply(edits); }).map([&] {
     return page->next.has_value();
   });
 }
 
-/// The delivery would bring a deleted sender back.
-expected<void> message_pages::park_for_absent_senders(std::vector<inbox_edit>& edits) {
-  std::map<std::string, std::set<std::string>> senders;
+expected<void> message_pages::mark_deleted(const std::string& key) {
+  auto added = inboxes_->add_marker({query_.type, key});
+  if (!added && added.error().code == errc::invalid_argument)
+    return {}; // A role without privileges on the inbox sends no messages.
+  return added;
+}
+
+/// Their owners would park these messages too, but the operator would not see the count.
+expected<void> message_pages::park_for_deleted_senders(std::vector<inbox_edit>& edits) {
+  std::set<row_id> senders;
   for (const auto& edit : edits)
-    if (edit.change == inbox_edit::action::send_back)
-      senders[edit.row.sender.type].insert(edit.row.sender.key);
-  std::set<row_id> absent;
-  for (const auto& [type, distinct] : senders) {
-    const std::vector<std::string> keys{distinct.begin(), distinct.end()};
-    const auto rows = store_.load_rows(type, keys);
-    if (!rows)
-      return tl::unexpected<error>{rows.error()};
-    for (std::size_t index = 0; index < keys.size(); ++index)
-      if ((*rows)[index].state.empty())
-        absent.insert({type, keys[index]});
-  }
-  for (auto& edit : edits)
-    if (edit.change == inbox_edit::action::send_back && absent.contains(edit.row.sender))
-      edit.change = inbox_edit::action::park_at_sender;
-  return {};
+    if (edit.goes_back())
+      senders.insert(edit.row.sender);
+  return find_deleted(store_, senders).map([&](const std::set<row_id>& deleted) {
+    for (auto& edit : edits)
+      if (edit.goes_back() && deleted.contains(edit.row.sender))
+        edit.change = inbox_edit::action::park_at_sender;
+  });
 }
 
 expected<void> message_pages::apply(const std::vector<inbox_edit>& edits) {

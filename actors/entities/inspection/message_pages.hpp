@@ -14,7 +14,7 @@
 #include "actors/messages/inbox_messages.hpp"
 #include "actors/stores/inbox_admin.hpp"
 #include "caf_gossip/base/errc.hpp"
-#include "caf_gossip/conditional_store.hpp"
+#include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip::detail {
 
@@ -27,7 +27,7 @@ public:
   static constexpr std::size_t states_per_page = 256;
 
   /// The references must outlive this object.
-  message_pages(caf::actor_system& sys, conditional_store& store,
+  message_pages(caf::actor_system& sys, transactional_store& store,
                 std::shared_ptr<inbox_admin> inboxes, inbox_request request);
 
   /// Not for a deletion. Errors: invalid_argument, actor_not_found if the database does not know
@@ -38,6 +38,9 @@ public:
   /// `is_deleted` it removes nothing once the entity exists again, because the inbox may then hold
   /// messages of the new entity.
   [[nodiscard]] expected<bool> clear_inbox(const std::string& key, bool is_deleted);
+
+  /// For a deletion, once the entity can send no more: see `deletion_marker`.
+  [[nodiscard]] expected<void> mark_deleted(const std::string& key);
 
   [[nodiscard]] inbox_response& response() { return response_; }
   /// The receivers whose messages may have changed, also after an error.
@@ -53,11 +56,11 @@ private:
   [[nodiscard]] expected<void> count_reminders(const std::optional<std::string>& key);
   [[nodiscard]] message_type_count& count_of(const std::string& message_type);
   [[nodiscard]] expected<void> change(std::vector<inbox_row> rows, inbox_edit::action action);
-  [[nodiscard]] expected<void> park_for_absent_senders(std::vector<inbox_edit>& edits);
+  [[nodiscard]] expected<void> park_for_deleted_senders(std::vector<inbox_edit>& edits);
   [[nodiscard]] expected<void> apply(const std::vector<inbox_edit>& edits);
 
   caf::actor_system& system_;
-  conditional_store& store_;
+  transactional_store& store_;
   const std::shared_ptr<inbox_admin> inboxes_;
   const inbox_request request_;
   const message_query& query_ = request_.query;

@@ -77,7 +77,7 @@ struct message_changes {
   std::uint64_t retried = 0;
   std::uint64_t discarded = 0;
   /// Only by a deletion: the messages that went back to their senders, and those that were parked
-  /// there instead, because the sender has no state.
+  /// there instead, because an operator has deleted the sender.
   std::uint64_t returned = 0;
   std::uint64_t parked = 0;
   std::string next{};

@@ -5,6 +5,7 @@
 #include <thread>
 #include <utility>
 
+#include "actors/stores/deletion_markers.hpp"
 #include "actors/stores/postgres/binary_format.hpp"
 #include "actors/stores/postgres/calls.hpp"
 #include "actors/stores/postgres/connection.hpp"
@@ -99,7 +100,11 @@ receipts AS MATERIALIZED (
     FOR UPDATE SKIP LOCKED) found LIMIT 1024),
 erased AS (DELETE FROM caf_gossip_items WHERE ${address_in:items} RETURNING 1),
 emptied AS (UPDATE caf_gossip_receipts SET value = '' WHERE ${address_in:receipts} RETURNING 1)
-SELECT (SELECT count(*) FROM messages), EXISTS (TABLE erased UNION ALL TABLE emptied))"};
+SELECT (SELECT count(*) FROM messages), EXISTS (TABLE erased UNION ALL TABLE emptied),
+  (SELECT count(*) FROM (
+    SELECT FROM due, LATERAL (
+      SELECT FROM caf_gossip_receipts WHERE type = $2 AND key_hash = due.key_hash
+      LIMIT 1024) found LIMIT 1024) kept))"};
 
 expected<postgres::row_set> run_for_type(postgres::pool& connections, postgres::sql_template sql,
                                          const std::string& type, std::string argument) {
@@ -137,6 +142,10 @@ postgres_store::purge_until_cancelled(const std::string& type, std::chrono::mill
   if (epoch->number(0, 0) == 0)
     return fail(errc::invalid_argument, detail::erasure_disabled_error(type));
   purge_result outcome{.has_run = epoch->number(0, 1) != 0, .has_skipped_effects = !has_effects};
+  if (outcome.has_run && has_effects.value_or(false))
+    if (const auto done = detail::purge_markers(*this, *inboxes(), type, is_cancelled, outcome);
+        !done)
+      return tl::unexpected<error>{done.error()};
   for (std::string after; outcome.has_run && !is_cancelled;) {
     std::this_thread::sleep_for(purge_page_pause);
     if (has_effects.value_or(false)) {
@@ -146,6 +155,7 @@ postgres_store::purge_until_cancelled(const std::string& type, std::chrono::mill
       if (erased->number(0, 1) != 0)
         continue;
       outcome.kept_messages += erased->number(0, 0);
+      outcome.kept_receipts += erased->number(0, 2);
     }
     const auto page = run_for_type(*pool_, purge_page_sql, type, after);
     if (!page)

@@ -31,6 +31,7 @@ namespace postgres {
 
 namespace {
 
+using detail::deletion_marker;
 using detail::inbox_edit;
 
 /// An edit is repeated while commits lock its messages. The host's writes wait meanwhile.
@@ -116,6 +117,32 @@ verified AS MATERIALIZED (
     FROM found) counted)
 SELECT ordinal - 1 FROM found WHERE (TABLE verified))"};
 
+constexpr sql_template add_marker_sql{R"(
+INSERT INTO caf_gossip_receipts AS r (type, key_hash, id_hash, expires_at, value)
+SELECT $2::bytea, sha256($5::bytea), sha256($3::bytea), $6::bigint + ${statement_ms}, ''
+WHERE (SELECT count(*) = $7::bigint OR bool_or(sender_type = $2::bytea AND sender_key = $5::bytea)
+       FROM (SELECT sender_type, sender_key FROM caf_gossip_inbox LIMIT $7::bigint) examined)
+  AND ${serial_settings}
+ON CONFLICT (type, key_hash, id_hash) DO UPDATE SET expires_at = r.expires_at + 1)"};
+
+constexpr sql_template list_markers_sql{R"(
+SELECT pg_is_in_recovery(), page.* FROM (SELECT) AS always LEFT JOIN (
+  SELECT expires_at, key_hash FROM caf_gossip_receipts
+  WHERE type = $1::bytea AND id_hash = sha256($2::bytea) AND expires_at >= $3::bigint
+    AND (expires_at > $3 OR key_hash > $4::bytea)
+  ORDER BY expires_at, key_hash LIMIT $5::bigint) page ON true
+ORDER BY expires_at, key_hash)"};
+
+constexpr sql_template remove_markers_sql{R"(
+WITH found AS MATERIALIZED (
+  SELECT r.* FROM unnest($5::bytea[], $6::bigint[]) AS m(hash, version), LATERAL (
+    SELECT ${row_address} FROM caf_gossip_receipts
+    WHERE (type, key_hash, id_hash) = ($2::bytea, m.hash, sha256($3::bytea))
+      AND expires_at = m.version
+    FOR UPDATE SKIP LOCKED) r
+  WHERE ${serial_settings})
+DELETE FROM caf_gossip_receipts WHERE ${address_in:found})"};
+
 std::int64_t signed_column(const row_set& rows, std::size_t row, int column) {
   return static_cast<std::int64_t>(rows.number(row, column));
 }
@@ -198,6 +225,35 @@ public:
                                      "or first run `gossipctl wakeups pause` for the hosts");
   }
 
+  expected<void> add_marker(const row_id& entity) override {
+    if (const auto found = poll_group_tables(pool_); !found.value_or(false))
+      return found.map([](bool) {});
+    return write_markers(add_marker_sql, entity.type,
+                         {entity.key, binary_bigint(deletion_marker::first_version),
+                          binary_bigint(deletion_marker::examined_max)});
+  }
+
+  expected<std::vector<deletion_marker>> list_markers(const std::string& type,
+                                                      const deletion_marker& after) override {
+    return query<std::vector<deletion_marker>>(
+        list_markers_sql,
+        {type, std::string{deletion_marker::receipt_id}, binary_bigint(after.version),
+         after.key_hash, binary_bigint(deletion_marker::page_size)},
+        [](const row_set& rows) {
+          std::vector<deletion_marker> markers;
+          for (std::size_t row = 0; row < rows.size() && !rows.is_null(row, 1); ++row)
+            markers.push_back({signed_column(rows, row, 1), std::string{rows.bytes(row, 2)}});
+          return markers;
+        });
+  }
+
+  expected<void> remove_markers(const std::string& type,
+                                std::span<const deletion_marker> markers) override {
+    return write_markers(remove_markers_sql, type,
+                         {binary_array(markers, &deletion_marker::key_hash),
+                          binary_array(markers, &deletion_marker::version)});
+  }
+
 private:
   [[nodiscard]] const char* sql_of(sql_template source) const {
     return build_sql(source, {.details = pool_.has_inbox_details()});
@@ -211,6 +267,17 @@ private:
     return run_statement(pool_, {sql_of(source), std::move(parameters)}, access::poll,
                          &pool::to_group_error)
         .map(convert);
+  }
+
+  /// `parameters` start at $5.
+  expected<void> write_markers(sql_template source, const std::string& type,
+                               std::vector<std::string> parameters) {
+    parameters.insert(parameters.begin(), {std::to_string(pool_.limits().lock_timeout.count()),
+                                           type, std::string{deletion_marker::receipt_id},
+                                           binary_bigint(pool_.limits().last_lock)});
+    return run_statement(pool_, {sql_of(source), std::move(parameters)}, access::write,
+                         &pool::to_group_error)
+        .map([](const row_set&) {});
   }
 
   [[nodiscard]] statement edit_statement(const std::string& type,

@@ -1,5 +1,5 @@
 /// Erases what the tables for groups hold of the entities whose tombstones a purge is about to
-/// remove: items and the responses in receipts. Counts their messages. Internal to `sqlite_store`.
+/// remove: items and the responses in receipts. Counts what remains. Internal to `sqlite_store`.
 #pragma once
 
 #include <array>
@@ -13,16 +13,17 @@
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/tombstones.hpp"
 #include "caf_gossip/group_support.hpp"
+#include "caf_gossip/transactional_store.hpp"
 
 namespace caf_gossip::sqlite_impl {
 
 /// A tombstone has only the hash of its key, so this walks the keys of each table.
 class purged_effects {
 public:
-  purged_effects(connection& database, std::string_view type) : database_(database), type_(type) {}
+  purged_effects(connection& database, std::string_view type, purge_result& outcome)
+      : database_(database), type_(type), outcome_(outcome) {}
 
   [[nodiscard]] bool is_done() const { return table_ == tables.size(); }
-  [[nodiscard]] std::size_t kept_messages() const { return kept_; }
 
   /// Must be inside a transaction. The tables must exist.
   result<void> purge_page() {
@@ -40,22 +41,27 @@ private:
     /// Gets the type, the key and a limit.
     const char* erase_or_count;
     bool has_hashes;
+    /// Null if the statement erases.
+    std::size_t purge_result::*counter;
   };
 
-  /// The inbox is first.
-  static constexpr std::array<table_statements, 3> tables{{
+  static constexpr std::array<table_statements, 4> tables{{
       {"SELECT min(key) FROM caf_gossip_inbox WHERE type = ?1 AND key >= ?2",
        "SELECT count(*) FROM (SELECT 1 FROM caf_gossip_inbox WHERE type = ?1 AND key = ?2 LIMIT "
        "?3)",
-       false},
+       false, &purge_result::kept_messages},
       {"SELECT min(key) FROM caf_gossip_items WHERE type = ?1 AND key >= ?2",
        "DELETE FROM caf_gossip_items WHERE rowid IN (SELECT rowid FROM caf_gossip_items WHERE type "
        "= ?1 AND key = ?2 LIMIT ?3)",
-       false},
+       false, nullptr},
       {"SELECT min(key_hash) FROM caf_gossip_receipts WHERE type = ?1 AND key_hash >= ?2",
        "UPDATE caf_gossip_receipts SET value = x'' WHERE rowid IN (SELECT rowid FROM "
        "caf_gossip_receipts WHERE type = ?1 AND key_hash = ?2 AND length(value) > 0 LIMIT ?3)",
-       true},
+       true, nullptr},
+      {"SELECT min(key_hash) FROM caf_gossip_receipts WHERE type = ?1 AND key_hash >= ?2",
+       "SELECT count(*) FROM (SELECT 1 FROM caf_gossip_receipts WHERE type = ?1 AND key_hash = ?2 "
+       "LIMIT ?3)",
+       true, &purge_result::kept_receipts},
   }};
 
   result<void> purge_next_key() {
@@ -72,10 +78,10 @@ private:
         tombstones{database_, type_}.is_due(table.has_hashes ? key : detail::key_hash(key));
     if (!is_due.value_or(false))
       return is_due.map([](bool) {});
-    if (table_ == 0)
+    if (table.counter != nullptr)
       return database_.query(table.erase_or_count, {type_, key, rows_left_})
           .map([&](const row& count) {
-            kept_ += static_cast<std::size_t>(count.front().integer);
+            outcome_.*table.counter += static_cast<std::size_t>(count.front().integer);
             rows_left_ -= count.front().integer;
           });
     return database_.execute(table.erase_or_count, {type_, key, rows_left_}).map([&] {
@@ -87,10 +93,10 @@ private:
 
   connection& database_;
   const std::string_view type_;
+  purge_result& outcome_;
   std::size_t table_ = 0;
   std::optional<std::string> after_;
   std::int64_t rows_left_ = 0;
-  std::size_t kept_ = 0;
 };
 
 } // namespace caf_gossip::sqlite_impl

@@ -13,6 +13,7 @@
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/session.hpp"
 #include "caf_gossip/entities/shard.hpp"
+#include "caf_gossip/group_support.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 
 namespace caf_gossip {
@@ -21,6 +22,7 @@ namespace sqlite_impl {
 
 namespace {
 
+using detail::deletion_marker;
 using detail::inbox_edit;
 
 // The payload is read only if the mark is selected. Each branch is one range of the index.
@@ -46,6 +48,21 @@ constexpr const char* return_message_sql = R"(
 INSERT INTO caf_gossip_inbox (type, key, shard, sender_type, sender_key, sender_tag, payload, mark,
                               last_error, sent_at)
 VALUES (?, ?, ?, ?, ?, ?, ?, iif(?, 3, 0), ?, ?))";
+
+constexpr const char* add_marker_sql = R"(
+INSERT INTO caf_gossip_receipts SELECT ?1, ?3, ?4, ?5, x''
+WHERE (SELECT count(*) = ?6 OR max(sender_type = ?1 AND sender_key = ?2)
+       FROM (SELECT sender_type, sender_key FROM caf_gossip_inbox LIMIT ?6))
+ON CONFLICT (type, key_hash, id) DO UPDATE SET expires_at = expires_at + 1)";
+
+// The plus sign selects the index by expiry.
+constexpr const char* list_markers_sql = R"(
+SELECT expires_at, key_hash FROM caf_gossip_receipts
+WHERE +type = ?1 AND id = ?2 AND expires_at >= ?3 AND (expires_at > ?3 OR key_hash > ?4)
+ORDER BY expires_at, key_hash LIMIT ?5)";
+
+constexpr const char* remove_marker_sql = R"(
+DELETE FROM caf_gossip_receipts WHERE type = ? AND key_hash = ? AND id = ? AND expires_at = ?)";
 
 class sqlite_inboxes final : public detail::inbox_admin {
 public:
@@ -109,6 +126,38 @@ public:
     };
     return session_.transact_each(begin_write, edits, step).map([&] {
       return std::move(is_applied);
+    });
+  }
+
+  expected<void> add_marker(const row_id& entity) override {
+    if (const auto found = session_.prepare_existing_groups(); !found.value_or(false))
+      return found.map([](bool) {});
+    return session_.transact(begin_write, [&] {
+      return database_.execute(
+          add_marker_sql,
+          {entity.type, entity.key, detail::key_hash(entity.key), deletion_marker::receipt_id,
+           deletion_marker::first_version + now_ms(), deletion_marker::examined_max});
+    });
+  }
+
+  expected<std::vector<deletion_marker>> list_markers(const std::string& type,
+                                                      const deletion_marker& after) override {
+    return query<std::vector<deletion_marker>>([&](auto& markers) {
+      return database_.scan(list_markers_sql,
+                            {type, deletion_marker::receipt_id, after.version, after.key_hash,
+                             deletion_marker::page_size},
+                            [&](row&& found) {
+                              markers.push_back({found[0].integer, std::move(found[1].bytes)});
+                              return true;
+                            });
+    });
+  }
+
+  expected<void> remove_markers(const std::string& type,
+                                std::span<const deletion_marker> markers) override {
+    return session_.transact_each(begin_write, markers, [&](const deletion_marker& marker) {
+      return database_.execute(
+          remove_marker_sql, {type, marker.key_hash, deletion_marker::receipt_id, marker.version});
     });
   }
 

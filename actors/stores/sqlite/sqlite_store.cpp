@@ -3,6 +3,7 @@
 #include <thread>
 #include <utility>
 
+#include "actors/stores/deletion_markers.hpp"
 #include "actors/stores/inbox_paging.hpp"
 #include "actors/stores/sqlite/connection.hpp"
 #include "actors/stores/sqlite/entity_rows.hpp"
@@ -245,7 +246,9 @@ expected<purge_result> sqlite_store::purge_until_cancelled(const std::string& ty
   const auto has_effects = done.and_then([&] { return session_->prepare_existing_groups(); });
   if (!has_effects)
     return tl::unexpected<error>{has_effects.error()};
-  sqlite_impl::purged_effects effects{session_->database(), type};
+  if (outcome.has_run)
+    done = detail::purge_markers(*this, *inboxes(), type, is_cancelled, outcome);
+  sqlite_impl::purged_effects effects{session_->database(), type, outcome};
   sqlite_impl::connection::clock::duration page_time{};
   for (sqlite_impl::tombstones::cursor position;
        done && outcome.has_run && !position.is_done && !is_cancelled;) {
@@ -256,7 +259,6 @@ expected<purge_result> sqlite_store::purge_until_cancelled(const std::string& ty
     });
     page_time = sqlite_impl::connection::clock::now() - begun;
     outcome.deleted = position.deleted;
-    outcome.kept_messages = effects.kept_messages();
   }
   return done.map([&] { return outcome; });
 }

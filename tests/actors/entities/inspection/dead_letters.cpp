@@ -35,6 +35,15 @@ namespace {
 
 using wallet_actor = caf::stateful_actor<int>;
 
+caf::actor spawn_silent(wallet_actor* self) {
+  return self->spawn(
+      [](caf::event_based_actor* actor, int) -> caf::behavior {
+        const auto promise = std::make_shared<caf::response_promise>();
+        return {[=](int) { return *promise = actor->make_response_promise(); }};
+      },
+      0);
+}
+
 /// Both hosts have the types "wallet" and "zoo". Only host-2 has "archive".
 struct wallet_cluster {
   void host(cluster& node, const std::shared_ptr<entity_store>& store) {
@@ -48,7 +57,9 @@ struct wallet_cluster {
   }
 
   caf::behavior behavior_of(wallet_actor* self) {
-    return {[this, self](int amount) {
+    return {[this, self](int amount) -> caf::result<int> {
+              if (is_refusing && amount != 0)
+                return caf::make_error(caf::sec::invalid_argument);
               if (is_broken && amount != 0)
                 throw std::runtime_error{"out of order"};
               return compat::state_of(self) += amount;
@@ -99,6 +110,16 @@ struct wallet_cluster {
     return value_or_throw(console.delete_with_inbox({select_entity<int>("wallet", id)}, inbox));
   }
 
+  /// Returns the number of discarded messages.
+  std::size_t purge(int times) {
+    const auto store = std::dynamic_pointer_cast<transactional_store>(nodes.store());
+    BOOST_REQUIRE(store->enable_erasure("wallet"));
+    std::size_t discarded = 0;
+    for (int run = 0; run < times; ++run)
+      discarded += value_or_throw(store->purge_tombstones("wallet", {})).discarded_messages;
+    return discarded;
+  }
+
   std::string findings() {
     std::string text;
     for (const auto& found : published_entity_findings(console))
@@ -120,6 +141,7 @@ struct wallet_cluster {
   }
 
   bool is_broken = true;
+  bool is_refusing = false;
   int started_hosts = 0;
   int steps = 0;
   std::vector<int> refunds;
@@ -222,14 +244,80 @@ BOOST_AUTO_TEST_CASE(a_deletion_returns_a_long_inbox_in_order) {
   BOOST_TEST((balance(9) == 0 && !exists(1) && list().empty()));
 }
 
-BOOST_AUTO_TEST_CASE(a_returned_message_without_a_handler_is_parked) {
+BOOST_AUTO_TEST_CASE(a_returned_message_without_a_handler_keeps_its_place) {
   run_in(9, [](wallet_actor* self) {
     (void)send_durable(self, entities_handle_of(self), 1, std::string{"unknown"});
     compat::state_of(self) = 1;
   });
   BOOST_TEST(erase(1).returned == 1U);
   nodes.advance(200s);
-  BOOST_TEST(list().at(0).is_parked);
+  BOOST_TEST(!list().at(0).is_parked);
+  BOOST_TEST(mentions(findings(), "unknown_message"), findings());
+  run_in(9, [this](wallet_actor* self) {
+    self->become([this](returned, int, const std::string&) { ++steps; });
+  });
+  nodes.advance(31s);
+  BOOST_TEST((steps == 1 && list().empty()));
+}
+
+BOOST_AUTO_TEST_CASE(a_tolerated_timeout_excuses_no_later_exception) {
+  run_in(9, [this](wallet_actor* self) {
+    if (steps++ == 0) {
+      (void)send_durable(self, entities_handle_of(self), 1, true);
+      return;
+    }
+    const auto silent = spawn_silent(self);
+    compat::request(self, silent, 1s, 1)
+        .then([](int) {},
+              [=](const caf::error&) {
+                compat::send_exit(silent);
+                compat::request(self, entities_handle_of(self), 1s, 2, 0).then([](int) {
+                  throw std::runtime_error{"a bug"};
+                });
+              });
+  });
+  nodes.advance(200s);
+  BOOST_TEST(mentions(list({"wallet"}).at(0).last_error, "a bug"));
+}
+
+BOOST_AUTO_TEST_CASE(a_refusal_brings_no_deleted_or_purged_sender_back) {
+  pay(9, 1, 600);
+  pay(8, 1);
+  erase(9);
+  purge(3);
+  erase(8);
+  nodes.restart_all();
+  is_refusing = true;
+  nodes.advance(30s);
+  BOOST_TEST((refunds.empty() && !exists(8) && !exists(9)));
+  BOOST_TEST(mentions(list({"wallet", "9"}).at(0).last_error, "returned to a deleted entity"));
+  BOOST_TEST(mentions(findings(), "durable messages are parked"), findings());
+  BOOST_TEST(purge(1) == 600U);
+  BOOST_TEST(console.retry_messages({"wallet", "8"}).value().retried == 1U);
+  nodes.advance(60s);
+  BOOST_TEST((balance(8) == 1 && !exists(9) && list().empty()));
+  BOOST_TEST(!mentions(findings(), "durable message"), findings());
+  purge(1);
+  BOOST_TEST(nodes.query("SELECT 1 FROM caf_gossip_receipts").empty());
+}
+
+BOOST_AUTO_TEST_CASE(a_sender_that_is_stateless_has_quit_or_exists_again_gets_its_returns) {
+  erase(7);
+  for (const int payee : {1, 2}) {
+    run_in(7 * payee, [payee](wallet_actor* self) {
+      (void)send_durable(self, entities_handle_of(self), payee, 1);
+    });
+    pay(8 * payee, payee);
+    run_in(8 * payee, [](wallet_actor* self) { self->quit(); });
+    pay(9 * payee, payee);
+    erase(9 * payee);
+    nodes.call<void>(wallets, 9 * payee, 0.5);
+  }
+  purge(3);
+  BOOST_TEST(erase(2).returned == 3U);
+  is_refusing = true;
+  nodes.advance(30s);
+  BOOST_TEST((refunds.size() == 6U && list().empty()));
 }
 
 BOOST_AUTO_TEST_CASE(a_deletion_brings_no_deleted_sender_back) {
@@ -248,12 +336,7 @@ BOOST_AUTO_TEST_CASE(a_deletion_brings_no_deleted_sender_back) {
 BOOST_AUTO_TEST_CASE(a_deletion_removes_what_the_last_turn_has_sent_to_itself) {
   for (int id = 1; id <= 4; ++id) {
     run_in(id, [id](wallet_actor* self) {
-      const auto silent = self->spawn(
-          [](caf::event_based_actor* actor, int) -> caf::behavior {
-            const auto promise = std::make_shared<caf::response_promise>();
-            return {[=](int) { return *promise = actor->make_response_promise(); }};
-          },
-          0);
+      const auto silent = spawn_silent(self);
       compat::request(self, silent, 1s, 1)
           .await([](int) {},
                  [=](const caf::error&) {
