@@ -54,6 +54,7 @@ void spread_guard_marks(std::vector<inbox_message>& messages, const row_id& rece
 void inbox_round::load(inbox_page page, std::size_t limit, time_point& suspected_since,
                        time_point now) {
   senders_.on_page(page);
+  has_details_ = page.has_details;
   spread_guard_marks(page.messages, {context_.config.type, key_}, context_.marks);
   for (auto& message : page.messages) {
     if (!senders_.admits(message))
@@ -211,6 +212,8 @@ void inbox_round::fail(delay_reason reason, const std::string& text, time_point 
   for (auto next = page_.begin(); next != page_.end();)
     next = (*next)->sender == message.sender ? erase(next) : std::next(next);
   ++handled_;
+  if (has_details_ && message.attempts == 0 && reason != delay_reason::receiver_unavailable)
+    ++first_failures_;
   count_failure(std::move(message), reason, text, now);
 }
 

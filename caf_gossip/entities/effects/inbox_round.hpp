@@ -71,6 +71,9 @@ public:
   [[nodiscard]] std::size_t size() const { return page_.size(); }
   [[nodiscard]] std::size_t handled() const { return handled_; }
   [[nodiscard]] std::size_t uncommitted() const { return uncommitted_; }
+  /// The first attempts that have failed, if the store counts attempts. The next owner reads past
+  /// these messages, as it does past the consumed ones.
+  [[nodiscard]] std::size_t first_failures() const { return first_failures_; }
   /// Of the payloads that are not small.
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
   /// Of all its messages; at most `in_turn`.
@@ -100,6 +103,8 @@ private:
   std::size_t bytes_ = 0;
   std::size_t handled_ = 0;
   std::size_t uncommitted_ = 0;
+  std::size_t first_failures_ = 0;
+  bool has_details_ = false;
   /// Without its payload. Valid while it is the only uncommitted message.
   inbox_message last_consumed_;
   std::optional<inbox_id> guard_mark_;

@@ -19,6 +19,8 @@ constexpr std::chrono::seconds blocked_retry{1};
 constexpr std::chrono::seconds busy_scan_pause{8};
 /// A round makes up to four calls in a row, which must not take longer than its handlers.
 constexpr int slice_round_trips = 8;
+/// A slow receiver is idle during a search for other senders, which gets a twentieth of its time.
+constexpr int browsing_pause_factor = 19;
 
 lock_mode lock_for(const inbox_round& page) {
   return page.level() == suspicion::in_turn ? lock_mode::exclusive : lock_mode::shared;
@@ -139,7 +141,7 @@ void inbox_table::plan_round(entry target, time_point now) {
   state.current = stage::queued;
   state.place = queue.insert(queue.end(), target->first.second);
   // An inbox that has had a round goes behind the new hints.
-  if (state.is_hinted && &queue == &queued_ && hinted_.size() < inboxes_per_read)
+  if (state.is_hinted && hinted_.size() < inboxes_per_read)
     hinted_.push_front(target->first.second);
   if (queue.size() > limits_.queued) {
     ++context_.report.overflows;
@@ -156,13 +158,11 @@ void inbox_table::dequeue(entry target) {
     queue_of(state).erase(state.place);
     state.current = stage::idle;
   }
-  if (queued_.empty())
+  if (queued_.empty() && oversized_.empty())
     hinted_.clear();
 }
 
 void inbox_table::prefer(entry target) {
-  if (&queue_of(target->second) != &queued_)
-    return;
   hinted_.push_back(target->first.second);
   if (hinted_.size() > inboxes_per_read)
     hinted_.pop_front();
@@ -176,8 +176,14 @@ bool inbox_table::may_read(queue_name name) const {
     return !hinted_.empty()
            && used_.rounds - std::min(used_.rounds, limits_.unstarted) < config_.running_max;
   return used_.rounds < config_.running_max - config_.running_max / 8
-         && (name == queue_name::oldest ? !queued_.empty()
-                                        : !oversized_.empty() && used_.bytes < limits_.bytes);
+         && (name == queue_name::oldest
+                 ? !queued_.empty()
+                 : !oversized_.empty() && used_.queued_bytes < limits_.bytes);
+}
+
+std::size_t inbox_table::express_allowance() const {
+  const auto used = std::min(used_.bytes - used_.queued_bytes, limits_.express_bytes);
+  return (limits_.express_bytes - used) / 2;
 }
 
 bool inbox_table::has_lookups() const {
@@ -194,7 +200,7 @@ inbox_table::entry inbox_table::next_read() {
         return find((last_queue_ == queue_name::oldest ? queued_ : oversized_).front());
       const auto target = find(hinted_.back(), stage::queued);
       hinted_.pop_back();
-      if (target != inboxes_.end() && &queue_of(target->second) == &queued_)
+      if (target != inboxes_.end() && target->second.sizer.next_bytes() <= express_allowance())
         return target;
     }
   }
@@ -206,14 +212,12 @@ inbox_table::entry inbox_table::next_read() {
 void inbox_table::fill(effect_query& query, time_point now) {
   assert(reading_.empty());
   sent_at_ = now;
-  is_limited_ = false;
   context_.marks.fill(query, std::min(budget_.rows(), marks_per_query));
   const auto contenders = std::max<std::size_t>(queued_.size() + oversized_.size(), 1);
-  const auto free_bytes = limits_.bytes - std::min(used_.bytes, limits_.bytes);
-  const inbox_limits share{std::min(budget_.rows(), limits_.messages) / contenders,
-                           std::clamp(free_bytes / 2 / std::min(contenders, inboxes_per_read),
-                                      inbox_round::small_payload, inbox_limits{}.bytes)};
-  for (std::size_t rows = 0; rows < budget_.rows() && reading_.size() < inboxes_per_read;) {
+  inbox_limits share{std::min(budget_.rows(), limits_.messages) / contenders,
+                     std::clamp(express_allowance() / std::min(contenders, inboxes_per_read),
+                                inbox_round::small_payload, inbox_limits{}.bytes)};
+  for (asked_rows_ = 0; asked_rows_ < budget_.rows() && reading_.size() < inboxes_per_read;) {
     const auto target = next_read();
     if (target == inboxes_.end())
       break;
@@ -228,27 +232,34 @@ void inbox_table::fill(effect_query& query, time_point now) {
     state.senders.begin_read(read, now);
     const bool passes_failures =
         state.senders.reads_front() && state.senders.delayed() >= inbox_round::guarded_page;
+    share.bytes = std::clamp(express_allowance(), inbox_round::small_payload, share.bytes);
     state.sizer.plan(read, state.senders.reads_front(), share,
                      state.guarded > 0 && !passes_failures ? inbox_round::guarded_page
                                                            : page_sizer::messages_max,
                      budget_.rows());
     if (state.senders.is_browsing())
-      state.sizer.limit_search(read);
+      state.sizer.limit_search(read, budget_.rows() / (used_.rounds + queued_.size() + 1));
     state.round = std::make_unique<round_state>(round_state{{context_, id.second, state.senders}});
     state.round->is_urgent = last_queue_ == queue_name::hinted;
+    state.round->is_oversized = last_queue_ == queue_name::oversized;
     set_usage(*state.round, {1, 1, read.limits->messages + round_weight, read.limits->bytes});
-    rows += read.rows_max;
-    is_limited_ = rows >= budget_.rows() / 2;
+    asked_rows_ += read.rows_max;
   }
 }
 
 void inbox_table::finish(expected<effect_rows>& rows, time_point now) {
+  const auto elapsed = now - sent_at_;
+  const bool is_limited = asked_rows_ >= budget_.rows() / 2;
+  // A latency varies by about its mean, and smaller queries would not shorten it.
+  const auto jitter = std::min<duration>(latency_, page_budget::target);
   if (rows)
-    budget_.succeeded(now - sent_at_ - round_trip_, is_limited_);
+    budget_.succeeded(elapsed - latency_ - jitter, is_limited);
   else
     budget_.failed();
-  if (rows && !is_limited_)
-    round_trip_ += (now - sent_at_ - round_trip_) / 4;
+  if (rows && !is_limited)
+    round_trip_ += (elapsed - round_trip_) / 4;
+  if (rows && !is_limited && asked_rows_ < page_budget::rows_initial / 2)
+    latency_ += (elapsed - latency_) / 4;
   for (const auto& key : context_.marks.finish(rows.has_value()))
     if (const auto target = find(key, stage::marking); target != inboxes_.end())
       make_ready(target);
@@ -300,6 +311,8 @@ void inbox_table::begin_round(entry target, inbox_page page, time_point now) {
   auto& state = target->second;
   auto& round = *state.round;
   state.sizer.on_page(page);
+  if (state.senders.is_browsing() && state.sizer.is_slow() && page.messages.empty())
+    state.senders.pause_browsing(now + browsing_pause_factor * (now - sent_at_));
   if (state.sizer.is_exhausted())
     state.held_until = std::max<time_point>(state.held_until, now + blocked_retry);
   const auto limit = state.guarded > 0 ? inbox_round::guarded_page : page_sizer::messages_max;
@@ -356,6 +369,7 @@ void inbox_table::cut_round(entry target, time_point now) {
 void inbox_table::close_round(entry target, time_point now) {
   auto& state = target->second;
   state.round->page.close(now);
+  state.guarded -= std::min(state.guarded, state.round->page.first_failures());
   // The hinted message may be further back.
   state.is_hinted &= state.senders.is_front_due();
   end_turn(target);
@@ -367,7 +381,9 @@ void inbox_table::close_round(entry target, time_point now) {
 
 /// The differences may wrap around; the sums do not.
 void inbox_table::set_usage(round_state& round, usage next) {
-  for (const auto field : {&usage::rounds, &usage::unstarted, &usage::messages, &usage::bytes})
+  next.queued_bytes = round.is_oversized ? next.bytes : 0;
+  for (const auto field :
+       {&usage::rounds, &usage::unstarted, &usage::messages, &usage::bytes, &usage::queued_bytes})
     used_.*field += next.*field - round.used.*field;
   round.used = next;
 }

@@ -54,8 +54,11 @@ struct delivery_limits {
   /// The window: messages that are read and not committed, and rounds that have not started.
   std::size_t messages = 8192;
   std::size_t unstarted = 512;
-  /// Of large payloads, also outside the window. One message may exceed it.
-  std::size_t bytes = std::size_t{64} << 20U;
+  /// Of large payloads, also outside the window. A read takes at most half of the free
+  /// `express_bytes`, so slow receivers leave room for smaller messages. A message that does not
+  /// fit queues for `bytes`, which one message may exceed.
+  std::size_t express_bytes = std::size_t{16} << 20U;
+  std::size_t bytes = std::size_t{48} << 20U;
   /// Of one inbox, unless twice `inbox_max` is more.
   std::size_t lagging_senders = 250'000;
 };
@@ -161,6 +164,8 @@ private:
     std::size_t unstarted = 0;
     std::size_t messages = 0;
     std::size_t bytes = 0;
+    /// The part of `bytes` that was read from `oversized_`.
+    std::size_t queued_bytes = 0;
   };
 
   struct round_state {
@@ -175,6 +180,7 @@ private:
     bool is_marked = false;
     /// It was read for a hint.
     bool is_urgent = false;
+    bool is_oversized = false;
     wakeup_lock::mode lock = wakeup_lock::mode::none;
     time_point locked_until = never;
   };
@@ -218,6 +224,8 @@ private:
   void dequeue(entry target);
   void prefer(entry target);
   [[nodiscard]] bool may_read(queue_name name) const;
+  /// The payloads that may be read without queuing.
+  [[nodiscard]] std::size_t express_allowance() const;
   [[nodiscard]] entry next_read();
   void begin_round(entry target, inbox_page page, time_point now);
   void make_ready(entry target);
@@ -256,9 +264,10 @@ private:
   // The query in flight.
   std::vector<std::string> reading_;
   time_point sent_at_{};
-  /// The moving average of the queries with few rows.
+  std::size_t asked_rows_ = 0;
+  /// The moving averages of the queries within half of the budget, and of those with few rows.
   duration round_trip_{};
-  bool is_limited_ = false;
+  duration latency_{};
 };
 
 } // namespace caf_gossip::detail

@@ -35,20 +35,23 @@ public:
     query.limits = {asked_, std::max(share.bytes, next_bytes_)};
   }
 
-  /// After `plan`: the read examines at most four times the messages of a page.
-  void limit_search(inbox_query& query) const {
+  /// After `plan`: the read examines at most four times the messages of a page. A slow handler
+  /// has small pages and leaves the store idle, so its search may examine `spare_rows`.
+  void limit_search(inbox_query& query, std::size_t spare_rows) const {
     if (!is_stalled())
-      query.rows_max = std::min(query.rows_max, 4 * asked_);
+      query.rows_max = std::min(query.rows_max, std::max(4 * asked_, is_slow_ ? spare_rows : 0));
   }
 
   void on_page(const inbox_page& page) {
     const bool is_sparse = page.has_more && page.messages.size() < asked_ && page.next_bytes == 0;
     auto& rows = rows_[is_front_ ? 0 : 1];
-    is_stalled_[is_front_ ? 0 : 1] =
-        is_sparse && page.messages.empty() && page.next.position <= after_;
-    is_exhausted_ = is_stalled() && rows >= stalled_rows_max;
-    has_gaps_ |= is_sparse && page.messages.empty();
-    rows = is_sparse ? 4 * rows : rows - rows / 4;
+    const bool is_gap = is_sparse && page.messages.empty();
+    // Until the cursor moves, each read has to pass the same rows again.
+    is_stalled_[is_front_ ? 0 : 1] = (is_gap || is_stalled()) && page.next.position <= after_;
+    is_exhausted_ = is_gap && is_stalled() && rows >= stalled_rows_max;
+    has_gaps_ |= is_gap;
+    if (is_gap || !is_stalled())
+      rows = is_sparse ? 4 * rows : rows - rows / 4;
     next_bytes_ = page.messages.empty() ? page.next_bytes : 0;
     if (page.messages.size() >= asked_)
       messages_ = std::min(2 * asked_, is_slow_ ? messages_max : contended_max);
@@ -62,6 +65,7 @@ public:
 
   /// Of the message that did not fit into the last page although it came first; otherwise 0.
   [[nodiscard]] std::size_t next_bytes() const { return next_bytes_; }
+  [[nodiscard]] bool is_slow() const { return is_slow_; }
   /// Reading again at once would give the same empty page.
   [[nodiscard]] bool is_exhausted() const { return is_exhausted_; }
   /// A read from the start may take several pages to reach a message.

@@ -84,7 +84,7 @@ void sender_rotation::choose_lane(time_point now) {
     turn_began_ = now;
     do
       turn_ = static_cast<lane_name>((static_cast<int>(turn_) + 1) % 3);
-    while (due(turn_) > now);
+    while (due(turn_) > now || (is_browsing() && now < browses_from_));
   }
   ++empty_pages_;
   auto* const chosen = present_lane();

@@ -66,6 +66,8 @@ public:
     is_front_due_ = true;
     expects_message_ |= is_hint;
   }
+  /// Until then the front does not browse.
+  void pause_browsing(time_point until) { browses_from_ = until; }
   /// Forgets all positions, so the present round moves none.
   void rewind();
   /// Also forgets the delays.
@@ -163,6 +165,7 @@ private:
   unsigned empty_pages_ = 0;
   time_point turn_began_{};
   time_point next_rewind_ = never;
+  time_point browses_from_{};
   round_state round_;
 };
 

@@ -43,6 +43,21 @@ BOOST_AUTO_TEST_CASE(large_payloads_are_limited_and_do_not_delay_small_ones) {
   BOOST_TEST(pass(4s).size() == 7U);
 }
 
+BOOST_AUTO_TEST_CASE(slow_receivers_of_large_payloads_leave_room_for_new_messages) {
+  limits.bytes = limits.express_bytes = 1'000'000;
+  response_time = 1h;
+  restart();
+  add_backlog(10, 1, std::string(400'000, 'W'));
+  BOOST_TEST(pass(500ms) == "WWW");
+  add("x", std::string(400'000, 'x'));
+  BOOST_TEST(pass(20ms) == "x");
+  for (const auto* key : {"b", "c", "d"})
+    add("x", std::string(400'000, 'W'), key);
+  BOOST_TEST(pass(500ms) == "W");
+  add("x", std::string(290'000, 'y'));
+  BOOST_TEST(pass(20ms) == "y");
+}
+
 BOOST_AUTO_TEST_CASE(waiting_rounds_leave_activations_for_hints) {
   settings.running_max = 16;
   add_backlog(20, 1, "W");

@@ -78,6 +78,77 @@ BOOST_AUTO_TEST_CASE(the_search_for_other_senders_leaves_the_store_to_a_backlog)
   BOOST_TEST(examined <= 6 * delivered);
 }
 
+BOOST_AUTO_TEST_CASE(a_slow_receiver_finds_another_sender_without_a_hint) {
+  for (int count = 0; count < 3000; ++count)
+    insert("x", "W");
+  insert("y", "y");
+  restart();
+  BOOST_TEST(delivers('y', 10s));
+}
+
+BOOST_AUTO_TEST_CASE(the_search_takes_a_twentieth_of_the_time_of_a_slow_receiver) {
+  response_time = 2s;
+  for (int count = 0; count < 30'000; ++count)
+    insert("x", "W");
+  restart();
+  int searches = 0;
+  on_query = [&](const auto& query) {
+    now += 200ms;
+    searches += !query.inboxes.empty() && !query.inboxes.front().skipped_senders.empty() ? 1 : 0;
+  };
+  pass(40s);
+  BOOST_TEST(searches > 0);
+  BOOST_TEST(searches <= 10);
+}
+
+BOOST_AUTO_TEST_CASE(a_varying_latency_does_not_keep_the_search_small) {
+  for (int count = 0; count < 40'000; ++count)
+    insert("x", "U");
+  int queries = 0;
+  on_query = [&](const auto&) { now += ++queries % 2 == 0 ? 100ms : 700ms; };
+  for (int count = 0; count < 8; ++count) {
+    add("x", "x", "other");
+    pass(1s);
+  }
+  add("y", "y");
+  BOOST_TEST(delivers('y', 10s));
+}
+
+BOOST_AUTO_TEST_CASE(reads_keep_their_size_while_the_cursor_stands_still) {
+  unsettled = ++position;
+  for (int count = 0; count < 20'000; ++count)
+    add("x", "U");
+  for (const auto* sender : {"1", "2", "3"}) {
+    pass(200ms);
+    add(sender, "y");
+    BOOST_TEST(pass(10ms) == "y");
+  }
+}
+
+BOOST_AUTO_TEST_CASE(failing_senders_do_not_keep_the_pages_of_an_adopted_inbox_small) {
+  for (int sender = 0; sender < 3000; ++sender)
+    insert(std::to_string(sender), "U");
+  insert("x", "x");
+  restart();
+  BOOST_TEST(delivers('x', 600ms));
+}
+
+BOOST_AUTO_TEST_CASE(the_next_owner_guards_a_message_behind_failing_senders) {
+  for (const bool counts_attempts : {true, false}) {
+    has_details = counts_attempts;
+    stored.clear();
+    for (int sender = 0; sender < 600; ++sender)
+      insert(std::to_string(sender), "U");
+    const auto& message = insert("x", "W");
+    response_time = 1h;
+    for (int owner = 0; owner < (counts_attempts ? 2 : 1); ++owner) {
+      restart();
+      BOOST_TEST(delivers('W', 2s));
+    }
+    BOOST_TEST((message.mark == message_mark::suspected));
+  }
+}
+
 BOOST_AUTO_TEST_CASE(a_suspect_stays_marked_when_a_later_message_has_its_turn_first) {
   insert("x", "W");
   const auto& suspect = insert("x", "W");

@@ -63,6 +63,8 @@ struct inbox_host {
       return 0;
     detail::effect_query query;
     table->fill(query, now);
+    if (on_query)
+      on_query(query);
     expected<detail::effect_rows> rows;
     for (const auto& change : query.marks)
       if (!is_store_down)
@@ -127,6 +129,8 @@ struct inbox_host {
   bool commits = true;
   bool conflicts = false;
   std::function<void(const std::string& key, const inbox_message&)> on_commit;
+  /// May advance `now`, as a slow store does.
+  std::function<void(const detail::effect_query&)> on_query;
   duration response_time = 1s;
   std::size_t examined = 0;
   std::size_t crashes = 0;
