@@ -8,6 +8,7 @@
 #include <numeric>
 #include <utility>
 
+#include "actors/admin/delivery_summary.hpp"
 #include "actors/clocks.hpp"
 #include "actors/entities/inspection/unhosted_watch.hpp"
 #include "actors/entities/region/published_stats.hpp"
@@ -173,13 +174,8 @@ void check_limits(const cluster& node, const config& cfg, findings& to) {
 void check_unhosted_types(const cluster& node, findings& to) {
   for (const auto& backlog : detail::published_unhosted_types(node)) {
     const auto type = printable(backlog.kind);
-    to.push_back({"entity type " + type + " has no host, but at least "
-                      + std::to_string(backlog.inbox_messages + backlog.parked_messages)
-                      + " durable messages"
-                      + (backlog.inbox_age_seconds > 0
-                             ? "; the oldest has waited for "
-                                   + std::to_string(backlog.inbox_age_seconds) + " s"
-                             : ""),
+    to.push_back({"entity type " + type + " has no host, but at least these durable messages"
+                      + detail::backlog_figures(backlog),
                   "start a host of the type, or discard the messages; see `gossipctl messages list "
                       + type + "`"});
   }
@@ -347,8 +343,8 @@ std::vector<finding> diagnose(const cluster& node, const config& cfg, const even
   check_unhosted_types(node, result);
   const auto hosts = node.entities_of().value_or(std::vector<entity_stats>{});
   const auto published = published_entity_findings(node);
-  for (const auto& some :
-       {entity_findings(hosts, std::exchange(before.entities, hosts), published), published})
+  for (const auto& some : {entity_findings(hosts, std::exchange(before.entities, hosts), published),
+                           detail::summarize_deliveries(published, hosts)})
     result.insert(result.end(), some.begin(), some.end());
   return result;
 }

@@ -12,6 +12,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "actors/admin/delivery_summary.hpp"
 #include "actors/entities/inspection/unhosted_watch.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 
@@ -130,14 +131,7 @@ json backlogs_json(const cluster& node, const std::string& type) {
       by_type[backlog.kind] = {backlog};
   json result = json::array();
   for (const auto& [name, hosts] : by_type) {
-    entity_stats sum;
-    for (const auto& host : hosts) {
-      for (const auto field : {&entity_stats::inbox_messages, &entity_stats::parked_messages,
-                               &entity_stats::delayed_messages, &entity_stats::suspected_messages,
-                               &entity_stats::delivered_per_minute, &entity_stats::scan_failing})
-        sum.*field += host.*field;
-      sum.inbox_age_seconds = std::max(sum.inbox_age_seconds, host.inbox_age_seconds);
-    }
+    const auto sum = detail::total_backlog(hosts, name);
     const bool has_hosts = std::ranges::count(unhosted, name, &entity_stats::kind) == 0;
     result.push_back({{"type", name},
                       {"hosts", has_hosts ? hosts.size() : 0},

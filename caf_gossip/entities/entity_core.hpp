@@ -152,6 +152,10 @@ public:
   /// Without a key, all parked entities. Returns how many.
   std::size_t resume_parked(const std::optional<std::string>& key, time_point now);
   [[nodiscard]] std::vector<parked_entity> parked() const { return host_.parked(); }
+  /// Leaves out the entities that only have parked messages.
+  [[nodiscard]] std::vector<parked_entity> parked_by_crashes() const {
+    return host_.parked_by_crashes();
+  }
 
   // -- durable messages and loans -----------------------------------------------------------------
 
@@ -168,6 +172,9 @@ public:
   }
   [[nodiscard]] const detail::inbox_backlog& backlog() const { return host_.inboxes().backlog(); }
   [[nodiscard]] const detail::delivery_report& delivery() const { return host_.inboxes().report(); }
+  [[nodiscard]] bool is_delivering_to(const std::string& key) const {
+    return host_.inboxes().has_work(key);
+  }
   /// See `entity_action::deliver_durable::is_suspect`.
   void durable_awaits(const std::string& key, time_point now);
   void durable_continues(const std::string& key, time_point now);

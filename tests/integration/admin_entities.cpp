@@ -506,6 +506,7 @@ BOOST_AUTO_TEST_CASE(name_a_refused_turn_a_type_without_a_host_and_a_failing_sca
   BOOST_TEST(shows("/v1/messages/retired", "(unreadable)"));
   sql.run("DROP TABLE caf_gossip_inbox");
   BOOST_TEST(shows("/v1/doctor", "the scan for durable messages fails"));
+  BOOST_TEST(shows("/v1/doctor", "[whole type: 0 waiting, 0 parked, 0.0 delivered/s]"));
   BOOST_TEST(shows("/metrics", "entities_scan_failing{type=\"order\"} 1\n"));
 }
 

@@ -96,7 +96,8 @@ bool entity_activation::report_unhandled() {
   auto& call = *invocation_;
   call.is_unhandled = true;
   const std::string text = "no handler matches the message";
-  region_->monitor().count_failure(request_failure::unhandled, key_, text, &signature_);
+  region_->monitor().count_failure(request_failure::unhandled, key_, text, &signature_,
+                                   is_durable_turn());
   if (!call.is_intercepted)
     return true;
   const auto failure =

@@ -237,6 +237,7 @@ entity_activation::take_turn(entity_body& body, caf::mailbox_element& element, d
     try_finish_reactivation(body);
   turn_.prepare(end_of(self, call), [&] { return serialize(body); });
   const auto concluded = durable_ ? conclude_durable(self, call) : nullptr;
+  call.ends_durable_attempt = concluded != nullptr;
   if (const bool is_committed = finish_turn(body, call); concluded)
     finish_durable(self, *concluded, is_committed);
   else if ((is_durable || continues) && durable_ && durable_->delivery.is_suspect)
@@ -348,7 +349,7 @@ bool entity_activation::finish_turn(entity_body& body, const invocation& call) {
     needs_baseline_ = true;
     region_->monitor().count_failure(request_failure::handler_failed, key_,
                                      result.failure->text + "; the change was rolled back",
-                                     &signature_);
+                                     &signature_, call.ends_durable_attempt);
     if (call.is_intercepted)
       response_interceptor::from(call.stage)
           .fail(call.thrown ? call.thrown

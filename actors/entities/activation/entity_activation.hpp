@@ -173,6 +173,7 @@ private:
     /// The message is consumed all the same.
     bool has_no_handler_run = false;
     bool is_unhandled = false;
+    bool ends_durable_attempt = false;
     std::shared_ptr<const detail::keyed_call> keyed{};
     /// By target, for `derive_key`.
     std::map<std::string, unsigned> keyed_calls{};

@@ -1,18 +1,14 @@
 #include "actors/entities/region/delivery_monitor.hpp"
 
 #include <algorithm>
-#include <bit>
 #include <cstddef>
 
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/entities/entity_core.hpp"
 
 namespace caf_gossip::detail {
 
 namespace {
-
-std::string message_count_text(std::uint64_t count) {
-  return std::to_string(std::bit_floor(count)) + " or more durable messages";
-}
 
 std::string delay_advice(delay_reason reason) {
   switch (reason) {
@@ -27,18 +23,57 @@ std::string delay_advice(delay_reason reason) {
     case delay_reason::inbox_full:
       return "find the full inbox to which the handler sends, or raise inbox_max";
     case delay_reason::host_crashed:
-      return "find out why a host has crashed, and restart it";
+      return "restart the crashed host; if hosts keep crashing, the message that causes it will be "
+             "parked";
     case delay_reason::behind_poison:
       break;
   }
-  return "retry or discard the parked message before them";
+  return "fix the cause and run `gossipctl messages retry`, or run `gossipctl messages discard`";
 }
 
 std::string listing_advice(const std::string& type) {
   return "; see `gossipctl messages list " + type + "`";
 }
 
+/// Returns the finding about the delay that holds the inbox up, or null.
+finding* cause_of(const sampled_inbox& inbox, const delivery_report& report,
+                  std::vector<finding>& findings) {
+  for (std::size_t index = 0; index < report.delayed.size(); ++index) {
+    const auto& delayed = report.delayed[index];
+    const auto reason = static_cast<delay_reason>(index);
+    const auto found =
+        std::ranges::find(findings, std::string{to_string(reason)}, &finding::delivery_cause);
+    if (found == findings.end() || delayed.count == 0)
+      continue;
+    // A delay with more messages than examples may include the inbox.
+    if (reason == delay_reason::behind_poison
+            ? inbox.has_parked
+            : delayed.count > delayed.examples.size()
+                  || std::ranges::any_of(delayed.examples, [&](const auto& example) {
+                       return example.second.key == inbox.key;
+                     }))
+      return &*found;
+  }
+  return nullptr;
+}
+
 } // namespace
+
+delivery_sample sample_deliveries(const entity_core& core, std::size_t inbox_max,
+                                  duration time_of_day) {
+  const auto& backlog = core.backlog();
+  delivery_sample sample{core.delivery(), core.evictions()};
+  sample.scan_failure = backlog.failure;
+  if (backlog.oldest_sent_at > 0)
+    sample.oldest_age = time_of_day - std::chrono::milliseconds{backlog.oldest_sent_at};
+  if (core.is_delivering_to(backlog.oldest_key))
+    sample.oldest = {backlog.oldest_key, backlog.parked.contains(backlog.oldest_key)};
+  if (backlog.longest > inbox_max / 10)
+    sample.longest = {backlog.longest_key, backlog.parked.contains(backlog.longest_key)};
+  if (!backlog.parked.empty())
+    sample.parked_key = backlog.parked.begin()->first;
+  return sample;
+}
 
 delivery_monitor::counts delivery_monitor::recent_counts(const delivery_sample& sample,
                                                          time_point now) {
@@ -53,30 +88,59 @@ delivery_monitor::counts delivery_monitor::recent_counts(const delivery_sample& 
   return recent;
 }
 
-void delivery_monitor::add_delays(const delivery_report& report, const std::string& type,
-                                  time_point now, std::vector<finding>& findings) {
-  for (std::size_t index = 0; index < report.delayed.size(); ++index) {
-    const auto& delayed = report.delayed[index];
+std::string delivery_monitor::example_text(const delayed_messages& delayed) const {
+  if (delayed.examples.empty())
+    return {};
+  const auto& example = delayed.examples.begin()->second;
+  return ", for example from type " + printable(example.sender_type) + " to entity "
+         + print_id_(example.key) + (example.last_error.empty() ? "" : ": " + example.last_error);
+}
+
+void delivery_monitor::add_delays(const delivery_sample& sample, const entity_stats& stats,
+                                  time_point now, std::vector<finding>& findings) const {
+  for (std::size_t index = 0; index < sample.delivery.delayed.size(); ++index) {
+    const auto& delayed = sample.delivery.delayed[index];
     const auto reason = static_cast<delay_reason>(index);
-    if (delayed.count == 0 || delayed.since > now - long_delay)
+    const std::string cause{to_string(reason)};
+    const bool is_poison = reason == delay_reason::behind_poison;
+    std::string text;
+    if (delayed.count > 0 && delayed.since <= now - long_delay)
+      text = (is_poison ? "parked and block their senders (" : "delayed (") + cause + ")"
+             + example_text(delayed);
+    else if (is_poison && stats.parked_messages > 0)
+      text = sample.parked_key ? "parked, for example to entity " + print_id_(*sample.parked_key)
+                               : "parked";
+    else if (reason == delay_reason::host_crashed && sample.delivery.suspects > 0)
+      text = "suspected after a crash, and are being repeated";
+    else
       continue;
-    auto& [example, until] = examples_[index];
-    if (now >= until) {
-      until = now + period;
-      example = "from type " + printable(delayed.sender_type) + " to entity "
-                + print_id_(delayed.key)
-                + (delayed.last_error.empty() ? "" : ": " + delayed.last_error);
-    }
-    findings.push_back({message_count_text(delayed.count) + " are delayed ("
-                            + std::string{to_string(reason)} + "), for example " + example,
-                        delay_advice(reason) + listing_advice(type)});
-  }
-  if (report.suspects > 0)
     findings.push_back(
-        {message_count_text(report.suspects)
-             + " are suspected after a crash, and are being repeated",
-         "this ends by itself; if hosts keep crashing, the message that causes it will be parked"
-             + listing_advice(type)});
+        {"durable messages are " + text,
+         delay_advice(reason) + listing_advice(stats.kind + (is_poison ? " --state parked" : "")),
+         cause});
+  }
+}
+
+void delivery_monitor::add_backlog(const delivery_sample& sample, const entity_stats& stats,
+                                   std::vector<finding>& findings) const {
+  finding late{"",
+               "look for a slow handler or store with `gossipctl top`, add hosts, or spread the "
+               "messages over more entities"
+                   + listing_advice(stats.kind),
+               "late"};
+  if (stats.inbox_messages > 0 && sample.oldest_age >= old_message
+      && (!sample.oldest || cause_of(*sample.oldest, sample.delivery, findings) == nullptr))
+    late.what = "a durable message "
+                + (sample.oldest ? "to entity " + print_id_(sample.oldest->key) + " " : "")
+                + "has waited for " + std::to_string(old_message.count()) + " s or more";
+  if (sample.longest) {
+    auto* const cause = cause_of(*sample.longest, sample.delivery, findings);
+    auto& text = cause != nullptr ? cause->what : late.what;
+    text += (text.empty() ? "entity " : "; entity ") + print_id_(sample.longest->key)
+            + " has a backlog of durable messages beyond a tenth of inbox_max";
+  }
+  if (!late.what.empty())
+    findings.push_back(std::move(late));
 }
 
 std::vector<finding> delivery_monitor::update(const delivery_sample& sample, entity_stats& stats,
@@ -101,29 +165,19 @@ std::vector<finding> delivery_monitor::update(const delivery_sample& sample, ent
   if (stats.scan_failing > 0 && stats.store_failing == 0)
     findings.push_back({"the scan for durable messages fails: " + sample.scan_failure,
                         "check the privileges, locks and load of the table caf_gossip_inbox; "
-                        "meanwhile messages can be late, and their counts are outdated"});
-  add_delays(sample.delivery, stats.kind, now, findings);
-  if (age >= old_message) {
-    const auto steps = std::bit_floor(static_cast<std::uint64_t>(age / old_message));
-    findings.push_back(
-        {"a durable message to entity " + print_id_(sample.oldest_key) + " has waited for "
-             + std::to_string(static_cast<std::int64_t>(steps) * old_message.count())
-             + " s or more",
-         "compare rate and backlog with `gossipctl top`, and look for a slow or failing handler"
-             + listing_advice(stats.kind)});
-  }
-  if (stats.parked_messages > 0)
-    findings.push_back(
-        {message_count_text(stats.parked_messages) + " are parked",
-         "fix the cause and run `gossipctl messages retry`, or run `gossipctl messages discard`"
-             + listing_advice(stats.kind + " --state parked")});
+                        "meanwhile messages can be late, and their counts are outdated",
+                        "scan"});
+  add_delays(sample, stats, now, findings);
+  // Each of these causes has its own finding.
+  if (stats.scan_failing == 0 && stats.store_failing == 0 && !sample.is_paused)
+    add_backlog(sample, stats, findings);
   const std::string memory_advice =
       "raise entity_options::running_bytes_max, or split large entities";
   if (sample.evictions.oversized_bytes > 0)
     findings.push_back(
         {"entity " + print_id_(sample.evictions.oversized_key) + " alone exceeds running_bytes_max",
          memory_advice});
-  if (recent.premature_evictions >= thrashing_min)
+  else if (recent.premature_evictions >= thrashing_min)
     findings.push_back({"entities are evicted right after their last use, so they keep reloading",
                         memory_advice + ", or add hosts"});
   return findings;

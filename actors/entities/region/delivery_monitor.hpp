@@ -1,10 +1,11 @@
 /// Turns what a core knows about its durable messages and evictions into statistics and findings.
 #pragma once
 
-#include <array>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -16,18 +17,36 @@
 #include "caf_gossip/entities/census.hpp"
 #include "caf_gossip/entities/effects/delivery_report.hpp"
 
+namespace caf_gossip {
+class entity_core;
+} // namespace caf_gossip
+
 namespace caf_gossip::detail {
+
+struct sampled_inbox {
+  std::string key;
+  bool has_parked = false;
+};
 
 struct delivery_sample {
   delivery_report delivery{};
   eviction_report evictions{};
-  /// The receiver of the oldest waiting message, and that message's age.
-  std::string oldest_key{};
   duration oldest_age{};
+  /// The inbox with the oldest waiting message, and the longest inbox if it has over a tenth of
+  /// `inbox_max`. The first is unset unless the host is still delivering from that inbox.
+  std::optional<sampled_inbox> oldest{};
+  std::optional<sampled_inbox> longest{};
+  /// The receiver of a parked message.
+  std::optional<std::string> parked_key{};
   std::string scan_failure{};
+  bool is_paused = false;
 };
 
-/// Has no clock and no lock. Findings are gossiped, so their numbers grow in powers of two.
+[[nodiscard]] delivery_sample sample_deliveries(const entity_core& core, std::size_t inbox_max,
+                                                duration time_of_day);
+
+/// Makes one finding for each cause. Findings are gossiped, so they contain no changing numbers;
+/// `doctor` adds those from the statistics. Has no clock and no lock.
 class delivery_monitor {
 public:
   /// With the longest pause between scans, `doctor` knows within 30 s.
@@ -58,15 +77,17 @@ private:
   };
 
   [[nodiscard]] counts recent_counts(const delivery_sample& sample, time_point now);
-  void add_delays(const delivery_report& report, const std::string& type, time_point now,
-                  std::vector<finding>& findings);
+  [[nodiscard]] std::string example_text(const delayed_messages& delayed) const;
+  void add_delays(const delivery_sample& sample, const entity_stats& stats, time_point now,
+                  std::vector<finding>& findings) const;
+  /// Reports an old message or a long inbox, unless a finding already has its cause.
+  void add_backlog(const delivery_sample& sample, const entity_stats& stats,
+                   std::vector<finding>& findings) const;
 
   const id_printer print_id_;
   const time_point start_;
   counts totals_;
   sliding_window<counts> window_{period};
-  /// The example for each `delay_reason`, and until when it stays.
-  std::array<std::pair<std::string, time_point>, delay_reason_count> examples_;
   bool is_changing_ = false;
 };
 

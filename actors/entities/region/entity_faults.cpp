@@ -94,7 +94,7 @@ void entity_faults::log(entity_fault fault, const std::string& key, std::string_
   ++budget.lines;
   const auto suppressed = std::exchange(budget.suppressed, 0);
   guard.unlock();
-  auto line = describe(text, message);
+  auto line = describe(beginning_of(text, fault_text_bytes_max), message);
   if (suppressed > 0)
     line += " (" + std::to_string(suppressed) + " similar lines suppressed)";
   // Rejected messages are printed with the other losses of the node.
@@ -115,7 +115,7 @@ void entity_faults::note_failure(request_failure kind, const std::string& key,
 void entity_faults::check_shares(const request_counters& recent, time_point now) {
   const std::lock_guard guard{mutex_};
   for (std::size_t kind = 0; kind < recent.failures.size(); ++kind) {
-    const auto failures = recent.failures[kind];
+    const auto failures = recent.failures[kind] - recent.durable_failures[kind];
     const auto percent = share_step(static_cast<request_failure>(kind), failures, recent.requests);
     if (failures < failures_min || percent == 0)
       continue;
@@ -191,11 +191,6 @@ void entity_faults::add_notices(const host_notices& notices, std::vector<finding
   if (parked.size() > named_max)
     result.push_back({std::to_string(parked.size() - named_max) + " more entities are parked",
                       "list them with `gossipctl entities parked`"});
-  if (notices.backlogged)
-    result.push_back({"entity " + reports_.printed_id(*notices.backlogged)
-                          + " has a backlog of durable messages beyond a tenth of inbox_max",
-                      "look for a failing or slow handler with `gossipctl top`, or spread the "
-                      "messages over more entities"});
   if (notices.are_wakeups_paused)
     result.push_back({"wakeups are paused: no reminder fires, and no entity is reactivated",
                       paused_wakeups_advice});

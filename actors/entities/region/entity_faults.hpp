@@ -53,8 +53,6 @@ struct host_notices {
   /// is false.
   std::string rival_cluster;
   bool has_claim = true;
-  /// The entity with the longest inbox, if that is long.
-  std::optional<std::string> backlogged{};
   /// Of the `delivery_monitor`.
   std::vector<finding> delivery{};
 };
@@ -85,6 +83,8 @@ public:
   /// Logs the fault, and holds a finding. `message` may be null.
   void report(entity_fault fault, const std::string& key, std::string_view text,
               const compat::message_signature* message, time_point now);
+  void log(entity_fault fault, const std::string& key, std::string_view text,
+           const compat::message_signature* message, time_point now);
   /// Only logs, because the finding lasts exactly as long as the entity is stuck.
   void log_stuck(const stuck_entity& entity, time_point now);
   /// Keeps an example for `check_shares`.
@@ -124,8 +124,6 @@ private:
     std::array<failure_share, request_failure_names.size()> shares;
   };
 
-  void log(entity_fault fault, const std::string& key, std::string_view text,
-           const compat::message_signature* message, time_point now);
   [[nodiscard]] held_findings unexpired(time_point now);
   [[nodiscard]] std::string describe(std::string_view text,
                                      const compat::message_signature* message) const;

@@ -185,15 +185,20 @@ void entity_monitor::note_commit(duration elapsed, time_point now) {
 
 void entity_monitor::count_failure(request_failure kind, const std::string& key,
                                    const std::string& text,
-                                   const compat::message_signature* message) {
+                                   const compat::message_signature* message, bool is_durable) {
   const auto time = now();
-  faults_.note_failure(kind, key, text);
+  if (!is_durable)
+    faults_.note_failure(kind, key, text);
   {
     auto& own = stripe_of(std::hash<std::string>{}(key));
     const std::lock_guard guard{own.mutex};
-    own.counters_at(time).count(kind);
+    auto& counters = own.counters_at(time);
+    counters.count(kind);
+    counters.durable_failures[static_cast<std::size_t>(kind)] += is_durable ? 1U : 0U;
   }
-  if (const auto fault = fault_of(kind))
+  if (const auto fault = fault_of(kind); fault && is_durable)
+    faults_.log(*fault, key, text, message, time);
+  else if (fault)
     faults_.report(*fault, key, text, message, time);
 }
 

@@ -117,9 +117,10 @@ public:
   /// A response has waited this long for the store or the replicas.
   void note_commit(duration elapsed, time_point now);
   /// Counts it. Logs `handler_failed`, `unhandled`, `mailbox_full` and `expired` with type, id and
-  /// message type, rate-limited. `message` may be null.
+  /// message type, rate-limited. `message` may be null. A durable message causes no finding here,
+  /// because the `delivery_monitor` reports it for as long as it is delayed.
   void count_failure(request_failure kind, const std::string& key, const std::string& text,
-                     const compat::message_signature* message);
+                     const compat::message_signature* message, bool is_durable = false);
   /// The store has refused a write. Logs it, and holds a finding.
   void report_refusal(const std::string& key, const std::string& text) {
     faults_.report(entity_fault::refused_write, key, text, nullptr, now());

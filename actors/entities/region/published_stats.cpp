@@ -121,8 +121,11 @@ std::set<node_id> reporting_hosts(const state_access& node) {
 void publish_entity_findings(state_access& node, const std::string& type,
                              const std::vector<finding>& findings) {
   finding_texts texts;
-  for (const auto& [what, advice] : findings)
-    texts.push_back({{"what", what}, {"advice", advice}});
+  for (const auto& found : findings) {
+    texts.push_back({{"what", found.what}, {"advice", found.advice}});
+    if (!found.delivery_cause.empty())
+      texts.back()["delivery_cause"] = found.delivery_cause;
+  }
   for (; !texts.empty(); texts.resize(texts.size() / 2))
     if (publish_if_changed(node, entity_faults_key, type, to_bytes(texts).value_or(byte_buffer{})))
       return;
@@ -135,7 +138,8 @@ std::vector<finding> published_entity_findings(const state_access& node) {
        node.get_merged_map_state(entity_faults_key).value_or(merged_map{}))
     for (const auto& [host, bytes] : hosts)
       for (auto& found : findings_in(bytes).value_or(std::vector<finding>{}))
-        result.push_back({host_label(type, host) + found.what, std::move(found.advice)});
+        result.push_back({host_label(type, host) + found.what, std::move(found.advice),
+                          std::move(found.delivery_cause), type});
   return result;
 }
 
@@ -148,7 +152,8 @@ expected<std::vector<finding>> findings_in(const byte_buffer& value) {
     std::vector<finding> result;
     result.reserve(texts.size());
     for (auto& text : texts)
-      result.push_back({without_controls(text["what"]), without_controls(text["advice"])});
+      result.push_back({without_controls(text["what"]), without_controls(text["advice"]),
+                        text["delivery_cause"]});
     return result;
   });
 }

@@ -36,6 +36,10 @@ inline constexpr const char* entity_report_format = "v1";
 struct finding {
   std::string what;
   std::string advice;
+  /// Only for durable messages. `doctor` merges the findings of all hosts that agree in both. The
+  /// reader of a gossiped finding sets `type`.
+  std::string delivery_cause{};
+  std::string type{};
 
   friend bool operator==(const finding&, const finding&) = default;
 };

@@ -246,18 +246,15 @@ void region_manager::publish_stats() {
   const bool is_store_slow =
       region_->store().monitor().add_to(stats, std::chrono::steady_clock::now());
   const bool has_claim = probe.rival_cluster.empty() || region_->storage().may_wake();
-  host_notices notices{region_->parked(), region_->are_wakeups_paused(),
-                       std::move(probe.rival_cluster), has_claim};
+  host_notices notices{
+      {}, region_->are_wakeups_paused(), std::move(probe.rival_cluster), has_claim};
   detail::delivery_sample sample;
   const auto time_of_day = region_->time_of_day();
   region_->decide([&](const entity_core& core, time_point) {
-    const auto& backlog = core.backlog();
-    if (backlog.longest > region_->config().inbox_max / 10)
-      notices.backlogged = backlog.longest_key;
-    sample = {core.delivery(), core.evictions(), backlog.oldest_key, {}, backlog.failure};
-    if (backlog.oldest_sent_at > 0)
-      sample.oldest_age = time_of_day - std::chrono::milliseconds{backlog.oldest_sent_at};
+    notices.parked = core.parked_by_crashes();
+    sample = detail::sample_deliveries(core, region_->config().inbox_max, time_of_day);
   });
+  sample.is_paused = notices.are_wakeups_paused;
   notices.delivery = deliveries_.update(sample, stats, clock().now());
   const bool has_findings = region_->monitor().tick(node_, notices, clock().now());
   // An activation can get stuck in a message that its region does not see.

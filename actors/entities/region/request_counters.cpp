@@ -47,8 +47,10 @@ void request_counters::count(request_failure kind) {
 
 void request_counters::add(const request_counters& other) {
   requests += other.requests;
-  for (std::size_t kind = 0; kind < failures.size(); ++kind)
+  for (std::size_t kind = 0; kind < failures.size(); ++kind) {
     failures[kind] += other.failures[kind];
+    durable_failures[kind] += other.durable_failures[kind];
+  }
   mailbox_time.merge(other.mailbox_time);
   handler_time.merge(other.handler_time);
   commit_time.merge(other.commit_time);
@@ -57,6 +59,7 @@ void request_counters::add(const request_counters& other) {
 void request_counters::clear() {
   requests = 0;
   failures.fill(0);
+  durable_failures.fill(0);
   mailbox_time.clear();
   handler_time.clear();
   commit_time.clear();

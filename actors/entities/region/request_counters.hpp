@@ -52,6 +52,8 @@ struct request_counters {
   std::uint64_t requests = 0;
   /// By `request_failure`.
   std::array<std::uint64_t, request_failure_names.size()> failures{};
+  /// The part of `failures` that were attempts to deliver a durable message.
+  std::array<std::uint64_t, request_failure_names.size()> durable_failures{};
   duration_histogram mailbox_time{time_bounds};
   duration_histogram handler_time{time_bounds};
   duration_histogram commit_time{time_bounds};

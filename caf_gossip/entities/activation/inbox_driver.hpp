@@ -51,6 +51,7 @@ public:
   void reread(const std::optional<std::string>& key, time_point now);
   void hold(const std::string& key, time_point until, time_point now);
   [[nodiscard]] const delivery_report& report() const { return inboxes_.report(); }
+  [[nodiscard]] bool has_work(const std::string& key) const { return inboxes_.has_work(key); }
   [[nodiscard]] const inbox_backlog& backlog() const { return scanner_.backlog(); }
   [[nodiscard]] inbox_evidence& crash_evidence() { return inboxes_.evidence(); }
   /// A leave waits for this, because a mark that stays looks like a crash.

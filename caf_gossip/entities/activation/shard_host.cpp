@@ -119,7 +119,7 @@ std::size_t shard_host::resume_parked(const std::optional<std::string>& key, tim
 }
 
 std::vector<parked_entity> shard_host::parked() const {
-  auto result = wakeups_.guard().parked();
+  auto result = parked_by_crashes();
   for (auto& entity : inboxes_.parked_messages())
     result.push_back(std::move(entity));
   return result;

@@ -78,6 +78,9 @@ public:
   }
   std::size_t resume_parked(const std::optional<std::string>& key, time_point now);
   [[nodiscard]] std::vector<parked_entity> parked() const;
+  [[nodiscard]] std::vector<parked_entity> parked_by_crashes() const {
+    return wakeups_.guard().parked();
+  }
 
   void queried(store_lane lane, expected<effect_rows> rows, time_point now);
 

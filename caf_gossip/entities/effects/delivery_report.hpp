@@ -4,23 +4,45 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <iterator>
+#include <map>
 #include <string>
+#include <utility>
 
 #include "caf_gossip/base/time.hpp"
+#include "caf_gossip/entities/commit_group.hpp"
 #include "caf_gossip/entities/delay_reason.hpp"
 
 namespace caf_gossip::detail {
 
-struct delayed_messages {
-  /// Each is the first message of its sender. The other fields are valid unless this is 0.
-  std::size_t count = 0;
-  /// The message that was delayed last.
+struct delay_example {
+  /// Of the receiver.
   std::string key{};
   std::string sender_type{};
   std::uint32_t attempts = 0;
   std::string last_error{};
+};
+
+struct delayed_messages {
+  static constexpr std::size_t examples_max = 16;
+
+  /// Each is the first message of its sender.
+  std::size_t count = 0;
   /// Since then `count` has not been 0.
   time_point since = never;
+  /// The oldest of the counted messages. An example leaves when its delay ends, and the next
+  /// failure takes its place.
+  std::map<inbox_id, delay_example> examples{};
+
+  void add_example(const inbox_id& id, delay_example example) {
+    examples[id] = std::move(example);
+    if (examples.size() > examples_max)
+      examples.erase(std::prev(examples.end()));
+  }
+  void remove(const inbox_id& id) {
+    --count;
+    examples.erase(id);
+  }
 };
 
 struct delivery_report {

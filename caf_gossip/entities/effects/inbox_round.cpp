@@ -248,12 +248,13 @@ void inbox_round::park(const inbox_message& message, const std::string& reason, 
 void inbox_round::delay(const inbox_message& message, delay_reason reason, time_point until,
                         time_point now, time_point marked_since) {
   auto& summary = context_.report.delayed[static_cast<std::size_t>(reason)];
-  summary = {summary.count,       key_,
-             message.sender.type, message.attempts,
-             message.last_error,  summary.count == 0 ? now : summary.since};
+  if (summary.count == 0)
+    summary.since = now;
   senders_.delay(
       message.sender,
       {message.id, reason, message.attempts, message.evidence, marked_since, message.mark}, until);
+  summary.add_example(message.id,
+                      {key_, message.sender.type, message.attempts, message.last_error});
 }
 
 } // namespace caf_gossip::detail

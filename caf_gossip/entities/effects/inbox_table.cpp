@@ -542,6 +542,12 @@ bool inbox_table::is_running(const std::string& key) const {
   return target != inboxes_.end() && target->second.round && target->second.round->is_delivered;
 }
 
+bool inbox_table::has_work(const std::string& key) const {
+  const auto target = inboxes_.find({shard_of(key, config_.shards), key});
+  return target != inboxes_.end()
+         && (target->second.round || target->second.senders.next_read() != never);
+}
+
 bool inbox_table::has_suspect(const std::string& key) const {
   if (context_.report.suspects == 0)
     return false;

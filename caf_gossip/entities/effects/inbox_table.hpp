@@ -137,6 +137,8 @@ public:
 
   /// Its activation has a message.
   [[nodiscard]] bool is_running(const std::string& key) const;
+  /// The inbox has a round, or waits for a round.
+  [[nodiscard]] bool has_work(const std::string& key) const;
   /// A suspect of the entity runs, or waits for its turn.
   [[nodiscard]] bool has_suspect(const std::string& key) const;
   [[nodiscard]] bool is_backlogged() const { return queued_.size() >= limits_.backlog; }

@@ -23,7 +23,7 @@ void sender_rotation::remove(sender_map::iterator sender) {
   else
     lane_of(state).lap.erase({state.floor, sender});
   if (state.first)
-    --report_.delayed[static_cast<std::size_t>(state.first->reason)].count;
+    report_.delayed[static_cast<std::size_t>(state.first->reason)].remove(state.first->id);
   lagging_.erase(sender);
 }
 

@@ -67,12 +67,29 @@ BOOST_AUTO_TEST_CASE(the_chosen_attempts_count_across_restarts) {
   BOOST_TEST(count(message_mark::parked) == 1U);
 }
 
+BOOST_AUTO_TEST_CASE(examples_are_the_oldest_messages_that_are_still_delayed) {
+  constexpr auto limit = detail::delayed_messages::examples_max;
+  add_backlog(2 * limit, 1, "U");
+  pass(2s);
+  const auto& summary = delayed(detail::delay_reason::unknown_message);
+  BOOST_REQUIRE(summary.count == 2 * limit && summary.examples.size() == limit);
+  BOOST_TEST(summary.examples.begin()->second.key == "0");
+  stored.at("0").begin()->second.payload = "u";
+  pass(10s);
+  BOOST_TEST(summary.examples.begin()->second.key == "1");
+  BOOST_TEST((!table->has_work("0") && table->has_work("1")));
+  stored.at("1").clear();
+  table->reread("1", now);
+  BOOST_TEST(summary.examples.begin()->second.key == "2");
+}
+
 BOOST_AUTO_TEST_CASE(an_unknown_message_keeps_its_place_and_its_attempts) {
   add("x", "U");
   add("x", "x");
   BOOST_TEST(pass(10min) == std::string(24, 'U'));
   const auto& summary = delayed(detail::delay_reason::unknown_message);
-  BOOST_TEST((summary.count == 1U && summary.key == "a" && summary.attempts == 24U));
+  const auto example = summary.examples.at(first().id);
+  BOOST_TEST((summary.count == 1U && example.key == "a" && example.attempts == 24U));
   first().payload = "T";
   BOOST_TEST(pass(1min) == "TT");
   BOOST_TEST((table->report().deferred == 24U && table->report().failed == 2U));

@@ -14,6 +14,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/admin/delivery_summary.hpp"
 #include "actors/directory/published_actor.hpp"
 #include "actors/entities/entity_services.hpp"
 #include "actors/entities/inspection/unhosted_watch.hpp"
@@ -122,9 +123,15 @@ struct wallet_cluster {
 
   std::string findings() {
     std::string text;
-    for (const auto& found : published_entity_findings(console))
+    for (const auto& found : detail::summarize_deliveries(published_entity_findings(console),
+                                                          console.entities_of().value()))
       text += found.what + '\n';
     return text;
+  }
+
+  void expect_one_finding(const std::string& part) {
+    const auto text = findings();
+    BOOST_TEST((std::ranges::count(text, '\n') == 1 && mentions(text, part)), part << ": " << text);
   }
 
   void pose_as_older(const node_id& host) {
@@ -161,10 +168,10 @@ BOOST_AUTO_TEST_CASE(poison_is_reported_listed_and_retried_or_discarded) {
     pay(9, payee);
   nodes.advance(29s);
   BOOST_TEST(mentions(findings(), "are delayed (handler_failed)"), findings());
-  BOOST_TEST(mentions(findings(), "has waited for 15 s"), findings());
+  expect_one_finding("5 waiting, oldest 2");
   BOOST_TEST(value_or_throw(console.discard_messages({"wallet"})).discarded == 0U);
   nodes.advance(200s);
-  BOOST_TEST(mentions(findings(), "durable messages are parked"));
+  expect_one_finding("durable messages are parked");
   const auto parked = list({.type = "wallet", .page_size = 2});
   BOOST_REQUIRE_EQUAL(parked.size(), 5U);
   const auto& first = parked.front();
@@ -184,6 +191,34 @@ BOOST_AUTO_TEST_CASE(poison_is_reported_listed_and_retried_or_discarded) {
     BOOST_TEST(balance(payee) == (payee == 1 ? 0 : 1));
   nodes.advance(10s);
   BOOST_TEST(!mentions(findings(), "parked"), findings());
+}
+
+BOOST_AUTO_TEST_CASE(many_failures_of_one_cause_are_one_finding_that_ends_with_them) {
+  for (int payee = 10; payee < 60; ++payee)
+    pay(9, payee, 2);
+  nodes.advance(29s);
+  expect_one_finding("out of order; also on 1 other host [whole type: 100 waiting");
+  nodes.advance(140s);
+  expect_one_finding("50 parked, 0.0 delivered/s");
+  is_broken = false;
+  BOOST_TEST(console.retry_messages({"wallet"}).value().retried == 50U);
+  nodes.advance(5s);
+  BOOST_TEST(findings() == "");
+}
+
+BOOST_AUTO_TEST_CASE(a_finding_names_no_discarded_message) {
+  run_in(9, [](wallet_actor* self) {
+    for (int payee = 1; payee <= 6; ++payee)
+      (void)send_durable(self, entities_handle_of(self), payee, std::string{"unknown"});
+  });
+  nodes.advance(29s);
+  for (const std::string payee : {"1", "6", "2", "5", "3", "4"}) {
+    expect_one_finding("(unknown_message), for example");
+    BOOST_TEST(console.discard_messages({"wallet", payee, {}, true, true}).value().discarded == 1U);
+    nodes.advance(3s);
+    BOOST_TEST(!mentions(findings(), "entity " + payee), findings());
+  }
+  BOOST_TEST(findings() == "");
 }
 
 BOOST_AUTO_TEST_CASE(a_discard_ends_the_backoff_of_later_messages) {

@@ -1,11 +1,14 @@
 #include "actors/entities/region/delivery_monitor.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <string>
+#include <vector>
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/admin/delivery_summary.hpp"
 #include "tests/support/conditional_stores.hpp"
 
 namespace caf_gossip::test {
@@ -43,12 +46,14 @@ BOOST_AUTO_TEST_CASE(the_rate_and_thrashing_cover_only_recent_periods) {
   BOOST_TEST((stats.delivered_per_minute == 0U && !monitor.is_changing()));
 }
 
-BOOST_AUTO_TEST_CASE(an_old_message_keeps_its_text_until_its_age_doubles) {
+BOOST_AUTO_TEST_CASE(an_old_message_is_a_finding) {
   stats.inbox_messages = 1;
-  sample = {.oldest_key = "anna", .oldest_age = 14s};
+  sample = {.oldest_age = 14s, .oldest = detail::sampled_inbox{"anna"}};
   BOOST_TEST(findings_at(1s) == "");
   sample.oldest_age = 59s;
-  BOOST_TEST(findings_at(2s) == "a durable message to entity anna has waited for 30 s or more\n");
+  BOOST_TEST(findings_at(2s) == "a durable message to entity anna has waited for 15 s or more\n");
+  sample.oldest.reset();
+  BOOST_TEST(findings_at(2s) == "a durable message has waited for 15 s or more\n");
   BOOST_TEST(stats.inbox_age_seconds == 59U);
   sample.oldest_age = -1h; // The database's clock is ahead.
   BOOST_TEST((findings_at(3s).empty() && stats.inbox_age_seconds == 0U));
@@ -74,6 +79,50 @@ BOOST_AUTO_TEST_CASE(names_a_failing_scan_suspects_and_an_oversized_entity) {
   for (const auto* text : {"fails: timeout", "suspected after a crash", "big alone exceeds"})
     BOOST_TEST(mentions(findings_at(1s), text), text);
   BOOST_TEST((stats.scan_failing == 1U && stats.suspected_messages == 3U));
+}
+
+BOOST_AUTO_TEST_CASE(a_delay_explains_the_age_and_length_of_only_its_own_inbox) {
+  stats.inbox_messages = 9;
+  for (std::size_t index = 0; index < sample.delivery.delayed.size(); ++index) {
+    sample = {.oldest_age = 1min};
+    sample.oldest = sample.longest = detail::sampled_inbox{"anna", true};
+    sample.delivery.delayed[index] = {1, time_point{}};
+    sample.delivery.delayed[index].add_example({1}, {"anna"});
+    BOOST_TEST(std::ranges::count(findings_at(9s), '\n') == 1);
+    BOOST_TEST(mentions(findings_at(9s), "; entity anna has a backlog"));
+    sample.oldest = detail::sampled_inbox{"ben"};
+    BOOST_TEST(mentions(findings_at(9s), "\na durable message to entity ben has waited"));
+    sample.is_paused = true;
+    BOOST_TEST(!mentions(findings_at(9s), "ben"));
+  }
+}
+
+BOOST_AUTO_TEST_CASE(a_parked_message_that_blocks_no_sender_is_named) {
+  stats.parked_messages = 1;
+  sample.parked_key = "anna";
+  BOOST_TEST(findings_at(1s) == "durable messages are parked, for example to entity anna\n");
+}
+
+BOOST_AUTO_TEST_CASE(doctor_merges_the_hosts_of_one_cause_and_adds_rate_and_age) {
+  stats.kind = "order";
+  stats.inbox_messages = 2;
+  stats.delivered_per_minute = 45;
+  std::vector hosts(3, stats);
+  hosts[0].inbox_age_seconds = 70;
+  hosts[2].kind = "cart";
+  const auto merged = detail::summarize_deliveries({{"a", "", "late", "order"},
+                                                    {"b to 7", "", "late", "order"},
+                                                    {"b", "", "scan", "order"},
+                                                    {"c", "", "late", "cart"},
+                                                    {"stuck", "", "", "order"},
+                                                    {"paused", paused_wakeups_advice, "", "order"}},
+                                                   hosts);
+  BOOST_REQUIRE_EQUAL(merged.size(), 5U);
+  const std::string figures = " [whole type: 4 waiting, oldest 70 s, 0 parked, 1.5 delivered/s]";
+  BOOST_TEST(merged[0].what == "b to 7; also on 1 other host" + figures);
+  BOOST_TEST(merged[1].what == "b" + figures);
+  BOOST_TEST(merged[3].what == "stuck");
+  BOOST_TEST(merged[4].what.ends_with(figures));
 }
 
 BOOST_AUTO_TEST_SUITE_END()
