@@ -1,6 +1,7 @@
 #include "actors/admin/message_routes.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <charconv>
 #include <cstdint>
 #include <initializer_list>
@@ -25,31 +26,60 @@ using namespace route_support;
 namespace {
 
 using parameter_map = std::map<std::string, std::string>;
+using parameter_list = std::vector<std::pair<std::string, std::string>>;
 
-/// Reads the query, and a body in the same form. A misspelled or empty filter is an error, because
-/// it would widen a discard.
-expected<parameter_map> parameters_of(const net::http_request& request,
-                                      std::initializer_list<std::string_view> names) {
+/// Decodes the query, and with `reads_body` a body in the same form.
+parameter_list decode_parameters(const net::http_request& request, bool reads_body = true) {
   auto text = request.target.substr(std::min(request.path().size() + 1, request.target.size()));
-  text.append("&").append(request.body);
+  if (reads_body)
+    text.append("&").append(request.body);
   std::ranges::replace(text, '+', ' ');
-  parameter_map parameters;
+  parameter_list parameters;
   std::istringstream pairs{text};
-  for (std::string pair; std::getline(pairs, pair, '&');) {
-    if (pair.empty() || pair == "after=")
-      continue;
-    const auto name = pair.substr(0, pair.find('='));
+  for (std::string pair; std::getline(pairs, pair, '&');)
+    if (const auto name = pair.substr(0, pair.find('=')); !pair.empty())
+      parameters.emplace_back(name,
+                              decode_url(pair.substr(std::min(name.size() + 1, pair.size()))));
+  return parameters;
+}
+
+/// A misspelled or empty filter is an error, because it would widen a discard.
+expected<parameter_map> check_parameters(const parameter_list& given,
+                                         std::initializer_list<std::string_view> names) {
+  parameter_map parameters;
+  for (const auto& [name, value] : given) {
     if (std::ranges::find(names, name) == names.end()) {
-      auto reason = "unknown parameter " + in_quotes(name) + "; expected one of:";
+      std::string allowed;
       for (const auto known : names)
-        reason.append(" ").append(known);
-      return fail(errc::invalid_argument, reason);
+        allowed.append(allowed.empty() ? "" : ", ").append(known);
+      return fail(errc::invalid_argument,
+                  "unknown parameter " + in_quotes(name) + "; expected "
+                      + (allowed.empty() ? "no parameters" : "one of: " + allowed));
     }
-    if (pair.size() <= name.size() + 1
-        || !parameters.emplace(name, decode_url(pair.substr(name.size() + 1))).second)
-      return fail(errc::invalid_argument, "the parameter " + name + " needs exactly one value");
+    if (value.empty() && name != "after") // The first page has an empty cursor.
+      return fail(errc::invalid_argument,
+                  "parameter " + in_quotes(name) + " is empty; give it a value, or omit it");
+    if (!parameters.emplace(name, value).second)
+      return fail(errc::invalid_argument,
+                  "parameter " + in_quotes(name) + " is repeated; expected one value");
   }
   return parameters;
+}
+
+tl::unexpected<error> invalid_parameter(const parameter_map& parameters, const std::string& name,
+                                        const std::string& allowed) {
+  return fail(errc::invalid_argument,
+              "invalid " + name + " " + in_quotes(parameters.at(name)) + "; expected " + allowed);
+}
+
+/// Whether the parameter is `inbox`, or was probably meant to be.
+bool concerns_inbox(const parameter_list::value_type& parameter) {
+  auto [name, value] = parameter;
+  std::ranges::transform(name, name.begin(), [](unsigned char letter) {
+    return static_cast<char>(std::tolower(letter));
+  });
+  return name.find("inbox") != std::string::npos || name == "discard" || value == "discard"
+         || value == "return";
 }
 
 template <class Number>
@@ -64,34 +94,41 @@ expected<message_query> to_query(const std::string& type, parameter_map paramete
   if (parameters.contains("id"))
     query.id = parameters["id"];
   if (parameters.contains("position")
-      && !parse_whole(parameters["position"], query.position.emplace()))
-    return fail(errc::invalid_argument, "position must be a number, as the list shows it");
-  if (parameters.contains("limit") && !parse_whole(parameters["limit"], query.page_size))
-    return fail(errc::invalid_argument,
-                "limit must be 1 to " + std::to_string(message_query::page_size_max));
+      && (!parse_whole(parameters["position"], query.position.emplace()) || *query.position < 1))
+    return invalid_parameter(parameters, "position", "a positive integer from the message list");
+  if (parameters.contains("limit")
+      && (!parse_whole(parameters["limit"], query.page_size) || query.page_size < 1
+          || query.page_size > message_query::page_size_max))
+    return invalid_parameter(parameters, "limit",
+                             "1 to " + std::to_string(message_query::page_size_max));
+  if (query.message_type.find(" version=") != std::string::npos)
+    return invalid_parameter(parameters, "message_type", "NAME+version=N, with %2B for + in a URL");
   const auto state = parameters.emplace("state", "any").first->second;
   query.selects_parked = state == "parked" || state == "any";
   query.selects_waiting = state == "waiting" || state == "any";
   if (!query.selects_parked && !query.selects_waiting)
-    return fail(errc::invalid_argument, "state must be parked, waiting or any");
+    return invalid_parameter(parameters, "state", "parked, waiting or any");
   return query;
 }
 
 expected<message_query> query_to_read(const admin_request& request,
                                       std::initializer_list<std::string_view> names) {
-  return parameters_of(request.request, names).and_then([&](parameter_map parameters) {
-    return to_query(request.name, std::move(parameters));
-  });
+  return check_parameters(decode_parameters(request.request), names)
+      .and_then(
+          [&](parameter_map parameters) { return to_query(request.name, std::move(parameters)); });
 }
 
 /// A forgotten id must not select all entities, nor a forgotten state their healthy messages.
 expected<message_query> query_to_change(const admin_request& request) {
-  return parameters_of(request.request,
-                       {"id", "all", "position", "state", "message_type", "limit", "after"})
+  return check_parameters(decode_parameters(request.request),
+                          {"id", "all", "position", "state", "message_type", "limit", "after"})
       .and_then([&](parameter_map parameters) -> expected<message_query> {
-        if (parameters.contains("id") == (parameters["all"] == "true"))
+        const auto all = parameters.emplace("all", "false").first->second;
+        if (all != "true" && all != "false")
+          return invalid_parameter(parameters, "all", "true or false");
+        if (parameters.contains("id") == (all == "true"))
           return fail(errc::invalid_argument,
-                      "expected either an ID or --all (HTTP: ?id=ID or ?all=true)");
+                      "expected exactly one of id=ID (one receiver) and all=true (all receivers)");
         if (!parameters.contains("position"))
           parameters.emplace("state", "parked");
         return to_query(request.name, std::move(parameters));
@@ -146,7 +183,9 @@ json backlogs_json(const cluster& node, const std::string& type) {
   return result;
 }
 
-http_response backlogs(cluster& node, const admin_request&) {
+http_response backlogs(cluster& node, const admin_request& request) {
+  if (const auto checked = check_parameters(decode_parameters(request.request), {}); !checked)
+    return error_response(checked.error());
   if (node.snapshot()->mode == node_mode::stopped)
     return error_response({errc::not_started, "this node is not running"});
   return json_answer(backlogs_json(node, ""));
@@ -196,11 +235,27 @@ http_response discard(cluster& node, const admin_request& request) {
 
 http_response remove_entity(cluster& node, const admin_request& request) {
   const delete_entity command{selected_entity(request)};
-  const auto inbox = query_value(request.request.target, "inbox");
-  if (inbox.empty())
-    return done(node.delete_entity(command));
+  // Without an id in the query, the body is the id.
+  auto given =
+      decode_parameters(request.request, !query_value(request.request.target, "id").empty());
+  const auto ids = std::erase_if(given, [](const auto& entry) { return entry.first == "id"; });
+  // 0.5.0 has ignored other parameters, so only requests about the inbox are checked.
+  if (std::ranges::none_of(given, concerns_inbox)) {
+    auto response = done(node.delete_entity(command));
+    if (!given.empty())
+      response.fields = {
+          {"Warning", R"(299 - "ignored unknown parameters; expected id and inbox")"}};
+    return response;
+  }
+  if (ids > 1)
+    return problem(400, "parameter 'id' is repeated; expected one value");
+  const auto parameters = check_parameters(given, {"id", "inbox"});
+  if (!parameters)
+    return error_response(parameters.error());
+  const auto& inbox = parameters->at("inbox");
   if (inbox != "return" && inbox != "discard" && inbox != "default")
-    return problem(400, "inbox must be return, discard or default");
+    return error_response(
+        invalid_parameter(*parameters, "inbox", "return, discard or default").value());
   const auto changes = node.delete_with_inbox(
       command, inbox == "discard" ? inbox_disposal::discard : inbox_disposal::return_to_senders);
   if (changes)

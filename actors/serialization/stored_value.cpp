@@ -255,4 +255,20 @@ value_encodings encodings_of(caf::actor_system& sys, const stored_value& stored)
   return codec.encodings(element, stored);
 }
 
+bool matches_labels(std::string_view filter, const std::vector<std::string>& labels) {
+  // The filter is not split, because the name of a template can contain commas.
+  const auto skip = [&filter](std::string_view prefix) {
+    const bool is_found = filter.starts_with(prefix);
+    filter.remove_prefix(is_found ? prefix.size() : 0);
+    return is_found;
+  };
+  for (const auto& text : labels) {
+    const auto label = value_label::parse(text);
+    if ((&text != &labels.front() && !skip(",")) || !skip(label.name)
+        || (skip(version_suffix) && !skip(std::to_string(label.version.value_or(0)))))
+      return false;
+  }
+  return filter.empty();
+}
+
 } // namespace caf_gossip

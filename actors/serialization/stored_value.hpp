@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <tuple>
 #include <vector>
 
@@ -31,6 +32,10 @@ save_message_value(caf::actor_system& sys, const caf::message& values, std::size
 /// the value, and invalid_argument if it is corrupt.
 [[nodiscard]] expected<caf::message> load_message_value(caf::actor_system& sys,
                                                         const stored_value& stored);
+
+/// Whether `filter` lists these labels, separated by commas. A name without a suffix matches every
+/// version, and "+version=0" matches a label without a suffix.
+[[nodiscard]] bool matches_labels(std::string_view filter, const std::vector<std::string>& labels);
 
 struct value_encodings {
   /// Not empty. Receipts use the first.

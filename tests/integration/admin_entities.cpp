@@ -477,13 +477,36 @@ BOOST_AUTO_TEST_CASE(reject_a_wrong_selection_of_messages) {
   for (const std::string query :
        {"", "id=", "id=x", "id=1&id=2", "id=1&all=true", "id=1&postion=1",
         "id=1&position=", "id=1&position=x", "all=true&position=1", "all=true&state=dead",
-        "all=true&limit=0", "all=true&limit=1001", "all=true&after=x"})
+        "all=true&limit=0", "all=true&limit=1001", "all=true&after=x", "id=1&all=yes", "id=1&all",
+        "id=1&position=0", "id=1&position=1&after=x",
+        "all=true&message_type=", "all=true&message_type=line+version=2"})
     for (const auto* route : {"DELETE /v1/messages/order?", "POST /v1/retry-messages/order?"})
       BOOST_TEST(http(route + query).status == 400, route << query);
   BOOST_TEST(http("GET /v1/message-types/order?after=rx").status == 400);
-  BOOST_TEST(http("DELETE /v1/entity/order?id=1&inbox=keep").status == 400);
+  BOOST_TEST(http("GET /v1/messages?type=order").status == 400);
   BOOST_TEST(http("GET /v1/messages/unknown").status == 404);
   BOOST_TEST(http("GET /v1/messages/order", "Origin: http://elsewhere\r\n").status == 403);
+}
+
+BOOST_AUTO_TEST_CASE(are_not_deleted_with_a_wrong_inbox_parameter) {
+  create<std::string>("user", {"discard"});
+  const std::string deletion = "DELETE /v1/entity/user?id=discard&";
+  const auto exists = [&] {
+    return node.facade().describe_entity<std::string>("user", "discard").value().exists;
+  };
+  for (const auto* query :
+       {"inbox=keep", "inbox=", "inbox", "inbx=discard", "Inbox=drop", "discard=true",
+        "inbox=return&inbox=discard", "inbox=discard&id=2", "inbox=discard&force=1"})
+    BOOST_TEST(http(deletion + query).status == 400, query);
+  const auto with_body = talk_to(port_of(node.facade().admin_address().value()),
+                                 deletion
+                                     + " HTTP/1.1\r\nHost: localhost\r\nConnection: "
+                                       "close\r\nContent-Length: 10\r\n\r\ninbox=keep");
+  BOOST_TEST(mentions(with_body.body, "invalid inbox 'keep'"));
+  BOOST_TEST(exists());
+  const auto as_in_0_5 = http(deletion + "ticket=7&_=");
+  BOOST_TEST((as_in_0_5.status == 204 && !exists()));
+  BOOST_TEST(mentions(as_in_0_5.head, "ignored unknown parameters"));
 }
 
 BOOST_AUTO_TEST_CASE(name_a_refused_turn_a_type_without_a_host_and_a_failing_scan) {
@@ -525,11 +548,17 @@ BOOST_AUTO_TEST_CASE(have_their_messages_managed_through_gossipd) {
   const auto rest = json::parse(console.run("-j messages list order --limit 0 --after 1.00000002"));
   BOOST_TEST(rest["messages"].size() == 1101U);
   BOOST_TEST(mentions(console.run("messages show order 2 7"), "\"unhandled\"\n"));
-  BOOST_TEST(mentions(console.run("messages discard order", 1), "--all"));
-  console.run("messages discard order 2 '' --state any", 1);
-  BOOST_TEST(console.run("messages discard order --all") == "discarded 0\n");
+  BOOST_TEST(mentions(console.run("messages discard order", 2), "--all"));
+  for (const std::string arguments :
+       {"discard order 2 '' --state any", "retry order 2 --all", "retry order two",
+        "show order 2 x", "list ''", "types ''", "list order --after x"})
+    console.run("messages " + arguments, 2);
+  const auto none_parked = console.run("messages discard order --all");
+  BOOST_TEST((mentions(none_parked, "discarded 0\n") && mentions(none_parked, "--state any")));
+  BOOST_TEST(mentions(console.run("messages retry order 2 --state any --message-type line", 1),
+                      "no message of type 'line' for entity '2'; see `gossipctl messages types"));
   BOOST_TEST(console.run("messages discard order 2 7") == "discarded 1\n");
-  console.run("messages retry order 2 7", 1);
+  BOOST_TEST(!mentions(console.run("messages retry order 2 7", 1), "parked"));
   BOOST_TEST(console.run("messages retry order --all --state waiting") == "retried 1101\n");
   sqlite_client sql{folder.file("db")};
   sql.run("PRAGMA busy_timeout = 600000");

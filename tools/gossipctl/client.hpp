@@ -20,6 +20,11 @@ struct no_answer : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+/// The arguments of a command are wrong, which gives the exit code 2.
+struct usage_error : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
 class client {
 public:
   /// `where` is "HOST:PORT" or "unix:PATH", or the URL that gossipd prints. `token` may be empty.

@@ -173,7 +173,8 @@ void delete_entity(const node& at, const entity_arguments& arguments) {
     throw std::runtime_error{*absence};
   // An older node would ignore the parameter.
   if (arguments.inbox != "default" && at.connect().ask("GET", "/v1/messages").status == 404)
-    throw std::runtime_error{"this node does not know --inbox; upgrade it"};
+    throw std::runtime_error{"the node runs 0.5.0 or earlier, which does not support --inbox; pass "
+                             "the --address of a newer node"};
   const auto response = delete_while_progressing(at, arguments);
   print_disposal(at, response.empty() ? json::object() : json::parse(response));
   if (absence)

@@ -22,8 +22,15 @@ constexpr std::size_t message_page_max = 1000;
 
 json parse_response(const node& at, const reply& response) {
   if (response.status == 404 && response.body.find("unknown path") != std::string::npos)
-    throw std::runtime_error{"this node has no commands for durable messages; upgrade it"};
-  at.require(response);
+    throw std::runtime_error{"the node runs 0.5.0 or earlier, which cannot manage durable "
+                             "messages; pass the --address of a newer node"};
+  try {
+    at.require(response);
+  } catch (const std::runtime_error& failure) {
+    if (response.status == 400)
+      throw usage_error{failure.what()};
+    throw;
+  }
   return json::parse(response.body);
 }
 
@@ -119,9 +126,30 @@ json count_message_types(const node& at, const message_arguments& arguments) {
   return rows;
 }
 
+/// Repeats the conditions, and names the command that shows what else exists.
+std::string no_match_text(const message_arguments& arguments) {
+  const auto& filters = arguments.parameters;
+  const auto condition = [&](const char* name, const char* prefix) {
+    return filters.contains(name) ? prefix + in_quotes(filters.at(name)) : "";
+  };
+  const bool has_default_state = !filters.contains("state") && !filters.contains("position");
+  std::string state = has_default_state ? "parked " : "";
+  if (filters.contains("state") && filters.at("state") != "any")
+    state = filters.at("state") + " ";
+  return "entity type " + in_quotes(arguments.type) + " has no " + state + "message"
+         + condition("message_type", " of type ") + condition("id", " for entity ")
+         + condition("position", " at position ")
+         + (has_default_state ? "; --state any also selects waiting messages" : "")
+         + (filters.contains("position") ? "; it may have been delivered or discarded" : "")
+         + "; see `gossipctl messages " + (filters.contains("message_type") ? "types " : "list ")
+         + arguments.type + "`";
+}
+
 /// `outcome` is the field that counts the changes.
 void change_messages(const node& at, const message_arguments& arguments, const char* method,
                      const char* route, const std::string& outcome) {
+  if (arguments.parameters.contains("id") == arguments.parameters.contains("all"))
+    throw usage_error{"expected exactly one of ID (one receiver) and --all (all receivers)"};
   std::uint64_t count = 0;
   try {
     for (message_pager pages{at, method, route, arguments}; !pages.is_done();)
@@ -130,13 +158,15 @@ void change_messages(const node& at, const message_arguments& arguments, const c
     if (count == 0)
       throw;
     throw std::runtime_error{failure.what() + ("; " + outcome) + " at least "
-                             + std::to_string(count) + " before that, so repeat the command"};
+                             + std::to_string(count)
+                             + " messages before this error; repeat the command for the rest"};
   }
   std::cout << (at.as_json ? json{{outcome, count}}.dump(2) : outcome + " " + std::to_string(count))
             << '\n';
   if (count == 0 && arguments.parameters.contains("id"))
-    throw std::runtime_error{"no message matches; without POSITION or --state, only parked "
-                             "messages do; see `gossipctl messages list`"};
+    throw std::runtime_error{no_match_text(arguments)};
+  if (count == 0)
+    std::cerr << "gossipctl: " << no_match_text(arguments) << '\n';
 }
 
 } // namespace
@@ -177,7 +207,7 @@ void list_messages(const node& at, const message_arguments& arguments) {
 void show_message(const node& at, const message_arguments& arguments) {
   const auto found = message_pager{at, "GET", "/v1/messages/", arguments}.next(1).at("messages");
   if (found.empty())
-    throw std::runtime_error{"no such message; it may have been delivered"};
+    throw std::runtime_error{no_match_text(arguments)};
   if (at.as_json) {
     std::cout << found.front().dump(2) << '\n';
     return;
@@ -241,7 +271,7 @@ void print_inbox(const node& at, const std::string& type, const std::string& id)
     else if (const auto types = count_message_types(at, entity); !types.empty())
       std::cout << '\n' << table(types, {"message_type", "waiting", "parked", "reminders"});
   } catch (const std::runtime_error& failure) {
-    std::cerr << "gossipctl: the inbox is not shown: " << failure.what() << '\n';
+    std::cerr << "gossipctl: cannot show the inbox: " << failure.what() << '\n';
   }
 }
 

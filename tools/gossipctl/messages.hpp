@@ -19,7 +19,7 @@ struct message_arguments {
   unsigned limit = 100;
 };
 
-/// These throw what `node::ask` throws.
+/// These throw what `node::ask` throws, and `usage_error`.
 void show_backlogs(const node& at);
 void list_messages(const node& at, const message_arguments& arguments);
 /// Without a type, those of all entity types.

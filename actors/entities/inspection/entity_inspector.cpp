@@ -211,8 +211,8 @@ private:
   };
 
   caf::response_promise begin_inbox_task(inbox_request request) {
-    auto op = begin((request.is_deletion() ? "delete an entity with its inbox, of type "
-                                           : "access the stored messages of type ")
+    auto op = begin((request.is_deletion() ? "delete the entity and its inbox in entity type "
+                                           : "access the messages of entity type ")
                         + in_quotes(request.query.type),
                     request.query.timeout);
     auto promise = op.promise;
@@ -240,8 +240,9 @@ private:
       if (!op.searched.contains(host.kind))
         if (auto other = upgraded_host(host.kind))
           return other;
-    return fail(errc::actor_not_found, "no member hosts this type, and no upgraded host has it in "
-                                       "its database; see `gossipctl messages`");
+    return fail(errc::actor_not_found,
+                "no member hosts this type, and it is not in the database of any host newer than "
+                "0.5.0; `gossipctl messages` lists the types");
   }
 
   void send_inbox_request(const std::shared_ptr<inbox_task>& op) {

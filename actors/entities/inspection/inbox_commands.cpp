@@ -28,7 +28,7 @@ namespace {
 constexpr std::chrono::milliseconds inbox_hold_max = std::chrono::minutes{1};
 
 tl::unexpected<error> no_inbox_admin() {
-  return fail(errc::disabled, "this needs a sqlite_store or a postgres_store");
+  return fail(errc::disabled, "managing durable messages requires sqlite_store or postgres_store");
 }
 
 /// Empty without changes.

@@ -10,6 +10,7 @@
 #include "actors/entities/inspection/id_text.hpp"
 #include "actors/serialization/reminder_codec.hpp"
 #include "actors/serialization/stored_messages.hpp"
+#include "actors/serialization/stored_value.hpp"
 #include "actors/stores/deletion_markers.hpp"
 #include "actors/stores/renamed_types.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -29,7 +30,7 @@ std::string message_cursor(const inbox_position& after) {
 
 tl::unexpected<error> invalid_message_cursor() {
   return fail(errc::invalid_argument,
-              "the cursor is invalid; expected the `next` of the same request's previous page");
+              "invalid cursor; expected the cursor from the previous page of the same query");
 }
 
 std::optional<std::string> key_in_cursor(std::string_view rest) {
@@ -54,14 +55,30 @@ std::string message_type_text(const expected<std::vector<std::string>>& names) {
   return without_controls(text);
 }
 
+bool has_message_type(const inbox_row& row, const std::string& filter) {
+  const auto labels = durable_type_names(row.payload);
+  return message_type_text(labels) == filter || (labels && matches_labels(filter, *labels));
+}
+
+/// A store reports a missing privilege as `invalid_argument`, which would blame the query.
+error as_store_error(error failure) {
+  if (failure.code == errc::invalid_argument)
+    failure.code = errc::invalid_state;
+  return failure;
+}
+
 expected<void> validate_query(const message_query& query) {
   if (query.page_size < 1 || query.page_size > message_query::page_size_max)
     return fail(errc::invalid_argument,
                 "the page size must be 1 to " + std::to_string(message_query::page_size_max));
-  if (query.position && (!query.id || *query.position < 1))
-    return fail(errc::invalid_argument, "a position must be positive, and needs the receiver's id");
+  if (query.position && *query.position < 1)
+    return fail(errc::invalid_argument, "the position must be positive");
+  if (query.position && !query.id)
+    return fail(errc::invalid_argument, "a position requires the id of the receiver");
+  if (query.position && !query.cursor.empty())
+    return fail(errc::invalid_argument, "a position selects one message, so it takes no cursor");
   if (!query.selects_parked && !query.selects_waiting)
-    return fail(errc::invalid_argument, "select the parked messages, the waiting ones, or both");
+    return fail(errc::invalid_argument, "set selects_parked, selects_waiting or both");
   return {};
 }
 
@@ -98,7 +115,7 @@ expected<void> message_pages::execute() {
     case inbox_operation::delete_and_discard:
       break;
   }
-  return fail(errc::wrong_protocol, "this host does not know the operation; upgrade it");
+  return fail(errc::wrong_protocol, "this host does not support the operation; upgrade it");
 }
 
 // -- selection ------------------------------------------------------------------------------------
@@ -116,9 +133,10 @@ expected<void> message_pages::require_known_type() {
     return {};
   return key_type_of(query_.type).and_then([this](const std::string& key_type) {
     return inboxes_->read({.type = query_.type, .examined_max = 1})
+        .map_error(as_store_error)
         .and_then([&](const auto& found) -> expected<void> {
           if ((key_type.empty() || key_type.starts_with(renamed_prefix)) && found.rows.empty())
-            return fail(errc::actor_not_found, "its database does not have the type");
+            return fail(errc::actor_not_found, "the entity type is not in the database");
           return {};
         });
   });
@@ -147,13 +165,12 @@ expected<std::vector<inbox_row>> message_pages::select(const std::optional<std::
   } else if (key) {
     range.after = inbox_position{*key};
   }
-  return inboxes_->read(range).map([this](inbox_rows page) {
+  return inboxes_->read(range).map_error(as_store_error).map([this](inbox_rows page) {
     if (page.next && !query_.position)
       response_.changes.next = message_cursor(*page.next);
     std::erase_if(page.rows, [this](const inbox_row& row) {
       return row.id.position != query_.position.value_or(row.id.position)
-             || (!query_.message_type.empty()
-                 && message_type_text(durable_type_names(row.payload)) != query_.message_type);
+             || (!query_.message_type.empty() && !has_message_type(row, query_.message_type));
     });
     return std::move(page.rows);
   });
@@ -175,7 +192,7 @@ expected<void> message_pages::list(const std::vector<inbox_row>& rows) {
     if (auto content = durable_to_json(system_, row.payload); !content)
       message.content_problem = content.error().text;
     else if (content->size() > listed_bytes_max && !query_.position)
-      message.content_problem = "it is too large for a list; select the message by its position";
+      message.content_problem = "too large for a list; select the message by its position";
     else
       message.content = std::move(*content);
     bytes += message.id.size() + message.sender_id.size() + message.message_type.size()
@@ -233,7 +250,7 @@ expected<void> message_pages::change(std::vector<inbox_row> rows, inbox_edit::ac
   edits.reserve(rows.size());
   for (auto& row : rows)
     edits.push_back({std::move(row), action, !query_.selects_waiting});
-  return apply(edits);
+  return apply(edits).map_error(as_store_error);
 }
 
 expected<bool> message_pages::clear_inbox(const std::string& key, bool is_deleted) {

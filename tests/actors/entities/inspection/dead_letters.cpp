@@ -21,6 +21,7 @@
 #include "actors/entities/region/published_stats.hpp"
 #include "actors/links/remoting.hpp"
 #include "actors/serialization/json_writer.hpp"
+#include "actors/serialization/stored_value.hpp"
 #include "actors/state/shared_gossiper.hpp"
 #include "caf_gossip/reminders.hpp"
 #include "caf_gossip/state/store/key.hpp"
@@ -241,6 +242,18 @@ BOOST_AUTO_TEST_CASE(a_retry_and_a_discard_release_the_messages_behind_poison) {
   BOOST_TEST(console.discard_messages({"wallet", "2"}).value().discarded == 1U);
   nodes.advance(100ms);
   BOOST_TEST((balance(1) == 6 && balance(2) == 5));
+}
+
+BOOST_AUTO_TEST_CASE(a_message_type_without_a_version_selects_all_versions) {
+  const std::vector<std::string> labels{"pair<a,b>", "line+version=2"};
+  for (const auto* filter : {"pair<a,b>,line", "pair<a,b>+version=0,line+version=2"})
+    BOOST_TEST(matches_labels(filter, labels), filter);
+  for (const std::string rest :
+       {"", ",lin", ",lines", ",line+version=0", ",line+version=21", ",line,line"})
+    BOOST_TEST(!matches_labels("pair<a,b>" + rest, labels), rest);
+  pay(9, 1);
+  BOOST_TEST(list({"wallet", {}, {}, true, true, "@i32+version=0"}).size() == 1U);
+  BOOST_TEST(list({"wallet", {}, {}, true, true, "@i32+version=1"}).empty());
 }
 
 BOOST_AUTO_TEST_CASE(types_are_counted_and_large_contents_are_bounded) {
