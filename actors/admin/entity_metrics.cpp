@@ -17,6 +17,7 @@
 #include "actors/entities/region/entity_monitor.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/text/printable.hpp"
+#include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/cluster.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 
@@ -160,7 +161,7 @@ void write_delivery_metrics(family_writer& out, const std::vector<typed_request_
 
 void write_store_metrics(family_writer& out, const std::vector<typed_store_metrics>& stores) {
   const auto add_calls = [&](auto field) {
-    for (const auto& [type, metrics] : stores)
+    for (const auto& [type, metrics, evictions] : stores)
       for (std::size_t call = 0; call < store_call_names.size(); ++call)
         out.add(labels_with(type, "call", store_call_names[call]), metrics.by_call[call].*field);
   };
@@ -169,12 +170,17 @@ void write_store_metrics(family_writer& out, const std::vector<typed_store_metri
   out.begin("store_failures_total", "store calls that failed or have an unknown outcome");
   add_calls(&store_metrics::calls::failures);
   out.begin("store_writes_total", "rows that were sent to the store, by outcome");
-  for (const auto& [type, metrics] : stores)
+  for (const auto& [type, metrics, evictions] : stores)
     for (std::size_t outcome = 0; outcome < write_outcomes.size(); ++outcome)
       out.add(labels_with(type, "outcome", write_outcomes[outcome]), metrics.rows[outcome]);
   out.begin("store_blocked_seconds", "duration of the store call in progress");
-  for (const auto& [type, metrics] : stores)
+  for (const auto& [type, metrics, evictions] : stores)
     out.add(type_label(type), std::chrono::duration<double>{metrics.blocked_for}.count());
+  out.begin("store_evictions_total", "entries that the store dropped from a full in-memory table");
+  for (const auto& [type, metrics, evictions] : stores) {
+    out.add(labels_with(type, "table", "deadlines"), evictions.deadlines);
+    out.add(labels_with(type, "table", "inbox_floors"), evictions.inbox_floors);
+  }
 }
 
 } // namespace
@@ -220,9 +226,13 @@ std::string entity_metrics_text(const cluster& node, const entity_types& types) 
       requests.back().delivery = core.delivery();
       requests.back().evictions = core.evictions();
     });
-    if (region.config().has_store())
-      stores.push_back(
-          {region.name(), region.store().monitor().metrics(std::chrono::steady_clock::now())});
+    if (!region.config().has_store())
+      continue;
+    stores.push_back(
+        {region.name(), region.store().monitor().metrics(std::chrono::steady_clock::now())});
+    auto* const store = region.store().traits().batching;
+    if (const auto admin = store != nullptr ? store->inboxes() : nullptr)
+      stores.back().evictions = admin->evictions();
   }
   auto unhosted = detail::published_unhosted_types(node);
   std::erase_if(unhosted, [&](const auto& stats) { return stats.member != node.self().id; });

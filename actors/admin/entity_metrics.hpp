@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "actors/entities/region/request_counters.hpp"
+#include "actors/stores/inbox_admin.hpp"
 #include "actors/stores/store_monitor.hpp"
 #include "caf_gossip/entities/activation/activation_table.hpp"
 #include "caf_gossip/entities/census.hpp"
@@ -19,6 +20,7 @@ class entity_types;
 struct typed_store_metrics {
   std::string type;
   store_metrics metrics;
+  detail::store_evictions evictions{};
 };
 
 struct typed_request_metrics {

@@ -1,4 +1,4 @@
-/// An operator's access to the durable messages in a built-in store.
+/// An operator's access to the durable messages and counters of a built-in store.
 #pragma once
 
 #include <algorithm>
@@ -112,11 +112,20 @@ struct deletion_marker {
   std::string key_hash{};
 };
 
+/// Entries that a store has dropped from its full in-memory tables.
+struct store_evictions {
+  std::uint64_t deadlines = 0;
+  std::uint64_t inbox_floors = 0;
+};
+
 /// Thread-safe. It must not outlive its store. The cost of a call does not grow with the backlog,
 /// and no call creates the tables for groups.
 class inbox_admin {
 public:
   virtual ~inbox_admin() = default;
+
+  /// Does not call the database.
+  [[nodiscard]] virtual store_evictions evictions() const { return {}; }
 
   /// Returns up to `limit` entity types that have messages.
   virtual expected<std::vector<std::string>> list_types(const std::set<std::string>& excluded,

@@ -119,7 +119,9 @@ BOOST_AUTO_TEST_CASE(does_not_change_the_numbers_of_the_node_with_its_locale) {
 
   store_metrics store;
   store.blocked_for = 1500ms;
-  const auto metrics = entity_metrics_text({}, {{"t", store}});
+  const auto metrics = entity_metrics_text({}, {{"t", store, {.deadlines = 1001}}});
+  BOOST_TEST(metrics.find("store_evictions_total{type=\"t\",table=\"deadlines\"} 1001\n")
+             != std::string::npos);
   BOOST_TEST(metrics.find("store_blocked_seconds{type=\"t\"} 1.5\n") != std::string::npos);
 
   entity_info info;

@@ -71,6 +71,7 @@ BOOST_AUTO_TEST_CASE(gaps_and_inboxes_are_limited) {
   for (std::size_t key = 0; key < floor_limits::inboxes_max; ++key)
     floors.add_gap(view(), {"t", std::to_string(key)}, {});
   BOOST_TEST((ranges() == range_list(1) && ranges("10000") == range_list{{100'000}}));
+  BOOST_TEST(floors.evictions() == floor_limits::inboxes_max / 2);
 }
 
 BOOST_AUTO_TEST_CASE(the_floor_of_receipts_needs_many_deletions_and_expires) {

@@ -60,10 +60,14 @@ BOOST_AUTO_TEST_CASE(time_grows_with_rows_and_timeouts_and_the_history_is_limite
   for (std::size_t number = 0; number < limits::subjects_max; ++number)
     statements.note_outcome({.subject = std::to_string(number)}, &timeout, now += 1ms);
   BOOST_TEST((statements.admit(large, now).value() == 2s));
+  BOOST_TEST(statements.evictions() == 1U);
   BOOST_TEST((statements.admit({.subject = "0"}, now).value() == 1s));
   BOOST_TEST((statements.admit({.subject = "0"}, now + limits::memory).value() == 0s));
   statements.note_outcome({.subject = "1"}, nullptr, now);
   BOOST_TEST((statements.admit({.subject = "1"}, now).value() == 0s));
+  for (const auto* subject : {"a", "b", "replaces an expired subject"})
+    statements.note_outcome({.subject = subject}, &timeout, now + limits::memory);
+  BOOST_TEST(statements.evictions() == 1U);
 }
 
 BOOST_AUTO_TEST_CASE(an_outage_leaves_a_small_commit_a_short_deadline) {

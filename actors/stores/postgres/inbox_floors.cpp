@@ -88,8 +88,10 @@ void inbox_floors::add_gap(const view& before, const row_id& receiver, position_
   assert(gaps.back().last <= known_.settled);
   if (gaps.size() > gaps_max)
     gaps.erase(std::ranges::min_element(gaps, {}, range_width));
-  if (recent_.size() >= inboxes_max / 2)
+  if (recent_.size() >= inboxes_max / 2) {
+    evictions_ += older_.size();
     older_ = std::exchange(recent_, {});
+  }
 }
 
 void inbox_floors::request_settling() {

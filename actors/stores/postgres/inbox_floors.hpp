@@ -8,6 +8,7 @@
 #pragma once
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -93,6 +94,9 @@ public:
   void settle(const view& before, std::set<std::string> writers);
   void pause_settling(time_point until);
 
+  /// How many inboxes were forgotten because of `inboxes_max`.
+  [[nodiscard]] std::uint64_t evictions() const { return evictions_; }
+
 private:
   /// By the hash of the receiver, because keys can be long.
   using gap_map = std::map<std::string, std::vector<position_range>>;
@@ -112,6 +116,7 @@ private:
   /// `recent_` replaces `older_` when it has half of `inboxes_max`.
   gap_map recent_;
   gap_map older_;
+  std::atomic<std::uint64_t> evictions_ = 0;
 };
 
 } // namespace caf_gossip::postgres

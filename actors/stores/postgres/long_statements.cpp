@@ -65,9 +65,13 @@ void long_statements::note_outcome(const statement& request, const failure* caus
     failed_.erase(request.subject);
   if (cause == nullptr || cause->interruption == interruption_kind::none)
     return;
-  if (failed_.size() >= subjects_max && !failed_.contains(request.subject))
-    failed_.erase(std::ranges::min_element(
-        failed_, {}, [](const auto& entry) { return entry.second.failed_at; }));
+  if (failed_.size() >= subjects_max && !failed_.contains(request.subject)) {
+    const auto oldest = std::ranges::min_element(
+        failed_, {}, [](const auto& entry) { return entry.second.failed_at; });
+    if (now < oldest->second.failed_at + memory)
+      ++evictions_;
+    failed_.erase(oldest);
+  }
   auto& earlier = failed_[request.subject];
   ++(cause->interruption == interruption_kind::timeout ? earlier.timeouts : earlier.drops);
   earlier.failed_at = now;

@@ -1,8 +1,10 @@
 /// Gives a statement that cannot be split the time that it needs.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <mutex>
 #include <string>
@@ -39,6 +41,8 @@ public:
                                                         deadline_clock::time_point now);
   /// `cause` is null after a success.
   void note_outcome(const statement& request, const failure* cause, deadline_clock::time_point now);
+  /// How many subjects were forgotten early, because of `subjects_max`.
+  [[nodiscard]] std::uint64_t evictions() const { return evictions_; }
 
 private:
   struct history {
@@ -51,6 +55,7 @@ private:
   const std::chrono::milliseconds timeout_;
   std::mutex mutex_;
   std::map<std::string, history> failed_;
+  std::atomic<std::uint64_t> evictions_ = 0;
 };
 
 } // namespace caf_gossip::postgres

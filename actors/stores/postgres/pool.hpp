@@ -83,6 +83,7 @@ public:
   /// Returns whether the caller should try to add them. That is true twice a minute at most.
   [[nodiscard]] bool claim_migration();
   [[nodiscard]] inbox_floors& floors() { return floors_; }
+  [[nodiscard]] std::uint64_t deadline_evictions() const { return long_statements_.evictions(); }
   [[nodiscard]] expiry_floor& receipt_floor() { return receipt_floor_; }
   [[nodiscard]] const std::string& identity() const { return identity_; }
   [[nodiscard]] std::string description() const { return connector_.target().description(); }

@@ -176,6 +176,10 @@ class postgres_inboxes final : public detail::inbox_admin {
 public:
   explicit postgres_inboxes(pool& connections) : pool_(connections) {}
 
+  [[nodiscard]] detail::store_evictions evictions() const override {
+    return {pool_.deadline_evictions(), pool_.floors().evictions()};
+  }
+
   expected<std::vector<std::string>> list_types(const std::set<std::string>& excluded,
                                                 std::size_t limit) override {
     const std::vector<std::string> names{excluded.begin(), excluded.end()};
