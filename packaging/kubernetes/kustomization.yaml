@@ -2,13 +2,14 @@
 #
 #   packaging/make_secrets packaging/kubernetes
 #   kubectl apply -k packaging/kubernetes
+#
+# rollout-guard.yaml is recommended, and a cluster administrator applies it separately.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
   - service.yaml
   - statefulset.yaml
   - disruption-budget.yaml
-  - rollout-guard.yaml # not namespaced, so applying it needs a cluster administrator
 images:
   - name: caf-gossip
     newName: registry.example/caf-gossip

@@ -1,5 +1,8 @@
 # With `Parallel`, the StatefulSet controller replaces a healthy pod although another pod is unready.
-# This policy refuses that deletion, and the controller retries. It needs Kubernetes 1.30. Docs: docs/deployment.md.
+# This policy refuses that deletion, and the controller retries. Docs: docs/deployment.md.
+# It is not in kustomization.yaml, because it needs Kubernetes 1.30 and a cluster administrator:
+#
+#   kubectl apply -f packaging/kubernetes/rollout-guard.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -12,8 +12,9 @@ import time
 from container import Container, address_of
 from kubernetes_rollout import check_rollout
 from postgres_server import free_port
+from timing import backstop, wait_until
 
-PATIENCE = 180  # seconds
+PATIENCE = backstop(180)  # seconds
 ZONE_LABEL = "topology.kubernetes.io/zone"
 NAMESPACE = "shop"
 
@@ -130,10 +131,14 @@ def check(directory, work):
         kubectl("create", "namespace", NAMESPACE)
         kubectl("label", "namespace", NAMESPACE, *(f"pod-security.kubernetes.io/{mode}=restricted" for mode in ("enforce", "warn")))
         kubectl("create", "serviceaccount", "default")
-        applied = json.loads(kubectl("apply", "--validate=strict", "--output=json", "--kustomize", directory))
+        kubectl("create", "--filename=-", document={
+            "apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role", "metadata": {"name": "owner"},
+            "rules": [{"apiGroups": ["*"], "resources": ["*"], "verbs": ["*"]}]})
+        kubectl("create", "rolebinding", "owner", "--role=owner", "--user=owner")
+        wait_until("the role is in effect", lambda: "*.*" in kubectl("auth", "can-i", "--list", "--as=owner"))
+        applied = json.loads(kubectl("apply", "--as=owner", "--validate=strict", "--output=json", "--kustomize", directory))
         objects = {item["kind"]: item for item in applied["items"]}
-        assert sorted(objects) == ["PodDisruptionBudget", "Secret", "Service", "StatefulSet", "ValidatingAdmissionPolicy",
-                                   "ValidatingAdmissionPolicyBinding"], sorted(objects)
+        assert sorted(objects) == ["PodDisruptionBudget", "Secret", "Service", "StatefulSet"], sorted(objects)
         stateful_set, service = objects["StatefulSet"], objects["Service"]
         template = stateful_set["spec"]["template"]
         spread = template["spec"]["topologySpreadConstraints"]
@@ -145,7 +150,7 @@ def check(directory, work):
             assert selector == template["metadata"]["labels"], selector
         with server(["kube-controller-manager", f"--kubeconfig={work}/kubeconfig", "--controllers=statefulset",
                      "--leader-elect=false", "--secure-port=0"], work / "controller.log"):
-            check_rollout(kubectl, work / "controller.log")
+            check_rollout(kubectl, work / "controller.log", directory / "rollout-guard.yaml")
         kubectl("annotate", "pods", "--all", "--overwrite", "caf-gossip/may-stop=true")
         kubectl("delete", "pods", "--all")
         zones = ["zone-a", "zone-b", ""]  # The last host has no zone.

@@ -1,19 +1,11 @@
 """Rolls the StatefulSet out under the real controller. This module is the kubelet, and runs no container."""
 
 import json
-import time
 
-from timing import backstop
+from timing import wait_until
 
 REFUSAL = "a ready pod may stop only"
 LONG_AGO = "2000-01-01T00:00:00Z"  # so that minReadySeconds has passed
-
-
-def wait_until(description, condition):
-    deadline = time.monotonic() + backstop(180)
-    while not condition():
-        assert time.monotonic() < deadline, f"timed out waiting until {description}"
-        time.sleep(1)
 
 
 class Rollout:
@@ -52,10 +44,17 @@ class Rollout:
             assert REFUSAL in str(failure), failure
             return False
 
+    def install_guard(self, manifest):
+        """The first pod has never been ready, so the policy sees it unready however far its cache lags."""
+        wait_until("the pods exist", lambda: len(self.pods()) == 3)
+        for name in self.pods():
+            self.report(name, name != "counters-0")
+        assert self.may_delete("counters-2")
+        self.kubectl("apply", "--validate=strict", "--filename", manifest)
+        wait_until("the ready pods are protected", lambda: not self.may_delete("counters-2"))
+
     def check_unready_pod(self):
         """The controller begins with the last pod, and by itself ignores the pods before it."""
-        self.report("counters-0", False)
-        wait_until("the ready pods are protected", lambda: not self.may_delete("counters-2"))
         self.begin("good")
         wait_until("the controller is refused", lambda: REFUSAL in self.controller_log.read_text())
         assert self.versions() == [None] * 3
@@ -83,9 +82,9 @@ class Rollout:
         self.complete("good")
 
 
-def check_rollout(kubectl, controller_log):
+def check_rollout(kubectl, controller_log, guard_manifest):
     rollout = Rollout(kubectl, controller_log)
-    rollout.complete(None)
+    rollout.install_guard(guard_manifest)
     rollout.check_unready_pod()
     rollout.check_undo()
     rollout.check_lost_pods()

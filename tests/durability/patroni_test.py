@@ -12,7 +12,7 @@ import sys
 import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
-from cluster import CLIENTS, HOSTS, PRIMARY, Failure  # noqa: E402
+from cluster import CLIENTS, HOSTS, PRIMARY  # noqa: E402
 from faults import between  # noqa: E402
 from history import OK  # noqa: E402
 from ledger_history import DECLINED, GENERATED, NO_KEY, Step  # noqa: E402
@@ -23,10 +23,10 @@ from postgres_server import missing_postgres  # noqa: E402
 from runner import argument_parser, report  # noqa: E402
 from scenario import LOAD_SECONDS, Plan, run_scenario  # noqa: E402
 from skipping import require_programs, skip_script  # noqa: E402
-from timing import backstop  # noqa: E402
+from timing import backstop, wait_until  # noqa: E402
 
 SERVERS = range(PRIMARY, PRIMARY + 3)
-RETRY_FOR = 300  # seconds
+RETRY_FOR = 300  # seconds, as documented
 LEADER, SYNC_STANDBY = "Leader", "Sync Standby"
 
 
@@ -40,17 +40,17 @@ class PatroniScenario(LedgerScenario):
         self.await_roles()
         self.database.create_database()
         cluster.databases.append(self.database)
-        cluster.options |= {"postgres": self.database.connection_string, "retry-seconds": RETRY_FOR}
+        cluster.options |= {"postgres": self.database.connection_string,
+                            "retry-seconds": round(backstop(RETRY_FOR))}
         cluster.start_nodes()
 
     def await_roles(self):
         """Returns the servers by role, as soon as they can survive the next fault."""
-        deadline = time.monotonic() + backstop(300)
-        while len(roles := self.database.roles()) < len(SERVERS):
-            if time.monotonic() > deadline:
-                raise Failure(f"expected a leader, a synchronous standby and a replica; found {list(roles)}")
-            time.sleep(2)
-        return roles
+        def complete_roles():
+            roles = self.database.roles()
+            return len(roles) == len(SERVERS) and roles
+
+        return wait_until("there are a leader, a synchronous standby and a replica", complete_roles, interval=2)
 
     def keyed_attempts(self):
         return [attempt for operation in self.workload.operations for attempt in operation.attempts
@@ -59,10 +59,13 @@ class PatroniScenario(LedgerScenario):
     def await_service(self):
         """Returns when the database commits again, and the keyed calls of the outage are complete."""
         self.workload.send(self.workload.add("postgres", GENERATED, [Step(LISTS[0], "append")]), CLIENTS[0])
-        for attempt in self.keyed_attempts():
-            while attempt.end == math.inf and time.monotonic() < attempt.begin + RETRY_FOR:
-                self.cluster.check_processes()
-                time.sleep(0.2)
+        attempts = self.keyed_attempts()
+
+        def have_ended():
+            self.cluster.check_processes()
+            return all(attempt.end != math.inf for attempt in attempts)
+
+        wait_until("the keyed calls have ended", have_ended, 2 * RETRY_FOR)
         self.expect_service(CLIENTS[0])
 
     def check(self):

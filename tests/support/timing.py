@@ -18,6 +18,18 @@ def backstop_setting(seconds):
     return f"{round(1000 * min(backstop(seconds), 3600))}ms"
 
 
+def wait_until(description, condition, seconds=300, interval=1):
+    """Returns the first true result of `condition`. It fails only by a check that began after the backstop."""
+    deadline = time.monotonic() + backstop(seconds)
+    while True:
+        is_last = time.monotonic() > deadline
+        if result := condition():
+            return result
+        if is_last:
+            raise RuntimeError(f"timed out waiting until {description}")
+        time.sleep(interval)
+
+
 def patient_options():
     """Options for nodes whose timers are not the test's subject.
 
