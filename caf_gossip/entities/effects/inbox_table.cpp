@@ -176,6 +176,7 @@ bool inbox_table::may_read(queue_name name) const {
     return !hinted_.empty()
            && used_.rounds - std::min(used_.rounds, limits_.unstarted) < config_.running_max;
   return used_.rounds < config_.running_max - config_.running_max / 8
+         && used_.backlog < pace_.backlog_window()
          && (name == queue_name::oldest
                  ? !queued_.empty()
                  : !oversized_.empty() && used_.queued_bytes < limits_.bytes);
@@ -212,12 +213,12 @@ inbox_table::entry inbox_table::next_read() {
 void inbox_table::fill(effect_query& query, time_point now) {
   assert(reading_.empty());
   sent_at_ = now;
-  context_.marks.fill(query, std::min(budget_.rows(), marks_per_query));
+  context_.marks.fill(query, std::min(pace_.rows(), marks_per_query));
   const auto contenders = std::max<std::size_t>(queued_.size() + oversized_.size(), 1);
-  inbox_limits share{std::min(budget_.rows(), limits_.messages) / contenders,
+  inbox_limits share{std::min(pace_.rows(), limits_.messages) / contenders,
                      std::clamp(express_allowance() / std::min(contenders, inboxes_per_read),
                                 inbox_round::small_payload, inbox_limits{}.bytes)};
-  for (asked_rows_ = 0; asked_rows_ < budget_.rows() && reading_.size() < inboxes_per_read;) {
+  for (asked_ = {}; asked_.rows < pace_.rows() && reading_.size() < inboxes_per_read;) {
     const auto target = next_read();
     if (target == inboxes_.end())
       break;
@@ -236,30 +237,23 @@ void inbox_table::fill(effect_query& query, time_point now) {
     state.sizer.plan(read, state.senders.reads_front(), share,
                      state.guarded > 0 && !passes_failures ? inbox_round::guarded_page
                                                            : page_sizer::messages_max,
-                     budget_.rows());
+                     pace_.rows());
     if (state.senders.is_browsing())
-      state.sizer.limit_search(read, budget_.rows() / (used_.rounds + queued_.size() + 1));
+      state.sizer.limit_search(read, pace_.rows() / (used_.rounds + queued_.size() + 1));
     state.round = std::make_unique<round_state>(round_state{{context_, id.second, state.senders}});
     state.round->is_urgent = last_queue_ == queue_name::hinted;
     state.round->is_oversized = last_queue_ == queue_name::oversized;
     set_usage(*state.round, {1, 1, read.limits->messages + round_weight, read.limits->bytes});
-    asked_rows_ += read.rows_max;
+    asked_.rows += read.rows_max;
+    asked_.messages += read.limits->messages;
   }
 }
 
 void inbox_table::finish(expected<effect_rows>& rows, time_point now) {
-  const auto elapsed = now - sent_at_;
-  const bool is_limited = asked_rows_ >= budget_.rows() / 2;
-  // A latency varies by about its mean, and smaller queries would not shorten it.
-  const auto jitter = std::min<duration>(latency_, page_budget::target);
   if (rows)
-    budget_.succeeded(elapsed - latency_ - jitter, is_limited);
+    pace_.succeeded(asked_, now - sent_at_);
   else
-    budget_.failed();
-  if (rows && !is_limited)
-    round_trip_ += (elapsed - round_trip_) / 4;
-  if (rows && !is_limited && asked_rows_ < page_budget::rows_initial / 2)
-    latency_ += (elapsed - latency_) / 4;
+    pace_.failed();
   for (const auto& key : context_.marks.finish(rows.has_value()))
     if (const auto target = find(key, stage::marking); target != inboxes_.end())
       make_ready(target);
@@ -382,8 +376,9 @@ void inbox_table::close_round(entry target, time_point now) {
 /// The differences may wrap around; the sums do not.
 void inbox_table::set_usage(round_state& round, usage next) {
   next.queued_bytes = round.is_oversized ? next.bytes : 0;
-  for (const auto field :
-       {&usage::rounds, &usage::unstarted, &usage::messages, &usage::bytes, &usage::queued_bytes})
+  next.backlog = round.is_urgent ? 0 : next.messages;
+  for (const auto field : {&usage::rounds, &usage::unstarted, &usage::messages, &usage::bytes,
+                           &usage::queued_bytes, &usage::backlog})
     used_.*field += next.*field - round.used.*field;
   round.used = next;
 }
@@ -445,7 +440,8 @@ std::optional<entity_action::deliver_durable> inbox_table::begin(const std::stri
   std::optional<entity_action::deliver_durable> action;
   if (!std::exchange(round.has_started, true) && round.aside_at != never)
     round.aside_at =
-        now + std::max<duration>(slice, std::min(slice_round_trips * round_trip_, config_.wait));
+        now
+        + std::max<duration>(slice, std::min(slice_round_trips * pace_.round_trip(), config_.wait));
   if (is_suspect && round.lock == lock_mode::none) {
     turns_.request({key, lock_for(round.page)});
     target->second.current = stage::locking;

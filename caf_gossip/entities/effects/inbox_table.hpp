@@ -36,8 +36,8 @@
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/entities/effect_query.hpp"
 #include "caf_gossip/entities/effects/inbox_round.hpp"
-#include "caf_gossip/entities/effects/page_budget.hpp"
 #include "caf_gossip/entities/effects/page_sizer.hpp"
+#include "caf_gossip/entities/effects/read_pace.hpp"
 #include "caf_gossip/entities/effects/suspect_turns.hpp"
 
 namespace caf_gossip::detail {
@@ -168,6 +168,8 @@ private:
     std::size_t bytes = 0;
     /// The part of `bytes` that was read from `oversized_`.
     std::size_t queued_bytes = 0;
+    /// The part of `messages` that was read without a hint.
+    std::size_t backlog = 0;
   };
 
   struct round_state {
@@ -261,15 +263,12 @@ private:
   queue_name last_queue_ = queue_name::oversized;
   std::set<std::pair<time_point, std::string>> timers_;
   usage used_;
-  page_budget budget_;
+  read_pace pace_;
   bool is_paused_ = false;
   // The query in flight.
   std::vector<std::string> reading_;
   time_point sent_at_{};
-  std::size_t asked_rows_ = 0;
-  /// The moving averages of the queries within half of the budget, and of those with few rows.
-  duration round_trip_{};
-  duration latency_{};
+  read_pace::query_size asked_;
 };
 
 } // namespace caf_gossip::detail

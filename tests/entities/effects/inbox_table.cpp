@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
 #include <string>
 
 #include <boost/test/unit_test.hpp>
@@ -93,6 +94,27 @@ BOOST_AUTO_TEST_CASE(uncommitted_messages_are_limited_but_stuck_commits_block_no
   add_backlog(20, 1, "x");
   BOOST_TEST(pass(settings.wait).size() == 10U);
   BOOST_TEST(pass(1s).size() == 10U);
+}
+
+BOOST_AUTO_TEST_CASE(a_backlog_on_a_busy_store_leaves_most_of_the_window_to_new_messages) {
+  commits = false;
+  on_query = [&](const detail::effect_query& query) { now += std::ssize(query.inboxes) * 1ms; };
+  add_backlog(1000, 16, "b");
+  const auto started = pass(1s).size();
+  BOOST_TEST((started > 1024U && started <= 2048U), started << " messages have started");
+  add("x", "x");
+  BOOST_TEST(pass(10ms) == "x");
+}
+
+BOOST_AUTO_TEST_CASE(a_backlog_on_a_distant_store_fills_the_window) {
+  on_query = [&](const detail::effect_query&) { now += 100ms; };
+  for (int count = 0; count < 10; ++count) {
+    add("x", "x");
+    pass(1s);
+  }
+  commits = false;
+  add_backlog(1000, 16, "b");
+  BOOST_TEST(pass(1s).size() > limits.messages * 3 / 4);
 }
 
 BOOST_AUTO_TEST_CASE(queued_inboxes_are_limited) {
