@@ -252,7 +252,7 @@ void entity_core::durable_continues(const std::string& key, time_point now) {
   settle(now);
 }
 
-void entity_core::reread_inbox(const std::optional<std::string>& key, time_point now) {
+void entity_core::reread_inbox(const std::string& key, time_point now) {
   host_.inboxes().reread(key, now);
   settle(now);
 }

@@ -178,9 +178,8 @@ public:
   /// See `entity_action::deliver_durable::is_suspect`.
   void durable_awaits(const std::string& key, time_point now);
   void durable_continues(const std::string& key, time_point now);
-  /// An operator has changed the entity's messages in the store; without a key, those of any
-  /// entity.
-  void reread_inbox(const std::optional<std::string>& key, time_point now);
+  /// An operator has changed the entity's messages in the store.
+  void reread_inbox(const std::string& key, time_point now);
   /// No durable message of the entity starts before `until`, or before `reread_inbox` with its key.
   void hold_inbox(const std::string& key, time_point until, time_point now);
   /// Sends each part of the notice to the owner of its entity.

@@ -105,11 +105,9 @@ void inbox_driver::deactivating(const activation& source, time_point now) {
   inboxes_.deactivated(source.key, now);
 }
 
-void inbox_driver::reread(const std::optional<std::string>& key, time_point now) {
-  if (!key)
-    inboxes_.reread_all(now);
-  else if (runs_here(*key))
-    inboxes_.reread(*key, now);
+void inbox_driver::reread(const std::string& key, time_point now) {
+  if (runs_here(key))
+    inboxes_.reread(key, now);
   scanner_.refresh(now);
 }
 

@@ -48,7 +48,7 @@ public:
   void started(const activation& source, time_point now) { window_.started(source.index, now); }
   void handled(const activation& source, const turn_result& result, time_point now);
   void deactivating(const activation& source, time_point now);
-  void reread(const std::optional<std::string>& key, time_point now);
+  void reread(const std::string& key, time_point now);
   void hold(const std::string& key, time_point until, time_point now);
   [[nodiscard]] const delivery_report& report() const { return inboxes_.report(); }
   [[nodiscard]] bool has_work(const std::string& key) const { return inboxes_.has_work(key); }

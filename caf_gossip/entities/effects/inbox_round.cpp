@@ -70,7 +70,8 @@ void inbox_round::load(inbox_page page, std::size_t limit, time_point& suspected
     }
     // Judging a message may delay its sender, whose earlier messages then must not be in the page.
     const bool may_wait = message.mark == message_mark::parked || level > suspicion::under_way
-                          || message_history::of(message).recovery_delay() > duration{};
+                          || message_history::of(message).recovery_delay() > duration{}
+                          || now < backoff_end(message);
     if (!page_.empty() && (may_wait || level != level_ || page_.size() >= limit))
       return senders_.drop_from(message.id.position);
     if (!judge(message, level, suspected_since, now))
@@ -81,11 +82,20 @@ void inbox_round::load(inbox_page page, std::size_t limit, time_point& suspected
   }
 }
 
+time_point inbox_round::backoff_end(const inbox_message& message) const {
+  const auto* known = message.attempts > 0 ? senders_.find(message) : nullptr;
+  return known != nullptr ? known->backoff_end : time_point{};
+}
+
 bool inbox_round::judge(inbox_message& message, suspicion level, time_point& suspected_since,
                         time_point now) {
   using verdict = inbox_evidence::verdict;
   if (message.mark == message_mark::parked) {
     delay(message, delay_reason::behind_poison, now + message_history::retry_max, now);
+    return false;
+  }
+  if (const auto until = backoff_end(message); now < until) {
+    delay(message, delay_reason::handler_failed, until, now);
     return false;
   }
   const auto* known = senders_.find(message);
@@ -250,9 +260,10 @@ void inbox_round::delay(const inbox_message& message, delay_reason reason, time_
   auto& summary = context_.report.delayed[static_cast<std::size_t>(reason)];
   if (summary.count == 0)
     summary.since = now;
-  senders_.delay(
-      message.sender,
-      {message.id, reason, message.attempts, message.evidence, marked_since, message.mark}, until);
+  senders_.delay(message.sender,
+                 {message.id, reason, message.attempts, message.evidence, marked_since,
+                  message.mark, reason == delay_reason::handler_failed ? until : time_point{}},
+                 until);
   summary.add_example(message.id,
                       {key_, message.sender.type, message.attempts, message.last_error});
 }

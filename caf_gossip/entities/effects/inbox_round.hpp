@@ -82,6 +82,8 @@ public:
 private:
   using message_list = std::list<std::shared_ptr<const inbox_message>>;
 
+  /// An operator's retry ends a backoff, because it resets the stored attempts.
+  [[nodiscard]] time_point backoff_end(const inbox_message& message) const;
   /// Returns whether the message may run. Otherwise its sender waits, or it is parked.
   [[nodiscard]] bool judge(inbox_message& message, suspicion level, time_point& suspected_since,
                            time_point now);

@@ -83,20 +83,10 @@ void inbox_table::resume(const std::string& key, time_point now) {
 
 void inbox_table::reread(const std::string& key, time_point now) {
   const auto target = find_or_add(key, source::scan, true);
-  target->second.senders.clear();
+  target->second.senders.recheck(now);
   target->second.guarded = guarded_messages;
   target->second.is_hinted = true;
   hold(key, now, now);
-}
-
-void inbox_table::reread_all(time_point now) {
-  std::vector<std::string> keys;
-  keys.reserve(inboxes_.size());
-  for (const auto& [id, state] : inboxes_)
-    if (state.held_until <= now)
-      keys.push_back(id.second);
-  for (const auto& key : keys)
-    reread(key, now);
 }
 
 void inbox_table::hold(const std::string& key, time_point until, time_point now) {

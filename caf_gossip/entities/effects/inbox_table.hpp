@@ -86,9 +86,8 @@ public:
   void note(const std::string& key, source origin, bool is_inherited, time_point now);
   /// Gives the entity's parked messages new attempts.
   void resume(const std::string& key, time_point now);
-  /// Forgets the page, the positions and the delays of an inbox, and ends its hold.
+  /// Forgets the page and the positions of an inbox, checks its delays again, and ends its hold.
   void reread(const std::string& key, time_point now);
-  void reread_all(time_point now);
   /// No further message of the entity starts before `until`.
   void hold(const std::string& key, time_point until, time_point now);
   /// The shard has no activations and no uncommitted effects.

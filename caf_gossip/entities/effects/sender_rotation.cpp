@@ -5,6 +5,11 @@
 
 namespace caf_gossip::detail {
 
+sender_rotation::~sender_rotation() {
+  while (!lagging_.empty())
+    remove(lagging_.begin());
+}
+
 void sender_rotation::add(const row_id& sender, const lagging_sender& state) {
   const auto [entry, is_new] = lagging_.try_emplace(sender, state);
   if (!is_new)
@@ -40,9 +45,15 @@ void sender_rotation::rewind() {
   next_rewind_ = never;
 }
 
-void sender_rotation::clear() {
-  while (!lagging_.empty())
-    remove(lagging_.begin());
+void sender_rotation::recheck(time_point now) {
+  for (auto next = lagging_.begin(); next != lagging_.end();) {
+    const auto [sender, state] = *next;
+    remove(next++);
+    if (state.first && now < state.first->backoff_end)
+      add(sender,
+          {0, now,
+           delayed_message{.id = state.first->id, .backoff_end = state.first->backoff_end}});
+  }
   rewind();
 }
 

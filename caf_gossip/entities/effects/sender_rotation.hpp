@@ -51,13 +51,15 @@ public:
     /// Since then each read has found it with the same crash mark.
     time_point marked_since = never;
     message_mark mark = message_mark::none;
+    /// Set after a failure that counts towards parking.
+    time_point backoff_end{};
   };
 
   /// Keeps the counts in `report`, which must outlive this object. While `lagging_max` senders lag,
   /// further senders wait.
   sender_rotation(delivery_report& report, std::size_t lagging_max)
       : report_(report), lagging_max_(lagging_max) {}
-  ~sender_rotation() { clear(); }
+  ~sender_rotation();
   sender_rotation(const sender_rotation&) = delete;
   sender_rotation& operator=(const sender_rotation&) = delete;
 
@@ -70,8 +72,8 @@ public:
   void pause_browsing(time_point until) { browses_from_ = until; }
   /// Forgets all positions, so the present round moves none.
   void rewind();
-  /// Also forgets the delays.
-  void clear();
+  /// Also makes all senders due, and forgets their delayed messages except for `backoff_end`.
+  void recheck(time_point now);
 
   /// Returns `never` if there is nothing to read.
   [[nodiscard]] time_point next_read() const;

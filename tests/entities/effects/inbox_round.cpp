@@ -109,8 +109,27 @@ BOOST_AUTO_TEST_CASE(later_messages_can_wait_behind_poison_also_after_a_restart)
   BOOST_TEST(pass(2min) == "y");
   BOOST_TEST(delayed(detail::delay_reason::behind_poison).count == 1U);
   stored["a"].erase(1);
-  table->reread_all(now);
+  table->reread("a", now);
   BOOST_TEST(pass(100ms) == "x");
+}
+
+BOOST_AUTO_TEST_CASE(an_operator_ends_only_the_backoff_of_the_changed_message) {
+  add("x", "T");
+  add("x", "x");
+  BOOST_TEST(pass(20s) == "TTTTT");
+  for (int count = 0; count < 10; ++count) {
+    table->reread("a", now);
+    BOOST_TEST(pass(100ms).empty());
+  }
+  BOOST_TEST(pass(15s) == "T");
+  first() = {first().id, first().sender, first().payload};
+  table->reread("a", now);
+  BOOST_TEST(pass(100ms) == "T");
+  BOOST_TEST(first().attempts == 1U);
+  stored["a"].erase(1);
+  table->reread("a", now);
+  BOOST_TEST(pass(100ms) == "x");
+  BOOST_TEST(delayed(detail::delay_reason::handler_failed).count == 0U);
 }
 
 BOOST_AUTO_TEST_CASE(poison_is_parked_after_four_crashes_and_its_neighbors_are_not) {
