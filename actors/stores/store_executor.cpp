@@ -114,12 +114,13 @@ void store_executor::submit(detail::store_client_id client, detail::store_lane l
   wake_worker(guard);
 }
 
-void store_executor::submit(detail::store_client_id client, std::function<void()> job) {
+void store_executor::submit(detail::store_client_id client, std::function<void()> job,
+                            detail::store_lane lane) {
   std::unique_lock guard{mutex_};
   if (std::ranges::none_of(workers_, [](const auto& worker) { return worker.handle != nullptr; }))
     return;
-  jobs_.push_back(std::move(job));
-  scheduler_.offer(client, detail::store_lane::job, now());
+  jobs_[lane].push_back(std::move(job));
+  scheduler_.offer(client, lane, now());
   wake_worker(guard);
 }
 
@@ -159,9 +160,9 @@ time_point store_executor::work(std::size_t worker) {
 }
 
 void store_executor::call(detail::store_ticket& ticket, std::unique_lock<std::mutex>& guard) {
-  if (ticket.lane == detail::store_lane::job) {
-    auto job = std::move(jobs_.front());
-    jobs_.pop_front();
+  if (has_jobs(ticket.lane)) {
+    auto job = std::move(jobs_[ticket.lane].front());
+    jobs_[ticket.lane].pop_front();
     ticket.served = 1;
     wake_worker(guard);
     std::exchange(job, nullptr)();

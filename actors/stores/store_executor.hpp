@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -46,8 +47,9 @@ public:
   void offer(detail::store_client_id client, detail::store_lane lane);
   void submit(detail::store_client_id client, detail::store_lane lane,
               detail::store_request request);
-  /// Jobs run in order, and never beside a write.
-  void submit(detail::store_client_id client, std::function<void()> job);
+  /// The jobs of a lane run in order.
+  void submit(detail::store_client_id client, std::function<void()> job,
+              detail::store_lane lane = detail::store_lane::job);
 
   // -- for the workers ----------------------------------------------------------------------------
 
@@ -88,7 +90,7 @@ private:
   detail::store_scheduler scheduler_;
   /// Copied on write, so that a call needs no lock for it.
   std::shared_ptr<const client_list> clients_ = std::make_shared<client_list>();
-  std::deque<std::function<void()>> jobs_;
+  std::map<detail::store_lane, std::deque<std::function<void()>>> jobs_;
   std::vector<worker_state> workers_;
   /// The last one is woken first, so a light load stays on one thread.
   std::vector<std::size_t> idle_;

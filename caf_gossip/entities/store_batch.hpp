@@ -27,6 +27,8 @@ enum class store_lane : std::uint8_t {
   probe,
   /// Any other call. It does not overlap with a write.
   job,
+  /// A job that may overlap with writes.
+  background_job,
   /// An `effect_query` for receipts, one for inboxes, and one in the background.
   receipt,
   lookup,
@@ -45,6 +47,9 @@ inline constexpr std::size_t store_lane_count = static_cast<std::size_t>(store_l
 }
 [[nodiscard]] constexpr bool has_rows(store_lane lane) {
   return index_of(lane) < row_lane_count;
+}
+[[nodiscard]] constexpr bool has_jobs(store_lane lane) {
+  return lane == store_lane::job || lane == store_lane::background_job;
 }
 [[nodiscard]] constexpr bool has_query(store_lane lane) {
   return lane == store_lane::receipt || lane == store_lane::lookup || lane == store_lane::scan;

@@ -33,10 +33,14 @@ void inspection_jobs::run(store_job job, continuation finish, purpose kind) {
 
 void inspection_jobs::submit_batch() {
   std::vector<store_job> batch(std::min(queue_.size(), batch_jobs_max));
-  for (std::size_t index = 0; index < batch.size(); ++index)
+  auto lane = store_lane::background_job;
+  for (std::size_t index = 0; index < batch.size(); ++index) {
     batch[index] = queue_[index].job;
-  region_.storage().submit([this, &region = region_, batch = std::move(batch),
-                            manager = caf::actor_cast<caf::actor>(&manager_)] {
+    if (queue_[index].kind == purpose::deletion)
+      lane = store_lane::job;
+  }
+  auto run_batch = [this, &region = region_, batch = std::move(batch),
+                    manager = caf::actor_cast<caf::actor>(&manager_)] {
     const auto deadline = region.now() + batch_time_max;
     std::vector<expected<void>> results;
     for (const auto& job : batch) {
@@ -48,7 +52,8 @@ void inspection_jobs::submit_batch() {
     }
     compat::tell(manager,
                  directory_call{[this, results = std::move(results)] { finish_batch(results); }});
-  });
+  };
+  region_.storage().submit(std::move(run_batch), lane);
 }
 
 void inspection_jobs::finish_batch(const std::vector<expected<void>>& results) {

@@ -19,8 +19,9 @@ class shard_region;
 
 namespace caf_gossip::detail {
 
-/// Only the manager's handlers call it. Jobs run in their order, in batches that take turns with
-/// the writes of entities. Invariant: one batch is submitted exactly while `queue_` is not empty.
+/// Only the manager's handlers call it. Jobs run in their order, in batches. Only a batch with a
+/// deletion pauses the writes of entities.
+/// Invariant: one batch is submitted exactly while `queue_` is not empty.
 class inspection_jobs {
 public:
   enum class purpose : std::uint8_t { listing, deletion };

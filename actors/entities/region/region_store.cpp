@@ -78,8 +78,9 @@ void region_store::finish(std::size_t rows, const Input& input) {
   region_.drive(rows > 1 ? &unit : nullptr, input);
 }
 
-void region_store::submit(std::function<void()> job) {
-  executor_->submit(id_, [region = region_.shared_from_this(), job = std::move(job)] { job(); });
+void region_store::submit(std::function<void()> job, detail::store_lane lane) {
+  executor_->submit(
+      id_, [region = region_.shared_from_this(), job = std::move(job)] { job(); }, lane);
 }
 
 void region_store::run(const entity_action::offer& action) {

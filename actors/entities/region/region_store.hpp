@@ -48,7 +48,7 @@ public:
   void run(const entity_action::poll& action);
   void run(entity_action::unfence& action);
   /// Runs a job that may block, and may call `adapter`.
-  void submit(std::function<void()> job);
+  void submit(std::function<void()> job, detail::store_lane lane = detail::store_lane::job);
 
   [[nodiscard]] store_adapter& adapter() override { return adapter_; }
   [[nodiscard]] probe_status status() const;

@@ -126,7 +126,7 @@ std::optional<store_ticket> store_scheduler::start(time_point now) {
     long_calls_ += source.may_take_long() ? 1U : 0U;
     if (source.lane == store_lane::probe)
       next_probe_ = never;
-    const bool is_single = source.lane == store_lane::job || source.is_isolated;
+    const bool is_single = has_jobs(source.lane) || source.is_isolated;
     const auto end = is_single ? source.clients.begin() + 1 : source.clients.end();
     store_ticket ticket{source.lane, {source.clients.begin(), end}, source.limit.value(), now};
     source.clients.erase(source.clients.begin(), end);

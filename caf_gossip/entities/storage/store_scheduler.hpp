@@ -15,10 +15,9 @@
 /// Invariants:
 /// * At most `calls_max` tickets are out: for each lane one shared and one isolated, and in all one
 ///   retry of rows.
-/// * Scans, bulk writes and isolated calls leave one call to the other lanes. If there is only one,
-///   slow scans get at most half of the time.
-/// * A job never overlaps with a write of the lanes `write` and `write_retry`, and neither starves
-///   the other.
+/// * Scans, bulk writes, background jobs and isolated calls leave one call to the other lanes. If
+///   there is only one, slow scans get at most half of the time.
+/// * The lane `job` never overlaps with `write` and `write_retry`, and neither starves the other.
 /// * The types of a lane take turns.
 /// * In a large cluster, polls, scans and probes take turns too, and pause after a slow one.
 ///   Otherwise these *periodic* calls of all hosts would keep a slow database overloaded.
@@ -127,7 +126,7 @@ public:
   /// Adds a client that uses only the lanes of transactions.
   [[nodiscard]] store_client_id add_coordinator() { return clients_++; }
   void set_member_count(std::size_t members) { is_large_ = members >= many_members; }
-  /// Once until a ticket has served the client. In the lane `job`, once for each job.
+  /// Once until a ticket has served the client. In a lane with jobs, once for each job.
   void offer(store_client_id client, store_lane lane, time_point now);
   /// Like `offer`, for a request that is already complete.
   void submit(store_client_id client, store_lane lane, store_request request, time_point now);
@@ -157,7 +156,8 @@ private:
     bool is_in_flight = false;
 
     [[nodiscard]] bool may_take_long() const {
-      return is_isolated || lane == store_lane::scan || lane == store_lane::bulk;
+      return is_isolated || lane == store_lane::scan || lane == store_lane::bulk
+             || lane == store_lane::background_job;
     }
   };
 

@@ -190,6 +190,13 @@ BOOST_AUTO_TEST_CASE(a_job_that_waits_for_a_retry_stops_no_first_attempts) {
   BOOST_TEST((start().lane == lane::job));
 }
 
+BOOST_AUTO_TEST_CASE(a_background_job_stops_no_writes) {
+  offer_all(lane::background_job);
+  BOOST_TEST(start().clients.size() == 1U);
+  scheduler.offer(0, lane::write, now);
+  BOOST_TEST((start().lane == lane::write));
+}
+
 BOOST_AUTO_TEST_CASE(gathers_the_polls_of_all_types) {
   scheduler.offer(0, lane::poll, now);
   scheduler.offer(1, lane::poll, now + 10ms);
