@@ -242,6 +242,16 @@ SELECT '', int4send(n), '', 0, 10, 0, repeat('x', 1500)::bytea FROM generate_ser
   BOOST_TEST(error_text(probe.transactional().enable_erasure("user")) == "");
 }
 
+BOOST_AUTO_TEST_CASE(a_role_without_pg_locks_reads_from_the_start) {
+  server.sql(insert_sql(1000) + "; REVOKE SELECT ON pg_locks FROM PUBLIC");
+  const auto limited = limited_role();
+  for (int count = 0; count < 3; ++count) {
+    const auto page = limited.page({{"user", "a"}});
+    BOOST_TEST(page.messages.size() == inbox_limits{}.messages);
+    BOOST_TEST(page.next.position == 0);
+  }
+}
+
 BOOST_AUTO_TEST_SUITE_END()
 
 } // namespace caf_gossip::test
