@@ -365,7 +365,9 @@ BOOST_AUTO_TEST_CASE(a_sender_that_is_stateless_has_quit_or_exists_again_gets_it
   BOOST_TEST(erase(2).returned == 3U);
   is_refusing = true;
   nodes.advance(30s);
-  BOOST_TEST((refunds.size() == 6U && list().empty()));
+  BOOST_TEST(list().empty());
+  for (const int payee : {1, 2})
+    BOOST_TEST((balance(7 * payee) == 1 && balance(8 * payee) == 1 && balance(9 * payee) == 2));
 }
 
 BOOST_AUTO_TEST_CASE(a_deletion_brings_no_deleted_sender_back) {
