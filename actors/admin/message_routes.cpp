@@ -58,7 +58,7 @@ expected<parameter_map> check_parameters(const parameter_list& given,
     }
     if (value.empty() && name != "after") // The first page has an empty cursor.
       return fail(errc::invalid_argument,
-                  "parameter " + in_quotes(name) + " is empty; give it a value, or omit it");
+                  "parameter " + in_quotes(name) + " is empty; expected a value");
     if (!parameters.emplace(name, value).second)
       return fail(errc::invalid_argument,
                   "parameter " + in_quotes(name) + " is repeated; expected one value");
