@@ -72,7 +72,10 @@ void entity_activation::retry_durable(const std::string& reason) {
 }
 
 void entity_activation::retry_unknown(const std::string& reason) {
-  durable_->handling.excuse(detail::delay_reason::unknown_message);
+  // A program need not handle `returned`, so no later release can be expected to end the wait.
+  // `attempt` is set once the message is decoded.
+  if (!durable_->attempt || !is_returned(durable_->delivery.message->payload))
+    durable_->handling.excuse(detail::delay_reason::unknown_message);
   retry_durable(reason);
 }
 

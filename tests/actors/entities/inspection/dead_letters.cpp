@@ -292,20 +292,14 @@ BOOST_AUTO_TEST_CASE(a_deletion_returns_a_long_inbox_in_order) {
   BOOST_TEST((balance(9) == 0 && !exists(1) && list().empty()));
 }
 
-BOOST_AUTO_TEST_CASE(a_returned_message_without_a_handler_keeps_its_place) {
+BOOST_AUTO_TEST_CASE(a_returned_message_without_a_handler_is_parked) {
   run_in(9, [](wallet_actor* self) {
     (void)send_durable(self, entities_handle_of(self), 1, std::string{"unknown"});
     compat::state_of(self) = 1;
   });
   BOOST_TEST(erase(1).returned == 1U);
   nodes.advance(200s);
-  BOOST_TEST(!list().at(0).is_parked);
-  BOOST_TEST(mentions(findings(), "unknown_message"), findings());
-  run_in(9, [this](wallet_actor* self) {
-    self->become([this](returned, int, const std::string&) { ++steps; });
-  });
-  nodes.advance(31s);
-  BOOST_TEST((steps == 1 && list().empty()));
+  BOOST_TEST(list().at(0).is_parked);
 }
 
 BOOST_AUTO_TEST_CASE(a_tolerated_timeout_excuses_no_later_exception) {
