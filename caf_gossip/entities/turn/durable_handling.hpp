@@ -32,7 +32,6 @@ public:
   void begin_continuation(std::uint64_t request) {
     assert(has_request(request));
     turn_ = request;
-    delay_ = delay_reason::handler_failed;
   }
 
   /// Returns the number of the present turn's next call to `target`, which is the same in each
@@ -49,7 +48,7 @@ public:
     return calls.count++;
   }
 
-  /// If the present turn fails, the cause is not in the message.
+  /// If this attempt fails, the cause is not in the message.
   void excuse(delay_reason reason) { delay_ = reason; }
 
   /// For a prepared turn of the message. `may_continue`: one of its requests has no response yet.

@@ -302,23 +302,29 @@ BOOST_AUTO_TEST_CASE(a_returned_message_without_a_handler_is_parked) {
   BOOST_TEST(list().at(0).is_parked);
 }
 
-BOOST_AUTO_TEST_CASE(a_tolerated_timeout_excuses_no_later_exception) {
-  run_in(9, [this](wallet_actor* self) {
+BOOST_AUTO_TEST_CASE(an_exception_after_a_timeout_counts_only_once_the_outage_ends) {
+  const auto is_down = std::make_shared<bool>(true);
+  run_in(9, [this, is_down](wallet_actor* self) {
     if (steps++ == 0) {
       (void)send_durable(self, entities_handle_of(self), 1, true);
       return;
     }
+    if (!*is_down)
+      throw std::runtime_error{"a bug"};
     const auto silent = spawn_silent(self);
     compat::request(self, silent, 1s, 1)
         .then([](int) {},
               [=](const caf::error&) {
                 compat::send_exit(silent);
                 compat::request(self, entities_handle_of(self), 1s, 2, 0).then([](int) {
-                  throw std::runtime_error{"a bug"};
+                  throw std::runtime_error{"a response is missing"};
                 });
               });
   });
   nodes.advance(200s);
+  BOOST_TEST((list().at(0).attempts >= 10U && !list().at(0).is_parked));
+  *is_down = false;
+  nodes.advance(340s);
   BOOST_TEST(mentions(list({"wallet"}).at(0).last_error, "a bug"));
 }
 
