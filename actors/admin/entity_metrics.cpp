@@ -230,7 +230,8 @@ std::string entity_metrics_text(const cluster& node, const entity_types& types) 
       continue;
     stores.push_back(
         {region.name(), region.store().monitor().metrics(std::chrono::steady_clock::now())});
-    auto* const store = region.store().traits().batching;
+    const auto retained = region.retain();
+    auto* const store = retained ? retained->store().traits().batching : nullptr;
     if (const auto admin = store != nullptr ? store->inboxes() : nullptr)
       stores.back().evictions = admin->evictions();
   }

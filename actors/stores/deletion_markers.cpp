@@ -82,15 +82,18 @@ private:
 
   expected<void> discard_returns(const std::vector<inbox_row>& rows) {
     std::vector<inbox_edit> edits;
+    std::optional<std::string> checked_key;
     for (const auto& row : rows) {
       if (!is_returned(row.payload) || !is_needed_.contains(key_hash(row.key)))
         continue;
-      if (row.is_parked && purged_key_ != row.key) {
+      // Each page checks again, because the entity may have been recreated meanwhile.
+      if ((row.is_parked || purged_key_ == row.key)
+          && std::exchange(checked_key, row.key) != row.key) {
         const auto tags = store_.load_tags(type_, {&row.key, 1});
         if (!tags)
           return tl::unexpected<error>{tags.error()};
-        if (is_epoch_tag(tags->front())) // Absent, and not written for a grace period.
-          purged_key_ = row.key;
+        // Absent, and not written for a grace period.
+        purged_key_ = is_epoch_tag(tags->front()) ? checked_key : std::nullopt;
       }
       // With `block_sender`, further returns wait behind the parked ones.
       if (purged_key_ == row.key && (row.is_parked || row.last_error.empty()))
