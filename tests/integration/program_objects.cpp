@@ -13,6 +13,8 @@
 #include <caf/event_based_actor.hpp>
 #include <caf/scoped_actor.hpp>
 
+#include "actors/admin/entity_metrics.hpp"
+#include "actors/entities/entity_services.hpp"
 #include "caf_gossip/entities.hpp"
 #include "caf_gossip/main.hpp"
 #include "caf_gossip/sqlite_store.hpp"
@@ -136,6 +138,20 @@ BOOST_AUTO_TEST_CASE(stores_and_transactions) {
     };
     program.use(or_throw(transaction(program.node, "add", add, counters)));
   });
+}
+
+BOOST_AUTO_TEST_CASE(metrics_outlive_the_store) {
+  service program;
+  std::weak_ptr<entity_store> released;
+  {
+    const leave_on_return leaving{program.sys};
+    const auto store = program.open_store();
+    released = store;
+    or_throw(program.node.entities<int>("counter", make_counter, {.store = store}));
+  }
+  BOOST_REQUIRE(eventually([&] { return released.expired(); }));
+  const auto text = entity_metrics_text(program.node, entity_services::of(program.sys)->entities());
+  BOOST_TEST(text.find(R"(store_evictions_total{type="counter")") != std::string::npos);
 }
 
 BOOST_AUTO_TEST_CASE(singleton_factories_and_lease_stores) {

@@ -1,10 +1,19 @@
 // Erased ids and purged tombstones in an SQLite file.
+#include <atomic>
+#include <cstddef>
 #include <fstream>
+#include <functional>
+#include <memory>
+#include <set>
+#include <span>
 #include <sstream>
 #include <string>
+#include <vector>
 
 #include <boost/test/unit_test.hpp>
 
+#include "actors/stores/deletion_markers.hpp"
+#include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/sqlite_store.hpp"
 #include "tests/support/conditional_stores.hpp"
 #include "tests/support/erasure_checks.hpp"
@@ -21,6 +30,35 @@ struct open_file {
   conformance::group_probe probe{
       {as_conditional(sqlite_store::open(folder.file("db"))), "user", {}}};
   sqlite_client sql{folder.file("db")};
+};
+
+/// Lets a test act between two pages of a purge.
+struct observed_inboxes final : detail::inbox_admin {
+  expected<std::vector<std::string>> list_types(const std::set<std::string>& excluded,
+                                                std::size_t limit) override {
+    return real->list_types(excluded, limit);
+  }
+  expected<detail::inbox_rows> read(const detail::inbox_range& range) override {
+    return real->read(range);
+  }
+  expected<std::vector<bool>> edit(const std::string& type,
+                                   std::span<const detail::inbox_edit> edits) override {
+    auto result = real->edit(type, edits);
+    after_edit();
+    return result;
+  }
+  expected<void> add_marker(const row_id& entity) override { return real->add_marker(entity); }
+  expected<std::vector<detail::deletion_marker>>
+  list_markers(const std::string& type, const detail::deletion_marker& after) override {
+    return real->list_markers(type, after);
+  }
+  expected<void> remove_markers(const std::string& type,
+                                std::span<const detail::deletion_marker> markers) override {
+    return real->remove_markers(type, markers);
+  }
+
+  std::shared_ptr<detail::inbox_admin> real;
+  std::function<void()> after_edit;
 };
 
 } // namespace
@@ -44,6 +82,25 @@ BOOST_AUTO_TEST_CASE(an_operator_reads_and_removes_messages) {
 
 BOOST_AUTO_TEST_CASE(a_purge_rejects_exactly_the_stale_writers) {
   check_purges(probe);
+}
+
+BOOST_AUTO_TEST_CASE(a_purge_spares_the_returns_of_an_entity_that_is_recreated_meanwhile) {
+  enable_erasure(probe);
+  purge(probe, 3);
+  auto refusals = probe.change("payee");
+  refusals.sent.assign(detail::deletion_marker::examined_max, {{"user", "payer"}, 0, "returned"});
+  probe.apply(refusals);
+  probe.mark({{{"user", "payer"}, probe.inbox("payer").at(0).id, message_mark::parked}});
+  observed_inboxes inboxes;
+  inboxes.real = dynamic_cast<detail::batching_store&>(*probe.store).inboxes();
+  inboxes.after_edit = [this] { probe.apply(probe.change("payer")); };
+  BOOST_TEST(error_text(inboxes.add_marker({"user", "payer"})) == "");
+  purge_result result;
+  BOOST_TEST(
+      error_text(purge_markers(probe.transactional(), inboxes, "user", std::atomic{false}, result))
+      == "");
+  BOOST_TEST(result.discarded_messages == detail::inbox_range{}.limits.messages);
+  BOOST_TEST(!probe.inbox("payer").empty());
 }
 
 BOOST_AUTO_TEST_CASE(earlier_releases_cannot_recreate_an_erased_entity) {
