@@ -141,15 +141,19 @@ BOOST_AUTO_TEST_CASE(stores_and_transactions) {
 }
 
 BOOST_AUTO_TEST_CASE(metrics_outlive_the_store) {
+  std::atomic<bool> is_destroyed = false;
   service program;
-  std::weak_ptr<entity_store> released;
   {
     const leave_on_return leaving{program.sys};
-    const auto store = program.open_store();
-    released = store;
+    const auto opened = program.open_store();
+    const auto destroy = [&, owner = opened](entity_store*) mutable {
+      owner.reset();
+      is_destroyed = true;
+    };
+    const std::shared_ptr<entity_store> store{opened.get(), destroy};
     or_throw(program.node.entities<int>("counter", make_counter, {.store = store}));
   }
-  BOOST_REQUIRE(eventually([&] { return released.expired(); }));
+  BOOST_REQUIRE(eventually([&] { return is_destroyed.load(); }));
   const auto text = entity_metrics_text(program.node, entity_services::of(program.sys)->entities());
   BOOST_TEST(text.find(R"(store_evictions_total{type="counter")") != std::string::npos);
 }
