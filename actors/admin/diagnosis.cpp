@@ -232,9 +232,10 @@ void check_entity_host(const entity_stats& host, const entity_stats& before,
     report("a call to the store takes " + std::to_string(host.store_delay_ms / 1000) + " s or more"
                + unsaved,
            "check the load and the locks of the database, and the network to it");
-  report_count(growth(&entity_stats::store_conflicts), "write conflicts since the last check",
-               "two hosts activated the same entity (after a pause or partition), or another "
-               "program writes to the store");
+  report_count(
+      growth(&entity_stats::store_conflicts), "write conflicts since the last check",
+      "two hosts activated the same entity (after a pause or partition), a running durable "
+      "message was discarded, or another program writes to the store");
   report_count(host.unreadable, "states cannot be read",
                "that host's log names ids and versions; add an upgrade function, finish the "
                "upgrade, or run `gossipctl entities delete`");

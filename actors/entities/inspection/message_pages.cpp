@@ -246,6 +246,19 @@ expected<void> message_pages::count_reminders(const std::optional<std::string>& 
 // -- changes --------------------------------------------------------------------------------------
 
 expected<void> message_pages::change(std::vector<inbox_row> rows, inbox_edit::action action) {
+  // Only a retry that names a deleted entity may create it.
+  if (action == inbox_edit::action::retry && !query_.id) {
+    std::set<row_id> receivers;
+    for (const auto& row : rows)
+      if (is_returned(row.payload))
+        receivers.insert({query_.type, row.key});
+    const auto deleted = find_deleted(store_, receivers).map_error(as_store_error);
+    if (!deleted)
+      return tl::unexpected<error>{deleted.error()};
+    std::erase_if(rows, [&](const inbox_row& row) {
+      return is_returned(row.payload) && deleted->contains({query_.type, row.key});
+    });
+  }
   std::vector<inbox_edit> edits;
   edits.reserve(rows.size());
   for (auto& row : rows)

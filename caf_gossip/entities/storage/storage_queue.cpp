@@ -557,7 +557,15 @@ void storage_queue::on_tag(row_entry& entry, write_tag tag, storage_progress& pr
   else if (state != nullptr && state->lineage.is_acknowledged)
     actions_.emplace_back(
         entity_action::report_loss{{target.shard}, loss_cause::write_conflict, key});
-  const std::string cause = is_rollback ? "a restore has set back" : "another owner has changed";
+  std::string cause = is_rollback ? "a restore has set back" : "another owner has changed";
+  if (had_conflict && !is_rollback && target.sealed && tag == state->lineage.stored
+      && !target.sealed->change.consumed.empty()) {
+    cause = "an operator has probably removed a durable message of";
+    actions_.emplace_back(entity_action::warn{
+        "a commit has failed, probably because an operator has removed its durable message; all "
+        "uncommitted turns are rolled back, including those of one-way messages",
+        key, true});
+  }
   discard(entry,
           {errc::invalid_state,
            with_cause(errc::write_conflict, "the request was processed, but " + cause

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <exception>
 #include <functional>
 #include <map>
 #include <memory>
@@ -222,6 +223,31 @@ BOOST_AUTO_TEST_CASE(a_finding_names_no_discarded_message) {
   BOOST_TEST(findings() == "");
 }
 
+BOOST_AUTO_TEST_CASE(a_message_that_is_discarded_while_it_runs_takes_no_effect) {
+  run_in(9, [this](wallet_actor* self) {
+    if (steps++ == 0) {
+      (void)send_durable(self, entities_handle_of(self), 1, true);
+      return;
+    }
+    const auto silent = spawn_silent(self);
+    compat::request(self, silent, 3s, 1)
+        .await([](int) {},
+               [=](const caf::error&) {
+                 compat::send_exit(silent);
+                 compat::state_of(self) += 100;
+               });
+  });
+  nodes.advance(1s);
+  BOOST_TEST(console.discard_messages({"wallet", "1", {}, true, true}).value().discarded == 1U);
+  BOOST_CHECK_EXCEPTION(balance(1), std::exception, [](const std::exception& failure) {
+    return mentions(failure.what(), "removed a durable message");
+  });
+  is_broken = false;
+  pay(8, 1);
+  nodes.advance(5s);
+  BOOST_TEST((steps == 2 && balance(1) == 1 && list().empty()));
+}
+
 BOOST_AUTO_TEST_CASE(a_discard_ends_the_backoff_of_later_messages) {
   pay(9, 1, 3);
   nodes.advance(40s);
@@ -340,6 +366,7 @@ BOOST_AUTO_TEST_CASE(a_refusal_brings_no_deleted_or_purged_sender_back) {
   BOOST_TEST((refunds.empty() && !exists(8) && !exists(9)));
   BOOST_TEST(mentions(list({"wallet", "9"}).at(0).last_error, "returned to a deleted entity"));
   BOOST_TEST(mentions(findings(), "durable messages are parked"), findings());
+  BOOST_TEST(console.retry_messages({"wallet"}).value().retried == 0U);
   BOOST_TEST(purge(1) == 600U);
   BOOST_TEST(console.retry_messages({"wallet", "8"}).value().retried == 1U);
   nodes.advance(60s);
