@@ -564,7 +564,7 @@ void storage_queue::on_tag(row_entry& entry, write_tag tag, storage_progress& pr
     actions_.emplace_back(entity_action::warn{
         "a commit has failed, probably because an operator has removed its durable message; all "
         "uncommitted turns are rolled back, including those of one-way messages",
-        key, true});
+        key});
   }
   discard(entry,
           {errc::invalid_state,
