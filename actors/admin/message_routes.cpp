@@ -75,8 +75,8 @@ tl::unexpected<error> invalid_parameter(const parameter_map& parameters, const s
 /// Whether the parameter is `inbox`, or was probably meant to be.
 bool concerns_inbox(const parameter_list::value_type& parameter) {
   auto [name, value] = parameter;
-  std::ranges::transform(name, name.begin(), [](unsigned char letter) {
-    return static_cast<char>(std::tolower(letter));
+  std::ranges::transform(name, name.begin(), [](unsigned char character) {
+    return static_cast<char>(std::tolower(character));
   });
   return name.find("inbox") != std::string::npos || name == "discard" || value == "discard"
          || value == "return";

@@ -34,7 +34,7 @@ namespace {
 using detail::deletion_marker;
 using detail::inbox_edit;
 
-/// An edit is repeated while commits lock its messages. The host's writes wait meanwhile.
+/// An edit is repeated while commits lock its messages.
 constexpr std::chrono::milliseconds inbox_edit_pause{5};
 constexpr int inbox_edit_attempts = 100;
 
