@@ -97,7 +97,7 @@ caf::message_handler entity_handlers(caf::event_based_actor* gate) {
       [=](const share_request& x) {
         return to_result(detail::execute_share_request(gate->system(), x));
       },
-      [=](const inbox_notice& x) { return execute_at_gate<change_count>(gate, x); },
+      [=](const inbox_notice& x) { return execute_at_gate<inbox_response>(gate, x); },
       [=](const inbox_request& x) { return delegate_inspection(gate, x.store_of, x); },
       [=](const json_request& x) { return delegate_inspection(gate, x.type, x); },
       [=](const key_batch_request& x) { return delegate_inspection(gate, x.type, x); },

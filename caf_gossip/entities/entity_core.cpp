@@ -257,9 +257,11 @@ void entity_core::reread_inbox(const std::string& key, time_point now) {
   settle(now);
 }
 
-void entity_core::hold_inbox(const std::string& key, time_point until, time_point now) {
-  host_.inboxes().hold(key, until, now);
+std::optional<std::int64_t> entity_core::hold_inbox(const std::string& key, time_point until,
+                                                    time_point now) {
+  const auto in_progress = host_.inboxes().hold(key, until, now);
   settle(now);
+  return in_progress;
 }
 
 void entity_core::notify_owners(detail::entity_notice notice, time_point now) {

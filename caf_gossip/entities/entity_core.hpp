@@ -181,7 +181,9 @@ public:
   /// An operator has changed the entity's messages in the store.
   void reread_inbox(const std::string& key, time_point now);
   /// No durable message of the entity starts before `until`, or before `reread_inbox` with its key.
-  void hold_inbox(const std::string& key, time_point until, time_point now);
+  /// Returns `inbox_table::in_progress`, or 0 if the shard does not run here.
+  [[nodiscard]] std::optional<std::int64_t> hold_inbox(const std::string& key, time_point until,
+                                                       time_point now);
   /// Sends each part of the notice to the owner of its entity.
   void notify_owners(detail::entity_notice notice, time_point now);
   void receive(const member_ref& from, const detail::entity_notice& notice, time_point now);

@@ -106,19 +106,20 @@ expected<change_count> execute_on_host(const entity_types& types, const pause_re
   return changed;
 }
 
-expected<change_count> execute_on_host(const entity_types& types, const inbox_notice& notice,
-                                       compat::execution_unit* ctx) {
+expected<inbox_response> execute_on_host(const entity_types& types, const inbox_notice& notice,
+                                         compat::execution_unit* ctx) {
+  inbox_response in_progress;
   const auto region = types.find(notice.type);
   if (!region || !region->config().has_effects())
-    return change_count{};
+    return in_progress;
   region->drive(ctx, [&](entity_core& core, time_point now) {
     for (const auto& key : notice.keys)
-      if (notice.hold.count() > 0)
-        core.hold_inbox(key, now + clamp_limit(notice.hold), now);
-      else
+      if (notice.hold.count() <= 0)
         core.reread_inbox(key, now);
+      else if (const auto position = core.hold_inbox(key, now + clamp_limit(notice.hold), now))
+        in_progress.messages.push_back({key, *position});
   });
-  return change_count{notice.keys.size()};
+  return in_progress;
 }
 
 } // namespace caf_gossip

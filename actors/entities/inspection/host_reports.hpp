@@ -21,7 +21,7 @@ class entity_types;
 [[nodiscard]] expected<change_count> execute_on_host(const entity_types& types,
                                                      const resume_request& request,
                                                      compat::execution_unit* ctx);
-[[nodiscard]] expected<change_count>
+[[nodiscard]] expected<inbox_response>
 execute_on_host(const entity_types& types, const inbox_notice& notice, compat::execution_unit* ctx);
 /// Counts the hosted types.
 [[nodiscard]] expected<change_count> execute_on_host(const entity_types& types,

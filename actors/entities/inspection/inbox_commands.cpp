@@ -1,31 +1,20 @@
 #include "actors/entities/inspection/inbox_commands.hpp"
 
 #include <algorithm>
-#include <map>
 #include <utility>
-#include <vector>
 
-#include <caf/actor_cast.hpp>
-#include <caf/event_based_actor.hpp>
-
-#include "actors/directory/actor_directory.hpp"
-#include "actors/directory/published_actor.hpp"
-#include "actors/entities/entity_services.hpp"
+#include "actors/entities/inspection/id_text.hpp"
+#include "actors/entities/inspection/inbox_hold.hpp"
 #include "actors/entities/inspection/message_pages.hpp"
 #include "actors/entities/region/shard_region.hpp"
-#include "actors/type_ids.hpp"
 #include "caf_gossip/base/text/printable.hpp"
 #include "caf_gossip/base/time.hpp"
 #include "caf_gossip/batching_store.hpp"
 #include "caf_gossip/entities/failure_cause.hpp"
-#include "seam/sending.hpp"
 
 namespace caf_gossip::detail {
 
 namespace {
-
-/// A hold outlasts the crash of the deleting host by at most this long.
-constexpr std::chrono::milliseconds inbox_hold_max = std::chrono::minutes{1};
 
 tl::unexpected<error> no_inbox_admin() {
   return fail(errc::disabled, "managing durable messages requires sqlite_store or postgres_store");
@@ -70,37 +59,65 @@ void inbox_commands::execute(const inbox_request& request, const completion& fin
     return finish(no_inbox_admin());
   const auto pages = pages_for(request);
   jobs_.run([pages] { return pages->execute(); },
-            [this, pages, finish, type = request.query.type](const expected<void>& result) {
-              if (type == region_.name())
-                notify_owners(pages->changed_keys());
-              if (const auto count = pages->response().changes.discarded; count > 0)
-                region_.reports().warn("an operator has discarded " + std::to_string(count)
-                                       + " durable messages to the type " + in_quotes(type));
-              finish(result.map([&] { return std::move(pages->response()); }));
+            [this, pages, finish](const expected<void>& result) {
+              if (result && !pages->deferred().empty())
+                discard_deferred(pages, finish);
+              else
+                respond(*pages, pages->changed_keys(), result, finish);
             });
 }
 
-// -- owners ---------------------------------------------------------------------------------------
-
-caf::actor inbox_commands::gate_of_owner(const std::string& key) const {
-  const auto* services = entity_services::of(region_.system());
-  if (services == nullptr)
-    return {};
-  const auto owner = region_.owner(key);
-  const auto gates = services->directory()->index().find(gate_name);
-  for (const auto& gate : *gates)
-    if (gate->member.id == owner && (gate->local || gate->revision >= inbox_revision))
-      return caf::actor_cast<caf::actor>(gate->handle());
-  return {};
+void inbox_commands::discard_deferred(const std::shared_ptr<message_pages>& pages,
+                                      const completion& finish) {
+  inbox_hold::selection waiting;
+  for (const auto& edit : pages->deferred())
+    if (!edit.needs_parked)
+      waiting[edit.row.key].insert(edit.row.id.position);
+  const auto on_held = [this, pages, finish](const inbox_hold::obstacles& obstacles) {
+    std::set<std::string> released;
+    for (const auto& edit : pages->deferred())
+      released.insert(edit.row.key);
+    // The hold stays, so that a repeated command does not meet the next attempt.
+    for (const auto& [key, obstacle] : obstacles)
+      if (obstacle.position != 0)
+        released.erase(key);
+    const auto kept = std::erase_if(pages->deferred(), [&](const inbox_edit& edit) {
+      const auto found = obstacles.find(edit.row.key);
+      return !edit.needs_parked && found != obstacles.end()
+             && (found->second.position == 0 || found->second.position == edit.row.id.position);
+    });
+    jobs_.run(
+        [&region = region_, pages, latest = region_.now() + inbox_hold::duration_max / 4] {
+          return region.now() < latest
+                     ? pages->apply(pages->deferred())
+                     : fail(errc::timeout, "the store is too slow; repeat the command");
+        },
+        [this, pages, finish, obstacles, released, kept](const expected<void>& result) {
+          if (!result || obstacles.empty())
+            return respond(*pages, released, result, finish);
+          const auto& [key, obstacle] = *obstacles.begin();
+          respond(*pages, released,
+                  fail(obstacle.reason.code,
+                       "discarded " + std::to_string(pages->response().changes.discarded)
+                           + " and kept " + std::to_string(kept) + " messages; entity "
+                           + in_quotes(format_entity_id(region_.type().key_type, key)) + ": "
+                           + obstacle.reason.text),
+                  finish);
+        });
+  };
+  std::make_shared<inbox_hold>(manager_, region_, std::move(waiting), inbox_hold::duration_max)
+      ->acquire(clamp_limit(pages->query().timeout) / 3 * 2, on_held);
 }
 
-void inbox_commands::notify_owners(const std::set<std::string>& keys) {
-  std::map<caf::actor, std::vector<std::string>> by_owner;
-  for (const auto& key : keys)
-    if (const auto gate = gate_of_owner(key))
-      by_owner[gate].push_back(key);
-  for (auto& [gate, owned] : by_owner)
-    compat::tell(gate, inbox_notice{region_.name(), std::move(owned)});
+void inbox_commands::respond(message_pages& pages, const std::set<std::string>& released,
+                             const expected<void>& result, const completion& finish) {
+  const auto& type = pages.query().type;
+  if (type == region_.name())
+    inbox_hold::release(region_, released);
+  if (const auto count = pages.response().changes.discarded; count > 0)
+    region_.reports().warn("an operator has discarded " + std::to_string(count)
+                           + " durable messages to the type " + in_quotes(type));
+  finish(result.map([&] { return std::move(pages.response()); }));
 }
 
 // -- deletions ------------------------------------------------------------------------------------
@@ -113,14 +130,9 @@ void inbox_commands::delete_entity(const inbox_request& request, std::string key
   const auto task =
       std::make_shared<deletion>(deletion{std::move(key), pages_for(request), std::move(erase),
                                           std::move(finish), region_.now() + timeout});
-  const auto gate = gate_of_owner(task->key);
-  if (!gate)
-    return clear_inbox(task);
-  // If the owner has failed, the deletion waits for its successor.
-  compat::request(&manager_, gate, timeout / 2,
-                  inbox_notice{region_.name(), {task->key}, std::min(timeout, inbox_hold_max)})
-      .then([this, task](change_count) { clear_inbox(task); },
-            [this, task](const caf::error&) { clear_inbox(task); });
+  // Neither a stuck handler nor a failed owner may prevent a deletion.
+  std::make_shared<inbox_hold>(manager_, region_, inbox_hold::selection{{task->key, {}}}, timeout)
+      ->acquire(timeout / 3, [this, task](const inbox_hold::obstacles&) { clear_inbox(task); });
 }
 
 void inbox_commands::clear_inbox(const std::shared_ptr<deletion>& task) {
@@ -164,7 +176,7 @@ void inbox_commands::erase_state(const std::shared_ptr<deletion>& task) {
 }
 
 void inbox_commands::complete(deletion& task, const expected<void>& result) {
-  notify_owners({task.key});
+  inbox_hold::release(region_, {task.key});
   const auto disposal = disposal_text(task.pages->response().changes);
   if (!disposal.empty())
     region_.reports().warn(task.key, "deletion: " + disposal);

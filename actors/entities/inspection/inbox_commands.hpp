@@ -15,7 +15,6 @@
 #include <set>
 #include <string>
 
-#include <caf/actor.hpp>
 #include <caf/fwd.hpp>
 
 #include "actors/entities/inspection/inspection_jobs.hpp"
@@ -48,9 +47,9 @@ private:
   struct deletion;
 
   [[nodiscard]] std::shared_ptr<message_pages> pages_for(const inbox_request& request) const;
-  /// Null if the owner is unknown or runs an earlier release. Its scan then finds the changes.
-  [[nodiscard]] caf::actor gate_of_owner(const std::string& key) const;
-  void notify_owners(const std::set<std::string>& keys);
+  void discard_deferred(const std::shared_ptr<message_pages>& pages, const completion& finish);
+  void respond(message_pages& pages, const std::set<std::string>& released,
+               const expected<void>& result, const completion& finish);
   void clear_inbox(const std::shared_ptr<deletion>& task);
   void erase_state(const std::shared_ptr<deletion>& task);
   void complete(deletion& task, const expected<void>& result);

@@ -261,9 +261,16 @@ expected<void> message_pages::change(std::vector<inbox_row> rows, inbox_edit::ac
   }
   std::vector<inbox_edit> edits;
   edits.reserve(rows.size());
-  for (auto& row : rows)
-    edits.push_back({std::move(row), action, !query_.selects_waiting});
-  return apply(edits).map_error(as_store_error);
+  const bool is_discard = action == inbox_edit::action::discard;
+  for (auto& row : rows) {
+    const bool needs_parked = is_discard ? row.is_parked : !query_.selects_waiting;
+    edits.push_back({std::move(row), action, needs_parked});
+  }
+  const bool is_hosted = request_.store_of == query_.type;
+  if (!is_discard || !is_hosted || std::ranges::all_of(edits, &inbox_edit::needs_parked))
+    return apply(edits);
+  deferred_ = std::move(edits);
+  return {};
 }
 
 expected<bool> message_pages::clear_inbox(const std::string& key, bool is_deleted) {
@@ -317,14 +324,16 @@ expected<void> message_pages::apply(const std::vector<inbox_edit>& edits) {
     return {};
   for (const auto& edit : edits)
     changed_keys_.insert(edit.row.key);
-  return inboxes_->edit(query_.type, edits).map([&](const std::vector<bool>& is_applied) {
-    // By `inbox_edit::action`.
-    constexpr std::array counters{&message_changes::retried, &message_changes::discarded,
-                                  &message_changes::returned, &message_changes::parked};
-    for (std::size_t index = 0; index < edits.size(); ++index)
-      if (is_applied[index])
-        ++(response_.changes.*counters.at(static_cast<std::size_t>(edits[index].change)));
-  });
+  return inboxes_->edit(query_.type, edits)
+      .map_error(as_store_error)
+      .map([&](const std::vector<bool>& is_applied) {
+        // By `inbox_edit::action`.
+        constexpr std::array counters{&message_changes::retried, &message_changes::discarded,
+                                      &message_changes::returned, &message_changes::parked};
+        for (std::size_t index = 0; index < edits.size(); ++index)
+          if (is_applied[index])
+            ++(response_.changes.*counters.at(static_cast<std::size_t>(edits[index].change)));
+      });
 }
 
 } // namespace caf_gossip::detail

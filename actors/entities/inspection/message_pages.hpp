@@ -34,6 +34,11 @@ public:
   /// the type, and those of the store.
   [[nodiscard]] expected<void> execute();
 
+  /// The edits that `execute` has not applied, because they discard messages that may be running.
+  /// They need an `inbox_hold` first.
+  [[nodiscard]] std::vector<inbox_edit>& deferred() { return deferred_; }
+  [[nodiscard]] expected<void> apply(const std::vector<inbox_edit>& edits);
+
   /// For a deletion: removes the first page of an inbox, and returns whether more may follow. With
   /// `is_deleted` it removes nothing once the entity exists again, because the inbox may then hold
   /// messages of the new entity.
@@ -42,6 +47,7 @@ public:
   /// For a deletion, once the entity can send no more: see `deletion_marker`.
   [[nodiscard]] expected<void> mark_deleted(const std::string& key);
 
+  [[nodiscard]] const message_query& query() const { return query_; }
   [[nodiscard]] inbox_response& response() { return response_; }
   /// The receivers whose messages may have changed, also after an error.
   [[nodiscard]] const std::set<std::string>& changed_keys() const { return changed_keys_; }
@@ -57,7 +63,6 @@ private:
   [[nodiscard]] message_type_count& count_of(const std::string& message_type);
   [[nodiscard]] expected<void> change(std::vector<inbox_row> rows, inbox_edit::action action);
   [[nodiscard]] expected<void> park_for_deleted_senders(std::vector<inbox_edit>& edits);
-  [[nodiscard]] expected<void> apply(const std::vector<inbox_edit>& edits);
 
   caf::actor_system& system_;
   transactional_store& store_;
@@ -67,6 +72,7 @@ private:
   /// By entity type; empty if the database has none.
   std::map<std::string, std::string> key_types_;
   inbox_response response_;
+  std::vector<inbox_edit> deferred_;
   std::set<std::string> changed_keys_;
 };
 

@@ -111,9 +111,12 @@ void inbox_driver::reread(const std::string& key, time_point now) {
   scanner_.refresh(now);
 }
 
-void inbox_driver::hold(const std::string& key, time_point until, time_point now) {
-  if (runs_here(key))
-    inboxes_.hold(key, until, now);
+std::optional<std::int64_t> inbox_driver::hold(const std::string& key, time_point until,
+                                               time_point now) {
+  if (!runs_here(key))
+    return 0;
+  inboxes_.hold(key, until, now);
+  return inboxes_.in_progress(key);
 }
 
 std::size_t inbox_driver::resume_messages(const std::optional<std::string>& key, time_point now) {

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <set>
@@ -49,7 +50,8 @@ public:
   void handled(const activation& source, const turn_result& result, time_point now);
   void deactivating(const activation& source, time_point now);
   void reread(const std::string& key, time_point now);
-  void hold(const std::string& key, time_point until, time_point now);
+  [[nodiscard]] std::optional<std::int64_t> hold(const std::string& key, time_point until,
+                                                 time_point now);
   [[nodiscard]] const delivery_report& report() const { return inboxes_.report(); }
   [[nodiscard]] bool has_work(const std::string& key) const { return inboxes_.has_work(key); }
   [[nodiscard]] const inbox_backlog& backlog() const { return scanner_.backlog(); }

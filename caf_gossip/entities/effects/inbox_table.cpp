@@ -528,6 +528,18 @@ bool inbox_table::is_running(const std::string& key) const {
   return target != inboxes_.end() && target->second.round && target->second.round->is_delivered;
 }
 
+std::optional<std::int64_t> inbox_table::in_progress(const std::string& key) const {
+  const auto target = inboxes_.find({shard_of(key, config_.shards), key});
+  if (target == inboxes_.end() || !target->second.round)
+    return std::nullopt;
+  const auto& round = *target->second.round;
+  if (round.page.uncommitted() > 0)
+    return 0;
+  if (round.is_delivered && round.page.size() > 0)
+    return round.page.first()->id.position;
+  return std::nullopt;
+}
+
 bool inbox_table::has_work(const std::string& key) const {
   const auto target = inboxes_.find({shard_of(key, config_.shards), key});
   return target != inboxes_.end()

@@ -136,6 +136,8 @@ public:
 
   /// Its activation has a message.
   [[nodiscard]] bool is_running(const std::string& key) const;
+  /// The position of the message that its activation has, or 0 while consumptions are uncommitted.
+  [[nodiscard]] std::optional<std::int64_t> in_progress(const std::string& key) const;
   /// The inbox has a round, or waits for a round.
   [[nodiscard]] bool has_work(const std::string& key) const;
   /// A suspect of the entity runs, or waits for its turn.

@@ -94,6 +94,33 @@ struct wallet_cluster {
     });
   }
 
+  /// Wallet 1 gets a durable message that adds 100, or fails, after `delay`, and then the amount 1.
+  void send_slow_message(std::chrono::seconds delay, bool succeeds) {
+    is_broken = false;
+    run_in(9, [=, this](wallet_actor* self) {
+      if (steps++ == 0) {
+        (void)send_durable(self, entities_handle_of(self), 1, true);
+        (void)send_durable(self, entities_handle_of(self), 1, 1);
+        return;
+      }
+      const auto silent = spawn_silent(self);
+      compat::request(self, silent, delay, 1)
+          .await([](int) {},
+                 [=](const caf::error&) {
+                   compat::send_exit(silent);
+                   if (!succeeds)
+                     throw std::runtime_error{"no response"};
+                   compat::state_of(self) += 100;
+                   (void)send_durable(self, entities_handle_of(self), 2, 7);
+                 });
+    });
+    nodes.advance(1s);
+  }
+
+  expected<message_changes> discard_inbox(const std::string& id) {
+    return console.discard_messages({"wallet", id, {}, true, true});
+  }
+
   int balance(int id) { return nodes.call<int>(wallets, id, 0); }
   bool exists(int id) { return value_or_throw(console.describe_entity<int>("wallet", id)).exists; }
 
@@ -223,29 +250,47 @@ BOOST_AUTO_TEST_CASE(a_finding_names_no_discarded_message) {
   BOOST_TEST(findings() == "");
 }
 
-BOOST_AUTO_TEST_CASE(a_message_that_is_discarded_while_it_runs_takes_no_effect) {
-  run_in(9, [this](wallet_actor* self) {
-    if (steps++ == 0) {
-      (void)send_durable(self, entities_handle_of(self), 1, true);
-      return;
-    }
-    const auto silent = spawn_silent(self);
-    compat::request(self, silent, 3s, 1)
-        .await([](int) {},
-               [=](const caf::error&) {
-                 compat::send_exit(silent);
-                 compat::state_of(self) += 100;
-               });
-  });
+BOOST_AUTO_TEST_CASE(a_discard_waits_for_a_running_message_and_loses_no_later_turn) {
+  send_slow_message(3s, true);
+  nodes.send(wallets, 1, 20);
+  BOOST_TEST(value_or_throw(discard_inbox("1")).discarded == 1U);
+  pay(8, 1, 2);
   nodes.advance(1s);
-  BOOST_TEST(console.discard_messages({"wallet", "1", {}, true, true}).value().discarded == 1U);
-  BOOST_CHECK_EXCEPTION(balance(1), std::exception, [](const std::exception& failure) {
-    return mentions(failure.what(), "removed a durable message");
-  });
-  is_broken = false;
-  pay(8, 1);
-  nodes.advance(5s);
-  BOOST_TEST((steps == 2 && balance(1) == 1 && list().empty()));
+  BOOST_TEST((steps == 2 && balance(1) == 123 && list().empty()));
+}
+
+BOOST_AUTO_TEST_CASE(a_discard_keeps_only_the_stuck_message_and_succeeds_after_its_attempt) {
+  send_slow_message(30s, false);
+  const auto refusal = error_text(discard_inbox("1"));
+  BOOST_TEST(mentions(refusal, "discarded 1 and kept 1"), refusal);
+  BOOST_TEST(mentions(refusal, "message " + std::to_string(list().at(0).position) + " is running"));
+  nodes.advance(40s);
+  BOOST_TEST(value_or_throw(discard_inbox("1")).discarded == 1U);
+  BOOST_TEST((steps == 2 && balance(1) == 0 && list().empty()));
+}
+
+BOOST_AUTO_TEST_CASE(a_stuck_message_does_not_prevent_the_discard_of_another) {
+  send_slow_message(30s, true);
+  const message_query second{"wallet", "1", list().at(1).position, true, true};
+  BOOST_TEST(value_or_throw(console.discard_messages(second)).discarded == 1U);
+  nodes.advance(30s);
+  BOOST_TEST((balance(1) == 100 && list().empty()));
+}
+
+BOOST_AUTO_TEST_CASE(a_deletion_waits_for_a_running_message) {
+  send_slow_message(3s, true);
+  BOOST_TEST(erase(1).returned == 1U);
+  nodes.advance(1s);
+  BOOST_TEST((balance(2) == 7 && !exists(1)));
+}
+
+BOOST_AUTO_TEST_CASE(an_owner_of_an_earlier_release_keeps_its_waiting_messages) {
+  for (int id = 1; id <= 8; ++id)
+    pay(9, id);
+  pose_as_older("host-1");
+  const auto refusal = error_text(console.discard_messages({"wallet", {}, {}, true, true}));
+  BOOST_TEST(mentions(refusal, "0.5.0 or earlier"), refusal);
+  BOOST_TEST(mentions(refusal, "kept " + std::to_string(list().size())), refusal);
 }
 
 BOOST_AUTO_TEST_CASE(a_discard_ends_the_backoff_of_later_messages) {
