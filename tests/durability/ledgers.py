@@ -82,14 +82,14 @@ class LedgerWorkload(Workload):
         self.operations.append(operation)
         return operation
 
-    def send(self, operation, sender):
+    def send(self, operation, sender, padded_size=0):
         if node := self.cluster.nodes.get(sender):
             number = next(self._ids)
             self._attempts[number] = Attempt(node.name, time.monotonic())
             operation.attempts.append(self._attempts[number])
             key = operation.number if operation.keying == CHOSEN else operation.keying
             words = ("ledger", number, operation.store, key, operation.number, *itertools.chain(*operation.steps))
-            node.send_request(("ledger", number), " ".join(map(str, words)))
+            node.send_request(("ledger", number), " ".join(map(str, words)).ljust(padded_size))
 
     def _on_result(self, event):
         attempt = self._attempts[event["attempt"]]
@@ -133,6 +133,7 @@ class LedgerScenario(Scenario):
         self.workload.with_maps = len(set(plan.programs)) == 1  # a host of 0.4.0 cannot run an entity with a map
         self.parked = collections.Counter()  # by store: the poison that the fault has sent
         self.restarts_at_end = True
+        self.keys = ALL_KEYS  # of the final reads
 
     def launch(self):
         self.cluster.launch(self.plan.with_standby)
@@ -156,7 +157,7 @@ class LedgerScenario(Scenario):
             self.cluster.kill(*HOSTS)
             self.cluster.start(*HOSTS)
             self.cluster.await_members()
-        for read in (self.workload.perform(*([Step(key, "read")] for key in ALL_KEYS))
+        for read in (self.workload.perform(*([Step(key, "read")] for key in self.keys))
                      + self.workload.sweep(CLIENTS[:1], is_append=False)
                      + self.workload.sweep_deleted(CLIENTS[1], READ)):
             read.is_final = True

@@ -11,6 +11,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import previous_release_test  # noqa: E402
 from cluster import HOSTS, Failure, pause_delivery  # noqa: E402
 from faults import FAULTS  # noqa: E402
+from flood import FLOODED_KEY, FloodScenario  # noqa: E402
 from ledger_history import Step  # noqa: E402
 from ledgers import LISTS, LedgerScenario  # noqa: E402
 from runner import compare_programs  # noqa: E402
@@ -46,6 +47,22 @@ def roll_with_backlog(run, programs):
     pause_hosts(run, False)
 
 
+def roll_under_overload(run, program):
+    """Each host leaves while messages wait and requests are shed. The flooded ledger has the long inbox."""
+    run.workload.with_maps = True
+    add_backlog(run, [FLOODED_KEY] * LONG_INBOX)
+    run.start_floods()
+    for host in HOSTS:
+        add_backlog(run, TO_EACH_LEDGER)
+        run.await_overload()
+        pause_hosts(run, host % 2 == 1)
+        run.restart(host, program)
+    pause_hosts(run, False)
+    run.await_other_messages()
+    run.await_overload()
+    run.stop_floods()
+
+
 def crash_with_backlog(run, program):
     """All hosts crash while two of them deliver. The other release finds what they have left in the inboxes."""
     run.workload.with_maps = True
@@ -66,13 +83,14 @@ def crash_with_backlog(run, program):
 
 
 def make_plans(old, new, rate):
-    def ledgers(name, fault, hosts):
+    def ledgers(name, fault, hosts, scenario=LedgerScenario):
         return Plan(f"ledgers-{name}", fault, "majority", ["sqlite", "postgres"], [*hosts, old, new], rate,
-                    scenario=LedgerScenario)
+                    scenario=scenario)
 
     yield from (plan for plan in previous_release_test.make_plans(old, new, rate) if not plan.name.startswith("old-"))
     yield ledgers("mixed-kill-two", FAULTS["kill-two"], [old, new, old, new, new])
     yield ledgers("backlog-upgrade-and-rollback", functools.partial(roll_with_backlog, programs=[new, old]), [old] * 5)
+    yield ledgers("overload-upgrade", functools.partial(roll_under_overload, program=new), [old] * 5, FloodScenario)
     yield ledgers("backlog-crash-upgrade", functools.partial(crash_with_backlog, program=new), [old] * 5)
     yield ledgers("backlog-crash-rollback", functools.partial(crash_with_backlog, program=old), [new] * 5)
 

@@ -32,6 +32,7 @@ class Workload:
         self.throws = self.deletes = False
         self.is_fault_active = False
         self.send_alarm = None  # takes the sender
+        self.floods = []  # those that run; see flood.py
         self._stopped = threading.Event()
         self._thread = None
 
@@ -51,7 +52,8 @@ class Workload:
     def has_capacity(self):
         """The requests that a fault blocks must not stop the load on the rest of the cluster."""
         since = time.monotonic() - STUCK_AFTER if self.is_fault_active else 0
-        return IS_TIMING_RUN or self.cluster.in_flight(since) < WINDOW * self.rate
+        flood_requests = sum(attempt.begin >= since for flood in self.floods for attempt in flood.in_flight)
+        return IS_TIMING_RUN or self.cluster.in_flight(since) - flood_requests < WINDOW * self.rate
 
     def acknowledged(self, entity_type):
         return sum(request.type == entity_type and request.value > 0 and request.outcome == OK
