@@ -110,15 +110,22 @@ expected<inbox_response> execute_on_host(const entity_types& types, const inbox_
                                          compat::execution_unit* ctx) {
   inbox_response in_progress;
   const auto region = types.find(notice.type);
-  if (!region || !region->config().has_effects())
+  if (region && !region->config().has_effects())
     return in_progress;
-  region->drive(ctx, [&](entity_core& core, time_point now) {
+  bool is_hosted = false;
+  const auto apply = [&](entity_core& core, time_point now) {
+    is_hosted = true;
     for (const auto& key : notice.keys)
       if (notice.hold.count() <= 0)
         core.reread_inbox(key, now);
       else if (const auto position = core.hold_inbox(key, now + clamp_limit(notice.hold), now))
         in_progress.messages.push_back({key, *position});
-  });
+  };
+  if (region)
+    region->drive(ctx, apply);
+  if (!is_hosted) // A successor may be running the messages.
+    for (const auto& key : notice.keys)
+      in_progress.messages.push_back({key});
   return in_progress;
 }
 

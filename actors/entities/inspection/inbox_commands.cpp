@@ -1,10 +1,12 @@
 #include "actors/entities/inspection/inbox_commands.hpp"
 
 #include <algorithm>
+#include <map>
+#include <optional>
 #include <utility>
+#include <vector>
 
 #include "actors/entities/inspection/id_text.hpp"
-#include "actors/entities/inspection/inbox_hold.hpp"
 #include "actors/entities/inspection/message_pages.hpp"
 #include "actors/entities/region/shard_region.hpp"
 #include "caf_gossip/base/text/printable.hpp"
@@ -27,6 +29,23 @@ std::string disposal_text(const message_changes& changes) {
   return "of its durable messages, " + std::to_string(changes.returned) + " were returned, "
          + std::to_string(changes.parked) + " parked at deleted senders, and "
          + std::to_string(changes.discarded) + " discarded";
+}
+
+std::set<std::string> receivers_of(const std::vector<inbox_edit>& edits) {
+  std::set<std::string> keys;
+  for (const auto& edit : edits)
+    keys.insert(edit.row.key);
+  return keys;
+}
+
+/// Of the messages that are not parked.
+std::map<std::string, std::optional<node_id>> waiting_owners(shard_region& region,
+                                                             const std::vector<inbox_edit>& edits) {
+  std::map<std::string, std::optional<node_id>> owners;
+  for (const auto& edit : edits)
+    if (!edit.needs_parked && !owners.contains(edit.row.key))
+      owners.emplace(edit.row.key, region.owner(edit.row.key));
+  return owners;
 }
 
 } // namespace
@@ -73,47 +92,63 @@ void inbox_commands::discard_deferred(const std::shared_ptr<message_pages>& page
   for (const auto& edit : pages->deferred())
     if (!edit.needs_parked)
       waiting[edit.row.key].insert(edit.row.id.position);
-  const auto on_held = [this, pages, finish](const inbox_hold::obstacles& obstacles) {
-    std::set<std::string> released;
-    for (const auto& edit : pages->deferred())
-      released.insert(edit.row.key);
-    // The hold stays, so that a repeated command does not meet the next attempt.
-    for (const auto& [key, obstacle] : obstacles)
-      if (obstacle.position != 0)
-        released.erase(key);
-    const auto kept = std::erase_if(pages->deferred(), [&](const inbox_edit& edit) {
-      const auto found = obstacles.find(edit.row.key);
-      return !edit.needs_parked && found != obstacles.end()
-             && (found->second.position == 0 || found->second.position == edit.row.id.position);
-    });
-    jobs_.run(
-        [&region = region_, pages, latest = region_.now() + inbox_hold::duration_max / 4] {
-          return region.now() < latest
-                     ? pages->apply(pages->deferred())
-                     : fail(errc::timeout, "the store is too slow; repeat the command");
-        },
-        [this, pages, finish, obstacles, released, kept](const expected<void>& result) {
-          if (!result || obstacles.empty())
-            return respond(*pages, released, result, finish);
-          const auto& [key, obstacle] = *obstacles.begin();
-          respond(*pages, released,
-                  fail(obstacle.reason.code,
-                       "discarded " + std::to_string(pages->response().changes.discarded)
-                           + " and kept " + std::to_string(kept) + " messages; entity "
-                           + in_quotes(format_entity_id(region_.type().key_type, key)) + ": "
-                           + obstacle.reason.text),
-                  finish);
-        });
-  };
+  held_.merge(receivers_of(pages->deferred()));
   std::make_shared<inbox_hold>(manager_, region_, std::move(waiting), inbox_hold::duration_max)
-      ->acquire(clamp_limit(pages->query().timeout) / 3 * 2, on_held);
+      ->acquire(clamp_limit(pages->query().timeout) / 3 * 2,
+                [this, pages, finish](const inbox_hold::obstacles& obstacles) {
+                  discard_held(pages, obstacles, finish);
+                });
+}
+
+void inbox_commands::discard_held(const std::shared_ptr<message_pages>& pages,
+                                  const inbox_hold::obstacles& obstacles,
+                                  const completion& finish) {
+  const auto receivers = receivers_of(pages->deferred());
+  const auto kept = std::erase_if(pages->deferred(), [&](const inbox_edit& edit) {
+    const auto found = obstacles.find(edit.row.key);
+    return !edit.needs_parked && found != obstacles.end()
+           && (found->second.position == 0 || found->second.position == edit.row.id.position);
+  });
+  jobs_.run(
+      [&region = region_, pages, owners = waiting_owners(region_, pages->deferred()),
+       latest = region_.now() + inbox_hold::duration_max / 4]() -> expected<void> {
+        if (region.now() >= latest || owners != waiting_owners(region, pages->deferred()))
+          return fail(errc::timeout,
+                      "the store is too slow, or an entity has migrated; repeat the command");
+        return pages->apply(pages->deferred());
+      },
+      [this, pages, finish, obstacles, receivers, kept](expected<void> result) {
+        std::set<std::string> released;
+        for (const auto& key : receivers) {
+          held_.erase(held_.find(key));
+          // Otherwise the hold stays, so that a repeated command does not meet the next attempt.
+          if (const auto found = obstacles.find(key);
+              found == obstacles.end() || found->second.position == 0)
+            released.insert(key);
+        }
+        if (result && !obstacles.empty()) {
+          const auto& [key, obstacle] = *obstacles.begin();
+          result =
+              fail(obstacle.reason.code,
+                   "discarded " + std::to_string(pages->response().changes.discarded) + " and kept "
+                       + std::to_string(kept) + " messages of this page; entity "
+                       + in_quotes(format_entity_id(region_.type().key_type, key)) + ": "
+                       + obstacle.reason.text);
+        }
+        respond(*pages, released, result, finish);
+      });
+}
+
+void inbox_commands::release(std::set<std::string> keys) {
+  std::erase_if(keys, [this](const std::string& key) { return held_.contains(key); });
+  inbox_hold::release(region_, keys);
 }
 
 void inbox_commands::respond(message_pages& pages, const std::set<std::string>& released,
                              const expected<void>& result, const completion& finish) {
   const auto& type = pages.query().type;
   if (type == region_.name())
-    inbox_hold::release(region_, released);
+    release(released);
   if (const auto count = pages.response().changes.discarded; count > 0)
     region_.reports().warn("an operator has discarded " + std::to_string(count)
                            + " durable messages to the type " + in_quotes(type));
@@ -130,6 +165,7 @@ void inbox_commands::delete_entity(const inbox_request& request, std::string key
   const auto task =
       std::make_shared<deletion>(deletion{std::move(key), pages_for(request), std::move(erase),
                                           std::move(finish), region_.now() + timeout});
+  held_.insert(task->key);
   // Neither a stuck handler nor a failed owner may prevent a deletion.
   std::make_shared<inbox_hold>(manager_, region_, inbox_hold::selection{{task->key, {}}}, timeout)
       ->acquire(timeout / 3, [this, task](const inbox_hold::obstacles&) { clear_inbox(task); });
@@ -176,7 +212,8 @@ void inbox_commands::erase_state(const std::shared_ptr<deletion>& task) {
 }
 
 void inbox_commands::complete(deletion& task, const expected<void>& result) {
-  inbox_hold::release(region_, {task.key});
+  held_.erase(held_.find(task.key));
+  release({task.key});
   const auto disposal = disposal_text(task.pages->response().changes);
   if (!disposal.empty())
     region_.reports().warn(task.key, "deletion: " + disposal);

@@ -17,6 +17,7 @@
 
 #include <caf/fwd.hpp>
 
+#include "actors/entities/inspection/inbox_hold.hpp"
 #include "actors/entities/inspection/inspection_jobs.hpp"
 #include "actors/messages/inbox_messages.hpp"
 #include "caf_gossip/base/errc.hpp"
@@ -48,6 +49,10 @@ private:
 
   [[nodiscard]] std::shared_ptr<message_pages> pages_for(const inbox_request& request) const;
   void discard_deferred(const std::shared_ptr<message_pages>& pages, const completion& finish);
+  void discard_held(const std::shared_ptr<message_pages>& pages,
+                    const inbox_hold::obstacles& obstacles, const completion& finish);
+  /// Leaves out the inboxes that another command holds.
+  void release(std::set<std::string> keys);
   void respond(message_pages& pages, const std::set<std::string>& released,
                const expected<void>& result, const completion& finish);
   void clear_inbox(const std::shared_ptr<deletion>& task);
@@ -57,6 +62,8 @@ private:
   caf::event_based_actor& manager_;
   shard_region& region_;
   inspection_jobs& jobs_;
+  /// Has each key once for each command in progress that holds its inbox.
+  std::multiset<std::string> held_;
 };
 
 } // namespace caf_gossip::detail

@@ -110,8 +110,9 @@ void inbox_hold::conclude_poll() {
     return;
   const bool may_improve = std::ranges::any_of(
       obstacles_, [](const auto& entry) { return entry.second.reason.code == errc::timeout; });
-  if (may_improve && region_.now() + poll_interval < deadline_)
-    compat::send_after(&manager_, &manager_, poll_interval,
+  pause_ = std::min<duration>(2 * pause_, deadline_ - region_.now());
+  if (may_improve && pause_ > duration{})
+    compat::send_after(&manager_, &manager_, pause_,
                        directory_call{[hold = shared_from_this()] { hold->poll(); }});
   else
     std::exchange(finish_, {})(obstacles_);

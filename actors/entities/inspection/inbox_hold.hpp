@@ -31,7 +31,6 @@ class inbox_hold : public std::enable_shared_from_this<inbox_hold> {
 public:
   /// A hold outlasts the crash of the requesting host by at most this long.
   static constexpr std::chrono::milliseconds duration_max = std::chrono::minutes{1};
-  static constexpr std::chrono::milliseconds poll_interval{50};
 
   /// The positions of messages, by receiver. An empty set selects the whole inbox.
   using selection = std::map<std::string, std::set<std::int64_t>>;
@@ -66,6 +65,8 @@ private:
   const std::chrono::milliseconds length_;
   time_point deadline_{};
   duration request_timeout_min_{};
+  /// Doubles with each poll.
+  duration pause_ = std::chrono::milliseconds{20};
   completion finish_;
   /// Of the current poll.
   obstacles obstacles_;

@@ -110,6 +110,8 @@ expected<void> message_pages::execute() {
     case inbox_operation::retry:
       return change(std::move(*rows), inbox_edit::action::retry);
     case inbox_operation::discard:
+      if (*key) // Ends the hold of an earlier discard, even if its message has gone since.
+        changed_keys_.insert(**key);
       return change(std::move(*rows), inbox_edit::action::discard);
     case inbox_operation::delete_and_return:
     case inbox_operation::delete_and_discard:

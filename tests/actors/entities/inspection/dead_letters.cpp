@@ -269,6 +269,17 @@ BOOST_AUTO_TEST_CASE(a_discard_keeps_only_the_stuck_message_and_succeeds_after_i
   BOOST_TEST((steps == 2 && balance(1) == 0 && list().empty()));
 }
 
+BOOST_AUTO_TEST_CASE(a_repeated_discard_ends_the_pause_after_the_stuck_message_has_committed) {
+  send_slow_message(10s, true);
+  const message_query first{"wallet", "1", list().at(0).position, true, true};
+  BOOST_TEST(mentions(error_text(console.discard_messages(first)), "discarded 0 and kept 1"));
+  nodes.advance(10s);
+  BOOST_TEST(balance(1) == 100);
+  BOOST_TEST(value_or_throw(console.discard_messages(first)).discarded == 0U);
+  nodes.advance(1s);
+  BOOST_TEST(balance(1) == 101);
+}
+
 BOOST_AUTO_TEST_CASE(a_stuck_message_does_not_prevent_the_discard_of_another) {
   send_slow_message(30s, true);
   const message_query second{"wallet", "1", list().at(1).position, true, true};
