@@ -123,7 +123,8 @@ offset<schema::ack> pack(builder& out, const ack& what) {
 
 offset<schema::join_request> pack(builder& out, const join_request& what) {
   const shared_record self{what.self};
-  return schema::Createjoin_request(out, pack_records(out, {&self, 1}), pack(out, what.receiver));
+  const auto records = pack_records(out, {&self, 1});
+  return schema::Createjoin_request(out, records, pack(out, what.receiver));
 }
 
 offset<schema::join_response> pack(builder& out, const join_response& what) {
