@@ -21,3 +21,7 @@ caf_gossip_test(durability.transactions integration "${CMAKE_CURRENT_SOURCE_DIR}
 # Six hosts, because unoptimized hosts are slow. scripts/nightly runs all checks in both layouts.
 caf_gossip_test(durability.zones integration "${CMAKE_CURRENT_SOURCE_DIR}/zones_test.py"
                 "$<TARGET_FILE:durability_node>" --layout regions --check kill --rate 20)
+# The periodic work of seven sanitized nodes takes more than their share of the CPUs beside other tests.
+if(CAF_GOSSIP_SANITIZE)
+  set_tests_properties(durability.faults durability.transactions PROPERTIES RUN_SERIAL ON)
+endif()
