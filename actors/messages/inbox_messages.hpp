@@ -51,7 +51,8 @@ struct inbox_response {
   message_changes changes{};
 };
 
-/// Goes to the owner of these entities. Its response is a `change_count`.
+/// Goes to the owner of these entities. The `inbox_response` to a hold lists the messages in
+/// progress, each with its key as `id`, and the position that `entity_core::hold_inbox` returns.
 struct inbox_notice {
   std::string type;
   std::vector<std::string> keys{};
