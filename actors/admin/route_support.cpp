@@ -6,7 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "actors/lines/event_lines.hpp"
+#include "actors/lines/readable_value.hpp"
 
 namespace caf_gossip::route_support {
 
