@@ -259,6 +259,7 @@ void entity_core::reread_inbox(const std::string& key, time_point now) {
 
 std::optional<std::int64_t> entity_core::hold_inbox(const std::string& key, time_point until,
                                                     time_point now) {
+  placement_.note_demand();
   const auto in_progress = host_.inboxes().hold(key, until, now);
   settle(now);
   return in_progress;

@@ -1,6 +1,7 @@
 #include "actors/entities/inspection/inbox_commands.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <utility>
@@ -56,8 +57,12 @@ struct inbox_commands::deletion {
   eraser erase;
   completion finish;
   time_point deadline;
+  std::chrono::milliseconds timeout;
+  /// The owner that holds the inbox.
+  std::optional<node_id> owner{};
+  /// The position of a message that the entity may still commit, or 0.
+  std::int64_t running_message = 0;
   bool is_deleted = false;
-  bool is_repeated = false;
 };
 
 bool inbox_commands::is_supported() const {
@@ -164,22 +169,45 @@ void inbox_commands::delete_entity(const inbox_request& request, std::string key
   const auto timeout = std::max(clamp_limit(request.query.timeout), std::chrono::milliseconds{2});
   const auto task =
       std::make_shared<deletion>(deletion{std::move(key), pages_for(request), std::move(erase),
-                                          std::move(finish), region_.now() + timeout});
+                                          std::move(finish), region_.now() + timeout, timeout});
   held_.insert(task->key);
-  // Neither a stuck handler nor a failed owner may prevent a deletion.
-  std::make_shared<inbox_hold>(manager_, region_, inbox_hold::selection{{task->key, {}}}, timeout)
-      ->acquire(timeout / 3, [this, task](const inbox_hold::obstacles&) { clear_inbox(task); });
+  hold_inbox(task);
+}
+
+void inbox_commands::hold_inbox(const std::shared_ptr<deletion>& task) {
+  task->owner = region_.owner(task->key);
+  const auto proceed = [this, task](const inbox_hold::obstacles& obstacles) {
+    const auto* obstacle = obstacles.empty() ? nullptr : &obstacles.begin()->second;
+    // A stuck handler must not prevent a deletion.
+    task->running_message = obstacle != nullptr ? obstacle->position : 0;
+    if (obstacle == nullptr || task->running_message != 0)
+      clear_inbox(task);
+    else if (obstacle->reason.code == errc::timeout
+             && region_.now() + task->timeout / 4 < task->deadline)
+      hold_inbox(task);
+    else
+      complete(*task, tl::unexpected<error>{obstacle->reason});
+  };
+  std::make_shared<inbox_hold>(manager_, region_, inbox_hold::selection{{task->key, {}}},
+                               task->timeout)
+      ->acquire(std::min<duration>(task->timeout / 3, task->deadline - region_.now()), proceed);
 }
 
 void inbox_commands::clear_inbox(const std::shared_ptr<deletion>& task) {
+  // A hold does not migrate with its shard.
+  if (!task->is_deleted && region_.now() < task->deadline
+      && region_.owner(task->key) != task->owner)
+    return hold_inbox(task);
   const auto has_more = std::make_shared<bool>();
   jobs_.run(
       [&region = region_, has_more, pages = task->pages, key = task->key, deadline = task->deadline,
-       is_deleted = task->is_deleted]() -> expected<void> {
+       is_deleted = task->is_deleted,
+       kept = task->is_deleted ? 0 : task->running_message]() -> expected<void> {
         if (region.now() >= deadline)
           return fail(errc::timeout, "its inbox was not cleared in time; repeat the deletion");
         const auto marked = is_deleted ? pages->mark_deleted(key) : expected<void>{};
-        const auto more = marked.and_then([&] { return pages->clear_inbox(key, is_deleted); });
+        const auto more =
+            marked.and_then([&] { return pages->clear_inbox(key, is_deleted, kept); });
         if (!more)
           return fail(errc::invalid_state,
                       with_cause(errc::store_unavailable,
@@ -202,9 +230,7 @@ void inbox_commands::erase_state(const std::shared_ptr<deletion>& task) {
   task->erase(std::chrono::ceil<std::chrono::milliseconds>(task->deadline - region_.now()),
               [this, task](const expected<void>& result) {
                 task->is_deleted = result.has_value();
-                // The turn of a removed message conflicts, and takes a deletion behind it along.
-                const bool may_have_conflicted = !task->pages->changed_keys().empty();
-                if (result || (may_have_conflicted && !std::exchange(task->is_repeated, true)))
+                if (result)
                   clear_inbox(task);
                 else
                   complete(*task, result);

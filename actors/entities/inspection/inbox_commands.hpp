@@ -5,8 +5,8 @@
 ///     hold the inbox -> clear it -> delete the entity -> add a marker -> clear it again -> release
 ///
 /// The first clearing keeps a crash after the deletion from bringing the entity back. The second
-/// one removes what the entity's last turns have sent to itself, and what has returned before the
-/// `deletion_marker`.
+/// one removes what the entity's last turns have sent to itself, what has returned before the
+/// `deletion_marker`, and a message whose handler has not finished in time.
 #pragma once
 
 #include <chrono>
@@ -41,6 +41,7 @@ public:
   [[nodiscard]] bool is_supported() const;
   /// Not for a deletion.
   void execute(const inbox_request& request, const completion& finish);
+  /// Fails with wrong_protocol if the entity's owner cannot hold an inbox.
   void delete_entity(const inbox_request& request, std::string key, eraser erase,
                      completion finish);
 
@@ -55,6 +56,7 @@ private:
   void release(std::set<std::string> keys);
   void respond(message_pages& pages, const std::set<std::string>& released,
                const expected<void>& result, const completion& finish);
+  void hold_inbox(const std::shared_ptr<deletion>& task);
   void clear_inbox(const std::shared_ptr<deletion>& task);
   void erase_state(const std::shared_ptr<deletion>& task);
   void complete(deletion& task, const expected<void>& result);

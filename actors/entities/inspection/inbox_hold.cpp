@@ -44,7 +44,7 @@ expected<caf::actor> gate_of_owner(shard_region& region, const std::string& key)
         return caf::actor_cast<caf::actor>(gate->handle());
       return fail(errc::wrong_protocol, "its owner " + in_quotes(gate->member.id)
                                             + " runs caf_gossip 0.5.0 or earlier, and may be "
-                                              "handling them; upgrade or drain that host");
+                                              "handling its messages; upgrade or drain that host");
     }
   }
   return tl::unexpected<error>{unresponsive_owner()};

@@ -275,8 +275,15 @@ expected<void> message_pages::change(std::vector<inbox_row> rows, inbox_edit::ac
   return {};
 }
 
-expected<bool> message_pages::clear_inbox(const std::string& key, bool is_deleted) {
+expected<bool> message_pages::clear_inbox(const std::string& key, bool is_deleted,
+                                          std::int64_t kept_position) {
   auto page = inboxes_->read({query_.type, inbox_position{key}, true});
+  if (page) {
+    std::erase_if(page->rows,
+                  [&](const inbox_row& row) { return row.id.position == kept_position; });
+    if (page->rows.empty() && page->next) // The kept message has filled the page.
+      page = inboxes_->read({query_.type, page->next, true});
+  }
   if (!page && page.error().code == errc::invalid_argument)
     return false; // A role without privileges on the inbox receives no messages.
   if (!page || page->rows.empty())

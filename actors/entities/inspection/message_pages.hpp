@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
@@ -41,8 +42,9 @@ public:
 
   /// For a deletion: removes the first page of an inbox, and returns whether more may follow. With
   /// `is_deleted` it removes nothing once the entity exists again, because the inbox may then hold
-  /// messages of the new entity.
-  [[nodiscard]] expected<bool> clear_inbox(const std::string& key, bool is_deleted);
+  /// messages of the new entity. The message at `kept_position` stays.
+  [[nodiscard]] expected<bool> clear_inbox(const std::string& key, bool is_deleted,
+                                           std::int64_t kept_position);
 
   /// For a deletion, once the entity can send no more: see `deletion_marker`.
   [[nodiscard]] expected<void> mark_deleted(const std::string& key);

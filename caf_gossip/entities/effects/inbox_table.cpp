@@ -78,7 +78,10 @@ void inbox_table::note(const std::string& key, source origin, bool is_inherited,
 
 void inbox_table::resume(const std::string& key, time_point now) {
   context_.marks.add({{config_.type, key}});
+  const auto held_until = find_or_add(key, source::scan, true)->second.held_until;
   reread(key, now);
+  if (held_until > now)
+    hold(key, held_until, now);
 }
 
 void inbox_table::reread(const std::string& key, time_point now) {

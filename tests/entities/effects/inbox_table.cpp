@@ -142,6 +142,7 @@ BOOST_AUTO_TEST_CASE(a_held_inbox_starts_no_message_until_it_is_reread_or_the_ho
   add("x", "x");
   pass(10ms);
   table->hold("a", now + 1h, now);
+  table->resume("a", now);
   BOOST_TEST(pass(1min).empty());
   table->reread("a", now);
   BOOST_TEST(pass(100ms) == "x");

@@ -94,13 +94,13 @@ struct wallet_cluster {
     });
   }
 
-  /// Wallet 1 gets a durable message that adds 100, or fails, after `delay`, and then the amount 1.
-  void send_slow_message(std::chrono::seconds delay, bool succeeds) {
+  /// Sends a durable message that adds 100, or fails, after `delay`, and then the amount 1.
+  void send_slow_message(std::chrono::seconds delay, bool succeeds, int payee = 1) {
     is_broken = false;
     run_in(9, [=, this](wallet_actor* self) {
       if (steps++ == 0) {
-        (void)send_durable(self, entities_handle_of(self), 1, true);
-        (void)send_durable(self, entities_handle_of(self), 1, 1);
+        (void)send_durable(self, entities_handle_of(self), payee, true);
+        (void)send_durable(self, entities_handle_of(self), payee, 1);
         return;
       }
       const auto silent = spawn_silent(self);
@@ -119,6 +119,13 @@ struct wallet_cluster {
 
   expected<message_changes> discard_inbox(const std::string& id) {
     return console.discard_messages({"wallet", id, {}, true, true});
+  }
+
+  int wallet_on(const node_id& host) {
+    int id = 10;
+    while (nodes.owner(wallets, id) != host)
+      ++id;
+    return id;
   }
 
   int balance(int id) { return nodes.call<int>(wallets, id, 0); }
@@ -293,6 +300,61 @@ BOOST_AUTO_TEST_CASE(a_deletion_waits_for_a_running_message) {
   BOOST_TEST(erase(1).returned == 1U);
   nodes.advance(1s);
   BOOST_TEST((balance(2) == 7 && !exists(1)));
+}
+
+BOOST_AUTO_TEST_CASE(a_deletion_that_stops_waiting_loses_no_turn) {
+  send_slow_message(6s, true);
+  script = [](wallet_actor* self) { (void)send_durable(self, entities_handle_of(self), 3, 20); };
+  nodes.send(wallets, 1, true);
+  const auto changes = console.delete_with_inbox({select_entity<int>("wallet", 1), 9s},
+                                                 inbox_disposal::return_to_senders);
+  BOOST_TEST(value_or_throw(changes).returned == 1U);
+  nodes.advance(1s);
+  BOOST_TEST((balance(2) == 7 && balance(3) == 20 && !exists(1) && list().empty()));
+}
+
+BOOST_AUTO_TEST_CASE(a_stuck_message_is_returned_after_the_deletion) {
+  send_slow_message(60s, true);
+  BOOST_TEST(erase(1).returned == 2U);
+  nodes.advance(70s);
+  BOOST_TEST((steps == 2 && balance(2) == 0 && !exists(1)));
+  BOOST_TEST(list({"wallet", "1", {}, true, true}).empty());
+}
+
+BOOST_AUTO_TEST_CASE(no_command_removes_a_message_that_waits_for_its_commit) {
+  // The first host executes the commands, so it needs its store.
+  const int id = wallet_on("host-2");
+  send_slow_message(3s, true, id);
+  nodes.fail_store("host-2");
+  nodes.advance(3s);
+  BOOST_TEST(mentions(error_text(discard_inbox(std::to_string(id))), "discarded 0 and kept 2"));
+  const auto refusal = error_text(console.delete_entity({select_entity<int>("wallet", id), 3s}));
+  BOOST_TEST(mentions(refusal, "it is committing a message"), refusal);
+  nodes.heal_store();
+  nodes.advance(30s);
+  BOOST_TEST((balance(id) == 101 && balance(2) == 7 && refunds.empty()));
+}
+
+BOOST_AUTO_TEST_CASE(a_deletion_outlasts_the_crash_of_the_owner) {
+  const int id = wallet_on("host-2");
+  pay(9, id, 3);
+  nodes.crash("host-2");
+  BOOST_TEST(error_text(console.delete_entity({select_entity<int>("wallet", id), 60s})) == "");
+  is_broken = false;
+  nodes.advance(20s);
+  BOOST_TEST((balance(9) == 0 && !exists(id) && list().empty()));
+}
+
+BOOST_AUTO_TEST_CASE(a_deletion_on_an_earlier_release_leaves_the_inbox) {
+  const int id = wallet_on("host-2");
+  pay(9, id);
+  nodes.call<void>(wallets, id, 0.5);
+  pose_as_older("host-2");
+  const auto refusal = error_text(
+      console.delete_with_inbox({select_entity<int>("wallet", id)}, inbox_disposal::discard));
+  BOOST_TEST((mentions(refusal, "0.5.0 or earlier") && balance(id) == 1), refusal);
+  BOOST_TEST(error_text(console.delete_entity<int>("wallet", id)) == "");
+  BOOST_TEST((balance(id) == 0 && list().size() == 1U));
 }
 
 BOOST_AUTO_TEST_CASE(an_owner_of_an_earlier_release_keeps_its_waiting_messages) {
