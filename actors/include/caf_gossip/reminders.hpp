@@ -8,6 +8,8 @@
 /// activation, a delay or an unchanged period does not move a reminder that exists. If a reminder
 /// cannot be set, the present message fails as a whole: its change is rolled back, and its
 /// requester gets the error. An actor that is no entity quits with an error.
+///
+/// A reminder that the interface of a typed entity does not accept is set, but reported at once.
 #pragma once
 
 #include <chrono>
@@ -23,6 +25,11 @@
 #include "caf_gossip/entities.hpp"
 
 namespace caf_gossip {
+
+/// The clock that reminders follow: the system clock, or the virtual clock of the test kit. Any
+/// actor may read it.
+[[nodiscard]] std::chrono::system_clock::time_point time_of_day(caf::actor_system& sys);
+[[nodiscard]] std::chrono::system_clock::time_point time_of_day(caf::scheduled_actor* self);
 
 /// For the templates below. `due` is a delay if `is_relative`, otherwise counts from 1970.
 void set_reminder_message(caf::scheduled_actor* self, const std::string& name,

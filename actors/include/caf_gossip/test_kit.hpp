@@ -15,6 +15,7 @@
 #include <caf/actor.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
+#include <caf/deep_to_string.hpp>
 #include <caf/timespan.hpp>
 
 #include "caf_gossip/any_actor.hpp"
@@ -36,6 +37,37 @@ struct test_options {
   std::function<void(caf::actor_system_config&)> configure{};
   /// How far waiting for a response may advance the clock. The default exceeds `retry_for`.
   caf::timespan request_timeout = std::chrono::minutes{1};
+  /// Passivates each entity after each turn. The cluster's calls throw after a durable message has
+  /// failed or was parked, after interrupted work, and after a reminder without a handler.
+  bool strict = false;
+  /// For gossip peers and retry delays. Equal seeds give equal runs.
+  std::uint64_t seed = 1;
+};
+
+/// The affected hosts start again after each of these faults.
+enum class host_fault : std::uint8_t {
+  /// Each host in turn, in separate runs.
+  crash,
+  crash_all,
+  /// A graceful stop of each host in turn, which must succeed.
+  stop,
+};
+
+struct sweep_options {
+  std::vector<host_fault> faults{host_fault::crash};
+  /// Tries only every n-th step.
+  std::size_t stride = 1;
+  /// A longer test fails at once, instead of running for hours.
+  std::size_t steps_max = 1000;
+  /// Selects one run, as a failure names it. The default is the variable CAF_GOSSIP_REPLAY.
+  std::string replay{};
+};
+
+struct sweep_result {
+  /// Of the run without a fault.
+  std::size_t steps = 0;
+  /// The runs with a fault.
+  std::size_t runs = 0;
 };
 
 enum class store_fault : std::uint8_t {
@@ -46,6 +78,8 @@ enum class store_fault : std::uint8_t {
 };
 
 namespace detail {
+
+class fault_sweep;
 
 template <class Value>
 Value value_or_throw(expected<Value> result) {
@@ -197,7 +231,17 @@ public:
   void partition(const std::vector<node_id>& side);
   void heal_network();
 
+  // -- for `crash_after_each_step` ----------------------------------------------------------------
+
+  /// Optional: exempts the test's preparation from faults.
+  void begin_faults();
+  /// Calls `run`, exempts the rest of the test from faults, and advances the clock by `recovery`.
+  void end_faults(caf::timespan recovery = std::chrono::minutes{1});
+  /// Names this run's fault and how to replay it, as context for assertions that do not throw.
+  [[nodiscard]] std::string fault_text() const;
+
 private:
+  friend class detail::fault_sweep;
   struct impl;
 
   std::shared_ptr<detail::pending_response> send_request(const any_actor& receiver,
@@ -209,5 +253,24 @@ private:
 
   std::unique_ptr<impl> impl_;
 };
+
+/// Runs `test` on a new cluster without a fault, and then once for each step and fault. A step is a
+/// message to an entity or another actor of the program, a commit, or its acknowledgment.
+///
+/// A run fails by throwing. After the last run, one `test_failure` counts the failed runs, and
+/// names the first steps and how to replay them.
+sweep_result crash_after_each_step(const host_setup& setup,
+                                   const std::function<void(test_cluster&)>& test,
+                                   const test_options& options = {.strict = true},
+                                   const sweep_options& sweep = {});
+
+/// An assertion that throws `test_failure`.
+template <class Value>
+void require_equal(const std::string& label, const Value& actual,
+                   const std::type_identity_t<Value>& wanted) {
+  if (!(actual == wanted))
+    throw test_failure{label + " is " + caf::deep_to_string(actual) + "; expected "
+                       + caf::deep_to_string(wanted)};
+}
 
 } // namespace caf_gossip
