@@ -35,6 +35,20 @@ std::string text_of(const caf::error& failure) {
   return failure ? text_of_context(failure.context()) : std::string{};
 }
 
+/// An exception handler chooses the code of a failed turn, so any category can have this cause.
+bool has_rollback_suffix(const std::string& text) {
+  return detail::decode_failure({errc::none, text}).cause == detail::failure_cause::handler;
+}
+
+/// Keeps the other values of the context.
+caf::error with_text(const caf::error& failure, const std::string& text) {
+  if (text == text_of(failure) || !failure.context().match_element<std::string>(0))
+    return failure;
+  auto context = failure.context();
+  context.get_mutable_as<std::string>(0) = text;
+  return compat::with_context(failure, std::move(context));
+}
+
 bool is_transport_error(const caf::error& failure) {
   constexpr std::array codes{caf::sec::unknown_type,
                              caf::sec::end_of_stream,
@@ -80,14 +94,38 @@ error from_caf(const caf::error& what) {
     return {errc::not_started, "the actor has dropped the request, or has terminated"};
   if (what == caf::sec::unknown_type && !what.context().empty())
     return {errc::network_error, text};
-  if (cause_in(text) == errc::entity_failed)
+  if (has_rollback_suffix(text))
     return {errc::entity_failed, text};
   return {is_transport_error(what) ? errc::network_error : errc::application_error,
           printed_by([&] { return caf::to_string(what); })};
 }
 
 errc cause_of(const error& failure) {
-  return cause_in(failure.text).value_or(failure.code);
+  using enum detail::failure_cause;
+  const auto cause = detail::decode_failure(failure).cause;
+  return cause == conflict                     ? errc::write_conflict
+         : cause == store                      ? errc::store_unavailable
+         : cause == handler || cause == parked ? errc::entity_failed
+                                               : failure.code;
+}
+
+detail::entity_failure failure_of(const caf::error& failure) {
+  return detail::decode_failure(from_caf(failure), !not_delivered(failure));
+}
+
+caf::error as_own_error(const caf::error& failure) {
+  if (failure == errc::entity_failed)
+    return to_caf({errc::application_error, text_of(failure)});
+  const auto code = from_caf(failure).code;
+  return with_text(
+      failure, detail::encode_failure(code, detail::failure_cause::none, text_of(failure)).text);
+}
+
+caf::error as_passed_on(const caf::error& failure) {
+  if (cause_of(failure) != errc::entity_failed)
+    return failure;
+  return as_own_error(
+      with_text(failure, detail::decode_failure({errc::entity_failed, text_of(failure)}).text));
 }
 
 errc cause_of(const caf::error& failure) {

@@ -14,6 +14,7 @@
 #include <caf/unit.hpp>
 
 #include "caf_gossip/caf_error.hpp"
+#include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/errors.hpp"
 
 namespace caf_gossip {
@@ -35,6 +36,14 @@ using compat::fulfil;
 
 /// Returns the text that the context of an error begins with, or else prints the context.
 [[nodiscard]] std::string text_of_context(const caf::message& context);
+
+[[nodiscard]] detail::entity_failure failure_of(const caf::error& failure);
+
+/// For an error that the application has made: its text sets no cause.
+[[nodiscard]] caf::error as_own_error(const caf::error& failure);
+/// For an error that a handler has received and responds with. That handler commits, so the result
+/// reports no rollback.
+[[nodiscard]] caf::error as_passed_on(const caf::error& failure);
 
 /// Returns the error such that `not_delivered` is true for it.
 [[nodiscard]] caf::error as_not_delivered(const caf::error& why);

@@ -24,6 +24,7 @@
 #include "actors/messages.hpp"
 #include "actors/passed_message.hpp"
 #include "actors/type_ids.hpp"
+#include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/runtime.hpp"
 
@@ -726,7 +727,9 @@ void peer_connection::on_exit(std::uint64_t number, const caf::error& reason) {
       reason == caf::exit_reason::unknown && proxy && !remote_proxy::of(proxy).was_used();
   if (reason && !is_echo && in_flight_ > 0)
     fail(wire_->requests().take_all(this, number),
-         caf::make_error(caf::sec::request_receiver_down, std::string{receiver_exit_text}));
+         caf::make_error(
+             caf::sec::request_receiver_down,
+             detail::encode_failure(errc::not_started, detail::failure_cause::receiver_exit).text));
   if (!proxy)
     return;
   remote_proxy::of(proxy).kill_proxy(nullptr, reason);

@@ -39,10 +39,6 @@ class remoting;
 class remote_proxy;
 struct relay_frame;
 
-/// The error text for a request that was in flight when the peer reported its receiver's exit.
-inline constexpr const char* receiver_exit_text =
-    "the actor terminated before it responded; it may have received the request";
-
 /// Thread-safe: senders, reader threads and the directory call it. `mutex_` is held only around a
 /// decision; serializing, writing and failing requests happen without it.
 ///

@@ -1,35 +1,64 @@
-/// The precise cause of a failed entity request, beside the error code that programs compare.
+/// The cause and the effect of a failed entity request, as values.
 ///
-/// The cause travels as the suffix " [name]" of the error's text. Nodes of every release pass a
-/// text on unchanged, whereas they do not know a new code, and misread a longer error context.
+/// An `error` carries its cause as a suffix of its text. Nodes of every release pass a text on
+/// unchanged, whereas they do not know a new code, and misread a longer error context. Only these
+/// functions write or read the suffixes.
 #pragma once
 
-#include <optional>
+#include <cstdint>
 #include <string>
-#include <string_view>
 
 #include "caf_gossip/base/errc.hpp"
 
-namespace caf_gossip {
+namespace caf_gossip::detail {
 
-namespace detail {
-inline constexpr std::string_view parked_text =
-    "the entity is parked, because its host has crashed during its reactivation; see gossipctl "
-    "doctor";
-/// Ends the text of a request that was shed for its age.
-inline constexpr std::string_view expired_text = " for longer than request_age_max";
-} // namespace detail
+enum class failure_cause : std::uint8_t {
+  /// The code says all that is known.
+  none,
+  conflict,
+  store,
+  /// A turn has failed, or the entity could not start, or has dropped the request.
+  handler,
+  application,
+  parked,
+  /// The request was shed for its age.
+  expired,
+  /// A living host has reported that the receiver has terminated.
+  receiver_exit,
+  /// The idempotency key has the receipt of a different request.
+  key_mismatch,
+};
 
-[[nodiscard]] inline std::string with_cause(errc cause, std::string text) {
-  text.append(" [").append(to_string(cause)).append("]");
-  return text;
-}
+enum class call_outcome : std::uint8_t {
+  not_run,
+  rolled_back,
+  committed,
+  /// The error is final, but does not tell whether the library or a handler has made it.
+  refused,
+  /// The request may have taken effect, or may still do so.
+  unknown,
+};
 
-[[nodiscard]] inline std::optional<errc> cause_in(std::string_view text) {
-  for (const auto cause : {errc::write_conflict, errc::store_unavailable, errc::entity_failed})
-    if (text.ends_with(']') && text.ends_with(with_cause(cause, {})))
-      return cause;
-  return std::nullopt;
-}
+struct entity_failure {
+  errc code = errc::none;
+  failure_cause cause = failure_cause::none;
+  call_outcome effect = call_outcome::unknown;
+  /// For people only; without the suffix.
+  std::string text{};
 
-} // namespace caf_gossip
+  friend bool operator==(const entity_failure&, const entity_failure&) = default;
+};
+
+/// If `text` itself ends like a suffix, it gets a trailing space, so that it sets no cause.
+[[nodiscard]] error encode_failure(errc code, failure_cause cause, std::string text = {});
+[[nodiscard]] entity_failure decode_failure(const error& failure, bool was_delivered = true);
+
+/// Returns an error whose effect is `unknown`, whatever the encoded `text` says of the last
+/// attempt.
+[[nodiscard]] error unknown_outcome(errc code, const std::string& text);
+
+/// Returns a value that converts to any `expected<T>`.
+[[nodiscard]] tl::unexpected<error> fail_with(errc code, failure_cause cause,
+                                              std::string text = {});
+
+} // namespace caf_gossip::detail

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "caf_gossip/entities/failure_cause.hpp"
+
 namespace caf_gossip::detail {
 
 namespace {
@@ -48,16 +50,14 @@ expected<std::string> read_receipt(const keyed_call& call, std::string_view rece
   const bool is_key_enough =
       call.has_upgrades && (has_other_generation || receipt.size() == request_hash_bytes);
   if (!is_key_enough && !has_request_hash(call, receipt))
-    return has_other_generation
-               ? fail(errc::invalid_state,
-                      "the outcome is unknown: a release with other message versions has used the "
-                      "idempotency key, for this request or a different request")
-               : fail(errc::invalid_argument, "the idempotency key was used for a different "
-                                              "request; use one key per request");
+    return has_other_generation ? tl::unexpected<error>{unknown_outcome(
+               errc::invalid_state, "a release with other message versions has used the "
+                                    "idempotency key, for this request or a different request")}
+                                : fail_with(errc::invalid_argument, failure_cause::key_mismatch);
   if (receipt.size() == request_hash_bytes)
-    return fail(errc::invalid_state,
-                "the outcome is unknown: the handler has run and returned a promise, but its "
-                "activation has ended without a response");
+    return tl::unexpected<error>{
+        unknown_outcome(errc::invalid_state, "the handler has run and returned a promise, but its "
+                                             "activation has ended without a response")};
   return std::string{receipt.substr(request_hash_bytes + 1)};
 }
 

@@ -243,10 +243,9 @@ void entity_activation::close(caf::scheduled_actor* self, const std::string& rea
                               compat::execution_unit* ctx) {
   std::optional<error> rejection;
   if (!passivation_.has_taken_input())
-    rejection = {errc::invalid_state,
-                 with_cause(errc::entity_failed,
-                            "the entity " + region_->reports().printed_id(key_)
-                                + " has terminated before its first message: " + reason)};
+    rejection = detail::encode_failure(errc::invalid_state, detail::failure_cause::handler,
+                                       "the entity " + region_->reports().printed_id(key_)
+                                           + " has terminated before its first message: " + reason);
   std::unique_lock guard{mutex_};
   streaming_actor_ = nullptr;
   enqueued_.clear();

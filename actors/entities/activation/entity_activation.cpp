@@ -478,9 +478,10 @@ caf::error entity_activation::to_response(const error& failure) const {
   const auto label = region_->reports().label(key_);
   if (failure.code != errc::entity_failed)
     return to_caf({failure.code, label + failure.text});
-  return caf::make_error(
-      caf::sec::runtime_error,
-      with_cause(errc::entity_failed, label + "the entity has failed: " + failure.text));
+  return caf::make_error(caf::sec::runtime_error,
+                         detail::encode_failure(failure.code, detail::failure_cause::handler,
+                                                label + "the entity has failed: " + failure.text)
+                             .text);
 }
 
 void entity_activation::count_failure(request_failure kind, const std::string& text) const {

@@ -1,6 +1,7 @@
 #include "actors/entities/activation/response_path.hpp"
 
 #include <caf/actor_config.hpp>
+#include <caf/local_actor.hpp>
 #include <caf/make_actor.hpp>
 #include <caf/sec.hpp>
 
@@ -20,8 +21,9 @@ namespace {
 caf::error dropped_request() {
   return caf::make_error(
       caf::sec::request_receiver_down,
-      with_cause(errc::entity_failed,
-                 "the entity received the request, but dropped it or terminated"));
+      detail::encode_failure(errc::not_started, detail::failure_cause::handler,
+                             "the entity received the request, but dropped it or terminated")
+          .text);
 }
 
 const caf::error* error_in(const caf::mailbox_element& element) {
@@ -35,19 +37,15 @@ void replace_content(caf::mailbox_element_ptr& response, caf::message content) {
   compat::set_stages(*response, std::move(stages));
 }
 
-/// A handler that passes on the failure of another entity commits, so its response must not report
-/// a rollback.
-void remove_rollback_cause(caf::mailbox_element_ptr& response) {
+/// For an error that the running handler responds with.
+void remove_false_cause(caf::mailbox_element_ptr& response) {
+  auto* const self =
+      response->sender ? dynamic_cast<caf::local_actor*>(response->sender->get()) : nullptr;
+  const auto* input = self != nullptr ? self->current_mailbox_element() : nullptr;
+  const bool is_passed_on = input != nullptr && error_in(*input) != nullptr;
   const auto& failure = *error_in(*response);
-  if (cause_of(failure) != errc::entity_failed)
-    return;
-  auto text = text_of_context(failure.context());
-  if (cause_in(text))
-    text.erase(text.rfind(" ["));
   replace_content(response,
-                  caf::make_message(failure == errc::entity_failed
-                                        ? to_caf({errc::application_error, text})
-                                        : compat::with_context(failure, caf::make_message(text))));
+                  caf::make_message(is_passed_on ? as_passed_on(failure) : as_own_error(failure)));
 }
 
 class durability_actor final : public compat::mailboxless_actor {
@@ -148,7 +146,7 @@ void response_interceptor::on_response(caf::mailbox_element_ptr response,
     if (is_dropped)
       response = compat::make_element(requester(), id_, caf::make_message(dropped_request()));
     else if (failure != nullptr && activation_->is_in_handler())
-      remove_rollback_cause(response);
+      remove_false_cause(response);
     const bool is_keyed = is_first && keyed_;
     auto receipt = is_keyed && !is_dropped ? store(response) : nullptr;
     auto held =

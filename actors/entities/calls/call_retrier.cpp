@@ -27,8 +27,8 @@ detail::attempt_failure classify_attempt(const caf::error& failure) {
     return detail::classify_failure(from_caf(failure));
   // After a dropped promise, the receipt tells whether its turn has committed. A host that reports
   // an exit has not crashed; a restarted host does so for each actor in an outdated registry.
-  const bool has_host_survived = not_delivered(failure) || cause_of(failure) == errc::entity_failed
-                                 || from_caf(failure).text.ends_with(receiver_exit_text);
+  const bool has_host_survived =
+      not_delivered(failure) || failure_of(failure).cause != detail::failure_cause::none;
   return has_host_survived ? transient : disconnect;
 }
 
@@ -140,14 +140,12 @@ void call_retrier::on_failure(call_map::iterator entry, const caf::error& failur
     return set_due(entry, next);
   if (!call.schedule.is_in_doubt())
     return give_up(entry, failure);
-  // The period hides a cause that would promise a rollback.
   const auto text =
       (call.schedule.may_crash_hosts()
            ? "it is not retried after three lost connections, because it may crash its hosts; "
            : "")
       + from_caf(failure).text;
-  give_up(entry, to_caf({errc::timeout, "the outcome is unknown: " + text
-                                            + (cause_in(text) == errc::entity_failed ? "." : "")}));
+  give_up(entry, to_caf(detail::unknown_outcome(errc::timeout, text)));
 }
 
 void call_retrier::fail_call(retried_call& call, const caf::error& failure) {

@@ -73,10 +73,9 @@ void coordinator_actor::submit(const std::shared_ptr<const hosted_transaction>& 
   // An excluded host may have another database than the owners.
   if (!std::ranges::all_of(transaction->regions, &shard_region::is_admitted))
     call->reject(
-        {errc::invalid_state,
-         with_cause(
-             errc::store_unavailable,
-             "its coordinator does not host all its entity types now; see gossipctl entities")},
+        detail::encode_failure(
+            errc::invalid_state, detail::failure_cause::store,
+            "its coordinator does not host all its entity types now; see gossipctl entities"),
         false, context());
   else if (const auto decoded = call->decode(request))
     core_->submit(std::move(call), clock().now());

@@ -23,8 +23,7 @@ public:
   open_request& operator=(const open_request&) = delete;
   ~open_request() {
     if (requester_)
-      fail(to_caf({errc::already_stopped, "the outcome is unknown: the node is terminating"}),
-           true);
+      fail(to_caf(detail::unknown_outcome(errc::already_stopped, "the node is terminating")), true);
   }
 
   [[nodiscard]] bool has_requester() const { return requester_ != nullptr; }

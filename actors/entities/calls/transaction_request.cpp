@@ -134,9 +134,10 @@ transaction_request::call_function(std::vector<detail::participant_copy*>& bound
   refusal_.reset();
   if (thrown)
     return fail(errc::entity_failed, "its function has thrown: " + *thrown);
-  if (result.match_elements<caf::error>())
-    refusal_ = from_caf(result.get_as<caf::error>(0)).text;
-  return result;
+  if (!result.match_elements<caf::error>())
+    return result;
+  refusal_ = from_caf(result.get_as<caf::error>(0)).text;
+  return caf::make_message(as_own_error(result.get_as<caf::error>(0)));
 }
 
 expected<detail::transaction_output>

@@ -181,9 +181,8 @@ void inbox_commands::clear_inbox(const std::shared_ptr<deletion>& task) {
         const auto marked = is_deleted ? pages->mark_deleted(key) : expected<void>{};
         const auto more = marked.and_then([&] { return pages->clear_inbox(key, is_deleted); });
         if (!more)
-          return fail(errc::invalid_state,
-                      with_cause(errc::store_unavailable,
-                                 region.config().store_failure(more.error().text)));
+          return fail_with(errc::invalid_state, failure_cause::store,
+                           region.config().store_failure(more.error().text));
         *has_more = *more;
         return {};
       },

@@ -28,16 +28,27 @@ bool is_shed(request_failure kind) {
 } // namespace
 
 request_failure failure_kind_of(const error& failure) {
-  const auto cause = cause_in(failure.text).value_or(failure.code);
-  if (cause == errc::store_unavailable)
-    return request_failure::store_unavailable;
-  if (cause == errc::write_conflict)
-    return request_failure::write_conflict;
-  if (cause == errc::entity_failed)
-    return request_failure::handler_failed;
-  if (cause == errc::application_error)
-    return request_failure::application_error;
-  return cause == errc::limit_reached ? request_failure::overloaded : request_failure::unavailable;
+  using detail::failure_cause;
+  switch (detail::decode_failure(failure).cause) {
+    case failure_cause::store:
+      return request_failure::store_unavailable;
+    case failure_cause::conflict:
+      return request_failure::write_conflict;
+    case failure_cause::handler:
+      return request_failure::handler_failed;
+    case failure_cause::application:
+      return request_failure::application_error;
+    case failure_cause::parked:
+      return request_failure::parked;
+    case failure_cause::expired:
+      return request_failure::expired;
+    case failure_cause::none:
+    case failure_cause::receiver_exit:
+    case failure_cause::key_mismatch:
+      break;
+  }
+  return failure.code == errc::limit_reached ? request_failure::overloaded
+                                             : request_failure::unavailable;
 }
 
 void request_counters::count(request_failure kind) {

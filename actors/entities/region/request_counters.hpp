@@ -39,7 +39,7 @@ inline constexpr std::array<std::string_view, 10> request_failure_names{
 static_assert(request_failure_names.size()
               == static_cast<std::size_t>(request_failure::unavailable) + 1);
 
-/// Classifies the error of a rejection or of a withheld response, by its code and `cause_in`.
+/// Classifies the error of a rejection or of a withheld response, by its code and its cause.
 [[nodiscard]] request_failure failure_kind_of(const error& failure);
 
 struct request_counters {

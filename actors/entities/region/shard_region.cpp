@@ -39,7 +39,6 @@
 #include "caf_gossip/conditional_store.hpp"
 #include "caf_gossip/entities/entity_core.hpp"
 #include "caf_gossip/entities/entity_record.hpp"
-#include "caf_gossip/entities/failure_cause.hpp"
 #include "seam/entities/entity_envelope.hpp"
 #include "seam/mailbox.hpp"
 #include "seam/message_signature.hpp"
@@ -606,10 +605,8 @@ void shard_region::run(entity_action::recall& action, const action_context& cont
 }
 
 void shard_region::run(entity_action::reject& action, const action_context&) {
-  monitor_.count_failure(action.reason.text.starts_with(detail::parked_text)
-                             ? request_failure::parked
-                             : failure_kind_of(action.reason),
-                         action.message.header.key, action.reason.text, nullptr);
+  monitor_.count_failure(failure_kind_of(action.reason), action.message.header.key,
+                         action.reason.text, nullptr);
   wire().give_up(*for_region(std::move(action.message)),
                  to_caf({action.reason.code, name_ + ": " + action.reason.text}));
 }

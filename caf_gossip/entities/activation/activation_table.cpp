@@ -43,7 +43,7 @@ activation_table::acquire(shard_id shard, const std::string& key, work_kind kind
     return target;
   const auto access = filter_->access_to(key);
   if (access == crash_guard::access::reject)
-    return error{errc::invalid_state, with_cause(errc::entity_failed, std::string{parked_text})};
+    return encode_failure(errc::invalid_state, failure_cause::parked);
   if (access == crash_guard::access::buffer)
     return block(shard, key, kind, blocked_by::factory);
   if (kind == work_kind::suspect && target->suspension == suspension_state::suspended)

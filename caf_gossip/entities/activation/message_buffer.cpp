@@ -33,9 +33,10 @@ std::optional<error> message_buffer::overflow_of(shard_id shard, std::size_t byt
   else
     return std::nullopt;
   const auto cause = storage_.problem();
-  return error{errc::limit_reached,
-               waiting + " are already buffered at the entity's owner"
-                   + (cause.empty() ? "" : with_cause(errc::store_unavailable, ": " + cause))};
+  return encode_failure(errc::limit_reached,
+                        cause.empty() ? failure_cause::none : failure_cause::store,
+                        waiting + " are already buffered at the entity's owner"
+                            + (cause.empty() ? "" : ": " + cause));
 }
 
 std::size_t message_buffer::buffered_one_way() const {
@@ -218,8 +219,9 @@ time_point message_buffer::expire_messages(shard_id shard, time_point now) {
     std::string reason = "the entity has not migrated in time: a member does not respond, or an "
                          "entity of its shard is still busy";
     if (found != activations.end() && found->second->is == activation_phase::loading)
-      reason = with_cause(errc::store_unavailable,
-                          "the entity was not loaded in time: " + storage_.delay_cause());
+      reason = encode_failure(errc::timeout, failure_cause::store,
+                              "the entity was not loaded in time: " + storage_.delay_cause())
+                   .text;
     else if (placement_.is_running(shard))
       reason = "the entity was not activated in time: it waits for an entity that does not "
                "terminate, or does not load";

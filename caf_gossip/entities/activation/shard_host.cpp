@@ -211,8 +211,8 @@ void shard_host::apply(storage_progress progress, time_point now) {
     buffer_.take_if(shard, [&](entity_message& message) {
       const bool is_affected = message.header.key == key;
       if (is_affected)
-        buffer_.reject(std::move(message), {state.error().code, with_cause(errc::store_unavailable,
-                                                                           state.error().text)});
+        buffer_.reject(std::move(message), encode_failure(state.error().code, failure_cause::store,
+                                                          state.error().text));
       return is_affected;
     });
     remove(table_.find(key), now);

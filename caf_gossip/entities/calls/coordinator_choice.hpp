@@ -24,7 +24,7 @@ public:
   void note_unreachable() { failures_.insert(chosen_); }
   /// Another member may reach the store.
   void note_error(const error& reason) {
-    if (cause_in(reason.text) == errc::store_unavailable)
+    if (decode_failure(reason).cause == failure_cause::store)
       note_unreachable();
   }
 

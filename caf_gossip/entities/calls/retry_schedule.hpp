@@ -23,11 +23,12 @@ enum class attempt_failure : std::uint8_t {
 
 /// For the error of a host or a coordinator.
 [[nodiscard]] inline attempt_failure classify_failure(const error& reason) {
-  const auto cause = cause_in(reason.text).value_or(reason.code);
-  if (cause == errc::entity_failed || cause == errc::application_error
-      || reason.code == errc::invalid_argument)
+  const auto cause = decode_failure(reason).cause;
+  if (cause == failure_cause::handler || cause == failure_cause::parked
+      || cause == failure_cause::application || reason.code == errc::invalid_argument)
     return attempt_failure::permanent;
-  return cause == errc::limit_reached || reason.text.ends_with(expired_text)
+  return cause == failure_cause::expired
+                 || (cause == failure_cause::none && reason.code == errc::limit_reached)
              ? attempt_failure::overload
              : attempt_failure::transient;
 }

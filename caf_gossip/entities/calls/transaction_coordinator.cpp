@@ -46,11 +46,10 @@ auto commit_failure(const write_result& result) {
   if (result.status == write_status::refused)
     return fail(errc::invalid_argument, "the store has refused the transaction: " + result.reason);
   if (result.status == write_status::conflict)
-    return fail(errc::invalid_state,
-                with_cause(errc::write_conflict, "another host has changed a participant"));
-  return fail(errc::timeout,
-              with_cause(errc::store_unavailable,
-                         "the store has not confirmed the commit: " + result.reason));
+    return fail_with(errc::invalid_state, failure_cause::conflict,
+                     "another host has changed a participant");
+  return fail_with(errc::timeout, failure_cause::store,
+                   "the store has not confirmed the commit: " + result.reason);
 }
 
 } // namespace
@@ -199,7 +198,7 @@ void transaction_coordinator::renew_and_expire(time_point now) {
             late != nullptr ? not_lent()
             : !pace_.is_delayed_by_outage(now)
                 ? coordinator_overload()
-                : fail(errc::timeout, with_cause(errc::store_unavailable, "the store is too slow")),
+                : fail_with(errc::timeout, failure_cause::store, "the store is too slow"),
             false);
     if (late != nullptr)
       actions_.responses.back().late = *late;
@@ -329,7 +328,7 @@ void transaction_coordinator::loaded(expected<transaction_rows> rows) {
     for (auto& entry : round_)
       entry.batch_size_max = round_.size() / 2;
     if (round_.size() == 1)
-      respond(round_, round_.begin(), fail(code, with_cause(errc::store_unavailable, text)), false);
+      respond(round_, round_.begin(), fail_with(code, failure_cause::store, text), false);
     requeue(round_);
     return run_round({});
   }

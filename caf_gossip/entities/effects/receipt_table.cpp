@@ -42,9 +42,8 @@ std::vector<std::string> receipt_table::finish(const expected<effect_rows>& rows
       continue;
     auto& current = calls_.at({keys.emplace_back(in_flight_[index].key), call->id}).current;
     if (!rows)
-      current = {step::reject,
-                 fail(rows.error().code, with_cause(errc::store_unavailable,
-                                                    config_.store_failure(rows.error().text)))};
+      current = {step::reject, fail_with(rows.error().code, failure_cause::store,
+                                         config_.store_failure(rows.error().text))};
     else if (const auto& receipt = rows->receipts[index])
       current = {step::replay, read_receipt(*call, receipt->value)};
     else

@@ -236,12 +236,11 @@ time_point storage_queue::expire_responses(shard_id shard, time_point limit, tim
   auto next = never;
   if (!config_.has_store() || !gate_.holds(shard))
     return next;
-  const error failure{
-      errc::timeout,
+  const bool is_revoked = placement_.is_revoked(shard);
+  const auto failure = detail::encode_failure(
+      errc::timeout, is_revoked ? detail::failure_cause::conflict : detail::failure_cause::store,
       "the request was processed, but the store has not confirmed it: "
-          + (placement_.is_revoked(shard)
-                 ? with_cause(errc::write_conflict, "this node no longer owns the entity")
-                 : with_cause(errc::store_unavailable, delay_cause()))};
+          + (is_revoked ? "this node no longer owns the entity" : delay_cause()));
   auto& rows = shards_[shard].rows;
   for (auto position = rows.begin(); position != rows.end();) {
     auto& entry = *position++; // `reschedule` may erase it
@@ -567,10 +566,9 @@ void storage_queue::on_tag(row_entry& entry, write_tag tag, storage_progress& pr
         key});
   }
   discard(entry,
-          {errc::invalid_state,
-           with_cause(errc::write_conflict, "the request was processed, but " + cause
-                                                + " the entity in " + config_.store_name
-                                                + "; the entity reloads its state")},
+          detail::encode_failure(errc::invalid_state, detail::failure_cause::conflict,
+                                 "the request was processed, but " + cause + " the entity in "
+                                     + config_.store_name + "; the entity reloads its state"),
           progress);
 }
 

@@ -50,7 +50,7 @@ template <class HasCallerEnded>
 [[nodiscard]] std::optional<error> request_expiry(const entity_config& config, duration waited,
                                                   const HasCallerEnded& has_caller_ended) {
   if (config.request_age_max && waited > *config.request_age_max)
-    return error{errc::timeout, "the request has waited" + std::string{expired_text}};
+    return encode_failure(errc::timeout, failure_cause::expired, "the request has waited");
   // A caller that terminates right after its request may still want the effect.
   if (waited > config.wait && has_caller_ended())
     return error{errc::timeout, "the request's caller has terminated while the request waited"};

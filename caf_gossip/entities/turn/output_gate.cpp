@@ -17,10 +17,9 @@ output_gate::condition output_gate::admit(turn_output& output, bool is_fenced, b
   const bool needs_replicas =
       config_.waits_for_replicas() || (output.is_barrier && config_.replicas > 0);
   if (!output.failure && (is_fenced || (is_revoked && (config_.has_store() || needs_replicas))))
-    output.failure = {
-        errc::invalid_state,
-        with_cause(errc::write_conflict,
-                   "the request was processed by an activation that no longer owns the entity")};
+    output.failure = detail::encode_failure(
+        errc::invalid_state, detail::failure_cause::conflict,
+        "the request was processed by an activation that no longer owns the entity");
   if (!output.failure && (needs_store || needs_replicas))
     return needs_store ? condition::store : condition::replicas;
   actions_.emplace_back(

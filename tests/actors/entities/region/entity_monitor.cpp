@@ -298,10 +298,12 @@ BOOST_AUTO_TEST_CASE(publishes_the_first_findings_if_all_are_too_large) {
 
 BOOST_AUTO_TEST_CASE(classifies_errors_by_their_cause_before_their_code) {
   using enum request_failure;
-  const auto caused = [](errc cause) { return error{errc::limit_reached, with_cause(cause, "x")}; };
-  BOOST_TEST((failure_kind_of(caused(errc::store_unavailable)) == store_unavailable));
-  BOOST_TEST((failure_kind_of(caused(errc::write_conflict)) == write_conflict));
-  BOOST_TEST((failure_kind_of(caused(errc::entity_failed)) == handler_failed));
+  const auto caused = [](detail::failure_cause cause) {
+    return detail::encode_failure(errc::limit_reached, cause, "x");
+  };
+  BOOST_TEST((failure_kind_of(caused(detail::failure_cause::store)) == store_unavailable));
+  BOOST_TEST((failure_kind_of(caused(detail::failure_cause::conflict)) == write_conflict));
+  BOOST_TEST((failure_kind_of(caused(detail::failure_cause::handler)) == handler_failed));
   BOOST_TEST((failure_kind_of({errc::application_error, ""}) == application_error));
   BOOST_TEST((failure_kind_of({errc::limit_reached, ""}) == overloaded));
   BOOST_TEST((failure_kind_of({errc::timeout, ""}) == unavailable));
