@@ -126,6 +126,9 @@ struct entity_change {
   std::map<std::string, std::optional<std::string>> items{};
   /// About how many items `clears_items` erases, so that a store can allow the time for that.
   std::size_t cleared_items = 0;
+  /// New expiries for some of the `updated_receipts`, by id. A store that ignores them never
+  /// deletes the receipts of reply tokens.
+  std::map<std::string, std::int64_t> receipt_expiries{};
 
   /// How many receipts, messages and items the store has to write or delete.
   [[nodiscard]] std::size_t effect_count() const {

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <cassert>
 #include <optional>
+#include <utility>
 
 #include "caf_gossip/base/gossip/hashing.hpp"
+#include "caf_gossip/entities/byte_codec.hpp"
 
 namespace caf_gossip {
 
@@ -34,44 +36,12 @@ constexpr std::uint8_t in_factory_flag = 16;
 /// In the body of a full header, after the format and the fingerprint.
 constexpr std::size_t flags_offset = 1 + sizeof(std::uint64_t);
 
-template <class Number>
-void append_number(std::string& bytes, Number value) {
-  for (std::size_t index = 0; index < sizeof value; ++index)
-    bytes.push_back(static_cast<char>(static_cast<std::uint64_t>(value) >> (8 * index)));
-}
+/// The open calls are stored as a reminder that is never due, which earlier releases keep.
+constexpr std::string_view open_calls_name = "caf.calls";
 
-void append_text(std::string& bytes, std::string_view text) {
-  append_number(bytes, static_cast<std::uint32_t>(text.size()));
-  bytes.append(text);
-}
-
-/// After the end of the bytes it returns zeros and empty texts.
-class header_reader {
-public:
-  explicit header_reader(std::string_view bytes) : rest_(bytes) {}
-
-  template <class Number>
-  Number number() {
-    std::uint64_t value = 0;
-    const auto bytes = take(sizeof(Number));
-    for (std::size_t index = 0; index < bytes.size(); ++index)
-      value |= std::uint64_t{static_cast<unsigned char>(bytes[index])} << (8 * index);
-    return static_cast<Number>(value);
-  }
-  std::string_view text() { return take(number<std::uint32_t>()); }
-  std::string_view take(std::size_t count) {
-    has_failed_ |= count > rest_.size();
-    const auto taken = rest_.substr(0, has_failed_ ? 0 : count);
-    rest_.remove_prefix(taken.size());
-    return taken;
-  }
-  [[nodiscard]] bool has_failed() const { return has_failed_; }
-  [[nodiscard]] bool is_complete() const { return !has_failed_ && rest_.empty(); }
-
-private:
-  std::string_view rest_;
-  bool has_failed_ = false;
-};
+using detail::append_number;
+using detail::append_text;
+using header_reader = detail::byte_reader;
 
 std::uint32_t header_checksum(std::string_view body) {
   return static_cast<std::uint32_t>(hash_bytes(body.data(), body.size()));
@@ -103,19 +73,39 @@ std::optional<std::string_view> full_header_body(std::string_view bytes) {
   return is_full ? body : std::nullopt;
 }
 
+void append_reminder(std::string& bytes, const reminder_entry& reminder) {
+  append_text(bytes, reminder.name);
+  append_number(bytes, reminder.due);
+  append_number(bytes, reminder.period);
+  append_text(bytes, reminder.message);
+}
+
+/// Returns false for a later format.
+bool extract_open_calls(record_header& header) {
+  const auto entry = std::ranges::find_if(header.reminders, [](const reminder_entry& reminder) {
+    return reminder.due == no_wake && reminder.name == open_calls_name;
+  });
+  if (entry == header.reminders.end())
+    return true;
+  auto calls = detail::open_calls::decode(entry->message);
+  header.reminders.erase(entry);
+  if (calls)
+    header.calls = std::move(*calls);
+  return calls.has_value();
+}
+
 void append_full_header(std::string& bytes, const record_header& header) {
   const auto earliest = std::ranges::min_element(header.reminders, {}, &reminder_entry::due);
   append_number(bytes, static_cast<std::uint8_t>((header.is_remembered ? remembered_flag : 0)
                                                  | (header.topics.empty() ? 0 : subscribed_flag)));
   append_number(bytes, earliest == header.reminders.end() ? no_wake : earliest->due);
   append_number(bytes, header.type.version);
-  append_number(bytes, static_cast<std::uint32_t>(header.reminders.size()));
-  for (const auto& reminder : header.reminders) {
-    append_text(bytes, reminder.name);
-    append_number(bytes, reminder.due);
-    append_number(bytes, reminder.period);
-    append_text(bytes, reminder.message);
-  }
+  append_number(
+      bytes, static_cast<std::uint32_t>(header.reminders.size() + (header.calls.empty() ? 0 : 1)));
+  for (const auto& reminder : header.reminders)
+    append_reminder(bytes, reminder);
+  if (!header.calls.empty())
+    append_reminder(bytes, {std::string{open_calls_name}, no_wake, 0, header.calls.encode()});
   append_number(bytes, static_cast<std::uint32_t>(header.topics.size()));
   for (const auto& topic : header.topics)
     append_text(bytes, topic);
@@ -170,7 +160,7 @@ expected<entity_record> decode_record(std::string_view bytes) {
     read_full_header(reader, record);
   if (format == header_format::with_items)
     record.items_version = reader.number<std::uint64_t>();
-  if (format > header_format::with_items || !reader.is_complete())
+  if (format > header_format::with_items || !reader.is_complete() || !extract_open_calls(record))
     return fail(errc::invalid_argument,
                 "the record has format " + std::to_string(static_cast<unsigned>(format))
                     + ", which this release cannot read; upgrade caf_gossip on this host");

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/open_calls.hpp"
 #include "caf_gossip/entities/store_records.hpp"
 
 namespace caf_gossip {
@@ -51,11 +52,12 @@ struct record_header {
   std::vector<std::string> topics{};
   /// A hash of all changes of its items; 0 if it has never had one.
   std::uint64_t items_version = 0;
+  detail::open_calls calls{};
 
   /// Has it nothing that a node of 7245f65 must not drop?
   [[nodiscard]] bool is_plain() const {
     return type.version == 0 && !is_remembered && reminders.empty() && topics.empty()
-           && items_version == 0;
+           && items_version == 0 && calls.empty();
   }
 
   friend bool operator==(const record_header&, const record_header&) = default;

@@ -61,6 +61,11 @@ expected<std::string> read_receipt(const keyed_call& call, std::string_view rece
   return std::string{receipt.substr(request_hash_bytes + 1)};
 }
 
+bool is_pending(const keyed_call& call, std::string_view receipt) {
+  return receipt.size() == request_hash_bytes
+         && (call.has_upgrades || has_request_hash(call, receipt));
+}
+
 expected<void> check_expiry(const keyed_call& call, wake_time now) {
   if (call.expires_at > now)
     return {};

@@ -35,6 +35,9 @@ struct keyed_call {
 /// another request, and invalid_state for a receipt that has no response or cannot be compared.
 [[nodiscard]] expected<std::string> read_receipt(const keyed_call& call, std::string_view receipt);
 
+/// Is it the receipt of this request, without a response?
+[[nodiscard]] bool is_pending(const keyed_call& call, std::string_view receipt);
+
 /// The store would refuse an expired receipt. Errors: invalid_argument.
 [[nodiscard]] expected<void> check_expiry(const keyed_call& call, wake_time now);
 

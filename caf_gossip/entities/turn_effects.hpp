@@ -34,6 +34,10 @@ struct turn_effects {
 
   void add_receipt(std::shared_ptr<const keyed_call> call) {
     change.added_receipts[call->id] = {encode_receipt(*call, std::nullopt), call->expires_at};
+    // The handler may have passed the request to a reply token.
+    if (const auto expiry = change.receipt_expiries.extract(call->id))
+      change.added_receipts[call->id] = {
+          std::move(change.updated_receipts.extract(call->id).mapped()), expiry.mapped()};
     bytes += overhead + call->id.size();
     calls.push_back(std::move(call));
   }
@@ -42,6 +46,12 @@ struct turn_effects {
     set_receipt(call->id, encode_receipt(*call, response));
     bytes += response.size();
     calls.push_back(std::move(call));
+  }
+
+  void update_receipt(const std::string& id, stored_receipt receipt) {
+    bytes += receipt.value.size();
+    set_receipt(id, std::move(receipt.value));
+    set_expiry(id, receipt.expires_at);
   }
 
   void send(outbox_message message) {
@@ -56,6 +66,8 @@ struct turn_effects {
     assert(later.change.added_receipts.empty() && later.change.consumed.empty());
     for (auto& [id, receipt] : later.change.updated_receipts)
       set_receipt(id, std::move(receipt));
+    for (const auto& [id, expiry] : later.change.receipt_expiries)
+      set_expiry(id, expiry);
     std::ranges::move(later.change.sent, std::back_inserter(change.sent));
     if (later.change.clears_items)
       change.items.clear();
@@ -68,6 +80,12 @@ struct turn_effects {
   }
 
 private:
+  void set_expiry(const std::string& id, wake_time expiry) {
+    const auto added = change.added_receipts.find(id);
+    (added != change.added_receipts.end() ? added->second.expires_at
+                                          : change.receipt_expiries[id]) = expiry;
+  }
+
   void set_receipt(const std::string& id, std::string receipt) {
     const auto added = change.added_receipts.find(id);
     (added != change.added_receipts.end() ? added->second.value : change.updated_receipts[id]) =

@@ -136,6 +136,9 @@ void group_store::apply(const entity_change& change) {
   for (const auto& [id, value] : change.updated_receipts)
     if (const auto found = receipts.find({entity, id}); found != receipts.end())
       found->second.value = value;
+  for (const auto& [id, expiry] : change.receipt_expiries)
+    if (const auto found = receipts.find({entity, id}); found != receipts.end())
+      found->second.expires_at = expiry;
   for (const auto& id : change.consumed)
     inboxes.erase(entity, id);
   for (const auto& message : change.sent)

@@ -41,6 +41,9 @@ using inspect_result = bool;
 /// One signature of a typed actor.
 template <class Request, class Response = void>
 using signature = caf::result<Response>(Request);
+/// The same for a request of several values.
+template <class Response, class... Request>
+using signature_for = caf::result<Response>(Request...);
 
 /// Serializes or deserializes one value.
 template <class Inspector, class T>
@@ -64,6 +67,8 @@ template <class Inspector>
 using inspect_result = typename Inspector::result_type;
 template <class Request, class Response = void>
 using signature = typename caf::replies_to<Request>::template with<Response>;
+template <class Response, class... Request>
+using signature_for = typename caf::replies_to<Request...>::template with<Response>;
 
 template <class Inspector, class T>
 [[nodiscard]] caf::error apply(Inspector& inspector, T& value) {

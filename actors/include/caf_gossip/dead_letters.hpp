@@ -31,6 +31,8 @@ struct message_query {
   std::string cursor{};
   std::uint32_t page_size = 100;
   std::chrono::milliseconds timeout = default_inspection_timeout;
+  /// For a discard: the text with which it refuses durable requests.
+  std::string reason{};
 };
 
 struct listed_message {
@@ -52,6 +54,11 @@ struct listed_message {
   /// A JSON array of its values. If it is empty, `content_problem` says why.
   std::string content{};
   std::string content_problem{};
+  /// "message", "returned", "request", "response" or "refusal". The last two have the values that
+  /// the caller's handler gets.
+  std::string kind{};
+  /// Of a request, like `content`.
+  std::string context{};
 };
 
 struct message_page {
@@ -81,16 +88,19 @@ struct message_changes {
   std::uint64_t returned = 0;
   std::uint64_t parked = 0;
   std::string next{};
+  /// The durable requests among the discarded and returned messages. Their callers get `refused`.
+  std::uint64_t refused_requests = 0;
 };
 
 /// What a deletion does with the messages from other entities in the entity's inbox.
 enum class inbox_disposal : std::uint8_t { return_to_senders, discard };
 
 CAF_GOSSIP_FIELDS(message_query, type, id, position, selects_parked, selects_waiting, message_type,
-                  cursor, page_size, timeout)
+                  cursor, page_size, timeout, reason)
 CAF_GOSSIP_FIELDS(listed_message, id, position, sender_type, sender_id, message_type, is_parked,
-                  is_returned, age_ms, attempts, last_error, bytes, content, content_problem)
+                  is_returned, age_ms, attempts, last_error, bytes, content, content_problem, kind,
+                  context)
 CAF_GOSSIP_FIELDS(message_type_count, message_type, waiting, parked, reminders)
-CAF_GOSSIP_FIELDS(message_changes, retried, discarded, returned, parked, next)
+CAF_GOSSIP_FIELDS(message_changes, retried, discarded, returned, parked, next, refused_requests)
 
 } // namespace caf_gossip

@@ -23,6 +23,7 @@
 #include "caf_gossip/caf_version.hpp"
 #include "caf_gossip/entity_store.hpp"
 #include "caf_gossip/fields.hpp"
+#include "caf_gossip/refused.hpp"
 #include "caf_gossip/state/event.hpp"
 #include "caf_gossip/state_conversion.hpp"
 #include "caf_gossip/typed_state.hpp"

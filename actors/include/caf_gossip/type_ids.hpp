@@ -86,6 +86,7 @@ struct quarantine_cleared;
 struct quarantine_member;
 struct quarantine_view;
 struct reconciling_requested;
+struct refused;
 struct rejoin_refused;
 struct remove_map_state;
 struct remove_state;
@@ -226,5 +227,6 @@ CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::delete_entity))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::returned_message))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::bind_transport))
 CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::stop_transport))
+CAF_ADD_TYPE_ID(caf_gossip, (caf_gossip::refused))
 
 CAF_END_TYPE_ID_BLOCK(caf_gossip)

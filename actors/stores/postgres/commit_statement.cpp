@@ -99,11 +99,13 @@ added AS (
   SELECT type, key_hash, name_hash, number, value FROM applied WHERE kind = 'add' RETURNING 1),
 updated AS (
   INSERT INTO caf_gossip_receipts (type, key_hash, id_hash, expires_at, value)
-  SELECT type, key_hash, name_hash, expires_at, value FROM applied e, LATERAL (
+  SELECT type, key_hash, name_hash, coalesce(nullif(number, 0), expires_at), value
+  FROM applied e, LATERAL (
     SELECT expires_at FROM caf_gossip_receipts r
     WHERE (r.type, r.key_hash, r.id_hash) = (e.type, e.key_hash, e.name_hash) FOR UPDATE) present
   WHERE kind = 'update'
-  ON CONFLICT (type, key_hash, id_hash) DO UPDATE SET value = excluded.value),
+  ON CONFLICT (type, key_hash, id_hash) DO UPDATE
+  SET value = excluded.value, expires_at = excluded.expires_at),
 ${if_messages:consumed AS (
   DELETE FROM caf_gossip_inbox
   WHERE ${address_in:applied WHERE kind = 'consume'}
@@ -153,7 +155,7 @@ struct effect_row {
   /// A receipt's id, or an item's name.
   std::string_view name{};
   std::string_view value{};
-  /// A receipt's expiry, a consumed message's position, or a receiver's shard.
+  /// A receipt's expiry (0 keeps it), a consumed message's position, or a receiver's shard.
   std::int64_t number = 0;
   write_tag sender_tag = no_row;
   std::string_view sender_type{};
@@ -175,8 +177,11 @@ void visit_effects(const entity_change& change, const Visit& visit) {
   const std::string_view key = change.row.key;
   for (const auto& [id, receipt] : change.added_receipts)
     visit({"add", type, key, id, receipt.value, receipt.expires_at});
-  for (const auto& [id, value] : change.updated_receipts)
-    visit({"update", type, key, id, value});
+  for (const auto& [id, value] : change.updated_receipts) {
+    const auto expiry = change.receipt_expiries.find(id);
+    visit({"update", type, key, id, value,
+           expiry != change.receipt_expiries.end() ? expiry->second : 0});
+  }
   for (const auto& id : change.consumed)
     visit({"consume", type, key, {}, {}, id.position, id.sender_tag});
   for (const auto& [receiver, shard, payload] : change.sent)

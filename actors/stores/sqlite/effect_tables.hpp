@@ -95,6 +95,10 @@ public:
     for (const auto& [id, value] : change.updated_receipts)
       run("UPDATE caf_gossip_receipts SET value = ?5 WHERE type = ?1 AND key_hash = ?3 AND id = ?4",
           detail::key_hash(change.row.key), id, value);
+    for (const auto& [id, expiry] : change.receipt_expiries)
+      run("UPDATE caf_gossip_receipts SET expires_at = ?5 WHERE type = ?1 AND key_hash = ?3 AND "
+          "id = ?4",
+          detail::key_hash(change.row.key), id, expiry);
     for (const auto& id : change.consumed)
       change_row("DELETE FROM caf_gossip_inbox WHERE type = ?1 AND key = ?2 AND position = ?3",
                  id.position);

@@ -97,7 +97,8 @@ void inbox_driver::deliver_durable(time_point now) {
 void inbox_driver::handled(const activation& source, const turn_result& result, time_point now) {
   started(source, now);
   if (inboxes_.is_running(source.key))
-    inboxes_.handled(source.key, result.failure, result.delay, now);
+    inboxes_.handled(source.key, result.is_refused ? std::nullopt : result.failure, result.delay,
+                     now);
 }
 
 void inbox_driver::deactivating(const activation& source, time_point now) {

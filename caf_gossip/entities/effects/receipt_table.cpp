@@ -3,8 +3,20 @@
 #include <cassert>
 
 #include "caf_gossip/entities/failure_cause.hpp"
+#include "caf_gossip/entities/open_calls.hpp"
 
 namespace caf_gossip::detail {
+
+namespace {
+
+/// While a reply token holds the receipt, the caller keeps retrying.
+receipt_table::verdict verdict_for_receipt(const keyed_call& call, const stored_receipt& receipt) {
+  if (receipt.expires_at == held_until_released && is_pending(call, receipt.value))
+    return {receipt_table::step::reject, tl::unexpected<error>{call_in_progress()}};
+  return {receipt_table::step::replay, read_receipt(call, receipt.value)};
+}
+
+} // namespace
 
 receipt_table::verdict receipt_table::admit(const std::string& key,
                                             const std::shared_ptr<const keyed_call>& call) {
@@ -45,7 +57,7 @@ std::vector<std::string> receipt_table::finish(const expected<effect_rows>& rows
       current = {step::reject, fail_with(rows.error().code, failure_cause::store,
                                          config_.store_failure(rows.error().text))};
     else if (const auto& receipt = rows->receipts[index])
-      current = {step::replay, read_receipt(*call, receipt->value)};
+      current = verdict_for_receipt(*call, *receipt);
     else
       current = {step::run};
   }

@@ -51,6 +51,11 @@ record_header& entity_turn::edit_header() {
   return header_;
 }
 
+detail::open_calls& entity_turn::edit_calls() {
+  draft_.has_new_calls = true;
+  return header_.calls;
+}
+
 void entity_turn::set_subscribed(const std::string& topic, bool is_subscribed) {
   std::erase(edit_header().topics, topic);
   if (is_subscribed)
@@ -92,6 +97,7 @@ void entity_turn::prepare_record(const serialized_state& state) {
   draft_.has_state = state->has_value();
   if (draft_.has_state) {
     draft_.record = encode(**state);
+    draft_.has_new_calls = false;
   } else if (draft_.has_new_header && needs_state()) {
     const auto previous = decode_record(committed_.bytes).value_or(entity_record{});
     draft_.record = encode({previous.type, std::string{previous.state}});
@@ -211,6 +217,10 @@ void entity_turn::commit(turn_result& result) {
     items_->commit();
   if (!keeps_state())
     committed_.is_current = draft_.has_state;
+  if (draft_.has_new_calls) {
+    const auto prepared = decode_record(draft_.record ? *draft_.record : committed_.bytes);
+    draft_.record = encode_record(header_, prepared ? prepared->state : "");
+  }
   if (draft_.record && *draft_.record != committed_.bytes) {
     committed_.is_deferred = may_defer_record();
     committed_.bytes = std::move(*draft_.record);
@@ -242,6 +252,8 @@ void entity_turn::commit_deletion(turn_result& result) {
 
 void entity_turn::roll_back(turn_result& result) {
   result.failure = std::move(*draft_.failure);
+  result.effects = std::move(draft_.refusal);
+  result.is_refused = result.effects != nullptr;
   fail_outputs(outputs_, {errc::entity_failed, result.failure->text});
   header_ = decode_record(committed_.bytes).value_or(entity_record{});
   if (items_)

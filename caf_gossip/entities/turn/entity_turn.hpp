@@ -68,6 +68,8 @@ public:
 
   [[nodiscard]] const record_header& header() const { return header_; }
   [[nodiscard]] record_header& edit_header();
+  /// Also after `prepare`.
+  [[nodiscard]] detail::open_calls& edit_calls();
   void set_subscribed(const std::string& topic, bool is_subscribed);
   /// The turn has handled a wakeup. `finish` completes the outcome from the record.
   void note_wakeup(wakeup_outcome outcome) {
@@ -87,9 +89,13 @@ public:
   /// No value erases the item. After an error of these two, call `fail`.
   [[nodiscard]] expected<void> set_item(const std::string& name, std::optional<std::string> value);
   [[nodiscard]] expected<void> send(outbox_message message);
+  /// Without the limit of `send`.
+  [[nodiscard]] detail::turn_effects& effects();
 
   /// The turn will be rolled back. The first reason counts.
   void fail(error reason);
+  /// The same, but the result consumes and refuses a request, unless the turn has failed before.
+  void fail_and_refuse(error reason, inbox_id request, outbox_message refusal);
   [[nodiscard]] const error* failure() const { return draft_.failure.get(); }
   /// Withdraws the call of `fail`.
   std::unique_ptr<error> take_failure() { return std::move(draft_.failure); }
@@ -102,6 +108,9 @@ public:
   }
   /// The prepared turn has returned without a change, an effect or a failure.
   [[nodiscard]] bool changes_nothing() const;
+  [[nodiscard]] bool is_deleting() const {
+    return is_live() && !draft_.failure && draft_.end == turn_end::quit;
+  }
   /// The prepared state is the reproducible one of a new entity.
   void omit_default_record();
   /// The size of the prepared record, if its shard might no longer fit into a message.
@@ -163,12 +172,16 @@ private:
     bool has_run_factory = false;
     bool has_new_header = false;
     bool has_new_topics = false;
+    /// `record` lacks them.
+    bool has_new_calls = false;
     bool has_state = false;
     bool is_read_only = false;
     bool has_durable_message = false;
     detail::delay_reason delay = detail::delay_reason::handler_failed;
     bool is_loan = false;
     std::unique_ptr<detail::turn_effects> effects{};
+    /// What the turn commits if it fails.
+    std::unique_ptr<detail::turn_effects> refusal{};
     std::optional<std::string> record{};
     std::optional<std::size_t> size_to_check{};
     std::unique_ptr<error> failure{};
@@ -182,7 +195,6 @@ private:
   [[nodiscard]] bool keeps_state() const;
   /// Has the turn only moved a periodic reminder of a large stored record to its next time?
   [[nodiscard]] bool may_defer_record() const;
-  [[nodiscard]] detail::turn_effects& effects();
   /// Adds the receipts of the outputs, and the record that effects need.
   void complete_effects(turn_result& result);
   void commit(turn_result& result);

@@ -22,9 +22,18 @@ void entity_turn::consume(inbox_id message, detail::delay_reason delay) {
   effects().change.consumed.insert(message);
 }
 
+void entity_turn::fail_and_refuse(error reason, inbox_id request, outbox_message refusal) {
+  if (draft_.failure)
+    return;
+  fail(std::move(reason));
+  draft_.refusal = std::make_unique<detail::turn_effects>();
+  draft_.refusal->change.consumed.insert(request);
+  draft_.refusal->send(std::move(refusal));
+}
+
 bool entity_turn::changes_nothing() const {
   return draft_.end == turn_end::returned && !draft_.failure && !draft_.effects
-         && (!draft_.record || *draft_.record == committed_.bytes);
+         && !draft_.has_new_calls && (!draft_.record || *draft_.record == committed_.bytes);
 }
 
 expected<void> entity_turn::send(outbox_message message) {

@@ -64,11 +64,13 @@ added AS (
   SELECT type, key_hash, name_hash, number, value FROM applied WHERE kind = 'add' RETURNING 1),
 updated AS (
   INSERT INTO caf_gossip_receipts (type, key_hash, id_hash, expires_at, value)
-  SELECT type, key_hash, name_hash, expires_at, value FROM applied e, LATERAL (
+  SELECT type, key_hash, name_hash, coalesce(nullif(number, 0), expires_at), value
+  FROM applied e, LATERAL (
     SELECT expires_at FROM caf_gossip_receipts r
     WHERE (r.type, r.key_hash, r.id_hash) = (e.type, e.key_hash, e.name_hash) FOR UPDATE) present
   WHERE kind = 'update'
-  ON CONFLICT (type, key_hash, id_hash) DO UPDATE SET value = excluded.value),
+  ON CONFLICT (type, key_hash, id_hash) DO UPDATE
+  SET value = excluded.value, expires_at = excluded.expires_at),
 consumed AS (
   DELETE FROM caf_gossip_inbox
   WHERE ctid = ANY (ARRAY(SELECT row_id FROM applied WHERE kind = 'consume')) AND coalesce(tableoid = (SELECT min(table_id) FROM applied WHERE kind = 'consume' HAVING min(table_id) = max(table_id)), (tableoid, ctid) IN (SELECT unnest(array_agg(table_id)), unnest(array_agg(row_id)) FROM applied WHERE kind = 'consume'))

@@ -1,0 +1,57 @@
+/// The payloads of durable requests and their responses. Contexts, values and responses are opaque
+/// bytes, so a receiver need not know the types of its caller. Docs: protocol/durable-requests.md.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/open_calls.hpp"
+
+namespace caf_gossip::detail {
+
+/// A context is copied into the response, and into the record of a receiver with a token.
+inline constexpr std::size_t request_context_bytes_max = std::size_t{64} << 10U;
+
+/// Refers to its payload.
+struct stored_request {
+  call_number number = 0;
+  /// Empty if the response is for a continuation in memory, and not for a handler.
+  std::string_view context{};
+  /// They start with the receiver's id.
+  std::string_view values{};
+};
+
+struct stored_reply {
+  call_number number = 0;
+  std::string context{};
+  /// As a receipt stores it, or from `encode_refusal`.
+  std::string response{};
+
+  friend bool operator==(const stored_reply&, const stored_reply&) = default;
+};
+
+/// A message from an entity to itself: an operator has given up on its lost promises.
+inline constexpr std::string_view dismissal_payload = "d";
+
+[[nodiscard]] bool is_request(std::string_view payload);
+[[nodiscard]] bool is_response(std::string_view payload);
+
+// The decoders return nothing for other or corrupt bytes.
+
+[[nodiscard]] std::string encode_request(const stored_request& request);
+[[nodiscard]] std::optional<stored_request> decode_request(std::string_view payload);
+
+/// Values for a handler get the format of a durable message, so 0.5.0 delivers them too.
+[[nodiscard]] std::string encode_reply(const stored_reply& reply);
+[[nodiscard]] std::optional<stored_reply> decode_reply(std::string_view payload);
+/// Returns the payload for the request's sender. No caller awaits the reply to a corrupt request.
+[[nodiscard]] std::string response_to(std::string_view request_payload, std::string response);
+
+/// Cuts a text after 64 KiB.
+[[nodiscard]] std::string encode_refusal(const error& reason);
+[[nodiscard]] std::optional<error> decode_refusal(std::string_view response);
+
+} // namespace caf_gossip::detail

@@ -1,0 +1,161 @@
+#include "caf_gossip/entities/turn/durable_calls.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <utility>
+
+#include "caf_gossip/entities/request_format.hpp"
+#include "caf_gossip/entities/shard.hpp"
+
+namespace caf_gossip::detail {
+
+namespace {
+
+outbox_message reply_message(waiting_caller caller, const std::string& response) {
+  const auto shard = shard_of(caller.entity.key, shard_count);
+  return {std::move(caller.entity), shard,
+          encode_reply({caller.request, std::move(caller.context), response})};
+}
+
+expected<call_number> add_checked_token(entity_turn& turn, waiting_caller caller,
+                                        std::uint64_t seed) {
+  if (!turn.header().calls.has_room_for(caller))
+    return fail(errc::limit_reached, "an entity has at most "
+                                         + std::to_string(open_calls::tokens_max)
+                                         + " open reply tokens and promises, whose contexts have "
+                                         + std::to_string(open_calls::token_bytes_max) + " bytes");
+  return turn.edit_calls().add_token(std::move(caller), seed);
+}
+
+template <class Predicate>
+std::vector<call_number> refuse_tokens(entity_turn& turn, const error& reason, wake_time now,
+                                       const Predicate& is_selected) {
+  std::vector<call_number> tokens;
+  for (const auto& [token, caller] : turn.header().calls.tokens)
+    if (is_selected(token, caller))
+      tokens.push_back(token);
+  const auto refusal = encode_refusal(reason);
+  for (const auto token : tokens)
+    reply_to_token(turn, token, refusal, now);
+  return tokens;
+}
+
+} // namespace
+
+expected<call_number> send_request(entity_turn& turn, outgoing_request request,
+                                   std::uint64_t seed) {
+  if (request.context.size() > request_context_bytes_max)
+    return fail(errc::limit_reached, "its context has " + std::to_string(request.context.size())
+                                         + " bytes; the limit is "
+                                         + std::to_string(request_context_bytes_max));
+  const auto number = turn.edit_calls().add_request(
+      {0, request.receiver, std::move(request.label), request.now}, seed);
+  const auto shard = shard_of(request.receiver.key, shard_count);
+  return turn
+      .send({std::move(request.receiver), shard,
+             encode_request({number, request.context, request.values})})
+      .map([number] { return number; });
+}
+
+bool is_stray(const record_header& header, std::string_view payload) {
+  if (payload == dismissal_payload)
+    return !header.calls.has_promises();
+  const auto reply = decode_reply(payload);
+  return reply && !header.calls.awaits(reply->number);
+}
+
+// -- tokens ---------------------------------------------------------------------------------------
+
+expected<call_number> open_token(entity_turn& turn, const keyed_call* call, wake_time now,
+                                 std::uint64_t seed) {
+  waiting_caller caller{call != nullptr ? caller_kind::keyed : caller_kind::ordinary, now};
+  if (call != nullptr) {
+    caller.receipt_id = call->id;
+    caller.receipt_prefix = encode_receipt(*call, "");
+    caller.expires_at = call->expires_at;
+    turn.effects().update_receipt(call->id,
+                                  {encode_receipt(*call, std::nullopt), held_until_released});
+  }
+  return add_checked_token(turn, std::move(caller), seed);
+}
+
+void reply_to_token(entity_turn& turn, call_number token, const std::string& response,
+                    wake_time now) {
+  auto caller = turn.edit_calls().remove_token(token);
+  if (caller.kind == caller_kind::keyed) {
+    // The key's lifetime starts again, unless a message holds the receipt.
+    const bool is_held = caller.expires_at > held_until_released / 2;
+    const auto waited = is_held ? 0 : std::max<wake_time>(now - caller.since, 0);
+    turn.effects().update_receipt(caller.receipt_id,
+                                  {caller.receipt_prefix + response, caller.expires_at + waited});
+  } else if (caller.kind != caller_kind::ordinary) {
+    turn.effects().send(reply_message(std::move(caller), response));
+  }
+}
+
+error deleted_receiver_error() {
+  return {errc::actor_not_found, "the receiver was deleted before it responded"};
+}
+
+std::vector<call_number> refuse_tokens_if_deleted(entity_turn& turn, wake_time now) {
+  if (!turn.is_deleting())
+    return {};
+  return refuse_tokens(turn, deleted_receiver_error(), now,
+                       [](call_number, const waiting_caller&) { return true; });
+}
+
+void refuse_lost_promises(entity_turn& turn, const std::set<call_number>& kept) {
+  refuse_tokens(turn,
+                {errc::invalid_state, "an operator has dismissed the receiver's interrupted work"},
+                0, [&](call_number token, const waiting_caller& caller) {
+                  return caller.kind == caller_kind::promised && !kept.contains(token);
+                });
+}
+
+// -- inbox messages -------------------------------------------------------------------------------
+
+call_handling::call_handling(const inbox_message& message) : message_(message.id) {
+  if (const auto request = decode_request(message.payload))
+    caller_ = {caller_kind::durable, 0, message.sender, request->number,
+               std::string{request->context}};
+  else if (const auto reply = decode_reply(message.payload))
+    request_ = reply->number;
+}
+
+waiting_caller call_handling::take_caller() {
+  assert(is_open());
+  return *std::exchange(caller_, std::nullopt);
+}
+
+void call_handling::respond(entity_turn& turn, const std::string& response) {
+  if (is_open())
+    turn.effects().send(reply_message(take_caller(), response));
+  else if (turn.header().calls.tokens.contains(promise_))
+    reply_to_token(turn, promise_, response, 0);
+}
+
+expected<call_number> call_handling::defer(entity_turn& turn, wake_time now, std::uint64_t seed) {
+  auto caller = take_caller();
+  caller.since = now;
+  return add_checked_token(turn, std::move(caller), seed);
+}
+
+void call_handling::refuse(entity_turn& turn, const error& reason) {
+  turn.fail_and_refuse(reason, message_, reply_message(take_caller(), encode_refusal(reason)));
+}
+
+void call_handling::conclude(entity_turn& turn, wake_time now, std::uint64_t seed) {
+  if (turn.failure() != nullptr)
+    return;
+  if (turn.header().calls.awaits(request_))
+    turn.edit_calls().remove_request(std::exchange(request_, 0));
+  if (!is_open())
+    return;
+  caller_->kind = caller_kind::promised;
+  if (const auto token = defer(turn, now, seed))
+    promise_ = *token;
+  else
+    turn.fail(token.error());
+}
+
+} // namespace caf_gossip::detail

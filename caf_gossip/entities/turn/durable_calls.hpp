@@ -1,0 +1,91 @@
+/// Decides what durable requests, their responses and reply tokens add to a turn.
+///
+/// Invariant: a request is in exactly one place: its receiver's inbox, a token in that receiver's
+/// record, or its caller's inbox as a response. Each move is one commit.
+///
+/// All calls need a running turn of a live entity. A `seed` is a random number. After an error,
+/// fail the turn.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "caf_gossip/base/errc.hpp"
+#include "caf_gossip/entities/commit_group.hpp"
+#include "caf_gossip/entities/keyed_call.hpp"
+#include "caf_gossip/entities/open_calls.hpp"
+#include "caf_gossip/entities/turn/entity_turn.hpp"
+
+namespace caf_gossip::detail {
+
+/// See `stored_request` and `awaited_request`.
+struct outgoing_request {
+  row_id receiver;
+  std::string values;
+  std::string context{};
+  std::string label{};
+  wake_time now = 0;
+};
+
+/// Also after `prepare`.
+[[nodiscard]] expected<call_number> send_request(entity_turn& turn, outgoing_request request,
+                                                 std::uint64_t seed);
+
+/// Is it a response to a deleted entity, or an obsolete dismissal? Such a message is consumed
+/// without the factory and without a handler.
+[[nodiscard]] bool is_stray(const record_header& header, std::string_view payload);
+
+/// For a keyed request, or without `call` for an ordinary message.
+[[nodiscard]] expected<call_number> open_token(entity_turn& turn, const keyed_call* call,
+                                               wake_time now, std::uint64_t seed);
+/// The token must be open.
+void reply_to_token(entity_turn& turn, call_number token, const std::string& response,
+                    wake_time now);
+
+[[nodiscard]] error deleted_receiver_error();
+/// Call it before each `finish`. If the turn deletes the entity, it refuses all tokens, and returns
+/// their numbers.
+std::vector<call_number> refuse_tokens_if_deleted(entity_turn& turn, wake_time now);
+/// For a dismissal. `kept` has the tokens of the promises that can still be fulfilled.
+void refuse_lost_promises(entity_turn& turn, const std::set<call_number>& kept);
+
+/// One attempt to handle an inbox message. For a request:
+///
+///     open -> settled             by `respond`, `defer` or `refuse`
+///     open -> promised            by `conclude`; `respond` then closes the token
+///
+/// Other messages start as settled. Drop the object if the attempt fails.
+class call_handling {
+public:
+  explicit call_handling(const inbox_message& message);
+
+  /// It is a request that has neither a response nor a token.
+  [[nodiscard]] bool is_open() const { return caller_.has_value(); }
+  /// The token from `conclude`, or 0.
+  [[nodiscard]] call_number promise() const { return promise_; }
+
+  /// The handler's result. Does nothing if the request has a response or a reply token.
+  void respond(entity_turn& turn, const std::string& response);
+  /// These two need an open request.
+  [[nodiscard]] expected<call_number> defer(entity_turn& turn, wake_time now, std::uint64_t seed);
+  /// Rolls the turn back, and consumes and refuses the request all the same.
+  void refuse(entity_turn& turn, const error& reason);
+
+  /// For the prepared turn that consumes the message.
+  void conclude(entity_turn& turn, wake_time now, std::uint64_t seed);
+
+private:
+  [[nodiscard]] waiting_caller take_caller();
+
+  inbox_id message_;
+  std::optional<waiting_caller> caller_;
+  call_number promise_ = 0;
+  /// Of a response.
+  call_number request_ = 0;
+};
+
+} // namespace caf_gossip::detail
